@@ -52,7 +52,7 @@ struct status consensus_read(struct consensus *consensus, struct read_barrier *b
         return fail(STATUS_NOT_LEADER, "this node is not the leader");
     }
     reads_add(&consensus->reads, barrier,
-              node_now_ms(consensus) + consensus->options.election_timeout_ms, done);
+              node_listened_ms(consensus) + consensus->options.election_timeout_ms, done);
     return OK;
 }
 
@@ -67,7 +67,7 @@ void read_turn(struct consensus *node)
         .raft = &node->raft,
         .leads = node_is_leader(node),
         .ready = node_is_ready(node),
-        .now_ms = node_now_ms(node),
+        .now_ms = node_listened_ms(node),
         .echoed = echoed,
         .send = send_round,
         .context = node,
