@@ -62,23 +62,21 @@ add_room(server
         cluster/admission.c
         cluster/announce.c
         cluster/audit_journal.c
-        cluster/converter.c
         cluster/doubt.c
         cluster/join.c
         cluster/join_request.c
         cluster/key_rotation.c
         cluster/key_wrap.c
         cluster/leave.c
-        cluster/level.c
         cluster/membership_decide.c
         cluster/membership_worker.c
         cluster/neighbours.c
         cluster/renewal.c
         cluster/reset_view.c
-        cluster/retention.c
         cluster/saved.c
         cluster/saved_life.c
         cluster/standing.c
+        cluster/upkeep.c
         repair/comparer.c
         repair/damage.c
         repair/heir_restore.c

@@ -35,8 +35,8 @@
 #include "cluster/membership_worker.h"
 #include "cluster/neighbours.h"
 #include "cluster/renewal.h"
-#include "cluster/retention.h"
 #include "cluster/saved.h"
+#include "cluster/upkeep.h"
 #include "node/call.h"
 #include "repair/comparer.h"
 #include "repair/rebuild.h"
@@ -111,11 +111,9 @@ static void on_tick(uv_timer_t *timer)
             life_initialise(life);
         }
         membership_step(daemon->membership);
-        retention_step(&life->retention, daemon);
+        upkeep_step(&life->upkeep, daemon);
         audit_journal_step(&life->audit_journal, daemon);
         renewal_step(&life->renewal, daemon);
-        level_step(&life->level, daemon);
-        converter_step(&life->converter, daemon);
         key_step(&life->key, now_ms);
         doubt_on_tick(daemon->doubt);
         announcer_on_tick(daemon->announcer);

@@ -8,11 +8,9 @@
 #define SERVER_LIFE_H
 
 #include "cluster/audit_journal.h"
-#include "cluster/converter.h"
 #include "cluster/key_rotation.h"
-#include "cluster/level.h"
 #include "cluster/renewal.h"
-#include "cluster/retention.h"
+#include "cluster/upkeep.h"
 #include "node/daemon.h"
 #include "repair/damage.h"
 #include "repair/inspector.h"
@@ -27,11 +25,9 @@ struct probe;
 struct life {
     struct daemon daemon; /* First: see life_of(). */
 
-    struct retention retention;
+    struct upkeep upkeep;
     struct audit_journal audit_journal;
     struct renewal renewal;
-    struct level_worker level;
-    struct converter converter;
     struct scrubber scrubber;
     struct inspector inspector;
     struct key_worker key;        /* The daemon points to this one, */
