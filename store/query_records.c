@@ -89,6 +89,7 @@ struct status store_export(struct store *store, struct arena *arena, struct expo
         .last_sequence = export->last_sequence,
         .retained = export->retained,
         .oldest_sequence = oldest_sequence(&txn),
+        .trimmed = export->trimmed,
         .paused = row.paused,
         .pause_reason = row.pause_reason,
         .delivered_at_ms = export->delivered_at_ms,

@@ -16,19 +16,19 @@
 
 /* ---- What is due ---- */
 
-/* False if no more records are kept than may be; otherwise `command` is the next step. */
+/* False if no record has to go, or none can; otherwise `command` is the next step. */
 static bool surplus_of_records(struct daemon *daemon, struct arena *arena, struct command *command)
 {
     struct export_view view;
     if (failed(store_export(daemon->store, arena, &view)) ||
-        view.retained <= daemon->config.records_max) {
+        view.retained <= daemon->config.records_max || view.trimmed >= view.mark) {
         return false;
     }
     uint64_t surplus = view.retained - daemon->config.records_max;
     *command = (struct command){
         .type = COMMAND_RECORDS_TRIM,
         .body.records_trim.sequence =
-            view.oldest_sequence + (surplus < TRIM_BATCH ? surplus : TRIM_BATCH),
+            view.trimmed + 1 + (surplus < TRIM_BATCH ? surplus : TRIM_BATCH),
     };
     return true;
 }

@@ -328,6 +328,7 @@ struct export_view {
     uint64_t last_sequence;   /* Highest given out. */
     uint64_t retained;        /* Records in the store. */
     uint64_t oldest_sequence; /* Lowest retained. */
+    uint64_t trimmed;         /* Up to this sequence only dead letters are retained. */
     bool paused;
     struct slice pause_reason;
     uint64_t delivered_at_ms; /* Stamp of the last advance. */

@@ -24,6 +24,8 @@ add_unit_test(server key_wrap_test NEEDS OpenSSL::Crypto)
 add_unit_test(server key_rotation_test NEEDS store_fixture)
 add_unit_test(server quarantine_test)
 add_unit_test(server inspector_test NEEDS store_fixture)
+add_unit_test(server upkeep_test NEEDS store_fixture)
+target_link_options(upkeep_test PRIVATE LINKER:--wrap=daemon_propose)
 add_unit_test(server membership_decide_test)
 add_unit_test(server membership_sim_test)
 
