@@ -41,6 +41,7 @@ struct decoder {
     struct arena *arena;
     const uint8_t *at;
     const uint8_t *end;
+    struct status *failure;
 };
 
 /* ---- Values ---- */
@@ -175,8 +176,16 @@ static void pass(struct decoder *decoder, const struct value *value)
 
 /* ---- Messages ---- */
 
-static struct status decode_message(struct decoder *decoder, const struct codec *codec,
-                                    const struct value *value, void *out);
+/* The functions below return false after this. To return a status from each field would cost more than
+ * to decode the field. */
+static bool refuse(struct decoder *decoder, struct status failure)
+{
+    *decoder->failure = failure;
+    return false;
+}
+
+static bool decode_message(struct decoder *decoder, const struct codec *codec,
+                           const struct value *value, void *out);
 
 static bool text_of(const struct value *value, uint64_t size_max, struct slice *out)
 {
@@ -185,47 +194,45 @@ static bool text_of(const struct value *value, uint64_t size_max, struct slice *
 }
 
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by the skim. */
-static struct status decode_item(struct decoder *decoder, const struct codec *codec,
-                                 const struct codec_field *field, void *slot)
+static bool decode_item(struct decoder *decoder, const struct codec *codec,
+                        const struct codec_field *field, void *slot)
 {
     struct value item = next_value(decoder);
     if (field->kind == CODEC_TEXTS) {
-        return text_of(&item, CODEC_TEXTS_SIZE_MAX, slot) ? OK : codec_bad_field(codec, field);
+        return text_of(&item, CODEC_TEXTS_SIZE_MAX, slot) ||
+               refuse(decoder, codec_bad_field(codec, field));
     }
-    struct status status = decode_message(decoder, field->of, &item, slot);
-    return failed(status) ? wrap(status, "%s.%s", codec->name, field->name) : OK;
+    return decode_message(decoder, field->of, &item, slot) ||
+           refuse(decoder, wrap(*decoder->failure, "%s.%s", codec->name, field->name));
 }
 
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by the skim. */
-static struct status decode_list(struct decoder *decoder, const struct codec *codec,
-                                 const struct codec_field *field, const struct value *value,
-                                 struct codec_list *out)
+static bool decode_list(struct decoder *decoder, const struct codec *codec,
+                        const struct codec_field *field, const struct value *value,
+                        struct codec_list *out)
 {
     bool texts = field->kind == CODEC_TEXTS;
     if (value->kind != VALUE_ARRAY || value->number > field->limit ||
         (!texts && !field->optional && value->number == 0)) {
-        return codec_bad_field(codec, field);
+        return refuse(decoder, codec_bad_field(codec, field));
     }
     size_t item_size = texts ? sizeof(struct slice) : field->of->size;
     out->count = (size_t)value->number;
     out->items = arena_alloc(decoder->arena, out->count, item_size);
     if (out->items == NULL) {
-        return fail(STATUS_NO_MEMORY, "decode %s.%s", codec->name, field->name);
+        return refuse(decoder, fail(STATUS_NO_MEMORY, "decode %s.%s", codec->name, field->name));
     }
     for (size_t i = 0; i < out->count; i++) {
-        struct status status =
-            decode_item(decoder, codec, field, (char *)out->items + i * item_size);
-        if (failed(status)) {
-            return status;
+        if (!decode_item(decoder, codec, field, (char *)out->items + i * item_size)) {
+            return false;
         }
     }
-    return OK;
+    return true;
 }
 
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by the skim. */
-static struct status decode_field(struct decoder *decoder, const struct codec *codec,
-                                  const struct codec_field *field, const struct value *value,
-                                  void *member)
+static bool decode_field(struct decoder *decoder, const struct codec *codec,
+                         const struct codec_field *field, const struct value *value, void *member)
 {
     bool good = false;
     switch (field->kind) {
@@ -252,7 +259,7 @@ static struct status decode_field(struct decoder *decoder, const struct codec *c
     case CODEC_LIST:
     case CODEC_TEXTS: return decode_list(decoder, codec, field, value, member);
     }
-    return good ? OK : codec_bad_field(codec, field);
+    return good || refuse(decoder, codec_bad_field(codec, field));
 }
 
 static bool key_names(const struct decoder *decoder, const struct codec_field *field,
@@ -261,7 +268,9 @@ static bool key_names(const struct decoder *decoder, const struct codec_field *f
     if (decoder->dialect == CODEC_TAGS) {
         return key->kind == VALUE_NUMBER && key->number == field->tag;
     }
-    return key->kind == VALUE_TEXT && slice_equal(key->bytes, slice_of(field->name));
+    return key->kind == VALUE_TEXT && key->bytes.size > 0 &&
+           *(const char *)key->bytes.data == field->name[0] &&
+           slice_equal(key->bytes, slice_of(field->name));
 }
 
 /* `hint` is where the field would stand if the sender wrote every field in order: it mostly did. */
@@ -269,8 +278,9 @@ static const struct codec_field *find_field(const struct decoder *decoder,
                                             const struct codec *codec, const struct value *key,
                                             size_t hint)
 {
-    for (size_t i = 0; i < codec->field_count; i++) {
-        const struct codec_field *field = &codec->fields[(hint + i) % codec->field_count];
+    const size_t count = codec->field_count;
+    for (size_t i = hint; i < hint + count; i++) {
+        const struct codec_field *field = &codec->fields[i < count ? i : i - count];
         if (key_names(decoder, field, key)) {
             return field;
         }
@@ -278,30 +288,31 @@ static const struct codec_field *find_field(const struct decoder *decoder,
     return NULL;
 }
 
-static struct status check_complete(const struct codec *codec, uint64_t seen)
+static bool check_complete(struct decoder *decoder, const struct codec *codec, uint64_t seen)
 {
     for (size_t i = 0; i < codec->field_count; i++) {
         if (!codec->fields[i].optional && (seen & UINT64_C(1) << i) == 0) {
-            return fail(STATUS_INVALID, "%s.%s is missing", codec->name, codec->fields[i].name);
+            return refuse(decoder, fail(STATUS_INVALID, "%s.%s is missing", codec->name,
+                                        codec->fields[i].name));
         }
     }
-    return OK;
+    return true;
 }
 
 /* Pass a key that the table does not know, and what stands under it. */
-static struct status pass_unknown(struct decoder *decoder, const struct codec *codec,
-                                  const struct value *key)
+static bool pass_unknown(struct decoder *decoder, const struct codec *codec,
+                         const struct value *key)
 {
     if (decoder->dialect == CODEC_TAGS) {
-        return fail(STATUS_INVALID, "%s has an unknown field", codec->name);
+        return refuse(decoder, fail(STATUS_INVALID, "%s has an unknown field", codec->name));
     }
     if (key->kind == VALUE_END) {
-        return fail(STATUS_INVALID, "%s is cut short", codec->name);
+        return refuse(decoder, fail(STATUS_INVALID, "%s is cut short", codec->name));
     }
     pass(decoder, key);
     struct value unknown = next_value(decoder);
     pass(decoder, &unknown);
-    return OK;
+    return true;
 }
 
 /* What was seen of one message. */
@@ -311,8 +322,8 @@ struct progress {
 };
 
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by the skim. */
-static struct status decode_pair(struct decoder *decoder, const struct codec *codec,
-                                 struct progress *progress, void *out)
+static bool decode_pair(struct decoder *decoder, const struct codec *codec,
+                        struct progress *progress, void *out)
 {
     struct value key = next_value(decoder);
     const struct codec_field *field = find_field(decoder, codec, &key, progress->hint);
@@ -322,7 +333,8 @@ static struct status decode_pair(struct decoder *decoder, const struct codec *co
     progress->hint = (size_t)(field - codec->fields) + 1;
     uint64_t bit = UINT64_C(1) << (progress->hint - 1);
     if ((progress->seen & bit) != 0) {
-        return fail(STATUS_INVALID, "%s.%s is given twice", codec->name, field->name);
+        return refuse(decoder,
+                      fail(STATUS_INVALID, "%s.%s is given twice", codec->name, field->name));
     }
     progress->seen |= bit;
     struct value value = next_value(decoder);
@@ -330,23 +342,22 @@ static struct status decode_pair(struct decoder *decoder, const struct codec *co
 }
 
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by the skim. */
-static struct status decode_message(struct decoder *decoder, const struct codec *codec,
-                                    const struct value *value, void *out)
+static bool decode_message(struct decoder *decoder, const struct codec *codec,
+                           const struct value *value, void *out)
 {
     assert(codec->field_count <= CODEC_FIELDS_MAX);
     if (value->kind != VALUE_MAP) {
-        return fail(STATUS_INVALID, "%s is not a map", codec->name);
+        return refuse(decoder, fail(STATUS_INVALID, "%s is not a map", codec->name));
     }
     memset(out, 0, codec->size);
 
     struct progress progress = {0};
     for (uint64_t i = 0; i < value->number; i++) {
-        struct status status = decode_pair(decoder, codec, &progress, out);
-        if (failed(status)) {
-            return status;
+        if (!decode_pair(decoder, codec, &progress, out)) {
+            return false;
         }
     }
-    return check_complete(codec, progress.seen);
+    return check_complete(decoder, codec, progress.seen);
 }
 
 struct status codec_decode_next(const struct codec *codec, enum codec_dialect dialect,
@@ -363,11 +374,12 @@ struct status codec_decode_next(const struct codec *codec, enum codec_dialect di
         return fail(STATUS_INVALID, "%s is %s", codec->name, skim_explain(skimmed));
     }
 
-    struct decoder decoder = {.dialect = dialect, .arena = arena, .at = input->data};
+    struct status status = OK;
+    struct decoder decoder = {
+        .dialect = dialect, .arena = arena, .at = input->data, .failure = &status};
     decoder.end = decoder.at + size;
     struct value value = next_value(&decoder);
-    struct status status = decode_message(&decoder, codec, &value, out);
-    if (!failed(status)) {
+    if (decode_message(&decoder, codec, &value, out)) {
         input->data = (const char *)input->data + size;
         input->size -= size;
     }

@@ -190,7 +190,7 @@ bool buffer_append(struct buffer *buffer, const void *data, size_t size)
     if (size == 0) {
         return true;
     }
-    if (!buffer_reserve(buffer, size)) {
+    if (size > buffer->capacity - buffer->size && !buffer_reserve(buffer, size)) {
         return false;
     }
     memcpy(buffer->data + buffer->size, data, size);

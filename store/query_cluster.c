@@ -38,15 +38,22 @@ struct status store_sealed(struct store *store, struct arena *arena, struct code
     return reader_end(&txn, store, true, "sealed secrets");
 }
 
-bool store_takes(struct store *store, enum command_type type)
+struct status store_level(struct store *store, uint64_t *out)
 {
     struct arena arena = {0};
-    struct cluster_view cluster;
-    uint64_t level = command_level(type);
-    bool takes =
-        level == 1 || (!failed(store_cluster(store, &arena, &cluster)) && level <= cluster.level);
+    struct cluster_view cluster = {.level = STORE_LEVEL};
+    struct status status = store->at_own_level ? OK : store_cluster(store, &arena, &cluster);
+    store->at_own_level = !failed(status) && cluster.level == STORE_LEVEL;
+    *out = cluster.level;
     arena_release(&arena);
-    return takes;
+    return status;
+}
+
+bool store_takes(struct store *store, enum command_type type)
+{
+    uint64_t needed = command_level(type);
+    uint64_t level;
+    return needed == 1 || (!failed(store_level(store, &level)) && needed <= level);
 }
 
 struct status store_check_level(struct store *store)

@@ -32,6 +32,7 @@ struct store {
     struct arena arena;     /* Of the entry that is being applied. */
     struct status broken;   /* What every call fails with, once one change has failed. */
     struct status damage;   /* The first STATUS_CORRUPT of any call. */
+    bool at_own_level;      /* The cluster was seen to have STORE_LEVEL. */
     struct divergence divergence;
     unsigned uncompared; /* Checkpoints that must follow until all that was applied is compared. */
 

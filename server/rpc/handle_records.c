@@ -31,15 +31,15 @@ static void on_stored(struct call *call, struct apply_outcome outcome)
 static struct status take_records(struct call *call, const struct rpc_submit *params,
                                   struct buffer *bodies, struct codec_list *puts)
 {
-    struct cluster_view cluster;
-    struct status status = store_cluster(call->daemon->store, &call->arena, &cluster);
+    uint64_t level;
+    struct status status = store_level(call->daemon->store, &level);
     if (failed(status)) {
         return status;
     }
     size_t own = 2 * call->params.size + params->records.count * RECORD_DERIVED_KEYS_SIZE_MAX;
     size_t earlier_room = own < CONSENSUS_COMMAND_SIZE_MAX ? CONSENSUS_COMMAND_SIZE_MAX - own : 0;
     const struct record_taking taking = {.store = call->daemon->store,
-                                         .level = cluster.level,
+                                         .level = level,
                                          .earlier_room = &earlier_room,
                                          .arena = &call->arena,
                                          .bodies = bodies};

@@ -231,6 +231,9 @@ struct sealed_view {
 MUST_USE struct status store_sealed(struct store *store, struct arena *arena,
                                     struct codec_list *out, uint8_t hash[STORE_HASH_SIZE]);
 
+/* The cluster's level. It never falls, so nothing is read once it is this program's. */
+MUST_USE struct status store_level(struct store *store, uint64_t *out);
+
 /* Whether the cluster's level lets the command be used yet (command.h). */
 bool store_takes(struct store *store, enum command_type type);
 
