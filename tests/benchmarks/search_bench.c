@@ -6,9 +6,9 @@
  *
  * Records have a body of 300 bytes and 10 search keys: three of them unique, one that 7 of 10 records share, the
  * others in between. They are applied 100 a command and flushed every 10 ms, as the server does, while another
- * thread searches. At each count SQLite, holding the same records and keys, answers the same questions (up
- * to SQLITE_MAX records; beyond, its index takes longer to make than all else). The directory must not exist; it
- * is made and left behind.
+ * thread searches. At each count SQLite, holding the same records, answers the same questions. It has all keys
+ * of the first SQLITE_KEYS_MAX records; of the others only the one asked for, which favours it, because its index
+ * would take longer to make than all else. The directory must not exist; it is made and left behind.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -35,7 +35,7 @@
 #define SEARCHES 2000U
 #define COUNTS 200U
 #define SEARCHED_COUNT 200000U /* Records that come in while another thread searches. */
-#define SQLITE_MAX 1000000U
+#define SQLITE_KEYS_MAX 1000000U
 #define MONTH_MS (UINT64_C(30) * 86400000)
 #define BEGAN_MS UINT64_C(1700000000000)
 
@@ -206,9 +206,8 @@ static void find_one(struct store *store, uint64_t number, struct times *times)
     uint64_t next;
     make_record(number, &record);
     const struct record_query query = {
-        .keys = {{.kind = 1, .value = slice_of(record.values[0])},
-                 {.kind = 2, .value = slice_of(record.values[1])}},
-        .key_count = 1 + number % 2, /* With the Message-ID every second time. */
+        .keys = {{.kind = 1, .value = slice_of(record.values[0])}},
+        .key_count = 1,
     };
     struct watch watch = start();
     must(store_find(store, &arena, &query, 100, &list, &next));
@@ -329,25 +328,34 @@ static void apply_to(struct run *run, uint64_t last)
     print_times("one record, beside the writer", &searcher.times);
 }
 
+static void find_at_rival(struct rival *rival, uint64_t number, struct times *times)
+{
+    struct sample_record record;
+    make_record(number, &record);
+    struct watch watch = start();
+    size_t count = rival_find(rival, 1, record.values[0]);
+    stop(times, watch);
+    must(count > 0 ? OK : fail(STATUS_NOT_FOUND, "SQLite does not find a record"));
+}
+
+/* Each side is asked everything twice, and the second time counts: both may not fit into memory together. */
 static void ask(struct run *run, struct rival *rival)
 {
     static struct times times;
-    for (uint64_t i = 0; i < SEARCHES; i++) {
-        find_one(run->store, scatter(i, 12) % run->done, &times);
+    for (uint64_t i = 0; i < 2 * (uint64_t)SEARCHES; i++) {
+        times.count %= SEARCHES;
+        find_one(run->store, scatter(i % SEARCHES, 12) % run->done, &times);
     }
     print_times("one record", &times);
+    for (uint64_t i = 0; i < 2 * (uint64_t)SEARCHES; i++) {
+        times.count %= SEARCHES;
+        find_at_rival(rival, scatter(i % SEARCHES, 12) % run->done, &times);
+    }
+    print_times("one record, SQLite", &times);
     count_one(run->store, 10, "hundredth7", run->done, &times);
     print_times("count 1 in 100 of a month", &times);
     count_one(run->store, 8, "example.com", run->done, &times);
     print_times("count 7 in 10 of a month", &times);
-    for (uint64_t i = 0; rival != NULL && i < SEARCHES; i++) {
-        struct sample_record record;
-        make_record(scatter(i, 12) % run->done, &record);
-        struct watch watch = start();
-        rival_find(rival, 1, record.values[0]);
-        stop(&times, watch);
-    }
-    print_times("one record, SQLite", &times);
     (void)fflush(stdout);
 }
 
@@ -358,7 +366,7 @@ static void tell_rival(struct rival *rival, uint64_t first, uint64_t last)
         struct sample_record record;
         make_record(number, &record);
         rival_put(rival, number + 1, body_of(number), BODY_SIZE);
-        for (uint64_t key = 0; key < KEY_COUNT; key++) {
+        for (uint64_t key = 0; key < (number < SQLITE_KEYS_MAX ? KEY_COUNT : 1); key++) {
             rival_put_key(rival, key + 1, record.values[key], number + 1);
         }
     }
@@ -422,10 +430,8 @@ int main(int argument_count, char **arguments)
     for (size_t i = 0; i < sizeof counts / sizeof counts[0] && counts[i] <= total; i++) {
         uint64_t before = run.done;
         apply_to(&run, counts[i]);
-        if (run.done <= SQLITE_MAX) {
-            tell_rival(rival, before, run.done);
-        }
-        ask(&run, run.done <= SQLITE_MAX ? rival : NULL);
+        tell_rival(rival, before, run.done);
+        ask(&run, rival);
     }
     rival_close(rival);
     store_close(run.store);
