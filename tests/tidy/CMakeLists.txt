@@ -15,8 +15,8 @@ add_test(NAME tidy.deterministic_can_fail
         ${CMAKE_CURRENT_SOURCE_DIR}/deterministic.sh ${CMAKE_C_COMPILER})
 add_test(NAME tidy.rooms
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/rooms_test.sh ${PROJECT_SOURCE_DIR})
-add_test(NAME tidy.scripts
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/scripts_test.sh ${PROJECT_SOURCE_DIR})
+add_test(NAME tidy.lint_can_fail
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lint_test.sh ${PROJECT_SOURCE_DIR}/tests/lint)
 if(NOT FAULTS)
     add_test(NAME tidy.faults
         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/faults.sh ${PROJECT_SOURCE_DIR}

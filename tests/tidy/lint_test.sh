@@ -1,0 +1,25 @@
+#!/bin/sh
+# Each linter of tests/lint is seen to complain: lint_test.sh LINT
+#
+# SPDX-License-Identifier: Apache-2.0
+set -eu
+lint=$1
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+complains() { # File, its text, a part of the complaint.
+    printf '%b' "$2" >"$work/$1"
+    if "$lint" "$work/$1" >"$work/said" 2>&1 || ! grep -qF "$3" "$work/said"; then
+        echo "lint_test.sh: $1 is not refused for $3" >&2
+        cat "$work/said" >&2
+        exit 1
+    fi
+}
+
+complains format.h 'int  two_blanks;\n' clang-format-violations
+complains name.c 'int CamelCase;\n' readability-identifier-naming
+complains warning.c 'static int unused;\n' unused-variable
+complains import.py 'import os\n' F401
+complains script "#!/bin/sh\nrm \$1\n" SC2086
+printf 'int fine;\n' >"$work/fine.c"
+"$lint" "$work/fine.c"
