@@ -17,6 +17,7 @@
 #include "base/alloc.h"
 #include "base/secret.h"
 #include "base/x509.h"
+#include "tls_chain.h"
 #include "tls_context.h"
 
 #define CERTIFICATE_COUNT_MAX 64   /* In one PEM bundle. */
@@ -291,6 +292,9 @@ static bool set_protocol(SSL_CTX *ssl, bool version_1_2_allowed)
     (void)SSL_CTX_set_session_cache_mode(ssl, SSL_SESS_CACHE_OFF);
     (void)SSL_CTX_set_mode(ssl, SSL_MODE_RELEASE_BUFFERS);
     SSL_CTX_set_max_cert_list(ssl, CERTIFICATE_LIST_MAX);
+    if (!version_1_2_allowed) { /* Then the other side is meant to be a program of muster. */
+        tls_chain_screen(ssl);
+    }
     int version_min = version_1_2_allowed ? TLS1_2_VERSION : TLS1_3_VERSION;
     return SSL_CTX_set_min_proto_version(ssl, version_min) == 1 &&
            SSL_CTX_set_num_tickets(ssl, 0) == 1 &&
