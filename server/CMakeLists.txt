@@ -52,6 +52,7 @@ add_room(server
         node/identity.c
         node/identity_make.c
         node/identity_remove.c
+        node/inspector.c
         node/issue.c
         node/machine.c
         node/names.c
@@ -80,7 +81,6 @@ add_room(server
         repair/comparer.c
         repair/damage.c
         repair/heir_restore.c
-        repair/inspector.c
         repair/objections.c
         repair/position.c
         repair/rebuild.c

@@ -194,6 +194,10 @@ static struct status install(struct store *store, const char *path, uint64_t ind
         return fail(STATUS_NO_MEMORY, "install an image");
     }
     status = move_in(&exchange, path);
+    if (!failed(status) && store->head.applied_index < index_min) {
+        /* LMDB then keeps the old file's number of transactions, which may lead to an empty meta page. */
+        status = fail(STATUS_IO, "another process has the store open");
+    }
     if (failed(status)) {
         status = put_back(&exchange, status);
     } else {

@@ -56,6 +56,13 @@ struct status reader_end(struct txn *txn, struct store *store, bool found, const
     return txn->status;
 }
 
+void store_forget_dead_readers(struct store *store)
+{
+    if (store != NULL && store->env != NULL) {
+        (void)mdb_reader_check(store->env, NULL);
+    }
+}
+
 void flushed_begin(struct txn *txn, struct store *store, struct arena *arena, struct head *head)
 {
     struct slice stored;

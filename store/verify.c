@@ -23,7 +23,8 @@
 #include "base/fault.h"
 
 /* How long a child may take: beyond what a slow disk needs to read the file, so that only one that
- * runs in circles in damaged pages is ended. */
+ * runs in circles in damaged pages is ended. Behind the start it stands back for all others, and
+ * only its processor time counts. */
 #define VERIFY_MS_MIN 60000U
 #define VERIFY_BYTES_PER_MS 4096U
 
@@ -69,8 +70,12 @@ static void tell_glanced(void *context)
 }
 
 /* Crashes are expected of it: they are the kernel's word to the parent, and nobody else's. */
-_Noreturn static void be_child(const struct store_options *options, bool glance, int fd)
+_Noreturn static void be_child(const struct store_options *options, bool glance, int fd,
+                               uint64_t limit_ms)
 {
+    const struct rlimit processor = {.rlim_cur = limit_ms / 1000, .rlim_max = limit_ms / 1000 + 1};
+    (void)setrlimit(RLIMIT_CPU, &processor);
+    (void)signal(SIGXCPU, SIG_DFL);
     for (size_t i = 0; i < sizeof crashes / sizeof crashes[0]; i++) {
         (void)signal(crashes[i], SIG_DFL);
     }
@@ -117,7 +122,7 @@ static struct status judge(pid_t child, bool late)
         return fail(STATUS_CORRUPT, "its pages are damaged: reading them ends with signal %d",
                     WTERMSIG(how));
     }
-    if (WIFSIGNALED(how) && !late) {
+    if (WIFSIGNALED(how) && WTERMSIG(how) != SIGXCPU && !late) {
         /* Somebody else's doing, the kernel's when memory is short: it tells nothing of the data. */
         return fail(STATUS_NO_MEMORY, "the process that read it was ended by signal %d",
                     WTERMSIG(how));
@@ -166,10 +171,11 @@ static struct status begin(const struct store_options *options, bool glance,
     if (pipe2(ends, O_CLOEXEC) != 0) {
         return fail_errno(errno, "verify %s", path);
     }
+    uint64_t limit_ms = VERIFY_MS_MIN + (uint64_t)file.st_size / VERIFY_BYTES_PER_MS;
     pid_t child = fork();
     if (child == 0) {
         (void)close(ends[0]);
-        be_child(options, glance, ends[1]);
+        be_child(options, glance, ends[1], limit_ms);
     }
     (void)close(ends[1]);
     if (child < 0) {
@@ -179,7 +185,7 @@ static struct status begin(const struct store_options *options, bool glance,
     *out = (struct store_verification){
         .child = child,
         .fd = ends[0],
-        .limit_ms = VERIFY_MS_MIN + (uint64_t)file.st_size / VERIFY_BYTES_PER_MS,
+        .limit_ms = limit_ms,
     };
     return OK;
 }

@@ -125,7 +125,7 @@ static void on_tick(uv_timer_t *timer)
         rebuild_on_tick(daemon->rebuild, now_ms);
         comparer_on_tick(daemon->comparer, now_ms);
         scrubber_step(&life->scrubber, daemon, now_ms);
-        inspector_step(&life->inspector, daemon, now_ms);
+        inspector_step(&life->inspector, daemon);
         look_for_damage(daemon);
     } else if (daemon->phase == DAEMON_SUSPENDED) {
         life_suspended_tick(life, now_ms);
@@ -441,6 +441,7 @@ int life_run(const struct config *config, struct life_next *next)
     daemon->succession = &life->succession;
     daemon->sessions = &life->sessions;
     daemon->reads = &life->reads;
+    daemon->inspector = &life->inspector;
     daemon->loop = &loop;
     daemon->config = *config;
     daemon->suspension = &next->suspension;

@@ -133,7 +133,7 @@ static struct status open_node(struct daemon *daemon)
         status = daemon_open_tls(daemon);
     }
     if (!failed(status)) {
-        status = rebuild_look(daemon, &life_of(daemon)->inspector);
+        status = rebuild_look(daemon);
     }
     if (!failed(status)) {
         status = open_store(daemon, false);

@@ -36,6 +36,7 @@ struct key_worker;
 struct leaver;
 struct membership;
 struct neighbours;
+struct inspector;
 struct reads;
 struct rebuild;
 struct recoverer;
@@ -109,7 +110,8 @@ struct daemon {
     struct succession *succession; /* Ordered for when everything is closed. */
     struct sessions *sessions;     /* Of the web page. Never NULL. */
     struct reads *reads;           /* That callers wait for. Never NULL. */
-    uint32_t contacts_written;     /* What damage_save_contacts() remembers. */
+    struct inspector *inspector;
+    uint32_t contacts_written; /* What damage_save_contacts() remembers. */
     struct disk_watch disk;
     struct address_book addresses; /* Newer than the state's. */
 

@@ -13,6 +13,7 @@
 #include "base/codec.h"
 #include "base/log.h"
 #include "daemon.h"
+#include "inspector.h"
 
 #define MANIFEST_VERSION 1
 #define APPLY_BATCH 64 /* Outcomes translated at once. */
@@ -121,6 +122,7 @@ static struct status machine_image_install(void *context, const char *path, stru
                       (unsigned long long)manifest.version, MANIFEST_VERSION);
     }
     if (!failed(status)) {
+        inspector_yield(daemon->inspector, daemon->store);
         status = store_image_install(daemon->store, path, manifest.index);
     }
     arena_release(&arena);

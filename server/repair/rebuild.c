@@ -22,9 +22,9 @@
 #include "base/fault.h"
 #include "base/log.h"
 #include "damage.h"
-#include "inspector.h"
 #include "node/ask.h"
 #include "node/daemon.h"
+#include "node/inspector.h"
 #include "node/names.h"
 
 #define ASK_EVERY_MS 500U       /* While the cluster is at it. */
@@ -389,7 +389,7 @@ void rebuild_mark(struct daemon *daemon, struct status reason, uint64_t index)
     fault_step(FAULT_REBUILD_MARKED);
 }
 
-static struct status look_at_files(struct daemon *daemon, struct inspector *inspector)
+static struct status look_at_files(struct daemon *daemon)
 {
     const char *path = daemon->identity.path;
     char store[IDENTITY_PATH_SIZE + 16];
@@ -398,7 +398,7 @@ static struct status look_at_files(struct daemon *daemon, struct inspector *insp
         .directory = store,
         .map_size_max = daemon->config.store_size_max_mib * MIB,
     };
-    struct status status = inspector_begin(inspector, path, &options);
+    struct status status = inspector_begin(daemon->inspector, path, &options);
     bool filling = daemon->damage->state == DAMAGE_FILLING;
     if (status.code == STATUS_NOT_FOUND) {
         status = OK; /* A life begins, or the log makes up for it; consensus says if it cannot. */
@@ -413,7 +413,7 @@ static struct status look_at_files(struct daemon *daemon, struct inspector *insp
     return status;
 }
 
-struct status rebuild_look(struct daemon *daemon, struct inspector *inspector)
+struct status rebuild_look(struct daemon *daemon)
 {
     struct damage *damage = daemon->damage;
     struct identity *identity = &daemon->identity;
@@ -430,7 +430,7 @@ struct status rebuild_look(struct daemon *daemon, struct inspector *inspector)
     } else if (damage->state != DAMAGE_NONE) {
         return fail(STATUS_CORRUPT, "%s", damage->reason);
     }
-    return failed(status) ? status : look_at_files(daemon, inspector);
+    return failed(status) ? status : look_at_files(daemon);
 }
 
 /* ---- The operator's word ---- */

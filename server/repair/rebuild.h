@@ -14,7 +14,6 @@
 #include "base/status.h"
 
 struct daemon;
-struct inspector;
 struct rebuild;
 
 MUST_USE struct status rebuild_create(struct daemon *daemon, struct rebuild **out);
@@ -37,6 +36,6 @@ void rebuild_mark(struct daemon *daemon, struct status reason, uint64_t index);
 
 /* Before the store is opened: read the mark, and look at log and store. STATUS_CORRUPT says what is
  * damaged. The inspector may go on reading the store behind the start. */
-MUST_USE struct status rebuild_look(struct daemon *daemon, struct inspector *inspector);
+MUST_USE struct status rebuild_look(struct daemon *daemon);
 
 #endif

@@ -150,6 +150,9 @@ MUST_USE struct status store_verify_end(struct store_verification *verification,
 /* Let it go; does nothing when none is under way. */
 void store_verify_cancel(struct store_verification *verification);
 
+/* After a verification: a child that was killed would keep freed pages from being used for ever. NULL is ignored. */
+void store_forget_dead_readers(struct store *store);
+
 /* Reading an open store bit by bit, for ever round: any thread, while others apply. */
 struct store_scrub {
     unsigned table;

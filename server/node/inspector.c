@@ -14,9 +14,12 @@
 
 #include "base/clock.h"
 #include "base/log.h"
-#include "node/daemon.h"
+#include "daemon.h"
 
-#define READ_FIRST_MAX ((off_t)1 << 30U) /* Bytes of a data file that is read before the start. */
+#define READ_FIRST_MAX                                                                             \
+    ((uint64_t)1 << 30U) /* Bytes of a data file that is read before the start. */
+#define GROWTH_SHARE                                                                               \
+    4U /* The file may grow by a quarter of its size, or of the room that it has left. */
 
 static void log_read(const struct inspector *inspector, const struct store_report *report)
 {
@@ -25,12 +28,10 @@ static void log_read(const struct inspector *inspector, const struct store_repor
               log_u64("ms", clock_monotonic_ms() - inspector->begun_ms));
 }
 
-static bool is_large(const struct store_options *options)
+static uint64_t data_size(const struct inspector *inspector)
 {
-    char path[IDENTITY_PATH_SIZE + 32];
     struct stat file;
-    (void)snprintf(path, sizeof path, "%s/data.mdb", options->directory);
-    return stat(path, &file) == 0 && file.st_size > READ_FIRST_MAX;
+    return stat(inspector->data, &file) == 0 ? (uint64_t)file.st_size : 0;
 }
 
 /* False if it was there, or cannot be made: then the store is read first. */
@@ -46,7 +47,11 @@ struct status inspector_begin(struct inspector *inspector, const char *path,
     struct store_report report;
     inspector->begun_ms = clock_monotonic_ms();
     (void)snprintf(inspector->mark, sizeof inspector->mark, "%s/unread", path);
-    if (is_large(options) && set_mark(inspector->mark)) {
+    (void)snprintf(inspector->data, sizeof inspector->data, "%s/data.mdb", options->directory);
+    uint64_t size = data_size(inspector);
+    if (size > READ_FIRST_MAX && set_mark(inspector->mark)) {
+        uint64_t room = options->map_size_max > size ? options->map_size_max - size : 0;
+        inspector->size_max = size + (room < size ? room : size) / GROWTH_SHARE;
         return store_verify_begin(options, &inspector->verification);
     }
     struct status status = store_verify(options, &report);
@@ -57,21 +62,31 @@ struct status inspector_begin(struct inspector *inspector, const char *path,
     return status;
 }
 
-static bool has_ended(const struct inspector *inspector, uint64_t now_ms)
+void inspector_yield(struct inspector *inspector, struct store *store)
 {
-    struct pollfd result = {.fd = inspector->verification.fd, .events = POLLIN};
-    return poll(&result, 1, 0) != 0 ||
-           now_ms > inspector->begun_ms + inspector->verification.limit_ms;
+    if (inspector->verification.child != 0) {
+        store_verify_cancel(&inspector->verification);
+        store_forget_dead_readers(store);
+        log_event(LOG_LEVEL_NOTICE, "the store was not read to its end",
+                  log_text("reason", "it has changed too much since the start"));
+    }
 }
 
-void inspector_step(struct inspector *inspector, struct daemon *daemon, uint64_t now_ms)
+void inspector_step(struct inspector *inspector, struct daemon *daemon)
 {
+    struct pollfd result = {.fd = inspector->verification.fd, .events = POLLIN};
     struct store_report report;
-    if (inspector->verification.child == 0 || !has_ended(inspector, now_ms)) {
+    if (inspector->verification.child == 0) {
         return;
     }
-    inspector->verification.limit_ms = 0; /* It has spoken, or is late. */
+    if (poll(&result, 1, 0) <= 0) {
+        if (data_size(inspector) > inspector->size_max) {
+            inspector_yield(inspector, daemon->store);
+        }
+        return;
+    }
     struct status status = store_verify_end(&inspector->verification, &report);
+    store_forget_dead_readers(daemon->store);
     if (status.code == STATUS_CORRUPT) {
         daemon_fail(daemon, status);
     } else if (failed(status)) { /* It tells nothing of the data: the next start reads it first. */

@@ -5,6 +5,9 @@
  * small tables were read, and the rest is read behind the start; every row that is used meanwhile is verified
  * as it always is. What is found then is damage found while running.
  *
+ * While the reading lasts LMDB uses no freed page again, and no image can be installed. So it is given up when
+ * the file has grown too much, or an image has come. The scrubber still reads every row.
+ *
  * A damaged page can crash who reads it through LMDB. So a file stands in the lineage's folder as long as the
  * store was not read to its end: a start that finds it reads all of it first, however large it is.
  *
@@ -13,7 +16,7 @@
 #ifndef SERVER_INSPECTOR_H
 #define SERVER_INSPECTOR_H
 
-#include "node/identity.h"
+#include "identity.h"
 #include "store/store.h"
 
 struct daemon;
@@ -22,6 +25,8 @@ struct daemon;
 struct inspector {
     struct store_verification verification;
     uint64_t begun_ms; /* Monotonic. */
+    uint64_t size_max; /* Of the data file, while it is read. */
+    char data[IDENTITY_PATH_SIZE + 32];
     char mark[IDENTITY_PATH_SIZE + 16];
 };
 
@@ -31,7 +36,10 @@ MUST_USE struct status inspector_begin(struct inspector *inspector, const char *
                                        const struct store_options *options);
 
 /* See whether the reading has ended, and what it found. */
-void inspector_step(struct inspector *inspector, struct daemon *daemon, uint64_t now_ms);
+void inspector_step(struct inspector *inspector, struct daemon *daemon);
+
+/* End the reading, for the open store's sake. The next start reads all of it first. */
+void inspector_yield(struct inspector *inspector, struct store *store);
 
 /* The node stops in order: whatever is still to be read is read at the next start. */
 void inspector_stop(struct inspector *inspector);
