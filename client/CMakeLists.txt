@@ -18,6 +18,7 @@ add_room(client
         protocol/record_class.c
         protocol/record_derived.c
         protocol/record_fold.c
+        protocol/record_form.c
         protocol/record_key.c
         protocol/record_outcome.c
         protocol/record_verdict.c
@@ -38,10 +39,12 @@ add_room(client
         connection/transport.c
         inputs/access.c
         inputs/access_line.c
+        inputs/access_w3c.c
         inputs/cef.c
         inputs/cef_line.c
         inputs/encoded_words.c
         inputs/input.c
+        inputs/line_log.c
         inputs/line_reader.c
         inputs/log_checkpoint.c
         inputs/log_files.c
@@ -69,6 +72,7 @@ add_room(client
         inputs/number_map.c
         inputs/observables.c
         inputs/pasted.c
+        inputs/scanner.c
         inputs/syslog.c
         inputs/text_scan.c
         inputs/time_zone.c
@@ -123,6 +127,7 @@ add_program(muster
         muster/cmd_settings.c
         muster/cmd_snapshot.c
         muster/cmd_status.c
+        muster/cmd_story.c
         muster/doctor_cluster.c
         muster/doctor_outside.c
         muster/muster_main.c

@@ -18,11 +18,17 @@
 /* Bytes; the cloud counts UTF-16 units and allows 5000, so bytes are on the safe side. */
 #define DESCRIPTION_SIZE_MAX 4000
 
-#define SENSOR "process.email-service" /* The vocabulary has no word for a mail gateway. */
-#define SOURCE "Email Security Appliance"
-#define ORIGIN "ESA"
-#define WEB_SENSOR "network.proxy"
-#define WEB_SOURCE "Web Security Appliance"
+/* How each kind of record appears in the cloud. */
+static const struct reporter {
+    const char *noun; /* Of a record without a MID. */
+    const char *source;
+    const char *sensor;
+    const char *origin; /* Of its relations. */
+} reporters[] = {
+    /* The vocabulary has no word for a mail gateway. */
+    [RECORD_MESSAGE] = {"Connection", "Email Security Appliance", "process.email-service", "ESA"},
+    [RECORD_WEB] = {"Web request", "Web Security Appliance", "network.proxy", "WSA"},
+};
 
 /* Who may read it: the organisation itself. Without a word the cloud takes green, for all who share
  * with it; these are people's addresses and subjects. */
@@ -154,20 +160,27 @@ static void put_observable(struct json_writer *json, struct observable observabl
 }
 
 /* Read it as "source <relation> related". Nothing if one side was not seen. */
-static void put_relation(struct json_writer *json, struct observable source, const char *relation,
-                         struct observable related)
+static void put_relation_of(struct json_writer *json, enum record_kind kind,
+                            struct observable source, const char *relation,
+                            struct observable related)
 {
     if (source.value.size == 0 || related.value.size == 0) {
         return;
     }
     json_open(json, '{');
-    json_member(json, "origin", slice_of(ORIGIN));
+    json_member(json, "origin", slice_of(reporters[kind].origin));
     json_member(json, "relation", slice_of(relation));
     json_key(json, "source");
     put_observable(json, source);
     json_key(json, "related");
     put_observable(json, related);
     json_close(json, '}');
+}
+
+static void put_relation(struct json_writer *json, struct observable source, const char *relation,
+                         struct observable related)
+{
+    put_relation_of(json, RECORD_MESSAGE, source, relation, related);
 }
 
 static void put_times(struct json_writer *json, uint64_t start_ms, uint64_t end_ms)
@@ -238,7 +251,7 @@ static void put_attachment_relations(struct json_writer *json, const struct mail
         struct observable digest = {"sha256", items[i].sha256};
         put_relation(json, name, "Attached_To", mail->mid);
         put_relation(json, digest, "Attached_To", mail->mid); /* INFERRED */
-        put_relation(json, name, "File_Name_Of", digest);
+        put_relation_of(json, record_form_of(mail->record)->kind, name, "File_Name_Of", digest);
     }
 }
 
@@ -269,6 +282,7 @@ static void put_relations(struct json_writer *json, const struct mail *mail)
     json_key(json, "relations");
     json_open(json, '[');
     if (mail->is_web) {
+        put_attachment_relations(json, mail);
         json_close(json, ']');
         return;
     }
@@ -347,6 +361,12 @@ static void describe(struct buffer *out, const char *label, struct slice text)
     }
 }
 
+/* A supplement may reach the cloud after its message was delivered: it must not call that pending. */
+static struct slice state_of(const struct message_record *record)
+{
+    return record->supplement ? slice_of("scanned") : record->disposition;
+}
+
 static bool put_description(struct json_writer *json, const struct mail *mail)
 {
     const struct message_record *record = mail->record;
@@ -356,11 +376,15 @@ static bool put_description(struct json_writer *json, const struct mail *mail)
         return false;
     }
     describe(&text, "appliance", record->serial);
-    describe(&text, "disposition", record->disposition);
+    describe(&text, "disposition", state_of(record));
     describe(&text, "direction", record->direction);
     describe(&text, "policy", record->policy);
     describe(&text, "sender group", record->sender_group);
     describe(&text, "reputation", record->sbrs);
+    describe(&text, "method", record->request.method);
+    describe(&text, "result", record->request.result);
+    describe(&text, "identification profile", record->request.identity);
+    describe(&text, "site reputation", record->request.reputation);
     for (size_t i = 0; i < record->verdicts.count; i++) {
         describe(&text, "verdict", text_item(&record->verdicts, i));
     }
@@ -379,17 +403,15 @@ static bool put_message(struct json_writer *json, const char *external_id, uint6
     char number[24];
     char title[192];
     bool is_connection = record->mid == 0; /* Refused before there was a message to relate to. */
-    bool is_web = slice_equal(record->direction, slice_of(RECORD_DIRECTION_WEB));
+    enum record_kind kind = record_form_of(record)->kind;
     (void)snprintf(number, sizeof number, "%" PRIu64, is_connection ? record->icid : record->mid);
     (void)snprintf(title, sizeof title, "%s %s of %.*s: %.*s",
-                   is_web          ? "Web request"
-                   : is_connection ? "Connection"
-                                   : "Message",
-                   number, SLICE_ARG(record->serial), SLICE_ARG(record->disposition));
+                   is_connection ? reporters[kind].noun : "Message", number,
+                   SLICE_ARG(record->serial), SLICE_ARG(state_of(record)));
     struct mail mail = {record,
                         {"cisco_mid", is_connection ? (struct slice){0} : slice_of(number)},
                         omitted,
-                        is_web};
+                        kind == RECORD_WEB};
     const char *resolution = resolution_of(record->disposition);
 
     json_open(json, '{');
@@ -398,11 +420,11 @@ static bool put_message(struct json_writer *json, const char *external_id, uint6
     json_open(json, '[');
     json_put(json, slice_of(external_id));
     json_close(json, ']');
-    json_member(json, "source", slice_of(is_web ? WEB_SOURCE : SOURCE));
+    json_member(json, "source", slice_of(reporters[kind].source));
     json_member(json, "tlp", slice_of(TLP));
     json_member(json, "title", slice_of(title));
     bool described = put_description(json, &mail);
-    json_member(json, "sensor", slice_of(is_web ? WEB_SENSOR : SENSOR));
+    json_member(json, "sensor", slice_of(reporters[kind].sensor));
     json_member(json, "confidence", slice_of("High")); /* INFERRED: the appliance's own log. */
     json_key(json, "count");
     json_put_u64(json, 1);
@@ -440,7 +462,7 @@ struct status sighting_write(const struct sighting_key *key, uint64_t omitted, s
     struct arena arena = {0};
     struct message_record record;
 
-    if (key->kind != RECORD_MESSAGE) {
+    if (key->kind == 0 || key->kind >= sizeof reporters / sizeof reporters[0]) {
         return fail(STATUS_INVALID, "records of kind %" PRIu64 " have no form in the cloud",
                     key->kind);
     }

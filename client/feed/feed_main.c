@@ -60,10 +60,11 @@ struct feed {
     uint64_t progress_ms;
     uint64_t told_others;
     uint64_t told_cuts;
-    uint64_t waiting_ms;       /* Since when, for a file; 0: not. */
-    bool is_begun;             /* The first bytes were looked at. */
-    bool is_other_log;         /* They are none of the log that was said. */
-    enum log_kind kind;        /* What they are. */
+    uint64_t waiting_ms; /* Since when, for a file; 0: not. */
+    bool is_begun;       /* The first bytes were looked at. */
+    bool is_other_log;   /* They are none of the log that was said. */
+    enum log_kind kind;  /* What they are. */
+    bool is_utf16;
     struct utf16_reader utf16; /* For a file that an editor saved so. */
     struct buffer text;        /* A chunk of it as UTF-8; or a record as JSON. */
 };
@@ -91,7 +92,7 @@ static struct status submit(struct feed *feed)
 static struct status print(struct feed *feed, const struct message_record *record)
 {
     buffer_clear(&feed->text);
-    struct status status = json_view(&message_record_codec, record, false, &feed->text);
+    struct status status = json_view(record_form_of(record)->view, record, false, &feed->text);
     if (!failed(status) &&
         (fwrite(feed->text.data, feed->text.size, 1, stdout) != 1 || putchar('\n') == EOF)) {
         status = fail_errno(errno, "write to standard output");
@@ -193,15 +194,21 @@ static struct status judge(struct feed *feed, struct slice chunk)
     }
     if (input_format_of(feed->kind, &format)) {
         char advice[64];
-        snprintf(advice, sizeof(advice), "; read it with --format %s", input_format_name(format));
-        return format == feed->options.format ? OK : refuse_log(feed, advice);
+        (void)snprintf(advice, sizeof(advice), "; read it with --format %s",
+                       input_format_name(format));
+        bool is_part = format == INPUT_SCANNER && feed->options.format == INPUT_MAIL_LOGS;
+        return format == feed->options.format || is_part ? OK : refuse_log(feed, advice);
     }
     if (feed->kind == LOG_KIND_COMPRESSED) {
         return refuse_log(feed, "; unpack it and pipe it in, as in: xzcat FILE | muster-feed -");
     }
+    if (feed->kind == LOG_KIND_CR) {
+        return refuse_log(feed, "; pipe it in, as in: tr '\\r' '\\n' < FILE | muster-feed -");
+    }
     if (feed->kind != LOG_KIND_UTF16_LE && feed->kind != LOG_KIND_UTF16_BE) {
         return refuse_log(feed, ", which muster-feed does not read");
     }
+    feed->is_utf16 = true;
     feed->utf16.is_big = feed->kind == LOG_KIND_UTF16_BE;
     return feed->options.follow || feed->options.checkpoint_path != NULL
                ? refuse_log(feed, ", which can be read once, but not followed or resumed")
@@ -210,16 +217,20 @@ static struct status judge(struct feed *feed, struct slice chunk)
 
 static struct status take_chunk(struct feed *feed, struct slice chunk)
 {
-    struct status status = feed->is_begun ? OK : judge(feed, chunk);
-    if (!failed(status) && feed->kind >= LOG_KIND_UTF16_LE) {
-        struct buffer text = {0};
+    struct buffer text = {0};
+    bool is_first = !feed->is_begun;
+    struct status status = is_first ? judge(feed, chunk) : OK;
+    if (!failed(status) && feed->is_utf16) {
         status = utf16_read(&feed->utf16, chunk, &text)
-                     ? input_read(feed->input, buffer_slice(&text))
+                     ? OK
                      : fail(STATUS_NO_MEMORY, "read text in UTF-16");
-        buffer_release(&text);
-    } else if (!failed(status)) {
+        chunk = buffer_slice(&text);
+        status = is_first && !failed(status) ? judge(feed, chunk) : status;
+    }
+    if (!failed(status)) {
         status = input_read(feed->input, chunk);
     }
+    buffer_release(&text);
     feed->is_other_log = feed->is_other_log || status.code == STATUS_INVALID;
     return failed(status) ? status : after_chunk(feed);
 }
@@ -463,7 +474,7 @@ int main(int argc, char **argv)
         report(&feed, status);
     }
     if (failed(status)) {
-        fprintf(stderr, "muster-feed: %s\n", status.message);
+        (void)fprintf(stderr, "muster-feed: %s\n", status.message);
     }
     feed_link_close(&feed.link);
     feed_batch_release(&feed.batch);

@@ -12,10 +12,16 @@
 
 #include "base/clock.h"
 #include "feed_batch.h"
+#include "inputs/access_w3c.h"
+#include "inputs/encoded_words.h"
 #include "inputs/text_scan.h"
 #include "inputs/time_zone.h"
 
+/* A time without a year is put within half a year of this age: in the past, or at most a week ahead. */
+#define YEARLESS_AGE_MS (UINT64_C(176) * 86400000)
+
 #define EXIT_USAGE 2
+#define ENCODING_DEFAULT "windows-1252"
 
 enum option_key {
     OPTION_FORMAT = 0x100,
@@ -33,6 +39,8 @@ enum option_key {
     OPTION_DRY_RUN,
     OPTION_PRINT,
     OPTION_TIMEZONE,
+    OPTION_ENCODING,
+    OPTION_FIELDS,
     OPTION_SKIP_REFUSED,
     OPTION_SKIP_ALLOWED,
     OPTION_REMOVE,
@@ -47,8 +55,8 @@ const char *argp_program_version = "muster-feed " MUSTER_VERSION;
 
 static const struct argp_option options[] = {
     {"format", OPTION_FORMAT, "NAME", 0,
-     "Format of the log: mail_logs (the default), cef (consolidated event logs) or access "
-     "(access logs of web proxies)",
+     "Format of the log: mail_logs (the default), cef (consolidated event logs), access "
+     "(access logs of web proxies) or scanner (AMP and anti-virus logs)",
      0},
     {"follow", 'f', NULL, 0, "Go on when the end is reached, across rotations", 0},
     {"remove", OPTION_REMOVE, NULL, 0,
@@ -62,9 +70,13 @@ static const struct argp_option options[] = {
      "Of times that do not say theirs: Asia/Tokyo, +09:00 (what the log's header says, else this "
      "machine's)",
      0},
+    {"encoding", OPTION_ENCODING, "NAME", 0,
+     "Code page of lines that are not UTF-8: shift_jis, windows-1251 (" ENCODING_DEFAULT ")", 0},
+    {"fields", OPTION_FIELDS, "NAMES", 0,
+     "Fields of a W3C access log that has no #Fields line, separated by blanks", 0},
     {"flush-after", OPTION_FLUSH_AFTER, "SECONDS", 0,
      "Submit a message as incomplete after so long without a line of it (600)", 0},
-    {"year", OPTION_YEAR, "YEAR", 0, "Of times that show none (the current one)", 0},
+    {"year", OPTION_YEAR, "YEAR", 0, "Of times that show none (the last one that had that day)", 0},
     {"batch", OPTION_BATCH, "N", 0, "Records in one request, up to 1000 (500)", 0},
     {"give-up-after", OPTION_GIVE_UP_AFTER, "SECONDS", 0,
      "Of tries without success; 0: never (60, never with --follow)", 0},
@@ -154,6 +166,25 @@ static void set_timezone(struct argp_state *state, const char *text, struct feed
     out->mail_logs.has_zone = true;
 }
 
+static void set_encoding(struct argp_state *state, const char *text, struct feed_options *out)
+{
+    out->mail_logs.charset = text_charset(text, strlen(text));
+    out->mail_logs.charset_is_guess = false;
+    if (out->mail_logs.charset == NULL) {
+        argp_error(state,
+                   "--encoding must be a name such as utf-8, windows-1250, iso-8859-2, shift_jis "
+                   "or gbk, not '%s'",
+                   text);
+    }
+}
+
+static void set_fields(struct argp_state *state, const char *text, struct feed_options *out)
+{
+    if (!access_w3c_columns(slice_of(text), out->mail_logs.columns)) {
+        argp_error(state, "--fields must include cs-url, and either timestamp or date and time");
+    }
+}
+
 static error_t parse_syslog(int key, const char *text, struct argp_state *state,
                             struct feed_options *out)
 {
@@ -208,7 +239,7 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
     switch (key) {
     case OPTION_FORMAT:
         if (!input_format_parse(text, &out->format)) {
-            argp_error(state, "--format must be mail_logs, cef or access, not '%s'", text);
+            argp_error(state, "--format must be mail_logs, cef, access or scanner, not '%s'", text);
         }
         return 0;
     case 'f': out->follow = true; return 0;
@@ -220,6 +251,8 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
     case OPTION_PRINT: out->print = true; return 0;
     case OPTION_SERIAL: add_serial(state, text, out); return 0;
     case OPTION_TIMEZONE: set_timezone(state, text, out); return 0;
+    case OPTION_ENCODING: set_encoding(state, text, out); return 0;
+    case OPTION_FIELDS: set_fields(state, text, out); return 0;
     case OPTION_SKIP_ALLOWED: out->mail_logs.skip_allowed = true; return 0;
     case OPTION_SKIP_REFUSED: out->mail_logs.skip_refused = true; return 0;
     case OPTION_FLUSH_AFTER:
@@ -261,8 +294,10 @@ void feed_options_parse(int argc, char **argv, struct feed_options *out)
     *out = (struct feed_options){.batch = FEED_BATCH_DEFAULT,
                                  .syslog.spool_size_max = (uint64_t)FEED_SPOOL_DEFAULT_MB << 20U};
     out->mail_logs.year = current_year();
-    out->mail_logs.now_ms = clock_now_ms();
+    out->mail_logs.now_ms = clock_now_ms() - YEARLESS_AGE_MS;
     out->mail_logs.serials = out->serials;
+    out->mail_logs.charset = text_charset(ENCODING_DEFAULT, strlen(ENCODING_DEFAULT));
+    out->mail_logs.charset_is_guess = true;
     argp_err_exit_status = EXIT_USAGE;
     error_t error = argp_parse(&argp, argc, argv, 0, NULL, out);
     if (error != 0) {

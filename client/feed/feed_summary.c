@@ -36,6 +36,7 @@ static size_t rows_of(const struct feed_summary *summary, struct row rows[ROWS_M
         {"lines_unknown", "  of unknown shape", log->lines_unknown, true},
         {"lines_cut", "  too long, cut", log->lines_cut, true},
         {"lines_repaired", "  with bytes that are no text", log->lines_repaired, true},
+        {"lines_recoded", "  in a code page (--encoding)", log->lines_recoded, true},
         {"lines_no_serial", "  before any serial number", log->lines_no_serial, true},
         {"records", "Records", log->records, false},
         {"complete", "  complete", log->complete, false},
@@ -65,21 +66,23 @@ void feed_summary_table(const struct feed_summary *summary, FILE *out)
     size_t count = rows_of(summary, rows);
     for (size_t i = 0; i < count; i++) {
         if (rows[i].value > 0 || !rows[i].is_trouble) {
-            fprintf(out, "%-34s %12llu\n", rows[i].title, (unsigned long long)rows[i].value);
+            (void)fprintf(out, "%-34s %12llu\n", rows[i].title, (unsigned long long)rows[i].value);
         }
     }
     if (summary->zone != NULL) {
-        fprintf(out, "Times do not say their zone: guessed %s (--timezone).\n", summary->zone);
+        (void)fprintf(out, "Times do not say their zone: guessed %s (--timezone).\n",
+                      summary->zone);
     }
     if (summary->log->lines_no_serial > 0 && summary->log->records == 0) {
-        fprintf(out, "The log names no serial number: give --serial.\n");
+        (void)fprintf(out, "The log names no serial number: give --serial.\n");
     }
     for (size_t i = 0; i < samples->count; i++) {
-        fprintf(out, "%s%8llu  %s\n", i == 0 ? "Not understood, masked, and how often:\n" : "",
-                (unsigned long long)samples->items[i].count, samples->items[i].text);
+        (void)fprintf(out, "%s%8llu  %s\n",
+                      i == 0 ? "Not understood, masked, and how often:\n" : "",
+                      (unsigned long long)samples->items[i].count, samples->items[i].text);
     }
     if (samples->others > 0) {
-        fprintf(out, "%8llu  lines of other shapes\n", (unsigned long long)samples->others);
+        (void)fprintf(out, "%8llu  lines of other shapes\n", (unsigned long long)samples->others);
     }
 }
 
@@ -106,7 +109,7 @@ void feed_summary_json(const struct feed_summary *summary, FILE *out)
     (void)json_object_set_new(object, "ok", json_boolean(!failed(summary->outcome)));
     (void)json_object_set_new(object, "error", json_string(summary->outcome.message));
     if (json_dumpf(object, out, JSON_INDENT(2)) == 0) {
-        fprintf(out, "\n");
+        (void)fprintf(out, "\n");
     }
     json_decref(object);
 }
@@ -117,18 +120,19 @@ void feed_progress(const struct feed_summary *summary, uint64_t remaining_bytes)
     if (!isatty(STDERR_FILENO)) {
         return;
     }
-    fprintf(stderr, "\r%llu lines, %llu records, %llu accepted, %.1f MB to go \033[K",
-            (unsigned long long)summary->log->lines, (unsigned long long)summary->log->records,
-            (unsigned long long)(link != NULL ? link->accepted + link->duplicates : 0),
-            (double)remaining_bytes / 1e6);
+    (void)fprintf(stderr, "\r%llu lines, %llu records, %llu accepted, %.1f MB to go \033[K",
+                  (unsigned long long)summary->log->lines,
+                  (unsigned long long)summary->log->records,
+                  (unsigned long long)(link != NULL ? link->accepted + link->duplicates : 0),
+                  (double)remaining_bytes / 1e6);
     if (link != NULL && failed(link->last_problem) && link->retries > 0) {
-        fprintf(stderr, "(%s)", status_name(link->last_problem.code));
+        (void)fprintf(stderr, "(%s)", status_name(link->last_problem.code));
     }
 }
 
 void feed_progress_end(void)
 {
     if (isatty(STDERR_FILENO)) {
-        fprintf(stderr, "\r\033[K");
+        (void)fprintf(stderr, "\r\033[K");
     }
 }

@@ -5,66 +5,44 @@
  */
 #include "access.h"
 
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "access_line.h"
-#include "base/alloc.h"
-#include "line_reader.h"
+#include "access_w3c.h"
 #include "observables.h"
+#include "text_scan.h"
 
+#define TUNNEL "tunnel://"
+#define VERDICT_LABEL_SIZE_MAX 16
+
+/* Room for one record. */
 struct access {
-    struct line_reader reader;
-    struct mail_logs_options options;
-    struct mail_appliances appliances;
-    mail_record_fn on_record;
-    void *record_context;
-    struct mail_logs_counts counts;
-
-    /* Room for one record. */
     struct message_record record;
     struct record_observable observables[RECORD_OBSERVABLES_MAX];
     struct message_attachment file;
     struct slice verdicts[3];
     char verdict_texts[3][MESSAGE_TEXT_SIZE_MAX + 1];
-    char client[RECORD_KEY_SIZE_MAX + 1];
     char digest[RECORD_KEY_SIZE_MAX + 1];
-    struct buffer title;
     struct arena arena;
 };
 
 /* ---------------------------------------------------------------------------------------- records */
 
-/* FNV-1a, 64 bits, of which numbers have 53: the same line is the same request. */
-static uint64_t number_of(struct slice text)
-{
-    const unsigned char *bytes = text.data;
-    uint64_t hash = UINT64_C(14695981039346656037);
-    for (size_t i = 0; i < text.size; i++) {
-        hash = (hash ^ bytes[i]) * UINT64_C(1099511628211);
-    }
-    return (hash ^ hash >> 53U) & RECORD_NUMBER_MAX;
-}
-
-static bool was_blocked(const struct access_line *line)
-{
-    return line->decision.size >= 5 && memcmp(line->decision.data, "BLOCK", 5) == 0;
-}
-
 static enum message_disposition disposition_of(const struct access_line *line)
 {
-    bool is_denied = line->result.size > 11 && memcmp(line->result.data, "TCP_DENIED/", 11) == 0;
-    return was_blocked(line) ? MESSAGE_DROPPED : is_denied ? MESSAGE_REJECTED : MESSAGE_DELIVERED;
+    if (scan_begins(line->decision, "BLOCK") || scan_begins(line->decision, "DROP")) {
+        return MESSAGE_DROPPED;
+    }
+    return scan_begins(line->result, "TCP_DENIED") ? MESSAGE_REJECTED : MESSAGE_DELIVERED;
 }
 
-static void add_verdict(struct access *access, const char *what, struct slice text)
+static void add_verdict(struct access *access, const char *label, struct slice text)
 {
     size_t index = access->record.verdicts.count;
     if (text.size > 0) {
-        (void)snprintf(access->verdict_texts[index], sizeof(access->verdict_texts[index]), "%s%.*s",
-                       what, SLICE_ARG(slice_cut(text, MESSAGE_TEXT_SIZE_MAX - 16)));
-        access->verdicts[index] = slice_of(access->verdict_texts[index]);
+        char *room = access->verdict_texts[index];
+        text = slice_cut(text, MESSAGE_TEXT_SIZE_MAX - VERDICT_LABEL_SIZE_MAX);
+        char *end = mempcpy(stpcpy(room, label), text.data, text.size);
+        access->verdicts[index] = (struct slice){.data = room, .size = (size_t)(end - room)};
         access->record.verdicts = (struct codec_list){access->verdicts, index + 1};
     }
 }
@@ -79,190 +57,172 @@ static void add_file(struct access *access, const struct access_line *line)
     }
 }
 
-/* False if memory ran out. The address of a tunnel, or without a scheme, is a host only. */
+/* Of a tunnel, or of a URL that is too long or has no scheme, the host is all that can be looked up. */
+static void add_host(struct observables *list, struct slice url)
+{
+    char room[sizeof(TUNNEL) + RECORD_KEY_SIZE_MAX];
+    struct slice rest = url;
+    struct slice scheme;
+    bool has_scheme = scan_until(&rest, "://", &scheme) && !scan_contains(scheme, "/");
+    rest = slice_cut(has_scheme ? rest : url, RECORD_KEY_SIZE_MAX);
+    char *end = mempcpy(stpcpy(room, TUNNEL), rest.data, rest.size);
+    struct slice host = record_url_host((struct slice){.data = room, .size = (size_t)(end - room)});
+    if (!observables_add(list, RECORD_KEY_DOMAIN, host)) {
+        observables_add(list, RECORD_KEY_IP, host);
+    }
+}
+
+/* False if memory ran out. */
 static bool add_observables(struct access *access, const struct access_line *line)
 {
     struct observables list = {.items = access->observables, .arena = &access->arena};
-    struct buffer url = {0};
-    bool has_scheme = memmem(line->url.data, line->url.size, "://", 3) != NULL;
-    bool is_tunnel = line->url.size > 9 && memcmp(line->url.data, "tunnel://", 9) == 0;
-    bool added = buffer_print(&url, "%s%.*s", has_scheme ? "" : "tunnel://", SLICE_ARG(line->url));
     observables_add(&list, RECORD_KEY_IP, line->client);
-    if (added && has_scheme && !is_tunnel) {
-        observables_add_url(&list, buffer_slice(&url));
-    } else if (added) {
-        observables_add(&list, RECORD_KEY_DOMAIN, record_url_host(buffer_slice(&url)));
-        observables_add(&list, RECORD_KEY_IP, record_url_host(buffer_slice(&url)));
+    access->record.sender_ip = list.count > 0 ? list.items[0].value : (struct slice){0};
+    if (scan_begins(line->url, TUNNEL) || !observables_add_url(&list, line->url)) {
+        add_host(&list, line->url);
     }
     observables_add(&list, RECORD_KEY_SHA256, line->sha256);
-    buffer_release(&url);
     access->record.observables = (struct codec_list){access->observables, list.count};
     access->record.cut = access->record.cut || list.cut;
-    return added && !list.no_memory;
+    return !list.no_memory;
 }
 
-static bool build(struct access *access, const struct access_line *line)
+static struct web_request request_of(const struct access_line *line)
 {
-    struct slice client = {0};
-    buffer_clear(&access->title);
-    bool built =
-        buffer_print(&access->title, "%.*s %.*s", SLICE_ARG(line->method), SLICE_ARG(line->url));
-    (void)record_key_normalise(RECORD_KEY_IP, line->client, access->client, &client);
+    bool has_score = !scan_is(line->reputation, "ns");
+    return (struct web_request){
+        .user = slice_cut(line->user, MESSAGE_TEXT_SIZE_MAX),
+        .method = slice_cut(line->method, MESSAGE_TEXT_SIZE_MAX),
+        .url = slice_cut(line->url, RECORD_KEY_SIZE_MAX),
+        .result = slice_cut(line->result, MESSAGE_TEXT_SIZE_MAX),
+        .status = line->status,
+        .action = slice_cut(line->decision, MESSAGE_TEXT_SIZE_MAX),
+        .identity = slice_cut(line->identity, MESSAGE_TEXT_SIZE_MAX),
+        .category = slice_cut(line->category, MESSAGE_TEXT_SIZE_MAX),
+        .reputation = slice_cut(line->reputation, has_score ? RECORD_WORD_SIZE_MAX : 0),
+        .threat = slice_cut(line->threat, MESSAGE_TEXT_SIZE_MAX),
+    };
+}
+
+static struct status on_request(struct line_log *log, struct access *access,
+                                const struct access_line *line)
+{
+    enum message_disposition disposition = disposition_of(line);
+    if ((log->options.skip_refused && disposition == MESSAGE_REJECTED) ||
+        (log->options.skip_allowed && disposition != MESSAGE_DROPPED && line->threat.size == 0)) {
+        return OK;
+    }
+    arena_release(&access->arena);
     access->record = (struct message_record){
         .revision = line->at_ms,
         .start_ms = line->at_ms,
         .last_ms = line->at_ms,
         .complete = true,
-        .started = true,
-        .finished = true,
-        .icid = number_of(line->text),
-        .disposition = slice_of(message_disposition_name(disposition_of(line))),
-        .response = slice_cut(line->result, MESSAGE_TEXT_SIZE_MAX),
+        .icid = scan_hash(line->text) & RECORD_NUMBER_MAX, /* The same line is the same request. */
+        .disposition = slice_of(message_disposition_name(disposition)),
         .direction = slice_of(RECORD_DIRECTION_WEB),
-        .subject = slice_cut(buffer_slice(&access->title), MESSAGE_SUBJECT_SIZE_MAX),
-        .from = slice_cut(line->user, MESSAGE_SUBJECT_SIZE_MAX),
         .size = line->size,
-        .sender_ip = client,
-        .sbrs = slice_cut(line->reputation, RECORD_WORD_SIZE_MAX),
         .policy = slice_cut(line->policy, MESSAGE_TEXT_SIZE_MAX),
-        .sender_group = slice_cut(line->identity, MESSAGE_TEXT_SIZE_MAX),
-        .cut = access->title.size > MESSAGE_SUBJECT_SIZE_MAX,
+        .cut = line->url.size > RECORD_KEY_SIZE_MAX,
+        .request = request_of(line),
     };
     add_verdict(access, "decision ", line->decision);
     add_verdict(access, "category ", line->category);
-    add_verdict(access, "AMP: ", line->threat);
+    add_verdict(access, "AMP: MALICIOUS ", line->threat);
     add_file(access, line);
-    return built && add_observables(access, line);
+    if (!add_observables(access, line)) {
+        return fail(STATUS_NO_MEMORY, "work out the record of a request");
+    }
+    return line_log_give(log, &access->record);
 }
 
 /* ------------------------------------------------------------------------------------------ lines */
 
-/* Lines about the log itself say whose it is. */
-static struct status on_other_line(struct access *access, struct slice line, uint64_t position)
+/* "accesslogs:", "Info:". An IPv6 address may end with a colon too, but has more than one. */
+static bool scan_label(struct slice *rest)
 {
-    struct mail_frame frame;
-    struct mail_appliance *appliance = NULL;
-    if (line.size == 0 || *(const char *)line.data == '#') {
-        return OK;
-    }
-    struct mail_event event = {.kind = MAIL_UNKNOWN};
-    if (mail_frame_parse(line, &frame)) {
-        event = mail_event_parse(frame.text);
-    }
-    if (event.kind != MAIL_VERSION) {
-        bool is_header = event.kind == MAIL_LOG_BEGIN || event.kind == MAIL_OFFSET;
-        access->counts.lines_bad += !is_header;
-        if (!is_header) {
-            mail_samples_add(&access->counts.samples, line);
-        }
-        return OK;
-    }
-    struct status status =
-        mail_appliances_find(&access->appliances, frame.host, position, &appliance);
-    return failed(status)
-               ? status
-               : mail_appliances_name(&access->appliances, event.text, position, &appliance);
+    struct slice at = *rest;
+    struct slice word;
+    struct slice name;
+    bool is_label = scan_word(&at, &word) && scan_until(&word, ":", &name) && word.size == 0;
+    *rest = is_label ? at : *rest;
+    return is_label;
 }
 
-static struct status on_request(struct access *access, const struct access_line *line,
-                                uint64_t position)
+/* Take off what syslog puts in front of a line; the host that it names. A date in a line's own first columns
+ * is no header: no label follows it. */
+static struct slice scan_header(struct slice *line)
 {
-    struct mail_appliance *appliance = NULL;
-    struct status status =
-        mail_appliances_find(&access->appliances, line->host, position, &appliance);
-    if (failed(status)) {
-        return status;
+    struct slice rest = *line;
+    struct slice host = {0};
+    struct mail_time time = {0};
+    uint64_t priority = 0;
+    if (scan_literal(&rest, "<") && scan_number(&rest, 191, &priority) &&
+        scan_literal(&rest, ">")) {
+        scan_blanks(&rest);
     }
-    if (appliance->context.serial[0] == '\0') {
-        access->counts.lines_no_serial++;
-        return OK;
+    bool has_time = mail_time_scan(&rest, &time);
+    bool is_header = scan_label(&rest);
+    if (has_time && !is_header && scan_word(&rest, &host)) {
+        is_header = time.kind == MAIL_TIME_NO_YEAR;
     }
-    enum message_disposition disposition = disposition_of(line);
-    if ((access->options.skip_refused && disposition == MESSAGE_REJECTED) ||
-        (access->options.skip_allowed && disposition != MESSAGE_DROPPED &&
-         line->threat.size == 0)) {
-        return OK;
+    while (!scan_begins(rest, "#") && scan_label(&rest)) {
+        is_header = true;
     }
-    arena_release(&access->arena);
-    if (!build(access, line)) {
-        return fail(STATUS_NO_MEMORY, "work out the record of a request");
-    }
-    access->record.serial = slice_of(appliance->context.serial);
-    access->counts.records++;
-    access->counts.complete++;
-    return access->on_record(access->record_context, &access->record, position);
+    *line = is_header ? rest : *line;
+    return is_header ? host : (struct slice){0};
 }
 
-static struct status on_line(void *context, struct slice text, uint64_t start, uint64_t end)
+/* "#System: 192.0.2.1 - wsa1.example.com" says whose file it is, "#Fields: ..." how to read it. */
+static struct status on_directive(struct line_log *log, struct slice text)
 {
-    struct access *access = context;
-    struct access_line line;
-    (void)end;
-    struct status status = access_line_parse(text, &line) ? on_request(access, &line, start)
-                                                          : on_other_line(access, text, start);
-    if (access->options.is_open && (status.code == STATUS_INVALID || status.code == STATUS_FULL)) {
-        access->counts.lines_no_serial++;
-        return OK;
+    struct slice address;
+    if (scan_literal(&text, "#System: ") && scan_until(&text, " - ", &address)) {
+        struct slice serial = mail_appliances_given(&log->appliances, text);
+        serial = serial.size > 0 ? serial : slice_cut(text, RECORD_SERIAL_SIZE_MAX);
+        return mail_appliances_name(&log->appliances, serial, log->position, &log->appliance);
     }
-    return status;
-}
-
-/* --------------------------------------------------------------------------------------- lifetime */
-
-struct status access_create(const struct mail_logs_options *options, uint64_t position,
-                            void *context, mail_record_fn on_record, struct access **out)
-{
-    struct access *access = alloc_zeroed(1, sizeof(*access));
-    if (access == NULL) {
-        return fail(STATUS_NO_MEMORY, "read access logs");
+    if (scan_literal(&text, "#Fields:")) {
+        bool is_squid = scan_contains(text, " %"); /* "%t %e %a ...": read by shape. */
+        mail_appliances_note(&log->appliances, log->appliance, log->position);
+        (void)access_w3c_columns(is_squid ? slice_of("") : text, log->appliance->context.columns);
     }
-    access->options = *options;
-    access->appliances.serial = options->serial;
-    access->appliances.serials = options->serials;
-    access->appliances.serial_count = options->serial_count;
-    access->appliances.names_unknown = options->names_unknown;
-    mail_appliances_resume(&access->appliances, &options->contexts);
-    access->on_record = on_record;
-    access->record_context = context;
-    line_reader_init(&access->reader, position, on_line, access);
-    *out = access;
     return OK;
 }
 
-void access_destroy(struct access *access)
+static struct status read_line(struct line_log *log, void *state, struct slice whole)
 {
-    if (access == NULL) {
-        return;
+    struct access_line line;
+    struct slice text = scan_trim(whole);
+    struct slice host = {0};
+    /* A relay puts its header before the appliance's. */
+    for (size_t size = 0; size != text.size && !scan_begins(text, "#");) {
+        size = text.size;
+        struct slice named = scan_header(&text);
+        host = named.size > 0 ? named : host;
     }
-    buffer_release(&access->title);
-    arena_release(&access->arena);
-    line_reader_release(&access->reader);
-    free(access);
+    struct status status = line_log_from(log, host);
+    if (failed(status)) {
+        return status;
+    }
+    if (scan_begins(text, "#")) {
+        return on_directive(log, text);
+    }
+    const char *columns = log->appliance->context.columns;
+    columns = columns[0] != '\0' ? columns : log->options.columns;
+    if (!(columns[0] != '\0' && access_w3c_parse(columns, text, &line)) &&
+        !access_line_parse(text, &line)) {
+        return line_log_other(log, whole);
+    }
+    if (line.host.size > 0) { /* In a header of another form. */
+        status = line_log_from(log, line.host);
+    }
+    return failed(status) ? status : on_request(log, state, &line);
 }
 
-struct status access_read(struct access *access, struct slice chunk)
+static void release(void *state)
 {
-    return line_reader_read(&access->reader, chunk);
+    arena_release(&((struct access *)state)->arena);
 }
 
-struct status access_finish(struct access *access)
-{
-    return line_reader_finish(&access->reader);
-}
-
-uint64_t access_checkpoint(struct access *access, uint64_t unsafe_position,
-                           struct mail_logs_contexts *out)
-{
-    uint64_t next = access->reader.line_start;
-    uint64_t position = unsafe_position < next ? unsafe_position : next;
-    mail_appliances_at(&access->appliances, position, out);
-    return position;
-}
-
-const struct mail_logs_counts *access_counts(struct access *access)
-{
-    access->counts.lines = access->reader.lines;
-    access->counts.lines_cut = access->reader.lines_cut;
-    access->counts.lines_repaired = access->reader.lines_repaired;
-    return &access->counts;
-}
+const struct line_format access_format = {sizeof(struct access), read_line, release};

@@ -5,15 +5,16 @@
  */
 #include "access_line.h"
 
-#include <string.h>
+#include <ctype.h>
 
 #include "mail_logs_line.h"
 #include "text_scan.h"
 
 #define SECONDS_MIN 900000000U /* 1998: before it, a number is no time. */
 #define SECONDS_MAX UINT64_C(99999999999)
-#define SIZE_MAX_SAID (UINT64_C(1) << 53U)
+#define SIZE_MAX_SAID ((UINT64_C(1) << 53U) - 1)
 #define SHA256_DIGITS 64
+#define RING_SIZE 8     /* Fields in brackets that are remembered. */
 #define TAG_PARTS_MIN 5 /* Names of policies that a decision has behind it, at least. */
 
 /* Takes a word, or a text in quotes, without them. */
@@ -34,12 +35,17 @@ static bool take(struct slice *rest, struct slice *out)
 /* "-" says that there is nothing. */
 static struct slice said(struct slice text)
 {
-    return slice_equal(text, slice_of("-")) || slice_equal(text, slice_of("ns")) ? (struct slice){0}
-                                                                                 : text;
+    return scan_is(text, "-") ? (struct slice){0} : text;
 }
 
-/* "1278096903.150" */
-static bool scan_epoch(struct slice word, uint64_t *out_ms)
+bool access_scan_field(struct slice *rest, struct slice *out)
+{
+    bool found = take(rest, out);
+    *out = found ? said(*out) : (struct slice){0};
+    return found;
+}
+
+bool access_take_epoch(struct slice word, struct access_line *out)
 {
     uint64_t seconds = 0;
     uint64_t ms = 0;
@@ -48,7 +54,7 @@ static bool scan_epoch(struct slice word, uint64_t *out_ms)
         word.size > 0) {
         return false;
     }
-    *out_ms = seconds * 1000 + ms;
+    out->at_ms = seconds * 1000 + ms;
     return true;
 }
 
@@ -61,6 +67,7 @@ static bool scan_front(struct slice *rest, struct access_line *out)
         (void)scan_until(rest, ">", &word);
     }
     for (;;) {
+        scan_blanks(rest);
         if (mail_time_scan(rest, &time)) {
             continue;
         }
@@ -68,7 +75,7 @@ static bool scan_front(struct slice *rest, struct access_line *out)
         if (!scan_word(rest, &word)) {
             return false;
         }
-        if (scan_epoch(word, &out->at_ms)) {
+        if (access_take_epoch(word, out)) {
             return true;
         }
         if (((const char *)word.data)[word.size - 1] != ':') {
@@ -77,22 +84,19 @@ static bool scan_front(struct slice *rest, struct access_line *out)
     }
 }
 
-/* "TCP_MISS/200": the code of an answer is never missing, and nothing in front of it looks like that. */
-static bool is_result(struct slice word)
+bool access_take_result(struct slice word, struct access_line *out)
 {
-    uint64_t status = 0;
-    struct slice name;
-    return scan_until(&word, "/", &name) && name.size > 0 && word.size == 3 &&
-           scan_number(&word, 999, &status) && word.size == 0;
+    return scan_until(&word, "/", &out->result) && out->result.size > 0 &&
+           (word.size == 3 || scan_is(word, "0")) && scan_number(&word, 999, &out->status) &&
+           word.size == 0;
 }
 
-/* "DEFAULT_CASE_11-Policy-Identity-...": the decision, and the names of what it was made by. */
-static bool take_tag(struct slice word, struct access_line *out)
+bool access_take_tag(struct slice word, struct access_line *out)
 {
     struct slice parts[3] = {{0}};
     struct slice part;
     size_t count = 0;
-    while (scan_until(&word, "-", &part)) {
+    while (count < TAG_PARTS_MIN && scan_until(&word, "-", &part)) {
         if (count < 3) {
             parts[count] = part;
         }
@@ -116,84 +120,79 @@ static bool take_tag(struct slice word, struct access_line *out)
 
 static bool is_digest(struct slice text)
 {
-    const char *bytes = text.data;
-    for (size_t i = 0; i < text.size; i++) {
-        if (strchr("0123456789abcdefABCDEF", bytes[i]) == NULL) {
-            return false;
-        }
+    const unsigned char *bytes = text.data;
+    bool fits = text.size == SHA256_DIGITS;
+    for (size_t i = 0; fits && i < text.size; i++) {
+        fits = isxdigit(bytes[i]) != 0;
     }
-    return text.size == SHA256_DIGITS;
+    return fits;
 }
 
-/* A field of the part in brackets; quotes may hold commas. */
+/* Take a field of the part in brackets; quotes may hold commas and brackets. False if it was the last one. */
 static bool next_field(struct slice *rest, struct slice *out)
 {
-    if (rest->size == 0) {
-        return false;
+    const char *at = rest->data;
+    const char *end = at + rest->size;
+    while (at < end && *at == ' ') {
+        at++;
     }
-    if (scan_literal(rest, "\"")) {
-        if (!scan_until(rest, "\"", out)) {
-            *out = *rest;
-            *rest = (struct slice){0};
-        }
-        (void)scan_literal(rest, ",");
-        return true;
+    bool is_quoted = at < end && *at == '"';
+    const char *first = at + is_quoted;
+    for (at = first; is_quoted && at < end && *at != '"';) {
+        at++;
     }
-    if (!scan_until(rest, ",", out)) {
-        *out = *rest;
-        *rest = (struct slice){0};
+    const char *quote = at;
+    while (at < end && *at != ',' && *at != '>') {
+        at++;
     }
-    return true;
+    bool goes_on = at < end && *at == ',';
+    *out = (struct slice){.data = first, .size = (size_t)((is_quoted ? quote : at) - first)};
+    at += at < end;
+    *rest = (struct slice){.data = at, .size = (size_t)(end - at)};
+    return goes_on;
 }
 
 /*
  * The first two fields are the category and the reputation. The file's digest is recognised by its shape. In
  * all releases the file's name is the field before it, and the threat is the fourth field before it.
  */
-static void take_block(struct slice rest, struct access_line *out)
+bool access_scan_verdicts(struct slice *rest, struct access_line *out)
 {
-    struct slice last[4] = {{0}}; /* The last fields, the newest first. */
-    struct slice field;
-    for (size_t i = 0; next_field(&rest, &field); i++) {
-        field = scan_trim(field);
-        out->category = i == 0 ? said(field) : out->category;
-        out->reputation = i == 1 ? said(field) : out->reputation;
-        if (is_digest(field)) {
-            out->sha256 = field;
-            out->file = said(last[0]);
-            out->threat = said(last[3]);
-            return;
-        }
-        memmove(&last[1], &last[0], 3 * sizeof(last[0]));
-        last[0] = field;
-    }
-}
-
-/* What is within the brackets; of a line that was cut, all that is left. */
-static bool scan_block(struct slice *rest, struct slice *out)
-{
-    const char *end = scan_begins(*rest, "<") ? ">" : "&gt;";
-    if (!scan_literal(rest, "<") && !scan_literal(rest, "&lt;")) {
+    struct slice fields[RING_SIZE];
+    struct slice at = *rest;
+    if (!scan_literal(&at, "<") && !scan_literal(&at, "&lt;")) {
         return false;
     }
-    if (!scan_until(rest, end, out)) {
-        *out = *rest;
+    bool goes_on = true;
+    for (size_t i = 0; goes_on; i++) {
+        struct slice *field = &fields[i % RING_SIZE];
+        goes_on = next_field(&at, field);
+        if (i < 2) {
+            *(i == 0 ? &out->category : &out->reputation) = said(scan_trim(*field));
+        } else if (i >= 4 &&
+                   is_digest(*field)) { /* The last counts: a file may be named by its digest. */
+            out->sha256 = *field;
+            out->file = said(fields[(i - 1) % RING_SIZE]);
+            out->threat = said(fields[(i - 4) % RING_SIZE]);
+        }
     }
+    *rest = at;
+    scan_blanks(rest);
     return true;
 }
 
-/* What stands behind the user, in any number of fields: the decision, and after it the brackets. */
+/* What stands behind the URL: the user, any number of fields, the decision, and after it the brackets. */
 static void take_rest(struct slice rest, struct access_line *out)
 {
     struct slice word;
     bool has_tag = false;
-    while (rest.size > 0) {
-        struct slice block;
-        if (has_tag && scan_block(&rest, &block)) {
-            take_block(block, out);
-            return;
-        }
-        has_tag = take(&rest, &word) && (has_tag || take_tag(word, out));
+    (void)access_scan_field(&rest, &out->user);
+    struct slice next = rest;
+    if (scan_word(&next, &word) && next.size > 0 && !scan_contains(word, "/")) {
+        out->user = (struct slice){0}; /* "DIRECT/host" follows a user: this was another field. */
+    }
+    while (!(has_tag && access_scan_verdicts(&rest, out)) && take(&rest, &word)) {
+        has_tag = has_tag || access_take_tag(word, out);
     }
 }
 
@@ -205,19 +204,13 @@ bool access_line_parse(struct slice line, struct access_line *out)
     if (!scan_front(&rest, out)) {
         return false;
     }
-    while (out->result.size == 0) {
-        if (!scan_word(&rest, &word)) {
-            return false;
-        }
-        out->client = is_result(word) ? out->client : word;
-        out->result = is_result(word) ? word : out->result;
+    /* The result is never missing, and nothing in front of it looks like one. */
+    while (scan_word(&rest, &word) && !access_take_result(word, out)) {
+        out->client = word;
     }
     if (!scan_word(&rest, &word) || !scan_number(&word, SIZE_MAX_SAID, &out->size) ||
         word.size > 0 || !scan_word(&rest, &out->method) || !take(&rest, &out->url)) {
         return false;
-    }
-    if (take(&rest, &word)) {
-        out->user = said(word);
     }
     take_rest(rest, out);
     return true;

@@ -5,7 +5,7 @@
  *         text/plain DEFAULT_CASE_11-Policy-Identity-... <IW_comp,6.9,-,"-",...> -
  *
  * Releases and administrators add fields, so a field is known by its neighbours and its shape, not by its
- * place. That also reads the W3C form, as long as its fields stand in this order.
+ * place. Logs that name their fields are read by access_w3c.h.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -23,7 +23,8 @@ struct access_line {
     struct slice text; /* From the time on. */
     uint64_t at_ms;    /* UTC. */
     struct slice client;
-    struct slice result; /* "TCP_MISS/200". */
+    struct slice result; /* "TCP_MISS". */
+    uint64_t status;     /* HTTP. */
     uint64_t size;       /* Bytes that the client got. */
     struct slice method;
     struct slice url;
@@ -42,5 +43,18 @@ struct access_line {
 
 /* False if it is no line about a request. */
 bool access_line_parse(struct slice line, struct access_line *out);
+
+/* ---- Fields that both forms have. Each is false if the text is no such field. ---- */
+
+/* Take a word, or a text in quotes, off the front. "-" stands for nothing, and gives an empty text. */
+bool access_scan_field(struct slice *rest, struct slice *out);
+
+/* Take the part in angle brackets off the front. */
+bool access_scan_verdicts(struct slice *rest, struct access_line *out);
+
+bool access_take_epoch(struct slice word, struct access_line *out);  /* "1278096903.150" */
+bool access_take_result(struct slice word, struct access_line *out); /* "TCP_MISS/200" */
+bool access_take_tag(struct slice word,
+                     struct access_line *out); /* "DEFAULT_CASE_11-Policy-Identity-..." */
 
 #endif

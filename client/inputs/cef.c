@@ -6,12 +6,9 @@
 #include "cef.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/alloc.h"
 #include "cef_line.h"
-#include "line_reader.h"
 #include "mail_facts.h"
 #include "mail_logs_parse.h"
 #include "text_scan.h"
@@ -21,20 +18,12 @@
 #define REVISION_OFFSET 500
 
 struct cef {
-    struct line_reader reader;
-    mail_record_fn on_record;
-    void *record_context;
-    struct mail_logs_options options;
-    struct mail_logs_context context; /* For times: they do not say their zone. */
-    uint64_t now_ms;                  /* Of the last line. */
-
     struct cef_line line;
     struct mail_facts facts;
     struct buffer texts; /* Room for an unescaped value. */
     uint64_t at_ms;      /* Of the facts being added. */
     bool no_memory;
     struct mail_draft draft;
-    struct mail_logs_counts counts;
 };
 
 /* ---------------------------------------------------------------------------------------- events */
@@ -48,6 +37,9 @@ static void add(struct cef *cef, struct mail_event event)
 static struct slice plain(struct cef *cef, struct slice value)
 {
     const char *bytes = value.data;
+    if (!scan_contains(value, "\\=")) {
+        return value;
+    }
     buffer_clear(&cef->texts);
     for (size_t i = 0; i < value.size; i++) {
         size_t slashes = 0;
@@ -64,7 +56,7 @@ static struct slice known(struct slice value)
 {
     static const char *const nothing[] = {"unknown", "None", "N/A", "NOT_EVALUATED"};
     for (size_t i = 0; i < sizeof(nothing) / sizeof(nothing[0]); i++) {
-        if (slice_equal(value, slice_of(nothing[i]))) {
+        if (scan_is(value, nothing[i])) {
             return (struct slice){0};
         }
     }
@@ -197,8 +189,10 @@ static void add_verdicts(struct cef *cef)
         char text[MESSAGE_TEXT_SIZE_MAX + 1];
         struct slice verdict = slice_cut(known(cef_value(&cef->line, rows[i].key, NULL)), 128);
         if (verdict.size > 0) {
-            snprintf(text, sizeof(text), "%s: %.*s", rows[i].engine, SLICE_ARG(verdict));
-            add(cef, (struct mail_event){.kind = MAIL_VERDICT, .text = slice_of(text)});
+            char *end =
+                mempcpy(stpcpy(stpcpy(text, rows[i].engine), ": "), verdict.data, verdict.size);
+            add(cef,
+                (struct mail_event){.kind = MAIL_VERDICT, .text = {text, (size_t)(end - text)}});
         }
     }
 }
@@ -227,7 +221,7 @@ static void add_outcome(struct cef *cef, size_t recipients)
                                      .more = {.data = rids, .size = size}});
     }
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        if (slice_equal(act, slice_of(rows[i].act))) {
+        if (scan_is(act, rows[i].act)) {
             add(cef, (struct mail_event){.kind = rows[i].kind, .text = why});
         }
     }
@@ -239,39 +233,32 @@ static void add_outcome(struct cef *cef, size_t recipients)
 /* ----------------------------------------------------------------------------------------- times */
 
 /* False if the text does not begin with a time. */
-static bool read_time(struct cef *cef, struct slice text, uint64_t *out_ms)
+static bool read_time(struct line_log *log, struct slice text, uint64_t *out_ms)
 {
     struct mail_time time = {0};
-    const uint64_t *last_ms = cef->now_ms > 0           ? &cef->now_ms
-                              : cef->options.now_ms > 0 ? &cef->options.now_ms
-                                                        : NULL;
-    if (text.size == 0 || !mail_time_scan(&text, &time) ||
-        !mail_time_resolve(&time, &cef->context, last_ms, out_ms)) {
-        return false;
-    }
-    cef->counts.times_guessed += time.kind != MAIL_TIME_UTC && !cef->options.has_zone;
-    return true;
+    return text.size > 0 && mail_time_scan(&text, &time) && line_log_time(log, &time, out_ms);
 }
 
 /* When the message began and ended. What the line does not say is when it was sent, or when the line
  * before it was. */
-static bool line_times(struct cef *cef, uint64_t *start_ms, uint64_t *end_ms)
+static bool line_times(struct line_log *log, const struct cef *cef, uint64_t *start_ms,
+                       uint64_t *end_ms)
 {
     struct slice before = cef->line.before;
     struct slice word;
-    bool has_start = read_time(cef, cef_value(&cef->line, "startTime", "start"), start_ms);
-    bool has_end = read_time(cef, cef_value(&cef->line, "endTime", "end"), end_ms);
+    bool has_start = read_time(log, cef_value(&cef->line, "startTime", "start"), start_ms);
+    bool has_end = read_time(log, cef_value(&cef->line, "endTime", "end"), end_ms);
     if (before.size > 0 && *(const char *)before.data == '<') {
         (void)scan_until(&before, ">", &word);
     }
     while (!has_start && !has_end && before.size > 0) {
-        has_end = read_time(cef, before, end_ms);
+        has_end = read_time(log, before, end_ms);
         if (!scan_word(&before, &word)) {
             break;
         }
     }
     if (!has_start && !has_end) {
-        *end_ms = cef->now_ms;
+        *end_ms = log->appliance->now_ms;
     }
     *end_ms = !has_end && has_start ? *start_ms : *end_ms;
     *start_ms = has_start && *start_ms <= *end_ms ? *start_ms : *end_ms;
@@ -280,46 +267,36 @@ static bool line_times(struct cef *cef, uint64_t *start_ms, uint64_t *end_ms)
 
 /* ----------------------------------------------------------------------------------------- lines */
 
-static struct status give_out(struct cef *cef, uint64_t start_ms, uint64_t end_ms,
-                              uint64_t position)
+static struct status give_out(struct line_log *log, struct cef *cef, uint64_t start_ms,
+                              uint64_t end_ms)
 {
     struct message_record *record = &cef->draft.record;
-    char serial[RECORD_SERIAL_SIZE_MAX + 1];
-    struct slice said = cef_value(&cef->line, "deviceExternalId", NULL);
-    said = cef->options.serial != NULL ? slice_of(cef->options.serial) : said;
     if (cef->no_memory || !mail_draft_build(&cef->draft, &cef->facts)) {
         return fail(STATUS_NO_MEMORY, "work out the record of a message");
     }
-    if (said.size == 0 || !slice_to_text(said, serial, sizeof(serial))) {
-        cef->counts.lines_no_serial++;
-        return OK;
+    if (log->options.serial == NULL) {
+        record->serial = cef_value(&cef->line, "deviceExternalId", NULL);
     }
-    record->serial = slice_of(serial);
     record->mid = number_of(cef, "ESAMID");
     record->start_ms = start_ms;
     record->last_ms = end_ms;
     record->revision = end_ms + REVISION_OFFSET;
-    cef->counts.records++;
-    cef->counts.complete += record->complete;
-    return cef->on_record(cef->record_context, record, position);
+    return line_log_give(log, record);
 }
 
-static struct status on_line(void *context, struct slice line, uint64_t start, uint64_t end)
+static struct status read_line(struct line_log *log, void *state, struct slice line)
 {
-    struct cef *cef = context;
+    struct cef *cef = state;
     uint64_t start_ms = 0;
     uint64_t end_ms = 0;
-    (void)end;
-    if (line.size == 0) {
-        return OK;
+    struct status status = line_log_from(log, (struct slice){0}); /* Each line has its serial. */
+    if (failed(status)) {
+        return status;
     }
     if (!cef_line_parse(line, &cef->line) || number_of(cef, "ESAMID") == 0 ||
-        !line_times(cef, &start_ms, &end_ms)) {
-        cef->counts.lines_bad++;
-        mail_samples_add(&cef->counts.samples, line);
-        return OK;
+        !line_times(log, cef, &start_ms, &end_ms)) {
+        return line_log_other(log, line);
     }
-    cef->now_ms = end_ms;
     buffer_clear(&cef->facts.bytes);
     cef->facts.recipient_count = 0;
     cef->facts.cut = false;
@@ -336,60 +313,15 @@ static struct status on_line(void *context, struct slice line, uint64_t start, u
     add_verdicts(cef);
     cef->at_ms = end_ms;
     add_outcome(cef, recipients);
-    return give_out(cef, start_ms, end_ms, start);
+    return give_out(log, cef, start_ms, end_ms);
 }
 
-/* -------------------------------------------------------------------------------------- lifetime */
-
-struct status cef_create(const struct mail_logs_options *options, uint64_t position, void *context,
-                         mail_record_fn on_record, struct cef **out)
+static void release(void *state)
 {
-    struct cef *cef = alloc_zeroed(1, sizeof(*cef));
-    if (cef == NULL) {
-        return fail(STATUS_NO_MEMORY, "read consolidated event logs");
-    }
-    cef->options = *options;
-    cef->context = (struct mail_logs_context){.year = options->year, .quarter = INT64_MIN};
-    cef->on_record = on_record;
-    cef->record_context = context;
-    line_reader_init(&cef->reader, position, on_line, cef);
-    *out = cef;
-    return OK;
-}
-
-void cef_destroy(struct cef *cef)
-{
-    if (cef == NULL) {
-        return;
-    }
+    struct cef *cef = state;
     buffer_release(&cef->facts.bytes);
     buffer_release(&cef->texts);
     mail_draft_release(&cef->draft);
-    line_reader_release(&cef->reader);
-    free(cef);
 }
 
-struct status cef_read(struct cef *cef, struct slice chunk)
-{
-    return line_reader_read(&cef->reader, chunk);
-}
-
-struct status cef_finish(struct cef *cef)
-{
-    return line_reader_finish(&cef->reader);
-}
-
-uint64_t cef_checkpoint(struct cef *cef, uint64_t unsafe_position, struct mail_logs_contexts *out)
-{
-    out->items[0] = cef->context;
-    out->count = 1;
-    return unsafe_position < cef->reader.line_start ? unsafe_position : cef->reader.line_start;
-}
-
-const struct mail_logs_counts *cef_counts(struct cef *cef)
-{
-    cef->counts.lines = cef->reader.lines;
-    cef->counts.lines_cut = cef->reader.lines_cut;
-    cef->counts.lines_repaired = cef->reader.lines_repaired;
-    return &cef->counts;
-}
+const struct line_format cef_format = {sizeof(struct cef), read_line, release};

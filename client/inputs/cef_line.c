@@ -58,7 +58,7 @@ static bool is_key(struct slice word)
         return true;
     }
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
-        if (slice_equal(word, slice_of(keys[i]))) {
+        if (scan_is(word, keys[i])) {
             return true;
         }
     }
@@ -93,11 +93,26 @@ static const char *next_key(struct slice text, size_t from, struct slice *key)
     return NULL;
 }
 
+/* The slot that has a key, or the free one where it belongs. No key is shorter than three letters. */
+static size_t slot_of(const struct cef_line *line, struct slice key)
+{
+    const unsigned char *bytes = key.data;
+    size_t slot = key.size;
+    slot = ((slot * 31 + bytes[key.size / 3]) * 31 + bytes[2]) * 31 + bytes[key.size - 1];
+    for (slot %= CEF_SLOTS; line->slots[slot] != 0; slot = (slot + 1) % CEF_SLOTS) {
+        if (slice_equal(line->fields[line->slots[slot] - 1].key, key)) {
+            break;
+        }
+    }
+    return slot;
+}
+
 bool cef_line_parse(struct slice line, struct cef_line *out)
 {
     struct slice header;
     struct slice key;
     out->count = 0;
+    memset(out->slots, 0, sizeof(out->slots));
     if (!scan_until(&line, "CEF:", &out->before) || !scan_until(&line, CLASS, &header) ||
         !scan_until(&line, "|", &header) || !scan_until(&line, "|", &header)) {
         return false;
@@ -112,19 +127,18 @@ bool cef_line_parse(struct slice line, struct cef_line *out)
         size_t to = at == NULL ? line.size : (size_t)((const char *)key.data - bytes);
         field->value = scan_trim((struct slice){.data = bytes + from, .size = to - from});
         out->count++;
+        uint8_t *slot = &out->slots[slot_of(out, field->key)];
+        *slot = *slot == 0 ? (uint8_t)out->count : *slot; /* The first of a name counts. */
     }
     return out->count > 0;
 }
 
 struct slice cef_value(const struct cef_line *line, const char *key, const char *other)
 {
-    for (size_t i = 0; i < line->count; i++) {
-        if (slice_equal(line->fields[i].key, slice_of(key)) ||
-            (other != NULL && slice_equal(line->fields[i].key, slice_of(other)))) {
-            return line->fields[i].value;
-        }
-    }
-    return (struct slice){0};
+    size_t first = line->slots[slot_of(line, slice_of(key))];
+    size_t second = other == NULL ? 0 : line->slots[slot_of(line, slice_of(other))];
+    size_t found = first == 0 || (second != 0 && second < first) ? second : first;
+    return found == 0 ? (struct slice){0} : line->fields[found - 1].value;
 }
 
 struct slice cef_labelled(const struct cef_line *line, const char *label)
@@ -132,10 +146,10 @@ struct slice cef_labelled(const struct cef_line *line, const char *label)
     char name[16];
     for (size_t i = 0; i < line->count; i++) {
         struct slice key = line->fields[i].key;
-        bool is_label = key.size > 5 && key.size < sizeof(name) + 5 &&
+        bool is_label = key.size >= 8 && key.size < sizeof(name) + 5 &&
                         memcmp((const char *)key.data + key.size - 5, "Label", 5) == 0;
         key.size -= is_label ? 5 : 0;
-        if (is_label && slice_equal(line->fields[i].value, slice_of(label)) &&
+        if (is_label && scan_is(line->fields[i].value, label) &&
             slice_to_text(key, name, sizeof(name))) {
             return cef_value(line, name, NULL);
         }

@@ -7,10 +7,12 @@
 #define CEF_LINE_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "base/slice.h"
 
 #define CEF_FIELDS_MAX 96
+#define CEF_SLOTS 256
 
 struct cef_field {
     struct slice key;
@@ -21,6 +23,7 @@ struct cef_line {
     struct slice before; /* What stands in front of "CEF:": a syslog header. */
     struct cef_field fields[CEF_FIELDS_MAX];
     size_t count;
+    uint8_t slots[CEF_SLOTS]; /* A hash table of the keys: 1 + the index of a field, or 0. */
 };
 
 /* False if it is no consolidated event. Values hold blanks and equals signs that nothing escapes, so

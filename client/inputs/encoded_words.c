@@ -94,7 +94,7 @@ void text_decoder_release(struct text_decoder *decoder)
     *decoder = (struct text_decoder){0};
 }
 
-static const char *charset_of(const char *name, size_t size)
+const char *text_charset(const char *name, size_t size)
 {
     const char *language = memchr(name, '*', size); /* RFC 2231: "us-ascii*en". */
     size = language == NULL ? size : (size_t)(language - name);
@@ -119,7 +119,7 @@ static bool parse_word(struct slice text, struct word *out)
     if (mark == NULL || mark - name > CHARSET_SIZE_MAX || end - mark < 5 || mark[2] != '?') {
         return false;
     }
-    out->charset = charset_of(name, (size_t)(mark - name));
+    out->charset = text_charset(name, (size_t)(mark - name));
     out->encoding = (char)((unsigned)mark[1] & 0xDFU); /* Upper case. */
     const char *first = mark + 3;
     const char *close = memmem(first, (size_t)(end - first), "?=", 2);

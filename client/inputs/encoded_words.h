@@ -21,6 +21,9 @@ struct text_decoder {
     struct buffer text;
 };
 
+/* What iconv calls a character set of mail, such as "shift_jis"; NULL if we do not read it. */
+const char *text_charset(const char *name, size_t size);
+
 void text_decoder_release(struct text_decoder *decoder);
 
 /* The text with its encoded words decoded, in `*out`, valid until the next call; or `text` itself if

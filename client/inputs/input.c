@@ -12,20 +12,23 @@
 #include "base/alloc.h"
 #include "cef.h"
 #include "mail_context.h"
+#include "scanner.h"
 
+/* One of the two is set. */
 struct input {
     struct mail_logs *mail_logs;
-    struct cef *cef;
-    struct access *access;
+    struct line_log *lines;
 };
 
 static const struct {
     const char *name;
     enum log_kind kind;
+    const struct line_format *lines; /* NULL: a record takes many lines. */
 } formats[INPUT_FORMAT_COUNT] = {
-    [INPUT_MAIL_LOGS] = {"mail_logs", LOG_KIND_MAIL},
-    [INPUT_CEF] = {"cef", LOG_KIND_CEF},
-    [INPUT_ACCESS] = {"access", LOG_KIND_ACCESS},
+    [INPUT_MAIL_LOGS] = {"mail_logs", LOG_KIND_MAIL, NULL},
+    [INPUT_CEF] = {"cef", LOG_KIND_CEF, &cef_format},
+    [INPUT_ACCESS] = {"access", LOG_KIND_ACCESS, &access_format},
+    [INPUT_SCANNER] = {"scanner", LOG_KIND_SCANNER, &scanner_format},
 };
 
 const char *input_format_name(enum input_format format)
@@ -72,12 +75,9 @@ static struct status create_reader(const struct input_start *start,
     if (failed(status)) {
         return status;
     }
-    switch (start->format) {
-    case INPUT_CEF: return cef_create(options, start->position, context, on_record, &out->cef);
-    case INPUT_ACCESS:
-        return access_create(options, start->position, context, on_record, &out->access);
-    case INPUT_MAIL_LOGS:
-    case INPUT_FORMAT_COUNT: break;
+    const struct line_format *lines = formats[start->format].lines;
+    if (lines != NULL) {
+        return line_log_create(lines, options, start->position, context, on_record, &out->lines);
     }
     return mail_logs_create(options, start->position, context, on_record, &out->mail_logs);
 }
@@ -106,8 +106,7 @@ struct status input_create(const struct input_start *start, const struct mail_lo
 void input_destroy(struct input *input)
 {
     if (input != NULL) {
-        access_destroy(input->access);
-        cef_destroy(input->cef);
+        line_log_destroy(input->lines);
         mail_logs_destroy(input->mail_logs);
         free(input);
     }
@@ -115,16 +114,14 @@ void input_destroy(struct input *input)
 
 struct status input_read(struct input *input, struct slice chunk)
 {
-    return input->access != NULL ? access_read(input->access, chunk)
-           : input->cef != NULL  ? cef_read(input->cef, chunk)
-                                 : mail_logs_read(input->mail_logs, chunk);
+    return input->lines != NULL ? line_reader_read(&input->lines->reader, chunk)
+                                : mail_logs_read(input->mail_logs, chunk);
 }
 
 struct status input_finish(struct input *input)
 {
-    return input->access != NULL ? access_finish(input->access)
-           : input->cef != NULL  ? cef_finish(input->cef)
-                                 : mail_logs_finish(input->mail_logs);
+    return input->lines != NULL ? line_reader_finish(&input->lines->reader)
+                                : mail_logs_finish(input->mail_logs);
 }
 
 struct status input_checkpoint(struct input *input, uint64_t unsafe_position, uint64_t *position,
@@ -134,9 +131,8 @@ struct status input_checkpoint(struct input *input, uint64_t unsafe_position, ui
     if (contexts == NULL) {
         return fail(STATUS_NO_MEMORY, "remember where a log is");
     }
-    *position = input->access != NULL ? access_checkpoint(input->access, unsafe_position, contexts)
-                : input->cef != NULL
-                    ? cef_checkpoint(input->cef, unsafe_position, contexts)
+    *position = input->lines != NULL
+                    ? line_log_checkpoint(input->lines, unsafe_position, contexts)
                     : mail_logs_checkpoint(input->mail_logs, unsafe_position, contexts);
     struct status status = mail_context_encode(contexts, saved);
     free(contexts);
@@ -145,7 +141,6 @@ struct status input_checkpoint(struct input *input, uint64_t unsafe_position, ui
 
 const struct mail_logs_counts *input_counts(struct input *input)
 {
-    return input->access != NULL ? access_counts(input->access)
-           : input->cef != NULL  ? cef_counts(input->cef)
-                                 : mail_logs_counts(input->mail_logs);
+    return input->lines != NULL ? line_log_counts(input->lines)
+                                : mail_logs_counts(input->mail_logs);
 }

@@ -21,10 +21,11 @@ enum input_format {
     INPUT_MAIL_LOGS, /* Many lines a message. */
     INPUT_CEF,       /* Consolidated event logs: one line a message. */
     INPUT_ACCESS,    /* Access logs of web proxies: one line a request. */
+    INPUT_SCANNER,   /* AMP and anti-virus logs: one line a verdict. */
     INPUT_FORMAT_COUNT,
 };
 
-/* "mail_logs", "cef", "access". Never NULL. */
+/* "mail_logs", "cef", "access", "scanner". Never NULL. */
 const char *input_format_name(enum input_format format);
 
 /* The reverse; false for any other text. */

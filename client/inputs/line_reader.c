@@ -6,6 +6,7 @@
  */
 #include "line_reader.h"
 
+#include <iconv.h>
 #include <string.h>
 
 #define REPLACEMENT "\xEF\xBF\xBD"     /* U+FFFD */
@@ -26,6 +27,11 @@ void line_reader_release(struct line_reader *reader)
 {
     buffer_release(&reader->partial);
     buffer_release(&reader->clean);
+    buffer_release(&reader->recoded);
+    if (reader->conversion != NULL) {
+        (void)iconv_close(reader->conversion);
+        reader->conversion = NULL;
+    }
 }
 
 static bool is_control(unsigned char byte)
@@ -64,12 +70,10 @@ bool text_append_clean(struct buffer *out, struct slice text)
         size_t size = character_size(rest);
         bool sound = size > 0 && !is_control((unsigned char)bytes[i]);
         bool appended = true;
-        if (size == 2 && memcmp(rest.data, NO_BREAK, 2) == 0) {
+        if (bytes[i] == '\t' || (size == 2 && memcmp(rest.data, NO_BREAK, 2) == 0)) {
             appended = buffer_append(out, " ", 1);
         } else if (sound) {
             appended = buffer_append(out, rest.data, size);
-        } else if (bytes[i] == '\t') {
-            appended = buffer_append(out, " ", 1);
         } else {
             appended = buffer_append(out, REPLACEMENT, sizeof(REPLACEMENT) - 1);
         }
@@ -77,6 +81,61 @@ bool text_append_clean(struct buffer *out, struct slice text)
             return false;
         }
         i += size > 0 ? size : 1;
+    }
+    return true;
+}
+
+/* Printable ASCII, as nearly every line is. The loop has no branch, so that compilers vectorise it. */
+static bool is_plain(struct slice text)
+{
+    const unsigned char *bytes = text.data;
+    unsigned char highest = 0;
+    for (size_t i = 0; i < text.size; i++) {
+        unsigned char rank = (unsigned char)(bytes[i] - ' ');
+        highest = rank > highest ? rank : highest;
+    }
+    return highest <= '~' - ' ';
+}
+
+static bool has_utf8(struct slice text)
+{
+    for (size_t i = 0; i < text.size; i++) {
+        if (character_size((struct slice){(const char *)text.data + i, text.size - i}) > 1) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Replace a line in the code page by the same in UTF-8; any other line stays. False when memory runs out. */
+static bool recode(struct line_reader *reader, struct slice *text)
+{
+    if (reader->charset == NULL || slice_is_text(*text) ||
+        memchr(text->data, 0, text->size) != NULL ||
+        (reader->charset_is_guess && has_utf8(*text))) {
+        return true;
+    }
+    if (reader->conversion == NULL) {
+        iconv_t conversion = iconv_open("UTF-8", reader->charset);
+        if (conversion == (iconv_t)-1) {
+            reader->charset = NULL; /* This system lacks it: such lines count as repaired. */
+            return true;
+        }
+        reader->conversion = conversion;
+    }
+    size_t in_left = text->size;
+    size_t out_left = 4 * text->size;
+    if (!buffer_reserve(&reader->recoded, out_left)) {
+        return false;
+    }
+    char *in = (char *)(uintptr_t)text->data; /* iconv() does not write there. */
+    char *out = reader->recoded.data;
+    bool is_whole = iconv(reader->conversion, &in, &in_left, &out, &out_left) != (size_t)-1;
+    (void)iconv(reader->conversion, NULL, NULL, &out, &out_left); /* It may hold a letter back. */
+    if (is_whole) {
+        *text = slice_cut((struct slice){reader->recoded.data, 4 * text->size - out_left},
+                          LINE_SIZE_MAX);
+        reader->lines_recoded++;
     }
     return true;
 }
@@ -100,6 +159,12 @@ static struct status hand_out(struct line_reader *reader, struct slice text, uin
     if (reader->overlong) {
         reader->lines_cut++;
         reader->overlong = false;
+    }
+    if (is_plain(text)) {
+        return reader->on_line(reader->context, text, start, end);
+    }
+    if (!recode(reader, &text)) {
+        return fail(STATUS_NO_MEMORY, "convert a line of the log");
     }
     bool is_clean = text_is_clean(text);
     bool is_pasted = text.size > 0 && memmem(text.data, text.size, NO_BREAK, 2) != NULL;

@@ -5,6 +5,8 @@
  * without NUL or control bytes, each byte that was not becoming U+FFFD. A line longer than
  * LINE_SIZE_MAX is cut there and counted, the rest of it is dropped.
  *
+ * With a `charset`, lines that are not UTF-8 are read in that code page.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef LINE_READER_H
@@ -27,12 +29,17 @@ struct line_reader {
     void *context;
     struct buffer partial; /* The line that the last chunk began. */
     struct buffer clean;   /* Room for repaired text. */
-    uint64_t position;     /* In the stream, of the next byte to come. */
+    const char *charset;   /* As iconv calls it, or NULL. To be set before the first read. */
+    bool charset_is_guess; /* Then a line with some UTF-8 in it is taken for damaged UTF-8. */
+    void *conversion;      /* iconv_t, once it was needed. */
+    struct buffer recoded;
+    uint64_t position; /* In the stream, of the next byte to come. */
     uint64_t line_start;
     bool overlong; /* The current line is past its limit. */
     uint64_t lines;
     uint64_t lines_cut;      /* Longer than LINE_SIZE_MAX. */
     uint64_t lines_repaired; /* Had bytes that are not text. */
+    uint64_t lines_recoded;  /* Were read in the code page. */
 };
 
 /* `position` is where the first byte to be given stands in the stream. */

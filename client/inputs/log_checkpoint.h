@@ -18,7 +18,8 @@
 
 #define LOG_CHECKPOINT_FILES_MAX 1024 /* Log files that the oldest open message lies back. */
 #define LOG_FOLDER_FILES_MAX 8192     /* Files that a folder may hold. */
-#define LOG_CHECKPOINT_CONTEXT_SIZE_MAX 16384 /* Bytes: a serial and a host of 64 appliances. */
+#define LOG_CHECKPOINT_CONTEXT_SIZE_MAX                                                            \
+    32768 /* Bytes: serial, host and columns of 64 appliances. */
 
 /* Which file it was: by its inode, and by its first bytes, for inodes are used again. */
 struct log_file_identity {

@@ -11,7 +11,9 @@
 #include "mail_logs_line.h"
 #include "text_scan.h"
 
-#define LINES_MAX 200 /* Looked at: a log may begin with lines of something else. */
+#define UTF16_SAMPLE_SIZE 16
+#define FOOTER_LINES 2 /* "End Logfile" and "Logfile rolled over" stand in any log. */
+#define LINES_MAX 200  /* Looked at: a log may begin with lines of something else. */
 
 static const struct {
     const char *begins;
@@ -24,20 +26,68 @@ static const struct {
     {"\xfe\xff", 2, LOG_KIND_UTF16_BE},
 };
 
-static enum log_kind kind_of_line(struct slice line)
+static enum log_kind kind_of_line(struct slice line, size_t *asides)
 {
     struct mail_frame frame;
     struct access_line access;
+    struct mail_event event = {.kind = MAIL_UNKNOWN};
+    (void)scan_literal(&line, "\xEF\xBB\xBF");
+    if (mail_frame_parse(line, &frame)) {
+        event = mail_event_parse(frame.text);
+    }
+    *asides += event.kind == MAIL_ASIDE;
+    if (event.by_scanner) {
+        return LOG_KIND_SCANNER;
+    }
+    if (event.kind >= MAIL_ICID_NEW) { /* All logs of an appliance have the same header lines. */
+        return LOG_KIND_MAIL;
+    }
     if (scan_contains(line, "CEF:0|") || scan_contains(line, "CEF:1|")) {
         return LOG_KIND_CEF;
     }
     if (scan_begins(line, "#Fields: ") || access_line_parse(line, &access)) {
         return LOG_KIND_ACCESS;
     }
-    if (mail_frame_parse(line, &frame) && mail_event_parse(frame.text).kind != MAIL_UNKNOWN) {
-        return LOG_KIND_MAIL;
-    }
     return LOG_KIND_UNKNOWN;
+}
+
+/* UTF-16 without its mark: a log begins in ASCII, so every other byte is zero. */
+static bool has_zeros_at(struct slice head, size_t parity)
+{
+    const char *bytes = head.data;
+    bool fits = head.size >= UTF16_SAMPLE_SIZE;
+    for (size_t i = 0; fits && i < UTF16_SAMPLE_SIZE; i++) {
+        fits = (bytes[i] == '\0') == (i % 2 == parity);
+    }
+    return fits;
+}
+
+/* A mail log may hold lines of the scanners, so those decide only if there are no others. */
+static enum log_kind kind_of_text(struct slice head)
+{
+    enum log_kind kind = LOG_KIND_UNKNOWN;
+    size_t asides = 0;
+    if (head.size > 0 && !scan_contains(head, "\n") &&
+        memchr(head.data, '\r', head.size - 1) != NULL) {
+        return LOG_KIND_CR;
+    }
+    for (size_t i = 0; i < LINES_MAX && head.size > 0; i++) {
+        struct slice line = head;
+        if (!scan_until(&head, "\n", &line)) {
+            head.size = 0;
+        }
+        enum log_kind found = kind_of_line(line, &asides);
+        if (found == LOG_KIND_SCANNER) {
+            kind = found;
+        } else if (found != LOG_KIND_UNKNOWN) {
+            return found;
+        }
+    }
+    if (kind == LOG_KIND_UNKNOWN && asides > FOOTER_LINES) {
+        return LOG_KIND_MAIL; /* Of a quiet night: status lines only. */
+    }
+    bool has_nul = head.size > 0 && memchr(head.data, '\0', head.size) != NULL;
+    return kind == LOG_KIND_UNKNOWN && has_nul ? LOG_KIND_BINARY : kind;
 }
 
 enum log_kind log_kind_of(struct slice head)
@@ -47,16 +97,10 @@ enum log_kind log_kind_of(struct slice head)
             return marks[i].kind;
         }
     }
-    enum log_kind kind = LOG_KIND_UNKNOWN;
-    for (size_t i = 0; i < LINES_MAX && kind == LOG_KIND_UNKNOWN && head.size > 0; i++) {
-        const char *end = memchr(head.data, '\n', head.size);
-        size_t size = end == NULL ? head.size : (size_t)(end - (const char *)head.data);
-        kind = kind_of_line((struct slice){.data = head.data, .size = size});
-        size += end == NULL ? 0 : 1;
-        head = (struct slice){.data = (const char *)head.data + size, .size = head.size - size};
+    if (has_zeros_at(head, 1)) {
+        return LOG_KIND_UTF16_LE;
     }
-    bool has_nul = head.size > 0 && memchr(head.data, '\0', head.size) != NULL;
-    return kind == LOG_KIND_UNKNOWN && has_nul ? LOG_KIND_BINARY : kind;
+    return has_zeros_at(head, 0) ? LOG_KIND_UTF16_BE : kind_of_text(head);
 }
 
 const char *log_kind_name(enum log_kind kind)
@@ -66,8 +110,10 @@ const char *log_kind_name(enum log_kind kind)
     case LOG_KIND_MAIL: return "a mail log";
     case LOG_KIND_CEF: return "a consolidated event log (CEF)";
     case LOG_KIND_ACCESS: return "an access log of a web proxy";
+    case LOG_KIND_SCANNER: return "an AMP or anti-virus log";
     case LOG_KIND_COMPRESSED: return "compressed";
     case LOG_KIND_BINARY: return "no text";
+    case LOG_KIND_CR: return "text with carriage returns for line ends";
     case LOG_KIND_UTF16_LE:
     case LOG_KIND_UTF16_BE: return "text in UTF-16";
     }

@@ -11,11 +11,13 @@
 enum log_kind {
     LOG_KIND_UNKNOWN, /* Text of no kind that we know, or too little of it. */
     LOG_KIND_MAIL,
-    LOG_KIND_CEF,    /* Consolidated event logs. */
-    LOG_KIND_ACCESS, /* Access logs of a web proxy. */
+    LOG_KIND_CEF,     /* Consolidated event logs. */
+    LOG_KIND_ACCESS,  /* Access logs of a web proxy. */
+    LOG_KIND_SCANNER, /* Of the AMP or the anti-virus engine. */
     LOG_KIND_COMPRESSED,
     LOG_KIND_BINARY,
-    LOG_KIND_UTF16_LE, /* With its mark in front. */
+    LOG_KIND_CR, /* Its lines end with a carriage return only. */
+    LOG_KIND_UTF16_LE,
     LOG_KIND_UTF16_BE,
 };
 

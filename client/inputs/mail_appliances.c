@@ -39,6 +39,18 @@ void mail_appliances_note(struct mail_appliances *all, const struct mail_applian
     all->change_count++;
 }
 
+void mail_appliances_set_offset(struct mail_appliances *all, struct mail_appliance *appliance,
+                                const struct mail_event *event, uint64_t position)
+{
+    struct mail_logs_context *context = &appliance->context;
+    int64_t offset_s = event->flag ? -(int64_t)event->number : (int64_t)event->number;
+    if (!context->has_offset || context->utc_offset_s != offset_s) {
+        mail_appliances_note(all, appliance, position);
+        context->has_offset = true;
+        context->utc_offset_s = offset_s;
+    }
+}
+
 /* Its number is that of the first one with the same serial. */
 static void number_appliance(struct mail_appliances *all, struct mail_appliance *appliance)
 {
@@ -50,8 +62,7 @@ static void number_appliance(struct mail_appliances *all, struct mail_appliance 
     }
 }
 
-/* What the options say of a host; empty if nothing. */
-static struct slice given_serial(const struct mail_appliances *all, struct slice host)
+struct slice mail_appliances_given(const struct mail_appliances *all, struct slice host)
 {
     for (size_t i = 0; i < all->serial_count; i++) {
         if (same_host(all->serials[i].host, host)) {
@@ -70,7 +81,7 @@ static struct status add(struct mail_appliances *all, struct slice host, uint64_
                     MAIL_APPLIANCES_MAX);
     }
     struct mail_appliance *appliance = &all->items[all->count];
-    struct slice serial = given_serial(all, host);
+    struct slice serial = mail_appliances_given(all, host);
     *appliance = (struct mail_appliance){.context = {.year = all->year, .quarter = INT64_MIN}};
     mail_appliances_note(all, appliance, position);
     all->count++;
@@ -194,6 +205,7 @@ void mail_appliances_resume(struct mail_appliances *all, const struct mail_logs_
         if (!appliance->is_given && context->serial[0] != '\0') {
             memcpy(appliance->context.serial, context->serial, sizeof(context->serial));
         }
+        memcpy(appliance->context.columns, context->columns, sizeof(context->columns));
         appliance->context.year = context->year;
         appliance->context.utc_offset_s = context->utc_offset_s;
         appliance->context.has_offset = context->has_offset;

@@ -13,8 +13,10 @@
 #define MAIL_APPLIANCES_H
 
 #include "client/record.h"
+#include "mail_logs_line.h"
 
 #define MAIL_HOST_SIZE_MAX 64        /* Bytes; a longer name is known by its beginning. */
+#define MAIL_COLUMNS_MAX 160         /* Of a W3C log; later ones are not read. */
 #define MAIL_APPLIANCES_MAX 64       /* In one log. */
 #define MAIL_CONTEXT_CHANGES_MAX 256 /* Kept, within what must be read again after a restart. */
 
@@ -24,7 +26,8 @@ struct mail_logs_context {
     int64_t utc_offset_s;                    /* Local time minus UTC. */
     uint64_t year;                           /* Of the last time without one. */
     bool has_offset; /* The log says it; else it is what the time zone's rules gave last. */
-    char host[MAIL_HOST_SIZE_MAX + 1]; /* In front of the lines; empty if there is none. */
+    char host[MAIL_HOST_SIZE_MAX + 1];  /* In front of the lines; empty if there is none. */
+    char columns[MAIL_COLUMNS_MAX + 1]; /* Of a W3C log, see access_w3c.h; else empty. */
     int64_t quarter; /* Of an hour, for which the rules were asked. Not kept in checkpoints. */
 };
 
@@ -79,6 +82,13 @@ MUST_USE struct status mail_appliances_find(struct mail_appliances *all, struct 
  * replaces it. STATUS_FULL as above. */
 MUST_USE struct status mail_appliances_name(struct mail_appliances *all, struct slice serial,
                                             uint64_t position, struct mail_appliance **appliance);
+
+/* What the options give as the serial of a host; empty if nothing. */
+struct slice mail_appliances_given(const struct mail_appliances *all, struct slice host);
+
+/* A header line (MAIL_OFFSET) says the appliance's offset from UTC. */
+void mail_appliances_set_offset(struct mail_appliances *all, struct mail_appliance *appliance,
+                                const struct mail_event *event, uint64_t position);
 
 /* `appliance` is about to be changed by the line at `position`. */
 void mail_appliances_note(struct mail_appliances *all, const struct mail_appliance *appliance,

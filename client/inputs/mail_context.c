@@ -16,6 +16,7 @@ struct stored_context {
     uint64_t year;
     struct codec_list others; /* The same for the next appliances. */
     struct slice host;
+    struct slice columns;
     bool is_local; /* The offset was not said by the log. */
 };
 
@@ -25,7 +26,8 @@ struct stored_context {
         CODEC_OPTIONAL(struct stored_context, 3, west_s, CODEC_U64, MAIL_OFFSET_MAX_S),            \
         CODEC_OPTIONAL(struct stored_context, 4, year, CODEC_U64, 9999),                           \
         CODEC_OPTIONAL(struct stored_context, 6, host, CODEC_TEXT, MAIL_HOST_SIZE_MAX),            \
-        CODEC_OPTIONAL(struct stored_context, 7, is_local, CODEC_BOOL, 1)
+        CODEC_OPTIONAL(struct stored_context, 7, is_local, CODEC_BOOL, 1),                         \
+        CODEC_OPTIONAL(struct stored_context, 8, columns, CODEC_TEXT, MAIL_COLUMNS_MAX)
 
 static const struct codec_field other_fields[] = {CONTEXT_FIELDS};
 static const struct codec other_codec =
@@ -50,6 +52,7 @@ struct status mail_context_encode(const struct mail_logs_contexts *contexts, str
             .west_s = context->utc_offset_s < 0 ? (uint64_t)-context->utc_offset_s : 0,
             .year = context->year,
             .host = slice_of(context->host),
+            .columns = slice_of(context->columns),
             .is_local = !context->has_offset,
         };
     }
@@ -67,6 +70,7 @@ static bool take(const struct stored_context *stored, struct mail_logs_context *
         .has_offset = !stored->is_local,
     };
     return slice_to_text(stored->serial, out->serial, sizeof(out->serial)) &&
+           slice_to_text(stored->columns, out->columns, sizeof(out->columns)) &&
            slice_to_text(stored->host, out->host, sizeof(out->host));
 }
 

@@ -206,20 +206,23 @@ static bool take_policy(struct mail_draft *draft, const struct mail_fact *fact)
     return true;
 }
 
-/* "TLSv1.2 AES128-SHA": two texts of the facts, put together. False when memory runs out. */
+/* Two texts of a fact with a blank between them. No data when memory runs out. */
+static struct slice joined(struct mail_draft *draft, struct slice one, struct slice other)
+{
+    size_t size = one.size + 1 + other.size;
+    char *text = arena_alloc(&draft->arena, size, 1);
+    if (text == NULL) {
+        return (struct slice){0};
+    }
+    memcpy(text, one.data, one.size);
+    text[one.size] = ' ';
+    memcpy(text + one.size + 1, other.data, other.size);
+    return slice_cut((struct slice){.data = text, .size = size}, MESSAGE_TEXT_SIZE_MAX);
+}
+
 static bool take_tls(struct mail_draft *draft, const struct mail_fact *fact)
 {
-    char text[2 * MESSAGE_TEXT_SIZE_MAX + 2];
-    size_t size = 0;
-    memcpy(text, fact->text.data, fact->text.size);
-    size += fact->text.size;
-    text[size] = ' ';
-    size++;
-    memcpy(text + size, fact->more.data, fact->more.size);
-    size += fact->more.size;
-    draft->record.tls =
-        slice_cut(arena_copy(&draft->arena, (struct slice){.data = text, .size = size}),
-                  MESSAGE_TEXT_SIZE_MAX);
+    draft->record.tls = joined(draft, fact->text, fact->more);
     return draft->record.tls.data != NULL;
 }
 
@@ -233,10 +236,10 @@ static bool take_file(struct mail_draft *draft, const struct mail_fact *fact)
     if (fact->text.size > 0 || digest.size > 0) {
         add_attachment(draft, fact->text, digest);
     }
-    if (fact->third.size > 0) {
-        add_verdict(draft, fact->third);
-    }
-    return !sound || digest.data != NULL;
+    struct slice verdict =
+        fact->fourth.size > 0 ? joined(draft, fact->third, fact->fourth) : fact->third;
+    add_verdict(draft, verdict);
+    return verdict.data != NULL && (!sound || digest.data != NULL);
 }
 
 /* ------------------------------------------------------------------------------------- all facts */
@@ -464,6 +467,7 @@ bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
         .observables = {.items = draft->observables},
         .outcomes = {.items = draft->outcomes},
         .cut = facts->cut,
+        .supplement = facts->has_scan && !facts->has_other,
     };
     struct slice rest = buffer_slice(&facts->bytes);
     struct mail_fact fact;

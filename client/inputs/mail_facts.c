@@ -8,8 +8,11 @@
 #include <string.h>
 
 #include "line_reader.h"
+#include "text_scan.h"
 
 #define TEXTS 4
+#define SUPPLEMENT_LEAD_MIN_MS 60000U /* Two logs may stamp one moment a little differently. */
+#define SUPPLEMENT_SPREAD_MS 86340000U
 
 struct fact_header {
     uint64_t mid_or_id; /* Other MID, ICID or DCID, whichever the kind has. */
@@ -101,6 +104,10 @@ static size_t cut_texts(enum mail_event_kind kind, struct slice texts[TEXTS], bo
 {
     size_t total = 0;
     for (size_t i = 0; i < TEXTS; i++) {
+        if (texts[i].size <= MESSAGE_TEXT_SIZE_MAX) { /* No limit is lower. */
+            total += texts[i].size;
+            continue;
+        }
         struct slice text = cut_text(kind, i, texts[i]);
         *cut = *cut || text.size < texts[i].size;
         texts[i] = text;
@@ -114,13 +121,15 @@ bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, ui
     if (event->kind == MAIL_NOTE || event->kind == MAIL_UNKNOWN) {
         return true; /* That it was alive then is all there is to it. */
     }
+    facts->has_scan = facts->has_scan || event->by_scanner;
+    facts->has_other = facts->has_other || !event->by_scanner;
     if (event->kind == MAIL_TO && ++facts->recipient_count > MESSAGE_RECIPIENTS_MAX) {
         facts->cut = true;
         return true;
     }
     struct buffer plain = {0};
     struct slice texts[TEXTS] = {event->text, event->more, event->third, event->fourth};
-    if (has_escapes(event->kind)) {
+    if (has_escapes(event->kind) && scan_contains(event->text, "\\")) {
         if (!mail_unescape(event->text, &plain)) {
             buffer_release(&plain);
             return false;
@@ -147,6 +156,12 @@ bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, ui
     }
     buffer_release(&plain);
     return added;
+}
+
+uint64_t mail_supplement_revision(struct slice text, uint64_t at_ms)
+{
+    uint64_t lead_ms = SUPPLEMENT_LEAD_MIN_MS + scan_hash(text) % SUPPLEMENT_SPREAD_MS;
+    return at_ms > lead_ms ? at_ms - lead_ms : 0;
 }
 
 static struct slice take(struct slice *rest, size_t size)

@@ -31,6 +31,8 @@ struct mail_facts {
     struct buffer bytes;
     uint64_t recipient_count; /* Also of those that are not kept. */
     bool cut;                 /* A fact, or a part of one, did not fit. */
+    bool has_scan;            /* A scanner said something. */
+    bool has_other;           /* Something else did. */
 };
 
 /* Add what an event said at `at_ms`, with its texts cut to what a record holds. False when memory
@@ -40,6 +42,13 @@ bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, ui
 /* Add what a message made out of another one has in common with it: where it came from, and what is
  * in it. Its own lines count more. False when memory runs out. */
 bool mail_facts_inherit(struct mail_facts *facts, const struct mail_facts *origin);
+
+/*
+ * The revision of a supplement made of `text` at `at_ms`. It lies up to a day before that time, so the mail log's
+ * record stays the newest, and is the one that reports count. It depends on the text, so that the files of one
+ * message, scanned in one second, are not taken for each other.
+ */
+uint64_t mail_supplement_revision(struct slice text, uint64_t at_ms);
 
 /* One fact, unpacked. */
 struct mail_fact {

@@ -242,19 +242,6 @@ static struct status on_connection_event(struct mail_logs *logs, const struct ma
     return failed(status) || !is_over ? status : end_refusal(logs, event->icid);
 }
 
-static void on_offset(struct mail_logs *logs, const struct mail_event *event)
-{
-    struct mail_logs_context *context = &logs->memory.appliance->context;
-    int64_t offset_s = event->flag ? -(int64_t)event->number : (int64_t)event->number;
-    if (logs->memory.options.has_zone ||
-        (context->has_offset && context->utc_offset_s == offset_s)) {
-        return;
-    }
-    mail_appliances_note(&logs->memory.appliances, logs->memory.appliance, logs->memory.line_start);
-    context->has_offset = true;
-    context->utc_offset_s = offset_s;
-}
-
 /* A line of an appliance that is refused: passed over if anybody may send lines, else the end of the reading. */
 static struct status pass_over(struct mail_logs *logs, struct slice line, struct status status)
 {
@@ -276,7 +263,10 @@ static struct status on_event(struct mail_logs *logs, struct mail_event *event)
         return failed(status) ? pass_over(logs, event->text, status) : OK;
     }
     if (event->kind == MAIL_OFFSET) {
-        on_offset(logs, event);
+        if (!logs->memory.options.has_zone) {
+            mail_appliances_set_offset(&logs->memory.appliances, logs->memory.appliance, event,
+                                       logs->memory.line_start);
+        }
         return OK;
     }
     bool is_aside = !event->has_mid && event->kind < MAIL_ICID_NEW;
@@ -296,7 +286,8 @@ static struct status on_event(struct mail_logs *logs, struct mail_event *event)
 static bool line_time(struct mail_logs *logs, const struct mail_time *time, uint64_t *out_ms)
 {
     struct mail_appliance *appliance = logs->memory.appliance;
-    const struct mail_appliance before = *appliance;
+    uint64_t year = appliance->context.year;
+    int64_t offset_s = appliance->context.utc_offset_s;
     const uint64_t *last_ms = appliance->has_time ? &appliance->now_ms : NULL;
     if (last_ms == NULL && logs->memory.options.now_ms > 0 && time->kind == MAIL_TIME_NO_YEAR) {
         last_ms = &logs->memory.options.now_ms;
@@ -304,10 +295,10 @@ static bool line_time(struct mail_logs *logs, const struct mail_time *time, uint
     if (!mail_time_resolve(time, &appliance->context, last_ms, out_ms)) {
         return false;
     }
-    if (appliance->context.year != before.context.year ||
-        appliance->context.utc_offset_s != before.context.utc_offset_s) {
+    if (appliance->context.year != year || appliance->context.utc_offset_s != offset_s) {
         const struct mail_appliance now = *appliance;
-        *appliance = before;
+        appliance->context.year = year;
+        appliance->context.utc_offset_s = offset_s;
         mail_appliances_note(&logs->memory.appliances, appliance, logs->memory.line_start);
         *appliance = now;
     }
@@ -406,6 +397,7 @@ const struct mail_logs_counts *mail_logs_counts(struct mail_logs *logs)
     logs->memory.counts.lines = logs->reader.lines;
     logs->memory.counts.lines_cut = logs->reader.lines_cut;
     logs->memory.counts.lines_repaired = logs->reader.lines_repaired;
+    logs->memory.counts.lines_recoded = logs->reader.lines_recoded;
     return &logs->memory.counts;
 }
 
@@ -429,24 +421,32 @@ static struct status check_serial(struct slice serial)
                            RECORD_SERIAL_SIZE_MAX);
 }
 
-struct status mail_logs_create(const struct mail_logs_options *options, uint64_t position,
-                               void *context, mail_record_fn on_record, struct mail_logs **out)
+struct status mail_logs_configure(const struct mail_logs_options *options,
+                                  struct mail_appliances *appliances, struct line_reader *reader)
 {
     struct status status = options->serial != NULL ? check_serial(slice_of(options->serial)) : OK;
     for (size_t i = 0; !failed(status) && i < options->serial_count; i++) {
         status = check_serial(options->serials[i].serial);
     }
-    struct mail_logs *logs = failed(status) ? NULL : alloc_zeroed(1, sizeof(*logs));
+    appliances->serial = options->serial;
+    appliances->serials = options->serials;
+    appliances->serial_count = options->serial_count;
+    appliances->names_unknown = options->names_unknown;
+    appliances->year = options->year;
+    mail_appliances_resume(appliances, &options->contexts);
+    reader->charset = options->charset;
+    reader->charset_is_guess = options->charset_is_guess;
+    return status;
+}
+
+struct status mail_logs_create(const struct mail_logs_options *options, uint64_t position,
+                               void *context, mail_record_fn on_record, struct mail_logs **out)
+{
+    struct mail_logs *logs = alloc_zeroed(1, sizeof(*logs));
     if (logs == NULL) {
-        return failed(status) ? status : fail(STATUS_NO_MEMORY, "read mail_logs");
+        return fail(STATUS_NO_MEMORY, "read mail_logs");
     }
     logs->memory.options = *options;
-    logs->memory.appliances.serial = options->serial;
-    logs->memory.appliances.serials = options->serials;
-    logs->memory.appliances.serial_count = options->serial_count;
-    logs->memory.appliances.names_unknown = options->names_unknown;
-    logs->memory.appliances.year = options->year;
-    mail_appliances_resume(&logs->memory.appliances, &options->contexts);
     logs->memory.on_record = on_record;
     logs->memory.record_context = context;
     logs->memory.flush_after_ms =
@@ -454,6 +454,11 @@ struct status mail_logs_create(const struct mail_logs_options *options, uint64_t
     logs->memory.open_max = options->open_max > 0 ? options->open_max : MAIL_LOGS_OPEN_MAX;
     line_reader_init(&logs->reader, position, on_line, logs);
     logs->memory.line_start = position;
+    struct status status = mail_logs_configure(options, &logs->memory.appliances, &logs->reader);
+    if (failed(status)) {
+        mail_logs_destroy(logs);
+        return status;
+    }
     *out = logs;
     return OK;
 }

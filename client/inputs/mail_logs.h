@@ -34,6 +34,7 @@
 #define MAIL_LOGS_H
 
 #include "client/record.h"
+#include "line_reader.h"
 #include "mail_appliances.h"
 #include "mail_logs_line.h"
 #include "mail_samples.h"
@@ -50,20 +51,23 @@ struct mail_logs_options {
     const char *serial;                /* Used instead of what headers say; NULL: the headers'. */
     const struct mail_serial *serials; /* The same for single hosts. */
     size_t serial_count;
-    uint64_t flush_after_s;             /* 0: MAIL_LOGS_FLUSH_AFTER_S. */
-    size_t open_max;                    /* 0: MAIL_LOGS_OPEN_MAX. */
-    uint64_t year;                      /* Of times that show none, until the log says more. */
-    uint64_t now_ms;                    /* If not 0, such times are put as near to it as can be. */
-    bool has_zone;                      /* time_zone_set() counts, not the log's own offset. */
-    bool once;                          /* Keep a message until nothing more is to be expected. */
-    bool names_unknown;                 /* Appliances without a serial go by their host's name. */
-    bool skip_refused;                  /* No records of connections that were refused. */
-    bool skip_allowed;                  /* Of web requests, only those that were blocked, or in
+    uint64_t flush_after_s; /* 0: MAIL_LOGS_FLUSH_AFTER_S. */
+    size_t open_max;        /* 0: MAIL_LOGS_OPEN_MAX. */
+    uint64_t year;          /* Of times that show none, until the log says more. */
+    uint64_t now_ms;        /* If not 0, such times are put as near to it as can be. */
+    bool has_zone;          /* time_zone_set() counts, not the log's own offset. */
+    bool once;              /* Keep a message until nothing more is to be expected. */
+    bool names_unknown;     /* Appliances without a serial go by their host's name. */
+    bool skip_refused;      /* No records of connections that were refused. */
+    bool skip_allowed;      /* Of web requests, only those that were blocked, or in
                                            which something was found. */
-    bool is_open;                       /* Anybody may send lines: those of appliances that cannot
+    bool is_open;           /* Anybody may send lines: those of appliances that cannot
                                            be told apart, or are too many, are passed over. */
-    bool in_turns;                      /* Appliances take turns, a file each: time is that of the
+    bool in_turns;          /* Appliances take turns, a file each: time is that of the
                                            slowest one. */
+    const char *charset;    /* Of lines that are not UTF-8, from text_charset(); or NULL. */
+    bool charset_is_guess;  /* Nobody said it. */
+    char columns[MAIL_COLUMNS_MAX + 1]; /* Of a W3C log that does not name them itself. */
     struct mail_logs_contexts contexts; /* To start with; from a checkpoint. */
 };
 
@@ -73,6 +77,7 @@ struct mail_logs_counts {
     uint64_t lines_unknown;   /* Log lines of an unknown shape. */
     uint64_t lines_cut;       /* Too long; counted among the others too. */
     uint64_t lines_repaired;  /* Had bytes that are no text; counted among the others too. */
+    uint64_t lines_recoded;   /* Read in the code page; counted among the others too. */
     uint64_t lines_no_serial; /* About a message, before any header said whose. */
     uint64_t records;         /* Given out. */
     uint64_t complete;        /* Of them, with start and finish. */
@@ -89,6 +94,11 @@ struct mail_logs_counts {
  * reading would have to begin to see it again. A failure stops the reading and is passed on. */
 typedef struct status (*mail_record_fn)(void *context, const struct message_record *record,
                                         uint64_t position);
+
+/* Apply the options that all kinds of logs share. STATUS_INVALID if a serial does not fit a record. */
+MUST_USE struct status mail_logs_configure(const struct mail_logs_options *options,
+                                           struct mail_appliances *appliances,
+                                           struct line_reader *reader);
 
 struct mail_logs;
 

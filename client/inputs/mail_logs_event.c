@@ -431,8 +431,13 @@ static const struct mail_shape shapes[] = {
     MAIL_SHAPE("File reputation query initiating.", mail_file_parse),
     MAIL_SHAPE("Response received for file reputation query", mail_file_parse),
     MAIL_SHAPE("File not uploaded for analysis.", mail_file_parse),
-    MAIL_SHAPE("File uploaded for analysis.", mail_file_parse),
-    MAIL_SHAPE("Retrospective verdict received.", parse_aside),
+    MAIL_SHAPE("File uploaded for analysis.", mail_file_aside_parse),
+    MAIL_SHAPE("Retrospective verdict received.", mail_file_aside_parse),
+    MAIL_SHAPE("File Analysis ", mail_file_aside_parse),
+    MAIL_SHAPE("File analysis ", mail_file_aside_parse),
+    MAIL_SHAPE("SHA256: ", mail_file_aside_parse),
+    MAIL_SHAPE("sophos ", mail_antivirus_parse),
+    MAIL_SHAPE("mcafee ", mail_antivirus_parse),
     MAIL_SHAPE("Begin Logfile", parse_begin),
     MAIL_SHAPE("End Logfile", parse_aside),
     MAIL_SHAPE("Logfile rolled over", parse_aside),
@@ -466,7 +471,7 @@ struct mail_event mail_event_parse(struct slice text)
         event.has_mid = mail_scan_id(&text, "MID ", &event.mid);
     }
     if (event.has_mid && event.mid == 0) { /* No message: a scan of the appliance's own. */
-        return (struct mail_event){.kind = MAIL_ASIDE};
+        return (struct mail_event){.kind = MAIL_ASIDE, .by_scanner = event.by_scanner};
     }
     return event;
 }

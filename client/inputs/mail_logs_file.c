@@ -1,5 +1,5 @@
 /*
- * What the file reputation engine says in mail_logs, and in logs of its own.
+ * What the AMP and anti-virus engines say of files, in mail_logs and in logs of their own.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -65,21 +65,75 @@ static struct slice file_digest(struct slice text)
     return (struct slice){0};
 }
 
-bool mail_file_parse(struct slice rest, struct mail_event *out)
+/* The text from the last "MID = " on. A file's name stands before it and is chosen by the sender, who must
+ * not be able to name another message, verdict or digest in it. */
+static struct slice from_mid(struct slice text)
+{
+    struct slice last = {0};
+    struct slice before;
+    while (scan_until(&text, "MID", &before)) {
+        if (scan_begins(text, " =") || scan_begins(text, "=") || scan_begins(text, ":")) {
+            last = (struct slice){.data = (const char *)text.data - 3, .size = text.size + 3};
+        }
+    }
+    return last;
+}
+
+static struct slice word_of(struct slice text, const char *key)
 {
     struct slice value;
-    if (!find_value(rest, "MID", &value) || !scan_number(&value, RECORD_NUMBER_MAX, &out->mid)) {
-        out->kind = MAIL_ASIDE; /* "File uploaded for analysis" names no message. */
-        return true;
+    struct slice before;
+    if (!find_value(text, key, &value)) {
+        return (struct slice){0};
     }
+    return scan_trim(scan_until(&value, ",", &before) ? before : value);
+}
+
+bool mail_file_aside_parse(struct slice rest, struct mail_event *out)
+{
+    (void)rest;
+    out->kind = MAIL_ASIDE;
+    out->by_scanner = true;
+    return true;
+}
+
+bool mail_file_parse(struct slice rest, struct mail_event *out)
+{
+    struct slice facts = from_mid(rest);
+    struct slice mid = word_of(facts, "MID");
+    if (!scan_number(&mid, RECORD_NUMBER_MAX, &out->mid)) {
+        return mail_file_aside_parse(rest, out);
+    }
+    struct slice threat = word_of(facts, "Malware");
     out->has_mid = true;
+    out->by_scanner = true;
     out->kind = MAIL_FILE;
     out->text = file_name(rest);
-    out->more = file_digest(rest);
-    if (find_value(rest, "Disposition", &value)) {
-        struct slice at = value;
-        struct slice before;
-        out->third = scan_until(&at, ",", &before) ? scan_trim(before) : scan_trim(value);
+    out->more = file_digest(facts);
+    out->third = word_of(facts, "Disposition");
+    out->fourth = scan_is(threat, "None") ? (struct slice){0} : threat;
+    return true;
+}
+
+/* "antivirus - MID 5 0 - Virus 'Troj/X' 'body.scan/a.zip/b.exe' 1 0", "antivirus - MID 5 - Result 'CLEAN' ()" */
+bool mail_antivirus_parse(struct slice rest, struct mail_event *out)
+{
+    struct slice part;
+    scan_blanks(&rest);
+    if (!mail_scan_id(&rest, "antivirus - MID ", &out->mid) || !scan_until(&rest, "- ", &part)) {
+        return false;
+    }
+    out->has_mid = true;
+    out->by_scanner = true;
+    out->kind = scan_begins(rest, "Result 'CLEAN'") ? MAIL_NOTE : MAIL_FILE;
+    if (scan_literal(&rest, "Virus '") && scan_until(&rest, "' ", &out->fourth)) {
+        out->third = slice_of("antivirus positive");
+        out->text = mail_scan_said(rest);
+        (void)scan_literal(&out->text, "body.scan/");
+    } else {
+        out->third =
+            slice_of(scan_begins(rest, "Result 'VIRAL'") ? "antivirus positive" : "antivirus");
+        out->fourth = rest;
     }
     return true;
 }

@@ -68,18 +68,18 @@ enum mail_event_kind {
 
     /* About a message: mid is set. Where `more` is said to be recipients, it lists their numbers as
      * logged, "0, 1"; if it is empty, the line is about the whole message. */
-    MAIL_START,          /* icid. */
-    MAIL_FROM,           /* icid; text: sender; fourth: recipient, of the appliance's own mail. */
-    MAIL_TO,             /* icid; text: recipient; number: its number. */
-    MAIL_TO_REJECTED,    /* text: recipient; more: why. */
-    MAIL_MESSAGE_ID,     /* text, unquoted. */
-    MAIL_SUBJECT,        /* text, unquoted. */
-    MAIL_READY,          /* number: bytes; text: sender. */
-    MAIL_HEADER_FROM,    /* text: the header's sender. CEF only: mail_logs say it elsewhere. */
-    MAIL_POLICY,         /* text: policy; more: "inbound" or "outbound". */
-    MAIL_VERDICT,        /* text. */
-    MAIL_ATTACHMENT,     /* text: file name, unquoted. */
-    MAIL_FILE,           /* text: file name; more: SHA-256; third: verdict. Any may be empty. */
+    MAIL_START,       /* icid. */
+    MAIL_FROM,        /* icid; text: sender; fourth: recipient, of the appliance's own mail. */
+    MAIL_TO,          /* icid; text: recipient; number: its number. */
+    MAIL_TO_REJECTED, /* text: recipient; more: why. */
+    MAIL_MESSAGE_ID,  /* text, unquoted. */
+    MAIL_SUBJECT,     /* text, unquoted. */
+    MAIL_READY,       /* number: bytes; text: sender. */
+    MAIL_HEADER_FROM, /* text: the header's sender. CEF only: mail_logs say it elsewhere. */
+    MAIL_POLICY,      /* text: policy; more: "inbound" or "outbound". */
+    MAIL_VERDICT,     /* text. */
+    MAIL_ATTACHMENT,  /* text: file name, unquoted. */
+    MAIL_FILE, /* text: file name; more: SHA-256; third: verdict; fourth: the threat's name. Any may be empty. */
     MAIL_URL,            /* text: URL; more: the whole verdict. */
     MAIL_DOMAINS,        /* text: domain of the header's sender; more: of Reply-To. */
     MAIL_SUSPECTED,      /* text: verdict; more: suspected domains, with commas. */
@@ -114,6 +114,7 @@ struct mail_event {
     uint64_t number;
     bool has_mid; /* MID 0 names no message, and is never set. */
     bool flag;
+    bool by_scanner; /* The line is one of the AMP or the anti-virus log. */
     struct slice text;
     struct slice more;
     struct slice third;

@@ -51,4 +51,10 @@ bool mail_dcid_parse(struct slice rest, struct mail_event *out);
 /* The file reputation lines of the AMP engine, which name a MID further on. */
 bool mail_file_parse(struct slice rest, struct mail_event *out);
 
+/* Lines of the AMP engine that name no message. */
+bool mail_file_aside_parse(struct slice rest, struct mail_event *out);
+
+/* What follows the engine's name in the anti-virus log. */
+bool mail_antivirus_parse(struct slice rest, struct mail_event *out);
+
 #endif

@@ -9,7 +9,8 @@
 
 #define DAY_MS INT64_C(86400000)
 #define QUARTER_MS INT64_C(900000)
-#define YEARLESS 2000 /* See mail_time_kind. */
+#define NEAR_MS (180 * (uint64_t)DAY_MS) /* No other year can be nearer than this. */
+#define YEARLESS 2000                    /* See mail_time_kind. */
 
 /* The log's own word counts; else the rules of the time zone, which change by quarters of an hour at
  * most. */
@@ -67,7 +68,9 @@ static bool resolve_yearless(int64_t yearless_ms, struct mail_logs_context *cont
     if (!local_to_utc(context, in_year(yearless_ms, year), last_ms, out_ms)) {
         return false;
     }
-    for (uint64_t other = year - 1; last_ms != NULL && other <= year + 1; other += 2) {
+    /* Trying another year asks the time zone's rules anew, which is too slow for every line. */
+    bool is_far = last_ms != NULL && distance(*out_ms, *last_ms) > NEAR_MS;
+    for (uint64_t other = year - 1; is_far && other <= year + 1; other += 2) {
         uint64_t other_ms = 0;
         if (local_to_utc(context, in_year(yearless_ms, other), last_ms, &other_ms) &&
             distance(other_ms, *last_ms) < distance(*out_ms, *last_ms)) {

@@ -53,9 +53,15 @@ static void put_to_rest(struct mail_memory *memory, struct message *message)
 
 /* Refused connections have no MID of their own. Nodes of 0.1.0 know records by that alone, and would
  * take two of one second for one, were it not for the last digits. */
-static uint64_t revision_of(const struct message *message)
+static uint64_t revision_of(const struct message *message, const struct message_record *record)
 {
     uint64_t revision = message->last_ms + (message->mid == 0 ? message->icid % 1000 : 0);
+    if (record->supplement) {
+        const struct slice *verdicts = record->verdicts.items;
+        size_t count = record->verdicts.count;
+        revision =
+            mail_supplement_revision(count > 0 ? verdicts[count - 1] : slice_of(""), revision);
+    }
     return revision > message->revision_min ? revision : message->revision_min;
 }
 
@@ -69,7 +75,7 @@ static struct status give_out(struct mail_memory *memory, struct message *messag
     record->mid = message->mid;
     record->start_ms = message->start_ms;
     record->last_ms = message->last_ms;
-    record->revision = revision_of(message);
+    record->revision = revision_of(message, record);
     if (message->mid == 0) {
         record->icid = message->icid;
         record->started = record->sender_ip.size > 0;
@@ -200,14 +206,29 @@ struct status mail_memory_pass_time(struct mail_memory *memory, uint64_t now_ms)
 
 /* --------------------------------------------------------------------------------------- messages */
 
+/* Messages are forgotten as the log's clock moves on. This bounds them while it stands still. */
+static struct status make_room(struct mail_memory *memory, const struct message_list *list)
+{
+    struct status status = OK;
+    while (!failed(status) &&
+           (list->count > MAIL_LOGS_OPEN_MAX || list->size > MAIL_LOGS_REST_SIZE_MAX)) {
+        status = mail_memory_forget(memory, list->first);
+    }
+    return status;
+}
+
 static struct status open_message(struct mail_memory *memory, uint64_t id, struct message **out)
 {
-    while (memory->open.count >= memory->open_max || memory->open.size > MAIL_LOGS_FACTS_SIZE_MAX) {
-        struct status status =
-            mail_memory_close(memory, memory->open.first, &memory->counts.flushed_by_number);
-        if (failed(status)) {
-            return status;
-        }
+    struct status status = make_room(memory, &memory->settled);
+    if (!failed(status)) {
+        status = make_room(memory, &memory->resting);
+    }
+    while (!failed(status) && (memory->open.count >= memory->open_max ||
+                               memory->open.size > MAIL_LOGS_FACTS_SIZE_MAX)) {
+        status = mail_memory_close(memory, memory->open.first, &memory->counts.flushed_by_number);
+    }
+    if (failed(status)) {
+        return status;
     }
     struct message *message = alloc_zeroed(1, sizeof(*message));
     if (message == NULL ||

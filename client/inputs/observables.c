@@ -26,28 +26,22 @@ static bool is_listed(const struct observables *list, struct slice type, struct 
     return false;
 }
 
-bool observables_add(struct observables *list, enum record_key_kind kind, struct slice text)
+static void add_normalised(struct observables *list, enum record_key_kind kind, struct slice value)
 {
-    assert(kind <= RECORD_KEY_SHA256);
-    char room[RECORD_KEY_SIZE_MAX + 1];
-    struct slice value;
-    if (!record_key_normalise(kind, text, room, &value)) {
-        return false;
-    }
     struct slice type = slice_of(type_name(kind, value));
     if (is_listed(list, type, value)) {
-        return true;
+        return;
     }
     size_t count_max = list->count_max > 0 ? list->count_max : RECORD_OBSERVABLES_MAX;
     size_t size_max = list->size_max > 0 ? list->size_max : OBSERVABLES_SIZE_MAX;
     if (list->count == count_max || value.size > size_max - list->size) {
         list->cut = true;
-        return true;
+        return;
     }
     struct slice kept = arena_copy(list->arena, value);
     if (kept.data == NULL) {
         list->no_memory = true;
-        return true;
+        return;
     }
     list->items[list->count] = (struct record_observable){
         .type = type,
@@ -56,6 +50,17 @@ bool observables_add(struct observables *list, enum record_key_kind kind, struct
     };
     list->count++;
     list->size += kept.size;
+}
+
+bool observables_add(struct observables *list, enum record_key_kind kind, struct slice text)
+{
+    assert(kind <= RECORD_KEY_SHA256);
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    struct slice value;
+    if (!record_key_normalise(kind, text, room, &value)) {
+        return false;
+    }
+    add_normalised(list, kind, value);
     return true;
 }
 
@@ -67,7 +72,7 @@ bool observables_add_url(struct observables *list, struct slice url)
         return false;
     }
     struct slice host = record_url_host(value);
-    observables_add(list, RECORD_KEY_URL, value);
+    add_normalised(list, RECORD_KEY_URL, value);
     if (!observables_add(list, RECORD_KEY_IP, host)) {
         observables_add(list, RECORD_KEY_DOMAIN, host);
     }

@@ -5,6 +5,7 @@
  */
 #include "text_scan.h"
 
+#include <endian.h>
 #include <string.h>
 
 static const char *bytes_of(const struct slice *text)
@@ -16,21 +17,6 @@ static void advance(struct slice *rest, size_t size)
 {
     rest->data = bytes_of(rest) + size;
     rest->size -= size;
-}
-
-bool scan_begins(struct slice text, const char *literal)
-{
-    size_t size = strlen(literal);
-    return text.size >= size && memcmp(text.data, literal, size) == 0;
-}
-
-bool scan_literal(struct slice *rest, const char *literal)
-{
-    if (!scan_begins(*rest, literal)) {
-        return false;
-    }
-    advance(rest, strlen(literal));
-    return true;
 }
 
 bool scan_number(struct slice *rest, uint64_t max, uint64_t *out)
@@ -75,21 +61,6 @@ bool scan_word(struct slice *rest, struct slice *out)
     return true;
 }
 
-bool scan_until(struct slice *rest, const char *literal, struct slice *out)
-{
-    if (rest->size == 0) {
-        return false;
-    }
-    const char *found = memmem(rest->data, rest->size, literal, strlen(literal));
-    if (found == NULL) {
-        return false;
-    }
-    size_t size = (size_t)(found - bytes_of(rest));
-    *out = (struct slice){.data = rest->data, .size = size};
-    advance(rest, size + strlen(literal));
-    return true;
-}
-
 /* From `open` at the front to the last `close`. */
 static bool scan_enclosed(struct slice *rest, char open, char close, struct slice *out)
 {
@@ -125,7 +96,19 @@ struct slice scan_trim(struct slice text)
     return text;
 }
 
-bool scan_contains(struct slice text, const char *literal)
+uint64_t scan_hash(struct slice text)
 {
-    return text.size > 0 && memmem(text.data, text.size, literal, strlen(literal)) != NULL;
+    const uint64_t factor = UINT64_C(0x9E3779B97F4A7C15); /* 2^64 over the golden ratio. */
+    uint64_t hash = text.size;
+    uint64_t word = 0;
+    for (; text.size >= sizeof(word); advance(&text, sizeof(word))) {
+        memcpy(&word, text.data, sizeof(word));
+        hash = (hash ^ le64toh(word)) * factor;
+        hash ^= hash >> 32U;
+    }
+    for (size_t i = 0; i < text.size; i++) {
+        hash = (hash ^ (unsigned char)bytes_of(&text)[i]) * factor;
+        hash ^= hash >> 32U;
+    }
+    return hash;
 }

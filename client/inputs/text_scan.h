@@ -9,10 +9,35 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <string.h>
 
 #include "base/slice.h"
 
-bool scan_literal(struct slice *rest, const char *literal);
+/* Functions that take a literal are inline: the compiler then knows its size, and compares in place. */
+
+/* The beginning of `text` is `literal`; nothing moves. */
+static inline bool scan_begins(struct slice text, const char *literal)
+{
+    return literal[0] == '\0' ||
+           (text.size > 0 && *(const char *)text.data == literal[0] &&
+            text.size >= strlen(literal) && memcmp(text.data, literal, strlen(literal)) == 0);
+}
+
+/* All of `text` is `literal`. */
+static inline bool scan_is(struct slice text, const char *literal)
+{
+    return scan_begins(text, literal) && text.size == strlen(literal);
+}
+
+static inline bool scan_literal(struct slice *rest, const char *literal)
+{
+    if (!scan_begins(*rest, literal)) {
+        return false;
+    }
+    size_t size = strlen(literal);
+    *rest = (struct slice){.data = (const char *)rest->data + size, .size = rest->size - size};
+    return true;
+}
 
 /* Decimal digits up to `max`; more than that is no number. */
 bool scan_number(struct slice *rest, uint64_t max, uint64_t *out);
@@ -21,7 +46,25 @@ bool scan_number(struct slice *rest, uint64_t max, uint64_t *out);
 bool scan_word(struct slice *rest, struct slice *out);
 
 /* All bytes before `literal`, and past it. */
-bool scan_until(struct slice *rest, const char *literal, struct slice *out);
+static inline bool scan_until(struct slice *rest, const char *literal, struct slice *out)
+{
+    size_t size = strlen(literal);
+    const char *bytes = rest->data;
+    /* In texts as short as these, memmem() takes longer to prepare than to search. */
+    for (size_t at = 0; at + size <= rest->size; at++) {
+        const char *found = memchr(bytes + at, literal[0], rest->size - size - at + 1);
+        if (found == NULL) {
+            break;
+        }
+        at = (size_t)(found - bytes);
+        if (memcmp(found, literal, size) == 0) {
+            *rest = (struct slice){.data = found + size, .size = rest->size - at - size};
+            *out = (struct slice){.data = bytes, .size = at};
+            return true;
+        }
+    }
+    return false;
+}
 
 /* "<...>": what is within. The last '>' counts, for addresses may hold anything. */
 bool scan_brackets(struct slice *rest, struct slice *out);
@@ -33,9 +76,13 @@ void scan_blanks(struct slice *rest);
 
 struct slice scan_trim(struct slice text); /* Without blanks at either end. */
 
-bool scan_contains(struct slice text, const char *literal);
+static inline bool scan_contains(struct slice text, const char *literal)
+{
+    struct slice before;
+    return scan_until(&text, literal, &before);
+}
 
-/* The beginning of `text` is `literal`; nothing moves. */
-bool scan_begins(struct slice text, const char *literal);
+/* A number for a text. Identities of records are made of it, so it must never change. */
+uint64_t scan_hash(struct slice text);
 
 #endif

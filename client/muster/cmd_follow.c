@@ -41,6 +41,7 @@ static int search(struct follow *follow, uint64_t before, uint64_t limit, struct
     for (;;) {
         struct connection_error error;
         const struct rpc_search params = {.before_sequence = before,
+                                          .each_revision = true,
                                           .limit = limit < follow->limit ? limit : follow->limit};
         *out = (struct rpc_records){0};
         struct status status = cli_try(follow->cli, RPC_RECORDS_SEARCH, &params, out, &error);
@@ -117,7 +118,17 @@ static int save_position(const struct follow *follow)
 static int print_record(const struct follow *follow, const struct rpc_record *record)
 {
     struct buffer text = {0};
-    struct status status = json_view(&rpc_record_codec, record, false, &text);
+    /* The same line for all kinds of records, but for the fields within `record`. */
+    struct codec_field fields[CODEC_FIELDS_MAX];
+    struct codec view = rpc_record_codec;
+    for (size_t i = 0; i < view.field_count; i++) {
+        fields[i] = view.fields[i];
+        if (fields[i].of == &message_record_codec) {
+            fields[i].of = record_form_of(&record->record)->view;
+        }
+    }
+    view.fields = fields;
+    struct status status = json_view(&view, record, false, &text);
     if (!failed(status) && printf("%.*s\n", SLICE_ARG(buffer_slice(&text))) < 0) {
         status = fail_errno(errno, "write to standard output");
     }

@@ -1,11 +1,12 @@
 /*
- * `muster records`: messages that fit a question, and all that became of one.
+ * `muster records search`: records that fit a question.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "cmd_records.h"
+
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "cli_output.h"
@@ -17,8 +18,7 @@
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
-/* Formatted text that lives as long as the call of the tool; cut to TEXT_SIZE_MAX. */
-static PRINTF_LIKE(2, 3) struct slice text_of(struct cli *cli, const char *format, ...)
+struct slice record_text(struct cli *cli, const char *format, ...)
 {
     char text[TEXT_SIZE_MAX];
     va_list arguments;
@@ -28,14 +28,11 @@ static PRINTF_LIKE(2, 3) struct slice text_of(struct cli *cli, const char *forma
     return arena_copy(&cli->arena, slice_of(text));
 }
 
-/* "4711", or "icid 7" of a connection that was refused before there was a message. */
-static struct slice name_of(struct cli *cli, const struct message_record *record)
+struct slice record_name(struct cli *cli, const struct message_record *record)
 {
     char id[RECORD_ID_SIZE];
     return arena_copy(&cli->arena, slice_of(message_record_id(record, id)));
 }
-
-/* ---- records search ---- */
 
 /* A row of the table: the message's own fields beside those of the cluster. */
 struct found {
@@ -98,8 +95,9 @@ static struct slice recipients_of(struct cli *cli, const struct message_record *
                          : record->outcomes.count > 0 ? outcomes[0].recipient
                                                       : (struct slice){0};
     uint64_t count = record->recipient_count;
-    return count < 2 ? first
-                     : text_of(cli, "%.*s +%llu", SLICE_ARG(first), (unsigned long long)count - 1);
+    return count < 2
+               ? first
+               : record_text(cli, "%.*s +%llu", SLICE_ARG(first), (unsigned long long)count - 1);
 }
 
 static void fill_found(struct cli *cli, const struct rpc_record *row, struct found *out)
@@ -109,8 +107,8 @@ static void fill_found(struct cli *cli, const struct rpc_record *row, struct fou
         .sequence = row->sequence,
         .start_ms = record->start_ms,
         .serial = record->serial,
-        .mid = name_of(cli, record),
-        .sender = record->sender,
+        .mid = record_name(cli, record),
+        .sender = record->sender.size > 0 ? record->sender : record->request.user,
         .recipient = recipients_of(cli, record),
         .subject = record->subject,
         .disposition = record->disposition,
@@ -122,12 +120,53 @@ static void fill_found(struct cli *cli, const struct rpc_record *row, struct fou
     };
 }
 
-static int show_records(struct cli *cli, const struct rpc_records *records)
+static const struct column request_columns[] = {
+    {"TIME", "start_ms", COLUMN_TIME},
+    {"SERIAL", "serial", COLUMN_TEXT},
+    {"REQUEST", "number", COLUMN_TEXT},
+    {"CLIENT", "client", COLUMN_TEXT},
+    {"USER", "user", COLUMN_TEXT},
+    {"METHOD", "method", COLUMN_TEXT},
+    {"URL", "url", COLUMN_TEXT},
+    {"STATUS", "status", COLUMN_TEXT},
+    {"RESULT", "disposition", COLUMN_TEXT},
+    {"ACTION", "action", COLUMN_TEXT},
+    /* For a spreadsheet only. */
+    {"CATEGORY", "category", COLUMN_TEXT},
+    {"REPUTATION", "reputation", COLUMN_TEXT},
+    {"THREAT", "threat", COLUMN_TEXT},
+    {"POLICY", "policy", COLUMN_TEXT},
+    {"IDENTITY", "identity", COLUMN_TEXT},
+    {"SIZE", "size", COLUMN_TEXT},
+};
+#define REQUEST_SCREEN_COLUMNS 10
+
+static bool are_requests(const struct codec_list *list)
 {
-    int exit_code = 0;
-    if (output_json(cli, &rpc_records_codec, records, &exit_code)) {
-        return exit_code;
+    const struct rpc_record *rows = list->items;
+    bool all = list->count > 0;
+    for (size_t i = 0; all && i < list->count; i++) {
+        all = record_form_of(&rows[i].record)->kind == RECORD_WEB;
     }
+    return all;
+}
+
+static int list_requests(struct cli *cli, const struct codec_list *found)
+{
+    struct message_record *rows = arena_alloc(&cli->arena, found->count, sizeof(*rows));
+    if (rows == NULL) {
+        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the records"));
+    }
+    for (size_t i = 0; i < found->count; i++) {
+        rows[i] = ((const struct rpc_record *)found->items)[i].record;
+    }
+    struct codec_list list = {.items = rows, .count = found->count};
+    return output_list(cli, record_form_of(rows)->view, &list, request_columns,
+                       cli->csv ? COUNT(request_columns) : REQUEST_SCREEN_COLUMNS, "");
+}
+
+static int list_messages(struct cli *cli, const struct rpc_records *records)
+{
     size_t count = records->records.count;
     struct found *rows = arena_alloc(&cli->arena, count, sizeof(*rows));
     if (rows == NULL) {
@@ -137,9 +176,19 @@ static int show_records(struct cli *cli, const struct rpc_records *records)
         fill_found(cli, (const struct rpc_record *)records->records.items + i, &rows[i]);
     }
     struct codec_list list = {.items = rows, .count = count};
-    exit_code =
-        output_list(cli, &found_codec, &list, found_columns,
-                    cli->csv ? COUNT(found_columns) : SCREEN_COLUMNS, "There are no such records.");
+    return output_list(cli, &found_codec, &list, found_columns,
+                       cli->csv ? COUNT(found_columns) : SCREEN_COLUMNS,
+                       "There are no such records.");
+}
+
+static int show_records(struct cli *cli, const struct rpc_records *records)
+{
+    int exit_code = 0;
+    if (output_json(cli, &rpc_records_codec, records, &exit_code)) {
+        return exit_code;
+    }
+    exit_code = are_requests(&records->records) ? list_requests(cli, &records->records)
+                                                : list_messages(cli, records);
     if (records->more) {
         (void)fprintf(stderr, "There are more: --before %llu\n", (unsigned long long)records->next);
     }
@@ -231,235 +280,4 @@ int cmd_records_search(struct cli *cli)
     }
     int exit_code = find_records(cli, &search, &records);
     return exit_code != 0 ? exit_code : show_records(cli, &records);
-}
-
-/* ---- records show ---- */
-
-/* Something that happened to one of the messages. */
-struct step {
-    uint64_t at_ms;
-    struct slice mid;
-    struct slice who;
-    struct slice what;
-    struct slice why;
-};
-
-static const struct codec_field step_fields[] = {
-    CODEC_FIELD(struct step, 1, at_ms, CODEC_U64, 0),
-    CODEC_FIELD(struct step, 2, mid, CODEC_TEXT, 0),
-    CODEC_FIELD(struct step, 3, who, CODEC_TEXT, 0),
-    CODEC_FIELD(struct step, 4, what, CODEC_TEXT, 0),
-    CODEC_FIELD(struct step, 5, why, CODEC_TEXT, 0),
-};
-static const struct codec step_codec = CODEC(struct step, "step", step_fields);
-
-struct steps {
-    struct cli *cli;
-    struct step *items;
-    size_t count;
-};
-
-static void add_step(struct steps *steps, const struct message_record *record, uint64_t at_ms,
-                     struct step step)
-{
-    step.at_ms = at_ms;
-    step.mid = name_of(steps->cli, record);
-    steps->items[steps->count++] = step;
-}
-
-static struct slice origin_of(struct cli *cli, const struct message_record *record)
-{
-    struct slice ip = record->sender_ip;
-    struct slice host = record->sender_host;
-    return ip.size == 0     ? record->sender_group
-           : host.size == 0 ? text_of(cli, "from %.*s", SLICE_ARG(ip))
-                            : text_of(cli, "from %.*s (%.*s)", SLICE_ARG(ip), SLICE_ARG(host));
-}
-
-static struct slice reason_of(struct cli *cli, const struct message_outcome *outcome)
-{
-    struct slice host = outcome->host;
-    struct slice response = outcome->response;
-    return host.size == 0       ? response
-           : response.size == 0 ? text_of(cli, "to %.*s", SLICE_ARG(host))
-                                : text_of(cli, "%.*s: %.*s", SLICE_ARG(host), SLICE_ARG(response));
-}
-
-/* "split_into" 4712 as "split into 4712". */
-static struct slice relation_of(struct cli *cli, const struct message_relation *relation)
-{
-    struct slice text =
-        text_of(cli, "%.*s %llu", SLICE_ARG(relation->relation), (unsigned long long)relation->mid);
-    char *blank = text.size > 0 ? memchr((void *)(uintptr_t)text.data, '_', text.size) : NULL;
-    if (blank != NULL) {
-        *blank = ' ';
-    }
-    return text;
-}
-
-static void add_outcomes(struct steps *steps, const struct message_record *record,
-                         const struct codec_list *list)
-{
-    const struct message_outcome *outcomes = list->items;
-    for (size_t i = 0; i < list->count; i++) {
-        add_step(steps, record, outcomes[i].at_ms != 0 ? outcomes[i].at_ms : record->last_ms,
-                 (struct step){.who = outcomes[i].recipient,
-                               .what = outcomes[i].disposition,
-                               .why = reason_of(steps->cli, &outcomes[i])});
-    }
-}
-
-static void add_steps(struct steps *steps, const struct rpc_record *row)
-{
-    const struct message_record *record = &row->record;
-    const struct message_relation *relations = record->relations.items;
-    add_step(steps, record, record->start_ms,
-             (struct step){.who = record->sender,
-                           .what = slice_of(record->started || record->complete ? "began" : "seen"),
-                           .why = origin_of(steps->cli, record)});
-    for (size_t i = 0; i < record->relations.count; i++) {
-        add_step(steps, record, record->start_ms,
-                 (struct step){.what = relation_of(steps->cli, &relations[i]),
-                               .why = relations[i].reason});
-    }
-    add_outcomes(steps, record, &row->history);
-    add_outcomes(steps, record, &record->outcomes);
-    if (record->outcomes.count == 0) { /* A record of 0.1.0, or nobody was to have it. */
-        add_step(steps, record, record->last_ms,
-                 (struct step){.what = record->disposition, .why = record->response});
-    }
-}
-
-/* By time; what happened at once stays as it is. */
-static int compare_steps(const void *left, const void *right)
-{
-    const struct step *l = left;
-    const struct step *r = right;
-    if (l->at_ms != r->at_ms) {
-        return l->at_ms < r->at_ms ? -1 : 1;
-    }
-    return l < r ? -1 : l > r;
-}
-
-static int show_steps(struct cli *cli, const struct rpc_record *rows, size_t count)
-{
-    static const struct column columns[] = {
-        {"TIME", "at_ms", COLUMN_TIME}, {"MID", "mid", COLUMN_TEXT}, {"WHO", "who", COLUMN_TEXT},
-        {"WHAT", "what", COLUMN_TEXT},  {"WHY", "why", COLUMN_TEXT},
-    };
-    struct steps steps = {.cli = cli};
-    size_t most = 0;
-    for (size_t i = 0; i < count; i++) {
-        const struct message_record *record = &rows[i].record;
-        most += 2 + record->relations.count + record->outcomes.count + rows[i].history.count;
-    }
-    steps.items = arena_alloc(&cli->arena, most, sizeof(*steps.items));
-    if (steps.items == NULL) {
-        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show a message"));
-    }
-    for (size_t i = 0; i < count; i++) {
-        add_steps(&steps, &rows[i]);
-    }
-    qsort(steps.items, steps.count, sizeof(*steps.items), compare_steps);
-    struct codec_list list = {.items = steps.items, .count = steps.count};
-    return output_list(cli, &step_codec, &list, columns, COUNT(columns), "");
-}
-
-static void print_fact(struct cli *cli, const char *title, struct slice text)
-{
-    if (text.size > 0) {
-        (void)printf("  %s%-12s%s %s\n", output_colour(cli, COLOUR_FAINT), title, output_plain(cli),
-                     output_safe(&cli->arena, text));
-    }
-}
-
-static void print_message(struct cli *cli, const struct rpc_record *row)
-{
-    const struct message_record *record = &row->record;
-    const struct slice *verdicts = record->verdicts.items;
-    const struct message_attachment *files = record->attachments.items;
-    (void)printf("%s%s of %s: %s%s\n", output_colour(cli, COLOUR_BOLD),
-                 output_safe(&cli->arena, name_of(cli, record)),
-                 output_safe(&cli->arena, record->serial),
-                 output_safe(&cli->arena, record->disposition), output_plain(cli));
-    print_fact(cli, "from", record->from.size > 0 ? record->from : record->sender);
-    print_fact(cli, "subject", record->subject);
-    print_fact(cli, "message id", record->message_id);
-    for (size_t i = 0; i < record->verdicts.count; i++) {
-        print_fact(cli, i == 0 ? "verdicts" : "", verdicts[i]);
-    }
-    for (size_t i = 0; i < record->attachments.count; i++) {
-        print_fact(cli, i == 0 ? "files" : "",
-                   text_of(cli, "%.*s %.*s", SLICE_ARG(files[i].name), SLICE_ARG(files[i].sha256)));
-    }
-    print_fact(cli, "export", row->fate);
-}
-
-/* The messages of one appliance: what is known of the one that was asked for, and what happened to all. */
-static int show_story(struct cli *cli, const struct rpc_message *asked,
-                      const struct rpc_record *rows, size_t count)
-{
-    for (size_t i = 0; i < count && !cli->csv; i++) {
-        if (rows[i].record.mid == asked->mid) {
-            print_message(cli, &rows[i]);
-        }
-    }
-    return show_steps(cli, rows, count);
-}
-
-static int show_stories(struct cli *cli, const struct rpc_message *asked,
-                        const struct rpc_records *records)
-{
-    const struct rpc_record *rows = records->records.items;
-    size_t count = records->records.count;
-    int exit_code = 0;
-    if (output_json(cli, &rpc_records_codec, records, &exit_code)) {
-        return exit_code;
-    }
-    for (size_t first = 0, end = 0; first < count && exit_code == 0; first = end) {
-        while (end < count && slice_equal(rows[end].record.serial, rows[first].record.serial)) {
-            end++;
-        }
-        (void)fputs(first > 0 ? "\n" : "", stdout);
-        exit_code = show_story(cli, asked, &rows[first], end - first);
-    }
-    if (records->more) {
-        (void)fprintf(stderr, "More messages belong to it than are shown.\n");
-    }
-    return exit_code;
-}
-
-/* "4711", or "icid 7" as the search shows it, in one word or two. */
-static bool read_name(struct cli *cli, struct rpc_message *out)
-{
-    static const char prefix[] = "icid";
-    const char *text = cli->arguments[0];
-    char *end = NULL;
-    bool is_connection = strncmp(text, prefix, sizeof(prefix) - 1) == 0;
-    if (is_connection) {
-        text = cli->argument_count == 2 ? cli->arguments[1] : text + sizeof(prefix) - 1;
-    }
-    text += strspn(text, " ");
-    unsigned long long number = strtoull(text, &end, 10);
-    if (text[0] < '0' || text[0] > '9' || *end != '\0' || number == 0 ||
-        number > RECORD_NUMBER_MAX || (!is_connection && cli->argument_count == 2)) {
-        (void)cli_usage(cli,
-                        "MID is a number, or \"icid NUMBER\", as `muster records search` shows it");
-        return false;
-    }
-    *out = (struct rpc_message){.mid = is_connection ? 0 : number,
-                                .icid = is_connection ? number : 0,
-                                .serial = cli_value(cli, CLI_SERIAL)};
-    return true;
-}
-
-int cmd_records_show(struct cli *cli)
-{
-    struct rpc_message asked;
-    struct rpc_records records = {0};
-    if (!read_name(cli, &asked)) {
-        return CLI_EXIT_USAGE;
-    }
-    int exit_code = cli_call(cli, RPC_RECORDS_SHOW, &asked, &records);
-    return exit_code != 0 ? exit_code : show_stories(cli, &asked, &records);
 }

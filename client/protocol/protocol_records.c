@@ -36,8 +36,9 @@ static const struct codec_field search_fields[] = {
     CODEC_OPTIONAL(struct rpc_search, 6, limit, CODEC_U64, RPC_LIST_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_search, 7, also, CODEC_LIST, RPC_SEARCH_KEYS_MAX - 1,
                           &rpc_search_key_codec),
-    CODEC_OPTIONAL(struct rpc_search, 8, serial, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_search, 8, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_search, 9, newest, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_search, 10, each_revision, CODEC_BOOL, 1),
 };
 const struct codec rpc_search_codec = CODEC(struct rpc_search, "search", search_fields);
 

@@ -51,6 +51,20 @@ static const struct codec_field outcome_fields[] = {
 };
 const struct codec message_outcome_codec = CODEC(struct message_outcome, "outcome", outcome_fields);
 
+static const struct codec_field request_fields[] = {
+    CODEC_OPTIONAL(struct web_request, 1, user, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct web_request, 2, method, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct web_request, 3, url, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
+    CODEC_OPTIONAL(struct web_request, 4, result, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct web_request, 5, status, CODEC_U64, 999),
+    CODEC_OPTIONAL(struct web_request, 6, action, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct web_request, 7, identity, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct web_request, 8, category, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct web_request, 9, reputation, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct web_request, 10, threat, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+};
+static const struct codec request_codec = CODEC(struct web_request, "web_request", request_fields);
+
 #define RECORD_FIELD(tag, member, kind, limit)                                                     \
     CODEC_FIELD(struct message_record, tag, member, kind, limit)
 #define RECORD_OPTIONAL(tag, member, kind, limit)                                                  \
@@ -98,9 +112,18 @@ static const struct codec_field message_fields[] = {
     RECORD_OPTIONAL(36, from, CODEC_TEXT, MESSAGE_SUBJECT_SIZE_MAX),
     RECORD_OPTIONAL(37, relay_ip, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
     RECORD_OPTIONAL(38, names_raw, CODEC_TEXTS, MESSAGE_ATTACHMENTS_MAX),
+    RECORD_OPTIONAL(39, supplement, CODEC_BOOL, 1),
+    /* Stays last: message_view_codec ends before it. */
+    CODEC_NESTED_OPTIONAL(struct message_record, 40, request, CODEC_MESSAGE, 0, &request_codec),
 };
 const struct codec message_record_codec =
     CODEC(struct message_record, "message_record", message_fields);
+const struct codec message_view_codec = {
+    .name = "message",
+    .size = sizeof(struct message_record),
+    .fields = message_fields,
+    .field_count = sizeof(message_fields) / sizeof(message_fields[0]) - 1,
+};
 
 const char *message_disposition_name(enum message_disposition disposition)
 {
@@ -134,8 +157,9 @@ bool message_disposition_parse(struct slice name, enum message_disposition *out)
 const char *message_record_id(const struct message_record *record, char out[RECORD_ID_SIZE])
 {
     bool is_connection = record->mid == 0;
-    snprintf(out, RECORD_ID_SIZE, "%s%llu", is_connection ? "icid " : "",
-             (unsigned long long)(is_connection ? record->icid : record->mid));
+    (void)snprintf(out, RECORD_ID_SIZE, "%s%llu",
+                   is_connection ? record_form_of(record)->id_prefix : "",
+                   (unsigned long long)(is_connection ? record->icid : record->mid));
     return out;
 }
 
@@ -152,6 +176,8 @@ void message_record_reduce(struct message_record *record, uint64_t level)
     record->from = (struct slice){0};
     record->relay_ip = (struct slice){0};
     record->names_raw = (struct codec_list){0};
+    record->supplement = false;
+    record->request = (struct web_request){0};
 }
 
 static bool is_normalised(enum record_key_kind kind, struct slice text)

@@ -128,7 +128,8 @@ bool record_answers(const struct message_record *record, enum record_key_kind ki
         return false;
     }
     if (kind == RECORD_KEY_WORD) {
-        return has_words(record->subject, text) ||
+        return has_words(record->subject, text) || has_words(record->request.user, text) ||
+               has_words(record->request.url, text) ||
                has_words(record_display_name(record->from), text);
     }
     if (kind == RECORD_KEY_MAILBOX ||

@@ -262,8 +262,12 @@ static void collect_class(struct collector *to, const struct message_record *rec
     collect(to, RECORD_KEY_SERIAL, record->serial);
 }
 
-static void derive(struct collector *to, const struct message_record *record)
+/* A record is found by what a list shows of it. */
+static void derive(struct collector *to, const struct message_record *stored)
 {
+    struct message_record shown = *stored;
+    const struct message_record *record = &shown;
+    to->no_memory = to->no_memory || !record_add_caption(&shown, to->arena);
     const struct record_observable *observables = record->observables.items;
     const struct slice *recipients = record->recipients.items;
     const struct message_outcome *outcomes = record->outcomes.items;
@@ -278,6 +282,7 @@ static void derive(struct collector *to, const struct message_record *record)
     }
     collect_mailbox(to, record->sender);
     collect_words(to, record_display_name(record->from));
+    collect_words(to, record->request.user);
     collect_words(to, record->subject);
     for (size_t i = 0; i < record->recipients.count; i++) {
         collect_recipient(to, recipients[i]);

@@ -22,11 +22,21 @@ static bool was_finished(const struct message_record *record)
     return record->finished || record->complete;
 }
 
+/* Whether a quarantine may still have it for somebody. It is scanned again when it is released. */
+static bool is_held(const struct message_record *record)
+{
+    return slice_equal(record->disposition, slice_of("quarantined")) ||
+           slice_equal(record->disposition, slice_of("partial"));
+}
+
 bool message_record_continues(const struct message_record *earlier,
                               const struct message_record *later)
 {
     if (later->start_ms <= earlier->last_ms) {
         return true;
+    }
+    if (later->supplement && was_finished(earlier) && !is_held(earlier)) {
+        return false;
     }
     return !was_started(later) && later->start_ms - earlier->last_ms <= MESSAGE_SILENCE_MAX_MS;
 }
@@ -101,6 +111,8 @@ static void fold_scalars(const struct message_record *one, const struct message_
     out->started = was_started(one) || was_started(other);
     out->finished = was_finished(one) || was_finished(other);
     out->complete = out->started && out->finished;
+    out->supplement = one->supplement && other->supplement;
+    out->request = one->revision >= other->revision ? one->request : other->request;
     out->cut = one->cut || other->cut;
     out->icid = larger(one->icid, other->icid);
     out->size = larger(one->size, other->size);

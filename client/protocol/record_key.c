@@ -166,14 +166,18 @@ static size_t normalise_ip(struct slice text, char *room)
     if (!slice_to_text(without_brackets(text, '[', ']'), copy, sizeof(copy))) {
         return 0;
     }
-    if (inet_pton(AF_INET6, copy, &v6) == 1 && !IN6_IS_ADDR_V4MAPPED(&v6)) {
-        return inet_ntop(AF_INET6, &v6, room, INET6_ADDRSTRLEN) != NULL ? strlen(room) : 0;
+    if (strchr(copy, ':') == NULL) { /* inet_pton() takes version 4 in its canonical form only. */
+        size_t size = inet_pton(AF_INET, copy, &v4) == 1 ? strlen(copy) : 0;
+        memcpy(room, copy, size + 1);
+        return size;
     }
-    if (strchr(copy, ':') != NULL && inet_pton(AF_INET6, copy, &v6) == 1) {
-        memcpy(&v4, &v6.s6_addr[12], sizeof(v4)); /* The address within ::ffff:0:0/96. */
-    } else if (inet_pton(AF_INET, copy, &v4) != 1) {
+    if (inet_pton(AF_INET6, copy, &v6) != 1) {
         return 0;
     }
+    if (!IN6_IS_ADDR_V4MAPPED(&v6)) {
+        return inet_ntop(AF_INET6, &v6, room, INET6_ADDRSTRLEN) != NULL ? strlen(room) : 0;
+    }
+    memcpy(&v4, &v6.s6_addr[12], sizeof(v4)); /* The address within ::ffff:0:0/96. */
     return inet_ntop(AF_INET, &v4, room, INET6_ADDRSTRLEN) != NULL ? strlen(room) : 0;
 }
 
@@ -235,7 +239,8 @@ struct slice record_url_host(struct slice url)
     size_t from = (size_t)(mark + 3 - (const char *)url.data);
     size_t to = from;
     const char *bytes = url.data;
-    while (to < url.size && strchr("/?#\\", bytes[to]) == NULL) {
+    while (to < url.size && bytes[to] != '/' && bytes[to] != '?' && bytes[to] != '#' &&
+           bytes[to] != '\\') {
         to++;
     }
     return host_of(part(url, from, to));

@@ -35,6 +35,7 @@ struct search {
     struct record_query query;
     struct part parts[RPC_SEARCH_KEYS_MAX];
     size_t part_count;
+    bool each_revision;
     size_t revision_count; /* Put together so far. */
     uint64_t end_at_ms;    /* Monotonic. */
 };
@@ -133,6 +134,7 @@ static struct status search_of_params(const struct rpc_search *params, struct se
     for (size_t i = 0; i < params->also.count && !failed(status); i++) {
         status = add_part(out, also[i].key, also[i].value);
     }
+    out->each_revision = params->each_revision;
     choose_keys(out);
     return status;
 }
@@ -143,13 +145,28 @@ static bool answers(const struct search *search, const struct message_story *sto
 {
     for (size_t i = 0; i < search->part_count; i++) {
         const struct part *part = &search->parts[i];
-        bool may_have_changed = part->kind == RECORD_KEY_DISPOSITION && story->revision_count > 1;
+        bool may_have_changed =
+            (part->kind == RECORD_KEY_DISPOSITION || part->kind == RECORD_KEY_CLASS) &&
+            story->revision_count > 1;
         if ((part->is_vague || may_have_changed) &&
             !record_answers(&story->whole, part->kind, part->text)) {
             return false;
         }
     }
     return true;
+}
+
+/* Give the place of this record to the message that it belongs to, and to no other. */
+static void place_at(const struct record_view *found, struct codec_list *list)
+{
+    struct message_story *stories = list->items;
+    for (size_t i = 0; i < list->count; i++) {
+        if (stories[i].newest.revision >= found->revision) {
+            stories[i].place = found->sequence;
+            stories[i].newest = *found;
+            return;
+        }
+    }
 }
 
 /* Show the message of a record if this is its place. */
@@ -161,6 +178,9 @@ static struct status consider(struct search *search, const struct record_view *f
         .kind = found->kind, .serial = found->serial, .id = found->id, .fits = &search->query};
     struct status status = message_stories(search->page.store, &arena, &query, &list);
     const struct message_story *stories = list.items;
+    if (!failed(status) && search->each_revision) {
+        place_at(found, &list);
+    }
     for (size_t i = 0; !failed(status) && i < list.count; i++) {
         search->revision_count += stories[i].revision_count;
         if (stories[i].place == found->sequence && answers(search, &stories[i])) {

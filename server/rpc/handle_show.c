@@ -34,12 +34,12 @@ static uint64_t distance(uint64_t one, uint64_t other)
 }
 
 /* Messages of this id: all, or, of an appliance that gave its numbers out anew, the one nearest to `near`. */
-static struct status add_messages(struct show *show, struct slice serial, struct slice id,
-                                  const struct message_record *near)
+static struct status add_messages(struct show *show, uint64_t kind, struct slice serial,
+                                  struct slice id, const struct message_record *near)
 {
     struct arena arena = {0};
     struct codec_list list;
-    const struct story_query query = {.kind = RECORD_MESSAGE, .serial = serial, .id = id};
+    const struct story_query query = {.kind = kind, .serial = serial, .id = id};
     struct status status = message_stories(show->page.store, &arena, &query, &list);
     const struct message_story *stories = list.items;
     size_t first = 0;
@@ -74,7 +74,7 @@ static struct status add_found(struct show *show, enum record_key_kind kind, uin
         store_find(show->page.store, &arena, &query, SHOW_MESSAGES_MAX, &found, &next);
     const struct record_view *records = found.items;
     for (size_t i = 0; i < found.count && !failed(status); i++) {
-        status = add_messages(show, records[i].serial, records[i].id, near);
+        status = add_messages(show, records[i].kind, records[i].serial, records[i].id, near);
     }
     arena_release(&arena);
     return status;
@@ -83,11 +83,19 @@ static struct status add_found(struct show *show, enum record_key_kind kind, uin
 static struct status add_asked(struct show *show)
 {
     const struct rpc_message *asked = &show->asked;
-    const struct message_record named = {.mid = asked->mid, .icid = asked->icid};
-    char id[RECORD_ID_SIZE];
-    return asked->serial.size == 0
-               ? add_found(show, RECORD_KEY_MID, asked->mid, asked->serial, NULL)
-               : add_messages(show, asked->serial, slice_of(message_record_id(&named, id)), NULL);
+    if (asked->serial.size == 0) {
+        return add_found(show, RECORD_KEY_MID, asked->mid, asked->serial, NULL);
+    }
+    struct status status = OK;
+    for (size_t i = 0; i < RECORD_FORM_COUNT && !failed(status); i++) {
+        const struct message_record named = {.mid = asked->mid,
+                                             .icid = asked->icid,
+                                             .direction = slice_of(record_forms[i].direction)};
+        char id[RECORD_ID_SIZE];
+        status = add_messages(show, record_forms[i].kind, asked->serial,
+                              slice_of(message_record_id(&named, id)), NULL);
+    }
+    return status;
 }
 
 static struct status add_relatives(struct show *show, const struct message_record *record)
@@ -97,8 +105,8 @@ static struct status add_relatives(struct show *show, const struct message_recor
     for (size_t i = 0; i < record->relations.count && !failed(status); i++) {
         const struct message_record named = {.mid = relations[i].mid};
         char id[RECORD_ID_SIZE];
-        status =
-            add_messages(show, record->serial, slice_of(message_record_id(&named, id)), record);
+        status = add_messages(show, RECORD_MESSAGE, record->serial,
+                              slice_of(message_record_id(&named, id)), record);
     }
     return failed(status) || record->mid == 0
                ? status

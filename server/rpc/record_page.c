@@ -60,7 +60,7 @@ struct status record_page_add(struct record_page *page, const struct message_sto
         .revision = newest->revision,
     };
     sighting_external_id(&key, external_id);
-    const struct rpc_record row = {
+    struct rpc_record row = {
         .sequence = story->place,
         .fate = slice_of(fate_name(newest->fate)),
         .external_id = slice_of(external_id),
@@ -69,6 +69,9 @@ struct status record_page_add(struct record_page *page, const struct message_sto
         .class = slice_of(record_class(&story->whole)),
         .history = page->tells_history ? story->history : (struct codec_list){0},
     };
+    if (!record_add_caption(&row.record, &page->arena)) {
+        return fail(STATUS_NO_MEMORY, "list records");
+    }
     buffer_clear(&page->scratch);
     struct status status = codec_encode(&rpc_record_codec, CODEC_NAMES, &row, &page->scratch);
     if (failed(status)) {

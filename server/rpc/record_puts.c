@@ -8,6 +8,8 @@
  */
 #include "record_puts.h"
 
+#include <string.h>
+
 #include "client/record.h"
 #include "store/store.h"
 
@@ -40,7 +42,7 @@ static struct status recall(const struct record_taking *taking, const struct rec
     struct message_record earlier;
     struct record_view view;
     *out = *record;
-    if (record->started || record->complete || put->revision == 0) {
+    if (record->started || record->complete || record->supplement || put->revision == 0) {
         return OK;
     }
     struct status status = store_earlier(taking->store, taking->arena, &query, &view);
@@ -58,6 +60,52 @@ static struct status recall(const struct record_taking *taking, const struct rec
     return message_record_fold(&earlier, record, taking->arena, out);
 }
 
+/* Whether the scanners' logs may say more of a message. Most have no files, and cost no look-up. */
+static bool has_files(const struct message_record *record)
+{
+    static const char amp[] = "AMP file reputation verdict";
+    const struct slice *verdicts = record->verdicts.items;
+    bool found = record->attachments.count > 0;
+    for (size_t i = 0; !found && i < record->verdicts.count; i++) {
+        found = verdicts[i].size > strlen(amp) && memcmp(verdicts[i].data, amp, strlen(amp)) == 0 &&
+                memmem(verdicts[i].data, verdicts[i].size, "SKIPPED", strlen("SKIPPED")) == NULL;
+    }
+    return found && record->mid != 0;
+}
+
+/*
+ * Add to `whole` what the other log has said: to a message its supplements, to a supplement its message. A search
+ * by digest and sender needs both keys in one record, and either may be submitted first.
+ */
+static struct status join_logs(const struct record_taking *taking, const struct record_put *put,
+                               struct message_record *whole)
+{
+    struct story_query query = {.kind = put->kind,
+                                .serial = put->serial,
+                                .id = put->id,
+                                .below = whole->supplement ? UINT64_MAX : whole->last_ms};
+    const struct message_record own = *whole;
+    struct status status = OK;
+    for (size_t i = 0; i < MESSAGE_ATTACHMENTS_MAX && query.below > 0 && !failed(status); i++) {
+        struct message_record other;
+        struct record_view view;
+        status = store_earlier(taking->store, taking->arena, &query, &view);
+        if (failed(status) || 2 * view.body.size > *taking->earlier_room) {
+            break;
+        }
+        query.below =
+            own.supplement ? 0 : view.revision; /* The newest record has all the message. */
+        *taking->earlier_room -= 2 * view.body.size;
+        status = codec_decode(&message_record_codec, CODEC_TAGS, view.body, taking->arena, &other);
+        if (!failed(status) && other.supplement != own.supplement &&
+            message_record_continues(&other, &own) && message_record_continues(&own, &other)) {
+            const struct message_record known = *whole;
+            status = message_record_fold(&known, &other, taking->arena, whole);
+        }
+    }
+    return status.code == STATUS_NOT_FOUND ? OK : status;
+}
+
 static struct status make_put(const struct record_taking *taking,
                               const struct message_record *record, struct record_put *out)
 {
@@ -66,7 +114,7 @@ static struct status make_put(const struct record_taking *taking,
     size_t start = taking->bodies->size;
     struct status status = message_record_check(record);
     *out = (struct record_put){
-        .kind = RECORD_MESSAGE,
+        .kind = record_form_of(record)->kind,
         .serial = record->serial,
         .id = arena_copy(taking->arena, slice_of(message_record_id(record, id))),
         .revision = record->revision,
@@ -75,13 +123,20 @@ static struct status make_put(const struct record_taking *taking,
     if (!failed(status) && out->id.data == NULL) {
         status = fail(STATUS_NO_MEMORY, "take a record");
     }
+    if (!failed(status) && taking->level < record_form_of(record)->level) {
+        status = fail(STATUS_BUSY, "this kind of record can be stored once all nodes are upgraded");
+    }
     if (!failed(status)) {
         status = recall(taking, out, record, &whole);
+    }
+    if (!failed(status) && (record->supplement || has_files(record))) {
+        status = join_logs(taking, out, &whole);
     }
     if (!failed(status)) {
         status = index_record(&whole, taking->arena, &out->keys);
     }
     if (!failed(status)) {
+        whole = record->supplement ? *record : whole; /* It stands before the message's history. */
         message_record_reduce(&whole, taking->level);
         status = codec_encode(&message_record_codec, CODEC_TAGS, &whole, taking->bodies);
     }

@@ -71,8 +71,11 @@ static struct status on_record(void *context, const struct message_record *recor
 static struct outcome read_in_chunks(struct slice bytes, size_t chunk_size,
                                      enum input_format format)
 {
-    static struct mail_logs_options options = {
-        .names_unknown = true, .open_max = OPEN_MAX, .year = 2020};
+    static struct mail_logs_options options = {.names_unknown = true,
+                                               .open_max = OPEN_MAX,
+                                               .year = 2020,
+                                               .charset = "WINDOWS-1252",
+                                               .charset_is_guess = true};
     struct outcome outcome = {0};
     struct buffer saved = {0};
     struct input *input = NULL;
@@ -112,6 +115,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct slice bytes = {.data = data + 1, .size = size - 1};
     enum input_format format = data[0] % 4 == 0   ? INPUT_CEF
                                : data[0] % 4 == 1 ? INPUT_ACCESS
+                               : data[0] % 8 == 2 ? INPUT_SCANNER
                                                   : INPUT_MAIL_LOGS;
     struct outcome whole = read_in_chunks(bytes, bytes.size, format);
     struct outcome parts = read_in_chunks(bytes, 1 + data[0], format);

@@ -400,8 +400,15 @@ class Test:
         check(record["disposition"] == "dropped" and record["start"] == "2020-03-02T10:00:01.000Z", f"{record}")
         check(record["outcomes"][0]["recipient"] == "bob@corp.test", f"{record}")
         for name, data in {"a mark": b"\xef\xbb\xbf" + text.encode(), "UTF-16": text.encode("utf-16"),
+                           "UTF-16 without a mark": text.encode("utf-16-be"), "a code page": text.encode("cp1252"),
+                           "a title": f"Mail log of March\n\n{text}".encode(),
                            "CR LF": text.replace("\n", "\r\n").encode()}.items():
             check(self.printed(data, env=zone)[:2] == (0, records), f"not the same with {name}")
+        _, records, _ = self.printed(text.replace("caf\u00e9", "\u8868").encode("cp932"), "--encoding", "shift_jis")
+        check(records[5]["subject"] == "\u8868", f"{records}")
+        then = time.gmtime(time.time() - 270 * 86400)
+        _, records, _ = self.printed(time.strftime("%b 15 10:00:00 Info: Start MID 5 ICID 7", then).encode(), env=zone)
+        check(records[5]["start"].startswith(time.strftime("%Y-%m-15", then)), f"not in the past: {records}")
         _, records, _ = self.printed(text.encode(), "--timezone", "Asia/Tokyo")
         check(records[5]["start"] == "2020-03-02T01:00:01.000Z", f"{records}")
 
@@ -409,6 +416,8 @@ class Test:
         """What is no mail log is named, with an exit code of its own; nothing is submitted."""
         two = "".join(f"Mar 10 09:46:40 esa{n} mail_logs: Info: Start MID 5 ICID 7\n" for n in (1, 2)).encode()
         for word, data, args in [("compressed", b"\x1f\x8b\x08\x00", ()), ("CEF", b"CEF:0|Cisco|C390|14|X|Y|5|a=b\n", ()),
+                                 ("carriage returns", two.replace(b"\n", b"\r"), ()),
+                                 ("--format cef", "CEF:0|Cisco|C390|14|X|Y|5|a=b\n".encode("utf-16"), ()),
                                  ("unknown kind", b"name,value\na,1\n", ()), ("esa2", two, ("--serial", "S"))]:
             with open(self.path("other"), "wb") as file:
                 file.write(data)

@@ -573,6 +573,7 @@ struct rpc_search {
     struct codec_list also;   /* Of struct rpc_search_key: what the records have beside `key`. */
     struct slice serial;      /* Of the appliance; empty: any. */
     bool newest;              /* No effect: each message comes once. */
+    bool each_revision;       /* A message comes again, whole, for each of its records. */
 };
 extern const struct codec rpc_search_codec;
 

@@ -173,6 +173,20 @@ struct message_relation {
     struct slice reason;   /* As logged; may be empty. */
 };
 
+/* What only a web request has. Texts are as logged. */
+struct web_request {
+    struct slice user;
+    struct slice method;
+    struct slice url;
+    struct slice result;     /* Of the proxy's cache: "TCP_MISS". */
+    uint64_t status;         /* HTTP. */
+    struct slice action;     /* The proxy's decision: "BLOCK_WEBCAT_12". */
+    struct slice identity;   /* The identification profile. */
+    struct slice category;   /* Of the site: "IW_news". */
+    struct slice reputation; /* Of the site: "-6.5". */
+    struct slice threat;     /* As AMP names it. */
+};
+
 /*
  * One tracked message. Texts are UTF-8 without NUL (bytes that are not are replaced by U+FFFD when
  * the log is read), cut at a character, and `cut` is set if anything did not fit. Empty text, zero
@@ -219,9 +233,15 @@ struct message_record {
     struct slice from;              /* The header's sender as people see it: "Ann <ann@x.test>". */
     struct slice relay_ip;          /* The machine between sender_ip and us, if there was one. */
     struct codec_list names_raw; /* Texts: names of files and the sender as logged, if decoded. */
+    bool supplement; /* Only a scanner's log told of it, which does not know what became of it. */
+
+    /* RECORD_WEB only. Of the fields above it uses serial, revision, times, disposition, direction, icid (its
+     * number), sender_ip (the client), size, policy, verdicts, attachments and observables. */
+    struct web_request request;
 };
 
 extern const struct codec message_record_codec;
+extern const struct codec message_view_codec; /* The same without `request`. */
 extern const struct codec message_attachment_codec;
 extern const struct codec message_delivery_codec;
 extern const struct codec message_relation_codec;
@@ -252,12 +272,30 @@ bool message_disposition_parse(struct slice name, enum message_disposition *out)
 
 /*
  * What the state knows a record by, beside its serial and revision: the MID. A connection that was
- * refused before there was a message has MID 0 and is "icid N".
+ * refused before there was a message has MID 0 and is "icid N"; a web request is "request N".
  */
 const char *message_record_id(const struct message_record *record, char out[RECORD_ID_SIZE]);
 
-/* The `direction` of a web request, which has the form of a connection without a message. */
-#define RECORD_DIRECTION_WEB "web"
+#define RECORD_DIRECTION_WEB "web" /* The `direction` of every web request. */
+
+/* What differs between kinds of records. All kinds travel and are stored as struct message_record. */
+struct record_form {
+    enum record_kind kind;
+    const char *direction;    /* That marks records of this kind; NULL: any other. */
+    const char *id_prefix;    /* Before the number of a record that has no MID. */
+    uint64_t level;           /* Of the cluster, from which on it can be stored. */
+    const struct codec *view; /* The fields that it uses, under the names that users see. */
+};
+
+#define RECORD_FORM_COUNT 2
+extern const struct record_form record_forms[RECORD_FORM_COUNT];
+
+/* Never NULL. */
+const struct record_form *record_form_of(const struct message_record *record);
+
+/* For lists of mixed kinds: fill `from`, `subject`, `response`, `sbrs` and `sender_group` of a web request with its
+ * user, URL, result, reputation and identity. False when memory runs out. */
+bool record_add_caption(struct message_record *record, struct arena *arena);
 
 #define MESSAGE_RECORD_LEVEL 2 /* Of the cluster, from which on all fields can be stored. */
 
@@ -271,7 +309,8 @@ void message_record_reduce(struct message_record *record, uint64_t level);
 /*
  * Whether a later revision goes on with the message of an earlier one of the same serial and MID.
  * Appliances give numbers out anew after a reset. It is another message if it was seen to begin
- * after the last line of the earlier one, or if MESSAGE_SILENCE_MAX_MS lie between them.
+ * after the last line of the earlier one, or if MESSAGE_SILENCE_MAX_MS lie between them, or if
+ * it was scanned after the earlier one had left the appliance.
  */
 bool message_record_continues(const struct message_record *earlier,
                               const struct message_record *later);

@@ -16,6 +16,7 @@ add_unit_test(client log_follow_test)
 add_unit_test(client log_folder_test NEEDS PkgConfig::ZLIB)
 add_unit_test(client syslog_test)
 add_unit_test(client access_test)
+add_unit_test(client scanner_test SOURCES mail_logs_harness.c)
 add_unit_test(client web_metrics_test SOURCES ${PROJECT_SOURCE_DIR}/client/web/web_metrics.c NEEDS Threads::Threads)
 target_include_directories(web_metrics_test PRIVATE ${PROJECT_SOURCE_DIR}/client/web)
 add_unit_test(client web_server_test

@@ -3,13 +3,11 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "access.h"
-
 #include <stdio.h>
 #include <string.h>
 
 #include "client/sighting.h"
-#include "log_kind.h"
+#include "input.h"
 #include "scratch.h"
 
 #define SHA "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
@@ -31,17 +29,17 @@ static const struct {
      "-NONE <\"IW_x\",-2.0,\"a,b\",37,\"W32.Test\",33,0,\"in,voice.pdf\",\"" SHA "\",-> - 1",
      "dropped 192.0.2.7 CORP\\ann@realm|GET http://www.example.com/a||TCP_MISS/200 512 -2.0 "
      "Staff/Office|decision "
-     "BLOCK_AMW_RESP_12;category IW_x;AMP: W32.Test;|in,voice.pdf|" SHA},
+     "BLOCK_AMW_RESP_12;category IW_x;AMP: MALICIOUS W32.Test;|in,voice.pdf|" SHA},
     {"syslog, a login, a tunnel",
      "<38>Mar  2 10:00:00 wsa1 accesslogs: Info: 1583143200.123 0 2001:db8::7 TCP_DENIED/407 0 "
      "CONNECT "
      "tunnel://example.com:443/ - NONE/- - OTHER" TAG " <\"-\",ns,-> -",
      "rejected 2001:db8::7 |CONNECT tunnel://example.com:443/||TCP_DENIED/407 0  "
      "Staff/Office|decision OTHER;||"},
-    {"W3C form without brackets",
+    {"W3C form without a header: the host behind the URL is no user",
      "1583143200.123 9 - 192.0.2.7 TCP_MISS/200 873 CONNECT tunnel://example.com:443/ example.com "
      "- - - DEFAULT_CASE_12" TAG "-NONE \"192.0.2.1\" 52698",
-     "delivered 192.0.2.7 example.com|CONNECT tunnel://example.com:443/||TCP_MISS/200 873  "
+     "delivered 192.0.2.7 |CONNECT tunnel://example.com:443/||TCP_MISS/200 873  "
      "Staff/Office|decision "
      "DEFAULT_CASE_12;||"},
     {"cut in the middle",
@@ -49,6 +47,19 @@ static const struct {
      "delivered 192.0.2.7 |GET http://www.example.com/a||TCP_MISS/200 512  Staff/Office|decision "
      "DEFAULT_CASE_11;category "
      "IW_comp;||"},
+    {"W3C fields in another order",
+     "#Fields: cs-url x-acltag cs(User-Agent) sc-http-status c-ip x-amp-sha cs-username timestamp "
+     "x-amp-filename sc-result-code x-wbrs-score cs-method\n"
+     "http://example.com/ BLOCK_WBRS_12 \"A B/1 (c)\" 403 192.0.2.7 " SHA
+     " \"ann lee\" 1583143200.123 a.exe TCP_DENIED -7.1 PUT",
+     "dropped 192.0.2.7 ann lee|PUT http://example.com/||TCP_DENIED/403 0 -7.1 /|decision "
+     "BLOCK_WBRS_12;|a.exe|" SHA},
+    {"W3C with date and time, tabs, and brackets in the middle",
+     "#Fields: date time c-ip x-result-code cs-method cs-url x-resultcode-httpstatus\n"
+     "2020-03-02\t10:00:00.123\t192.0.2.7\t<IW_x,1.0,\"a > "
+     "b\",->\tGET\thttp://example.com/\tTCP_HIT/200",
+     "delivered 192.0.2.7 |GET http://example.com/||TCP_HIT/200 0 1.0 /|category IW_x;||"},
+    {"W3C with more fields than were named", "#Fields: timestamp cs-url\n1583143200.123 a b", ""},
     {"cut early", "1583143200.123 9 192.0.2.7 TCP_MISS/200", ""},
     {"the firewall monitor",
      "Mon Mar  2 10:00:00 2020 Info: Firewall noted TCP data from 192.0.2.7.", ""},
@@ -64,7 +75,7 @@ static struct slice text_at(const struct codec_list *list, size_t i)
 static void check_sighting(const struct message_record *record)
 {
     const struct sighting_key key = {
-        .kind = RECORD_MESSAGE, .serial = record->serial, .id = slice_of("1")};
+        .kind = RECORD_WEB, .serial = record->serial, .id = slice_of("1")};
     struct buffer json = {0};
     CHECK_OK(sighting_write_message(&key, 0, record, &json));
     CHECK(memmem(json.data, json.size, "\"network.proxy\"", 15) != NULL);
@@ -73,18 +84,25 @@ static void check_sighting(const struct message_record *record)
     buffer_release(&json);
 }
 
-static struct status on_record(void *context, const struct message_record *record,
+static struct status on_record(void *context, const struct message_record *stored,
                                uint64_t position)
 {
+    struct message_record shown = *stored;
+    const struct message_record *record = &shown;
+    struct arena arena = {0};
     struct buffer *out = context;
     (void)position;
     CHECK_OK(message_record_check(record));
-    if (record->verdicts.count > 0) { /* The line is whole. */
+    if (record->verdicts.count > 0 && record->request.status > 0) { /* The line is whole. */
         check_sighting(record);
     }
     CHECK_U64(record->start_ms, UINT64_C(1583143200123));
     CHECK_U64(record->mid, 0);
     CHECK(record->icid > 0 && record->icid <= RECORD_NUMBER_MAX);
+    CHECK_U64(record_form_of(record)->kind, RECORD_WEB);
+    CHECK_U64(stored->subject.size + stored->from.size, 0);
+    CHECK(record->request.threat.size == 0 || strcmp(record_class(record), "threat") == 0);
+    CHECK(record_add_caption(&shown, &arena));
     const struct message_attachment *file = record->attachments.items;
     CHECK(buffer_print(
         out, "%.*s %.*s %.*s|%.*s||%.*s %llu %.*s %.*s/%.*s|", SLICE_ARG(record->disposition),
@@ -97,16 +115,61 @@ static struct status on_record(void *context, const struct message_record *recor
     struct slice name = file == NULL ? (struct slice){0} : file->name;
     struct slice digest = file == NULL ? (struct slice){0} : file->sha256;
     CHECK(buffer_print(out, "|%.*s|%.*s", SLICE_ARG(name), SLICE_ARG(digest)));
+    arena_release(&arena);
     return OK;
 }
 
 static void read_line(const char *line, const struct mail_logs_options *options, struct buffer *out)
 {
-    struct access *access = NULL;
-    CHECK_OK(access_create(options, 0, out, on_record, &access));
-    CHECK_OK(access_read(access, slice_of(line)));
-    CHECK_OK(access_finish(access));
-    access_destroy(access);
+    struct input *input = NULL;
+    CHECK_OK(input_create(&(struct input_start){.format = INPUT_ACCESS}, options, out, on_record,
+                          &input));
+    CHECK_OK(input_read(input, slice_of(line)));
+    CHECK_OK(input_finish(input));
+    input_destroy(input);
+}
+
+static struct status on_serial(void *context, const struct message_record *record,
+                               uint64_t position)
+{
+    (void)position;
+    CHECK(buffer_print(context, "%.*s %.*s;", SLICE_ARG(record->serial),
+                       SLICE_ARG(record->request.url)));
+    return OK;
+}
+
+/* Each proxy has its own order of fields, which a restart after every line does not forget. */
+static void test_headers_are_kept(void **state)
+{
+    (void)state;
+    static const char *const lines[] = {
+        "#System: 192.0.2.1 - wsa1.example.com\n",
+        "#Fields: cs-url timestamp\n",
+        "a.test 1583143200.123\n",
+        "Mar  2 10:00:00 wsa3 -: w3c: Info: #Fields: c-ip cs-url timestamp\n",
+        "#System: 192.0.2.2 - wsa2\n",
+        "#Fields: timestamp cs-url\n",
+        "1583143200.123 b.test\n",
+        "Mar  2 10:00:00 wsa3 -: w3c: Info: 2001:db8:: c.test 1583143200.123\n",
+    };
+    const struct mail_serial serials[] = {{slice_of("wsa1"), slice_of("S1")},
+                                          {slice_of("wsa3"), slice_of("S3")}};
+    const struct mail_logs_options options = {.serials = serials, .serial_count = 2};
+    struct input_start start = {.format = INPUT_ACCESS};
+    struct buffer saved = {0};
+    struct buffer out = {0};
+    for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++) {
+        struct input *input = NULL;
+        start.saved = buffer_slice(&saved);
+        CHECK_OK(input_create(&start, &options, &out, on_serial, &input));
+        CHECK_OK(input_read(input, slice_of(lines[i])));
+        buffer_clear(&saved);
+        CHECK_OK(input_checkpoint(input, UINT64_MAX, &start.position, &saved));
+        input_destroy(input);
+    }
+    CHECK_SLICE(buffer_slice(&out), slice_of("S1 a.test;wsa2 b.test;S3 c.test;"));
+    buffer_release(&saved);
+    buffer_release(&out);
 }
 
 static void test_lines(void **state)
@@ -133,7 +196,7 @@ static void test_cut_anywhere(void **state)
         for (size_t size = 0; size < strlen(rows[i].line); size++) {
             struct buffer out = {0};
             char line[1024];
-            snprintf(line, sizeof(line), "%.*s", (int)size, rows[i].line);
+            (void)snprintf(line, sizeof(line), "%.*s", (int)size, rows[i].line);
             read_line(line, &options, &out);
             buffer_release(&out);
         }
@@ -161,6 +224,7 @@ int main(void)
         cmocka_unit_test(test_lines),
         cmocka_unit_test(test_cut_anywhere),
         cmocka_unit_test(test_skipped),
+        cmocka_unit_test(test_headers_are_kept),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

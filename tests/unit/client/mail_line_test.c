@@ -389,7 +389,7 @@ static const struct event_row event_rows[] = {
     {"Response received for file reputation query from Cloud. File Name = 'a, b.pdf', MID = 9, "
      "Disposition = MALICIOUS, Malware = W32, sha256 =" DIGEST ", upload_action = 1",
      MESSAGE(MAIL_FILE),
-     {"a, b.pdf", DIGEST, "MALICIOUS"}},
+     {"a, b.pdf", DIGEST, "MALICIOUS", "W32"}},
     {"File reputation query initiating. FileName = 'a|$b', MID = 9, File Size = 1 bytes",
      MESSAGE(MAIL_FILE),
      {"a|$b", NULL, NULL}},

@@ -1,0 +1,58 @@
+/*
+ * From scanners' lines to records.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "scanner.h"
+
+#include "mail_facts.h"
+
+struct scanner {
+    struct mail_facts facts;
+    struct mail_draft draft;
+};
+
+static struct status read_line(struct line_log *log, void *state, struct slice line)
+{
+    struct scanner *scanner = state;
+    struct message_record *record = &scanner->draft.record;
+    struct mail_frame frame;
+    struct mail_event event = {0};
+    uint64_t at_ms = 0;
+    if (mail_frame_parse(line, &frame)) {
+        event = mail_event_parse(frame.text);
+    }
+    if (!event.by_scanner) {
+        return line_log_other(log, line);
+    }
+    if (event.kind != MAIL_FILE || (event.more.size == 0 && event.third.size == 0)) {
+        return OK;
+    }
+    struct status status = line_log_from(log, frame.host);
+    if (failed(status)) {
+        return status;
+    }
+    if (!line_log_time(log, &frame.time, &at_ms)) {
+        return line_log_other(log, line);
+    }
+    buffer_clear(&scanner->facts.bytes);
+    scanner->facts.cut = false;
+    if (!mail_facts_add(&scanner->facts, &event, at_ms) ||
+        !mail_draft_build(&scanner->draft, &scanner->facts)) {
+        return fail(STATUS_NO_MEMORY, "work out the record of a scan");
+    }
+    record->mid = event.mid;
+    record->start_ms = at_ms;
+    record->last_ms = at_ms;
+    record->revision = mail_supplement_revision(frame.text, at_ms);
+    return line_log_give(log, record);
+}
+
+static void release(void *state)
+{
+    struct scanner *scanner = state;
+    buffer_release(&scanner->facts.bytes);
+    mail_draft_release(&scanner->draft);
+}
+
+const struct line_format scanner_format = {sizeof(struct scanner), read_line, release};

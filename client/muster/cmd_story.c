@@ -1,0 +1,267 @@
+/*
+ * `muster records show`: all that became of one message, or all that is known of one web request.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "cli_output.h"
+#include "cmd.h"
+#include "cmd_records.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+/* Something that happened to one of the messages. */
+struct step {
+    uint64_t at_ms;
+    struct slice mid;
+    struct slice who;
+    struct slice what;
+    struct slice why;
+};
+
+static const struct codec_field step_fields[] = {
+    CODEC_FIELD(struct step, 1, at_ms, CODEC_U64, 0),
+    CODEC_FIELD(struct step, 2, mid, CODEC_TEXT, 0),
+    CODEC_FIELD(struct step, 3, who, CODEC_TEXT, 0),
+    CODEC_FIELD(struct step, 4, what, CODEC_TEXT, 0),
+    CODEC_FIELD(struct step, 5, why, CODEC_TEXT, 0),
+};
+static const struct codec step_codec = CODEC(struct step, "step", step_fields);
+
+struct steps {
+    struct cli *cli;
+    struct step *items;
+    size_t count;
+};
+
+static void add_step(struct steps *steps, const struct message_record *record, uint64_t at_ms,
+                     struct step step)
+{
+    step.at_ms = at_ms;
+    step.mid = record_name(steps->cli, record);
+    steps->items[steps->count++] = step;
+}
+
+static struct slice origin_of(struct cli *cli, const struct message_record *record)
+{
+    struct slice ip = record->sender_ip;
+    struct slice host = record->sender_host;
+    return ip.size == 0     ? record->sender_group
+           : host.size == 0 ? record_text(cli, "from %.*s", SLICE_ARG(ip))
+                            : record_text(cli, "from %.*s (%.*s)", SLICE_ARG(ip), SLICE_ARG(host));
+}
+
+static struct slice reason_of(struct cli *cli, const struct message_outcome *outcome)
+{
+    struct slice host = outcome->host;
+    struct slice response = outcome->response;
+    return host.size == 0 ? response
+           : response.size == 0
+               ? record_text(cli, "to %.*s", SLICE_ARG(host))
+               : record_text(cli, "%.*s: %.*s", SLICE_ARG(host), SLICE_ARG(response));
+}
+
+/* "split_into" 4712 as "split into 4712". */
+static struct slice relation_of(struct cli *cli, const struct message_relation *relation)
+{
+    struct slice text = record_text(cli, "%.*s %llu", SLICE_ARG(relation->relation),
+                                    (unsigned long long)relation->mid);
+    char *blank = text.size > 0 ? memchr((void *)(uintptr_t)text.data, '_', text.size) : NULL;
+    if (blank != NULL) {
+        *blank = ' ';
+    }
+    return text;
+}
+
+static void add_outcomes(struct steps *steps, const struct message_record *record,
+                         const struct codec_list *list)
+{
+    const struct message_outcome *outcomes = list->items;
+    for (size_t i = 0; i < list->count; i++) {
+        add_step(steps, record, outcomes[i].at_ms != 0 ? outcomes[i].at_ms : record->last_ms,
+                 (struct step){.who = outcomes[i].recipient,
+                               .what = outcomes[i].disposition,
+                               .why = reason_of(steps->cli, &outcomes[i])});
+    }
+}
+
+static void add_steps(struct steps *steps, const struct rpc_record *row)
+{
+    const struct message_record *record = &row->record;
+    const struct message_relation *relations = record->relations.items;
+    add_step(steps, record, record->start_ms,
+             (struct step){.who = record->sender,
+                           .what = slice_of(record->started || record->complete ? "began" : "seen"),
+                           .why = origin_of(steps->cli, record)});
+    for (size_t i = 0; i < record->relations.count; i++) {
+        add_step(steps, record, record->start_ms,
+                 (struct step){.what = relation_of(steps->cli, &relations[i]),
+                               .why = relations[i].reason});
+    }
+    add_outcomes(steps, record, &row->history);
+    add_outcomes(steps, record, &record->outcomes);
+    if (record->outcomes.count == 0) { /* A record of 0.1.0, or nobody was to have it. */
+        add_step(steps, record, record->last_ms,
+                 (struct step){.what = record->disposition, .why = record->response});
+    }
+}
+
+/* By time; what happened at once stays as it is. */
+static int compare_steps(const void *left, const void *right)
+{
+    const struct step *l = left;
+    const struct step *r = right;
+    if (l->at_ms != r->at_ms) {
+        return l->at_ms < r->at_ms ? -1 : 1;
+    }
+    return l < r ? -1 : l > r;
+}
+
+static int show_steps(struct cli *cli, const struct rpc_record *rows, size_t count)
+{
+    static const struct column columns[] = {
+        {"TIME", "at_ms", COLUMN_TIME}, {"MID", "mid", COLUMN_TEXT}, {"WHO", "who", COLUMN_TEXT},
+        {"WHAT", "what", COLUMN_TEXT},  {"WHY", "why", COLUMN_TEXT},
+    };
+    struct steps steps = {.cli = cli};
+    size_t most = 0;
+    for (size_t i = 0; i < count; i++) {
+        const struct message_record *record = &rows[i].record;
+        most += 2 + record->relations.count + record->outcomes.count + rows[i].history.count;
+    }
+    steps.items = arena_alloc(&cli->arena, most, sizeof(*steps.items));
+    if (steps.items == NULL) {
+        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show a message"));
+    }
+    for (size_t i = 0; i < count; i++) {
+        add_steps(&steps, &rows[i]);
+    }
+    qsort(steps.items, steps.count, sizeof(*steps.items), compare_steps);
+    struct codec_list list = {.items = steps.items, .count = steps.count};
+    return output_list(cli, &step_codec, &list, columns, COUNT(columns), "");
+}
+
+static void print_fact(struct cli *cli, const char *title, struct slice text)
+{
+    if (text.size > 0) {
+        (void)printf("  %s%-12s%s %s\n", output_colour(cli, COLOUR_FAINT), title, output_plain(cli),
+                     output_safe(&cli->arena, text));
+    }
+}
+
+static void print_request(struct cli *cli, const struct message_record *record)
+{
+    char time[CLOCK_TEXT_SIZE];
+    print_fact(cli, "time", slice_of(clock_format(record->start_ms, time)));
+    print_fact(cli, "client", record->sender_ip);
+    print_fact(cli, "user", record->request.user);
+    print_fact(cli, "method", record->request.method);
+    print_fact(cli, "url", record->request.url);
+    print_fact(cli, "response", record->response);
+    print_fact(cli, "policy", record->policy);
+    print_fact(cli, "reputation", record->request.reputation);
+}
+
+static void print_message(struct cli *cli, const struct rpc_record *row)
+{
+    const struct message_record *record = &row->record;
+    const struct slice *verdicts = record->verdicts.items;
+    const struct message_attachment *files = record->attachments.items;
+    (void)printf("%s%s of %s: %s%s\n", output_colour(cli, COLOUR_BOLD),
+                 output_safe(&cli->arena, record_name(cli, record)),
+                 output_safe(&cli->arena, record->serial),
+                 output_safe(&cli->arena, record->disposition), output_plain(cli));
+    if (record_form_of(record)->kind == RECORD_WEB) {
+        print_request(cli, record);
+    } else {
+        print_fact(cli, "from", record->from.size > 0 ? record->from : record->sender);
+        print_fact(cli, "subject", record->subject);
+        print_fact(cli, "message id", record->message_id);
+    }
+    for (size_t i = 0; i < record->verdicts.count; i++) {
+        print_fact(cli, i == 0 ? "verdicts" : "", verdicts[i]);
+    }
+    for (size_t i = 0; i < record->attachments.count; i++) {
+        print_fact(
+            cli, i == 0 ? "files" : "",
+            record_text(cli, "%.*s %.*s", SLICE_ARG(files[i].name), SLICE_ARG(files[i].sha256)));
+    }
+    print_fact(cli, "export", row->fate);
+}
+
+/* The messages of one appliance: what is known of the one that was asked for, and what happened to all. */
+static int show_story(struct cli *cli, const struct rpc_message *asked,
+                      const struct rpc_record *rows, size_t count)
+{
+    for (size_t i = 0; i < count && !cli->csv; i++) {
+        if (rows[i].record.mid == asked->mid) {
+            print_message(cli, &rows[i]);
+        }
+    }
+    bool has_steps = cli->csv || record_form_of(&rows->record)->kind == RECORD_MESSAGE;
+    return has_steps ? show_steps(cli, rows, count) : 0;
+}
+
+static int show_stories(struct cli *cli, const struct rpc_message *asked,
+                        const struct rpc_records *records)
+{
+    const struct rpc_record *rows = records->records.items;
+    size_t count = records->records.count;
+    int exit_code = 0;
+    if (output_json(cli, &rpc_records_codec, records, &exit_code)) {
+        return exit_code;
+    }
+    for (size_t first = 0, end = 0; first < count && exit_code == 0; first = end) {
+        while (end < count && slice_equal(rows[end].record.serial, rows[first].record.serial)) {
+            end++;
+        }
+        (void)fputs(first > 0 ? "\n" : "", stdout);
+        exit_code = show_story(cli, asked, &rows[first], end - first);
+    }
+    if (records->more) {
+        (void)fprintf(stderr, "More messages belong to it than are shown.\n");
+    }
+    return exit_code;
+}
+
+/* "4711", or "icid 7" as the search shows it, in one word or two. */
+static bool read_name(struct cli *cli, struct rpc_message *out)
+{
+    const char *text = cli->arguments[0];
+    char *end = NULL;
+    bool is_connection = false;
+    for (size_t i = 0; i < RECORD_FORM_COUNT && !is_connection; i++) {
+        size_t size = strcspn(record_forms[i].id_prefix, " ");
+        is_connection = strncmp(text, record_forms[i].id_prefix, size) == 0;
+        if (is_connection) {
+            text = cli->argument_count == 2 ? cli->arguments[1] : text + size;
+        }
+    }
+    text += strspn(text, " ");
+    unsigned long long number = strtoull(text, &end, 10);
+    if (text[0] < '0' || text[0] > '9' || *end != '\0' || number == 0 ||
+        number > RECORD_NUMBER_MAX || (!is_connection && cli->argument_count == 2)) {
+        (void)cli_usage(cli, "MID is a number, \"icid NUMBER\" or \"request NUMBER\", as `muster "
+                             "records search` shows it");
+        return false;
+    }
+    *out = (struct rpc_message){.mid = is_connection ? 0 : number,
+                                .icid = is_connection ? number : 0,
+                                .serial = cli_value(cli, CLI_SERIAL)};
+    return true;
+}
+
+int cmd_records_show(struct cli *cli)
+{
+    struct rpc_message asked;
+    struct rpc_records records = {0};
+    if (!read_name(cli, &asked)) {
+        return CLI_EXIT_USAGE;
+    }
+    int exit_code = cli_call(cli, RPC_RECORDS_SHOW, &asked, &records);
+    return exit_code != 0 ? exit_code : show_stories(cli, &asked, &records);
+}
