@@ -1,8 +1,4 @@
 # Programs of this folder.
-add_executable(mail_logs_bench mail_logs_bench.c)
-target_include_directories(mail_logs_bench PRIVATE $<TARGET_PROPERTY:client,ROOM_FOLDERS>)
-target_link_libraries(mail_logs_bench PRIVATE client room_flags)
-
 add_executable(wal_bench wal_bench.c)
 target_include_directories(wal_bench PRIVATE $<TARGET_PROPERTY:consensus,ROOM_FOLDERS>)
 target_link_libraries(wal_bench PRIVATE consensus room_flags PkgConfig::RAFT PkgConfig::UV)

@@ -135,6 +135,7 @@ add_system_test(page 180 QUICK COST 15)
 add_system_test(report 180 QUICK COST 5)
 set_tests_properties(system.page PROPERTIES SKIP_RETURN_CODE 77)
 add_system_test(storage 240 RELEASED COST 20)
+add_system_test(logs 240 QUICK COST 10)
 add_system_test(foreign 120 QUICK COST 5)
 
 add_test(NAME system.wire

@@ -1,0 +1,183 @@
+"""Logs of all kinds against a real cluster.
+
+A folder, the syslog of twenty appliances and a CEF file are fed at once while the leader is killed: every line is
+counted, and every record is stored once and reaches the cloud once. MUSTER_LOGS_MESSAGES sets the number of messages
+of each appliance, for a large run.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import contextlib
+import csv
+import gzip
+import json
+import os
+import pathlib
+import socket
+import subprocess
+import sys
+
+import make_mail_log
+from make_line_logs import START, access_line, amp_line, cef_line, digest
+from muster_cluster import PASSING, Cluster, Node, World
+from muster_wait import check, check_equal, wait_for
+
+MESSAGES = int(os.environ.get("MUSTER_LOGS_MESSAGES", "20"))
+APPLIANCES = 20
+DEADLINE_S = 30 + MESSAGES // 50
+STRANGE = "Fri Jan  2 03:04:05 2026 Info: A line of a later release\n"
+
+
+class Feed:
+    """A muster-feed that follows its source until it is stopped."""
+
+    def __init__(self, node: Node, name: str, *options: str) -> None:
+        self.name = name
+        self.log = pathlib.Path(node.world.directory, f"feed-{name}.log")
+        self.process = node.world.spawn([node.world.program("muster-feed"), "--socket", node.socket, "--follow",
+                                         "--timezone", "UTC", "-o", "json", *options], str(self.log))
+
+    def stop(self) -> dict:
+        self.process.terminate()
+        wait_for(f"the feed of {self.name} ends", lambda: self.process.poll() is not None)
+        text = self.log.read_text()
+        return json.JSONDecoder().raw_decode(text, text.index("{\n"))[0]
+
+
+def mail_log(folder: pathlib.Path) -> tuple[list[str], int]:
+    """Lines, of which the last ends a message, and how many records they make."""
+    lines = subprocess.run([sys.executable, make_mail_log.__file__, "--messages", str(MESSAGES), "--utc-offset", "0",
+                            "--expect", str(folder / "expect")], capture_output=True, text=True,
+                           check=True).stdout.splitlines(keepends=True)
+    while "Message finished" not in lines[-1]:
+        lines.pop()
+    return lines[:3] + [STRANGE] + lines[3:], json.loads((folder / "expect").read_text())["records"]
+
+
+def half(lines: list[str], which: int) -> list[str]:
+    return lines[len(lines) // 2:] if which else lines[:len(lines) // 2]
+
+
+def push(path: pathlib.Path, lines: list[str]) -> None:
+    """A whole file, old enough to be read at once."""
+    part = path.with_suffix(".part")
+    part.write_bytes(gzip.compress("".join(lines).encode()))
+    os.utime(part, (1, 1))
+    part.rename(path)
+
+
+def all_at_once(cluster: Cluster, folder: pathlib.Path) -> None:
+    mail, mail_records = mail_log(folder)
+    cef = [cef_line("CEF", mid + 1) for mid in range(MESSAGES)]
+    pushed, events, port = folder / "pushed", folder / "events", cluster.world.free_port()
+    pushed.mkdir()
+    events.touch()
+    a, b, c = cluster.nodes  # Whichever leads: one feed loses its own node, the others their leader.
+    feeds = [Feed(a, "folder", str(pushed)), Feed(b, "cef", "--format", "cef", str(events)),
+             Feed(c, "syslog", "--listen", f"tcp:127.0.0.1:{port}", str(folder / "spool"),
+                  *(f"--serial=esa{i}=S{i}" for i in range(APPLIANCES)))]
+    expected = [(len(mail), mail_records, 1), (MESSAGES, MESSAGES, 0),
+                (APPLIANCES * len(mail), APPLIANCES * mail_records, APPLIANCES)]
+    total = sum(records for _, records, _ in expected)
+    with contextlib.ExitStack() as stack:
+        links = [stack.enter_context(wait_for("syslog is heard", lambda: socket.create_connection(("127.0.0.1", port)),
+                                              ignore=(ConnectionError,))) for _ in range(APPLIANCES)]
+
+        def send(which: int) -> None:
+            push(pushed / f"mail.@20260102T03040{which}.s.gz", half(mail, which))
+            with events.open("a") as file:
+                file.writelines(half(cef, which))
+            lines = half(mail, which)
+            for at in range(0, len(lines), 100):
+                for i, link in enumerate(links):
+                    link.sendall("".join(f"<166>{line[4:19]} esa{i} mail_logs: {line}"
+                                         for line in lines[at:at + 100]).encode())
+        send(0)
+        wait_for("records arrive", lambda: cluster.export().get("produced"))
+        cluster.leader().kill()
+        send(1)
+    cluster.leader()
+    cluster.restart_dead()
+    wait_for(f"{total} records are delivered", lambda: cluster.export().get("delivered", 0) >= total, DEADLINE_S)
+    for feed, counts in zip(feeds, expected):
+        told = feed.stop()
+        seen = (told["lines"], told["records"], told["lines_bad"] + told["lines_unknown"])
+        print("{:8}{:9} lines{:9} records{:4} not understood".format(feed.name, *seen), *told["samples"], sep="  ")
+        check_equal(f"lines, records and unknown lines of {feed.name}", seen, counts)
+    stored, sightings = cluster.export()["produced"], len(set(cluster.cloud.external_ids()))
+    print(f"{stored} records stored, {sightings} sightings in the cloud")
+    check_equal("records and sightings", (stored, sightings), (total, total))
+
+
+def submit(node: Node, serial: str, form: str, text: str) -> None:
+    subprocess.run([node.world.program("muster-feed"), "--socket", node.socket, "-q", "--give-up-after", "0",
+                    "--timezone", "UTC", "--serial", serial, "--format", form, "-"], input=text, text=True, check=True,
+                   env=node.world.environment())
+
+
+def search(node: Node, serial: str, *question: str) -> list[dict]:
+    found = json.loads(node.muster("records", "search", *question, "--serial", serial, "-o", "json"))
+    return [row["record"] for row in found["records"]]
+
+
+def followed(node: Node, position: int) -> list[dict]:
+    lines = node.muster("records", "follow", "--no-wait", "--from", str(position)).splitlines()
+    return [json.loads(line)["record"] for line in lines]
+
+
+def applied_everywhere(cluster: Cluster) -> None:
+    """So that whichever node leads next knows what was submitted."""
+    index = cluster.export()["freshness"]["index"]
+    wait_for("all nodes have it", lambda: all(node.status()["freshness"]["index"] >= index for node in cluster.nodes),
+             ignore=PASSING)
+
+
+def joined(cluster: Cluster, node: Node) -> None:
+    """Whichever log is read first, there is one message, found by what either says, and counted once."""
+    mail = "".join(f"{make_mail_log.stamp(START)} Info: {line}\n" for line in (
+        "New SMTP ICID 7 interface Data (192.0.2.1) address 203.0.113.9 reverse dns host unknown verified no",
+        "Start MID 5 ICID 7", "MID 5 ICID 7 From: <eve@bad.test>", "MID 5 ICID 7 RID 0 To: <bob@corp.test>",
+        "MID 5 Subject 'Your invoice'", "MID 5 AMP file reputation verdict : MALWARE",
+        "Message aborted MID 5 Dropped by amp", "Message finished MID 5 done"))
+    logs = [("mail_logs", mail), ("scanner", amp_line(5, 1) + amp_line(5, 2))]
+    for serial, order in (("J1", logs), ("0A1B2C3D4E5F0A1B2C3D-FFFFFFFFFFFF", logs[::-1])):
+        position = cluster.export()["produced"]
+        for form, text in order:
+            submit(node, serial, form, text)
+            applied_everywhere(cluster)
+        for file in (1, 2):
+            found = search(node, serial, "sha256", digest(file), "sender", "eve", "recipient", "@corp.test", "subject",
+                           "invoice", "network", "203.0.113.0/28", "result", "dropped", "verdict", "malware")
+            check_equal(f"files of {serial}", [len(record["attachments"]) for record in found], [2])
+        check_equal("pending", search(node, serial, "result", "pending"), [])
+        steps = cluster.call("report.flow", {"from_ms": START * 1000, "until_ms": START * 1000 + 1, "serial": serial})
+        check_equal("counted", [(step["threat"], step["clean"]) for step in steps["steps"]], [(1, 0)])
+        check_equal("a line a record", [record["disposition"] for record in followed(node, position)], ["dropped"] * 3)
+
+
+def requests(cluster: Cluster, node: Node) -> None:
+    position = cluster.export()["produced"]
+    submit(node, "W", "access", access_line(10) + access_line(11))
+    table = node.muster("records", "search", "class", "web threat", "word", "user10", "-o", "csv")
+    [row] = csv.DictReader(table.lstrip("\ufeff").lower().splitlines())
+    url = "https://www.site10.test:443/news/10/index.html"
+    check_equal("columns", (row["url"], row["user"], row["status"]), (url, "corp\\user10@realm", "403"))
+    shown = node.muster("records", "show", "request", row["request"], "--serial", "W")
+    check(url in shown and digest(10) in shown and "subject" not in shown, shown)
+    check_equal("in a mixed list", search(node, "W", "url", url)[0]["subject"], f"GET {url}")
+    check_equal("followed", [record["status"] for record in followed(node, position)], [403, 200])
+    wait_for("the cloud has every record", lambda: len(set(cluster.cloud.external_ids())) == position + 2)
+
+
+def main() -> None:
+    with World("logs") as world:
+        cluster = Cluster(world)
+        cluster.form()
+        cluster.add_credentials()
+        cluster.leader().muster("export", "enable", "--yes")
+        all_at_once(cluster, pathlib.Path(world.directory))
+        joined(cluster, cluster.nodes[0])
+        requests(cluster, cluster.nodes[0])
+
+
+if __name__ == "__main__":
+    main()
