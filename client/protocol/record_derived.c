@@ -247,12 +247,31 @@ static void collect_recipient(struct collector *to, struct slice address)
     }
 }
 
+static void collect_request(struct collector *to, const struct message_record *record)
+{
+    const struct slice label = slice_of("category ");
+    const struct slice *verdicts = record->verdicts.items;
+    char room[MESSAGE_TEXT_SIZE_MAX];
+    collect(to, RECORD_KEY_USER, unicode_fold(record->from, room, sizeof(room)));
+    for (size_t i = 0; i < record->verdicts.count; i++) {
+        if (slice_equal(slice_cut(verdicts[i], label.size), label)) {
+            struct slice category = part(verdicts[i], label.size, verdicts[i].size);
+            collect(to, RECORD_KEY_CATEGORY, unicode_fold(category, room, sizeof(room)));
+        }
+    }
+}
+
 /* Class and direction are one key, too: whoever counts by both subtracts two numbers (ADR 11). */
 static void collect_class(struct collector *to, const struct message_record *record)
 {
     char both[3 * RECORD_WORD_SIZE_MAX];
     struct slice class = slice_of(record_class(record));
-    collect(to, RECORD_KEY_CLASS, class);
+    if (slice_equal(record->direction, slice_of(RECORD_DIRECTION_WEB))) {
+        collect_request(to, record);
+    } else {
+        collect(to, RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL));
+        collect(to, RECORD_KEY_CLASS, class);
+    }
     if (record->direction.size > 0 && record->direction.size <= RECORD_WORD_SIZE_MAX) {
         (void)snprintf(both, sizeof both, "%.*s %.*s", SLICE_ARG(record->direction),
                        SLICE_ARG(class));
@@ -395,6 +414,9 @@ size_t record_derived_normalise(enum record_key_kind kind, struct slice text,
     struct slice value = {0};
     if (kind == RECORD_KEY_PARENT_DOMAIN) {
         return record_key_normalise(RECORD_KEY_DOMAIN, text, room, &value) ? value.size : 0;
+    }
+    if (kind == RECORD_KEY_USER || kind == RECORD_KEY_CATEGORY) {
+        return slice_is_text(text) ? unicode_fold(text, room, MESSAGE_TEXT_SIZE_MAX).size : 0;
     }
     if (kind == RECORD_KEY_CLASS || kind == RECORD_KEY_SERIAL) { /* As they are stored. */
         bool sound = text.size <= RECORD_SERIAL_SIZE_MAX && slice_is_text(text);

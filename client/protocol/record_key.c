@@ -37,6 +37,8 @@ static const struct {
     {"origin", RECORD_KEY_ORIGIN},
     {"class", RECORD_KEY_CLASS},
     {"serial", RECORD_KEY_SERIAL},
+    {"user", RECORD_KEY_USER},
+    {"category", RECORD_KEY_CATEGORY},
     /* After these, which are the names of the kinds: */
     {"ipv6", RECORD_KEY_IP},
     {"subject", RECORD_KEY_WORD},
@@ -330,6 +332,8 @@ static size_t normalise(enum record_key_kind kind, struct slice text, char *room
     case RECORD_KEY_WORD:
     case RECORD_KEY_DISPOSITION:
     case RECORD_KEY_VERDICT:
+    case RECORD_KEY_USER:
+    case RECORD_KEY_CATEGORY:
     case RECORD_KEY_CLASS:
     case RECORD_KEY_SERIAL: return record_derived_normalise(kind, text, room);
     case RECORD_KEY_KIND_END: break;

@@ -64,6 +64,8 @@ static const char *example_of(enum record_key_kind kind)
     case RECORD_KEY_VERDICT: return "spam";
     case RECORD_KEY_CLASS: return "clean, graymail, spam, threat or refused";
     case RECORD_KEY_SERIAL: return "what `muster records show` tells as the appliance";
+    case RECORD_KEY_USER: return "EXAMPLE\\ann@realm";
+    case RECORD_KEY_CATEGORY: return "IW_news";
     case RECORD_KEY_KIND_END: break;
     }
     return "";

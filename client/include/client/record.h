@@ -63,12 +63,17 @@ enum record_key_kind {
     RECORD_KEY_ORIGIN = 15,       /* MID of a message that this one was made of. */
     RECORD_KEY_CLASS =
         16, /* record_class(), the direction, or both: "spam", "incoming", "incoming spam". */
-    RECORD_KEY_SERIAL = 17, /* Of the appliance. */
+    RECORD_KEY_SERIAL = 17,   /* Of the appliance. */
+    RECORD_KEY_USER = 18,     /* Who made a web request. */
+    RECORD_KEY_CATEGORY = 19, /* Of the site that it went to. */
     RECORD_KEY_KIND_END,
 };
 
+/* The class key of all mail. Web requests have neither this nor a class without their direction. */
+#define RECORD_CLASS_MAIL "mail"
+
 /* "ip", "domain", "url", "sha256", "sender", "recipient", "mid", "message_id", "parent_domain",
- * "mailbox", "network", "word", "disposition", "verdict", "origin", "class", "serial". Never NULL. */
+ * "mailbox", "network", "word", "disposition", "verdict", "origin", "class", "serial", "user", "category". Never NULL. */
 const char *record_key_kind_name(enum record_key_kind kind);
 
 /* The reverse; false for any other text. "ipv6" is RECORD_KEY_IP, "subject" RECORD_KEY_WORD and "result"

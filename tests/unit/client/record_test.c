@@ -64,6 +64,7 @@ static const struct normal_row normal_rows[] = {
     {"message id keeps its case", RECORD_KEY_MESSAGE_ID, "<Ab.1@example.com>", "Ab.1@example.com"},
     {"message id with a line end", RECORD_KEY_MESSAGE_ID, "<a\n@example.com>", NULL},
     {"class of mail", RECORD_KEY_CLASS, "incoming spam", "incoming spam"},
+    {"user of the web", RECORD_KEY_USER, "CORP\\Ann", "corp\\ann"},
     {"serial number", RECORD_KEY_SERIAL, "0A1B2C-3D4E5F", "0A1B2C-3D4E5F"},
     {"nothing", RECORD_KEY_URL, "", NULL},
 };
@@ -161,6 +162,7 @@ static void test_keys(void **state)
         {RECORD_KEY_MESSAGE_ID, "X1@example.test"},
         {RECORD_KEY_DISPOSITION, "delivered"},
         {RECORD_KEY_VERDICT, "spam"},
+        {RECORD_KEY_CLASS, "mail"},
         {RECORD_KEY_CLASS, "spam"},
         {RECORD_KEY_CLASS, "incoming"},
         {RECORD_KEY_CLASS, "incoming spam"},
