@@ -115,6 +115,11 @@ bool search_time_fits(struct search_time *time, uint64_t sequence)
         return true;
     }
     if (time->block != first) {
+        struct time_pair pair; /* One row instead of 256, wherever the window has no edge. */
+        if (search_time_span(time, sequence, &pair) &&
+            search_time_holds(time, pair.lowest_ms, pair.highest_ms)) {
+            return true;
+        }
         if (!read_times(time, sequence)) {
             return true;
         }
