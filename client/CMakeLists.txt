@@ -27,6 +27,7 @@ add_room(client
         protocol/snapshot_file.c
         protocol/unicode_fold.c
         ctim/ctim_casebook.c
+        ctim/ctim_report.c
         ctim/json_write.c
         ctim/sighting.c
         connection/connection.c

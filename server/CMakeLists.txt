@@ -26,6 +26,7 @@ add_room(server
         cloud/cloud_loop.c
         cloud/cloud_pivot.c
         cloud/cloud_registration.c
+        cloud/cloud_reports.c
         cloud/cloud_trial.c
         cloud/cloud_verify.c
         cloud/connector.c
@@ -127,6 +128,7 @@ add_room(server
         rpc/message_story.c
         rpc/report.c
         rpc/report_top.c
+        rpc/reporter.c
         rpc/password.c
         rpc/problems.c
         rpc/record_page.c

@@ -65,6 +65,7 @@ int cmd_case_remove(struct cli *cli);
 
 int cmd_report_flow(struct cli *cli);
 int cmd_report_top(struct cli *cli);
+int cmd_report_web(struct cli *cli);
 
 int cmd_export_status(struct cli *cli);
 int cmd_export_enable(struct cli *cli);

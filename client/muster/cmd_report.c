@@ -49,14 +49,9 @@ int cmd_report_flow(struct cli *cli)
                        sizeof columns / sizeof columns[0], "There was no mail.");
 }
 
-int cmd_report_top(struct cli *cli)
+static int show_top(struct cli *cli, struct rpc_top_query query, const struct column *columns,
+                    size_t count)
 {
-    static const struct column columns[] = {
-        {"VALUE", "value", COLUMN_TEXT},          {"NAME", "label", COLUMN_TEXT},
-        {"MESSAGES", "messages", COLUMN_COUNT},   {"THREATS", "threats", COLUMN_COUNT},
-        {"DELIVERED", "delivered", COLUMN_COUNT}, {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
-    };
-    struct rpc_top_query query = {.kind = cli_argument(cli, 0), .by = cli_value(cli, CLI_BY)};
     struct rpc_top top;
     if (!read_window(cli, &query.from_ms, &query.until_ms) ||
         !cli_number(cli, CLI_LIMIT, 0, &query.limit)) {
@@ -66,6 +61,31 @@ int cmd_report_top(struct cli *cli)
     if (exit_code != 0 || output_json(cli, &rpc_top_codec, &top, &exit_code)) {
         return exit_code;
     }
-    return output_list(cli, &rpc_top_value_codec, &top.values, columns,
-                       sizeof columns / sizeof columns[0], "Nothing stands out.");
+    return output_list(cli, &rpc_top_value_codec, &top.values, columns, count,
+                       "Nothing stands out.");
+}
+
+int cmd_report_top(struct cli *cli)
+{
+    static const struct column columns[] = {
+        {"VALUE", "value", COLUMN_TEXT},          {"NAME", "label", COLUMN_TEXT},
+        {"MESSAGES", "messages", COLUMN_COUNT},   {"THREATS", "threats", COLUMN_COUNT},
+        {"DELIVERED", "delivered", COLUMN_COUNT}, {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
+    };
+    const struct rpc_top_query query = {.kind = cli_argument(cli, 0), .by = cli_value(cli, CLI_BY)};
+    return show_top(cli, query, columns, sizeof columns / sizeof columns[0]);
+}
+
+int cmd_report_web(struct cli *cli)
+{
+    static const struct column columns[] = {
+        {"VALUE", "value", COLUMN_TEXT},
+        {"REQUESTS", "messages", COLUMN_COUNT},
+        {"BLOCKED", "blocked", COLUMN_COUNT},
+        {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
+    };
+    const struct rpc_top_query query = {.kind = cli_argument(cli, 0),
+                                        .by = cli_value(cli, CLI_BY),
+                                        .direction = slice_of(RECORD_DIRECTION_WEB)};
+    return show_top(cli, query, columns, sizeof columns / sizeof columns[0]);
 }

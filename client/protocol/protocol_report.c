@@ -68,6 +68,7 @@ static const struct codec_field top_value_fields[] = {
     CODEC_FIELD(struct rpc_top_value, 4, threats, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_top_value, 5, delivered, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_top_value, 6, last_seen_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_top_value, 7, blocked, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_top_value_codec = CODEC(struct rpc_top_value, "top_value", top_value_fields);
 

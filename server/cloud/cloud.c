@@ -181,6 +181,7 @@ void cloud_on_follower(struct cloud *cloud)
     }
     cloud->leading = false;
     exporter_on_follower(&cloud->exporter);
+    cloud_end_reports(cloud);
     casebook_on_follower(&cloud->casebook);
     cloud_end_questions(cloud, "this node is no longer the leader");
     verifier_on_follower(&cloud->verifier);

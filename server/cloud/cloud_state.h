@@ -13,6 +13,7 @@
 #include "casebook.h"
 #include "cloud.h"
 #include "cloud_pivot.h"
+#include "cloud_reports.h"
 #include "ctia.h"
 #include "exchange.h"
 #include "exporter.h"
@@ -129,6 +130,7 @@ struct cloud {
 
     struct exporter exporter;
     struct ctia_import imports[EXPORTER_WINDOW];
+    struct cloud_reports reports;
     struct registrar registrar;
     struct exchange_call exchange;
     struct secret device_key; /* Of a registration that is being asked for: to check the answer. */

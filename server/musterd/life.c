@@ -116,6 +116,7 @@ static void on_tick(uv_timer_t *timer)
         renewal_step(&life->renewal, daemon);
         level_step(&life->level, daemon);
         converter_step(&life->converter, daemon);
+        reporter_step(&life->reporter, daemon, now_ms);
         key_step(&life->key, now_ms);
         doubt_on_tick(daemon->doubt);
         announcer_on_tick(daemon->announcer);

@@ -19,6 +19,7 @@
 #include "repair/scrubber.h"
 #include "repair/succession.h"
 #include "rpc/reads.h"
+#include "rpc/reporter.h"
 #include "rpc/session.h"
 
 struct ask;
@@ -32,6 +33,7 @@ struct life {
     struct renewal renewal;
     struct level_worker level;
     struct converter converter;
+    struct reporter reporter;
     struct scrubber scrubber;
     struct inspector inspector;
     struct key_worker key;        /* The daemon points to this one, */

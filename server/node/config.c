@@ -89,6 +89,8 @@ const struct config_row config_rows[] = {
     NUMBER(export_interval_ms, "10000", 100, 600000, "ms",
            "Time for which new records are collected before they are exported together. A shorter "
            "one uses more of the organisation's API calls. A full bundle is sent at once."),
+    NUMBER(export_reports_s, "900", 0, 86400, "s",
+           "An hour's report is exported after this long without new mail of that hour. 0: never."),
     NUMBER(voters, "3", 1, 7, "nodes",
            "Number of voters of a cluster that is formed on this node: 1, 3, 5 or 7. To change it "
            "later: `muster "

@@ -46,6 +46,7 @@ struct config {
     uint64_t join_timeout_s;
     uint64_t device_heartbeat_s;
     uint64_t export_interval_ms;
+    uint64_t export_reports_s;
     uint64_t flush_delay_ms;
     uint64_t outbox_max;
     uint64_t records_max;

@@ -13,6 +13,9 @@
 #include "reads.h"
 #include "report.h"
 
+/* A count without a key must read every record, and gives up soon. */
+#define KEYLESS_COUNT_MS_MAX 500
+
 /* A report under way. What it needs lies in its own arena: its call may be answered meanwhile, by its
  * deadline. */
 struct job {
@@ -132,6 +135,9 @@ static struct status add_question(struct job *job, struct slice name, struct sli
 static void run_count(struct job *job)
 {
     struct report *report = &job->report;
+    if (job->query.key_count == 0) {
+        report->end_at_ms = clock_monotonic_ms() + KEYLESS_COUNT_MS_MAX;
+    }
     uint64_t count = job->uncountable ? 0 : report_count(report, &job->query);
     bool known = !job->uncountable && !failed(report->status);
     job->view.count.count = known ? count : UINT64_MAX;
@@ -221,20 +227,22 @@ void handle_report_flow(struct call *call)
 
 static struct status check_top(const struct rpc_top_query *asked)
 {
-    static const char *const kinds[] = {"domain", "sender", "ip",     "recipient",
-                                        "url",    "sha256", "verdict"};
+    static const char *const kinds[] = {"domain", "sender",  "ip",   "recipient", "url",
+                                        "sha256", "verdict", "user", "category"};
     bool by_messages = asked->by.size == 0 || slice_equal(asked->by, slice_of("messages"));
-    if (!by_messages && !slice_equal(asked->by, slice_of("threats"))) {
-        return fail(STATUS_INVALID, "the order is by messages or by threats");
+    bool by_blocked = slice_equal(asked->by, slice_of("blocked")) &&
+                      slice_equal(asked->direction, slice_of(RECORD_DIRECTION_WEB));
+    if (!by_messages && !by_blocked && !slice_equal(asked->by, slice_of("threats"))) {
+        return fail(STATUS_INVALID,
+                    "the order is by messages or threats; for web requests also by blocked");
     }
     for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
         if (slice_equal(asked->kind, slice_of(kinds[i]))) {
             return check_window(asked->from_ms, asked->until_ms);
         }
     }
-    return fail(STATUS_INVALID,
-                "there is a report by domain, sender, ip, recipient, url, sha256 or "
-                "verdict");
+    return fail(STATUS_INVALID, "there is a report by domain, sender, ip, recipient, url, sha256, "
+                                "verdict, user or category");
 }
 
 static void run_top(struct job *job)

@@ -16,10 +16,13 @@ void report_add_key(struct record_query *query, enum record_key_kind kind, struc
     query->keys[query->key_count++] = (struct index_key){.kind = kind, .value = value};
 }
 
-/* "incoming", "spam" or "incoming spam": each is one key. */
+/* "mail", "incoming", "spam" or "incoming spam": each is one key. */
 static struct slice class_key(struct report *report, struct slice direction, const char *class)
 {
     char text[RECORD_SERIAL_SIZE_MAX];
+    if (direction.size == 0 && class == NULL) {
+        return slice_of(RECORD_CLASS_MAIL);
+    }
     (void)snprintf(text, sizeof text, "%.*s%s%s", SLICE_ARG(direction),
                    direction.size > 0 && class != NULL ? " " : "", class != NULL ? class : "");
     struct slice key = arena_copy(&report->arena, slice_of(text));
@@ -78,8 +81,8 @@ static uint64_t count_class(struct report *report, const struct report_scope *sc
     return report_count(report, &query);
 }
 
-static void fill_step(struct report *report, const struct report_scope *scope,
-                      struct rpc_flow_step *step)
+void report_step(struct report *report, const struct report_scope *scope,
+                 struct rpc_flow_step *step)
 {
     step->at_ms = scope->from_ms;
     step->clean = count_class(report, scope, "clean");
@@ -167,7 +170,7 @@ void report_flow(struct report *report, const struct rpc_flow_query *asked, stru
     for (uint64_t i = 0; i < count && !failed(report->status); i++) {
         scope.from_ms = asked->from_ms + i * span_ms;
         scope.until_ms = i + 1 == count ? asked->until_ms : scope.from_ms + span_ms;
-        fill_step(report, &scope, &steps[i]);
+        report_step(report, &scope, &steps[i]);
     }
     out->steps = (struct codec_list){.items = steps, .count = count};
     scope.from_ms = asked->from_ms;

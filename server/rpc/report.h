@@ -24,7 +24,7 @@ struct report {
     struct status status;
 };
 
-/* Of which messages; what is empty or 0 leaves all. */
+/* Of which messages; what is empty or 0 leaves all mail. Web requests count only under their own direction. */
 struct report_scope {
     struct slice serial;
     struct slice direction;
@@ -43,6 +43,10 @@ uint64_t report_count(struct report *report, const struct record_query *query);
 
 /* False once the report has failed, or its time is up, which is a failure. */
 bool report_goes_on(struct report *report);
+
+/* The messages of the scope by class. */
+void report_step(struct report *report, const struct report_scope *scope,
+                 struct rpc_flow_step *step);
 
 /* `out` has the members in `appliances`; what they sent is filled in. */
 void report_flow(struct report *report, const struct rpc_flow_query *asked, struct rpc_flow *out);

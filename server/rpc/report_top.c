@@ -25,7 +25,7 @@ struct sample {
 
 struct candidate {
     struct slice value;
-    size_t seen;
+    uint64_t seen; /* In the sample; later, in all records. */
 };
 
 /* ---- The sample ---- */
@@ -162,66 +162,121 @@ static void look_at_newest(struct report *report, const struct record_query *que
     arena_release(&arena);
 }
 
-static void count_value(struct report *report, const struct report_scope *scope,
-                        enum record_key_kind kind, struct rpc_top_value *out)
+/* What is counted of each value. */
+enum tally { TALLY_MESSAGES, TALLY_THREATS, TALLY_DELIVERED, TALLY_BLOCKED };
+
+struct ranking {
+    struct report *report;
+    struct report_scope scope;
+    enum record_key_kind kind;
+    enum tally by;
+};
+
+/* Without a value: of all values. */
+static struct record_query query_of(const struct ranking *ranking, enum tally tally,
+                                    struct slice value)
 {
-    struct record_query messages = report_query(report, scope, NULL);
-    struct record_query threats = report_query(report, scope, "threat");
-    report_add_key(&messages, kind, out->value);
-    report_add_key(&threats, kind, out->value);
-    out->messages = report_count(report, &messages);
-    out->threats = report_count(report, &threats);
-    if (out->threats > 0) {
-        report_add_key(&threats, RECORD_KEY_DISPOSITION, slice_of("delivered"));
-        out->delivered = report_count(report, &threats);
+    bool threats = tally == TALLY_THREATS || tally == TALLY_DELIVERED;
+    struct record_query query =
+        report_query(ranking->report, &ranking->scope, threats ? "threat" : NULL);
+    if (value.size > 0) {
+        report_add_key(&query, ranking->kind, value);
     }
-    look_at_newest(report, &messages, kind, out);
+    if (tally == TALLY_DELIVERED || tally == TALLY_BLOCKED) {
+        report_add_key(&query, RECORD_KEY_DISPOSITION,
+                       slice_of(tally == TALLY_BLOCKED ? "dropped" : "delivered"));
+    }
+    return query;
 }
 
-static int compare_messages(const void *left, const void *right)
+static uint64_t count_of(const struct ranking *ranking, enum tally tally,
+                         const struct candidate *ranked)
 {
+    const struct record_query query = query_of(ranking, tally, ranked->value);
+    return tally == ranking->by ? ranked->seen : report_count(ranking->report, &query);
+}
+
+static void fill_value(const struct ranking *ranking, const struct candidate *ranked,
+                       struct rpc_top_value *out)
+{
+    const struct record_query messages = query_of(ranking, TALLY_MESSAGES, ranked->value);
+    bool is_web = slice_equal(ranking->scope.direction, slice_of(RECORD_DIRECTION_WEB));
+    out->value = ranked->value;
+    out->messages = count_of(ranking, TALLY_MESSAGES, ranked);
+    out->threats = count_of(ranking, TALLY_THREATS, ranked);
+    out->delivered = out->threats > 0 ? count_of(ranking, TALLY_DELIVERED, ranked) : 0;
+    out->blocked = is_web ? count_of(ranking, TALLY_BLOCKED, ranked) : 0;
+    look_at_newest(ranking->report, &messages, ranking->kind, out);
+}
+
+/* Sort by the one number that decides: the others, which cost more, are counted only for those who are shown.
+ * Returns how many are among the first `limit`, or tie with the last of them. */
+static size_t rank(const struct ranking *ranking, struct codec_list found, size_t limit)
+{
+    struct candidate *candidates = found.items;
+    size_t count = found.count < CANDIDATES_MAX(limit) ? found.count : CANDIDATES_MAX(limit);
+    for (size_t i = 0; i < count; i++) {
+        const struct record_query query = query_of(ranking, ranking->by, candidates[i].value);
+        candidates[i].seen = report_count(ranking->report, &query);
+    }
+    if (count > 0) {
+        qsort(candidates, count, sizeof *candidates, compare_seen);
+    }
+    while (count > 0 &&
+           (candidates[count - 1].seen == 0 ||
+            (count > limit && candidates[count - 1].seen < candidates[limit - 1].seen))) {
+        count--;
+    }
+    return count;
+}
+
+static int compare_rows(const void *left, const void *right, void *context)
+{
+    const struct ranking *ranking = context;
     const struct rpc_top_value *l = left;
     const struct rpc_top_value *r = right;
+    if (ranking->by == TALLY_THREATS && l->threats != r->threats) {
+        return l->threats < r->threats ? 1 : -1;
+    }
+    if (ranking->by == TALLY_BLOCKED && l->blocked != r->blocked) {
+        return l->blocked < r->blocked ? 1 : -1;
+    }
     return l->messages != r->messages ? (l->messages < r->messages ? 1 : -1)
                                       : slice_compare(l->value, r->value);
 }
 
-static int compare_threats(const void *left, const void *right)
-{
-    const struct rpc_top_value *l = left;
-    const struct rpc_top_value *r = right;
-    return l->threats != r->threats ? (l->threats < r->threats ? 1 : -1)
-                                    : compare_messages(left, right);
-}
-
 void report_top(struct report *report, const struct rpc_top_query *asked, struct rpc_top *out)
 {
-    const struct report_scope scope = {.serial = asked->serial,
-                                       .direction = asked->direction,
-                                       .from_ms = asked->from_ms,
-                                       .until_ms = asked->until_ms};
+    struct ranking ranking = {
+        .report = report,
+        .scope = {.serial = asked->serial,
+                  .direction = asked->direction,
+                  .from_ms = asked->from_ms,
+                  .until_ms = asked->until_ms},
+        .by = slice_equal(asked->by, slice_of("threats"))   ? TALLY_THREATS
+              : slice_equal(asked->by, slice_of("blocked")) ? TALLY_BLOCKED
+                                                            : TALLY_MESSAGES,
+    };
+    (void)record_key_kind_parse(asked->kind, &ranking.kind); /* It was checked. */
     size_t limit = asked->limit == 0 ? LIMIT_DEFAULT : (size_t)asked->limit;
-    bool by_threats = slice_equal(asked->by, slice_of("threats"));
-    const struct record_query query = report_query(report, &scope, by_threats ? "threat" : NULL);
-    struct sample sample = {
-        .report = report, .values = arena_alloc(&report->arena, VALUES_MAX, sizeof *sample.values)};
-    (void)record_key_kind_parse(asked->kind, &sample.kind); /* It was checked. */
-    if (sample.values == NULL) {
+    const struct record_query query = query_of(&ranking, ranking.by, (struct slice){0});
+    struct rpc_top_value *values =
+        arena_alloc(&report->arena, CANDIDATES_MAX(limit), sizeof *values);
+    struct sample sample = {.report = report,
+                            .kind = ranking.kind,
+                            .values =
+                                arena_alloc(&report->arena, VALUES_MAX, sizeof *sample.values)};
+    if (sample.values == NULL || values == NULL) {
         report->status = fail(STATUS_NO_MEMORY, "make a report");
         return;
     }
     take_sample(&sample, &query);
     struct codec_list found = find_candidates(&sample);
     const struct candidate *candidates = found.items;
-    size_t count = found.count < CANDIDATES_MAX(limit) ? found.count : CANDIDATES_MAX(limit);
-    struct rpc_top_value *values = arena_alloc(&report->arena, count, sizeof *values);
-    for (size_t i = 0; values != NULL && i < count && !failed(report->status); i++) {
-        values[i].value = candidates[i].value;
-        count_value(report, &scope, sample.kind, &values[i]);
+    size_t count = rank(&ranking, found, limit);
+    for (size_t i = 0; i < count; i++) {
+        fill_value(&ranking, &candidates[i], &values[i]);
     }
-    if (values == NULL || count == 0) {
-        return;
-    }
-    qsort(values, count, sizeof *values, by_threats ? compare_threats : compare_messages);
+    qsort_r(values, count, sizeof *values, compare_rows, &ranking);
     out->values = (struct codec_list){.items = values, .count = count < limit ? count : limit};
 }

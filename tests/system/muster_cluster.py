@@ -253,6 +253,7 @@ class Node:
             "heartbeat_ms": 50,
             "join_timeout_s": 60,
             "export_interval_ms": 1000,
+            "export_reports_s": 0,  # Tests count the sightings in the cloud.
             **settings,
         }
         self.settings.update({name: round(self.settings[name] * SLOWNESS) for name in PATIENT})

@@ -4,11 +4,13 @@ SPDX-License-Identifier: Apache-2.0
 """
 import collections
 import json
+import pathlib
 import random
+import subprocess
 
-from muster_cluster import Cluster, World
+from muster_cluster import Cluster, Node, World
 from muster_rpc import INVALID, RpcError
-from muster_wait import check, wait_for
+from muster_wait import check, check_equal, wait_for
 
 HOUR_MS = 3_600_000
 FROM_MS = 1_767_225_600_000  # A whole hour.
@@ -106,6 +108,32 @@ def count(node, domain, messages):
     check(told == found == messages, f"counted {told}, found {found}, there are {messages}")
 
 
+def web_requests(node: Node) -> None:
+    """They have the domains and times of the mail, whose numbers they must not change."""
+    rows = [("ann", "IW_news", "DEFAULT_CASE_12")] * 3
+    rows += [(user, "IW_game", "BLOCK_WEBCAT_12") for user in ("Ann", "bob", "bob")]
+    log = pathlib.Path(node.directory, "aclog")
+    log.write_text("".join(
+        f'{FROM_MS // 1000 + i}.000 5 10.0.0.7 TCP_MISS/200 512 GET http://d0.example/ "{user}" DIRECT/d0.example '
+        f"text/html {decision}-Policy-Identity-NONE-NONE-NONE-DefaultGroup <{category},1.0> -\n"
+        for i, (user, category, decision) in enumerate(rows)))
+    subprocess.run([node.world.program("muster-feed"), "--socket", node.socket, "--serial", "0A1B2C3D4E5F-FFFF",
+                    "--format", "access", log], check=True, env=node.world.environment())
+
+
+def web_report(node: Node, mail: list) -> None:
+    window = ("--since", "2026-01-01T00:00:00Z", "--until", "2026-01-03T00:00:00Z", "-o", "json")
+    of_domain = sum(record["sender"] == "ann@d0.example" for _, record in mail)
+    for words, expected in (("web user", [("ann", 4, 1), ("bob", 2, 2)]),
+                            ("web user --by blocked --limit 1", [("bob", 2, 2)]),
+                            ("web category --by blocked", [("iw_game", 3, 3)]),
+                            ("web domain", [("d0.example", 6, 3)]),
+                            ("top domain --limit 1", [("d0.example", of_domain, 0)])):
+        values = json.loads(node.muster("report", *words.split(), *window))["values"]
+        check_equal(words, [(row["value"], row["messages"], row["blocked"]) for row in values], expected)
+    check_equal("found by user", len(node.call("records.search", {"key": "user", "value": "Ann"})["records"]), 4)
+
+
 def refuses(node):
     window = {"from_ms": FROM_MS, "until_ms": FROM_MS + HOUR_MS}
     for method, params in (("report.flow", {"from_ms": 2, "until_ms": 1}), ("report.flow", {**window, "step": "year"}),
@@ -127,6 +155,8 @@ def main():
         wait_for("the node leads itself", lambda: cluster.leader_now() is node)
         serials = [node.serial, "0A1B2C3D4E5F0A1B2C3D-FFFFFFFFFFFF"]
         mail = submit(node, serials)
+        web_requests(node)
+        web_report(node, mail)
         flow(node, mail, serials)
         count(node, *top(node, mail))
         refuses(node)

@@ -25,7 +25,7 @@ struct rpc_flow_query {
     uint64_t until_ms; /* Before it. */
     struct slice step; /* hour, day; empty: hour */
     struct slice serial;
-    struct slice direction; /* incoming, outgoing; empty: any */
+    struct slice direction; /* incoming, outgoing, web; empty: all mail */
 };
 extern const struct codec rpc_flow_query_codec;
 
@@ -58,8 +58,8 @@ struct rpc_flow {
 extern const struct codec rpc_flow_codec;
 
 struct rpc_top_query {
-    struct slice kind; /* domain, sender, ip, recipient, url, sha256, verdict */
-    struct slice by;   /* threats; messages, also if empty */
+    struct slice kind; /* domain, sender, ip, recipient, url, sha256, verdict, user, category */
+    struct slice by;   /* threats, blocked; messages, also if empty */
     uint64_t from_ms;
     uint64_t until_ms; /* Before it. */
     uint64_t limit;    /* 0: 10 */
@@ -75,6 +75,7 @@ struct rpc_top_value {
     uint64_t threats;
     uint64_t delivered; /* Of the threats. */
     uint64_t last_seen_ms;
+    uint64_t blocked; /* Of web requests. */
 };
 extern const struct codec rpc_top_value_codec;
 
