@@ -2,6 +2,7 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import contextlib
 import csv
 import gzip
 import http.client
@@ -12,14 +13,17 @@ import socket
 import ssl
 import subprocess
 import urllib.parse
+import warnings
 
-from muster_cluster import Cluster, World
+from muster_cluster import Cluster, Node, World
 from muster_rpc import RpcError
 from muster_wait import PATIENCE, Failure, check, wait_for
 
 PEOPLE = {"vera": "viewer", "oscar": "operator", "adam": "admin"}
 NEVER = ("cluster.admit", "cluster.recovery_key", "snapshot.begin", "snapshot.read", "peer.forward", "peer.announce",
          "cluster.join", "session.open", "no.such")
+POLICY = ("default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
+          "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'")
 
 
 def password_of(name):
@@ -157,7 +161,11 @@ def from_elsewhere(browser):
     expect("a call by GET", browser.ask("GET", "/api/v1/call/export.pause")[0], 405)
     status, headers, _ = browser.ask("GET", "/")
     expect("the page", status, 200)
-    check("default-src 'none'" in headers["Content-Security-Policy"], "a policy")
+    expect("the policy", headers["Content-Security-Policy"], POLICY)
+    expect("who may embed it", headers["Cross-Origin-Resource-Policy"], "same-origin")
+    asked = {"Origin": "https://evil.example", "Access-Control-Request-Method": "POST"}
+    status, preflight, _ = browser.ask("OPTIONS", "/api/v1/call/export.pause", headers=asked)
+    check(status >= 400 and "access-control" not in str(preflight).lower(), f"a preflight: {status} {preflight}")
     expect("headers", [headers[name] for name in ("X-Content-Type-Options", "Referrer-Policy",
                                                   "Cross-Origin-Opener-Policy", "Access-Control-Allow-Origin")],
            ["nosniff", "no-referrer", "same-origin", None])
@@ -169,6 +177,38 @@ def limits(browser):
     check(browser.ask("GET", "/livez", headers={"X-Long": "x" * 40000})[0] >= 400, "headers without end")
     for body in ("{", "[]", '{"deadline_ms":"soon"}', '{"stale":1}'):
         expect(body, browser.call("cluster.status", body)[0], 400)
+
+
+def speaks(browser: Browser, version: ssl.TLSVersion) -> bool:
+    context = ssl._create_unverified_context()
+    context.set_ciphers("ALL:@SECLEVEL=0")  # Or this side would refuse the old ones.
+    with warnings.catch_warnings():
+        warnings.simplefilter("ignore", DeprecationWarning)
+        context.minimum_version = context.maximum_version = version
+    with contextlib.closing(http.client.HTTPSConnection(browser.address, context=context)) as link:
+        try:
+            link.connect()
+        except (ssl.SSLError, ConnectionError):
+            return False
+    return True
+
+
+def stream_limit(world: World, node: Node, cookie: str) -> None:
+    """On a second gateway, which has no streams yet. The session is the node's, and holds there too."""
+    browser = begin(world, node)
+    with open(f"/proc/{world.processes[-1].pid}/limits") as file:
+        expect("size of a core", [line.split()[4:6] for line in file if "core file" in line], [["0", "0"]])
+    context = ssl._create_unverified_context()
+    answers: list[http.client.HTTPResponse] = []
+    with contextlib.ExitStack() as links:
+        while len(answers) < 100 and all(answer.status == 200 for answer in answers):
+            link = http.client.HTTPSConnection(browser.address, context=context, timeout=60 * PATIENCE,
+                                               source_address=(f"127.0.0.{2 + len(answers) % 4}", 0))
+            links.callback(link.close)
+            link.request("GET", "/api/v1/events", headers={"Cookie": f"__Host-muster={cookie}"})
+            answers.append(link.getresponse())
+        check(len(answers) > 64 and answers[-1].status == 429, f"stream {len(answers)}: {answers[-1].status}")
+        expect("beside them", browser.ask("GET", "/livez")[0], 200)
 
 
 def half_a_request(browser):
@@ -300,6 +340,8 @@ def main():
         everything = roles(browser, node)
         from_elsewhere(browser)
         limits(browser)
+        expect("TLS 1.1, 1.2", [speaks(browser, ssl.TLSVersion[one]) for one in ("TLSv1_1", "TLSv1_2")], [False, True])
+        stream_limit(world, node, browser.cookie)
         events(browser, node)
         download(browser, node)
         cases(everything)
