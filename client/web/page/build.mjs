@@ -8,8 +8,9 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
+import { gzip } from './gzip.mjs';
+import { packSentences } from './pack_sentences.mjs';
 
 const GZIP_MAX = 60_000;
 const here = dirname(fileURLToPath(import.meta.url));
@@ -38,6 +39,7 @@ const assets = {
     jsxFragment: 'Fragment',
     inject: [join(here, 'src/show/jsx.ts')],
     tsconfigRaw: '{}',
+    plugins: [await packSentences(join(here, 'src'))],
   }),
 };
 
@@ -52,12 +54,12 @@ for (const [name, content] of Object.entries(assets)) {
   const path = `assets/${name.slice(0, -kind.length)}-${hash}${kind}`;
   writeFileSync(join(dist, path), content);
   page = page.replace(`"${name}"`, `"/${path}"`);
-  const size = gzipSync(content, { level: 9 }).length;
+  const size = gzip(content).length;
   weight += size;
   console.log(`${path}  ${content.length} bytes, ${size} in gzip`);
 }
 writeFileSync(join(dist, 'index.html'), page);
-weight += gzipSync(page, { level: 9 }).length;
+weight += gzip(page).length;
 console.log(`in all ${weight} bytes in gzip, of at most ${GZIP_MAX}`);
 if (weight > GZIP_MAX) {
   process.exit(1);

@@ -98,8 +98,8 @@ function Says({ of }: { of: Observable }) {
       <VerdictMark of={of} />
       {verdict?.disposition && (
         <span class="dim">
-          {t('say', { n: verdict.say ?? 1, of: verdict.sources ?? 1 })}
-          {verdict.at && `, ${ago(verdict.at)}`}
+          {verdict.sources ? `${t('say', { n: verdict.say ?? 1, of: verdict.sources })}, ` : ''}
+          {verdict.at && ago(verdict.at)}
         </span>
       )}
     </div>
@@ -255,8 +255,9 @@ function Respond({
   const [reason, setReason] = useState(current.value?.title ?? '');
   const day = { since: new Date(Math.floor(Date.now() / 3_600_000 - 23) * 3_600_000).toISOString() };
   const [search] = useState({ key: keyOf(of.type), value: of.value, ...day });
-  const named = useReply('report.count', search).value;
-  const also = [{ key: 'disposition', value: 'delivered' }];
+  const mail = { key: 'class', value: 'mail' };
+  const named = useReply('report.count', { ...search, also: [mail] }).value;
+  const also = [mail, { key: 'disposition', value: 'delivered' }];
   const delivered = useReply('report.count', { ...search, also }).value;
   return (
     <Dialog

@@ -30,3 +30,7 @@ export function has(feature: 'casebook' | 'pivot_menu'): boolean {
 export function lacks(feature: 'casebook' | 'pivot_menu'): string {
   return apiClient.value?.features.find(one => one.feature === feature)?.missing ?? '';
 }
+
+/* The node lists members by their ids, which mean nothing to people. */
+export const byName = <T extends { name: string }>(members: T[] = []) =>
+  [...members].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));

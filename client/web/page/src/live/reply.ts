@@ -40,14 +40,14 @@ export function forgetReplies(): void {
 
 export async function read<M extends Method>(method: M, params: Params<M>): Promise<Result<M>> {
   if (blocked.value && method !== 'cluster.status') {
-    return await call(method, params, { stale: true });
+    return await call(method, params, { reads: true, stale: true });
   }
   try {
-    return await call(method, params);
+    return await call(method, params, { reads: true });
   } catch (error) {
     const leaderless = [code.noQuorum, code.noLeader, code.late, code.suspended] as number[];
     if (error instanceof CallError && leaderless.includes(error.code)) {
-      return await call(method, params, { stale: true });
+      return await call(method, params, { reads: true, stale: true });
     }
     throw error;
   }
@@ -56,10 +56,13 @@ export async function read<M extends Method>(method: M, params: Params<M>): Prom
 interface Held<T> {
   key: string | null;
   value?: T;
+  answers?: string | null /* The key that the value belongs to. */;
   error?: CallError | undefined;
   at: number;
   asked: number;
   changes: number;
+  turn: number /* Of the last question, */;
+  shown: number /* and of the one whose answer is shown: answers can overtake each other. */;
 }
 
 /* The answer to any question that the key names; with null nothing is asked. */
@@ -70,21 +73,21 @@ export function useAnswer<T>(
   gapMs = GAP_MS,
 ): Reply<T> {
   const [, redraw] = useState({});
-  const held = useRef<Held<T>>({ key: null, at: 0, asked: 0, changes: 0 }).current;
+  const held = useRef<Held<T>>({ key: null, at: 0, asked: 0, changes: 0, turn: 0, shown: 0 }).current;
 
   if (key !== held.key) {
     const before = key ? kept.get(key) : undefined;
     Object.assign(held, { key, error: undefined, asked: 0 });
     if (before) {
-      Object.assign(held, before);
+      Object.assign(held, before, { answers: key });
     }
   }
 
-  const put = (value: T) => {
+  const put = (value: T, shown = held.turn) => {
     if (key) {
       keep(key, value);
     }
-    Object.assign(held, { value, error: undefined, at: Date.now() });
+    Object.assign(held, { value, shown, answers: key, error: undefined, at: Date.now() });
     redraw({});
   };
 
@@ -93,14 +96,16 @@ export function useAnswer<T>(
       return;
     }
     held.asked = Date.now();
+    const turn = ++held.turn;
     try {
       const value = await question();
-      if (held.key === key) {
-        put(value);
+      if (held.key === key && turn > held.shown) {
+        put(value, turn);
       }
     } catch (error) {
       if (error instanceof CallError && held.key === key) {
-        held.error = error;
+        /* The answer to an earlier question must not pass for this one's. */
+        Object.assign(held, { error, value: held.answers === key ? held.value : undefined });
         redraw({});
       } else if (!(error instanceof CallError) && !(error instanceof Cancelled)) {
         throw error;

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { useEffect, useState } from 'preact/hooks';
-import { cluster } from '../live/cluster';
+import { byName, cluster } from '../live/cluster';
 import { useReply } from '../live/reply';
 import { Button, Dialog, Field, Menu } from '../show/controls';
 import { attempt, tell } from '../show/notice';
@@ -62,7 +62,7 @@ const hostOf = (at: string) => at.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
 
 /* Messages since midnight, by the serial number of the appliance. */
 function useToday(): Map<string, number> | undefined {
-  const midnight = new Date();
+  const midnight = new Date(Date.now());
   midnight.setHours(0, 0, 0, 0);
   const until = new Date(Math.ceil(Date.now() / HOUR_MS) * HOUR_MS).toISOString();
   const flow = useReply('report.flow', { from: midnight.toISOString(), until, step: 'hour' }).value;
@@ -100,7 +100,7 @@ export function MembersTable({
           </tr>
         </thead>
         <tbody>
-          {status.members.map(member => (
+          {byName(status.members).map(member => (
             <tr key={member.node_id}>
               <td class="nowrap">
                 <b>{member.name}</b>{' '}

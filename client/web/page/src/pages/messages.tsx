@@ -23,6 +23,7 @@ import { TimeMenu, useRange } from './time_menu';
 
 const STEP = 100;
 const SHOWN_MAX = 1000;
+const PAGES_MAX = 20;
 
 export function searchFor(text: string): string {
   const value = refanged(text);
@@ -31,7 +32,8 @@ export function searchFor(text: string): string {
 
 /* The URL's filters, by the node's names for them; a mail address comes first. */
 function searchOf(query: Query, range: Range | undefined): Search {
-  const all: Query = { ...query, class: [query.direction, query.class].filter(Boolean).join(' ') };
+  const direction = query.direction === 'mail' && query.class ? '' : query.direction; /* A bare class is mail's. */
+  const all: Query = { ...query, class: [direction, query.class].filter(Boolean).join(' ') };
   const named = ['address', ...keys.filter(key => key !== 'address'), 'disposition', 'class', 'serial'].flatMap(key =>
     all[key] ? [{ key: key === 'subject' ? 'word' : key, value: all[key] }] : [],
   );
@@ -44,14 +46,26 @@ function searchOf(query: Query, range: Range | undefined): Search {
   };
 }
 
+/* The node answers with a short page, even an empty one, when it has looked at much. */
+async function readOn(search: Search): Promise<Records> {
+  let page = await read('records.search', search);
+  const records = page.records ?? [];
+  const missing = () => (search.limit ?? STEP) - records.length;
+  for (let i = 1; i < PAGES_MAX && page.next && missing() > 0; i++) {
+    page = await read('records.search', { ...search, limit: missing(), before_sequence: page.next });
+    records.push(...(page.records ?? []));
+  }
+  return { ...page, records };
+}
+
 /* An address may have sent or received: both are asked, and a message to oneself is told once. */
 async function find(search: Search): Promise<Records> {
   if (search.key !== 'address') {
-    return read('records.search', search);
+    return readOn(search);
   }
   const [sent, got] = await Promise.all([
-    read('records.search', { ...search, key: 'sender' }),
-    read('records.search', { ...search, key: 'recipient' }),
+    readOn({ ...search, key: 'sender' }),
+    readOn({ ...search, key: 'recipient' }),
   ]);
   const all = new Map([...(sent.records ?? []), ...(got.records ?? [])].map(one => [one.sequence, one]));
   const records = [...all.values()].sort((a, b) => b.sequence - a.sequence);
@@ -67,6 +81,9 @@ function useCount(search: Search | null): number | null {
   const both = search?.key === 'address';
   const one = useReply('report.count', both ? { ...search, key: 'sender' } : search).value?.count ?? null;
   const other = useReply('report.count', both ? { ...search, key: 'recipient' } : null).value?.count ?? null;
+  if (!search) {
+    return null;
+  }
   return !both ? one : one !== null && other !== null ? one + other : null;
 }
 
@@ -78,9 +95,20 @@ function useSearch(search: Search): Reply<Records> {
 export const machineOf = (serial: string) =>
   cluster.value?.members.find(member => member.serial === serial)?.name ?? plain(serial, 20);
 
+export const useHasWeb = () => Boolean(useCount({ key: 'class', value: 'web' }));
+
+const isWeb = (of: { direction?: string | undefined }) => of.direction === 'web';
+const outcomeOf = (of: { direction?: string | undefined }, disposition: string) =>
+  word(isWeb(of) ? 'web' : 'outcome', disposition);
+
+/* A web request is from a user or an address, and to a host. */
+const senderOf = (record: MessageRecord) => (isWeb(record) ? record.from || record.sender_ip : record.sender);
+const recipientsOf = (record: MessageRecord) =>
+  isWeb(record) ? record.observables?.filter(one => one.type === 'domain').map(one => one.value) : record.recipients;
+
 /* A threat that was delivered is the only outcome in colour. */
 function Outcome({ of }: { of: StoredRecord }) {
-  const name = word('outcome', of.record.disposition);
+  const name = outcomeOf(of.record, of.record.disposition);
   return of.class === 'threat' && of.record.disposition === 'delivered' ? (
     <span class="tag bad" title={t('delivered_threat')}>
       {name}
@@ -108,17 +136,24 @@ function Happened({ of }: { of: StoredRecord }) {
       delivery =>
         [null, plain([delivery.address, delivery.response].filter(Boolean).join(': '), 300)] as [null, string],
     ),
+    ...(record.outcomes ?? []).map(
+      ({ at, recipient, disposition = '', response }) =>
+        [at, plain([recipient, word('outcome', disposition), response].filter(Boolean).join(': '), 600)] as [
+          string,
+          string,
+        ],
+    ),
     [
       record.last,
-      plain([word('outcome', record.disposition), record.policy, record.response].filter(Boolean).join(', '), 400),
+      plain([outcomeOf(record, record.disposition), record.policy, record.response].filter(Boolean).join(', '), 400),
     ],
-    ...(of.fate === 'delivered' ? [[of.stored_at, t('is_sighting')] as [string | null, string]] : []),
+    ...(of.fate === 'delivered' ? [[null, t('is_sighting')] as [string | null, string]] : []),
   ];
   return (
     <ul class="tl">
       {lines.map(([at, what]) => (
         <li>
-          <span class="dim w-clock">{at ? <Moment at={at} seconds /> : ''}</span>
+          <span class="dim">{at ? <Moment at={at} seconds /> : ''}</span>
           <span>{what}</span>
         </li>
       ))}
@@ -129,22 +164,24 @@ function Happened({ of }: { of: StoredRecord }) {
 function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
   const { record } = of;
   const more = to(record);
+  const on = machineOf(record.serial);
+  const title = isWeb(record) ? t('request_on', { on }) : t('message_on', { mid: String(record.mid), on });
   const rows: [string, preact.ComponentChildren][] = [
-    [t('from'), <Foreign text={record.sender} max={400} />],
+    [t('from'), <Foreign text={senderOf(record)} max={400} />],
     [
       t('to'),
       <>
-        <Foreign text={record.recipients?.slice(0, 20).join(', ')} max={2000} />{' '}
+        <Foreign text={recipientsOf(record)?.slice(0, 20).join(', ')} max={2000} />{' '}
         {more > 19 && <span class="dim">{t('and_more', { n: more - 19 })}</span>}
       </>,
     ],
-    [t('subject'), <Foreign text={record.subject} max={600} />],
+    [t(isWeb(record) ? 'request' : 'subject'), <Foreign text={record.subject} max={600} />],
     [t('outcome'), <Outcome of={of} />],
   ];
   return (
-    <section class="panel one" aria-label={t('message_on', { mid: String(record.mid), on: machineOf(record.serial) })}>
+    <section class="panel one" aria-label={title}>
       <header>
-        <h2>{t('message_on', { mid: String(record.mid), on: machineOf(record.serial) })}</h2>
+        <h2>{title}</h2>
         <span class="sp" />
         <Button kind="quiet" icon="x" label={t('close')} onPress={onClose} />
       </header>
@@ -182,8 +219,7 @@ function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
 }
 
 function Chip({ name, value }: { name: string; value: string }) {
-  const choices: Record<string, string> = { class: 'class', disposition: 'outcome', direction: 'direction' };
-  const shown = choices[name] ? word(choices[name], value) : value;
+  const shown = name === 'class' ? word(name, value) : name === 'serial' ? machineOf(value) : value;
   return (
     <span class="chip">
       <span class="dim">{word('key', name)}</span>
@@ -217,16 +253,30 @@ function AddFilter({ onClose }: { onClose: () => void }) {
 }
 
 const outcomes = ['delivered', 'quarantined', 'dropped', 'bounced', 'rejected'];
+const webOutcomes = ['delivered', 'dropped', 'rejected'];
 
 function Filters({ query, range, count }: { query: Query; range: Range | undefined; count: preact.ComponentChildren }) {
   const [adding, setAdding] = useState(false);
-  const shown = [...keys, 'class', 'direction', 'serial'].filter(name => query[name]);
+  const shown = [...keys, 'class', 'serial'].filter(name => query[name]);
+  const hasWeb = useHasWeb();
+  const directions = hasWeb ? ['', 'mail', 'incoming', 'outgoing', 'web'] : ['', 'incoming', 'outgoing'];
+  const nameOf = (direction = '') => word('direction', direction || (hasWeb ? 'any' : 'both'));
   return (
     <div class="bar">
       {shown.map(name => (
         <Chip key={name} name={name} value={query[name] ?? ''} />
       ))}
       <TimeMenu range={range} any />
+      <Menu
+        label={t('direction')}
+        choices={directions.map(one => ({
+          name: nameOf(one),
+          chosen: one === (query.direction ?? ''),
+          act: () => refine({ direction: one || undefined, open: undefined }),
+        }))}
+      >
+        {nameOf(query.direction)}
+      </Menu>
       <Menu
         label={t('outcome')}
         choices={[
@@ -235,14 +285,14 @@ function Filters({ query, range, count }: { query: Query; range: Range | undefin
             chosen: !query.disposition,
             act: () => refine({ disposition: undefined, open: undefined }),
           },
-          ...outcomes.map(one => ({
-            name: word('outcome', one),
+          ...(isWeb(query) ? webOutcomes : outcomes).map(one => ({
+            name: outcomeOf(query, one),
             chosen: query.disposition === one,
             act: () => refine({ disposition: one, open: undefined }),
           })),
         ]}
       >
-        {query.disposition ? word('outcome', query.disposition) : t('any_outcome')}
+        {query.disposition ? outcomeOf(query, query.disposition) : t('any_outcome')}
       </Menu>
       <Button kind="quiet" icon="plus" onPress={() => setAdding(true)}>
         {t('filter')}
@@ -265,7 +315,7 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
     <table class="fixed slim">
       <thead>
         <tr>
-          <th class="w-m">{t('time')}</th>
+          <th class="w-l">{t('time')}</th>
           <th class="w-24">{t('from')}</th>
           <th class="w-20">{t('to')}</th>
           <th>{t('subject')}</th>
@@ -284,7 +334,7 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
               }
             }}
           >
-            <td class="nowrap">
+            <td>
               <a
                 class="row-link"
                 href={link(one)}
@@ -298,14 +348,14 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
               </a>
             </td>
             <td class="cut">
-              <Foreign text={one.record.sender} />
+              <Foreign text={senderOf(one.record)} />
             </td>
             <td class="cut">
-              <Foreign text={one.record.recipients?.[0]} />
+              <Foreign text={recipientsOf(one.record)?.[0]} />
               {to(one.record) > 0 && <span class="dim"> +{number(to(one.record))}</span>}
             </td>
             <td class="cut">
-              <Foreign text={one.record.subject} />
+              {isWeb(one.record) && <span class="tag">{t('tab_web')}</span>} <Foreign text={one.record.subject} />
             </td>
             <td class="cut dim">{machineOf(one.record.serial)}</td>
             <td>
@@ -329,7 +379,9 @@ export function MessagesPage() {
   const narrowed = Object.keys(search).length > 1;
   const count = useCount(search);
   const delivered = useCount(
-    narrowed && !query.disposition ? searchOf({ ...query, disposition: 'delivered' }, rangeOf()) : null,
+    narrowed && !query.disposition && !isWeb(query)
+      ? searchOf({ ...query, disposition: 'delivered' }, rangeOf())
+      : null,
   );
 
   const records = reply.value?.records ?? [];
@@ -376,7 +428,7 @@ export function MessagesPage() {
       {reply.value && records.length === 0 && (
         <div class="panel none">
           {narrowed ? (
-            <p>{t('nothing_found')}</p>
+            <p>{t(reply.value.more ? 'narrow_it' : 'nothing_found')}</p>
           ) : (
             <>
               <p>{t('no_feed')}</p>
@@ -394,7 +446,7 @@ export function MessagesPage() {
             {reply.value?.more && (
               <p class="row gap">
                 {limit < SHOWN_MAX ? (
-                  <Button onPress={() => setLimit(Math.min(SHOWN_MAX, limit * 3))}>{t('show_more')}</Button>
+                  <Button onPress={() => setLimit(SHOWN_MAX)}>{t('show_more')}</Button>
                 ) : (
                   <span class="dim">{t('narrow_it')}</span>
                 )}

@@ -6,7 +6,7 @@
 import { useState } from 'preact/hooks';
 import { Obs, VerdictMark } from '../casebook/observable';
 import { quotaUntil } from '../casebook/verdicts';
-import { cluster, has } from '../live/cluster';
+import { byName, cluster, has } from '../live/cluster';
 import { useReply } from '../live/reply';
 import { Menu } from '../show/controls';
 import { Foreign } from '../show/foreign';
@@ -18,12 +18,12 @@ import type { Flow, FlowStep, MailClass, Observable, Params, TopKind, TopValue }
 import { number, t, word } from '../words/words';
 import { classes, FlowChart, sumOf } from './charts';
 import { Failed, Freshness, feedCommand } from './freshness';
-import { machineOf } from './messages';
+import { machineOf, useHasWeb } from './messages';
 import { TimeMenu, useRange } from './time_menu';
 
 const HOUR_MS = 3_600_000;
 const DAILY_FROM_MS = 3 * 24 * HOUR_MS;
-const TOP_MAX = 100;
+const TOP_MAX = 50;
 const BRIEF = 8;
 const GAP_MS = 30_000; /* Mail comes all the time; a report need not follow each message. */
 
@@ -32,11 +32,11 @@ interface View extends Range {
   direction?: string;
 }
 
-const tabs = ['', 'senders', 'recipients', 'threats', 'urls', 'files'] as const;
+const tabs = ['', 'senders', 'recipients', 'threats', 'urls', 'files', 'web'] as const;
 
 /* The search that a number of the report opens. */
 function messages(view: View, more: Query): string {
-  const { from, until, serial, direction } = view;
+  const { from, until, serial, direction = 'mail' } = view;
   return address('messages', '', { from, until, serial, direction, ...more });
 }
 
@@ -66,18 +66,26 @@ function TopRow({ kind, one, view, verdicts }: { kind: TopKind; one: TopValue; v
         )}
       </td>
       {verdicts && <td class="wide">{observable && <VerdictMark of={observable} />}</td>}
-      <td class="num">
-        <Count count={one.threats} to={to({ class: 'threat' })} />
-      </td>
-      <td class="num">
-        {one.delivered > 0 ? (
-          <a class="tag bad" href={to({ class: 'threat', disposition: 'delivered' })}>
-            {number(one.delivered)}
-          </a>
-        ) : (
-          <span class="dim">0</span>
-        )}
-      </td>
+      {view.direction === 'web' ? (
+        <td class="num">
+          <Count count={one.blocked} to={to({ disposition: 'dropped' })} />
+        </td>
+      ) : (
+        <>
+          <td class="num">
+            <Count count={one.threats} to={to({ class: 'threat' })} />
+          </td>
+          <td class="num">
+            {one.delivered > 0 ? (
+              <a class="tag bad" href={to({ class: 'threat', disposition: 'delivered' })}>
+                {number(one.delivered)}
+              </a>
+            ) : (
+              <span class="dim">0</span>
+            )}
+          </td>
+        </>
+      )}
       <td class="num">
         <Count count={one.messages} to={to({})} />
       </td>
@@ -94,12 +102,13 @@ interface TopProps {
   title: string;
   about?: string;
   all?: { name: string; to: string };
-  by?: 'threats' | 'messages';
+  by?: Params<'report.top'>['by'];
 }
 
 function TopTable({ view, kind, title, about, all, by = 'threats' }: TopProps) {
   const { last: _, ...where } = view;
-  const params: Params<'report.top'> = { kind, by, ...where, limit: all ? BRIEF : TOP_MAX };
+  const web = view.direction === 'web';
+  const params: Params<'report.top'> = { kind, by, ...where, limit: all || web ? BRIEF : TOP_MAX };
   const reply = useReply('report.top', params, ['export'], GAP_MS);
   const values = reply.value?.values ?? [];
   const verdicts = observableOf(kind, '') !== null && has('pivot_menu');
@@ -117,6 +126,7 @@ function TopTable({ view, kind, title, about, all, by = 'threats' }: TopProps) {
         {all ? (
           <a href={all.to}>{all.name}</a>
         ) : (
+          !web &&
           values.length > 0 && (
             <a class="wide" href={reportFile(params)} download="report.csv">
               {t('export_csv')}
@@ -129,12 +139,12 @@ function TopTable({ view, kind, title, about, all, by = 'threats' }: TopProps) {
         <table class="fixed slim">
           <thead>
             <tr>
-              <th class="w-40">{word('key', kind)}</th>
-              {verdicts && <th class="wide">{t('verdict')}</th>}
-              <th class="num">{t('threats')}</th>
-              <th class="num">{t('delivered')}</th>
-              <th class="num">{t('messages')}</th>
-              <th class="num">{t('last_seen')}</th>
+              <th>{word('key', kind)}</th>
+              {verdicts && <th class="wide w-l">{t('verdict')}</th>}
+              {!web && <th class="num w-m">{t('threats')}</th>}
+              <th class="num w-m">{t(web ? 'blocked' : 'delivered')}</th>
+              <th class="num w-m">{t(web ? 'requests' : 'messages')}</th>
+              <th class="num w-m">{t('last_seen')}</th>
             </tr>
           </thead>
           <tbody>
@@ -161,7 +171,7 @@ function FlowTable({ steps, view, daily }: { steps: FlowStep[]; view: View; dail
   const within = (step: FlowStep): View => ({
     ...view,
     from: step.at ?? '',
-    until: new Date(Date.parse(step.at ?? '') + span).toISOString(),
+    until: new Date(Math.min(Date.parse(step.at ?? '') + span, Date.parse(view.until))).toISOString(),
   });
   return (
     <div class="scroll">
@@ -194,9 +204,9 @@ function FlowTable({ steps, view, daily }: { steps: FlowStep[]; view: View; dail
 function Sums({ flow, view }: { flow: Flow; view: View }) {
   const sums = sumsOf(flow.steps);
   const total = classes.reduce((sum, name) => sum + sums[name], 0);
-  const share = (count: number) => t('percent', { n: Math.round((1000 * count) / Math.max(total, 1)) / 10 });
+  const share = (count: number) => t('percent', { n: ((100 * count) / Math.max(total, 1)).toFixed(1) });
   return (
-    <section class="panel" aria-label={t('n_messages', { n: total })}>
+    <section class="panel sums" aria-label={t('n_messages', { n: total })}>
       <header>
         <h2>{t('n_messages', { n: total })}</h2>
       </header>
@@ -216,7 +226,7 @@ function Sums({ flow, view }: { flow: Flow; view: View }) {
           ))}
           {!view.serial &&
             flow.appliances.length > 1 &&
-            flow.appliances.map(one => (
+            byName(flow.appliances).map(one => (
               <tr>
                 <td class="dim">{t('on_machine', { name: machineOf(one.serial) })}</td>
                 <td class="num">
@@ -276,7 +286,7 @@ function MailFlow({ view }: { view: View }) {
             <p class="help foot">{t('begins', { time: moment(flow.begins) })}</p>
           )}
         </section>
-        {flow ? <Sums flow={flow} view={view} /> : <div />}
+        {flow && <Sums flow={flow} view={view} />}
         <TopTable
           view={view}
           kind="domain"
@@ -284,27 +294,51 @@ function MailFlow({ view }: { view: View }) {
           about={t('by_domain')}
           all={{ name: t('all_senders'), to: tab('senders') }}
         />
-        <div />
         <TopTable view={view} kind="url" title={t('top_urls')} all={{ name: t('all_urls'), to: tab('urls') }} />
       </div>
     </>
   );
 }
 
+const senderKinds: TopKind[] = ['domain', 'ip', 'sender'];
+const senderKind = () => senderKinds.find(one => one === route.value.query.by) ?? 'domain';
+
+function SenderChoices() {
+  const all = route.value.query.order === 'messages';
+  return (
+    <div class="bar">
+      {senderKinds.map(one => (
+        <button type="button" aria-pressed={one === senderKind()} onClick={() => refine({ by: one })}>
+          {word('key', one)}
+        </button>
+      ))}
+      <button type="button" aria-pressed={all} onClick={() => refine({ order: all ? undefined : 'messages' })}>
+        {t('by_messages')}
+      </button>
+    </div>
+  );
+}
+
 function Senders({ view }: { view: View }) {
-  const by = (route.value.query.by as TopKind) || 'domain';
-  const kinds: TopKind[] = ['domain', 'ip', 'sender'];
-  const kind = kinds.includes(by) ? by : 'domain';
+  const all = route.value.query.order === 'messages';
+  const kind = senderKind();
+  return (
+    <TopTable
+      key={kind}
+      view={view}
+      kind={kind}
+      by={all ? 'messages' : 'threats'}
+      title={t(all ? 'tab_senders' : 'top_senders')}
+    />
+  );
+}
+
+function Web({ view }: { view: View }) {
   return (
     <>
-      <div class="bar">
-        {kinds.map(one => (
-          <button type="button" aria-pressed={one === kind} onClick={() => refine({ by: one })}>
-            {word('key', one)}
-          </button>
-        ))}
-      </div>
-      <TopTable view={view} kind={kind} title={t('top_senders')} />
+      <TopTable view={view} kind="domain" by="messages" title={t('top_hosts')} />
+      <TopTable view={view} kind="user" by="messages" title={t('top_users')} />
+      <TopTable view={view} kind="category" by="blocked" title={t('top_categories')} />
     </>
   );
 }
@@ -321,13 +355,15 @@ function Tab({ name, view }: { name: string; view: View }) {
       return <TopTable view={view} kind="url" title={t('top_urls')} />;
     case 'files':
       return <TopTable view={view} kind="sha256" title={t('top_files')} />;
+    case 'web':
+      return <Web view={{ ...view, direction: 'web' }} />;
     default:
       return <MailFlow view={view} />;
   }
 }
 
 function Choices({ range, serial, direction }: { range: Range; serial: string; direction: string }) {
-  const members = cluster.value?.members ?? [];
+  const members = byName(cluster.value?.members);
   return (
     <>
       <Menu
@@ -343,16 +379,18 @@ function Choices({ range, serial, direction }: { range: Range; serial: string; d
       >
         {members.find(member => member.serial === serial)?.name ?? t('all_appliances')}
       </Menu>
-      <Menu
-        label={t('direction')}
-        choices={['incoming', 'outgoing', 'both'].map(one => ({
-          name: word('direction', one),
-          chosen: one === direction,
-          act: () => refine({ direction: one === 'incoming' ? undefined : one }),
-        }))}
-      >
-        {word('direction', direction)}
-      </Menu>
+      {route.value.id !== 'web' && (
+        <Menu
+          label={t('direction')}
+          choices={['incoming', 'outgoing', 'both'].map(one => ({
+            name: word('direction', one),
+            chosen: one === direction,
+            act: () => refine({ direction: one === 'incoming' ? undefined : one }),
+          }))}
+        >
+          {word('direction', direction)}
+        </Menu>
+      )}
       <TimeMenu range={range} />
     </>
   );
@@ -368,6 +406,7 @@ export function ReportsPage() {
     ...(direction === 'both' ? {} : { direction }),
   };
   const status = useReply('cluster.status', {});
+  const hasWeb = useHasWeb() || id === 'web';
   return (
     <>
       <div class="head less">
@@ -377,13 +416,18 @@ export function ReportsPage() {
         <Choices range={range} serial={query.serial ?? ''} direction={direction} />
       </div>
       <nav class="tabs" aria-label={t('page_reports')}>
-        {tabs.map(tab => (
-          <a href={address('reports', tab, query)} aria-current={tab === id ? 'page' : undefined}>
-            {word('tab', tab || 'flow')}
-          </a>
-        ))}
+        {tabs
+          .filter(tab => tab !== 'web' || hasWeb)
+          .map(tab => (
+            <a href={address('reports', tab, query)} aria-current={tab === id ? 'page' : undefined}>
+              {word('tab', tab || 'flow')}
+            </a>
+          ))}
       </nav>
-      <Tab name={id} view={view} />
+      {id === 'senders' && <SenderChoices />}
+      <div class={id && 'rep'}>
+        <Tab key={id} name={id} view={view} />
+      </div>
     </>
   );
 }

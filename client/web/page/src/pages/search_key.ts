@@ -17,6 +17,8 @@ export const searchKeys = [
   'message_id',
   'mid',
   'verdict',
+  'user',
+  'category',
 ] as const;
 export type SearchKey = (typeof searchKeys)[number];
 

@@ -6,7 +6,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { Dialog, Field, Menu } from '../show/controls';
 import { chooseLast, chooseSpan, type Range, rangeOf, writeRange } from '../show/range';
-import { moment } from '../show/time';
+import { period } from '../show/time';
 import { CallError } from '../wire/call';
 import { code } from '../wire/types';
 import { t } from '../words/words';
@@ -25,9 +25,7 @@ export function nameOf(range: Range | undefined): string {
   if (!range) {
     return t('any_time');
   }
-  return range.last
-    ? t(names[range.last as 24])
-    : t('from_until', { from: moment(range.from), until: moment(range.until) });
+  return range.last ? t(names[range.last as 24]) : period(range.from, range.until);
 }
 
 /* What <input type=datetime-local> takes: the browser's own time, without a zone. */

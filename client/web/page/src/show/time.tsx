@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+import { computed } from '@preact/signals';
 import { now } from '../live/now';
 import type { Time as At } from '../wire/types';
 import { t } from '../words/words';
@@ -10,15 +11,20 @@ import { language } from './settings';
 
 type Style = Intl.DateTimeFormatOptions;
 
+/* Whoever reads this instead of the time is drawn anew once a day, not each second. */
+const today = computed(() => new Date(now.value).setHours(0, 0, 0, 0));
+
 const made = new Map<string, Intl.DateTimeFormat>();
 
-function formatted(at: Date, style: Style): string {
+function formatOf(style: Style): Intl.DateTimeFormat {
   const locale = language.value === 'ja' ? 'ja-JP' : 'en-GB';
   const key = locale + JSON.stringify(style);
   const format = made.get(key) ?? new Intl.DateTimeFormat(locale, style);
   made.set(key, format);
-  return format.format(at);
+  return format;
 }
+
+const formatted = (at: Date, style: Style) => formatOf(style).format(at);
 
 const clockStyle: Style = { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' };
 const dayStyle: Style = { day: 'numeric', month: 'short' };
@@ -28,7 +34,7 @@ export const clock = (at: Date | string, seconds = false) =>
 
 export function day(at: Date | string): string {
   const date = new Date(at);
-  const sameYear = date.getFullYear() === new Date(now.value).getFullYear();
+  const sameYear = date.getFullYear() === new Date(today.value).getFullYear();
   return formatted(date, { ...dayStyle, month: 'long', ...(sameYear ? {} : { year: 'numeric' }) });
 }
 
@@ -38,7 +44,7 @@ export const fullDay = (at: Date | string) =>
 export const weekday = (at: Date | string) => formatted(new Date(at), { weekday: 'short', day: 'numeric' });
 
 export function isToday(at: Date | string): boolean {
-  return new Date(at).toDateString() === new Date(now.value).toDateString();
+  return new Date(at).setHours(0, 0, 0, 0) === today.value;
 }
 
 /* 09:42 today, 3 Dec 09:42 before; with briefly the day alone stands for another day. */
@@ -47,10 +53,13 @@ export function moment(at: Date | string, briefly = false): string {
   if (isToday(date)) {
     return clock(date);
   }
-  const sameYear = date.getFullYear() === new Date(now.value).getFullYear();
+  const sameYear = date.getFullYear() === new Date(today.value).getFullYear();
   const style = sameYear ? dayStyle : { ...dayStyle, year: 'numeric' as const };
   return formatted(date, briefly ? style : { ...style, ...clockStyle });
 }
+
+export const period = (from: string, until: string) =>
+  formatOf({ ...dayStyle, ...clockStyle, year: 'numeric' }).formatRange(new Date(from), new Date(until));
 
 export function whole(at: Date | string): string {
   return formatted(new Date(at), { dateStyle: 'full', timeStyle: 'long' });

@@ -104,7 +104,7 @@ async function untilAnswered(method: Method, body: object): Promise<unknown> {
 export async function call<M extends Method>(
   method: M,
   params: Params<M>,
-  options: { stale?: boolean } = {},
+  { reads, ...options }: { stale?: boolean; reads?: boolean /* It changes nothing, whatever role it takes. */ } = {},
 ): Promise<Result<M>> {
   const body = {
     ...params,
@@ -119,7 +119,7 @@ export async function call<M extends Method>(
   }, SLOW_AFTER_MS);
   try {
     const result = (await untilAnswered(method, body)) as Result<M>;
-    if (roleNeeded[method]) {
+    if (roleNeeded[method] && !reads) {
       changes.value += 1;
     }
     return result;

@@ -178,6 +178,8 @@ export interface MessageRecord {
   verdicts?: string[];
   attachments?: { name?: string; sha256?: string }[];
   deliveries?: { address?: string; response?: string }[];
+  from?: string;
+  outcomes?: { recipient?: string; disposition?: string; response?: string; at?: Time }[];
   relations?: { relation?: string; mid: number; reason?: string }[];
   observables?: Observable[];
   cut?: boolean;
@@ -195,6 +197,7 @@ export interface StoredRecord {
 export interface Records {
   records: StoredRecord[];
   more: boolean;
+  next?: number;
   freshness: Freshness;
 }
 
@@ -267,9 +270,10 @@ export interface Flow {
   freshness: Freshness;
 }
 
-export type TopKind = 'domain' | 'sender' | 'ip' | 'recipient' | 'url' | 'sha256' | 'verdict';
+export type TopKind = 'domain' | 'sender' | 'ip' | 'recipient' | 'url' | 'sha256' | 'verdict' | 'user' | 'category';
 
 export interface TopValue {
+  blocked: number;
   value: string;
   label: string;
   messages: number;
@@ -449,7 +453,7 @@ export interface Methods {
   'report.top': [
     {
       kind: TopKind;
-      by: 'threats' | 'messages';
+      by: 'threats' | 'messages' | 'blocked';
       from: Time;
       until: Time;
       limit: number;
