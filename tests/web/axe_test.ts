@@ -9,9 +9,8 @@ import { createRequire } from 'node:module';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
 import type { Look } from './browser';
-import { quick, Stage, type Visit } from './harness';
+import { atRest, quick, stage, type Visit } from './harness';
 
-const stage = new Stage();
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
 interface Found {
@@ -20,6 +19,7 @@ interface Found {
 
 /* Evaluated over the debugger's protocol: the page's policy does not let a script in. */
 async function findings(page: Page): Promise<string[]> {
+  await atRest(page);
   await page.evaluate(axe);
   const { violations } = (await page.evaluate(
     "axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa'], resultTypes: ['violations'] })",
@@ -41,18 +41,24 @@ const pages: (Visit & { waits: string; act?: (page: Page) => Promise<unknown> })
   { at: 'audit', waits: 'table' },
   { at: 'reports', who: 'analyst', waits: '.v.malicious', act: page => page.locator('button.pivot').first().click() },
   { at: 'reports/senders', who: 'analyst', waits: 'table' },
-  { at: 'messages', who: 'analyst', waits: 'a.row-link', act: page => page.locator('a.row-link').first().click() },
+  { at: 'reports/web', state: 'web requests', waits: 'table' },
+  {
+    at: 'messages?domain=invoice-portal.example',
+    who: 'analyst',
+    waits: 'a.row-link',
+    act: page => page.locator('a.row-link').first().click(),
+  },
   { at: 'cases', who: 'analyst', waits: 'table' },
   { at: 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031', who: 'analyst', waits: '.v.malicious' },
   { at: 'reports', state: 'no API client', waits: 'table', act: page => page.locator('.launch').click() },
 ];
 
 const looks: Look[] = quick
-  ? [{ theme: 'light', language: 'en' }]
+  ? [{}]
   : (['light', 'dark'] as const).flatMap(theme => (['en', 'ja'] as const).map(language => ({ theme, language })));
 
 for (const look of looks) {
-  test(`no finding in the ${look.theme} theme, language ${look.language}`, async () => {
+  test(`no finding in the ${look.theme ?? 'light'} theme, language ${look.language ?? 'en'}`, async () => {
     for (const { waits, act, ...where } of pages) {
       await stage.visit({ ...where, ...look }, async page => {
         await page.locator(waits).first().waitFor();
@@ -62,6 +68,13 @@ for (const look of looks) {
     }
   });
 }
+
+test('the time of an older message stays in its column', async () => {
+  await stage.visit({ at: 'messages?from=2026-12-10T00:00Z&until=2026-12-17T00:00Z' }, async page => {
+    const cell = page.locator('td:has(a.row-link)').first();
+    assert.equal(await cell.evaluate(element => element.scrollWidth - element.clientWidth), 0);
+  });
+});
 
 test('axe finds what is wrong', async () => {
   await stage.visit({ who: '' }, async page => {

@@ -7,8 +7,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Browser, Page } from 'playwright-core';
-import { complaints, openBrowser, visit } from './browser';
-import { PATIENCE_MS, until } from './harness';
+import { complaints, openBrowser, until, visit } from './browser';
 
 interface Cluster {
   at: string;
@@ -31,7 +30,6 @@ const refused: string[] = [];
 before(async () => {
   browser = await openBrowser();
   page = await visit(browser, cluster.at, '');
-  page.setDefaultTimeout(PATIENCE_MS);
   page.on('request', request => request.url().includes('/call/') && asked.add(request));
   page.on('requestfinished', request => asked.delete(request));
   page.on('requestfailed', request => asked.delete(request));

@@ -5,10 +5,9 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hands, Stage, until } from './harness';
+import { until } from './browser';
+import { atRest, hands, stage } from './harness';
 import { wave } from './mock/mail';
-
-const stage = new Stage();
 
 for (const { name: by, press, write } of hands) {
   test(`an administrator registers the cluster, by ${by}`, async () => {
@@ -112,6 +111,7 @@ test('did we get this? Slash, paste, Enter; a defanged address will do', async (
     await page.keyboard.insertText('hxxp://invoice-portal[.]example/pay/4711');
     await page.keyboard.press('Enter');
     await page.getByText(/\d+ found, newest first/).waitFor();
+    await atRest(page);
     assert.equal(
       stage.calls('records.search').findLast(call => call.value)?.value,
       'http://invoice-portal.example/pay/4711',
@@ -125,6 +125,8 @@ test('help desk: where a message went, with its timeline beside the list', async
     await page.keyboard.press('/');
     await page.keyboard.insertText('hr@example.com');
     await page.keyboard.press('Enter');
+    await page.locator('.chip').waitFor();
+    await atRest(page);
     await page.getByText(/\d+ found/).waitFor();
     await page.locator('a.row-link').first().focus();
     await page.keyboard.press('ArrowDown');
@@ -163,11 +165,29 @@ test('an observable is dragged onto the casebook', async () => {
 
 test('a number is the count of the search that it opens', async () => {
   await stage.visit({ who: 'analyst' }, async page => {
+    assert.equal(await page.getByRole('link', { name: 'Web', exact: true }).count(), 0, 'there are no web requests');
     const row = page.getByRole('row', { name: /^Spam/ });
     const count = (await row.getByRole('link').textContent()) ?? '';
     await row.getByRole('link').click();
     await page.getByText(`${count} found, newest first`).waitFor();
     assert.match(page.url(), /from=.+&until=.+&direction=incoming&class=spam/);
+  });
+});
+
+test('web requests have a report of their own, and are not shown as mail', async () => {
+  await stage.visit({ who: 'analyst', state: 'web requests' }, async page => {
+    await page.getByRole('link', { name: 'Web', exact: true }).click();
+    await page
+      .getByRole('region', { name: 'Blocked categories' })
+      .getByRole('link', { name: '2', exact: true })
+      .click();
+    await page.getByText('2 found, newest first').waitFor();
+    await page
+      .getByRole('row', { name: /ann games.example Web GET .* blocked/ })
+      .first()
+      .getByRole('link')
+      .click();
+    await page.getByRole('heading', { name: 'Web request on mx1' }).waitFor();
   });
 });
 
@@ -191,10 +211,14 @@ test('a case: paste text, add what was found, note, rename', async () => {
       .fill('hxxp://pay.cdn-files[.]example[.]org/i.php from 203.0.113[.]61, see also newsletter.example.com');
     await page.getByRole('button', { name: 'Add 2 observables' }).click();
     await page.getByRole('cell', { name: 'pay.cdn-files.example.org', exact: false }).first().waitFor();
+    await atRest(page);
     await page.getByRole('textbox', { name: 'Write a note' }).fill('Told the supplier.');
     await page.keyboard.press('Enter');
+    await atRest(page);
     await page.getByText('Told the supplier.').waitFor();
+    await atRest(page);
     await page.getByRole('button', { name: 'Edit the title' }).click();
+    await atRest(page);
     await page.getByRole('textbox', { name: 'Edit the title' }).fill('Invoices');
     await page.keyboard.press('Enter');
     await page.getByRole('heading', { name: 'Invoices' }).waitFor();

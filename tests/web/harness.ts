@@ -1,20 +1,19 @@
 /*
- * A browser and a mock server for one file of tests, and hands that work with the mouse or with the keyboard alone.
+ * A browser and a mock server for all tests, and hands that work with the mouse or with the keyboard alone.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 import assert from 'node:assert/strict';
-import { after, before } from 'node:test';
 import type { Browser, Locator, Page } from 'playwright-core';
-import { complaints, type Look, openBrowser, visit } from './browser';
+import { complaints, type Look, openBrowser, openTab, signIn, until } from './browser';
+import { clock } from './mock/mail';
 import { Mock } from './mock/server';
+import { STILL_AT, standStill } from './still';
 
 export const dist = process.env.MUSTER_PAGE ?? '';
 export const quick = process.env.MUSTER_QUICK === 'yes';
 
-/* Generous: the machine is busy. Nothing waits for it unless something is broken. */
-export const PATIENCE_MS = 1000 * Number(process.env.MUSTER_PATIENCE ?? 30);
-const MESSAGES = 3000;
+const MESSAGES = 600;
 const TABS_MAX = 150;
 
 export interface Visit extends Look {
@@ -23,36 +22,54 @@ export interface Visit extends Look {
   state?: string;
 }
 
-export class Stage {
+/* All that the page has asked is answered and drawn. */
+export const atRest = (page: Page) => until('the page is at rest', () => page.evaluate(() => still.pending.size === 0));
+
+/* A new tab costs more than most tests, so one serves all visits with the same look. */
+class Stage {
   readonly mock = new Mock(dist);
   private browser: Browser | undefined;
   private address = '';
+  private readonly tabs = new Map<string, Page>();
 
-  constructor() {
-    before(async () => {
-      this.address = await this.mock.listen();
-      this.browser = await openBrowser();
-    });
-    after(async () => {
-      await this.browser?.close();
-      await this.mock.close();
-    });
+  private async tab(look: Look): Promise<Page> {
+    clock.now = () => STILL_AT;
+    this.address ||= await this.mock.listen();
+    this.browser ??= await openBrowser();
+    let page = this.tabs.get(JSON.stringify(look));
+    if (!page) {
+      page = await openTab(this.browser, look);
+      await page.context().addInitScript(standStill, STILL_AT);
+      this.tabs.set(JSON.stringify(look), page);
+    }
+    return page;
   }
 
-  /* Runs with a page; the page must have had nothing to complain of. */
+  async close(): Promise<void> {
+    await this.browser?.close();
+    await this.mock.close();
+  }
+
+  /* Runs with a page that is at rest; the page must have had nothing to complain of. */
   async visit(
     { at = '', who = 'admin', state = 'full', ...look }: Visit,
     work: (page: Page) => Promise<void>,
   ): Promise<void> {
+    const page = await this.tab(look);
     this.mock.reset(state, MESSAGES);
-    const page = await visit(this.browser as Browser, `${this.address}/#/${at}`, who, look);
-    page.setDefaultTimeout(PATIENCE_MS);
+    complaints.get(page)?.splice(0);
     try {
-      await page.locator('main').waitFor();
+      if (who) {
+        await signIn(page, this.address, who);
+      }
+      await page.goto(`${this.address}/#/${at}`);
+      await until('the page is drawn', () => page.evaluate(() => document.querySelector('main') !== null));
+      await atRest(page);
       await work(page);
       assert.deepEqual(complaints.get(page), []);
     } finally {
-      await page.context().close();
+      await page.goto(`${this.address}/blank`);
+      await page.evaluate(() => localStorage.clear());
     }
   }
 
@@ -61,13 +78,7 @@ export class Stage {
   }
 }
 
-export async function until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
-  const end = Date.now() + PATIENCE_MS;
-  while (!(await holds())) {
-    assert.ok(Date.now() < end, `not within ${PATIENCE_MS / 1000} s: ${what}`);
-    await new Promise(resolve => setTimeout(resolve, 20));
-  }
-}
+export const stage = new Stage();
 
 export interface Hand {
   name: string;
@@ -75,19 +86,25 @@ export interface Hand {
   write: (target: Locator, text: string) => Promise<void>;
 }
 
-const hasFocus = (target: Locator) => target.evaluate(element => element === document.activeElement);
-
 /* Tab, and arrows where Tab does not lead (menus), until the target has the focus. */
 async function reach(target: Locator): Promise<void> {
-  const keyboard = target.page().keyboard;
   await target.waitFor();
-  for (let i = 0; i < TABS_MAX && !(await hasFocus(target)); i++) {
-    const inMenu = await target.evaluate(element =>
-      Boolean(element.closest('[popover]')?.contains(document.activeElement)),
-    );
-    await keyboard.press(inMenu ? 'ArrowDown' : 'Tab');
+  await atRest(target.page());
+  const handle = await target.elementHandle();
+  for (let i = 0; i < TABS_MAX; i++) {
+    const key = await handle?.evaluate(element => {
+      const focus = document.activeElement;
+      if (element === focus) {
+        return '';
+      }
+      return element.closest('[popover]')?.contains(focus) ? 'ArrowDown' : 'Tab';
+    });
+    if (key === '') {
+      return;
+    }
+    await target.page().keyboard.press(key ?? 'Tab');
   }
-  assert.ok(await hasFocus(target), `no key leads to ${target}`);
+  assert.fail(`no key leads to ${target}`);
 }
 
 const both: Hand[] = [

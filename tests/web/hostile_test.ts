@@ -8,11 +8,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { complaints } from './browser';
-import { Stage } from './harness';
-
-const stage = new Stage();
+import { atRest, stage } from './harness';
 
 async function isHarmless(page: Page, at: string): Promise<void> {
+  await atRest(page);
   const found = await page.evaluate(() => {
     const all = Array.from(document.body.querySelectorAll('*'));
     return {
@@ -33,6 +32,7 @@ const places: [string, string][] = [
   ['reports/threats', 'table'],
   ['reports/recipients', 'table'],
   ['reports/files', 'table'],
+  ['reports/web', 'table'],
   ['cases', 'table a'],
   ['cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031', 'table'],
   ['audit', 'table'],

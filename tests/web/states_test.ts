@@ -5,10 +5,9 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Stage, until } from './harness';
+import { until } from './browser';
+import { atRest, stage } from './harness';
 import { wave } from './mock/mail';
-
-const stage = new Stage();
 
 test('who has no password is told how to get one, and a wrong one is refused without a reason', async () => {
   await stage.visit({ who: '' }, async page => {
@@ -57,8 +56,21 @@ test('a missing scope takes away only what needs it, and is named', async () => 
   });
 });
 
+test('while an answer is awaited what stood there stays, under a thin line', async () => {
+  await stage.visit({ at: 'messages' }, async page => {
+    const release = stage.mock.hold(/^records\./);
+    await page.getByRole('button', { name: 'Show more' }).click();
+    await page.locator('.slow').waitFor({ state: 'attached' });
+    assert.equal(await page.locator('a.row-link').count(), 100);
+    release();
+    await page.locator('a.row-link').nth(100).waitFor();
+    await page.locator('.slow').waitFor({ state: 'detached' });
+  });
+});
+
 test('with a slow cloud the pivot menu opens at once, and a module that failed is named', async () => {
-  await stage.visit({ state: 'slow cloud', who: 'analyst', at: 'reports' }, async page => {
+  await stage.visit({ state: 'a module fails', who: 'analyst', at: 'reports' }, async page => {
+    const release = stage.mock.hold(/^pivot\./);
     await page
       .getByRole('button', { name: `Pivot menu of ${wave.domain}` })
       .first()
@@ -66,6 +78,7 @@ test('with a slow cloud the pivot menu opens at once, and a module that failed i
     await page.getByRole('button', { name: 'Add to current case' }).waitFor();
     await page.getByText('Asking the modules …').waitFor();
     const before = await page.getByRole('button', { name: 'Add to current case' }).boundingBox();
+    release();
     await page.getByText('VirusTotal did not answer').waitFor();
     const after = await page.getByRole('button', { name: 'Add to current case' }).boundingBox();
     assert.equal(after?.y, before?.y, 'nothing moves under the pointer');
@@ -89,10 +102,25 @@ test('with the quota used up the page says until when, and does not call anythin
 test('a change of leader is waited out, without an error', async () => {
   await stage.visit({}, async page => {
     await page.getByRole('button', { name: 'Pause export' }).click();
-    stage.mock.world.faults.leaderlessUntil = Date.now() + 700;
+    await atRest(page);
+    stage.mock.world.faults.leaderless = 3;
     await page.getByRole('dialog').getByRole('button', { name: 'Pause export' }).click();
     await page.getByRole('button', { name: 'Resume export' }).waitFor();
     assert.ok(stage.calls('export.pause').length > 1);
+  });
+});
+
+test('when no leader is found within 5 s the page says so', async () => {
+  await stage.visit({}, async page => {
+    await page.getByRole('button', { name: 'Pause export' }).click();
+    await atRest(page);
+    stage.mock.world.faults.leaderless = Number.POSITIVE_INFINITY;
+    await page.getByRole('dialog').getByRole('button', { name: 'Pause export' }).click();
+    await until('it was tried', () => stage.calls('export.pause').length > 0);
+    await page.evaluate(() => {
+      still.at += 6000;
+    });
+    await page.getByRole('dialog').getByText('the leader cannot be reached').waitFor();
   });
 });
 
@@ -109,9 +137,11 @@ test('without a quorum all can be read, as of when, and what changes things is o
 });
 
 test('when updates stop the time of the data takes the place of "up to date"', async () => {
-  await stage.visit({ state: 'no updates', clock: true }, async page => {
+  await stage.visit({ state: 'no updates' }, async page => {
     await page.getByText(/^up to date/).waitFor();
-    await page.clock.fastForward(40_000);
+    await page.evaluate(() => {
+      still.at += 40_000;
+    });
     await page.getByText(/^as of \d\d:\d\d$/).waitFor();
   });
 });
@@ -213,6 +243,7 @@ test('what others change is shown without a reload, and one tab holds the stream
     stage.mock.moved('cases');
     await page.getByRole('link', { name: 'Parcels' }).waitFor();
     await second.getByRole('link', { name: 'Parcels' }).waitFor();
-    assert.equal(stage.mock.streamCount, 1);
+    await until('there is one stream', () => stage.mock.streamCount === 1);
+    await second.close();
   });
 });

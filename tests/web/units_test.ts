@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { keyFor, refanged } from '../../client/web/page/src/pages/search_key';
 import { decodeHost } from '../../client/web/page/src/show/punycode';
-import { dist } from './harness';
+import { dist, quick } from './harness';
 
 const page = join(dist, '..');
 
@@ -86,7 +86,7 @@ function checked(from: string | RegExp, to: string): string {
   }
 }
 
-test('a missing sentence, a missing translation and a strange hole fail the build', () => {
+test('a missing sentence, a missing translation and a strange hole fail the build', { skip: quick }, () => {
   assert.match(checked(/ {2}undo: .*\n/, ''), /frame\.tsx/);
   assert.match(checked("['Undo', '元に戻す']", "['Undo']"), /undo/);
   assert.match(checked("'{node} に接続中'", "'{machine} に接続中'"), /connected_to/);

@@ -108,7 +108,10 @@ function observablesOf(kind: MailClass, sender: Sender): Observable[] {
   return all;
 }
 
-export function makeMail(count: number, serials: string[], until = Date.now()): StoredRecord[] {
+/* Of the mock's whole world; tests stop it. */
+export const clock = { now: Date.now };
+
+export function makeMail(count: number, serials: string[], until = clock.now()): StoredRecord[] {
   const random = seeded(7);
   const mail: StoredRecord[] = [];
   for (let i = 0; i < count; i++) {
@@ -116,7 +119,7 @@ export function makeMail(count: number, serials: string[], until = Date.now()): 
     const sure = i < 6;
     /* Four messages of five are of the last day; fewer come at night. */
     const back = sure ? (i + 1) * 500_000 : (random() < 0.8 ? 24 : 168) * HOUR_MS * random();
-    const hour = new Date(until - back).getHours();
+    const hour = new Date(until - back).getUTCHours();
     if (!sure && random() > 0.2 + 0.8 * Math.exp(-((hour - 12) ** 2) / 24)) {
       continue;
     }
@@ -167,4 +170,30 @@ export function makeMail(count: number, serials: string[], until = Date.now()): 
     one.sequence = i + 1;
   });
   return mail;
+}
+
+/* Three requests of one user, of which two were blocked. */
+export function addRequests(mail: StoredRecord[], serial: string, user: string): void {
+  const at = new Date(clock.now() - 60_000).toISOString();
+  for (const disposition of ['dropped', 'dropped', 'delivered']) {
+    mail.unshift({
+      sequence: mail.length + 1,
+      fate: 'pending',
+      external_id: '',
+      stored_at: at,
+      record: {
+        serial,
+        mid: 0,
+        revision: 1,
+        start: at,
+        last: at,
+        disposition,
+        direction: 'web',
+        from: user,
+        subject: 'GET http://games.example/',
+        verdicts: ['category IW_game'],
+        observables: [{ type: 'domain', value: 'games.example' }],
+      },
+    });
+  }
 }

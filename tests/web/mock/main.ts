@@ -7,6 +7,7 @@ import { Mock } from './server';
 
 const [dist = '', state = 'full', port = '8480'] = process.argv.slice(2);
 const mock = new Mock(dist);
+mock.beginHeartbeats();
 mock.reset(state, 40_000);
 const address = await mock.listen(Number(port));
 console.log(`${address}  state "${state}"; names admin, analyst, helpdesk; password "correct horse"`);

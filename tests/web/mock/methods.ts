@@ -20,6 +20,7 @@ import {
   type StoredRecord,
   type Verdict,
 } from '../../../client/web/page/src/wire/types';
+import { clock } from './mail';
 import { ago, client, emptyCase, line, type Person, type World } from './world';
 
 export class Refusal extends Error {
@@ -44,7 +45,13 @@ type Handlers = { [M in Method]: (params: Params<M>, who: Person) => Result<M> }
 function valuesOf({ record, class: kindOf }: StoredRecord, kind: string): string[] {
   switch (kind) {
     case 'class':
-      return [kindOf ?? '', record.direction ?? '', `${record.direction} ${kindOf}`];
+      return record.direction === 'web'
+        ? ['web']
+        : ['mail', kindOf ?? '', record.direction ?? '', `${record.direction} ${kindOf}`];
+    case 'user':
+      return [record.from ?? ''];
+    case 'category':
+      return (record.verdicts ?? []).flatMap(one => /^category (.*)/.exec(one)?.[1] ?? []);
     case 'serial':
       return [record.serial];
     case 'sender':
@@ -133,7 +140,7 @@ function top(world: World, params: Params<'report.top'>): Result<'report.top'> {
   const groups = new Map<string, StoredRecord[]>();
   for (const one of select(world, { ...params, since: params.from })) {
     for (const value of new Set(valuesOf(one, params.kind))) {
-      groups.set(value, [...(groups.get(value) ?? []).slice(-1e9), one]);
+      groups.set(value, [...(groups.get(value) ?? []), one]);
     }
   }
   const values = [...groups].map(([value, all]) => ({
@@ -142,6 +149,7 @@ function top(world: World, params: Params<'report.top'>): Result<'report.top'> {
     messages: all.length,
     threats: threats(all),
     delivered: delivered(all),
+    blocked: all.filter(one => one.record.disposition === 'dropped').length,
     last_seen: all.at(-1)?.record.start ?? null,
   }));
   const by = params.by;
@@ -160,7 +168,7 @@ function shown(world: World, one: Case, who: Person): Case {
     const all = search(world, { key: observable.type, value: observable.value });
     const days = Array.from({ length: 7 }, (_, day) => ({
       messages: all.filter(({ record }) => {
-        const back = Date.now() - Date.parse(record.start ?? '');
+        const back = clock.now() - Date.parse(record.start ?? '');
         return Math.floor(back / (24 * HOUR_MS)) === 6 - day;
       }).length,
     }));
@@ -632,7 +640,8 @@ export function dispatch(world: World, handlers: Handlers, method: string, param
     throw new Refusal(403, 4, `${method} takes the role ${role}`);
   }
   const stale = (params as { stale?: boolean }).stale === true;
-  if (Date.now() < world.faults.leaderlessUntil && !stale) {
+  if (world.faults.leaderless > 0 && !stale) {
+    world.faults.leaderless--;
     throw new Refusal(503, 6, 'the leader cannot be reached');
   }
   if (!world.status.quorum && !stale && method !== 'node.status') {

@@ -35,13 +35,13 @@ export class Mock {
   private counter = 0;
   private counters: Record<string, number> = {};
   private readonly server: Server;
-  private readonly beat: NodeJS.Timeout;
+  private held: { methods: RegExp; released: Promise<void> } | undefined;
 
   constructor(dist: string) {
     this.dist = dist;
     this.server = createServer((request, response) => void this.serve(request, response));
-    this.server.keepAliveTimeout = 600_000; /* No connection ends just as it is used again. */
-    this.beat = setInterval(() => this.say(': beat\n\n'), BEAT_MS);
+    this.server.keepAliveTimeout = 3_600_000; /* No connection ends just as it is used. */
+    this.server.headersTimeout = this.server.requestTimeout = 0;
   }
 
   /* Begin anew, in one of the states of world.ts. */
@@ -55,6 +55,9 @@ export class Mock {
     this.handlers = makeMethods(this.world);
     this.calls = [];
     this.given.clear();
+    this.sessions.clear();
+    this.counters = {};
+    this.held = undefined;
     return this.world;
   }
 
@@ -64,13 +67,28 @@ export class Mock {
   }
 
   async close(): Promise<void> {
-    clearInterval(this.beat);
     this.server.closeAllConnections();
     await new Promise(resolve => this.server.close(resolve));
   }
 
   get streamCount(): number {
     return this.streams.size;
+  }
+
+  beginHeartbeats(): void {
+    setInterval(() => this.say(': beat\n\n'), BEAT_MS).unref();
+  }
+
+  /* Calls of these methods wait until the function returned is called. */
+  hold(methods: RegExp): () => void {
+    let release = () => {};
+    this.held = {
+      methods,
+      released: new Promise(resolve => {
+        release = resolve;
+      }),
+    };
+    return release;
   }
 
   endSessions(): void {
@@ -104,7 +122,9 @@ export class Mock {
     response.setHeader('x-content-type-options', 'nosniff');
     response.setHeader('referrer-policy', 'no-referrer');
     try {
-      if (!path.startsWith('/api/')) {
+      if (path === '/blank') {
+        response.setHeader('content-type', 'text/html').end();
+      } else if (!path.startsWith('/api/')) {
         this.file(path, response);
       } else {
         response.setHeader('cache-control', 'no-store');
@@ -202,8 +222,8 @@ export class Mock {
   private async call(method: string, params: Record<string, unknown>, who: Person): Promise<unknown> {
     const faults = this.world.faults;
     this.calls.push({ method, params });
-    if (faults.delayMs > 0 && method.startsWith('pivot.')) {
-      await new Promise(resolve => setTimeout(resolve, faults.delayMs));
+    if (this.held?.methods.test(method)) {
+      await this.held.released;
     }
     const id = String(params.request_id ?? '');
     if (id && this.given.has(id)) {

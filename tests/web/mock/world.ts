@@ -18,13 +18,13 @@ import type {
   Role,
   StoredRecord,
 } from '../../../client/web/page/src/wire/types';
-import { makeMail, payUrl, pdf, wave } from './mail';
+import { addRequests, clock, makeMail, payUrl, pdf, wave } from './mail';
 
 const GB = 1024 ** 3;
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
 
-export const ago = (ms: number) => new Date(Date.now() - ms).toISOString();
+export const ago = (ms: number) => new Date(clock.now() - ms).toISOString();
 
 export interface Person {
   name: string;
@@ -34,9 +34,8 @@ export interface Person {
 
 /* What goes wrong, for tests to switch on. */
 export interface Faults {
-  leaderlessUntil: number;
+  leaderless: number /* So many calls find no leader. */;
   loseAnswers: number /* So many changes are done, and their answers lost. */;
-  delayMs: number;
   modules: { module: string; what: string }[];
   quotaUntil: string;
   noEvents: boolean;
@@ -307,9 +306,8 @@ export function makeWorld(messages = 4000): World {
     verdicts: new Map(verdicts),
     actions: [],
     faults: {
-      leaderlessUntil: 0,
+      leaderless: 0,
       loseAnswers: 0,
-      delayMs: 0,
       modules: [],
       quotaUntil: '',
       noEvents: false,
@@ -389,8 +387,9 @@ export const states: Record<string, (world: World) => void> = {
       }),
     ];
   },
-  'slow cloud': world => {
-    Object.assign(world.faults, { delayMs: 1500, modules: [{ module: 'VirusTotal', what: 'timed out after 10 s' }] });
+  'web requests': world => addRequests(world.mail, world.status.members[0]?.serial ?? '', 'ann'),
+  'a module fails': world => {
+    Object.assign(world.faults, { modules: [{ module: 'VirusTotal', what: 'timed out after 10 s' }] });
   },
   'quota used up': world => {
     world.faults.quotaUntil = ago(-30 * MINUTE_MS);
@@ -409,6 +408,7 @@ export const states: Record<string, (world: World) => void> = {
     world.faults.noEvents = true;
   },
   'hostile text': world => {
+    addRequests(world.mail, hostile, hostile);
     for (const one of world.mail.slice(-20)) {
       Object.assign(one.record, {
         subject: hostile + 'A'.repeat(10_000),
@@ -416,10 +416,12 @@ export const states: Record<string, (world: World) => void> = {
         recipients: [hostile],
         verdicts: [hostile],
         response: hostile,
+        outcomes: [{ recipient: hostile, disposition: 'bounced', response: hostile }],
         attachments: [{ name: hostile }],
         observables: [
           { type: 'url', value: `javascript:alert(4)//${hostile}` },
           { type: 'domain', value: 'xn--bcher-kva.example' },
+          { type: 'sha256', value: 'ab'.repeat(32) },
         ],
       });
     }

@@ -1,0 +1,16 @@
+/*
+ * All tests against the mock, one after another in one process and one browser.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { after, describe } from 'node:test';
+import { stage } from './harness';
+
+describe('the page', () => {
+  after(() => stage.close());
+  require('./units_test');
+  require('./flows_test');
+  require('./states_test');
+  require('./hostile_test');
+  require('./axe_test');
+});

@@ -1,0 +1,55 @@
+/*
+ * Time stands still in the page under test, so that neither a slow machine nor the time of day changes what it shows:
+ * no notice goes away, no call runs out of patience, no hour ends. The test can also ask whether the page is at rest.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+export const STILL_AT = Date.parse('2026-12-18T08:44:00Z');
+
+export interface Still {
+  at: number;
+  pending: Set<unknown> /* Calls under way, and short timers. */;
+}
+
+declare global {
+  var still: Still;
+}
+
+/* Runs in the page before its own script, and so can use nothing outside itself. */
+export function standStill(at: number): void {
+  const SHORT_MS = 1000;
+  const NEVER_MS = 10_000;
+  const pending = new Set<unknown>();
+  const { setTimeout: set, clearTimeout: clear, fetch: send } = window;
+  const { json } = Response.prototype;
+  const watched = <T>(work: Promise<T>) => {
+    pending.add(work);
+    return work.finally(() => pending.delete(work));
+  };
+  Date.now = () => still.at;
+  performance.now = () => still.at - at;
+  Response.prototype.json = function () {
+    return watched(json.call(this));
+  };
+  Object.assign(window, {
+    still: { at, pending },
+    fetch: (...words: Parameters<typeof fetch>) => watched(send(...words)),
+    setTimeout: (work: () => void, ms = 0) => {
+      const timer = set(() => {
+        pending.delete(timer);
+        if (ms < NEVER_MS) {
+          work();
+        }
+      }, ms);
+      if (ms < SHORT_MS) {
+        pending.add(timer);
+      }
+      return timer;
+    },
+    clearTimeout: (timer: number) => {
+      pending.delete(timer);
+      clear(timer);
+    },
+  });
+}
