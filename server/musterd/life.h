@@ -17,6 +17,7 @@
 #include "repair/scrubber.h"
 #include "repair/succession.h"
 #include "rpc/reads.h"
+#include "rpc/reporter.h"
 #include "rpc/session.h"
 
 struct ask;
@@ -28,6 +29,7 @@ struct life {
     struct upkeep upkeep;
     struct audit_journal audit_journal;
     struct renewal renewal;
+    struct reporter reporter;
     struct scrubber scrubber;
     struct inspector inspector;
     struct key_worker key;        /* The daemon points to this one, */
