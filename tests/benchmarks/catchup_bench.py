@@ -23,10 +23,10 @@ import tempfile
 import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests/system"))
-from clusters import BenchError, Muster, wait_for
-from muster_rpc import Lost, RpcClient, RpcError
-from steady_load import MemoryWatch, SteadyWriter, own_memory
+sys.path.insert(0, str(ROOT / "tests/system"))  # The imports below need it, so they cannot come first.
+from clusters import BenchError, Muster, wait_for  # noqa: E402
+from muster_rpc import Lost, RpcClient, RpcError  # noqa: E402
+from steady_load import MemoryWatch, SteadyWriter, own_memory  # noqa: E402
 
 BUILD = pathlib.Path(os.environ.get("MUSTER_BUILD", ROOT / "build/release"))
 TARGETS = ["musterd", "muster", "rpc_load"]
@@ -114,7 +114,9 @@ def log_lines(cluster, words):
 
 
 def milliseconds(latencies):
-    pick = lambda share: latencies[min(len(latencies) - 1, int(share * len(latencies)))] * 1000
+    def pick(share: float) -> float:
+        return latencies[min(len(latencies) - 1, int(share * len(latencies)))] * 1000
+
     return f"{pick(0.5):.1f} / {pick(0.99):.0f} / {latencies[-1] * 1000:.0f}"
 
 

@@ -131,7 +131,8 @@ def report(results, rounds):
         for what, factor, form in [("records_per_s", 1, "{:,.0f}"), *columns]:
             row.append(spread([factor * r[what] for r in results if r["members"] == size], form))
         rows.append(row)
-    for name, pick in (("one more", lambda slope, base: slope), ("of three, %", lambda slope, base: 100 * slope / base)):
+    for name, pick in (("one more", lambda slope, base: slope),
+                       ("of three, %", lambda slope, base: 100 * slope / base)):
         row = [name, ""]
         for what, factor, form in columns:
             values = [pick(*per_member(results, what, number)) for number in range(rounds)]

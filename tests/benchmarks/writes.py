@@ -11,7 +11,6 @@ SPDX-License-Identifier: Apache-2.0
 import os
 import pathlib
 import shutil
-import statistics
 import tempfile
 
 from bench_common import Sides, fsync_cost, say, spread, table
@@ -36,7 +35,7 @@ def one_round(number, arguments, results):
                     f"{figures['records_per_s']:9.0f} records/s  p50 {figures['p50_ms']:8.2f} ms  "
                     f"p99 {figures['p99_ms']:8.2f} ms")
         results["memory"].append({"idle": idle, "loaded": {"muster": sides.muster.memory(),
-                                                            "etcd": sides.etcd.memory()}})
+                                                           "etcd": sides.etcd.memory()}})
     finally:
         sides.stop()
         shutil.rmtree(directory, ignore_errors=True)

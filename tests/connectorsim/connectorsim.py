@@ -20,7 +20,8 @@ import sys
 import threading
 import time
 
-CONTEXT_KEYS = {"clientInfo": {"version", "description", "name", "guid", "type", "ip"}, "settings": {"client", "exchange"}}
+CONTEXT_KEYS = {"clientInfo": {"version", "description", "name", "guid", "type", "ip"},
+                "settings": {"client", "exchange"}}
 NAMES = {("GET", "/v1/contexts"): "look", ("POST", "/v1/contexts/"): "create",
          ("POST", "/v1/contexts/default/activations"): "activate", ("DELETE", "/v1/contexts/default"): "delete",
          ("POST", "/v1/action?type=reset"): "reset", ("POST", "/v1/action?type=shutdown"): "shutdown"}
@@ -160,8 +161,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         connector = self.server.connector
         with connector.lock:
             if self.command == "POST" and self.path == "/sim/faults":
-                connector.faults.append({"action": "status", "status": 500, "text": "", "count": 1, "delay_s": 0, "fired": 0,
-                                         **body})
+                connector.faults.append({"action": "status", "status": 500, "text": "", "count": 1, "delay_s": 0,
+                                         "fired": 0, **body})
             elif self.command == "DELETE" and self.path == "/sim/faults":
                 connector.faults = []
             state = {**connector.kept, "used_tokens": len(connector.kept["used_tokens"]), "calls": connector.calls,

@@ -191,13 +191,16 @@ class Admission:
         gone = f"127.0.0.1:{self.world.free_port()}".encode()
         for count, addresses in enumerate(((address,), (address, gone), (gone, address)), 1):
             self.lead(self.d)  # Whoever did not answer besides hides nothing.
-            text = self.d.muster("cluster", "join", "--yes", "--token-file", "-", secret=forge(token[72:88], *addresses), expect=4)
-            check(all(words in text for words in (imposter.address, "another one than was expected", "nothing secret was sent",
-                                                  "Check that address", "a new token")), f"of a false CA: {text}")
+            text = self.d.muster("cluster", "join", "--yes", "--token-file", "-",
+                                 secret=forge(token[72:88], *addresses), expect=4)
+            expected = (imposter.address, "another one than was expected", "nothing secret was sent",
+                        "Check that address", "a new token")
+            check(all(words in text for words in expected), f"of a false CA: {text}")
             check("root" not in text, f"a false CA is taken for a lack of rights: {text}")
             wait_for("somebody connected to the imposter", lambda count=count: imposter.connections >= count)
         check_equal(f"what the imposter heard ({text})", imposter.heard, b"")
-        checked = self.d.muster("cluster", "join", "--check", "--token-file", "-", secret=forge(token[72:88], address), expect=4)
+        checked = self.d.muster("cluster", "join", "--check", "--token-file", "-",
+                                secret=forge(token[72:88], address), expect=4)
         check("nothing secret was sent" in checked, f"of a false CA, checked: {checked}")
         imposter.socket.close()
         self.lead(self.d)
@@ -229,8 +232,8 @@ class Admission:
         return nodes
 
     def race(self, nodes, reason, remedy):
-        """They join at the same moment, each with a token: one does, the other is told, and is as it was. (winner, loser,
-        its token)"""
+        """They join at the same moment, each with a token: one does, the other is told, and is as it was.
+        (winner, loser, its token)"""
         tokens = [self.token(), self.token()]
         lives = [os.listdir(node.data) for node in nodes]
         results = at_once(*[lambda i=i: self.join(nodes[i], tokens[i]) for i in range(2)])
@@ -340,7 +343,8 @@ class Admission:
             check_equal(f"record {mid} in the cluster", [row["external_id"] for row in rows],
                         [external_id(self.cluster_id, "OWN-F", mid, 1)])
         wait_for("status speaks of them no more", lambda: not [
-            problem for problem in f.status(stale=False).get("problems", []) if "before f" in problem["what"]], 30, PASSING)
+            problem for problem in f.status(stale=False).get("problems", [])
+            if "before f" in problem["what"]], 30, PASSING)
         self.settle(f)
         self.f = f
 
@@ -382,7 +386,8 @@ class Admission:
         check("has not removed this node" in refused, f"a member was reset: {refused}")
         self.f.on_death = lambda node, point: None
         self.f.kill()
-        wait_for("f is removed", lambda: self.cluster.leader().muster("cluster", "remove", "f", "--force", "--yes") or True,
+        wait_for("f is removed",
+                 lambda: self.cluster.leader().muster("cluster", "remove", "f", "--force", "--yes") or True,
                  30, Failure)
         self.f.start()
         wait_for("f knows", lambda: self.f.status()["standing"] == "removed", 30, PASSING)
@@ -393,8 +398,8 @@ class Admission:
         self.join(self.f, self.token())
         check_equal("who joined after a reset", self.settle(self.f), [self.f])
 
-    STEPS = (ready_command, imposters, one_token_twice, one_name_twice, one_serial_twice, register_and_join, leader_changes,
-             keep_records, saved_aside, reset)
+    STEPS = (ready_command, imposters, one_token_twice, one_name_twice, one_serial_twice, register_and_join,
+             leader_changes, keep_records, saved_aside, reset)
 
 
 def main():

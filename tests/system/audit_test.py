@@ -47,18 +47,19 @@ def who(cluster, world):
     leader, node = cluster.leader(), cluster.followers()[0]
     node.muster("export", "resume")
     lines = listed(leader, "--method", "export_pause")["lines"]
-    check([line["origin"] for line in lines] == [f"local on {name}" for name in (leader.name, leader.name, node.name)], f"from where: {lines}")
+    check([line["origin"] for line in lines] == [f"local on {name}" for name in (leader.name, leader.name, node.name)],
+          f"from where: {lines}")
     leader.muster("operator", "add", "vera", "viewer", "--directory", world.directory)
     files = [os.path.join(world.directory, f"vera.{end}") for end in ("crt", "key")]
     before = verified(leader)["lines"]
     for _ in range(2):
         text = leader.muster("--address", leader.settings["rpc_listen"], "--certificate", files[0], "--key", files[1],
-                           "export", "pause", expect=DENIED)
+                             "export", "pause", expect=DENIED)
         check("export.pause needs the role operator, and operator vera has viewer" in text, text)
     with open(leader.log) as file:
         told = [json.loads(line) for line in file if "a call was not authorised" in line]
-    check(told and told[0]["method"] == "export.pause" and told[0]["actor"] == "operator vera" and "127.0.0.1:" in told[0]["origin"],
-          f"what was denied: {told}")
+    check(told and told[0]["method"] == "export.pause" and told[0]["actor"] == "operator vera"
+          and "127.0.0.1:" in told[0]["origin"], f"what was denied: {told}")
     check(verified(leader)["lines"] == before, "a denied call made a line")
 
 

@@ -129,10 +129,12 @@ def bad_records(cluster, rng):
     from muster_ledger import record
     node = rng.choice(cluster.nodes)
     good = record("BAD-1", 1)
-    rows = [{**good, "serial": ""}, {**good, "last_ms": 0}, {**good, "disposition": "eaten"}, {**good, "recipient_count": 0},
+    rows = [{**good, "serial": ""}, {**good, "last_ms": 0}, {**good, "disposition": "eaten"},
+            {**good, "recipient_count": 0},
             {**good, "sender_ip": "192.0.2.999"}, {**good, "sender_ip": "::FFFF:1"}, {**good, "mid": 1 << 60},
             {**good, "subject": "x" * 2000}, {**good, "subject": "a\0b"}, {**good, "verdicts": ["x"] * 33},
-            {**good, "observables": [{"type": "ip", "value": "host"}]}, {**good, "observables": [{"type": "x", "value": "y"}]},
+            {**good, "observables": [{"type": "ip", "value": "host"}]},
+            {**good, "observables": [{"type": "x", "value": "y"}]},
             {**good, "observables": [{"type": "url", "value": "HTTP://UPPER/"}]}, {}, {"serial": "x"}]
     for row in rows:
         for records in ([row], [good, row], [row] * 3):
@@ -143,7 +145,8 @@ def bad_records(cluster, rng):
 
 
 def unknown_methods(cluster, rng):
-    for name in ("", "cluster", "cluster.", "CLUSTER.STATUS", "cluster.status ", "../x", "%s%n", "peer.forward", "x" * 48):
+    for name in ("", "cluster", "cluster.", "CLUSTER.STATUS", "cluster.status ", "../x", "%s%n",
+                 "peer.forward", "x" * 48):
         expect_refusal(rng.choice(cluster.nodes), name, [{}])
     return "unknown methods"
 
@@ -239,7 +242,8 @@ def peers(cluster, rng):
             except RpcError as problem:
                 check_equal(f"{method} by a viewer", problem.code, UNAUTHORIZED)
     with contextlib.suppress(ssl.SSLError, ConnectionError, Lost):
-        with RpcClient(stream=tls_to(cluster.nodes[0].settings["rpc_listen"], make_certificate(world, "eve"))) as client:
+        as_eve = tls_to(cluster.nodes[0].settings["rpc_listen"], make_certificate(world, "eve"))
+        with RpcClient(stream=as_eve) as client:
             try:
                 client.call("cluster.status")
                 raise AssertionError("a certificate of a strange CA was accepted")
@@ -281,8 +285,8 @@ def bad_configurations(cluster, _rng):
             for name, good in {**node.settings, key: value}.items():
                 file.write(f'{name} = "{value if name == key else good}"\n')
         refuse_configuration(cluster.world, path, key, f"{key} = {value}")
-    for text, word in (("name = ", "line 1"), ("x x x", "line 1"), ('name = "a"\n\nvoters = {', "line 3"), ("\0\1\2", "UTF-16"), ("\1\2\3", "line 1"),
-                       ('name = "unfinished', "line")):
+    for text, word in (("name = ", "line 1"), ("x x x", "line 1"), ('name = "a"\n\nvoters = {', "line 3"),
+                       ("\0\1\2", "UTF-16"), ("\1\2\3", "line 1"), ('name = "unfinished', "line")):
         with open(path, "w") as file:
             file.write(text)
         refuse_configuration(cluster.world, path, word, repr(text))

@@ -232,7 +232,8 @@ def work(world, search):
     mistakes(cluster)
     for node in cluster.nodes:
         world.muster(node, "doctor")
-        for command in (("status",), ("cluster", "key"), ("describe",), ("cluster", "members"), ("credentials", "list"), ("cluster", "token", "list"), ("audit", "list"),
+        for command in (("status",), ("cluster", "key"), ("describe",), ("cluster", "members"),
+                        ("credentials", "list"), ("cluster", "token", "list"), ("audit", "list"),
                         ("registration", "status", "-o", "json"), ("cluster", "status", "-o", "json")):
             node.muster(*command)
     check_replicas(cluster)
@@ -252,8 +253,8 @@ def rotate(cluster, search):
     gone.muster("cluster", "leave", "--yes")
     others = [node for node in cluster.nodes if node is not gone]
     wait_for("key 3", lambda: others[0].call("cluster.key")["key_epoch"] == 3, 60, PASSING)
-    wait_for("it stands alone", lambda: gone.status()["standing"] == "standalone" and gone.status()["leader"] == gone.name,
-             30, PASSING)
+    wait_for("it stands alone",
+             lambda: gone.status()["standing"] == "standalone" and gone.status()["leader"] == gone.name, 30, PASSING)
     cluster.join(gone, others[0])
     cluster.wait_voters(3)
     cluster.call("credentials.verify", {"name": "main"})

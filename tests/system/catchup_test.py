@@ -38,7 +38,8 @@ GROWTH_MAX = (LOG_MAX_MIB + 32 + 16) * MIB
 
 def large_record(mid):
     """Some 9 KiB in the log, more in the store, and few search keys."""
-    deliveries = [{"dcid": mid * 32 + i, "address": "192.0.2.1", "response": f"{mid:08d}{i:02d}" * 25} for i in range(32)]
+    deliveries = [{"dcid": mid * 32 + i, "address": "192.0.2.1", "response": f"{mid:08d}{i:02d}" * 25}
+                  for i in range(32)]
     return {**record("LARGE", mid), "deliveries": deliveries}
 
 
@@ -81,7 +82,8 @@ def check_shown(leader, late):
     """The tool says how far it is, asked at either end."""
     def shown():
         texts = [node.muster("status", "--stale") for node in (leader, late)]
-        return all(re.search(rf"catching up *{late.name}, [0-9.]+ \S+ of [0-9.]+ \S+ \([0-9]+ %\)", text) for text in texts)
+        return all(re.search(rf"catching up *{late.name}, [0-9.]+ \S+ of [0-9.]+ \S+ \([0-9]+ %\)", text)
+                   for text in texts)
     wait_for("both ends show the progress", shown, 30, (*PASSING, Failure))
 
 
@@ -152,7 +154,8 @@ def report(what, writer, memory, leader):
     longer = sum(seconds > ELECTION_S for seconds in latencies)
     print(f"catchup_test: {what}; {len(latencies)} steady writes, {longer} of them longer than an election time-out, "
           f"the longest {latencies[-1]:.2f} s, {writer.failures} attempts failed; leader's own memory "
-          f"{memory.first[leader.name] / MIB:.0f} MiB before, {memory.peaks[leader.name] / MIB:.0f} at most", flush=True)
+          f"{memory.first[leader.name] / MIB:.0f} MiB before, {memory.peaks[leader.name] / MIB:.0f} at most",
+          flush=True)
 
 
 def main():

@@ -123,7 +123,8 @@ class Through:
         wait_for("it is missed", lambda: "registered machine" in self.cluster.registration()["error"], 60)
         check_equal("the state", self.cluster.registration()["state"], "registered")
         self.other.muster("registration", "deregister", "--no-wait", "--yes")
-        wait_for("the deregistration is pending", lambda: "deregistration pending" in self.cluster.registration()["error"], 60)
+        wait_for("the deregistration is pending",
+                 lambda: "deregistration pending" in self.cluster.registration()["error"], 60)
         self.cluster.restart_dead()
         self.cluster.wait_registration("enabled")
         check_equal("registered there", self.machine.connector.ask()["registered"], False)

@@ -146,11 +146,12 @@ class Damage:
     def files_at_rest(self):
         for _ in range(self.flips):
             self.at_rest("state", lambda node: flip(os.path.join(lineage(node), "store", "data.mdb"), self.rng))
-        self.at_rest("state's roots", lambda node: flip(os.path.join(lineage(node), "store", "data.mdb"), self.rng,
-                                                      0, 2 * PAGE))
+        self.at_rest("state's roots",
+                     lambda node: flip(os.path.join(lineage(node), "store", "data.mdb"), self.rng, 0, 2 * PAGE))
         for _ in range(self.flips):
             self.at_rest("log", lambda node: flip(self.rng.choice(segments(node)), self.rng, 0, 64 * 1024))
-        self.certain("state cut to nothing", lambda node: os.truncate(os.path.join(lineage(node), "store", "data.mdb"), 0))
+        self.certain("state cut to nothing",
+                     lambda node: os.truncate(os.path.join(lineage(node), "store", "data.mdb"), 0))
         self.certain("log gone", lambda node: [os.unlink(path) for path in segments(node)])
 
     def certain(self, what, change):
@@ -280,13 +281,15 @@ class Damage:
         node.start()
         wait_for(f"{node.name} is damaged", lambda: is_damaged(node), 30, PASSING)
         text = node.muster("cluster", "leave", "--yes", expect=4)
-        check("muster cluster remove" in text and "muster cluster reset" in text, f"leave does not say what helps: {text}")
+        check("muster cluster remove" in text and "muster cluster reset" in text,
+              f"leave does not say what helps: {text}")
         text = node.muster("cluster", "reset", "--yes", expect=3)
         check("is a member of its cluster" in text and "rebuild" in text, f"reset of a damaged member: {text}")
         check(is_damaged(node), "a member was reset")
         before = lineage(node)
         self.cluster.leader().muster("cluster", "remove", node.name, "--yes")
-        wait_for("it may be reset", lambda: "nothing was changed" in node.muster("cluster", "reset", "--check"), 30, Failure)
+        wait_for("it may be reset",
+                 lambda: "nothing was changed" in node.muster("cluster", "reset", "--check"), 30, Failure)
         check(is_damaged(node) and lineage(node) == before, "a check changed something")
         node.muster("cluster", "reset", "--yes")
         wait_for(f"{node.name} leads itself", lambda: node.status()["leader"] == node.name, 30, PASSING)
@@ -298,8 +301,9 @@ class Damage:
         print("damaged and removed: reset, and a member again", flush=True)
 
     def unborn(self):
-        """The power went while a new node's state was being made: it has acknowledged nothing, and begins anew. LMDB writes two
-        pages first and syncs once, before the log is begun; of those sectors any may be there, of the file any size."""
+        """The power went while a new node's state was being made: it has acknowledged nothing, and begins anew.
+        LMDB writes two pages first and syncs once, before the log is begun; of those sectors any may be there, of
+        the file any size."""
         node = Node(self.world, "y", self.cluster.cloud)
         node.prefix = ["env", "MUSTER_FAULT=wal.open:0:kill"]
         node.spawn()
@@ -316,7 +320,8 @@ class Damage:
                     file.write(bytes(4096))
                 file.truncate(size if size is not None else os.path.getsize(path))
             node.start()
-            wait_for(f"y leads itself after {size} bytes with the pages {pages}", lambda: node.status()["leader"] == "y", 30, PASSING)
+            wait_for(f"y leads itself after {size} bytes with the pages {pages}",
+                     lambda: node.status()["leader"] == "y", 30, PASSING)
             node.stop()
             shutil.rmtree(node.data)
             shutil.copytree(first, node.data)

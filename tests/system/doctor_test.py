@@ -120,7 +120,8 @@ def broken_hosts(node, cloud):
 
 def credentials(node, cloud):
     """Whoever adds an API client reads at once what it may do, or why the cloud does not take it."""
-    for name, scopes in (("full", "casebook enrich private-intel response inspect"), ("casebook", "casebook private-intel inspect"),
+    for name, scopes in (("full", "casebook enrich private-intel response inspect"),
+                         ("casebook", "casebook private-intel inspect"),
                          ("pivot", "enrich response")):
         cloud.add_client(f"client-{name}", name, scopes=scopes)
     add = ("credentials", "add", "main", "--region", "AMERICAS", "--password-file", "-", "--client-id")
@@ -131,7 +132,8 @@ def credentials(node, cloud):
     found = doctor(node, (FAILURE,), "--region", "AMERICAS")
     expect_code(found, "cluster", "export", "problem", "the cloud refuses the API client main: wrong client password")
     rows = (("full", "casebook: available\n  pivot menu: available\n  export: available\n"),
-            ("pivot", "casebook: not available; missing scopes: casebook private-intel inspect:read\n  pivot menu: available\n"
+            ("pivot", "casebook: not available; missing scopes: casebook private-intel inspect:read\n"
+             "  pivot menu: available\n"
              "  export: not available; missing scopes: private-intel:write\n"),
             ("casebook", "casebook: available\n  pivot menu: not available; missing scopes: enrich:read response\n"
              "  export: available\n"))
@@ -142,7 +144,8 @@ def credentials(node, cloud):
     expect_code(found, "cluster", "export", "ok", "not enabled")
     cloud.fault(family="visibility", path="/iroh/oauth2/token", action="status", status=503, count=1000)
     code, out, err = node.world.muster(node, *add, "client-full", "--replace", "--force", secret="full")
-    check(code == OK and "client-full" in out and "stored, but not verified yet" in err, f"no cloud: {code} {out} {err}")
+    check(code == OK and "client-full" in out and "stored, but not verified yet" in err,
+          f"no cloud: {code} {out} {err}")
     cloud.clear_faults()
 
 

@@ -161,7 +161,8 @@ def check_memory(first, peaks):
 def check_leadership(before, after):
     """By what each node says of it, `after` by its name."""
     for name, status in after.items():
-        check_equal(f"the leader and the term by {name}", (status["leader"], status["term"]), (before["leader"], before["term"]))
+        check_equal(f"the leader and the term by {name}",
+                    (status["leader"], status["term"]), (before["leader"], before["term"]))
 
 
 def check_turned_away(before, after):
@@ -193,13 +194,15 @@ def flood(cluster, good):
     for thrower in throwers:
         thrower.join()
     print(f"{len(held)} silent connections in {opened_s:.1f} s, {sum(sent)} of {GARBAGE} pieces of garbage in "
-          f"{time.monotonic() - began:.1f} s; a good client was served {good.served - served} times meanwhile", flush=True)
+          f"{time.monotonic() - began:.1f} s; a good client was served {good.served - served} times meanwhile",
+          flush=True)
     check(len(held) >= IDLE * 9 // 10, "most idle connections were made")
     # Silent without a handshake: 5 s. With one, but nobody: 60 s, unless others need the place.
     tcp = [stream for stream in held if stream.family != socket.AF_UNIX and not isinstance(stream, ssl.SSLSocket)]
     check_cut("who says nothing", tcp)
     check_cut("the half message", stuck[:1])
-    wait_for("who does not read is cut", lambda: totals(cluster)["connections_cut"] >= before["connections_cut"] + 2, 30)
+    wait_for("who does not read is cut",
+             lambda: totals(cluster)["connections_cut"] >= before["connections_cut"] + 2, 30)
     for stream in (*held, *stuck):
         stream.close()
     after = totals(cluster)
@@ -228,7 +231,8 @@ def main():
         writer.stop()
         peaks = watch.stop()
         slowest = max(writer.latencies())
-        print(f"memory grew by {check_memory(watch.first, peaks)} MiB at most; at most {good.open_max} connections at a node; {len(writer.writes)} writes, "
+        print(f"memory grew by {check_memory(watch.first, peaks)} MiB at most; "
+              f"at most {good.open_max} connections at a node; {len(writer.writes)} writes, "
               f"the slowest {slowest:.2f} s, {writer.failures} tried again", flush=True)
         check_served(good.served, good.problem)
         check(slowest < WRITE_MAX_S and writer.failures == 0 and len(writer.writes) > 10, "the writes")

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """`muster records follow`: every record, in order, once, whatever happens in between. Usage: follow_test.py MUSTER
 
-The node is played here (muster_test.py): it has records with gaps between them, and answers no more than fits a message.
+The node is played here (muster_test.py): it has records with gaps between them, and answers
+no more than fits a message.
 
 SPDX-License-Identifier: Apache-2.0
 """

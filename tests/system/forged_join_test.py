@@ -94,7 +94,8 @@ class Forging:
         # Of admissions: who is forgotten has the cluster's key rotated, which is audited whenever it is.
         lines = [line for line in self.cluster.call("audit.list", {"limit": 1000})["lines"]
                  if line["command"] == "member_admit"]
-        return ([(m["name"], m["standing"]) for m in members], [(t["token_id"], t["state"]) for t in tokens], len(lines))
+        return ([(m["name"], m["standing"]) for m in members],
+                [(t["token_id"], t["state"]) for t in tokens], len(lines))
 
     def asked(self):
         return self.cloud.lists_asked()
@@ -157,10 +158,11 @@ class Forging:
         for said, word in (("registered", "registered with the cloud on its own"), ("registering", "has not finished"),
                            ("deregistering", "has not finished")):
             self.refused(f"a statement of {said!r}", self.joiner.admit(token, registration=said), REFUSED, word)
-        self.refused("a statement without a word", self.joiner.admit(token, registration=""), REFUSED, "has not finished")
+        self.refused("a statement without a word", self.joiner.admit(token, registration=""),
+                     REFUSED, "has not finished")
         # A joiner that locks itself settles a failure first; only apply knows that this one did not.
-        self.refused("a statement of 'failed'", self.joiner.admit(token, registration="failed"), REFUSED, "has not finished",
-                     is_audited=True)
+        self.refused("a statement of 'failed'", self.joiner.admit(token, registration="failed"),
+                     REFUSED, "has not finished", is_audited=True)
 
     # ---- Whose statement it is ----
 
@@ -194,15 +196,19 @@ class Forging:
         foreign = elsewhere.muster("cluster", "token", "create").strip()
         stated, wanted = self.joiner.admit(first), self.joiner.admit(second)
         self.refused("a statement made for another token",
-                     {**stated, "token_id": wanted["token_id"], "secret": wanted["secret"]}, UNAUTHORIZED, "not of this key")
-        self.refused("a token id with another token's secret", {**stated, "secret": wanted["secret"]}, REFUSED, NO_TOKEN)
+                     {**stated, "token_id": wanted["token_id"], "secret": wanted["secret"]},
+                     UNAUTHORIZED, "not of this key")
+        self.refused("a token id with another token's secret", {**stated, "secret": wanted["secret"]},
+                     REFUSED, NO_TOKEN)
         self.refused("a token of another cluster", self.joiner.admit(foreign), REFUSED, NO_TOKEN)
         abroad = self.joiner.admit(foreign)
         self.refused("a statement made for another cluster",
-                     {**abroad, "token_id": wanted["token_id"], "secret": wanted["secret"]}, UNAUTHORIZED, "not of this key")
+                     {**abroad, "token_id": wanted["token_id"], "secret": wanted["secret"]},
+                     UNAUTHORIZED, "not of this key")
         for hours in (-1, 1):
             stated_at_ms = int(time.time() * 1000) + hours * 3600000
-            self.refused(f"stated {hours} h from now", self.joiner.admit(first, stated_at_ms=stated_at_ms), INVALID, "clocks")
+            self.refused(f"stated {hours} h from now", self.joiner.admit(first, stated_at_ms=stated_at_ms),
+                         INVALID, "clocks")
         elsewhere.stop()
 
     # ---- And an honest one ----
@@ -244,7 +250,8 @@ class Forging:
         wait_for("every member refuses who was forgotten", lambda: answers() == {TURNED_AWAY}, 30, PASSING)
         print("forgotten twice: refused at every replication port", flush=True)
 
-    STEPS = (registered_after_all, everything_at_once, honest_about_it, another_key, altered, replayed, honest, forgotten)
+    STEPS = (registered_after_all, everything_at_once, honest_about_it, another_key, altered,
+             replayed, honest, forgotten)
 
 
 def main():
@@ -252,7 +259,8 @@ def main():
         forging = Forging(world)
         for step in Forging.STEPS:
             step(forging)
-        wait_for("the cluster is as it was", lambda: len(forging.cluster.leader().status()["members"]) >= 2, 30, PASSING)
+        wait_for("the cluster is as it was",
+                 lambda: len(forging.cluster.leader().status()["members"]) >= 2, 30, PASSING)
         check_replicas(forging.cluster)
         print("forged_join_test: passed", flush=True)
 

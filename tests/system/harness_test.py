@@ -111,12 +111,14 @@ def test_codec():
         raise Failure("a value that is cut short was read")
 
 
-GREEDY = "import sys; sys.stdin.readline(); held = b'x' * (%d << 20); print(len(held), flush=True); sys.stdin.readline()"
+GREEDY = ("import sys; sys.stdin.readline(); held = b'x' * (%d << 20); "
+          "print(len(held), flush=True); sys.stdin.readline()")
 
 
 def memory_of_one_that_takes(size_mib):
     """What the watch saw of a process, first and at most."""
-    with subprocess.Popen([sys.executable, "-c", GREEDY % size_mib], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
+    with subprocess.Popen([sys.executable, "-c", GREEDY % size_mib],
+                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
         watch = MemoryWatch({"greedy": process.pid})
         process.stdin.write(b"\n")
         process.stdin.flush()
@@ -129,17 +131,20 @@ def memory_of_one_that_takes(size_mib):
 
 def test_flood():
     silent, end = socket.socketpair()
-    must_fail("one that says nothing and is not cut", lambda: flood_test.check_cut("silence", [silent], 0.1), "silence is cut")
+    must_fail("one that says nothing and is not cut",
+              lambda: flood_test.check_cut("silence", [silent], 0.1), "silence is cut")
     end.close()
     flood_test.check_cut("silence", [silent], 5)
     silent.close()
 
     flood_test.check_memory(*memory_of_one_that_takes(8))
-    must_fail("memory without a bound", lambda: flood_test.check_memory(*memory_of_one_that_takes(80)), "memory grew by")
+    must_fail("memory without a bound",
+              lambda: flood_test.check_memory(*memory_of_one_that_takes(80)), "memory grew by")
 
     before = {"leader": "a", "term": 7}
     flood_test.check_leadership(before, {"a": before, "b": before})
-    must_fail("another leader", lambda: flood_test.check_leadership(before, {"a": before, "b": {"leader": "b", "term": 7}}), "by b")
+    must_fail("another leader",
+              lambda: flood_test.check_leadership(before, {"a": before, "b": {"leader": "b", "term": 7}}), "by b")
     must_fail("another term", lambda: flood_test.check_leadership(before, {"a": {"leader": "a", "term": 8}}), "by a")
     must_fail("a flood that was let in", lambda: flood_test.check_turned_away(
         {"connections_refused": 5}, {"connections_refused": 900}), "turned away")

@@ -3,13 +3,14 @@
 
 Each step is its death once, of each file every write. What stands in CURRENT at that moment decides:
 
-    before the switch   standalone again, unlocked, and the cluster lists it no more. Until the request had left, the token
-                        is good and the same join is done with it; after the answer it is used, and another is asked for
+    before the switch   standalone again, unlocked, and the cluster lists it no more. Until the request had left,
+                        the token is good and the same join is done with it; after the answer it is used, and
+                        another is asked for
     after the switch    a member, without another word; a second join is refused
 
-Everything ends with a member that leaves and is as at the beginning: nothing wants work by hand, no folder is left over.
-Pairs of a cluster of one and its joiner work at once, each with its share of the steps. The steps of a joiner that is sent an
-image are kill_points_test's.
+Everything ends with a member that leaves and is as at the beginning: nothing wants work by hand, no folder is left
+over. Pairs of a cluster of one and its joiner work at once, each with its share of the steps. The steps of a joiner
+that is sent an image are kill_points_test's.
 
     join_kills_test.py [--point NAME] [--pairs N]
 
@@ -36,11 +37,13 @@ ROLLED_BACK_S = 5  # join_timeout_s, where the joiner does not come. Where it do
 COMES_S = 120
 UNTOUCHED = ("join.locked", "join.ask")  # Nothing was asked yet.
 ADMITTED = ("join.admitted", "lineage.staged")
-BEFORE = ("node.propose", "node.append", "wal.write", "wal.sync", "store.put", "store.commit", "store.committed", "ask.sent",
-          *UNTOUCHED, *ADMITTED)  # The first are of the lock.
-FILES = {"file.make_folder": 2, "file.write": 3, "file.sync": 3, "file.rename": 3, "file.sync_folder": 3}  # Until the switch, at least.
+BEFORE = ("node.propose", "node.append", "wal.write", "wal.sync", "store.put", "store.commit", "store.committed",
+          "ask.sent", *UNTOUCHED, *ADMITTED)  # The first are of the lock.
+# Until the switch, at least.
+FILES = {"file.make_folder": 2, "file.write": 3, "file.sync": 3, "file.rename": 3, "file.sync_folder": 3}
 AFTER = ("lineage.switched", "join.answered", "daemon.stopping", "daemon.closed", "daemon.restart")
-STARTING = ("wal.open", "wal.write", "node.append", "store.commit")  # As a member, for the first time; it had died at the last of AFTER.
+# As a member, for the first time; it had died at the last of AFTER.
+STARTING = ("wal.open", "wal.write", "node.append", "store.commit")
 
 
 class Pair:
@@ -67,11 +70,13 @@ class Pair:
 
     def listed(self):
         members = self.host.call("cluster.members")["members"]
-        return [member["standing"] for member in members if member["name"] == self.node.name and member["standing"] != "removed"]
+        return [member["standing"] for member in members
+                if member["name"] == self.node.name and member["standing"] != "removed"]
 
     def token_state(self, token):
         token_id = token_bytes(token)[:8].hex()
-        return [row["state"] for row in self.host.call("cluster.token.list")["tokens"] if row["token_id"] == token_id][0]
+        return [row["state"] for row in self.host.call("cluster.token.list")["tokens"]
+                if row["token_id"] == token_id][0]
 
     def wait_member(self):
         wait_for(f"{self.node.name} is a member",
@@ -81,7 +86,8 @@ class Pair:
         self.lead(self.node)
         wait_for(f"{self.node.name} is forgotten", lambda: self.listed() == [], 60, PASSING)
         wait_for("the lives of before are looked at, which writes files", lambda: not [
-            life for life in self.node.call("node.saved.list").get("lives", []) if life["state"] == "looking"], 30, PASSING)
+            life for life in self.node.call("node.saved.list").get("lives", [])
+            if life["state"] == "looking"], 30, PASSING)
 
     # ---- What is done ----
 
@@ -171,7 +177,8 @@ class Pair:
 
 
 def steps_before():
-    return [(point, 0, False) for point in BEFORE] + [(point, visit, False) for point, count in FILES.items() for visit in range(count)]
+    return ([(point, 0, False) for point in BEFORE]
+            + [(point, visit, False) for point, count in FILES.items() for visit in range(count)])
 
 
 def steps_after():
@@ -203,7 +210,8 @@ def main():
     parser.add_argument("--point")
     parser.add_argument("--pairs", type=int, default=7)
     options = parser.parse_args()
-    before, after = [[step for step in steps if options.point in (None, step[0])] for steps in (steps_before(), steps_after())]
+    before, after = [[step for step in steps if options.point in (None, step[0])]
+                     for steps in (steps_before(), steps_after())]
     with World("joinkills") as world:
         cloud = Cloud(world)
         numbers = itertools.count()

@@ -31,11 +31,11 @@ from muster_wait import PATIENCE, Failure, check, check_equal, wait_for
 
 # Which deed meets a point, and in which order they are armed in it: one dies, the next is armed.
 DEEDS = {
-    "feed": ("alloc", "store.put", "store.commit", "store.committed", "wal.write", "wal.sync", "node.append", "node.propose",
-             "peer.send", "call.propose", "call.applied", "forward.send", "export.load", "export.send", "export.answered",
-             "export.advance", "export.advanced"),
-    "catch_up": ("node.snapshot.take", "store.sync", "node.snapshot.put", "wal.snapshot.stored", "wal.release", "wal.rename",
-                 "store.image.write"),  # The file serves whoever needs an image until the next snapshot.
+    "feed": ("alloc", "store.put", "store.commit", "store.committed", "wal.write", "wal.sync", "node.append",
+             "node.propose", "peer.send", "call.propose", "call.applied", "forward.send", "export.load",
+             "export.send", "export.answered", "export.advance", "export.advanced"),
+    "catch_up": ("node.snapshot.take", "store.sync", "node.snapshot.put", "wal.snapshot.stored", "wal.release",
+                 "wal.rename", "store.image.write"),  # The file serves whoever needs an image until the next snapshot.
     "join": ("join.locked", "join.ask", "ask.sent", "admit.looked_up", "admit.issued", "admit.applied", "join.admitted",
              "file.make_folder", "file.write", "file.sync", "file.rename", "file.sync_folder", "lineage.staged",
              "lineage.switched", "join.answered", "wal.open", "wal.allocate", "node.change", "node.changed",
@@ -43,7 +43,8 @@ DEEDS = {
              "image.write", "image.sync", "image.fetched", "store.image.link", "store.image.rename", "store.image.open",
              "store.image.done", "wal.reset", "image.installed"),
     "refused_join": ("join.unlock",),
-    "leave": ("leave.ask", "leave.gone", "file.write", "lineage.staged", "leave.left", "daemon.stopping", "daemon.closed", "daemon.restart", "file.remove"),
+    "leave": ("leave.ask", "leave.gone", "file.write", "lineage.staged", "leave.left",
+              "daemon.stopping", "daemon.closed", "daemon.restart", "file.remove"),
     "leader_leaves": ("leave.handed_over",),
     "remove": ("remove.applied",),
     "register": ("registrar.call", "registrar.answered", "registrar.propose", "registrar.proposed"),
@@ -65,7 +66,8 @@ def lineages(node):
 
 def check_lineages(node, count):
     """So many whole ones, and nothing besides."""
-    wait_for(f"{node.name} has {count} lineages, older saved ones are removed", lambda: len(lineages(node)) == count, 30)
+    wait_for(f"{node.name} has {count} lineages, older saved ones are removed",
+             lambda: len(lineages(node)) == count, 30)
     found = lineages(node)
     for name in found:
         inside = os.listdir(os.path.join(node.data, name))
@@ -221,7 +223,8 @@ class Killing:
         if node in self.cluster.nodes:
             self.cluster.nodes.remove(node)  # Who is asked for the cluster's state is in it.
         self.until(f"{node.name} is standalone", is_so, act)
-        wait_for(f"{node.name} leads itself", lambda: node.check_alive() or node.status()["leader"] == node.name, 30, PASSING)
+        wait_for(f"{node.name} leads itself",
+                 lambda: node.check_alive() or node.status()["leader"] == node.name, 30, PASSING)
 
     # ---- The deeds ----
 
@@ -263,7 +266,8 @@ class Killing:
         images = self.images()
         away.start()
         self.level()
-        check(self.images() > images or len(self.dead) > deaths, f"{away.name} caught up with {heir.name} without an image")
+        check(self.images() > images or len(self.dead) > deaths,
+              f"{away.name} caught up with {heir.name} without an image")
 
     def images(self):
         return sum(node.table.visits("store.image.write") for node in self.world.nodes)
@@ -289,7 +293,8 @@ class Killing:
             self.disarmed(lambda: self.make_standalone(self.guest))
         if not hasattr(self, "spent"):
             self.spent = self.cluster.leader().muster("cluster", "token", "create").strip()
-            token_id = [t["token_id"] for t in self.cluster.call("cluster.token.list")["tokens"] if t["state"] == "usable"]
+            token_id = [t["token_id"] for t in self.cluster.call("cluster.token.list")["tokens"]
+                        if t["state"] == "usable"]
             for name in token_id:
                 self.cluster.leader().muster("cluster", "token", "revoke", name, "--yes")
         self.asked = 0
@@ -368,8 +373,8 @@ class Killing:
     def check_everything(self):
         wait_delivered(self.cluster)
         names = sorted(node.name for node in self.cluster.nodes)
-        wait_for("the members are settled", lambda: self.cluster.check_alive() or self.listed() == dict.fromkeys(names, "member"),
-                 60, PASSING)
+        wait_for("the members are settled",
+                 lambda: self.cluster.check_alive() or self.listed() == dict.fromkeys(names, "member"), 60, PASSING)
         self.cluster.wait_voters(3, 60)
         self.level()
         export = self.cluster.export()
@@ -379,7 +384,8 @@ class Killing:
         check_equal("devices registered", len(registered), 1)
         busy = [d for d in self.cloud.devices() if d["state"] not in ("registered", "gone", "failed")]
         check(not busy, f"devices in other states: {busy}")
-        check_equal("the device that the cluster knows", self.cluster.registration()["device_id"], registered[0]["device_id"])
+        check_equal("the device that the cluster knows",
+                    self.cluster.registration()["device_id"], registered[0]["device_id"])
         for node in self.world.nodes:
             check_equal(f"the id of {node.name}", self.node_id(node), self.ids[node.name])
             check_equal(f"whether {node.name} is locked", node.status()["standing"],
@@ -451,7 +457,8 @@ def walk(killing, options):
                     unmet = killing.chain(deed, [(point, visit)])
                     runs += 1
                     who = ", ".join(f"{died} ({node})" for died, node in killing.dead)
-                    print(f"{deed} {point}:{visit}: {'not met' if unmet else who} ({time.monotonic() - begun:.1f} s)", flush=True)
+                    print(f"{deed} {point}:{visit}: {'not met' if unmet else who} ({time.monotonic() - begun:.1f} s)",
+                          flush=True)
     print(f"kill_points_test: {runs} runs", flush=True)
 
 

@@ -202,7 +202,8 @@ class Killing:
         def moment(_since):
             """after the cloud did it and its answer was lost"""
             wait_for("the cloud was asked", lambda: self.cloud.fired() > 0, 30)
-        self.registration_interrupted(feed, {"action": self.rng.choice(["close_after_apply", "reset_after_apply"])}, moment)
+        action = self.rng.choice(["close_after_apply", "reset_after_apply"])
+        self.registration_interrupted(feed, {"action": action}, moment)
 
     def registration_polled(self, feed):
         def moment(since):
@@ -218,8 +219,8 @@ class Killing:
 
     # ---- Rounds ----
 
-    FAULTS = (leader_killed, follower_killed, follower_away, all_killed, leaders_killed_in_succession, leader_killed_twice,
-              leader_terminated, leader_stopped_for_a_while, answer_of_the_cloud_lost,
+    FAULTS = (leader_killed, follower_killed, follower_away, all_killed, leaders_killed_in_succession,
+              leader_killed_twice, leader_terminated, leader_stopped_for_a_while, answer_of_the_cloud_lost,
               entities_refused_by_the_cloud, registration_begun, registration_answer_lost, registration_polled,
               registration_done)
 
@@ -268,7 +269,10 @@ def main():
     again = f"{sys.argv[0]} --rounds {options.rounds} --seed {options.seed}"
     again += f" --only {options.only}" if options.only else ""
     print(f"{options.rounds} rounds of {SMALL} records, one of them of {LARGE}; again with: {again}", flush=True)
-    order = [getattr(Killing, options.only)] * options.rounds if options.only else order_of(options.rounds, options.seed)
+    if options.only:
+        order = [getattr(Killing, options.only)] * options.rounds
+    else:
+        order = order_of(options.rounds, options.seed)
     with World("kill") as world:
         cluster = Cluster(world, 3, snapshot_after_mib=1)
         cluster.form()

@@ -167,7 +167,8 @@ class Appliance:
         dcid = self.dcid
         if rng.random() < 0.05:
             for rid in range(recipients):
-                say(f"Bounced: DCID {dcid} MID {mid} to RID {rid} - 5.1.0 - Unknown address error ('550', ['5.1.1 unknown'])")
+                say(f"Bounced: DCID {dcid} MID {mid} to RID {rid} - "
+                    "5.1.0 - Unknown address error ('550', ['5.1.1 unknown'])")
         elif rng.random() < 0.1:
             say(f"Message done DCID {dcid} MID {mid} to RID [{rids}] (external quarantine) ")
             say(f"MID {mid} RID [{rids}] Response 'ok: Message {mid} accepted'")

@@ -4,7 +4,6 @@ SPDX-License-Identifier: Apache-2.0
 """
 import json
 import os
-import subprocess
 import urllib.request
 
 from muster_wait import wait_for

@@ -8,7 +8,7 @@ import threading
 import time
 
 from muster_cluster import PASSING
-from muster_rpc import BUSY, INVALID, PROMISES_NOTHING, Lost, RpcClient, RpcError
+from muster_rpc import INVALID, PROMISES_NOTHING, Lost, RpcClient, RpcError
 from muster_wait import Failure, check, check_equal, wait_for
 
 BATCH = 50
@@ -24,8 +24,10 @@ def record(serial, mid, revision=1):
         "serial": serial, "mid": mid, "revision": revision, "start_ms": start_ms,
         "last_ms": start_ms + rng.randrange(5000), "complete": True, "disposition": "delivered",
         "response": "2.0.0 OK", "direction": "incoming", "icid": rng.randrange(1 << 40),
-        "sender": f"s{rng.randrange(100)}@{host}", "recipients": [f"r{i}@example.org" for i in range(rng.randrange(1, 4))],
-        "recipient_count": 4, "subject": f"Offer {rng.randrange(10**9)} \u00e9", "message_id": f"<{rng.getrandbits(64):x}@{host}>",
+        "sender": f"s{rng.randrange(100)}@{host}",
+        "recipients": [f"r{i}@example.org" for i in range(rng.randrange(1, 4))],
+        "recipient_count": 4, "subject": f"Offer {rng.randrange(10**9)} \u00e9",
+        "message_id": f"<{rng.getrandbits(64):x}@{host}>",
         "size": rng.randrange(100000), "sender_ip": f"192.0.2.{rng.randrange(1, 255)}", "sender_host": host,
         "policy": "DEFAULT", "verdicts": ["CASE spam negative"],
         "observables": [{"type": "url", "value": f"http://{host}/{rng.getrandbits(32):x}"}],
@@ -144,7 +146,8 @@ class Feed:
         self.ledger = ledger
         batches = [ledger.reserve(min(BATCH, count - at)) for at in range(0, count, BATCH)]
         self.threads = [
-            threading.Thread(target=self.run, args=(batches[i::threads], random.Random(f"{seed}/{i}"), give_up), daemon=True)
+            threading.Thread(target=self.run, args=(batches[i::threads], random.Random(f"{seed}/{i}"), give_up),
+                             daemon=True)
             for i in range(threads)]
         for thread in self.threads:
             thread.start()

@@ -1,4 +1,6 @@
-"""The web page in chromium, served by a real node, beside a simulated cloud: what is done there is tests/web/cluster.ts.
+"""The web page in chromium, served by a real node, beside a simulated cloud.
+
+What is done there is tests/web/cluster.ts.
 
 Ends with 77, which ctest calls skipped, where chromium, npm or what it fetches is missing.
 
@@ -20,7 +22,8 @@ RUN = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), 
 PASSWORD = "a long one for the page, 77ae"
 RECORD = {"mid": 4711, "revision": 1, "disposition": "delivered", "direction": "incoming", "sender": "eve@example.com",
           "recipients": ["ann@example.org"], "recipient_count": 1, "subject": "Minutes of the meeting",
-          "sender_ip": "192.0.2.60", "verdicts": ["antivirus positive 'EICAR'"], "observables": [{"type": "domain", "value": "example.com"}]}
+          "sender_ip": "192.0.2.60", "verdicts": ["antivirus positive 'EICAR'"],
+          "observables": [{"type": "domain", "value": "example.com"}]}
 
 
 def compile_test():
@@ -39,14 +42,16 @@ def prepare(cluster, now_ms):
     wait_for("the node leads itself", lambda: node.status()["leader"] == node.name, 30, (OSError, RpcError))
     node.muster("cluster", "init", "office")
     node.muster("operator", "add", "anna", "admin", "--directory", node.directory)
+
     def has_password():
         node.muster("operator", "password", "anna", "--password-file", "-", secret=PASSWORD)
         return True
     wait_for("anna has a password", has_password, 30, (Failure,))  # The cluster's level is raised soon after its start.
     node.call("records.submit", {"records": [{**RECORD, "serial": node.serial, "start_ms": now_ms, "last_ms": now_ms}]})
     cluster.cloud.add_client(cluster.CLIENT_ID, cluster.PASSWORD)
-    return {"name": "anna", "password": PASSWORD, "sender": RECORD["sender"], "subject": RECORD["subject"], "domain": "example.com",
-            "token": cluster.cloud.registration_token(), "client": cluster.CLIENT_ID, "client_password": cluster.PASSWORD}
+    return {"name": "anna", "password": PASSWORD, "sender": RECORD["sender"], "subject": RECORD["subject"],
+            "domain": "example.com", "token": cluster.cloud.registration_token(),
+            "client": cluster.CLIENT_ID, "client_password": cluster.PASSWORD}
 
 
 def main():

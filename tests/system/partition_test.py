@@ -228,7 +228,8 @@ def come_back(cluster, network, ledger, rounds):
     wait_alone(away)
     check_stale(away)
     leader = wait_for("the others have a leader", lambda: next(
-        (node for node in cluster.nodes if node is not away and node.status()["leader"] == node.name), None), 30, PASSING)
+        (node for node in cluster.nodes if node is not away and node.status()["leader"] == node.name), None),
+        30, PASSING)
     term = leader.status()["term"]
     network.heal()
     wait_for(f"{away.name} follows again", lambda: away.status()["leader"], 30, PASSING)
@@ -242,7 +243,8 @@ def main():
         names = ["a", "b", "c"]
         network = Network(world, names)
         cluster = Cluster(world, 0, Cloud(world, network.address(None)))
-        cluster.nodes = [Node(world, name, cluster.cloud, network.address(name), network.inside(name)) for name in names]
+        cluster.nodes = [Node(world, name, cluster.cloud, network.address(name), network.inside(name))
+                         for name in names]
         cluster.form()
         cluster.register()
         cluster.add_credentials()

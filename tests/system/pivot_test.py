@@ -30,15 +30,18 @@ def newest(cluster):
 def questions(cluster, node):
     text = "see hxxp://sender[.]example/a and 10.0.0.1"
     found = told(node, "pivot", "find", secret=text)["found"]
-    check([one["value"] for one in found] == ["http://sender.example/a", "sender.example", "10.0.0.1"], f"found: {found}")
+    check([one["value"] for one in found] == ["http://sender.example/a", "sender.example", "10.0.0.1"],
+          f"found: {found}")
     check(not cluster.cloud.requests("/iroh/iroh-inspect/inspect"), "the text left the cluster")
     found = told(node, "pivot", "find", "--cloud", secret=text)["found"]
-    check(len(found) >= 3 and len(cluster.cloud.requests("/iroh/iroh-inspect/inspect")) == 1, f"with the cloud: {found}")
+    check(len(found) >= 3 and len(cluster.cloud.requests("/iroh/iroh-inspect/inspect")) == 1,
+          f"with the cloud: {found}")
 
     cluster.cloud.post("/modules", {"verdicts": {"sender.example": [2, 1]},
                                     "refs": [{"module": "Bad\u001b[2J", "url": "javascript:alert(1)"}]})
     verdicts = told(node, "pivot", "verdicts", "sender[.]example", "10.0.0.1")["verdicts"]
-    check((verdicts[0]["disposition"], verdicts[0]["say"], verdicts[0]["sources"]) == ("malicious", 1, 2), f"{verdicts}")
+    check((verdicts[0]["disposition"], verdicts[0]["say"], verdicts[0]["sources"]) == ("malicious", 1, 2),
+          f"{verdicts}")
     check(verdicts[1]["why"] == "internal", f"{verdicts}")
     check("malicious" in node.muster("pivot", "verdicts", "sender.example"), "in words")
     menu = told(node, "pivot", "menu", "sender.example")
@@ -60,7 +63,8 @@ def actions(cluster, node, action):
     check(line["comment"] == "phishing of May" and line["target"] == "Block this domain: sender.example", f"{line}")
     check("phishing of May" in node.muster("pivot", "actions"), "the list of actions")
 
-    params = {"observable": DOMAIN, "module": "Umbrella", "action": action, "reason": "again", "request_id": b"0123456789abcdef"}
+    params = {"observable": DOMAIN, "module": "Umbrella", "action": action, "reason": "again",
+              "request_id": b"0123456789abcdef"}
     first = node.call("pivot.act", params)
     check(node.call("pivot.act", params) == first and executions(cluster) == 2, "the same request twice")
 
@@ -77,7 +81,8 @@ def leader_dies(cluster, action):
 
     def act():
         try:
-            other.call("pivot.act", {"observable": DOMAIN, "module": "Umbrella", "action": action, "reason": "late"}, 60)
+            other.call("pivot.act",
+                       {"observable": DOMAIN, "module": "Umbrella", "action": action, "reason": "late"}, 60)
         except RpcError as problem:
             errors.append(problem.code)
     cluster.cloud.clear_faults()

@@ -51,7 +51,8 @@ def check_audit(node, words):
 def only(cluster, node):
     """The cluster as it is seen by tests from now on."""
     cluster.nodes = [node]
-    wait_for(f"{node.name} leads alone", lambda: node.status()["leader"] == node.name and node.status()["quorum"], 30, PASSING)
+    wait_for(f"{node.name} leads alone",
+             lambda: node.status()["leader"] == node.name and node.status()["quorum"], 30, PASSING)
 
 
 def leave_and_join(cluster, node, through):
@@ -128,7 +129,8 @@ def two_of_three(seed):
         old[1].start()
         leave_and_join(cluster, old[1], survivor)
         cluster.wait_voters(3)
-        wait_for("the alarm has gone", lambda: "at least 3 members" not in str(cluster.leader().status().get("problems")), 30, PASSING)
+        wait_for("the alarm has gone",
+                 lambda: "at least 3 members" not in str(cluster.leader().status().get("problems")), 30, PASSING)
         ledger.feed(RECORDS, seed + 1).join()
         wait_delivered(cluster)
         index = check_replicas(cluster)
@@ -155,7 +157,7 @@ def three_of_five(seed):
         away = [node for node in cluster.nodes if node not in (behind, ahead)]
         ledger.feed(RECORDS, seed).join()
         check_replicas(cluster)
-        everybody, cluster.nodes = cluster.nodes, [node for node in cluster.nodes if node is not behind]
+        cluster.nodes = [node for node in cluster.nodes if node is not behind]
         behind.kill()
         ledger.feed(RECORDS, seed + 1).join()
         check_replicas(cluster)
@@ -165,7 +167,8 @@ def three_of_five(seed):
         wait_leaderless(ahead)
         wait_leaderless(behind)
         refused = plan_of(behind, REFUSED)
-        check(f"{ahead.name} has more" in problems_of(refused), f"the survivor with less would go on: {problems_of(refused)}")
+        check(f"{ahead.name} has more" in problems_of(refused),
+              f"the survivor with less would go on: {problems_of(refused)}")
         told = behind.muster("cluster", "recover", "--yes", expect=REFUSED)
         check("Recover on that node" in told, f"it does not say which node to recover: {told}")
         check_equal("lineage of who was refused", behind.status()["lineage"], 1)
@@ -334,8 +337,9 @@ def all_burnt(seed):
 def begin_and_kill(fresh, path, key, step):
     """kill -9 in the middle of a restoration: the node is as fresh as before. True if it was done all the same."""
     before = open(fresh.log).read().count(step)
-    tool = subprocess.Popen([fresh.world.program("muster"), "--socket", fresh.socket, "snapshot", "restore", path, "--yes",
-                             "--recovery-key-file", key], stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
+    tool = subprocess.Popen([fresh.world.program("muster"), "--socket", fresh.socket,
+                             "snapshot", "restore", path, "--yes", "--recovery-key-file", key],
+                            stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
                             stderr=subprocess.DEVNULL, env=fresh.world.environment())
     wait_for(f"it is about to {step}", lambda: open(fresh.log).read().count(step) > before, 60)
     fresh.kill()

@@ -73,7 +73,8 @@ class Refusals:
         return {
             "standing": status["standing"], "registration": status["registration"]["state"],
             "cluster of the node": status["cluster_id"], "folders": lineages(node),
-            "members": self.members(), "tokens": [(name, self.UNUSED.get(state, state)) for name, state in self.token_states()],
+            "members": self.members(),
+            "tokens": [(name, self.UNUSED.get(state, state)) for name, state in self.token_states()],
         }
 
     def refused_without_trace(self, node, word, token, expect=EXIT_REFUSED):
@@ -260,7 +261,8 @@ class Refusals:
         check(lived_in in lineages(node), f"{node.name} lives in {lived_in}, which is none of {lineages(node)}")
         node.muster("cluster", "leave", "--yes")
         self.cluster.nodes.remove(node)
-        wait_for(f"{node.name} is standalone", lambda: node.status(stale=False)["standing"] == "standalone", 30, PASSING)
+        wait_for(f"{node.name} is standalone",
+                 lambda: node.status(stale=False)["standing"] == "standalone", 30, PASSING)
         wait_for(f"{node.name} is not listed", lambda: node.name not in dict(self.members()), 30)
         status = node.status()
         check_equal("members that the leaver knows", [m["name"] for m in status["members"]], [node.name])
@@ -290,7 +292,8 @@ class Refusals:
             return any("remove" in problem["what"] for problem in node.status().get("problems", []))
         wait_for(f"{node.name} says that it was removed", knows, 30, PASSING)
         node.muster("cluster", "reset", "--yes")
-        wait_for(f"{node.name} is standalone", lambda: node.status(stale=False)["standing"] == "standalone", 30, PASSING)
+        wait_for(f"{node.name} is standalone",
+                 lambda: node.status(stale=False)["standing"] == "standalone", 30, PASSING)
 
     def dead_node(self):
         victim = [node for node in self.cluster.followers() if node is not self.machine][0]

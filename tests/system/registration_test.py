@@ -81,9 +81,11 @@ class Registration:
         node = self.cluster.followers()[0]
         node.muster("registration", "enable", "AMERICAS", "--comment", "change 4711")
         lines = self.audit("registration_enable")
-        check_equal("comments of the audit", [line["comment"] for line in lines if line["outcome"] == "done"], ["change 4711"])
+        check_equal("comments of the audit",
+                    [line["comment"] for line in lines if line["outcome"] == "done"], ["change 4711"])
         self.cloud.post("/tenants/closed", {"disabled": True})
-        rows = (({"kind": "unknown"}, "token_invalid"), ({"kind": "expired"}, "token_expired"), ({"kind": "used"}, "token_used"),
+        rows = (({"kind": "unknown"}, "token_invalid"), ({"kind": "expired"}, "token_expired"),
+                ({"kind": "used"}, "token_used"),
                 ({"region": "eu"}, "wrong_region"), ({"org": "closed"}, "tenant_disabled"))
         sentences = set()
         for fields, code in rows:
@@ -125,7 +127,8 @@ class Registration:
         status = self.cluster.leader().status(stale=False)
         check(any("does not accept the registered device" in problem["what"] for problem in status["problems"]),
               f"problems: {status['problems']}")
-        check_equal("the watch of a device that is not taken", Watch(self.machine).end(EXIT_REFUSED)[-1]["error_code"], code)
+        check_equal("the watch of a device that is not taken",
+                    Watch(self.machine).end(EXIT_REFUSED)[-1]["error_code"], code)
 
     def suspended(self):
         self.feed()
@@ -143,7 +146,8 @@ class Registration:
         check("--yes" in text, f"forgetting without a yes: {text}")
         check_equal("the state", self.cluster.registration()["state"], "registered")
         self.machine.muster(*forget, "--yes")
-        check_equal("comments", [line["comment"] for line in self.audit("registration_forget")], ["gone from the portal"])
+        check_equal("comments", [line["comment"] for line in self.audit("registration_forget")],
+                    ["gone from the portal"])
         self.cloud.post("/registration", {"certificate_s": 9})
         self.machine.muster(*REGISTER, secret=self.cloud.registration_token())
         self.cloud.post("/registration", {"certificate_s": 0})  # The next one is long.
@@ -153,9 +157,11 @@ class Registration:
     def renewed(self):
         """Six of nine seconds are over."""
         before = self.cluster.registration()
-        wait_for("the certificate is renewed", lambda: self.cluster.registration()["not_after_ms"] > before["not_after_ms"], 30)
+        wait_for("the certificate is renewed",
+                 lambda: self.cluster.registration()["not_after_ms"] > before["not_after_ms"], 30)
         after = self.cluster.registration()
-        check_equal("the device", (after["state"], after["device_id"], after["error"]), ("registered", before["device_id"], ""))
+        check_equal("the device", (after["state"], after["device_id"], after["error"]),
+                    ("registered", before["device_id"], ""))
         check_equal("renewals that the cloud made", self.live()[0]["renewals"], 1)
 
     # ---- The end of it ----
@@ -167,7 +173,8 @@ class Registration:
         heir = [node for node in self.cluster.nodes if node is not self.machine][0]
         text = self.machine.muster("cluster", "leave", "--yes", expect=EXIT_REFUSED)
         check("hand-over" in text, text)
-        text = self.machine.muster("cluster", "join", "--token-file", "-", "--yes", secret=self.join_token, expect=EXIT_REFUSED)
+        text = self.machine.muster("cluster", "join", "--token-file", "-", "--yes",
+                                   secret=self.join_token, expect=EXIT_REFUSED)
         check("in a cluster already" in text and "deregister" not in text, f"a member that joins, registered: {text}")
         self.machine.muster("cluster", "leave", "--hand-over", heir.name, "--yes")
         self.cluster.nodes.remove(self.machine)
@@ -182,7 +189,8 @@ class Registration:
         self.cloud.fault(family="sse", method="DELETE", count=1000, action="reset")
         leader = self.cluster.leader()
         leader.muster("registration", "deregister", "--no-wait", "--yes")
-        wait_for("the deregistration is pending", lambda: "deregistration pending" in self.cluster.registration()["error"], 30)
+        wait_for("the deregistration is pending",
+                 lambda: "deregistration pending" in self.cluster.registration()["error"], 30)
         leader.kill()
         self.cloud.clear_faults()
         self.cluster.restart_dead()

@@ -21,8 +21,8 @@ MESSAGES = 20
 
 def write_log(path, seed, serial):
     maker = os.path.join(os.path.dirname(os.path.abspath(__file__)), "make_mail_log.py")
-    lines = subprocess.run([sys.executable, maker, "--messages", str(MESSAGES), "--seed", str(seed), "--serial", serial],
-                           stdout=subprocess.PIPE, check=True).stdout
+    command = [sys.executable, maker, "--messages", str(MESSAGES), "--seed", str(seed), "--serial", serial]
+    lines = subprocess.run(command, stdout=subprocess.PIPE, check=True).stdout
     with open(path, "ab") as log:
         log.write(lines)
 

@@ -65,7 +65,8 @@ class LoopDisk:
             os.rmdir(node.data)
             os.rename(aside, node.data)
             raise
-        world.cleanups.append(lambda: subprocess.run(["umount", "--lazy", self.folder], capture_output=True, check=False))
+        world.cleanups.append(
+            lambda: subprocess.run(["umount", "--lazy", self.folder], capture_output=True, check=False))
 
     def mount(self):
         try_run("mount", "-o", "loop,errors=remount-ro", self.image, self.folder)
@@ -132,8 +133,9 @@ class Storage:
     # ---- Scenarios ----
 
     def cut_short(self):
-        """The state's file is truncated under the map of a running node, which ends by the signal that a look behind its
-        end brings; or finds the damage, where a write of its own has given the file its size back, with holes in it."""
+        """The state's file is truncated under the map of a running node, which ends by the signal that a look
+        behind its end brings; or finds the damage, where a write of its own has given the file its size back, with
+        holes in it."""
         node = self.cluster.followers()[0]
         path = os.path.join(lineage(node), "store", "data.mdb")
         node.must_live = False
@@ -148,7 +150,8 @@ class Storage:
             node.start()
         node.must_live = True
         wait_for(f"{node.name} says that it is damaged", lambda: is_damaged(node), 60, PASSING)
-        wait_for("it can be rebuilt", lambda: node.muster("cluster", "rebuild", "--yes", expect=0) is not None, 60, (Exception,))
+        wait_for("it can be rebuilt",
+                 lambda: node.muster("cluster", "rebuild", "--yes", expect=0) is not None, 60, (Exception,))
         self.wait_well(node)
         return self.settle(self.feed())
 

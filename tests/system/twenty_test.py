@@ -5,9 +5,9 @@
 
 A cluster of three grows to twenty: one after the other, five at once, and while a voter is dead. The
 number of voters is raised and lowered. Voters and leaders die and come back, leaders and others leave,
-the dead are removed. Two swap their addresses, most move at once, all move at once. In between there is always a time at which all must be right again: so many
-voters, all of them up, everybody else standing by. At the end each record that was acknowledged is in
-the cloud exactly once, and twenty replicas agree.
+the dead are removed. Two swap their addresses, most move at once, all move at once. In between there is always a
+time at which all must be right again: so many voters, all of them up, everybody else standing by. At the end each
+record that was acknowledged is in the cloud exactly once, and twenty replicas agree.
 
 A round is the part after the growing; --rounds 10 is the longer form, with another order and choice of
 nodes in each.
@@ -29,8 +29,8 @@ NODES = 20
 VOTERS = 3
 BATCH = 10
 PAUSE_S = 0.25  # Between two batches of one feeder: they are to be there all the time, not to load.
-SETTINGS = {"election_timeout_ms": 600, "heartbeat_ms": 100, "join_timeout_s": 60, "voters": VOTERS, "log_level": "info",
-            "snapshot_after_mib": 1}
+SETTINGS = {"election_timeout_ms": 600, "heartbeat_ms": 100, "join_timeout_s": 60, "voters": VOTERS,
+            "log_level": "info", "snapshot_after_mib": 1}
 REFUSED = 3
 
 
@@ -252,7 +252,8 @@ class Twenty:
 
     def leave(self, node):
         node.muster("cluster", "leave", "--yes", timeout_s=200)
-        wait_for(f"{node.name} is standalone", lambda: node.status(stale=False)["standing"] == "standalone", 60, PASSING)
+        wait_for(f"{node.name} is standalone",
+                 lambda: node.status(stale=False)["standing"] == "standalone", 60, PASSING)
 
     def leaving(self):
         """The leader and two standbys leave at once, and come back at once."""

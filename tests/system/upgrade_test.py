@@ -135,7 +135,8 @@ def main():
         cluster.join(joiner, through=order[1])
         upgrade(order[2], new)
         upgrade(joiner, new)
-        wait_for("the level is raised when the last one is upgraded", lambda: level_of(cluster) == LEVEL + 1, 60, PASSING)
+        wait_for("the level is raised when the last one is upgraded",
+                 lambda: level_of(cluster) == LEVEL + 1, 60, PASSING)
 
         def probed():
             problem = probe(cluster.leader(), "now")
