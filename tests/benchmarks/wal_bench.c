@@ -120,6 +120,13 @@ static void run_row(struct bench *bench, unsigned concurrent, uint64_t seconds)
                  (double)bench->latency_max_ns / 1e6);
 }
 
+static void write_synced(int file, const char *path, off_t at)
+{
+    if (pwrite(file, payload, ENTRY_SIZE, at) != ENTRY_SIZE || fdatasync(file) != 0) {
+        must(fail(STATUS_IO, "write %s", path));
+    }
+}
+
 /* One pwrite and one fdatasync at a time, into an allocated file; a second pass overwrites. */
 static void run_bare(const char *directory, uint64_t seconds)
 {
@@ -135,9 +142,7 @@ static void run_bare(const char *directory, uint64_t seconds)
         uint64_t count = 0;
         off_t at = 0;
         while (uv_hrtime() < begin_ns + seconds * UINT64_C(1000000000) && at < size) {
-            if (pwrite(file, payload, ENTRY_SIZE, at) != ENTRY_SIZE || fdatasync(file) != 0) {
-                must(fail(STATUS_IO, "write %s", path));
-            }
+            write_synced(file, path, at);
             at += ENTRY_SIZE;
             count++;
         }

@@ -16,7 +16,7 @@
 #define SIM_CASEBOOKS_MAX 4096
 
 struct sim_casebook {
-    char place[192];  /* "org|region": nobody else sees it. */
+    char place[192]; /* "org|region": nobody else sees it. */
     json_t *content; /* As written last. */
     json_t *indexed; /* As it was before, and is found until `found_ms`; NULL: not at all. */
     uint64_t found_ms;

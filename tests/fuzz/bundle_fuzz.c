@@ -106,6 +106,20 @@ static json_t *read_request(const struct buffer *request)
     return sightings;
 }
 
+static char *answer_all_created(const json_t *sightings)
+{
+    json_t *all = json_array();
+    for (size_t i = 0; i < json_array_size(sightings); i++) {
+        json_t *ids = json_object_get(json_array_get(sightings, i), "external_ids");
+        (void)json_array_append_new(
+            all, json_pack("{s:s, s:O}", "result", "created", "external_ids", ids));
+    }
+    json_t *object = json_pack("{s:o}", "results", all);
+    char *answer = fuzz_json_text(object);
+    json_decref(object);
+    return answer;
+}
+
 static void go_on(struct fuzz_input *input, struct bundle *bundle)
 {
     struct buffer request = {0};
@@ -121,15 +135,7 @@ static void go_on(struct fuzz_input *input, struct bundle *bundle)
         char *answer = some_answer(input, sightings);
         if (over) {
             free(answer);
-            json_t *all = json_array();
-            for (size_t i = 0; i < json_array_size(sightings); i++) {
-                json_t *ids = json_object_get(json_array_get(sightings, i), "external_ids");
-                (void)json_array_append_new(
-                    all, json_pack("{s:s, s:O}", "result", "created", "external_ids", ids));
-            }
-            json_t *object = json_pack("{s:o}", "results", all);
-            answer = fuzz_json_text(object);
-            json_decref(object);
+            answer = answer_all_created(sightings);
         }
         (void)bundle_on_taken(bundle, slice_of(answer));
         free(answer);

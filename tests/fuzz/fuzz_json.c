@@ -51,8 +51,9 @@ static json_t *some_text(struct fuzz_input *input, const struct fuzz_texts *text
     if (choice >= 224) { /* Long ones. */
         char repeated[6000];
         size_t size = (size_t)fuzz_u16(input) % sizeof repeated;
+        struct slice unit = text.size == 0 ? slice_of("x") : text;
         for (size_t i = 0; i < size; i++) {
-            repeated[i] = text.size == 0 ? 'x' : ((const char *)text.data)[i % text.size];
+            repeated[i] = ((const char *)unit.data)[i % unit.size];
         }
         value = json_stringn(repeated, size);
     } else {

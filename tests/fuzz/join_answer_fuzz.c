@@ -69,7 +69,7 @@ static void check(const struct daemon *daemon, const struct identity *staged)
                       strnlen(staged->contacts.texts[i], ASK_ADDRESS_SIZE) < ASK_ADDRESS_SIZE,
                   "an address is text");
     }
-    fuzz_must(strlen(staged->cluster_id) == 2 * RPC_CLUSTER_ID_SIZE, "a cluster has an id");
+    fuzz_must(strlen(staged->cluster_id) == (size_t)2 * RPC_CLUSTER_ID_SIZE, "a cluster has an id");
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

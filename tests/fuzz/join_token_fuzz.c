@@ -20,6 +20,7 @@ static void try_text(struct slice text)
     struct join_token token;
     struct buffer again = {0};
     if (failed(join_token_parse(text, &token))) {
+        /* NOLINTNEXTLINE(bugprone-suspicious-memory-comparison): the padding is wiped too. */
         fuzz_must(memcmp(&token, &zero, sizeof token) == 0, "what is refused leaves nothing");
         return;
     }

@@ -134,27 +134,35 @@ static void try_frame(const struct frame *frame)
     }
 }
 
+/* Add the frames that `part` completes to the checksum; false if the reader refuses it. */
+static bool read_part(struct frame_reader *reader, struct slice part, uint32_t *sum)
+{
+    unsigned allowed = (1U << FRAME_KIND_COUNT) - 1;
+    bool sound = true;
+    while (sound && part.size > 0) {
+        struct frame frame;
+        sound = !failed(frame_read(reader, allowed, &part, &frame));
+        if (sound && frame.kind != FRAME_NONE) {
+            uint8_t kind = (uint8_t)frame.kind;
+            *sum = crc32c(*sum, (struct slice){.data = &kind, .size = 1});
+            *sum = crc32c(*sum, (struct slice){.data = frame.bytes, .size = frame.size});
+            try_frame(&frame);
+        }
+        frame_release(&frame);
+    }
+    return sound;
+}
+
 /* Read all frames, `step` bytes at a time; a checksum over what they were. */
 static uint32_t read_frames(struct slice all, size_t step)
 {
     struct frame_reader reader = {0};
-    unsigned allowed = (1U << FRAME_KIND_COUNT) - 1;
     uint32_t sum = 0;
     bool sound = true;
     for (size_t at = 0; sound && at < all.size; at += step) {
         size_t size = all.size - at < step ? all.size - at : step;
         struct slice part = {.data = (const char *)all.data + at, .size = size};
-        while (sound && part.size > 0) {
-            struct frame frame;
-            sound = !failed(frame_read(&reader, allowed, &part, &frame));
-            if (sound && frame.kind != FRAME_NONE) {
-                uint8_t kind = (uint8_t)frame.kind;
-                sum = crc32c(sum, (struct slice){.data = &kind, .size = 1});
-                sum = crc32c(sum, (struct slice){.data = frame.bytes, .size = frame.size});
-                try_frame(&frame);
-            }
-            frame_release(&frame);
-        }
+        sound = read_part(&reader, part, &sum);
     }
     frame_reader_release(&reader);
     return sum;

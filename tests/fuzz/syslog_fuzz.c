@@ -10,10 +10,9 @@
 #include <string.h>
 
 #include "base/crc32c.h"
+#include "fuzz_input.h"
 #include "line_reader.h"
 #include "syslog.h"
-
-int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static bool on_message(void *context, struct slice message)
 {

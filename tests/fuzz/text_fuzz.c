@@ -4,7 +4,6 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -59,6 +58,11 @@ static void try_address(struct slice text)
     try_numeric(&name);
 }
 
+static int lower_case(char letter)
+{
+    return letter >= 'A' && letter <= 'Z' ? letter - 'A' + 'a' : letter;
+}
+
 static void try_hex(struct slice text)
 {
     uint8_t bytes[TEXT_SIZE_MAX / 2];
@@ -71,8 +75,7 @@ static void try_hex(struct slice text)
     fuzz_must(text.size % 2 == 0, "two digits are a byte");
     hex_encode((struct slice){.data = bytes, .size = size}, written);
     for (size_t i = 0; i < text.size; i++) {
-        fuzz_must(tolower((unsigned char)digits[i]) == written[i],
-                  "what is read of digits is written as them");
+        fuzz_must(lower_case(digits[i]) == written[i], "what is read of digits is written as them");
     }
 }
 

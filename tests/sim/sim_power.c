@@ -143,35 +143,35 @@ static void note_synced(int fd, int result)
     errno = code;
 }
 
-/* ---- In place of libc's ---- */
+/* ---- In place of libc's, with its names for the parameters ---- */
 
-ssize_t pwrite(int fd, const void *bytes, size_t size, off_t offset)
+ssize_t pwrite(int fd, const void *buf, size_t n, off_t offset)
 {
-    ssize_t written = syscall(SYS_pwrite64, fd, bytes, size, offset);
+    ssize_t written = syscall(SYS_pwrite64, fd, buf, n, offset);
     note_written(fd, offset, written);
     return written;
 }
 
-ssize_t write(int fd, const void *bytes, size_t size)
+ssize_t write(int fd, const void *buf, size_t n)
 {
     off_t offset = lseek(fd, 0, SEEK_CUR);
-    ssize_t written = syscall(SYS_write, fd, bytes, size);
+    ssize_t written = syscall(SYS_write, fd, buf, n);
     note_written(fd, offset, written);
     return written;
 }
 
-ssize_t writev(int fd, const struct iovec *parts, int count)
+ssize_t writev(int fd, const struct iovec *iovec, int count)
 {
     off_t offset = lseek(fd, 0, SEEK_CUR);
-    ssize_t written = syscall(SYS_writev, fd, parts, count);
+    ssize_t written = syscall(SYS_writev, fd, iovec, count);
     note_written(fd, offset, written);
     return written;
 }
 
-int fdatasync(int fd)
+int fdatasync(int fildes)
 {
-    int result = (int)syscall(SYS_fdatasync, fd);
-    note_synced(fd, result);
+    int result = (int)syscall(SYS_fdatasync, fildes);
+    note_synced(fildes, result);
     return result;
 }
 

@@ -20,7 +20,7 @@
 #include "raft_view.h"
 
 #define EPISODES 6U
-#define EPISODES_WHOLE 2U /* Whole nodes take their time. */
+#define EPISODES_WHOLE 2U         /* Whole nodes take their time. */
 #define WRITES_AFTER_TIMEOUTS 30U /* Election time-outs until a write must be accepted. */
 #define DRAIN_MS 2000U            /* A node that stops has so long to put its house in order. */
 
@@ -117,6 +117,16 @@ static unsigned count_running(const struct world *world)
     return count;
 }
 
+/* Any running node, but seldom the leader. */
+static struct sim_node *pick_hung(struct world *world, const struct sim_node *leader)
+{
+    struct sim_node *hung;
+    do {
+        hung = any_running(world);
+    } while (hung == leader && world_chance(world, 80));
+    return hung;
+}
+
 static void episode(struct world *world)
 {
     const struct sim_node *leader = leader_of(world);
@@ -124,10 +134,7 @@ static void episode(struct world *world)
     if (voters < 3 || world->roles.voters < 3) {
         return;
     }
-    struct sim_node *hung;
-    do {
-        hung = any_running(world);
-    } while (hung == leader && world_chance(world, 80));
+    struct sim_node *hung = pick_hung(world, leader);
     bool is_long = world_chance(world, 30);
     uint64_t hangs_ms =
         timeouts(world, is_long ? world_between(world, 80, 130) : world_between(world, 1, 25));

@@ -270,7 +270,7 @@ void lone_join(struct lone *lone)
     uint8_t hash[STORE_HASH_SIZE];
     (void)SHA256((const unsigned char *)secret, sizeof secret - 1, hash);
     (void)snprintf(lone->token, sizeof lone->token, "%016llx",
-                   (unsigned long long)(0x10000U + world->whole->join_token_count++));
+                   0x10000ULL + world->whole->join_token_count++);
     const struct command command = {
         .type = COMMAND_JOIN_TOKEN_CREATE,
         .body.join_token_create = {.token_id = slice_of(lone->token),

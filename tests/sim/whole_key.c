@@ -207,6 +207,15 @@ static void post(struct site *from, struct site *to, const struct key_hold *hold
     whole_later(world, NULL, whole_draw(world, 1, is_late ? LATE_MS_MAX : 200), on_news, news, 0);
 }
 
+static void post_once_or_twice(struct site *site, struct site *leader, const struct key_hold *hold)
+{
+    struct world *world = site->node->world;
+    post(site, leader, hold);
+    if (!world->whole->healed && whole_chance(world, 10)) {
+        post(site, leader, hold);
+    }
+}
+
 static void tell(struct site *site)
 {
     struct world *world = site->node->world;
@@ -217,10 +226,7 @@ static void tell(struct site *site)
         if (leader == site) {
             propose_hold(site, &hold);
         } else if (reaches(site, leader)) {
-            post(site, leader, &hold);
-            if (!world->whole->healed && whole_chance(world, 10)) {
-                post(site, leader, &hold);
-            }
+            post_once_or_twice(site, leader, &hold);
         }
     }
     arena_release(&arena);

@@ -147,6 +147,20 @@ bool key_is_settled(struct world *world, struct store *store)
     return settled;
 }
 
+static void check_opens_nothing(struct world *world, const struct lone *lone,
+                                const struct codec_list *sealed)
+{
+    const struct sealed_view *views = sealed->items;
+    const struct keyring *ring = &lone->site.kept;
+    for (size_t k = 0; k < sealed->count; k++) {
+        if ((ring->key.size > 0 && opens(secret_slice(&ring->key), &views[k])) ||
+            (ring->next.size > 0 && opens(secret_slice(&ring->next), &views[k]))) {
+            break_rule(world, "who was removed can open what is sealed", lone->node.id,
+                       ring->epoch);
+        }
+    }
+}
+
 /* Who is no member any more knows nothing that opens anything. */
 static void check_thieves(struct world *world, struct store *store)
 {
@@ -156,19 +170,13 @@ static void check_thieves(struct world *world, struct store *store)
     if (failed(store_sealed(store, &arena, &sealed, hash))) {
         abort();
     }
-    const struct sealed_view *views = sealed.items;
     for (unsigned i = 0; i < WHOLE_LONES; i++) {
         struct lone *lone = &world->whole->lones[i];
         struct member member;
         bool is_member = !failed(store_member(store, &arena, lone->node.id, &member)) &&
                          member.standing != STANDING_REMOVED;
-        const struct keyring *ring = &lone->site.kept;
-        for (size_t k = 0; k < sealed.count && !is_member; k++) {
-            if ((ring->key.size > 0 && opens(secret_slice(&ring->key), &views[k])) ||
-                (ring->next.size > 0 && opens(secret_slice(&ring->next), &views[k]))) {
-                break_rule(world, "who was removed can open what is sealed", lone->node.id,
-                           ring->epoch);
-            }
+        if (!is_member) {
+            check_opens_nothing(world, lone, &sealed);
         }
     }
     arena_release(&arena);

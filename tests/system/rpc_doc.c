@@ -153,6 +153,19 @@ static bool is_of_group(const struct rpc_method_row *row, const struct rpc_metho
     return size == group_size(other) && strncmp(row->name, other->name, (size_t)size) == 0;
 }
 
+static void print_group(size_t first)
+{
+    (void)printf("\n**%.*s**\n\n"
+                 "| method | role | routing | params | result | secret | what |\n"
+                 "| --- | --- | --- | --- | --- | --- | --- |\n",
+                 group_size(&rpc_methods[first]), rpc_methods[first].name);
+    for (size_t i = first; i < RPC_METHOD_COUNT; i++) {
+        if (is_of_group(&rpc_methods[i], &rpc_methods[first])) {
+            print_method(&rpc_methods[i]);
+        }
+    }
+}
+
 /* A table for each group, in the order in which its first method stands. */
 static void print_methods(void)
 {
@@ -161,17 +174,8 @@ static void print_methods(void)
         while (!is_of_group(&rpc_methods[first], &rpc_methods[i])) {
             first++;
         }
-        if (first < i) {
-            continue;
-        }
-        (void)printf("\n**%.*s**\n\n"
-                     "| method | role | routing | params | result | secret | what |\n"
-                     "| --- | --- | --- | --- | --- | --- | --- |\n",
-                     group_size(&rpc_methods[i]), rpc_methods[i].name);
-        for (size_t k = i; k < RPC_METHOD_COUNT; k++) {
-            if (is_of_group(&rpc_methods[k], &rpc_methods[i])) {
-                print_method(&rpc_methods[k]);
-            }
+        if (first == i) {
+            print_group(first);
         }
     }
 }

@@ -64,7 +64,7 @@ static void test_pieces(void **state)
 {
     enum { VALUES = 5000 };
     static const struct skim_limits wide = {
-        .size_max = 65536, .depth_max = 3, .values_max = 2 * VALUES};
+        .size_max = 65536, .depth_max = 3, .values_max = (size_t)2 * VALUES};
     static char bytes[3 + VALUES + 1] = "\xDC\x13\x88"; /* An array of 5,000, and another value. */
     (void)state;
     for (size_t piece = 1; piece < 200; piece += 66) {
@@ -79,7 +79,7 @@ static void test_pieces(void **state)
         }
         CHECK_U64(result, SKIM_COMPLETE);
         CHECK_U64(size, sizeof bytes - 1);
-        CHECK(skim.steps <= 2 * (VALUES + 1));
+        CHECK(skim.steps <= (size_t)2 * (VALUES + 1));
         struct slice next = {.data = bytes + size, .size = 1};
         CHECK_U64(skim_continue(&skim, next, &wide, &size), SKIM_COMPLETE);
         CHECK_U64(size, 1);

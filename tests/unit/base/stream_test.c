@@ -258,68 +258,68 @@ static struct tls_context *context_of_row(enum identity kind, enum tls_verify ve
     return context;
 }
 
+enum { TIMELESS = 4 }; /* The first rows: both sides ignore times. */
+static const struct certificate_row {
+    const char *name;
+    enum identity server;
+    enum identity client;
+    enum tls_verify verify; /* The server's. */
+    const char *server_name;
+    enum status_code server_code;
+    enum status_code client_code;
+} certificate_rows[] = {
+    {"expired, times ignored", EXPIRED, EXPIRED, TLS_VERIFY_REQUIRED, NULL, STATUS_OK, STATUS_OK},
+    {"not yet valid, times ignored", EARLY, EARLY, TLS_VERIFY_REQUIRED, NULL, STATUS_OK, STATUS_OK},
+    {"times ignored, but nothing else", GOOD, STRANGER, TLS_VERIFY_REQUIRED, NULL,
+     STATUS_UNAUTHORIZED, STATUS_UNAUTHORIZED},
+    {"a poser, times ignored", OPERATOR, GOOD, TLS_VERIFY_REQUIRED, NULL, STATUS_UNAUTHORIZED,
+     STATUS_UNAUTHORIZED},
+    {"both good", GOOD, GOOD, TLS_VERIFY_REQUIRED, NULL, STATUS_OK, STATUS_OK},
+    {"none, requested", GOOD, NONE, TLS_VERIFY_REQUESTED, NULL, STATUS_OK, STATUS_OK},
+    {"client shows none", GOOD, NONE, TLS_VERIFY_REQUIRED, NULL, STATUS_UNAUTHORIZED,
+     STATUS_UNAUTHORIZED},
+    {"client of another CA", GOOD, STRANGER, TLS_VERIFY_REQUIRED, NULL, STATUS_UNAUTHORIZED,
+     STATUS_UNAUTHORIZED},
+    {"the same, requested", GOOD, STRANGER, TLS_VERIFY_REQUESTED, NULL, STATUS_UNAUTHORIZED,
+     STATUS_UNAUTHORIZED},
+    {"client expired", GOOD, EXPIRED, TLS_VERIFY_REQUIRED, NULL, STATUS_UNAUTHORIZED,
+     STATUS_UNAUTHORIZED},
+    {"client not yet valid", GOOD, EARLY, TLS_VERIFY_REQUIRED, NULL, STATUS_UNAUTHORIZED,
+     STATUS_UNAUTHORIZED},
+    {"server of another CA", STRANGER, GOOD, TLS_VERIFY_REQUIRED, NULL, STATUS_UNAUTHORIZED,
+     STATUS_UNAUTHORIZED},
+    {"server expired", EXPIRED, GOOD, TLS_VERIFY_REQUIRED, NULL, STATUS_UNAUTHORIZED,
+     STATUS_UNAUTHORIZED},
+    {"client for the connecting side only", GOOD, OPERATOR, TLS_VERIFY_REQUIRED, NULL, STATUS_OK,
+     STATUS_OK},
+    {"it poses as a server", OPERATOR, GOOD, TLS_VERIFY_REQUIRED, NULL, STATUS_UNAUTHORIZED,
+     STATUS_UNAUTHORIZED},
+    {"server of another name", GOOD, GOOD, TLS_VERIFY_REQUIRED, "elsewhere.example",
+     STATUS_UNAUTHORIZED, STATUS_UNAUTHORIZED},
+    {"server of this name", GOOD, GOOD, TLS_VERIFY_REQUIRED, "localhost", STATUS_OK, STATUS_OK},
+};
+
 static void test_certificates(void **state)
 {
-    enum { TIMELESS = 4 }; /* The first rows: both sides ignore times. */
-    static const struct {
-        const char *name;
-        enum identity server;
-        enum identity client;
-        enum tls_verify verify; /* The server's. */
-        const char *server_name;
-        enum status_code server_code;
-        enum status_code client_code;
-    } rows[] = {
-        {"expired, times ignored", EXPIRED, EXPIRED, TLS_VERIFY_REQUIRED, NULL, STATUS_OK,
-         STATUS_OK},
-        {"not yet valid, times ignored", EARLY, EARLY, TLS_VERIFY_REQUIRED, NULL, STATUS_OK,
-         STATUS_OK},
-        {"times ignored, but nothing else", GOOD, STRANGER, TLS_VERIFY_REQUIRED, NULL,
-         STATUS_UNAUTHORIZED, STATUS_UNAUTHORIZED},
-        {"a poser, times ignored", OPERATOR, GOOD, TLS_VERIFY_REQUIRED, NULL, STATUS_UNAUTHORIZED,
-         STATUS_UNAUTHORIZED},
-        {"both good", GOOD, GOOD, TLS_VERIFY_REQUIRED, NULL, STATUS_OK, STATUS_OK},
-        {"none, requested", GOOD, NONE, TLS_VERIFY_REQUESTED, NULL, STATUS_OK, STATUS_OK},
-        {"client shows none", GOOD, NONE, TLS_VERIFY_REQUIRED, NULL, STATUS_UNAUTHORIZED,
-         STATUS_UNAUTHORIZED},
-        {"client of another CA", GOOD, STRANGER, TLS_VERIFY_REQUIRED, NULL, STATUS_UNAUTHORIZED,
-         STATUS_UNAUTHORIZED},
-        {"the same, requested", GOOD, STRANGER, TLS_VERIFY_REQUESTED, NULL, STATUS_UNAUTHORIZED,
-         STATUS_UNAUTHORIZED},
-        {"client expired", GOOD, EXPIRED, TLS_VERIFY_REQUIRED, NULL, STATUS_UNAUTHORIZED,
-         STATUS_UNAUTHORIZED},
-        {"client not yet valid", GOOD, EARLY, TLS_VERIFY_REQUIRED, NULL, STATUS_UNAUTHORIZED,
-         STATUS_UNAUTHORIZED},
-        {"server of another CA", STRANGER, GOOD, TLS_VERIFY_REQUIRED, NULL, STATUS_UNAUTHORIZED,
-         STATUS_UNAUTHORIZED},
-        {"server expired", EXPIRED, GOOD, TLS_VERIFY_REQUIRED, NULL, STATUS_UNAUTHORIZED,
-         STATUS_UNAUTHORIZED},
-        {"client for the connecting side only", GOOD, OPERATOR, TLS_VERIFY_REQUIRED, NULL,
-         STATUS_OK, STATUS_OK},
-        {"it poses as a server", OPERATOR, GOOD, TLS_VERIFY_REQUIRED, NULL, STATUS_UNAUTHORIZED,
-         STATUS_UNAUTHORIZED},
-        {"server of another name", GOOD, GOOD, TLS_VERIFY_REQUIRED, "elsewhere.example",
-         STATUS_UNAUTHORIZED, STATUS_UNAUTHORIZED},
-        {"server of this name", GOOD, GOOD, TLS_VERIFY_REQUIRED, "localhost", STATUS_OK, STATUS_OK},
-    };
     (void)state;
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        check_row(rows[i].name);
+    for (size_t i = 0; i < sizeof certificate_rows / sizeof certificate_rows[0]; i++) {
+        const struct certificate_row *row = &certificate_rows[i];
+        check_row(row->name);
         struct world world;
         times_ignored = i < TIMELESS;
-        world_open(&world, context_of_row(rows[i].server, rows[i].verify));
-        struct tls_context *tls = context_of_row(rows[i].client, TLS_VERIFY_REQUIRED);
-        connect_client(&world, tls, rows[i].server_name);
+        world_open(&world, context_of_row(row->server, row->verify));
+        struct tls_context *tls = context_of_row(row->client, TLS_VERIFY_REQUIRED);
+        connect_client(&world, tls, row->server_name);
         tls_context_destroy(tls);
         struct slice hello = slice_of("hello");
         CHECK_OK(stream_write(world.client.stream, &hello, 1));
         world.server.echoes = true;
-        bool good = rows[i].client_code == STATUS_OK;
+        bool good = row->client_code == STATUS_OK;
         RUN_UNTIL(&world, good ? world.client.received_size == hello.size
                                : world.client.closed == 1 && world.server.closed == 1);
         if (!good) {
-            CHECK_CODE(world.client.reason, rows[i].client_code);
-            CHECK_CODE(world.server.reason, rows[i].server_code);
+            CHECK_CODE(world.client.reason, row->client_code);
+            CHECK_CODE(world.server.reason, row->server_code);
             CHECK_U64(world.server.received_size, 0);
         }
         world_close(&world);

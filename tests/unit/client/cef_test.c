@@ -159,22 +159,27 @@ static void test_with_mail_logs(void **state)
     harness_destroy(harness);
 }
 
+static size_t count_attachments(struct slice text)
+{
+    static struct cef_line line;
+    struct cef_entry entry;
+    size_t files = 0;
+    if (cef_line_parse(text, &line)) {
+        struct slice rest = cef_value(&line, "ESAAttachmentDetails", NULL);
+        while (cef_entry_next(&rest, &entry)) {
+            files++;
+        }
+    }
+    return files;
+}
+
 /* Every beginning of a line is read without harm, and none is more than the whole. */
 static void test_cut_lines(void **state)
 {
     (void)state;
-    static struct cef_line line;
     for (size_t size = 0; size < sizeof(whole_line) - 1; size++) {
         struct slice text = {.data = whole_line, .size = size};
-        struct cef_entry entry;
-        size_t files = 0;
-        if (cef_line_parse(text, &line)) {
-            struct slice rest = cef_value(&line, "ESAAttachmentDetails", NULL);
-            while (cef_entry_next(&rest, &entry)) {
-                files++;
-            }
-        }
-        CHECK(files <= 2);
+        CHECK(count_attachments(text) <= 2);
     }
 }
 

@@ -37,7 +37,7 @@ static void name_members(struct join_token *token)
 static void test_round_trip(void **state)
 {
     (void)state;
-    for (size_t i = 0; i < 2 * RPC_JOIN_TOKEN_ADDRESSES_MAX; i++) {
+    for (size_t i = 0; i < (size_t)2 * RPC_JOIN_TOKEN_ADDRESSES_MAX; i++) {
         struct join_token token = sample(1 + i / 2);
         if (i % 2 == 1) {
             name_members(&token);
@@ -47,7 +47,7 @@ static void test_round_trip(void **state)
         CHECK_OK(join_token_format(&token, &text));
         CHECK(text.size <= RPC_JOIN_TOKEN_SIZE_MAX);
         CHECK_OK(join_token_parse(buffer_slice(&text), &parsed));
-        CHECK(memcmp(&parsed, &token, sizeof(token)) == 0);
+        assert_memory_equal(&parsed, &token, sizeof(token));
         buffer_release(&text);
     }
 }
@@ -65,7 +65,7 @@ static void test_largest(void **state)
     CHECK_OK(join_token_format(&token, &text));
     CHECK(text.size <= RPC_JOIN_TOKEN_SIZE_MAX);
     CHECK_OK(join_token_parse(buffer_slice(&text), &parsed));
-    CHECK(memcmp(&parsed, &token, sizeof(token)) == 0);
+    assert_memory_equal(&parsed, &token, sizeof(token));
     buffer_clear(&text);
     name_members(&token);
     CHECK_CODE(join_token_format(&token, &text), STATUS_FULL);
@@ -127,11 +127,11 @@ static void test_damage(void **state)
     for (size_t i = 0; i < text.size; i++) {
         struct slice cut = {.data = text.data, .size = i};
         CHECK_CODE(join_token_parse(cut, &parsed), STATUS_INVALID);
-        CHECK(memcmp(&parsed, &zero, sizeof(zero)) == 0);
+        assert_memory_equal(&parsed, &zero, sizeof(zero));
         char kept = text.data[i];
         text.data[i] = kept == 'A' ? 'B' : 'A';
         CHECK_CODE(join_token_parse(buffer_slice(&text), &parsed), STATUS_INVALID);
-        CHECK(memcmp(&parsed, &zero, sizeof(zero)) == 0);
+        assert_memory_equal(&parsed, &zero, sizeof(zero));
         text.data[i] = kept;
     }
     buffer_release(&text);

@@ -28,14 +28,14 @@ struct place {
 static void place_make(struct place *place)
 {
     scratch_make(place->folder);
-    snprintf(place->checkpoint, sizeof(place->checkpoint), "%s/state", place->folder);
+    (void)snprintf(place->checkpoint, sizeof(place->checkpoint), "%s/state", place->folder);
 }
 
 /* Changed at `at_s`; 0: now. */
 static void write_file(const struct place *place, const char *name, struct slice text, time_t at_s)
 {
     char path[PATH_MAX];
-    snprintf(path, sizeof(path), "%s/%s", place->folder, name);
+    (void)snprintf(path, sizeof(path), "%s/%s", place->folder, name);
     int file = open(path, O_WRONLY | O_CREAT | O_APPEND, 0600);
     CHECK(file >= 0);
     CHECK(write(file, text.data, text.size) == (ssize_t)text.size);
@@ -47,14 +47,14 @@ static void write_file(const struct place *place, const char *name, struct slice
 static bool exists(const struct place *place, const char *name)
 {
     char path[PATH_MAX];
-    snprintf(path, sizeof(path), "%s/%s", place->folder, name);
+    (void)snprintf(path, sizeof(path), "%s/%s", place->folder, name);
     return access(path, F_OK) == 0;
 }
 
 static void write_packed(const struct place *place, const char *name, struct slice text)
 {
     char path[PATH_MAX];
-    snprintf(path, sizeof(path), "%s/%s", place->folder, name);
+    (void)snprintf(path, sizeof(path), "%s/%s", place->folder, name);
     gzFile file = gzopen(path, "wb");
     CHECK(file != NULL && gzwrite(file, text.data, (unsigned)text.size) == (int)text.size);
     CHECK(gzclose(file) == Z_OK);
@@ -171,7 +171,7 @@ static void test_compressed(void **state)
 
     /* Cut within its last bytes: what is there is read, and it is said. */
     write_packed(&place, THIRD ".gz", slice_of("four\n"));
-    snprintf(path, sizeof(path), "%s/" THIRD ".gz", place.folder);
+    (void)snprintf(path, sizeof(path), "%s/" THIRD ".gz", place.folder);
     struct stat info;
     CHECK(stat(path, &info) == 0 && truncate(path, info.st_size - 6) == 0);
     CHECK(utimensat(AT_FDCWD, path, (struct timespec[2]){{.tv_sec = 99}, {.tv_sec = 99}}, 0) == 0);

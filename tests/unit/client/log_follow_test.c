@@ -26,10 +26,11 @@ struct place {
 static void place_make(struct place *place)
 {
     scratch_make(place->folder);
-    snprintf(place->log, sizeof(place->log), "%s/mail.log", place->folder);
-    snprintf(place->old, sizeof(place->old), "%s/mail.log.1", place->folder);
-    snprintf(place->older, sizeof(place->older), "%s/mail.log.2", place->folder);
-    snprintf(place->checkpoint, sizeof(place->checkpoint), "%s/mail.log.0-state", place->folder);
+    (void)snprintf(place->log, sizeof(place->log), "%s/mail.log", place->folder);
+    (void)snprintf(place->old, sizeof(place->old), "%s/mail.log.1", place->folder);
+    (void)snprintf(place->older, sizeof(place->older), "%s/mail.log.2", place->folder);
+    (void)snprintf(place->checkpoint, sizeof(place->checkpoint), "%s/mail.log.0-state",
+                   place->folder);
 }
 
 /* Times are set, not taken: files made within one tick of the clock still have an order. */
@@ -101,8 +102,8 @@ static void test_pushed_files(void **state)
     struct place place;
     char next[PATH_MAX];
     place_make(&place);
-    snprintf(place.log, sizeof(place.log), "%.4000s/mail.@20200302T100000.s", place.folder);
-    snprintf(next, sizeof(next), "%.4000s/mail.@20200302T160000.s", place.folder);
+    (void)snprintf(place.log, sizeof(place.log), "%.4000s/mail.@20200302T100000.s", place.folder);
+    (void)snprintf(next, sizeof(next), "%.4000s/mail.@20200302T160000.s", place.folder);
     write_file(place.log, "one\n", 0, 100);
     struct log_follow *follow = open_follow(&place, NULL);
     check_reads(follow, "one\n");
@@ -115,7 +116,7 @@ static void test_pushed_files(void **state)
 
     /* The first one was removed, and there is a third. */
     CHECK(unlink(place.log) == 0);
-    snprintf(next, sizeof(next), "%.4000s/mail.@20200302T220000.s", place.folder);
+    (void)snprintf(next, sizeof(next), "%.4000s/mail.@20200302T220000.s", place.folder);
     write_file(next, "three\n", 0, 120);
     follow = open_follow(&place, "context");
     log_follow_series(follow);
@@ -162,7 +163,7 @@ static void test_restart(void **state)
 
     /* Rotated twice while we were away, and a compressed neighbour that is not read. */
     char compressed[PATH_MAX];
-    snprintf(compressed, sizeof(compressed), "%.4000s/mail.log.3.gz", place.folder);
+    (void)snprintf(compressed, sizeof(compressed), "%.4000s/mail.log.3.gz", place.folder);
     write_file(compressed, "\x1f\x8b", 0, 105);
     CHECK(rename(place.log, place.older) == 0);
     write_file(place.old, "three\n", 0, 110);

@@ -371,7 +371,7 @@ static void random_log(struct buffer *out, uint64_t seed)
         char line[256];
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wformat-nonliteral"
-        snprintf(line, sizeof(line), text, mid, mid);
+        (void)snprintf(line, sizeof(line), text, mid, mid);
 #pragma GCC diagnostic pop
         CHECK(buffer_print(out, "Mon Mar  2 %02u:%02u:%02u 2020 Info: %s\n", 10 + minute / 60,
                            minute % 60, second, line));
@@ -419,6 +419,22 @@ static void check_identities_differ(const struct harness *harness)
     }
 }
 
+/* Insert the record unless its revision is there already; returns the new count. */
+static size_t insert_revision(struct message_record sorted[], size_t count,
+                              const struct message_record *record)
+{
+    size_t at = count;
+    while (at > 0 && sorted[at - 1].revision > record->revision) {
+        at--;
+    }
+    if (at > 0 && sorted[at - 1].revision == record->revision) {
+        return count;
+    }
+    memmove(&sorted[at + 1], &sorted[at], (count - at) * sizeof(*sorted));
+    sorted[at] = *record;
+    return count + 1;
+}
+
 /* The records of one identity, the first that was stored only, by revision. */
 static size_t revisions_of(const struct harness *const harnesses[], const struct message_record *of,
                            struct message_record out[])
@@ -427,21 +443,8 @@ static size_t revisions_of(const struct harness *const harnesses[], const struct
     for (size_t h = 0; harnesses[h] != NULL; h++) {
         for (size_t i = 0; i < harnesses[h]->count; i++) {
             const struct message_record *record = &harnesses[h]->records[i].record;
-            size_t at = count;
-            if (record->mid != of->mid || record->icid != of->icid * (of->mid == 0)) {
-                if (record->mid != of->mid || of->mid == 0) {
-                    continue;
-                }
-            }
-            while (at > 0 && out[at - 1].revision > record->revision) {
-                at--;
-            }
-            if (at > 0 && out[at - 1].revision == record->revision) {
-                continue;
-            }
-            memmove(&out[at + 1], &out[at], (count - at) * sizeof(*out));
-            out[at] = *record;
-            count++;
+            bool is_same = record->mid == of->mid && (of->mid != 0 || record->icid == of->icid);
+            count = is_same ? insert_revision(out, count, record) : count;
         }
     }
     return count;

@@ -235,73 +235,22 @@ static void test_relay(void **state)
 static void test_refused_connections(void **state)
 {
     (void)state;
-    static const char text[] = HEADER DAY(
-        2) "New SMTP ICID 7 interface D (192.0.2.1) address 203.0.113.7 reverse dns host "
-           "unknown "
-           "verified no\n" DAY(
-               2) "ICID 7 REJECT SG BLACKLIST match sbrs[-10.0:-3.0] SBRS "
-                  "-9.5\n" DAY(
-                      2) "ICID 7 Delayed HAT REJECT Message from: "
-                         "ann@example.com (203.0.113.7)\n" DAY(
-                             2) "ICID 7 Delayed HAT REJECT Message recipient: <bob@corp.test> "
-                                "(203.0.113.7)\n" DAY(2) "ICID 7 close\n" DAY(
-                                    2) "New SMTP "
-                                       "ICID 8 "
-                                       "interface"
-                                       " D "
-                                       "(192.0.2."
-                                       "1) "
-                                       "address "
-                                       "203.0."
-                                       "113.8 "
-                                       "reverse "
-                                       "dns host "
-                                       "unknown "
-                                       "verified "
-                                       "no\n" DAY(2) "ICID 8 ACCEPT SG G match ALL SBRS None\n" DAY(
-                                           2) "IC"
-                                              "ID"
-                                              " 8"
-                                              " A"
-                                              "dd"
-                                              "re"
-                                              "ss"
-                                              ": "
-                                              "<x"
-                                              "@n"
-                                              "o."
-                                              "te"
-                                              "st"
-                                              "> "
-                                              "se"
-                                              "nd"
-                                              "er"
-                                              " r"
-                                              "ej"
-                                              "ec"
-                                              "te"
-                                              "d,"
-                                              " e"
-                                              "nv"
-                                              "el"
-                                              "op"
-                                              "e "
-                                              "se"
-                                              "nd"
-                                              "er"
-                                              " d"
-                                              "om"
-                                              "ai"
-                                              "n "
-                                              "do"
-                                              "es"
-                                              " n"
-                                              "ot"
-                                              " "
-                                              "ex"
-                                              "is"
-                                              "t"
-                                              "\n" DAY(2) "ICID 8 close\n";
+    /* One log line to a line: the formatter would cut them into syllables. */
+    /* clang-format off */
+    static const char text[] = HEADER
+        DAY(2) "New SMTP ICID 7 interface D (192.0.2.1) address 203.0.113.7 reverse dns host "
+               "unknown verified no\n"
+        DAY(2) "ICID 7 REJECT SG BLACKLIST match sbrs[-10.0:-3.0] SBRS -9.5\n"
+        DAY(2) "ICID 7 Delayed HAT REJECT Message from: ann@example.com (203.0.113.7)\n"
+        DAY(2) "ICID 7 Delayed HAT REJECT Message recipient: <bob@corp.test> (203.0.113.7)\n"
+        DAY(2) "ICID 7 close\n"
+        DAY(2) "New SMTP ICID 8 interface D (192.0.2.1) address 203.0.113.8 reverse dns host "
+               "unknown verified no\n"
+        DAY(2) "ICID 8 ACCEPT SG G match ALL SBRS None\n"
+        DAY(2) "ICID 8 Address: <x@no.test> sender rejected, envelope sender domain does not "
+               "exist\n"
+        DAY(2) "ICID 8 close\n";
+    /* clang-format on */
     struct harness *harness = read_log(&defaults, text);
     char id[RECORD_ID_SIZE];
     CHECK_U64(harness->count, 2);
@@ -479,7 +428,8 @@ struct zone_row {
     int64_t offset_s;
 };
 
-#define AT_2021(day_of_year, hour) ((UINT64_C(18628) + (day_of_year)) * 86400000 + (hour)*3600000)
+#define AT_2021(day_of_year, hour)                                                                 \
+    ((UINT64_C(18628) + (day_of_year)) * 86400000 + UINT64_C(3600000) * (hour))
 
 static const struct zone_row zone_rows[] = {
     {"no summer time", "Asia/Tokyo", AT_2021(200, 9), 0, 32400},

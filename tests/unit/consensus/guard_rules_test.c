@@ -476,50 +476,56 @@ static void test_refused_install(void **state)
 
 /* ---- Who is in no configuration ---- */
 
+static const struct intruder_row {
+    const char *name;
+    raft_id from;
+    int state;
+    raft_id leader;
+    unsigned election_timeout; /* 1 ms has passed since the leader was heard. */
+    bool taken;
+} intruder_rows[] = {
+    {"a member, to a follower", 2, RAFT_FOLLOWER, 3, 10, true},
+    {"a member, to a leader", 2, RAFT_LEADER, 1, 10, true},
+    {"an intruder, to a follower", 7, RAFT_FOLLOWER, 3, 10, false},
+    {"an intruder, to a leader", 7, RAFT_LEADER, 1, 10, false},
+    {"a new leader, when the old one is silent", 7, RAFT_FOLLOWER, 3, 1, true},
+    {"a new leader, when none is known", 7, RAFT_FOLLOWER, 0, 10, true},
+    {"a new leader that is followed", 7, RAFT_FOLLOWER, 7, 10, true},
+    {"a new leader, to a candidate", 7, RAFT_CANDIDATE, 0, 10, true},
+};
+
+static void check_intruder(const struct intruder_row *row)
+{
+    struct raft_message messages[] = {
+        conflict(),
+        install(),
+        {.type = RAFT_IO_REQUEST_VOTE,
+         .server_address = "b",
+         .request_vote = {.term = TERM + 1, .candidate_id = row->from}},
+        {.type = RAFT_IO_TIMEOUT_NOW, .server_address = "b", .timeout_now = {.term = TERM}},
+    };
+    check_row(row->name);
+    for (size_t kind = 0; kind < sizeof messages / sizeof messages[0]; kind++) {
+        bench_make(0);
+        bench.raft.state = (unsigned short)row->state;
+        bench.raft.election_timeout = row->election_timeout;
+        if (row->state == RAFT_FOLLOWER) {
+            bench.raft.follower_state.current_leader.id = row->leader;
+        }
+        messages[kind].server_id = row->from;
+        CHECK(hand_in(&messages[kind]) == row->taken);
+        bench.raft.state = RAFT_FOLLOWER;
+        guard_destroy(bench.guard);
+    }
+}
+
 /* A server that was never added cannot take a living leader's place; and a node that lags follows one that it has
  * not heard of, once its own leader is silent. */
 static void test_intruder(void **state)
 {
-    static const struct {
-        const char *name;
-        raft_id from;
-        int state;
-        raft_id leader;
-        unsigned election_timeout; /* 1 ms has passed since the leader was heard. */
-        bool taken;
-    } rows[] = {
-        {"a member, to a follower", 2, RAFT_FOLLOWER, 3, 10, true},
-        {"a member, to a leader", 2, RAFT_LEADER, 1, 10, true},
-        {"an intruder, to a follower", 7, RAFT_FOLLOWER, 3, 10, false},
-        {"an intruder, to a leader", 7, RAFT_LEADER, 1, 10, false},
-        {"a new leader, when the old one is silent", 7, RAFT_FOLLOWER, 3, 1, true},
-        {"a new leader, when none is known", 7, RAFT_FOLLOWER, 0, 10, true},
-        {"a new leader that is followed", 7, RAFT_FOLLOWER, 7, 10, true},
-        {"a new leader, to a candidate", 7, RAFT_CANDIDATE, 0, 10, true},
-    };
     (void)state;
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        struct raft_message messages[] = {
-            conflict(),
-            install(),
-            {.type = RAFT_IO_REQUEST_VOTE,
-             .server_address = "b",
-             .request_vote = {.term = TERM + 1, .candidate_id = rows[i].from}},
-            {.type = RAFT_IO_TIMEOUT_NOW, .server_address = "b", .timeout_now = {.term = TERM}},
-        };
-        check_row(rows[i].name);
-        for (size_t kind = 0; kind < sizeof messages / sizeof messages[0]; kind++) {
-            bench_make(0);
-            bench.raft.state = (unsigned short)rows[i].state;
-            bench.raft.election_timeout = rows[i].election_timeout;
-            if (rows[i].state == RAFT_FOLLOWER) {
-                bench.raft.follower_state.current_leader.id = rows[i].leader;
-            }
-            messages[kind].server_id = rows[i].from;
-            CHECK(hand_in(&messages[kind]) == rows[i].taken);
-            bench.raft.state = RAFT_FOLLOWER;
-            guard_destroy(bench.guard);
-        }
+    for (size_t i = 0; i < sizeof intruder_rows / sizeof intruder_rows[0]; i++) {
+        check_intruder(&intruder_rows[i]);
     }
 }
 

@@ -96,10 +96,10 @@ static void test_versions(void **state)
     struct scene scene;
     (void)state;
     scene_open(&scene, 300); /* Beyond one window of the writing behind. */
-    get(&scene, 7, 300U * BLOCK_SIZE);
-    get(&scene, 7, 300U * BLOCK_SIZE);
+    get(&scene, 7, (size_t)300 * BLOCK_SIZE);
+    get(&scene, 7, (size_t)300 * BLOCK_SIZE);
     scene_reopen(&scene);
-    get(&scene, 7, 300U * BLOCK_SIZE);
+    get(&scene, 7, (size_t)300 * BLOCK_SIZE);
     CHECK_U64(atomic_load(&machine.begun), 1);
     CHECK(is_there(&scene, "image-7.spool"));
     machine.block_count = 1;
@@ -138,7 +138,7 @@ static void test_failures(void **state)
         CHECK_U64((uint64_t)fault_reset(), rows[i].point != FAULT_COUNT);
         CHECK(!is_there(&scene, "image-7.spool") && !is_there(&scene, "image.tmp"));
         machine.fails = false;
-        get(&scene, 7, 40U * BLOCK_SIZE);
+        get(&scene, 7, (size_t)40 * BLOCK_SIZE);
         scene_close(&scene);
     }
 }

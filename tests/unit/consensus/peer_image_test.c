@@ -271,6 +271,54 @@ static uint64_t size_of(const char *path)
     return stat(path, &file) == 0 ? (uint64_t)file.st_size : 0;
 }
 
+enum interruption {
+    CANCELLED,
+    SERVER_RESTARTS,
+    FETCHER_RESTARTS,
+    SERVER_STALLS,
+    FETCHER_BANNED,
+    OTHER_IMAGE,
+    PART_DAMAGED,
+    PART_TOO_LONG,
+};
+
+static void interrupt(struct scene *scene, struct fetched *fetched, enum interruption how)
+{
+    if (how == SERVER_RESTARTS) {
+        node_close(scene->b);
+    } else if (how == FETCHER_RESTARTS) {
+        node_close(scene->a);
+        CHECK_U64(fetched->answered, 1);
+    } else if (how == SERVER_STALLS) {
+        peers_set_image_rate(scene->b->peers, 1);
+    } else if (how == FETCHER_BANNED) {
+        scene->a->banned = true;
+        peers_review(scene->b->peers);
+    } else {
+        peer_image_cancel(&fetched->image);
+        CHECK_U64(fetched->answered, 0);
+    }
+}
+
+static void prepare_second_try(struct scene *scene, enum interruption how)
+{
+    scene->a->banned = false;
+    if (how == SERVER_RESTARTS) {
+        node_open(scene->b);
+    } else if (how == FETCHER_RESTARTS) {
+        node_open(scene->a);
+    } else if (how == SERVER_STALLS) {
+        peers_set_image_rate(scene->b->peers, 0);
+    } else if (how == OTHER_IMAGE) {
+        image.seed = 1;
+    } else if (how == PART_DAMAGED) {
+        int fd = open(scene->path, O_WRONLY);
+        CHECK(fd >= 0 && pwrite(fd, "x", 1, 12345) == 1 && close(fd) == 0);
+    } else if (how == PART_TOO_LONG) {
+        image.block_count = 2;
+    }
+}
+
 /* Ended half way by each of those who can; then tried again, and gone on with unless what is there is
  * of another image or damaged. */
 static void test_interrupted(void **state)
@@ -280,14 +328,14 @@ static void test_interrupted(void **state)
         enum status_code code;
         bool resumes;
     } rows[] = {
-        {"cancelled", STATUS_UNKNOWN, true},
-        {"the server restarts", STATUS_IO, true},
-        {"the fetcher restarts", STATUS_UNKNOWN, true},
-        {"the server stalls", STATUS_TIMEOUT, true},
-        {"the server bans the fetcher", STATUS_UNAUTHORIZED, true},
-        {"another image is served", STATUS_UNKNOWN, false},
-        {"the part is damaged", STATUS_UNKNOWN, false},
-        {"the part is longer than the image", STATUS_UNKNOWN, false},
+        [CANCELLED] = {"cancelled", STATUS_UNKNOWN, true},
+        [SERVER_RESTARTS] = {"the server restarts", STATUS_IO, true},
+        [FETCHER_RESTARTS] = {"the fetcher restarts", STATUS_UNKNOWN, true},
+        [SERVER_STALLS] = {"the server stalls", STATUS_TIMEOUT, true},
+        [FETCHER_BANNED] = {"the server bans the fetcher", STATUS_UNAUTHORIZED, true},
+        [OTHER_IMAGE] = {"another image is served", STATUS_UNKNOWN, false},
+        [PART_DAMAGED] = {"the part is damaged", STATUS_UNKNOWN, false},
+        [PART_TOO_LONG] = {"the part is longer than the image", STATUS_UNKNOWN, false},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -296,46 +344,19 @@ static void test_interrupted(void **state)
         struct peers_statistics statistics = {0};
         check_row(rows[i].name);
         scene_open(&scene, 50);
-        scene.world.options.dead_ms = i == 3 ? 2000 : 20000;
+        scene.world.options.dead_ms = i == SERVER_STALLS ? 2000 : 20000;
         scene.world.options.image_rate_max = 20000000;
         node_open(scene.a);
         node_open(scene.b);
         fetch(&scene, scene.path, &fetched);
         run_until_received(&scene, 1000000);
-        if (i == 1) {
-            node_close(scene.b);
-        } else if (i == 2) {
-            node_close(scene.a);
-            CHECK_U64(fetched.answered, 1);
-        } else if (i == 3) {
-            peers_set_image_rate(scene.b->peers, 1);
-        } else if (i == 4) {
-            scene.a->banned = true;
-            peers_review(scene.b->peers);
-        } else {
-            peer_image_cancel(&fetched.image);
-            CHECK_U64(fetched.answered, 0);
-        }
+        interrupt(&scene, &fetched, (enum interruption)i);
         WORLD_RUN_UNTIL(&scene.world, fetched.answered == 1);
         CHECK_CODE(fetched.status, rows[i].code);
         uint64_t part_size = size_of(scene.path);
-        CHECK(part_size > 0 && part_size < 50U * BLOCK_SIZE);
+        CHECK(part_size > 0 && part_size < UINT64_C(50) * BLOCK_SIZE);
 
-        scene.a->banned = false;
-        if (i == 1) {
-            node_open(scene.b);
-        } else if (i == 2) {
-            node_open(scene.a);
-        } else if (i == 3) {
-            peers_set_image_rate(scene.b->peers, 0);
-        } else if (i == 5) {
-            image.seed = 1;
-        } else if (i == 6) {
-            int fd = open(scene.path, O_WRONLY);
-            CHECK(fd >= 0 && pwrite(fd, "x", 1, 12345) == 1 && close(fd) == 0);
-        } else if (i == 7) {
-            image.block_count = 2;
-        }
+        prepare_second_try(&scene, (enum interruption)i);
         fetch(&scene, scene.path, &fetched);
         WORLD_RUN_UNTIL(&scene.world, fetched.answered == 1);
         CHECK_OK(fetched.status);

@@ -197,6 +197,14 @@ static void test_bad_certificate(void **state)
     pki_release(&other_ca);
 }
 
+/* Give the node a new identity that is valid for half a year from `begin_ms`. */
+static void reissue(struct world *world, struct node *node, uint64_t begin_ms)
+{
+    pki_release(&node->identity);
+    pki_issue(&world->ca, "node", begin_ms, begin_ms + PKI_YEAR_MS / 2, &node->identity);
+    CHECK_OK(node_id_of_certificate(buffer_slice(&node->identity.certificate), &node->node_id));
+}
+
 /* A member is who its key is, whatever the time: both were off for long, or a clock is wrong. */
 static void test_untimely_certificates(void **state)
 {
@@ -207,16 +215,11 @@ static void test_untimely_certificates(void **state)
         uint64_t now_ms = clock_now_ms();
         check_row(names[i]);
         world_open(&world, 2);
-        for (int k = 0; k < 2; k++) {
-            struct node *node = &world.nodes[k];
-            uint64_t begin_ms = i == 0 ? now_ms - PKI_YEAR_MS : now_ms + PKI_YEAR_MS;
-            if (i == 1 && k == 1) {
-                continue;
-            }
-            pki_release(&node->identity);
-            pki_issue(&world.ca, "node", begin_ms, begin_ms + PKI_YEAR_MS / 2, &node->identity);
-            CHECK_OK(
-                node_id_of_certificate(buffer_slice(&node->identity.certificate), &node->node_id));
+        if (i == 0) {
+            reissue(&world, &world.nodes[0], now_ms - PKI_YEAR_MS);
+            reissue(&world, &world.nodes[1], now_ms - PKI_YEAR_MS);
+        } else {
+            reissue(&world, &world.nodes[0], now_ms + PKI_YEAR_MS);
         }
         node_open(&world.nodes[0]);
         node_open(&world.nodes[1]);
@@ -311,6 +314,14 @@ static void rogue_connect(struct rogue *rogue, struct node *as, const struct nod
     WORLD_RUN_UNTIL(as->world, rogue->opened == 1);
 }
 
+/* Send, and wait until the rogue has received `wanted` bytes in all. */
+static void rogue_exchange(struct world *world, struct rogue *rogue, struct slice sent,
+                           size_t wanted)
+{
+    CHECK_OK(stream_write(rogue->stream, &sent, 1));
+    WORLD_RUN_UNTIL(world, rogue->received.size >= wanted);
+}
+
 static void test_rogue(void **state)
 {
     static const uint8_t oversized[FRAME_HEADER_SIZE] = {1, 0, 0, 1, FRAME_MESSAGE};
@@ -346,9 +357,7 @@ static void test_rogue(void **state)
         rogue_connect(&rogue, &world.nodes[0], &world.nodes[1]);
         CHECK(frame_put_hello(&hello, FRAME_HELLO_VERSION, PURPOSE_MESSAGES, ""));
         if (rows[i].greets) {
-            struct slice piece = buffer_slice(&hello);
-            CHECK_OK(stream_write(rogue.stream, &piece, 1));
-            WORLD_RUN_UNTIL(&world, rogue.received.size >= FRAME_HEADER_SIZE);
+            rogue_exchange(&world, &rogue, buffer_slice(&hello), FRAME_HEADER_SIZE);
         }
         CHECK_OK(stream_write(rogue.stream, &rows[i].sent, 1));
         WORLD_RUN_UNTIL(&world, rogue.closed == 1);
@@ -443,8 +452,7 @@ static void test_half_open(void **state)
         }
         if (i == 2) {
             struct slice piece = {.data = half, .size = sizeof half};
-            CHECK_OK(stream_write(rogue.stream, &piece, 1));
-            WORLD_RUN_UNTIL(&world, rogue.received.size > 0);
+            rogue_exchange(&world, &rogue, piece, 1);
             stream_close(rogue.stream);
         }
         WORLD_RUN_UNTIL(&world, world.nodes[1].troubles > 0 && rogue.closed == 1);

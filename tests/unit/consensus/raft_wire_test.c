@@ -139,6 +139,14 @@ static void test_golden(void **state)
     CHECK_U64(changed, 0);
 }
 
+static void check_one_aligned_batch(const struct raft_append_entries *append)
+{
+    for (unsigned j = 0; j < append->n_entries; j++) {
+        CHECK(append->entries[j].batch == append->entries[0].batch);
+        CHECK((uintptr_t)append->entries[j].buf.base % 8 == 0);
+    }
+}
+
 static void test_there_and_back(void **state)
 {
     (void)state;
@@ -155,11 +163,7 @@ static void test_there_and_back(void **state)
         encode(&message, &second); /* Equal bytes: nothing was lost or changed. */
         CHECK_SLICE(buffer_slice(&second), buffer_slice(&first));
         if (message.raft.type == RAFT_IO_APPEND_ENTRIES) {
-            const struct raft_append_entries *append = &message.raft.append_entries;
-            for (unsigned j = 0; j < append->n_entries; j++) {
-                CHECK(append->entries[j].batch == append->entries[0].batch);
-                CHECK((uintptr_t)append->entries[j].buf.base % 8 == 0);
-            }
+            check_one_aligned_batch(&message.raft.append_entries);
         }
         raft_wire_release(&message);
         buffer_release(&first);
@@ -185,6 +189,19 @@ static void test_truncations(void **state)
     }
 }
 
+static void check_refused_or_same(struct slice bytes)
+{
+    struct raft_wire_message message;
+    struct status status = decode(bytes, &message);
+    if (!failed(status)) {
+        struct buffer again = {0};
+        encode(&message, &again);
+        CHECK_SLICE(buffer_slice(&again), bytes);
+        buffer_release(&again);
+        raft_wire_release(&message);
+    }
+}
+
 /* Each byte of each message set to each of some values: refused, or a message that can be encoded
  * again to the very same bytes. */
 static void test_lies(void **state)
@@ -196,18 +213,10 @@ static void test_lies(void **state)
         check_row(rows[i].name);
         encode(&rows[i].message, &whole);
         for (size_t at = 0; at < whole.size * sizeof values; at++) {
-            struct raft_wire_message message;
             char *byte = &whole.data[at / sizeof values];
             char kept = *byte;
             *byte = (char)values[at % sizeof values];
-            struct status status = decode(buffer_slice(&whole), &message);
-            if (!failed(status)) {
-                struct buffer again = {0};
-                encode(&message, &again);
-                CHECK_SLICE(buffer_slice(&again), buffer_slice(&whole));
-                buffer_release(&again);
-                raft_wire_release(&message);
-            }
+            check_refused_or_same(buffer_slice(&whole));
             *byte = kept;
         }
         buffer_release(&whole);

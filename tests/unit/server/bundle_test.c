@@ -83,6 +83,15 @@ static const struct {
     {"every second", 2000, {2, 1, 2000}, BUNDLE_EXHAUSTED, 0, 500},
 };
 
+static void check_all_poisoned(const struct codec_list *rejects, const struct poison *poison)
+{
+    const struct export_reject *items = rejects->items;
+    for (size_t k = 0; k < rejects->count; k++) {
+        CHECK(is_poisoned(poison, items[k].sequence));
+        CHECK_SLICE(items[k].reason, slice_of("refused"));
+    }
+}
+
 static void test_refused_whole(void **state)
 {
     (void)state;
@@ -100,12 +109,8 @@ static void test_refused_whole(void **state)
         CHECK(requests <= rows[i].requests_max);
         CHECK_OK(bundle_rejects(&bundle, &arena, &rejects));
         if (progress == BUNDLE_GOES_ON) {
-            const struct export_reject *items = rejects.items;
             CHECK_U64(rejects.count, rows[i].rejects);
-            for (size_t k = 0; k < rejects.count; k++) {
-                CHECK(is_poisoned(&rows[i].poison, items[k].sequence));
-                CHECK_SLICE(items[k].reason, slice_of("refused"));
-            }
+            check_all_poisoned(&rejects, &rows[i].poison);
         }
         if (progress == BUNDLE_SYSTEMATIC) {
             CHECK_U64(rejects.count, 0);

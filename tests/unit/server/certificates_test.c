@@ -212,7 +212,7 @@ static void test_renewal(void **state)
     CHECK(row.days_left >= 89 && row.days_left <= 90);
     CHECK(row.not_before_ms < now_ms); /* For clocks that lag. */
     row = row_of(&arena, "ca");
-    CHECK(row.days_left > 19U * 365 && row.days_left < 20U * 366);
+    CHECK(row.days_left > UINT64_C(19) * 365 && row.days_left < UINT64_C(20) * 366);
     row = row_of(&arena, "operator");
     CHECK_SLICE(row.state, slice_of("ending"));
     CHECK(has_problem("the certificate of operator short ends within 7 days"));

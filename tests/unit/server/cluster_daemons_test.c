@@ -84,22 +84,29 @@ static size_t leader_by(size_t node)
     return leader;
 }
 
+/* 0 if the node does not say. */
+static size_t count_voters(size_t node)
+{
+    struct arena arena = {0};
+    struct rpc_members members = {0};
+    size_t voters = 0;
+    if (ask(node, RPC_CLUSTER_MEMBERS, &(struct rpc_empty){0}, &arena, &members, NULL) == 0) {
+        const struct rpc_member *all = members.members.items;
+        for (size_t i = 0; i < members.members.count; i++) {
+            voters += slice_equal(all[i].role, slice_of("voter"));
+        }
+    }
+    arena_release(&arena);
+    return voters;
+}
+
 /* Wait until so many vote, as the leader sees it. */
 static void await_voters(size_t node, size_t wanted)
 {
     uint64_t deadline_ms = daemon_harness_now_ms() + PATIENCE_MS;
     size_t voters = 0;
     while (voters != wanted && daemon_harness_now_ms() < deadline_ms) {
-        struct arena arena = {0};
-        struct rpc_members members = {0};
-        voters = 0;
-        if (ask(node, RPC_CLUSTER_MEMBERS, &(struct rpc_empty){0}, &arena, &members, NULL) == 0) {
-            const struct rpc_member *all = members.members.items;
-            for (size_t i = 0; i < members.members.count; i++) {
-                voters += slice_equal(all[i].role, slice_of("voter"));
-            }
-        }
-        arena_release(&arena);
+        voters = count_voters(node);
         (void)poll(NULL, 0, 20);
     }
     CHECK_U64(voters, wanted);

@@ -197,6 +197,18 @@ static const struct exporter_ops ops = {
 
 /* ---- The cloud ---- */
 
+static const char *external_id_of(const json_t *body)
+{
+    return json_string_value(json_array_get(json_object_get(body, "external_ids"), 0));
+}
+
+/* One key never has two bodies. */
+static void check_same_body(const struct world *world, const json_t *body)
+{
+    const json_t *known = json_object_get(world->cloud, external_id_of(body));
+    CHECK(known == NULL || json_equal(known, body));
+}
+
 /* False when it refuses the bundle. */
 static bool cloud_takes(struct world *world, const json_t *bundle)
 {
@@ -211,20 +223,17 @@ static bool cloud_takes(struct world *world, const json_t *bundle)
     };
     const json_t *sightings = json_object_get(bundle, "sightings");
     sighting_external_id(&key, poisoned);
-    for (size_t pass = 0; pass < 2; pass++) {
-        for (size_t i = 0; i < json_array_size(sightings); i++) {
-            json_t *body = json_array_get(sightings, i);
-            const char *id =
-                json_string_value(json_array_get(json_object_get(body, "external_ids"), 0));
-            const json_t *known = json_object_get(world->cloud, id);
-            if (pass == 0 && strcmp(id, poisoned) == 0) {
-                return false;
-            }
-            CHECK(known == NULL || json_equal(known, body)); /* One key never has two bodies. */
-            if (pass == 1) {
-                CHECK(json_object_set(world->cloud, id, body) == 0);
-            }
+    for (size_t i = 0; i < json_array_size(sightings); i++) {
+        const json_t *body = json_array_get(sightings, i);
+        if (strcmp(external_id_of(body), poisoned) == 0) {
+            return false;
         }
+        check_same_body(world, body);
+    }
+    for (size_t i = 0; i < json_array_size(sightings); i++) {
+        json_t *body = json_array_get(sightings, i);
+        check_same_body(world, body); /* Within the bundle, too. */
+        CHECK(json_object_set(world->cloud, external_id_of(body), body) == 0);
     }
     return true;
 }
@@ -336,6 +345,25 @@ static void check_world(const struct world *world)
     }
 }
 
+/* Let it fail `times` in a row from call 0, 1, 2 ... on, until a run meets no failure. */
+static void torture_operation(enum operation operation, int times)
+{
+    int fired = 1;
+    int after = 0;
+    for (; fired > 0; after++) {
+        struct world world;
+        open_world(&world);
+        world.failing = operation;
+        world.after = after;
+        world.times = times;
+        play(&world);
+        check_world(&world);
+        fired = world.fired;
+        close_world(&world);
+    }
+    CHECK(after > 1);
+}
+
 static void test_operations(void **state)
 {
     static const int spells[] = {1, 2, SPELL};
@@ -343,20 +371,7 @@ static void test_operations(void **state)
     for (int operation = 0; operation < OPERATION_COUNT; operation++) {
         check_row(operation_names[operation]);
         for (size_t i = 0; i < sizeof spells / sizeof spells[0]; i++) {
-            int fired = 1;
-            int after = 0;
-            for (; fired > 0; after++) {
-                struct world world;
-                open_world(&world);
-                world.failing = (enum operation)operation;
-                world.after = after;
-                world.times = spells[i];
-                play(&world);
-                check_world(&world);
-                fired = world.fired;
-                close_world(&world);
-            }
-            CHECK(after > 1);
+            torture_operation((enum operation)operation, spells[i]);
         }
     }
 }

@@ -101,6 +101,16 @@ static bool torture_once(enum fault_point point, int after, bool lived_before)
     return fired != 0;
 }
 
+static void torture(enum fault_point point, bool lived)
+{
+    int after = 0;
+    check_row(fault_name(point));
+    while (torture_once(point, after, lived)) {
+        after++;
+    }
+    CHECK(after > 0);
+}
+
 static void test_failures(void **state)
 {
     static const enum fault_point points[] = {
@@ -110,14 +120,8 @@ static void test_failures(void **state)
     };
     (void)state;
     for (size_t i = 0; i < sizeof points / sizeof points[0]; i++) {
-        for (int lived = 0; lived < 2; lived++) {
-            int after = 0;
-            check_row(fault_name(points[i]));
-            while (torture_once(points[i], after, lived != 0)) {
-                after++;
-            }
-            CHECK(after > 0);
-        }
+        torture(points[i], false);
+        torture(points[i], true);
     }
 }
 

@@ -137,10 +137,7 @@ static void test_tool_wants_the_key(void **state)
         char before = '1';
         if (rows[i].from_end > 0) {
             before = *changed;
-            *changed = '1';
-            if (before == '1') {
-                *changed = '2';
-            }
+            *changed = before == '1' ? '2' : '1';
         }
         if (rows[i].cut != 0) {
             text.size = (size_t)((char *)memmem(text.data, text.size, RPC_NODE_LINE,

@@ -27,20 +27,37 @@ struct world {
     struct consensus_status raft;
 };
 
+static uint64_t heard_ms_ago(char health, uint64_t node_id)
+{
+    switch (health) {
+    case 'a':
+    case 'l': return 50;
+    case 'w': return SILENT_AFTER_MS - 100;
+    case 'q': return SILENT_AFTER_MS;
+    case 'n': return UINT64_MAX;
+    default: return DEAD_AFTER_MS + 1000 + node_id;
+    }
+}
+
+static struct member member_of(char state, uint64_t node_id)
+{
+    return (struct member){
+        .node_id = node_id,
+        .standing = state == 'j'   ? STANDING_JOINING
+                    : state == 'r' ? STANDING_REMOVED
+                                   : STANDING_MEMBER,
+        .quarantine = state == 'q'   ? QUARANTINE_ASKED
+                      : state == 'o' ? QUARANTINE_OUT
+                      : state == 't' ? QUARANTINE_TOLD
+                                     : QUARANTINE_NONE,
+        .since_ms = NOW_MS - 1000,
+    };
+}
+
 static void add_node(struct world *world, uint64_t node_id, const char *letters)
 {
     if (letters[0] != '-') {
-        world->members[world->member_count++] = (struct member){
-            .node_id = node_id,
-            .standing = letters[0] == 'j'   ? STANDING_JOINING
-                        : letters[0] == 'r' ? STANDING_REMOVED
-                                            : STANDING_MEMBER,
-            .quarantine = letters[0] == 'q'   ? QUARANTINE_ASKED
-                          : letters[0] == 'o' ? QUARANTINE_OUT
-                          : letters[0] == 't' ? QUARANTINE_TOLD
-                                              : QUARANTINE_NONE,
-            .since_ms = NOW_MS - 1000,
-        };
+        world->members[world->member_count++] = member_of(letters[0], node_id);
     }
     if (letters[1] != '-') {
         bool alive = letters[2] == 'a' || letters[2] == 'l' || letters[2] == 'w';
@@ -50,11 +67,7 @@ static void add_node(struct world *world, uint64_t node_id, const char *letters)
                     : letters[1] == 's' ? MEMBER_STANDBY
                                         : MEMBER_SPARE,
             .match_index = letters[2] == 'a' ? LAST_INDEX : 1,
-            .heard_ms_ago = letters[2] == 'n'   ? UINT64_MAX
-                            : letters[2] == 'w' ? SILENT_AFTER_MS - 100
-                            : alive             ? 50
-                            : letters[2] == 'q' ? SILENT_AFTER_MS
-                                                : DEAD_AFTER_MS + 1000 + node_id,
+            .heard_ms_ago = heard_ms_ago(letters[2], node_id),
             .connected = alive,
         };
     }
@@ -319,8 +332,8 @@ static void test_never_came(void **state)
         {"it has its time", "mva jsd", JOIN_TIMEOUT_MS, MEMBERSHIP_NOTHING},
         {"and has had it", "mva jsd", JOIN_TIMEOUT_MS + 1, MEMBERSHIP_ROLL_BACK},
         {"a spare that is not there", "mva jpd", JOIN_TIMEOUT_MS + 1, MEMBERSHIP_ROLL_BACK},
-        {"it only lags", "mva jsl", 2 * JOIN_TIMEOUT_MS, MEMBERSHIP_NOTHING},
-        {"its turn had not come yet", "mva j-d", 2 * JOIN_TIMEOUT_MS, MEMBERSHIP_ADD},
+        {"it only lags", "mva jsl", UINT64_C(2) * JOIN_TIMEOUT_MS, MEMBERSHIP_NOTHING},
+        {"its turn had not come yet", "mva j-d", UINT64_C(2) * JOIN_TIMEOUT_MS, MEMBERSHIP_ADD},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {

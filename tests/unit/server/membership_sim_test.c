@@ -442,6 +442,13 @@ static struct world *make_world(unsigned seed, bool calm)
     return world;
 }
 
+static void tick_for_a_while(struct world *world)
+{
+    for (unsigned ticks = draw(world, 80); ticks > 0; ticks--) {
+        (void)tick(world);
+    }
+}
+
 static void run_seed(unsigned seed, bool calm, unsigned *largest)
 {
     char name[64];
@@ -455,9 +462,7 @@ static void run_seed(unsigned seed, bool calm, unsigned *largest)
             settle(world);
             check_settled(world);
         } else {
-            for (unsigned ticks = draw(world, 80); ticks > 0; ticks--) {
-                (void)tick(world);
-            }
+            tick_for_a_while(world);
         }
         *largest = present(world) > *largest ? present(world) : *largest;
     }

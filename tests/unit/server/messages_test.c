@@ -80,7 +80,7 @@ static void test_long_pages(void **state)
     static struct message_record records[BATCH];
     struct rpc_search params = {.limit = RPC_LIST_MAX};
     struct rpc_records page = {.more = true};
-    uint64_t next_mid = BATCHES * BATCH;
+    uint64_t next_mid = (uint64_t)BATCHES * BATCH;
     size_t pages = 0;
     (void)state;
     memset(subject, 'x', sizeof subject);

@@ -39,7 +39,7 @@ struct codec_list outbox_rows(struct arena *arena, uint64_t first, size_t count)
 
     assert_non_null(rows);
     for (size_t i = 0; i < count; i++) {
-        (void)snprintf(id, sizeof id, "%llu", (unsigned long long)(first + i));
+        (void)snprintf(id, sizeof id, "%llu", (unsigned long long)first + i);
         rows[i] = (struct record_view){
             .sequence = first + i,
             .kind = RECORD_MESSAGE,

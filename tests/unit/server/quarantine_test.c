@@ -148,16 +148,31 @@ static void test_again(void **state)
     CHECK_U64(next.state, DAMAGE_LEAVING);
 }
 
+static const char *const folders[] = {"log", "store"};
+
+/* Leave the folders as a crash after so many moves would. */
+static void move_partly(const struct damage *damage, int moves)
+{
+    char old[PATH_SIZE];
+    char path[PATH_SIZE];
+    (void)snprintf(old, sizeof old, "%s/%s", folder, damage->folder);
+    CHECK(mkdir(old, 0700) == 0);
+    for (int i = 0; i < moves; i++) {
+        char to[2 * PATH_SIZE];
+        path_in(folders[i], path);
+        (void)snprintf(to, sizeof to, "%s/%s", old, folders[i]);
+        CHECK(rename(path, to) == 0);
+    }
+}
+
 /* A crash after any of the moves, and once more; the older damaged files go. */
 static void test_move_aside(void **state)
 {
     struct damage damage;
-    char old[PATH_SIZE];
     char path[PATH_SIZE];
     (void)state;
     damage_begin(&damage, folder, "row", 0, true, NOW_MS + DAMAGE_AGAIN_MS);
     for (int crash_after = 0; crash_after < 3; crash_after++) {
-        static const char *const folders[] = {"log", "store"};
         for (size_t i = 0; i < 2; i++) {
             path_in(folders[i], path);
             (void)mkdir(path, 0700);
@@ -165,15 +180,8 @@ static void test_move_aside(void **state)
         put("log/0000000000000001.wal", "damaged log");
         put("store/data.mdb", "damaged store");
         CHECK(damage_has_log(folder));
-        if (crash_after > 0) { /* As the moves before the crash left it. */
-            (void)snprintf(old, sizeof old, "%s/%s", folder, damage.folder);
-            CHECK(mkdir(old, 0700) == 0);
-            for (int i = 0; i < crash_after; i++) {
-                char to[2 * PATH_SIZE];
-                path_in(folders[i], path);
-                (void)snprintf(to, sizeof to, "%s/%s", old, folders[i]);
-                CHECK(rename(path, to) == 0);
-            }
+        if (crash_after > 0) {
+            move_partly(&damage, crash_after);
         }
         CHECK_OK(damage_move_aside(folder, &damage));
         CHECK_OK(damage_move_aside(folder, &damage));

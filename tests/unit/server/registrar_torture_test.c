@@ -251,6 +251,30 @@ static void play(struct world *world)
     }
 }
 
+/* Let it fail `times` in a row from call 0, 1, 2 ... on, until a run meets no failure. */
+static void torture_operation(enum operation operation, int times)
+{
+    int fired = 1;
+    int after = 0;
+    for (; fired > 0; after++) {
+        struct world world = {
+            .now_ms = 1000000,
+            .view = {.state = REGISTRATION_REGISTERING, .epoch = 1, .since_ms = 1000000},
+            .failing = operation,
+            .after = after,
+            .times = times,
+        };
+        registrar_init(&world.registrar, &ops, &world);
+        play(&world);
+        CHECK_U64(world.devices_made, 1);
+        CHECK_U64(world.completions, 1);
+        CHECK_U64(world.deregistrations, 1);
+        CHECK(world.gone);
+        fired = world.fired;
+    }
+    CHECK(after > 1);
+}
+
 static void test_operations(void **state)
 {
     static const int spells[] = {1, 2, 12};
@@ -258,25 +282,7 @@ static void test_operations(void **state)
     for (int operation = 0; operation < OPERATION_COUNT; operation++) {
         check_row(operation_names[operation]);
         for (size_t i = 0; i < sizeof spells / sizeof spells[0]; i++) {
-            int fired = 1;
-            int after = 0;
-            for (; fired > 0; after++) {
-                struct world world = {
-                    .now_ms = 1000000,
-                    .view = {.state = REGISTRATION_REGISTERING, .epoch = 1, .since_ms = 1000000},
-                    .failing = (enum operation)operation,
-                    .after = after,
-                    .times = spells[i],
-                };
-                registrar_init(&world.registrar, &ops, &world);
-                play(&world);
-                CHECK_U64(world.devices_made, 1);
-                CHECK_U64(world.completions, 1);
-                CHECK_U64(world.deregistrations, 1);
-                CHECK(world.gone);
-                fired = world.fired;
-            }
-            CHECK(after > 1);
+            torture_operation((enum operation)operation, spells[i]);
         }
     }
 }

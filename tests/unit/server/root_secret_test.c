@@ -56,7 +56,10 @@ static char read_of(const struct place *place, const char *configured, enum stat
     struct secret secret = {0};
     struct status status = root_secret_read(place->data, configured, &secret);
     *code = status.code;
-    char fill = failed(status) ? '\0' : *(const char *)secret.pages;
+    char fill = '\0';
+    if (!failed(status)) {
+        fill = *(const char *)secret.pages;
+    }
     CHECK(!failed(status) || secret.pages == NULL);
     secret_release(&secret);
     return fill;

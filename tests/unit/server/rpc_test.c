@@ -68,12 +68,32 @@ static bool raw_read(int fd, struct buffer *in)
     return size > 0;
 }
 
+/* Consume the complete answers; how many they were. The first error is printed. */
+static size_t take_answers(struct buffer *in, size_t *errors)
+{
+    static const struct skim_limits limits = {
+        .size_max = RPC_FRAME_SIZE_MAX, .depth_max = RPC_DEPTH_MAX, .values_max = RPC_VALUES_MAX};
+    size_t answers = 0;
+    size_t size = 0;
+    while (skim_value(buffer_slice(in), &limits, &size) == SKIM_COMPLETE) {
+        struct rpc_frame frame;
+        bool id_known;
+        CHECK_OK(
+            rpc_frame_parse((struct slice){.data = in->data, .size = size}, &frame, &id_known));
+        if (frame.error != 0 && *errors == 0) {
+            (void)fprintf(stderr, "%.*s\n", SLICE_ARG(frame.message));
+        }
+        *errors += frame.error != 0;
+        answers++;
+        buffer_consume(in, size);
+    }
+    return answers;
+}
+
 /* Send all, reading meanwhile, until `wanted` answers or the end; how many answers came. */
 static size_t raw_exchange(int fd, struct slice out, size_t wanted, struct buffer *in,
                            size_t *errors)
 {
-    static const struct skim_limits limits = {
-        .size_max = RPC_FRAME_SIZE_MAX, .depth_max = RPC_DEPTH_MAX, .values_max = RPC_VALUES_MAX};
     size_t sent = 0;
     size_t answers = 0;
     bool open = true;
@@ -88,19 +108,7 @@ static size_t raw_exchange(int fd, struct slice out, size_t wanted, struct buffe
         if ((ready.revents & (POLLIN | POLLHUP)) != 0) {
             open = raw_read(fd, in);
         }
-        size_t size = 0;
-        while (skim_value(buffer_slice(in), &limits, &size) == SKIM_COMPLETE) {
-            struct rpc_frame frame;
-            bool id_known;
-            CHECK_OK(
-                rpc_frame_parse((struct slice){.data = in->data, .size = size}, &frame, &id_known));
-            if (frame.error != 0 && *errors == 0) {
-                (void)fprintf(stderr, "%.*s\n", SLICE_ARG(frame.message));
-            }
-            *errors += frame.error != 0;
-            answers++;
-            buffer_consume(in, size);
-        }
+        answers += take_answers(in, errors);
     }
     return answers;
 }

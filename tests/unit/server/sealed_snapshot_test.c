@@ -194,7 +194,7 @@ static void test_moved(void **state)
     size_t lead_size = 0;
     (void)state;
     scratch_make(folder);
-    int fd = make_snapshot(folder, 2 * SNAPSHOT_PIECE_SIZE);
+    int fd = make_snapshot(folder, (size_t)2 * SNAPSHOT_PIECE_SIZE);
     size_t size = size_of(fd);
     uint8_t *bytes = content_of(fd);
     struct slice all = {.data = bytes, .size = size};

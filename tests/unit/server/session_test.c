@@ -60,7 +60,7 @@ static void test_limits(void **state)
     char name[16];
     (void)state;
     sessions = (struct sessions){0};
-    for (uint64_t i = 0; i < 2 * SESSION_PER_NAME_MAX; i++) {
+    for (unsigned i = 0; i < 2 * SESSION_PER_NAME_MAX; i++) {
         (void)begin("eve", NOW + i);
     }
     CHECK_U64(count_open("eve", NOW + 100), SESSION_PER_NAME_MAX);
@@ -121,7 +121,7 @@ static void test_office(void **state)
         (void)snprintf(name, sizeof name, "n%u", i);
         CHECK_U64(try_s(name, "192.0.2.1", now_ms), 0);
     }
-    for (unsigned minute = 10; minute < 60; minute += 10) {
+    for (uint64_t minute = 10; minute < 60; minute += 10) {
         CHECK_U64(try_s("vera", "192.0.2.1", now_ms + minute * 60000), 0);
         session_forgive(&sessions, slice_of("vera"), origin);
     }

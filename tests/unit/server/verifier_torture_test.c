@@ -220,6 +220,33 @@ static bool is_over(const struct world *world)
            world->credentials[BAD].verified_at_ms != 0;
 }
 
+/* Let it fail `times` in a row from call 0, 1, 2 ... on, until a run meets no failure. */
+static void torture_operation(enum operation operation, int times)
+{
+    int fired = 1;
+    int after = 0;
+    for (; fired > 0; after++) {
+        struct world world = {
+            .now_ms = 1000000,
+            .asked = CREDENTIALS,
+            .credentials = {{.name = slice_of("good"), .generation = 1, .selected = true},
+                            {.name = slice_of("bad"), .generation = 1}},
+            .failing = operation,
+            .after = after,
+            .times = times,
+        };
+        verifier_init(&world.verifier, &ops, &world);
+        verifier_on_leader(&world.verifier);
+        for (int steps = 0; !is_over(&world); steps++) {
+            CHECK(steps < STEPS_MAX);
+            step(&world);
+        }
+        CHECK(world.credentials[0].verified && !world.credentials[BAD].verified);
+        fired = world.fired;
+    }
+    CHECK(after > 1);
+}
+
 static void test_operations(void **state)
 {
     static const int spells[] = {1, 2, 12};
@@ -227,28 +254,7 @@ static void test_operations(void **state)
     for (int operation = 0; operation < OPERATION_COUNT; operation++) {
         check_row(operation_names[operation]);
         for (size_t i = 0; i < sizeof spells / sizeof spells[0]; i++) {
-            int fired = 1;
-            int after = 0;
-            for (; fired > 0; after++) {
-                struct world world = {
-                    .now_ms = 1000000,
-                    .asked = CREDENTIALS,
-                    .credentials = {{.name = slice_of("good"), .generation = 1, .selected = true},
-                                    {.name = slice_of("bad"), .generation = 1}},
-                    .failing = (enum operation)operation,
-                    .after = after,
-                    .times = spells[i],
-                };
-                verifier_init(&world.verifier, &ops, &world);
-                verifier_on_leader(&world.verifier);
-                for (int steps = 0; !is_over(&world); steps++) {
-                    CHECK(steps < STEPS_MAX);
-                    step(&world);
-                }
-                CHECK(world.credentials[0].verified && !world.credentials[BAD].verified);
-                fired = world.fired;
-            }
-            CHECK(after > 1);
+            torture_operation((enum operation)operation, spells[i]);
         }
     }
 }

@@ -86,7 +86,7 @@ static void test_the_newest_are_kept(void **state)
         (void)snprintf(id, sizeof id, "request %08u", i);
         CHECK_U64(fixture_apply(&fixture, ask_command(id)), REFUSAL_NONE);
     }
-    CHECK_OK(store_actions(fixture.store, &arena, 0, 2 * STORE_ACTIONS_MAX, &list));
+    CHECK_OK(store_actions(fixture.store, &arena, 0, (size_t)2 * STORE_ACTIONS_MAX, &list));
     CHECK_U64(list.count, STORE_ACTIONS_MAX);
     CHECK_OK(store_actions(fixture.store, &arena, 5, 10, &list));
     CHECK_U64(list.count, 2); /* 4 and 3; two are gone, */

@@ -76,26 +76,32 @@ static void disturb(struct fixture *fixture, struct script *script, enum disturb
     }
 }
 
+static void log_play_once(const struct log *log, struct fixture *fixture, struct script *script,
+                          enum disturbance how)
+{
+    struct apply_outcome outcomes[4];
+    size_t at = 0;
+    uint64_t before = store_applied_index(fixture->store);
+    for (size_t i = 0; i < log->entry_count; i++) {
+        if (i + 1 > before) {
+            CHECK_OK(store_apply(fixture->store, i + 1, log->commands + at, log->entry_sizes[i],
+                                 outcomes));
+            disturb(fixture, script, how);
+        }
+        at += log->entry_sizes[i];
+        if (store_applied_index(fixture->store) < i + 1) {
+            break; /* Something was lost: begin again. */
+        }
+    }
+}
+
 /* Play the log from where the store stands, again and again until it is through. */
 static void log_play(const struct log *log, struct fixture *fixture, uint64_t seed,
                      enum disturbance how)
 {
     struct script script = {.state = seed};
-    struct apply_outcome outcomes[4];
     while (store_applied_index(fixture->store) < log->entry_count) {
-        size_t at = 0;
-        uint64_t before = store_applied_index(fixture->store);
-        for (size_t i = 0; i < log->entry_count; i++) {
-            if (i + 1 > before) {
-                CHECK_OK(store_apply(fixture->store, i + 1, log->commands + at, log->entry_sizes[i],
-                                     outcomes));
-                disturb(fixture, &script, how);
-            }
-            at += log->entry_sizes[i];
-            if (store_applied_index(fixture->store) < i + 1) {
-                break; /* Something was lost: begin again. */
-            }
-        }
+        log_play_once(log, fixture, &script, how);
     }
 }
 
@@ -361,31 +367,36 @@ static void check_registration_move(struct fixture *fixture, struct registration
     before->epoch = now.epoch;
 }
 
-static void test_random_commands(void **state)
+static void run_random_commands(uint64_t seed)
 {
     static struct model model;
+    struct fixture fixture;
+    struct script script = {.state = seed * 7919};
+    struct registration_view registration = {.state = REGISTRATION_DISABLED};
+    uint64_t done = 0;
+    model = (struct model){0};
+    fixture_open(&fixture);
+    for (size_t i = 0; i < 1500; i++) {
+        struct command command = script_next(&script, &fixture);
+        if (fixture_apply(&fixture, command) == REFUSAL_NONE) {
+            model_apply(&model, &script, &command);
+            done++;
+        }
+        check_model(&model, &fixture);
+        check_registration_move(&fixture, &registration);
+    }
+    check_fates(&model, &fixture);
+    CHECK(done > 300); /* Or the script is no test. */
+    uint64_t lines;
+    CHECK_OK(store_audit_verify(fixture.store, &lines));
+    fixture_close(&fixture);
+}
+
+static void test_random_commands(void **state)
+{
     (void)state;
     for (uint64_t seed = 1; seed <= SEED_COUNT; seed++) {
-        struct fixture fixture;
-        struct script script = {.state = seed * 7919};
-        struct registration_view registration = {.state = REGISTRATION_DISABLED};
-        uint64_t done = 0;
-        model = (struct model){0};
-        fixture_open(&fixture);
-        for (size_t i = 0; i < 1500; i++) {
-            struct command command = script_next(&script, &fixture);
-            if (fixture_apply(&fixture, command) == REFUSAL_NONE) {
-                model_apply(&model, &script, &command);
-                done++;
-            }
-            check_model(&model, &fixture);
-            check_registration_move(&fixture, &registration);
-        }
-        check_fates(&model, &fixture);
-        CHECK(done > 300); /* Or the script is no test. */
-        uint64_t lines;
-        CHECK_OK(store_audit_verify(fixture.store, &lines));
-        fixture_close(&fixture);
+        run_random_commands(seed);
     }
 }
 

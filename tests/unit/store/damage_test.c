@@ -125,12 +125,14 @@ static void test_flipped_bits(void **state)
         if (i < 64) {
             at = (size_t)(random >> 16U) % 8192; /* LMDB's two roots. */
         }
+        unsigned bit = (unsigned)(random >> 13U & 7U);
         char row[64];
-        (void)snprintf(row, sizeof row, "bit %u of byte %zu", (unsigned)(random >> 13U & 7U), at);
+        (void)snprintf(row, sizeof row, "bit %u of byte %zu", bit, at);
         check_row(row);
-        sample.bytes[at] ^= (char)(1U << (random >> 13U & 7U));
+        char kept = sample.bytes[at];
+        sample.bytes[at] = (char)((uint8_t)kept ^ (1U << bit));
         write_file(sample.path, sample.bytes, sample.size);
-        sample.bytes[at] ^= (char)(1U << (random >> 13U & 7U));
+        sample.bytes[at] = kept;
         if (failed(verify(&sample))) {
             found++;
         } else {

@@ -115,6 +115,17 @@ static void spoil(const char *path, off_t size, off_t at)
     CHECK(close(fd) == 0);
 }
 
+static void write_foreign_image(const char *path)
+{
+    struct fixture other;
+    fixture_open(&other);
+    CHECK_U64(fixture_apply(&other, other_init()), REFUSAL_NONE);
+    put_records(&other, 1, 30);
+    CHECK_OK(store_sync(other.store));
+    CHECK_OK(write_image(&other, path));
+    fixture_close(&other);
+}
+
 static void test_refused(void **state)
 {
     static const struct {
@@ -141,16 +152,7 @@ static void test_refused(void **state)
         pair_open(&pair);
         switch (rows[i].what) {
         case 'i': index_min = 23; break;
-        case 'c': {
-            struct fixture other;
-            fixture_open(&other);
-            CHECK_U64(fixture_apply(&other, other_init()), REFUSAL_NONE);
-            put_records(&other, 1, 30);
-            CHECK_OK(store_sync(other.store));
-            CHECK_OK(write_image(&other, pair.image));
-            fixture_close(&other);
-            break;
-        }
+        case 'c': write_foreign_image(pair.image); break;
         case 'f':
             CHECK_U64(fixture_apply(&pair.leader, record_command(40)), REFUSAL_NONE);
             txn_put(&pair.leader.store->writer, TABLE_META, slice_of("format"),
@@ -175,6 +177,35 @@ static void test_refused(void **state)
     }
 }
 
+static void torture_install(enum fault_point point)
+{
+    for (int after = 0;; after++) {
+        struct pair pair;
+        struct store_digest before;
+        struct store_digest now;
+        pair_open(&pair);
+        CHECK_OK(store_flush(pair.follower.store));
+        CHECK_OK(store_digest_deep(pair.follower.store, &before));
+        fault_arm(point, after, 1);
+        struct status status = store_image_install(pair.follower.store, pair.image, 22);
+        bool fired = fault_reset() != 0;
+        if (failed(status)) {
+            CHECK(fired);
+            CHECK_OK(store_digest_deep(pair.follower.store, &now));
+            assert_memory_equal(before.bytes, now.bytes, sizeof before.bytes);
+            put_records(&pair.follower, 2, 3);
+            fixture_reopen(&pair.follower);
+        } else {
+            CHECK(!fired);
+            check_same(&pair.leader, &pair.follower);
+        }
+        pair_close(&pair);
+        if (!fired) {
+            break;
+        }
+    }
+}
+
 static void test_install_faults(void **state)
 {
     static const enum fault_point points[] = {FAULT_ALLOC,
@@ -185,31 +216,7 @@ static void test_install_faults(void **state)
                                               FAULT_STORE_IMAGE_OPEN};
     (void)state;
     for (size_t i = 0; i < sizeof points / sizeof points[0]; i++) {
-        for (int after = 0;; after++) {
-            struct pair pair;
-            struct store_digest before;
-            struct store_digest now;
-            pair_open(&pair);
-            CHECK_OK(store_flush(pair.follower.store));
-            CHECK_OK(store_digest_deep(pair.follower.store, &before));
-            fault_arm(points[i], after, 1);
-            struct status status = store_image_install(pair.follower.store, pair.image, 22);
-            bool fired = fault_reset() != 0;
-            if (failed(status)) {
-                CHECK(fired);
-                CHECK_OK(store_digest_deep(pair.follower.store, &now));
-                assert_memory_equal(before.bytes, now.bytes, sizeof before.bytes);
-                put_records(&pair.follower, 2, 3);
-                fixture_reopen(&pair.follower);
-            } else {
-                CHECK(!fired);
-                check_same(&pair.leader, &pair.follower);
-            }
-            pair_close(&pair);
-            if (!fired) {
-                break;
-            }
-        }
+        torture_install(points[i]);
     }
 }
 

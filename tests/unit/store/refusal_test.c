@@ -584,6 +584,14 @@ static void test_registration(void **state)
         {"hand over of another epoch", "iftbBerc", hand_over(2, NODE_B, "B"), REFUSAL_EPOCH},
         {"hand over before it is done", "iftbBer", hand_over(1, NODE_B, "B"),
          REFUSAL_NOT_REGISTERED},
+    };
+    (void)state;
+    RUN_ROWS(rows);
+}
+
+static void test_deregistration(void **state)
+{
+    const struct row rows[] = {
         {"deregister", "ierc", deregister_begin_command(1), REFUSAL_NONE},
         {"deregister nothing", "ie", deregister_begin_command(0), REFUSAL_NOT_REGISTERED},
         {"deregister another epoch", "ierc", deregister_begin_command(2), REFUSAL_EPOCH},
@@ -718,11 +726,12 @@ static void test_unsound_records(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_cluster),      cmocka_unit_test(test_levels),
-        cmocka_unit_test(test_tokens),       cmocka_unit_test(test_admission),
-        cmocka_unit_test(test_bound_token),  cmocka_unit_test(test_members),
-        cmocka_unit_test(test_registration), cmocka_unit_test(test_credentials),
-        cmocka_unit_test(test_export),       cmocka_unit_test(test_unsound_records),
+        cmocka_unit_test(test_cluster),         cmocka_unit_test(test_levels),
+        cmocka_unit_test(test_tokens),          cmocka_unit_test(test_admission),
+        cmocka_unit_test(test_bound_token),     cmocka_unit_test(test_members),
+        cmocka_unit_test(test_registration),    cmocka_unit_test(test_deregistration),
+        cmocka_unit_test(test_credentials),     cmocka_unit_test(test_export),
+        cmocka_unit_test(test_unsound_records),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -388,23 +388,28 @@ static void do_something(struct fixture *fixture, bool converting, enum disturba
     }
 }
 
-static void test_model(void **state)
+static void run_model(uint64_t seed)
 {
     struct fixture fixture;
+    open_store(&fixture);
+    model.random = seed;
+    for (int i = 0; model.last < 80000; i++) {
+        do_something(&fixture, model.last > 30000 * (seed - 1), DISTURB_FLUSH);
+        if (i % 50 == 0) {
+            check_all(&fixture, 10);
+        }
+    }
+    while (convert(&fixture) > 0) {
+    }
+    check_all(&fixture, 50);
+    fixture_close(&fixture);
+}
+
+static void test_model(void **state)
+{
     (void)state;
     for (uint64_t seed = 1; seed <= 2; seed++) {
-        open_store(&fixture);
-        model.random = seed;
-        for (int i = 0; model.last < 80000; i++) {
-            do_something(&fixture, model.last > 30000 * (seed - 1), DISTURB_FLUSH);
-            if (i % 50 == 0) {
-                check_all(&fixture, 10);
-            }
-        }
-        while (convert(&fixture) > 0) {
-        }
-        check_all(&fixture, 50);
-        fixture_close(&fixture);
+        run_model(seed);
     }
 }
 
@@ -541,7 +546,7 @@ static void check_sparse(struct fixture *fixture, uint64_t last)
     const struct record_view *view = list.items;
     for (size_t i = 0; i < list.count; i++) {
         CHECK_U64(view[i].sequence / SPARSE_STEP % 1000, value);
-        CHECK(i == 0 || view[i].sequence == view[i - 1].sequence - 1000 * SPARSE_STEP);
+        CHECK(i == 0 || view[i].sequence == view[i - 1].sequence - UINT64_C(1000) * SPARSE_STEP);
     }
     query.keys[0] = query.keys[1];
     query.key_count = 1;

@@ -118,28 +118,83 @@ static void test_alloc(void **state)
     torture(FAULT_ALLOC, STATUS_NO_MEMORY);
 }
 
+static void torture_open(enum fault_point point)
+{
+    char directory[SCRATCH_PATH_SIZE];
+    scratch_make(directory);
+    const struct store_options options = {
+        .directory = directory, .map_size_max = (size_t)16 << 20U, .outbox_max = 10};
+    for (int after = 0;; after++) {
+        struct store *store = NULL;
+        fault_arm(point, after, 1);
+        struct status status = store_open(&options, &store);
+        if (fault_reset() == 0) {
+            CHECK_OK(status);
+            store_close(store);
+            break;
+        }
+        CHECK(failed(status));
+        CHECK(store == NULL);
+    }
+    scratch_remove(directory);
+}
+
 static void test_open(void **state)
 {
     static const enum fault_point points[] = {FAULT_ALLOC, FAULT_STORE_COMMIT};
     (void)state;
     for (size_t i = 0; i < sizeof points / sizeof points[0]; i++) {
-        char directory[SCRATCH_PATH_SIZE];
-        scratch_make(directory);
-        const struct store_options options = {
-            .directory = directory, .map_size_max = (size_t)16 << 20U, .outbox_max = 10};
-        for (int after = 0;; after++) {
-            struct store *store = NULL;
-            fault_arm(points[i], after, 1);
-            struct status status = store_open(&options, &store);
-            if (fault_reset() == 0) {
-                CHECK_OK(status);
-                store_close(store);
-                break;
-            }
-            CHECK(failed(status));
-            CHECK(store == NULL);
+        torture_open(points[i]);
+    }
+}
+
+static struct status run_query(struct store *store, struct arena *arena, int query)
+{
+    struct codec_list list = {0};
+    struct record_search search = {.count_max = 10};
+    const struct record_query query_of = {.keys = {{.kind = 7, .value = slice_of("1")}},
+                                          .key_count = 1};
+    const struct story_query story = {.kind = 1, .serial = slice_of("SA"), .id = slice_of("1")};
+    const struct story_query later = {
+        .kind = 1, .serial = slice_of("SA"), .id = slice_of("1"), .below = 2};
+    struct record_view record;
+    uint64_t count;
+    uint64_t next;
+    bool more;
+    union {
+        struct cluster_view cluster;
+        struct registration_view registration;
+        struct credential_view credential;
+        struct export_view export;
+    } view;
+    switch (query) {
+    case 0: return store_cluster(store, arena, &view.cluster);
+    case 1: return store_members(store, arena, &list);
+    case 2: return store_join_tokens(store, arena, &list);
+    case 3: return store_registration(store, arena, &view.registration);
+    case 4: return store_credential(store, arena, slice_of(""), &view.credential);
+    case 5: return store_outbox(store, arena, 0, 10, 1000, &list);
+    case 6: return store_search(store, arena, &search, &list, &more);
+    case 7: return store_find(store, arena, &query_of, 10, &list, &next);
+    case 8: return store_count(store, arena, &query_of, &count, &next);
+    case 9: return store_story(store, arena, &story, 10, &list);
+    case 10: return store_earlier(store, arena, &later, &record);
+    default: return store_audit(store, arena, 0, 100, &list);
+    }
+}
+
+static void torture_query(struct store *store, int query)
+{
+    for (int after = 0;; after++) {
+        struct arena arena = {0};
+        fault_arm(FAULT_ALLOC, after, 1);
+        struct status status = run_query(store, &arena, query);
+        arena_release(&arena);
+        if (fault_reset() == 0) {
+            CHECK_OK(status);
+            break;
         }
-        scratch_remove(directory);
+        CHECK_CODE(status, STATUS_NO_MEMORY);
     }
 }
 
@@ -155,51 +210,7 @@ static void test_queries(void **state)
     CHECK_U64(fixture_apply(&fixture, record_command(1)), REFUSAL_NONE);
     CHECK_OK(store_flush(fixture.store));
     for (int query = 0; query < 12; query++) {
-        for (int after = 0;; after++) {
-            struct arena arena = {0};
-            struct codec_list list = {0};
-            struct record_search search = {.count_max = 10};
-            const struct record_query query_of = {.keys = {{.kind = 7, .value = slice_of("1")}},
-                                                  .key_count = 1};
-            const struct story_query story = {
-                .kind = 1, .serial = slice_of("SA"), .id = slice_of("1")};
-            const struct story_query later = {
-                .kind = 1, .serial = slice_of("SA"), .id = slice_of("1"), .below = 2};
-            struct record_view record;
-            uint64_t count;
-            uint64_t next;
-            bool more;
-            struct status status;
-            union {
-                struct cluster_view cluster;
-                struct registration_view registration;
-                struct credential_view credential;
-                struct export_view export;
-            } view;
-            fault_arm(FAULT_ALLOC, after, 1);
-            switch (query) {
-            case 0: status = store_cluster(fixture.store, &arena, &view.cluster); break;
-            case 1: status = store_members(fixture.store, &arena, &list); break;
-            case 2: status = store_join_tokens(fixture.store, &arena, &list); break;
-            case 3: status = store_registration(fixture.store, &arena, &view.registration); break;
-            case 4:
-                status = store_credential(fixture.store, &arena, slice_of(""), &view.credential);
-                break;
-            case 5: status = store_outbox(fixture.store, &arena, 0, 10, 1000, &list); break;
-            case 6: status = store_search(fixture.store, &arena, &search, &list, &more); break;
-            case 7: status = store_find(fixture.store, &arena, &query_of, 10, &list, &next); break;
-            case 8: status = store_count(fixture.store, &arena, &query_of, &count, &next); break;
-            case 9: status = store_story(fixture.store, &arena, &story, 10, &list); break;
-            case 10: status = store_earlier(fixture.store, &arena, &later, &record); break;
-            default: status = store_audit(fixture.store, &arena, 0, 100, &list); break;
-            }
-            arena_release(&arena);
-            if (fault_reset() == 0) {
-                CHECK_OK(status);
-                break;
-            }
-            CHECK_CODE(status, STATUS_NO_MEMORY);
-        }
+        torture_query(fixture.store, query);
     }
     check_row("and the store is none the worse for it");
     CHECK_U64(fixture_apply(&fixture, record_command(2)), REFUSAL_NONE);
