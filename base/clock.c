@@ -100,7 +100,10 @@ static unsigned read_fraction_ms(struct reader *reader)
 
 static int64_t read_offset_s(struct reader *reader)
 {
-    char sign = reader->good && reader->at < reader->end ? *reader->at : '\0';
+    char sign = '\0';
+    if (reader->good && reader->at < reader->end) {
+        sign = *reader->at;
+    }
     read_char(reader, "Zz+-");
     if (sign == 'Z' || sign == 'z') {
         return 0;

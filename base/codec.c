@@ -17,6 +17,7 @@ static int append_to_buffer(void *data, const char *bytes, size_t size)
     return buffer_append(data, bytes, size) ? 0 : -1;
 }
 
+/* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
 static bool is_zero(const struct codec_field *field, const void *member)
 {
     switch (field->kind) {
@@ -26,18 +27,15 @@ static bool is_zero(const struct codec_field *field, const void *member)
     case CODEC_BYTES: return ((const struct slice *)member)->size == 0;
     case CODEC_LIST:
     case CODEC_TEXTS: return ((const struct codec_list *)member)->count == 0;
-    case CODEC_MESSAGE: {
-        for (size_t i = 0; i < field->of->field_count; i++) {
-            const struct codec_field *inner = &field->of->fields[i];
-            /* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
-            if (!is_zero(inner, (const char *)member + inner->offset)) {
-                return false;
-            }
+    case CODEC_MESSAGE: break;
+    }
+    for (size_t i = 0; i < field->of->field_count; i++) {
+        const struct codec_field *inner = &field->of->fields[i];
+        if (!is_zero(inner, (const char *)member + inner->offset)) {
+            return false;
         }
-        return true;
     }
-    }
-    return false;
+    return true;
 }
 
 static bool text_is_valid(struct slice text, uint64_t size_max)

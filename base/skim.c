@@ -22,7 +22,7 @@ static struct header fixed_header(uint8_t first)
         return (struct header){.kind = HEADER_SCALAR};
     }
     if (first <= 0x8F) {
-        return (struct header){.kind = HEADER_MAP, .children = 2 * (first & 0x0FU)};
+        return (struct header){.kind = HEADER_MAP, .children = 2 * (size_t)(first & 0x0FU)};
     }
     if (first <= 0x9F) {
         return (struct header){.kind = HEADER_ARRAY, .children = first & 0x0FU};

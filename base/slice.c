@@ -37,15 +37,13 @@ int slice_compare(struct slice left, struct slice right)
     return (left.size > right.size) - (left.size < right.size);
 }
 
-/* The number of continuation bytes after `first`, or -1; `*low` and `*high` bound the first of
- * them (RFC 3629, section 4: this is what keeps overlong forms and surrogates out). */
+/* The number of continuation bytes after `first`, or -1 if it begins no multi-byte character; `*low`
+ * and `*high` bound the first of them (RFC 3629, section 4: this is what keeps overlong forms and
+ * surrogates out). */
 static int utf8_tail(uint8_t first, uint8_t *low, uint8_t *high)
 {
     *low = 0x80;
     *high = 0xBF;
-    if (first >= 0x01 && first <= 0x7F) {
-        return 0;
-    }
     if (first >= 0xC2 && first <= 0xDF) {
         return 1;
     }
@@ -76,6 +74,28 @@ static size_t plain_size(const uint8_t *at, size_t left)
     return size;
 }
 
+/* The size of the character at `at`; 0 if it is NUL, malformed or cut off. */
+static size_t character_size(const uint8_t *at, size_t left)
+{
+    if (*at >= 0x01 && *at <= 0x7F) {
+        return 1;
+    }
+    uint8_t low;
+    uint8_t high;
+    int tail = utf8_tail(*at, &low, &high);
+    if (tail < 0 || (size_t)tail >= left) {
+        return 0;
+    }
+    for (int i = 1; i <= tail; i++) {
+        if (at[i] < low || at[i] > high) {
+            return 0;
+        }
+        low = 0x80;
+        high = 0xBF;
+    }
+    return (size_t)tail + 1;
+}
+
 bool slice_is_text(struct slice bytes)
 {
     const uint8_t *at = bytes.data;
@@ -86,21 +106,12 @@ bool slice_is_text(struct slice bytes)
         left -= plain;
     }
     while (left > 0) {
-        uint8_t low;
-        uint8_t high;
-        int tail = utf8_tail(*at, &low, &high);
-        if (tail < 0 || (size_t)tail >= left) {
+        size_t size = character_size(at, left);
+        if (size == 0) {
             return false;
         }
-        for (int i = 1; i <= tail; i++) {
-            if (at[i] < low || at[i] > high) {
-                return false;
-            }
-            low = 0x80;
-            high = 0xBF;
-        }
-        at += tail + 1;
-        left -= (size_t)tail + 1;
+        at += size;
+        left -= size;
     }
     return true;
 }

@@ -142,13 +142,14 @@ enum refusal apply_key_hold(struct apply *apply, const struct key_hold *hold)
     }
     struct key_holder *holders = rotation.holders.items;
     for (size_t i = 0; i < rotation.holders.count; i++) {
-        if (holders[i].node_id == hold->node_id) {
-            if (!holders[i].held) {
-                holders[i].held = true;
-                key_rotation_row_put(apply->txn, &rotation);
-            }
-            return REFUSAL_NONE;
+        if (holders[i].node_id != hold->node_id) {
+            continue;
         }
+        if (!holders[i].held) {
+            holders[i].held = true;
+            key_rotation_row_put(apply->txn, &rotation);
+        }
+        return REFUSAL_NONE;
     }
     return REFUSAL_MEMBER_UNKNOWN;
 }

@@ -183,7 +183,8 @@ bool record_is_newest(struct txn *txn, const struct record_row *row)
     if (row->revision == UINT64_MAX) {
         return true;
     }
-    struct slice next = record_identity(row->kind, row->serial, row->id, row->revision + 1, storage);
+    struct slice next =
+        record_identity(row->kind, row->serial, row->id, row->revision + 1, storage);
     struct scan scan;
     scan_open(&scan, txn, TABLE_IDENTITY);
     bool newer = scan_seek(&scan, next) && record_is_message(next, scan.key);

@@ -42,7 +42,7 @@
 #define PEER_UNKNOWN_PER_SOURCE_MAX 32
 #define PEER_CONNECTIONS_PER_S 100 /* New ones from one address. */
 #define PEER_CONNECTIONS_BURST 200 /* At once, after a pause. */
-#define PEER_IMAGES_MAX 2   /* Images served at once. */
+#define PEER_IMAGES_MAX 2          /* Images served at once. */
 
 struct peers;
 

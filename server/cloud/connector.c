@@ -103,7 +103,9 @@ void connector_answer_read(enum connector_step step, const struct http_response 
     *out = (struct connector_answer){.result = CONNECTOR_FAILED};
     if (step == CONNECTOR_RESET && response->status.code == STATUS_UNKNOWN) {
         out->result = CONNECTOR_DONE; /* It may end before it answers. */
-    } else if (failed(response->status)) {
+        return;
+    }
+    if (failed(response->status)) {
         reason_say(out->reason, "the connector program does not answer: %s",
                    response->status.message);
     } else if (response->code < 400) {

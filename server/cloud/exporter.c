@@ -249,8 +249,8 @@ static void wake_later(struct exporter *exporter, const struct exporter_gate *ga
 static void follow_mark(struct exporter *exporter, const struct exporter_gate *gate)
 {
     const struct exporter_slot *oldest = slot_at(exporter, 0);
-    bool moved = exporter->count > 0 && oldest->state != SLOT_ADVANCING &&
-                 oldest->bundle.from != gate->mark;
+    bool moved =
+        exporter->count > 0 && oldest->state != SLOT_ADVANCING && oldest->bundle.from != gate->mark;
 
     if (moved || exporter->omitted != gate->omitted) {
         exporter->omitted = gate->omitted;

@@ -59,7 +59,7 @@ static struct status derive(EVP_PKEY *own, EVP_PKEY *peer, const uint8_t points[
         EVP_PKEY_derive(context, shared.pages, &size) != 1 || size != SHARED_SIZE) {
         status = fail(STATUS_INVALID, "agree on a key: not a key of P-256");
     } else {
-        const struct slice salt = {.data = points, .size = 2 * POINT_SIZE};
+        const struct slice salt = {.data = points, .size = (size_t)2 * POINT_SIZE};
         status = seal_derive(secret_slice(&shared), salt, WRAP_LABEL, out);
     }
     EVP_PKEY_CTX_free(context);

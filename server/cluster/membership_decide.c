@@ -198,6 +198,12 @@ static struct membership_action decide_heir(const struct membership_view *view)
                : action_of(MEMBERSHIP_VOTER, standby->node_id);
 }
 
+/* The leader itself must go: it hands over, or first sees to an heir. */
+static struct membership_action decide_hand_over(const struct membership_view *view)
+{
+    return has_heir(view) ? action_of(MEMBERSHIP_HAND_OVER, view->self_id) : decide_heir(view);
+}
+
 /* Who is in raft and not in the state goes. This node itself goes last: another must lead first. */
 static struct membership_action decide_removal(const struct membership_view *view)
 {
@@ -211,7 +217,7 @@ static struct membership_action decide_removal(const struct membership_view *vie
     if (in_state(view, view->self_id) != NULL) {
         return nothing;
     }
-    return has_heir(view) ? action_of(MEMBERSHIP_HAND_OVER, view->self_id) : decide_heir(view);
+    return decide_hand_over(view);
 }
 
 /* Members whose data is damaged leave raft's configuration; when that is committed the state says so. */
@@ -222,14 +228,17 @@ static struct membership_action decide_quarantine(const struct membership_view *
         if (member->standing == STANDING_REMOVED || !is_quarantined(member)) {
             continue;
         }
-        if (in_raft(view, member->node_id) == NULL) {
-            if (member->quarantine == QUARANTINE_ASKED) {
-                return action_of(MEMBERSHIP_OUT, member->node_id);
-            }
-        } else if (member->node_id == view->self_id) {
-            return has_heir(view) ? action_of(MEMBERSHIP_HAND_OVER, member->node_id)
-                                  : decide_heir(view);
-        } else if (membership_may_go(view, member->node_id)) {
+        bool is_in_raft = in_raft(view, member->node_id) != NULL;
+        if (!is_in_raft && member->quarantine == QUARANTINE_ASKED) {
+            return action_of(MEMBERSHIP_OUT, member->node_id);
+        }
+        if (!is_in_raft) {
+            continue;
+        }
+        if (member->node_id == view->self_id) {
+            return decide_hand_over(view);
+        }
+        if (membership_may_go(view, member->node_id)) {
             return action_of(MEMBERSHIP_DROP, member->node_id);
         }
     }

@@ -13,9 +13,10 @@
 
 static const char line[] =
     "{\"level\":\"error\",\"program\":\"musterd\",\"event\":\"the state's file cannot be read\","
-    "\"signal\":\"SIGBUS\",\"reason\":\"data.mdb was cut short, or its disk fails; this process ends\","
-    "\"remedy\":\"look at the disk; started again the node verifies its state, takes no part if that "
-    "is damaged, and is rebuilt by `muster cluster rebuild`\"}\n";
+    "\"signal\":\"SIGBUS\",\"reason\":\"data.mdb was cut short, or its disk fails; "
+    "this process ends\","
+    "\"remedy\":\"look at the disk; started again the node verifies its state, takes no part "
+    "if that is damaged, and is rebuilt by `muster cluster rebuild`\"}\n";
 
 static void on_signal(int number)
 {

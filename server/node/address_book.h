@@ -39,7 +39,7 @@ struct address_book {
 
 /* Take what is newer than what is known; `member` is the state's row of the same node. */
 void address_book_note(struct address_book *book, const struct member *member,
-                       const struct rpc_address_news *news);
+                       const struct rpc_address_news *said);
 
 /* Where a peer connects to: the news, if there are any, and the state's address by turns. False if
  * the state's row has none and there are no news. */

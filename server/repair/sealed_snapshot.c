@@ -48,7 +48,7 @@ static struct status read_all(int fd, void *out, size_t size, uint64_t offset)
         if (count <= 0) {
             return count < 0 ? fail_errno(errno, "read it")
                              : fail(STATUS_CORRUPT, "it ended at %llu",
-                                    (unsigned long long)(offset + done));
+                                    (unsigned long long)offset + done);
         }
         done += (size_t)count;
     }
@@ -84,8 +84,8 @@ static bool body_purpose(struct slice lead, char out[2 * SNAPSHOT_HASH_SIZE + 16
     if (EVP_Digest(lead.data, lead.size, hash, &size, EVP_sha256(), NULL) != 1) {
         return false;
     }
-    memcpy(out, "snapshot ", 9);
-    hex_encode((struct slice){.data = hash, .size = sizeof hash}, out + 9);
+    char *digits = stpcpy(out, "snapshot ");
+    hex_encode((struct slice){.data = hash, .size = sizeof hash}, digits);
     return true;
 }
 

@@ -360,6 +360,23 @@ static void propose_admission(struct call *call, struct admit_state *state)
     call_propose(call, &command, on_admitted);
 }
 
+static void certify_and_propose(struct call *call, struct admit_state *state)
+{
+    struct buffer certificate = {0};
+    struct status status = issue_certificate(call->daemon, ISSUE_NODE, state->admit.request,
+                                             state->admit.name, ISSUE_NODE_DAYS, &certificate);
+    if (!failed(status)) {
+        state->issued = arena_copy(&call->arena, buffer_slice(&certificate));
+        status = state->issued.data == NULL ? fail(STATUS_NO_MEMORY, "admit") : OK;
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        propose_admission(call, state);
+    }
+    buffer_release(&certificate);
+}
+
 static void on_looked_up(void *argument, enum cloud_check answer, const char *reason)
 {
     struct call *call = argument;
@@ -388,19 +405,7 @@ static void on_looked_up(void *argument, enum cloud_check answer, const char *re
     } else if (state->admission.count > 0) {
         admission_refuse(&state->admission, call);
     } else {
-        struct buffer certificate = {0};
-        struct status status = issue_certificate(call->daemon, ISSUE_NODE, state->admit.request,
-                                                 state->admit.name, ISSUE_NODE_DAYS, &certificate);
-        if (!failed(status)) {
-            state->issued = arena_copy(&call->arena, buffer_slice(&certificate));
-            status = state->issued.data == NULL ? fail(STATUS_NO_MEMORY, "admit") : OK;
-        }
-        if (failed(status)) {
-            call_fail(call, status);
-        } else {
-            propose_admission(call, state);
-        }
-        buffer_release(&certificate);
+        certify_and_propose(call, state);
     }
     call_release(call);
 }

@@ -265,16 +265,21 @@ static void on_tried(void *argument, struct status status)
     call_release(call);
 }
 
+static void try_addition(struct call *call, struct addition *addition)
+{
+    call_hold(call);
+    struct status status = cloud_try(call->daemon->cloud, &addition->next, on_tried, call);
+    if (failed(status)) {
+        on_tried(call, status);
+    }
+}
+
 void handle_credentials_add(struct call *call)
 {
     struct addition addition;
     if (prepare(call, &addition)) {
         if (addition.present.verified && !addition.params.force) {
-            call_hold(call);
-            struct status status = cloud_try(call->daemon->cloud, &addition.next, on_tried, call);
-            if (failed(status)) {
-                on_tried(call, status);
-            }
+            try_addition(call, &addition);
         } else {
             store_addition(call, &addition);
         }

@@ -256,6 +256,14 @@ static void learn_address(struct rpc_doors *doors, struct slice address)
     }
 }
 
+static void learn_member(struct rpc_doors *doors, const struct member *member)
+{
+    if (member->standing != STANDING_REMOVED) {
+        learn_address(doors, member->rpc_address);
+        learn_address(doors, member->peer_address);
+    }
+}
+
 /* Numeric addresses only: a name is resolved elsewhere, and would not be waited for here. */
 static void learn_members(struct rpc_doors *doors)
 {
@@ -266,10 +274,7 @@ static void learn_members(struct rpc_doors *doors)
         const struct member *member = members.items;
         doors->member_count = 0;
         for (size_t i = 0; i < members.count; i++) {
-            if (member[i].standing != STANDING_REMOVED) {
-                learn_address(doors, member[i].rpc_address);
-                learn_address(doors, member[i].peer_address);
-            }
+            learn_member(doors, &member[i]);
         }
     }
     arena_release(&arena);

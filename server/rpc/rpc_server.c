@@ -217,12 +217,12 @@ void rpc_server_review(struct rpc_server *server)
 {
     for (struct connection *connection = server->connections; connection != NULL;
          connection = connection->next) {
-        if (!connection->local && connection->caller.role != RPC_ROLE_ANYONE &&
-            !connection->ending) {
-            rpc_connection_identify(connection);
-            if (connection->ending && connection->calls == 0) {
-                stream_shutdown(connection->stream);
-            }
+        if (connection->local || connection->caller.role == RPC_ROLE_ANYONE || connection->ending) {
+            continue;
+        }
+        rpc_connection_identify(connection);
+        if (connection->ending && connection->calls == 0) {
+            stream_shutdown(connection->stream);
         }
     }
 }

@@ -68,6 +68,7 @@ bool log_deliver(enum log_level level, const char *event, const struct log_field
     (const struct log_field[]){__VA_ARGS__},                                                       \
         sizeof((const struct log_field[]){__VA_ARGS__}) / sizeof(struct log_field)
 
+/* NOLINTNEXTLINE(readability-identifier-naming): a function to its callers; it only counts fields. */
 #define log_event(level, event, ...) log_write(level, event, LOG_EVENT_FIELDS(__VA_ARGS__))
 
 #endif

@@ -44,9 +44,9 @@ struct tls_options {
     /* Asked of the other side's key (SHA-256 of SubjectPublicKeyInfo, DER) when its certificate was found
      * good; false: it is refused all the same. NULL: none is. Not with TLS_VERIFY_FINGERPRINT. */
     bool (*key_fits)(void *context, const uint8_t key_hash[32]);
-    void *context;            /* For `key_fits`; outlives the streams. */
-    bool times_ignored;       /* Whether certificates are valid at this moment is not asked: for
-                                 those who know by other means whose keys count. */
+    void *context;      /* For `key_fits`; outlives the streams. */
+    bool times_ignored; /* Whether certificates are valid at this moment is not asked: for
+                           those who know by other means whose keys count. */
 };
 
 struct tls_context;
