@@ -82,7 +82,7 @@ static struct status unseal(const char *path, struct slice whole, struct slice *
     if (whole.size > MAGIC_SIZE + CRC_SIZE && memcmp(bytes, MAGIC, MAGIC_SIZE) == 0) {
         *out = (struct slice){.data = bytes + MAGIC_SIZE + CRC_SIZE,
                               .size = whole.size - MAGIC_SIZE - CRC_SIZE};
-        snprintf(seal, sizeof(seal), "%08x", crc32c(0, *out));
+        (void)snprintf(seal, sizeof(seal), "%08x", crc32c(0, *out));
         if (memcmp(seal, bytes + MAGIC_SIZE, CRC_SIZE) == 0) {
             return OK;
         }
@@ -133,7 +133,7 @@ static struct status sync_folder(const char *path)
     char folder[PATH_MAX];
     const char *slash = strrchr(path, '/');
     int size = slash == NULL ? 1 : slash == path ? 1 : (int)(slash - path);
-    snprintf(folder, sizeof(folder), "%.*s", size, slash == NULL ? "." : path);
+    (void)snprintf(folder, sizeof(folder), "%.*s", size, slash == NULL ? "." : path);
     int file = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (file < 0) {
         return fail_errno(errno, "open folder %s", folder);

@@ -28,6 +28,22 @@ static const char *name_of(const char *path)
     return slash == NULL ? path : slash + 1;
 }
 
+/* The stem is the part of the name that all files of one log share. */
+static void set_stem(struct log_files *files, const char *name)
+{
+    (void)snprintf(files->stem, sizeof(files->stem), "%s", name);
+    size_t size = strlen(name);
+    size_t suffix_size = strlen(CURRENT_SUFFIX);
+    if (size > suffix_size && strcmp(name + size - suffix_size, CURRENT_SUFFIX) == 0) {
+        files->stem[size - suffix_size] = '\0';
+    }
+    char *stamp = strstr(files->stem, SERIES_MARK);
+    if (stamp != NULL && stamp != files->stem) {
+        *stamp = '\0';
+        files->is_series = true;
+    }
+}
+
 struct status log_files_init(struct log_files *files, const char *path, const char *checkpoint_path)
 {
     const char *slash = strrchr(path, '/');
@@ -45,28 +61,18 @@ struct status log_files_init(struct log_files *files, const char *path, const ch
         (checkpoint_path != NULL && strcmp(path, checkpoint_path) == 0)) {
         return fail(STATUS_INVALID, "checkpoint path is too long or is the log itself");
     }
-    snprintf(files->own, sizeof(files->own), "%s", own);
-    snprintf(files->path, sizeof(files->path), "%s", path);
-    snprintf(files->name, sizeof(files->name), "%s", name);
-    snprintf(files->stem, sizeof(files->stem), "%s", name);
+    (void)snprintf(files->own, sizeof(files->own), "%s", own);
+    (void)snprintf(files->path, sizeof(files->path), "%s", path);
+    (void)snprintf(files->name, sizeof(files->name), "%s", name);
     if (files->is_folder) {
-        snprintf(files->folder, sizeof(files->folder), "%s", path);
+        (void)snprintf(files->folder, sizeof(files->folder), "%s", path);
     } else if (slash == NULL) {
-        snprintf(files->folder, sizeof(files->folder), ".");
+        (void)snprintf(files->folder, sizeof(files->folder), ".");
     } else {
-        snprintf(files->folder, sizeof(files->folder), "%.*s",
-                 folder_size == 0 ? 1 : (int)folder_size, path);
+        (void)snprintf(files->folder, sizeof(files->folder), "%.*s",
+                       folder_size == 0 ? 1 : (int)folder_size, path);
     }
-    size_t size = strlen(name);
-    size_t suffix_size = strlen(CURRENT_SUFFIX);
-    if (size > suffix_size && strcmp(name + size - suffix_size, CURRENT_SUFFIX) == 0) {
-        files->stem[size - suffix_size] = '\0';
-    }
-    char *stamp = strstr(files->stem, SERIES_MARK);
-    if (stamp != NULL && stamp != files->stem) {
-        *stamp = '\0';
-        files->is_series = true;
-    }
+    set_stem(files, name);
     return OK;
 }
 

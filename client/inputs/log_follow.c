@@ -321,7 +321,7 @@ static struct status lock_checkpoint(struct log_follow *follow, const char *chec
     if (size >= (int)sizeof(path)) {
         return fail(STATUS_INVALID, "checkpoint path is too long");
     }
-    snprintf(follow->checkpoint_path, sizeof(follow->checkpoint_path), "%s", checkpoint_path);
+    (void)snprintf(follow->checkpoint_path, sizeof(follow->checkpoint_path), "%s", checkpoint_path);
     follow->lock = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
     if (follow->lock < 0) {
         return fail_errno(errno, "create %s", path);

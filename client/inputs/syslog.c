@@ -112,7 +112,8 @@ static bool is_host(struct slice word)
         bool is_digit = bytes[i] >= '0' && bytes[i] <= '9';
         bool is_letter =
             (bytes[i] >= 'a' && bytes[i] <= 'z') || (bytes[i] >= 'A' && bytes[i] <= 'Z');
-        if (!is_digit && !is_letter && memchr(".-_:", bytes[i], 4) == NULL) {
+        bool is_mark = bytes[i] == '.' || bytes[i] == '-' || bytes[i] == '_' || bytes[i] == ':';
+        if (!is_digit && !is_letter && !is_mark) {
             return false;
         }
         dots += bytes[i] == '.';

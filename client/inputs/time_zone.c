@@ -27,7 +27,8 @@ static bool fixed_offset(const char *name, char out[NAME_SIZE_MAX])
                      sscanf(name + 1, "%2u%2u", &hours, &minutes) >= 1) &&
                     hours <= 18 && minutes < 60;
     if (is_sound) {
-        snprintf(out, NAME_SIZE_MAX, "<fixed>%c%02u:%02u", sign == '+' ? '-' : '+', hours, minutes);
+        (void)snprintf(out, NAME_SIZE_MAX, "<fixed>%c%02u:%02u", sign == '+' ? '-' : '+', hours,
+                       minutes);
     }
     return is_sound;
 }
@@ -38,11 +39,11 @@ struct status time_zone_set(const char *name)
     char path[sizeof(ZONES) + NAME_SIZE_MAX];
     bool is_name = name[0] != '\0' && strlen(name) < NAME_SIZE_MAX && strstr(name, "..") == NULL &&
                    name[0] != '/' && name[0] != ':';
-    snprintf(path, sizeof(path), ZONES "%s", is_name ? name : "");
+    (void)snprintf(path, sizeof(path), ZONES "%s", is_name ? name : "");
     if (is_name && strcmp(name, "UTC") == 0) {
-        snprintf(zone, sizeof(zone), "UTC0"); /* Known even without tzdata. */
+        (void)snprintf(zone, sizeof(zone), "UTC0"); /* Known even without tzdata. */
     } else if (is_name && access(path, R_OK) == 0) {
-        snprintf(zone, sizeof(zone), "%s", name);
+        (void)snprintf(zone, sizeof(zone), "%s", name);
     } else if (!is_name || !fixed_offset(name, zone)) {
         return fail(STATUS_INVALID,
                     "this system knows no time zone '%s'; give a name such as Asia/Tokyo, or an "

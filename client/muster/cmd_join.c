@@ -143,6 +143,16 @@ static void tell_saved(struct cli *cli, bool keep, char last[CMD_PROGRESS_SIZE],
     }
 }
 
+static int finish_join(struct cli *cli, char last[CMD_PROGRESS_SIZE], uint64_t deadline_ms,
+                       int exit_code)
+{
+    if (exit_code == 0) {
+        tell_saved(cli, cli_has(cli, CLI_KEEP_RECORDS), last, deadline_ms);
+    }
+    cmd_progress_end(last);
+    return exit_code;
+}
+
 /* The daemon starts again as a member of the cluster, or went away before it could say so: look
  * what became of it. */
 static int look_after_join(struct cli *cli, char last[CMD_PROGRESS_SIZE], uint64_t deadline_ms,
@@ -158,11 +168,7 @@ static int look_after_join(struct cli *cli, char last[CMD_PROGRESS_SIZE], uint64
         if (failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &status, &error))) {
             cmd_progress(last, "Waiting for the node to come back ...");
         } else if (judge_join(cli, &status, &watch, &exit_code)) {
-            if (exit_code == 0) {
-                tell_saved(cli, cli_has(cli, CLI_KEEP_RECORDS), last, deadline_ms);
-            }
-            cmd_progress_end(last);
-            return exit_code;
+            return finish_join(cli, last, deadline_ms, exit_code);
         } else {
             cmd_progress(last, "This node is %s ...", output_safe(&cli->arena, status.standing));
         }

@@ -155,6 +155,18 @@ int recovery_wait(struct cli *cli, uint64_t lineage, uint64_t patience_ms)
 
 /* ---- The command ---- */
 
+static int carry_out(struct cli *cli, const struct rpc_recovery *plan)
+{
+    struct rpc_recovery begun = {0};
+    struct rpc_recover recover = {.proceed = true, .cluster = plan->cluster};
+    int exit_code = cli_call(cli, RPC_CLUSTER_RECOVER, &recover, &begun);
+    if (exit_code == 0 && (!begun.begun || cli->json)) {
+        exit_code = recovery_show(cli, &begun);
+    }
+    return exit_code == 0 && begun.begun ? recovery_wait(cli, begun.lineage, RECOVERY_PATIENCE_MS)
+                                         : exit_code;
+}
+
 int cmd_cluster_recover(struct cli *cli)
 {
     struct rpc_recover recover = {0};
@@ -179,12 +191,5 @@ int cmd_cluster_recover(struct cli *cli)
     if (!recovery_confirm(plan.cluster, &exit_code)) {
         return exit_code;
     }
-    struct rpc_recovery begun = {0};
-    recover = (struct rpc_recover){.proceed = true, .cluster = plan.cluster};
-    exit_code = cli_call(cli, RPC_CLUSTER_RECOVER, &recover, &begun);
-    if (exit_code == 0 && (!begun.begun || cli->json)) {
-        exit_code = recovery_show(cli, &begun);
-    }
-    return exit_code == 0 && begun.begun ? recovery_wait(cli, begun.lineage, RECOVERY_PATIENCE_MS)
-                                         : exit_code;
+    return carry_out(cli, &plan);
 }

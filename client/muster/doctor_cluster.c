@@ -71,6 +71,24 @@ static void look_at_members(struct doctor *doctor, const struct rpc_cluster_stat
     }
 }
 
+/* The cloud does not say how many calls are left: judge by this cluster's own. */
+static void estimate_quota(struct doctor *doctor, const struct rpc_export *export)
+{
+    char most[OUTPUT_TEXT_SIZE] = "an unknown number";
+    bool low =
+        export->quota_limit != 0 &&
+        export->calls_last_hour >= export->quota_limit - export->quota_limit / QUOTA_WARNING_PART;
+    if (export->quota_limit != 0) {
+        (void)output_count(export->quota_limit, most);
+    }
+    doctor_add(doctor, "quota", low ? DOCTOR_WARNING : DOCTOR_OK, low ? "quota-low" : "ok",
+               doctor_text(doctor,
+                           "%llu calls in the last hour by this cluster, of %s for the whole "
+                           "organisation; the cloud does not say how many are left",
+                           (unsigned long long)export->calls_last_hour, most),
+               slice_of(low ? QUOTA_REMEDY : ""));
+}
+
 static void look_at_quota(struct doctor *doctor, const struct rpc_export *export)
 {
     char until[CLOCK_TEXT_SIZE];
@@ -82,19 +100,7 @@ static void look_at_quota(struct doctor *doctor, const struct rpc_export *export
                    slice_of("It goes on by itself. The organisation's calls are shared with its "
                             "other products: see which of them uses so many."));
     } else if (export->quota_remaining == UINT64_MAX) {
-        char most[OUTPUT_TEXT_SIZE] = "an unknown number";
-        bool low = export->quota_limit != 0 &&
-                   export->calls_last_hour >=
-                       export->quota_limit - export->quota_limit / QUOTA_WARNING_PART;
-        if (export->quota_limit != 0) {
-            (void)output_count(export->quota_limit, most);
-        }
-        doctor_add(doctor, "quota", low ? DOCTOR_WARNING : DOCTOR_OK, low ? "quota-low" : "ok",
-                   doctor_text(doctor,
-                               "%llu calls in the last hour by this cluster, of %s for the whole "
-                               "organisation; the cloud does not say how many are left",
-                               (unsigned long long)export->calls_last_hour, most),
-                   slice_of(low ? QUOTA_REMEDY : ""));
+        estimate_quota(doctor, export);
     } else {
         bool low = export->quota_remaining < QUOTA_WARNING;
         doctor_add(doctor, "quota", low ? DOCTOR_WARNING : DOCTOR_OK, low ? "quota-low" : "ok",
@@ -104,20 +110,25 @@ static void look_at_quota(struct doctor *doctor, const struct rpc_export *export
     }
 }
 
+static void describe_registration(struct doctor *doctor,
+                                  const struct rpc_registration *registration)
+{
+    const struct way *way = way_find(registration->through);
+    bool enabled = way != NULL && registration->region.size > 0;
+    add_ok(doctor, "registration",
+           doctor_text(doctor, "%.*s%s%.*s%s%s%s%s", SLICE_ARG(registration->state),
+                       registration->region.size > 0 ? ", " : "", SLICE_ARG(registration->region),
+                       enabled ? ", through " : "",
+                       !enabled               ? ""
+                       : way->name[0] != '\0' ? way->name
+                                              : "`sse_url`",
+                       enabled ? ", which was tried with " : "", enabled ? way->tried : ""));
+}
+
 static void look_at_service(struct doctor *doctor, const struct rpc_cluster_status *status)
 {
-    const struct rpc_registration *registration = &status->registration;
     if (!add_problems(doctor, status, "registration")) {
-        const struct way *way = way_find(registration->through);
-        bool enabled = way != NULL && registration->region.size > 0;
-        add_ok(doctor, "registration",
-               doctor_text(doctor, "%.*s%s%.*s%s%s%s%s", SLICE_ARG(registration->state),
-                           registration->region.size > 0 ? ", " : "",
-                           SLICE_ARG(registration->region), enabled ? ", through " : "",
-                           !enabled               ? ""
-                           : way->name[0] != '\0' ? way->name
-                                                  : "`sse_url`",
-                           enabled ? ", which was tried with " : "", enabled ? way->tried : ""));
+        describe_registration(doctor, &status->registration);
     }
     if (!add_problems(doctor, status, "export")) {
         add_ok(doctor, "export",

@@ -52,7 +52,7 @@ struct slice network_name(const struct network *of, unsigned bits, char out[NETW
     if (inet_ntop(cut.family, cut.address, text, sizeof(text)) == NULL) {
         return (struct slice){0};
     }
-    snprintf(out, NETWORK_TEXT_SIZE, "%s/%u", text, bits);
+    (void)snprintf(out, NETWORK_TEXT_SIZE, "%s/%u", text, bits);
     return slice_of(out);
 }
 

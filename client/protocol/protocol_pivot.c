@@ -96,7 +96,8 @@ static const struct codec_field menu_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_pivot_menu, 3, faults, CODEC_LIST, PIVOT_ROWS_MAX,
                           &rpc_pivot_fault_codec),
     CODEC_OPTIONAL(struct rpc_pivot_menu, 4, no_actions, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct rpc_pivot_menu, 5, investigate_url, CODEC_TEXT, CODEC_TEXTS_SIZE_MAX * 2),
+    CODEC_OPTIONAL(struct rpc_pivot_menu, 5, investigate_url, CODEC_TEXT,
+                   (uint64_t)CODEC_TEXTS_SIZE_MAX * 2),
 };
 const struct codec rpc_pivot_menu_codec = CODEC(struct rpc_pivot_menu, "pivot_menu", menu_fields);
 
