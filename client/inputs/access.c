@@ -87,10 +87,10 @@ static bool add_observables(struct access *access, const struct access_line *lin
     return !list.no_memory;
 }
 
-static struct web_request request_of(const struct access_line *line)
+static struct proxy_request request_of(const struct access_line *line)
 {
     bool has_score = !scan_is(line->reputation, "ns");
-    return (struct web_request){
+    return (struct proxy_request){
         .user = slice_cut(line->user, MESSAGE_TEXT_SIZE_MAX),
         .method = slice_cut(line->method, MESSAGE_TEXT_SIZE_MAX),
         .url = slice_cut(line->url, RECORD_KEY_SIZE_MAX),

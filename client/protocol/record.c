@@ -52,18 +52,19 @@ static const struct codec_field outcome_fields[] = {
 const struct codec message_outcome_codec = CODEC(struct message_outcome, "outcome", outcome_fields);
 
 static const struct codec_field request_fields[] = {
-    CODEC_OPTIONAL(struct web_request, 1, user, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct web_request, 2, method, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct web_request, 3, url, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
-    CODEC_OPTIONAL(struct web_request, 4, result, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct web_request, 5, status, CODEC_U64, 999),
-    CODEC_OPTIONAL(struct web_request, 6, action, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct web_request, 7, identity, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct web_request, 8, category, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
-    CODEC_OPTIONAL(struct web_request, 9, reputation, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
-    CODEC_OPTIONAL(struct web_request, 10, threat, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct proxy_request, 1, user, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct proxy_request, 2, method, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct proxy_request, 3, url, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
+    CODEC_OPTIONAL(struct proxy_request, 4, result, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct proxy_request, 5, status, CODEC_U64, 999),
+    CODEC_OPTIONAL(struct proxy_request, 6, action, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct proxy_request, 7, identity, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct proxy_request, 8, category, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct proxy_request, 9, reputation, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct proxy_request, 10, threat, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
 };
-static const struct codec request_codec = CODEC(struct web_request, "web_request", request_fields);
+static const struct codec request_codec =
+    CODEC(struct proxy_request, "web_request", request_fields);
 
 #define RECORD_FIELD(tag, member, kind, limit)                                                     \
     CODEC_FIELD(struct message_record, tag, member, kind, limit)
@@ -177,7 +178,7 @@ void message_record_reduce(struct message_record *record, uint64_t level)
     record->relay_ip = (struct slice){0};
     record->names_raw = (struct codec_list){0};
     record->supplement = false;
-    record->request = (struct web_request){0};
+    record->request = (struct proxy_request){0};
 }
 
 static bool is_normalised(enum record_key_kind kind, struct slice text)

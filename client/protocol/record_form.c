@@ -55,7 +55,7 @@ const struct record_form *record_form_of(const struct message_record *record)
 
 bool record_add_caption(struct message_record *record, struct arena *arena)
 {
-    const struct web_request *request = &record->request;
+    const struct proxy_request *request = &record->request;
     char text[MESSAGE_TEXT_SIZE_MAX + RECORD_KEY_SIZE_MAX + 2];
     if (request->url.size == 0) {
         return true;

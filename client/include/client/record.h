@@ -179,7 +179,7 @@ struct message_relation {
 };
 
 /* What only a web request has. Texts are as logged. */
-struct web_request {
+struct proxy_request {
     struct slice user;
     struct slice method;
     struct slice url;
@@ -242,7 +242,7 @@ struct message_record {
 
     /* RECORD_WEB only. Of the fields above it uses serial, revision, times, disposition, direction, icid (its
      * number), sender_ip (the client), size, policy, verdicts, attachments and observables. */
-    struct web_request request;
+    struct proxy_request request;
 };
 
 extern const struct codec message_record_codec;
