@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "base/alloc.h"
+#include "base/secret.h"
 #include "stream_state.h"
 #include "tls_context.h"
 
@@ -222,6 +223,7 @@ static bool read_records(struct stream *stream)
     struct status reason = broken ? tls_fail(stream->ssl, error) : OK; /* Before it is lost. */
     if (size > 0) {
         deliver(stream, decrypted, size);
+        secret_wipe(decrypted, size);
     }
     if (stream->state != STREAM_OPEN || (over && stream->paused)) {
         return false; /* After a pause the end is read again. */
@@ -306,6 +308,7 @@ static void on_received(uv_stream_t *socket, ssize_t size, const uv_buf_t *bytes
         !buffer_append(&stream->held, rest.data, rest.size)) {
         stream_close_because(stream, fail(STATUS_NO_MEMORY, "receive"));
     }
+    secret_wipe(bytes->base, (size_t)size); /* A password would stay until more bytes come. */
 }
 
 /* Go on after a pause: first what was held, then the socket. */
