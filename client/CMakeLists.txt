@@ -167,6 +167,7 @@ add_program(muster-web
         web/web_main.c
         web/web_metrics.c
         web/web_node.c
+        web/web_relay.c
         web/web_server.c
         ${page_files}
     USES client

@@ -10,6 +10,7 @@ add_room(server
         https/oauth_grant.c
         https/reason.c
         https/region.c
+        https/relay_url.c
         https/scopes.c
         cloud/back_off.c
         cloud/bundle.c
@@ -26,6 +27,7 @@ add_room(server
         cloud/cloud_loop.c
         cloud/cloud_pivot.c
         cloud/cloud_registration.c
+        cloud/cloud_relay.c
         cloud/cloud_trial.c
         cloud/cloud_verify.c
         cloud/connector.c
@@ -34,6 +36,7 @@ add_room(server
         cloud/exchange.c
         cloud/exchange_error.c
         cloud/exporter.c
+        cloud/instance.c
         cloud/pivot_answer.c
         cloud/registrar.c
         cloud/verdict_cache.c
@@ -119,6 +122,7 @@ add_room(server
         rpc/handle_records.c
         rpc/handle_recovery.c
         rpc/handle_registration.c
+        rpc/handle_relay.c
         rpc/handle_report.c
         rpc/handle_saved.c
         rpc/handle_search.c

@@ -48,7 +48,7 @@ static void take_registration(struct apply *apply, const struct member *member)
     struct registration_view registration;
     registration_row_get(apply->txn, &registration);
     if (registration.state == REGISTRATION_REGISTERED && registration.node_id != member->node_id) {
-        registration.node_id = member->node_id; /* The serial is the one the cloud knows. */
+        registration_move(&registration, member->node_id, member->serial);
         registration_row_put(apply->txn, &registration);
     }
 }

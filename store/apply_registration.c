@@ -15,6 +15,7 @@
  * Where the appliance registers itself, `record` leads from ENABLED and FAILED straight to REGISTERED, and
  * deregistration_begin straight back to ENABLED: a person did it, and no cloud is asked. Through a connector
  * program it goes as above, but the machine's keys are the program's own, and nobody can take them over.
+ * A relay goes as above, without token and keys.
  *
  * The epoch rises by one with each begin and record; an answer that names another epoch is refused.
  * From begin to complete or fail the sealed token, key and request stay, so that whoever leads asks
@@ -46,12 +47,8 @@ static void clear_device(struct registration_view *registration)
         .epoch = registration->epoch,
         .former_device_id = registration->former_device_id,
         .through = registration->through,
+        .url = registration->url,
     };
-}
-
-static bool is_through(const struct registration_view *registration, const char *way)
-{
-    return slice_equal(registration->through, slice_of(way));
 }
 
 static bool joining(struct apply *apply)
@@ -60,26 +57,34 @@ static bool joining(struct apply *apply)
     return cluster_row_get(apply->txn, &cluster) && cluster.standing == STANDING_JOINING;
 }
 
-static enum refusal enable(struct apply *apply, struct slice region, struct slice through)
+static enum refusal enable(struct apply *apply, const struct registration_choose *chosen)
 {
     struct registration_view registration;
     registration_row_get(apply->txn, &registration);
-    if (region.size == 0) {
+    if (chosen->region.size == 0) {
         return REFUSAL_FIELD;
     }
     if (joining(apply)) {
         return REFUSAL_STANDING_JOINING;
     }
-    bool same = slice_equal(region, registration.region);
+    bool same = slice_equal(chosen->region, registration.region);
+    bool same_way = slice_equal(chosen->through, registration.through) &&
+                    slice_equal(chosen->url, registration.url);
     if (registration_exists(&registration)) {
-        return same ? REFUSAL_ALREADY_ENABLED : REFUSAL_REGION_FIXED;
+        if (!same) {
+            return REFUSAL_REGION_FIXED;
+        }
+        /* What 0.1.0 could ask gets the answer of 0.1.0. */
+        return same_way || chosen->through.size == 0 || registration.through.size == 0
+                   ? REFUSAL_ALREADY_ENABLED
+                   : REFUSAL_REGISTRATION_EXISTS;
     }
-    if (registration.state == REGISTRATION_ENABLED && same &&
-        slice_equal(through, registration.through)) {
+    if (registration.state == REGISTRATION_ENABLED && same && same_way) {
         return REFUSAL_ALREADY_ENABLED;
     }
-    registration.region = region;
-    registration.through = through;
+    registration.region = chosen->region;
+    registration.through = chosen->through;
+    registration.url = chosen->url;
     enter(apply, &registration, REGISTRATION_ENABLED);
     registration_row_put(apply->txn, &registration);
     return REFUSAL_NONE;
@@ -88,17 +93,18 @@ static enum refusal enable(struct apply *apply, struct slice region, struct slic
 enum refusal apply_registration_enable(struct apply *apply,
                                        const struct registration_enable *enabled)
 {
-    return enable(apply, enabled->region, (struct slice){0});
+    return enable(apply, &(struct registration_choose){.region = enabled->region});
 }
 
 enum refusal apply_registration_choose(struct apply *apply,
                                        const struct registration_choose *chosen)
 {
-    if (!slice_equal(chosen->through, slice_of(REGISTRATION_THROUGH_APPLIANCE)) &&
+    bool relay = slice_equal(chosen->through, slice_of(REGISTRATION_THROUGH_RELAY));
+    if (!relay && !slice_equal(chosen->through, slice_of(REGISTRATION_THROUGH_APPLIANCE)) &&
         !slice_equal(chosen->through, slice_of(REGISTRATION_THROUGH_CONNECTOR))) {
         return REFUSAL_FIELD;
     }
-    return enable(apply, chosen->region, chosen->through);
+    return relay == (chosen->url.size > 0) ? enable(apply, chosen) : REFUSAL_FIELD;
 }
 
 enum refusal apply_registration_disable(struct apply *apply,
@@ -144,14 +150,15 @@ static enum refusal check_begin(struct apply *apply, const struct registration_v
     if (registration_exists(registration)) {
         return REFUSAL_REGISTRATION_EXISTS;
     }
-    if (is_through(registration, REGISTRATION_THROUGH_APPLIANCE)) {
+    if (registration_is_through(registration, REGISTRATION_THROUGH_APPLIANCE)) {
         return REFUSAL_FIELD; /* Somebody else carries it out. */
     }
     if (begin->epoch != registration->epoch + 1) {
         return REFUSAL_EPOCH;
     }
-    bool keyless = is_through(registration, REGISTRATION_THROUGH_CONNECTOR);
-    if (begin->sealed_token.size == 0 ||
+    bool keyless = registration->through.size > 0;
+    bool tokenless = registration_is_through(registration, REGISTRATION_THROUGH_RELAY);
+    if (tokenless != (begin->sealed_token.size == 0) ||
         (!keyless && (begin->sealed_key.size == 0 || begin->csr.size == 0))) {
         return REFUSAL_FIELD;
     }
@@ -197,7 +204,7 @@ enum refusal apply_registration_record(struct apply *apply,
     if (registration_exists(&registration)) {
         return REFUSAL_REGISTRATION_EXISTS;
     }
-    if (!is_through(&registration, REGISTRATION_THROUGH_APPLIANCE)) {
+    if (!registration_is_through(&registration, REGISTRATION_THROUGH_APPLIANCE)) {
         return REFUSAL_FIELD;
     }
     if (record->epoch != registration.epoch + 1) {
@@ -344,15 +351,14 @@ enum refusal apply_registration_hand_over(struct apply *apply,
     if (registration.state != REGISTRATION_REGISTERED) {
         return REFUSAL_NOT_REGISTERED;
     }
-    if (registration.through.size > 0) {
+    if (!registration_is_movable(&registration)) {
         return REFUSAL_OWN_REGISTRATION;
     }
     enum refusal refusal = check_machine(apply, hand_over->node_id, hand_over->serial);
     if (refusal != REFUSAL_NONE) {
         return refusal;
     }
-    /* The serial stays: it is what the cloud lists the device under, whoever the machine is. */
-    registration.node_id = hand_over->node_id;
+    registration_move(&registration, hand_over->node_id, hand_over->serial);
     registration_row_put(apply->txn, &registration);
     return REFUSAL_NONE;
 }
@@ -371,8 +377,8 @@ enum refusal apply_deregistration_begin(struct apply *apply,
     if (registration.state != REGISTRATION_REGISTERED) {
         return REFUSAL_REGISTRATION_IN_DOUBT;
     }
-    if (is_through(&registration,
-                   REGISTRATION_THROUGH_APPLIANCE)) { /* Done there: nobody is asked. */
+    if (registration_is_through(&registration, REGISTRATION_THROUGH_APPLIANCE)) {
+        /* Done there: nobody is asked. */
         clear_device(&registration);
         enter(apply, &registration, REGISTRATION_ENABLED);
         registration_row_put(apply->txn, &registration);

@@ -16,6 +16,7 @@ const struct codec registration_enable_codec =
 static const struct codec_field registration_choose_fields[] = {
     CODEC_FIELD(struct registration_choose, 1, region, CODEC_TEXT, STORE_REGION_SIZE_MAX),
     CODEC_FIELD(struct registration_choose, 2, through, CODEC_TEXT, STORE_MODE_SIZE_MAX),
+    CODEC_OPTIONAL(struct registration_choose, 3, url, CODEC_TEXT, STORE_URL_SIZE_MAX),
 };
 const struct codec registration_choose_codec =
     CODEC(struct registration_choose, "registration_choose", registration_choose_fields);

@@ -30,7 +30,7 @@ static const struct refusal_row {
     [REFUSAL_CLOUD_LISTS_SERIAL] =
         {"cloud_lists_serial", "The cloud still lists the appliance's serial number as registered.",
          "Deregister it where it is registered (muster registration deregister), or delete the "
-         "device in the cloud's portal."},
+         "device or module in the cloud's portal."},
     [REFUSAL_TOKEN_UNKNOWN] = {"token_unknown", "This cluster has no such join token.",
                                "See all of them: muster cluster token list. Create a new one on a "
                                "member: muster cluster token create."},

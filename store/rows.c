@@ -65,6 +65,8 @@ static const struct codec_field registration_fields[] = {
     CODEC_OPTIONAL(struct registration_view, 24, former_device_id, CODEC_TEXT, STORE_ID_SIZE_MAX),
     CODEC_OPTIONAL(struct registration_view, 25, through, CODEC_TEXT, STORE_MODE_SIZE_MAX),
     CODEC_OPTIONAL(struct registration_view, 26, unconfirmed, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct registration_view, 27, url, CODEC_TEXT, STORE_URL_SIZE_MAX),
+    CODEC_OPTIONAL(struct registration_view, 28, edition, CODEC_U64, UINT64_MAX),
 };
 static const struct codec registration_codec =
     CODEC(struct registration_view, "registration", registration_fields);
@@ -178,6 +180,27 @@ void registration_row_get(struct txn *txn, struct registration_view *out)
 void registration_row_put(struct txn *txn, const struct registration_view *row)
 {
     row_put(txn, TABLE_META, slice_of("registration"), &registration_codec, row);
+}
+
+bool registration_is_through(const struct registration_view *registration, const char *way)
+{
+    return slice_equal(registration->through, slice_of(way));
+}
+
+bool registration_is_movable(const struct registration_view *registration)
+{
+    return registration->through.size == 0 ||
+           registration_is_through(registration, REGISTRATION_THROUGH_RELAY);
+}
+
+void registration_move(struct registration_view *registration, uint64_t node_id,
+                       struct slice serial)
+{
+    registration->node_id = node_id;
+    if (registration_is_through(registration, REGISTRATION_THROUGH_RELAY)) {
+        registration->serial = serial;
+        registration->edition++;
+    }
 }
 
 bool registration_exists(const struct registration_view *registration)

@@ -77,4 +77,8 @@ struct codec_list rows_all(struct txn *txn, enum table table, const struct codec
 /* Is there anything in the cloud that belongs to this registration, or may there be? */
 bool registration_exists(const struct registration_view *registration);
 
+/* To another machine. A device keeps the serial that the cloud lists it under; a relay takes the new one. */
+void registration_move(struct registration_view *registration, uint64_t node_id,
+                       struct slice serial);
+
 #endif

@@ -48,6 +48,7 @@ enum cli_option {
     CLI_MODE,
     CLI_MACHINE,
     CLI_THROUGH,
+    CLI_URL,
     CLI_SINCE,
     CLI_UNTIL,
     CLI_BEFORE,

@@ -25,7 +25,8 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
     [CLI_THROUGH] =
         {"through", "WAY",
          "appliance: it registers itself in its own interface; connector: muster has its "
-         "connector program do it"},
+         "connector program do it; relay: the cloud asks the cluster, at --url"},
+    [CLI_URL] = {"url", "URL", "Where the cloud reaches the relay of muster-web"},
     [CLI_MACHINE] = {"machine", "NODE", "Must be the node that you are connected to"},
     [CLI_SINCE] = {"since", "TIME",
                    "From TIME on: 2026-01-31 or \"2026-01-31 08:00\" (local time), "
@@ -137,8 +138,8 @@ const struct cli_command cli_commands[] = {
     {"registration watch", NULL, 0, 0, 0, NULL,
      "Show each change of the registration until it succeeds (exit 0) or fails (3)",
      cmd_registration_watch},
-    {"registration enable", "REGION", 1, 1, MACHINE | CLI_TAKES(CLI_THROUGH), NULL, enable_summary,
-     cmd_registration_enable},
+    {"registration enable", "REGION", 1, 1, MACHINE | CLI_TAKES(CLI_THROUGH) | CLI_TAKES(CLI_URL),
+     NULL, enable_summary, cmd_registration_enable},
     {"registration disable", NULL, 0, 0, YES | MACHINE, NULL, disable_summary,
      cmd_registration_disable},
     {"registration register", NULL, 0, 0, REGISTER, REGISTRATION_TOKEN, register_summary,

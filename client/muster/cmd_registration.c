@@ -20,8 +20,9 @@
 
 static void print_way(const struct way *way)
 {
-    (void)printf("  gives       %s\n  needs       %s\n  undone by   %s\n  tried with  %s\n",
-                 way->gives, way->needs, way->undone, way->tried);
+    (void)printf("  gives       %s\n  needs       %s\n  undone by   %s\n  tried with  %s\n  muster "
+                 "sees %s\n",
+                 way->gives, way->needs, way->undone, way->tried, way->watched);
 }
 
 /* With the way that was chosen, or those that there are. */
@@ -58,7 +59,8 @@ int cmd_registration_enable(struct cli *cli)
     struct rpc_enable enable = {.region = cli_argument(cli, 0),
                                 .mode = cli_value(cli, CLI_MODE),
                                 .machine = cli_value(cli, CLI_MACHINE),
-                                .through = cli_value(cli, CLI_THROUGH)};
+                                .through = cli_value(cli, CLI_THROUGH),
+                                .url = cli_value(cli, CLI_URL)};
     return cli_call(cli, RPC_REGISTRATION_ENABLE, &enable, NULL);
 }
 
@@ -167,25 +169,23 @@ static int run(struct cli *cli, enum rpc_method method, const void *params)
     return conclude(cli, &registration);
 }
 
-/* Whether the appliance registers itself. False and an exit code if the node does not answer. */
-static bool read_way(struct cli *cli, bool *appliance, int *exit_code)
+/* The way that was chosen. False and an exit code if the node does not answer. */
+static bool read_way(struct cli *cli, struct slice *way, int *exit_code)
 {
     struct rpc_empty empty = {0};
     struct rpc_registration registration = {0};
     *exit_code = cli_call(cli, RPC_REGISTRATION_STATUS, &empty, &registration);
-    *appliance = slice_equal(registration.through, slice_of("appliance"));
+    *way = registration.through;
     return *exit_code == 0;
 }
 
-/* The appliance has done it; a person says so. */
-static int record_appliance(struct cli *cli)
+/* Where no token is needed, a person's yes is. */
+static int register_confirmed(struct cli *cli, const char *what)
 {
     struct rpc_register params = {.mode = cli_value(cli, CLI_MODE),
                                   .machine = cli_value(cli, CLI_MACHINE)};
     int exit_code = 0;
-    if (!cli_confirm(cli, &exit_code,
-                     "This machine was registered in its own interface (Network > Cloud Service "
-                     "Settings), with a token from the portal, and shows that it is registered.")) {
+    if (!cli_confirm(cli, &exit_code, "%s", what)) {
         return exit_code;
     }
     return run(cli, RPC_REGISTRATION_REGISTER, &params);
@@ -195,14 +195,23 @@ int cmd_registration_register(struct cli *cli)
 {
     struct secret token = {0};
     int exit_code = 0;
-    bool appliance = false;
+    struct slice way = {0};
     /* With a token the way is known, and no leader is needed to ask for it. */
     if (!cli_has(cli, CLI_TOKEN_FILE)) {
-        if (!read_way(cli, &appliance, &exit_code)) {
+        if (!read_way(cli, &way, &exit_code)) {
             return exit_code;
         }
-        if (appliance) {
-            return record_appliance(cli);
+        if (slice_equal(way, slice_of("appliance"))) {
+            return register_confirmed(
+                cli, "This machine was registered in its own interface (Network > Cloud Service "
+                     "Settings), with a token from the portal, and shows that it is registered.");
+        }
+        if (slice_equal(way, slice_of("relay"))) {
+            return register_confirmed(
+                cli,
+                "Investigations in the cloud will see senders, recipients, subjects, links and "
+                "attachment names of matching mail, even while the export is off. "
+                "`muster export omit` leaves some of them out.");
         }
     }
     if (!cli_secret(cli, CLI_TOKEN_FILE, "Registration token", &token, &exit_code)) {
@@ -224,12 +233,12 @@ int cmd_registration_deregister(struct cli *cli)
                                     .machine = cli_value(cli, CLI_MACHINE),
                                     .forget = cli_has(cli, CLI_FORGET)};
     int exit_code = 0;
-    bool appliance = false;
-    if (!read_way(cli, &appliance, &exit_code)) {
+    struct slice way = {0};
+    if (!read_way(cli, &way, &exit_code)) {
         return exit_code;
     }
     const char *what =
-        appliance
+        slice_equal(way, slice_of("appliance"))
             ? "The machine was deregistered in its own interface, and the cluster forgets its "
               "registration."
         : params.forget

@@ -187,6 +187,7 @@ int cmd_show_registration(struct cli *cli, const void *result, bool compact)
         {"state", "state", COLUMN_TEXT},
         {"region", "region", COLUMN_TEXT},
         {"through", "through", COLUMN_TEXT},
+        {"url", "url", COLUMN_TEXT},
         {"mode", "mode", COLUMN_TEXT},
         {"machine", "machine", COLUMN_TEXT},
         {"serial", "serial", COLUMN_TEXT},

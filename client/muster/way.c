@@ -11,12 +11,18 @@ const struct way ways[WAY_COUNT] = {
     {"appliance", "the appliance's reports and tracking in the cloud",
      "to register in the appliance's own interface, and to confirm it here",
      "deregister in the appliance, then `muster registration deregister`",
-     "the vendor's manual only"},
+     "the vendor's manual only", "nothing: look in the appliance"},
     {"connector", "the machine in the organisation's list of devices",
      "the vendor's connector program on the machine, and a token from the portal",
-     "`muster registration deregister`", "a simulated connector only"},
+     "`muster registration deregister`", "a simulated connector only",
+     "that the connector program runs"},
+    {"relay", "investigations in the cloud find the cluster's mail, without an export",
+     "an API client with the scope Integration, and a public --url for muster-web's relay",
+     "`muster registration deregister`", "the simulated cloud only",
+     "that the module is enabled, and that the cloud reaches it"},
     {"", "tests and demonstrations", "the simulated cloud, at `sse_url`",
-     "`muster registration deregister`", "the simulated cloud only"},
+     "`muster registration deregister`", "the simulated cloud only",
+     "that the cloud accepts the device"},
 };
 
 const struct way *way_find(struct slice name)

@@ -15,9 +15,10 @@ struct way {
     const char *needs;
     const char *undone;
     const char *tried;
+    const char *watched; /* What muster can see of a registration. */
 };
 
-#define WAY_COUNT 3
+#define WAY_COUNT 4
 extern const struct way ways[WAY_COUNT];
 
 /* NULL: a newer node knows another. */

@@ -12,6 +12,7 @@
 #include "client/mail_report.h"
 #include "client/pivot.h"
 #include "client/recovery.h"
+#include "client/relay.h"
 
 #define READ(name_, params_, result_, summary_)                                                    \
     {                                                                                              \
@@ -192,6 +193,16 @@ const struct rpc_method_row rpc_methods[RPC_METHOD_COUNT] = {
     [RPC_REGISTRATION_HAND_OVER] =
         CHANGE(RPC_ROLE_ADMIN, "registration.hand_over", rpc_name_codec, rpc_done_codec,
                "Make another member the registered machine, so that the current one can leave."),
+
+    [RPC_RELAY_ASK] =
+        {.name = "relay.ask",
+         .params = &rpc_relay_question_codec,
+         .result = &rpc_relay_answer_codec,
+         .role = RPC_ROLE_GATEWAY,
+         .routing = RPC_HERE,
+         .secret_params = true,
+         .summary =
+             "Asked by the web gateway, with the relay's secret: the sightings of an observable."},
 
     [RPC_CREDENTIALS_LIST] = READ("credentials.list", rpc_empty_codec, rpc_credentials_codec,
                                   "The API clients, without their passwords."),

@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "client/protocol.h"
+#include "client/relay.h"
 
 /* ---- registration ---- */
 
@@ -27,6 +28,7 @@ static const struct codec_field registration_fields[] = {
                           &rpc_freshness_codec),
     CODEC_OPTIONAL(struct rpc_registration, 16, through, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_registration, 17, unconfirmed, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_registration, 18, url, CODEC_TEXT, RELAY_URL_SIZE_MAX),
 };
 const struct codec rpc_registration_codec =
     CODEC(struct rpc_registration, "registration", registration_fields);
@@ -36,6 +38,7 @@ static const struct codec_field enable_fields[] = {
     CODEC_OPTIONAL(struct rpc_enable, 2, mode, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_enable, 3, machine, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_enable, 4, through, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_enable, 5, url, CODEC_TEXT, RELAY_URL_SIZE_MAX),
 };
 const struct codec rpc_enable_codec = CODEC(struct rpc_enable, "enable", enable_fields);
 
@@ -75,6 +78,21 @@ static const struct codec_field connector_answer_fields[] = {
 };
 const struct codec rpc_connector_answer_codec =
     CODEC(struct rpc_connector_answer, "connector_answer", connector_answer_fields);
+
+static const struct codec_field relay_question_fields[] = {
+    CODEC_FIELD(struct rpc_relay_question, 1, authorization, CODEC_TEXT, RELAY_AUTHORIZATION_SIZE),
+    CODEC_OPTIONAL(struct rpc_relay_question, 2, type, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_relay_question, 3, value, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
+};
+const struct codec rpc_relay_question_codec =
+    CODEC(struct rpc_relay_question, "relay_question", relay_question_fields);
+
+static const struct codec_field relay_answer_fields[] = {
+    CODEC_FIELD(struct rpc_relay_answer, 1, sightings, CODEC_TEXT, RELAY_ANSWER_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_relay_answer, 2, more, CODEC_BOOL, 1),
+};
+const struct codec rpc_relay_answer_codec =
+    CODEC(struct rpc_relay_answer, "relay_answer", relay_answer_fields);
 
 /* ---- credentials ---- */
 

@@ -388,7 +388,8 @@ static void handle_metrics(const struct web_api *api, const struct web_request *
 {
     if (!request->local) {
         say_error(answer, HTTP_FORBIDDEN, RPC_UNAUTHORIZED, "metrics are for this machine");
-    } else if (web_metrics_print(api->node, &answer->body)) {
+    } else if (web_metrics_print(api->node, &answer->body) &&
+               web_relay_print_metrics(&api->relay, &answer->body)) {
         answer->status = HTTP_OK;
         answer->type = "text/plain; version=0.0.4; charset=utf-8";
     }
@@ -425,5 +426,17 @@ void web_api_handle(void *context, const struct web_request *request, struct web
         handle_metrics(api, request, answer);
     } else {
         handle_file(request, answer);
+    }
+}
+
+void web_api_handle_relay(void *context, const struct web_request *request,
+                          struct web_answer *answer)
+{
+    struct web_api *api = context;
+    /* For a load balancer. No metrics: behind a proxy on this machine, everybody would be local. */
+    if (strcmp(request->path, "/livez") == 0 || strcmp(request->path, "/readyz") == 0) {
+        web_api_handle(api, request, answer);
+    } else {
+        web_relay_handle(&api->relay, request, answer);
     }
 }

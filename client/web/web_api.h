@@ -11,6 +11,7 @@
 #include "web_events.h"
 #include "web_metrics.h"
 #include "web_node.h"
+#include "web_relay.h"
 #include "web_server.h"
 
 #define WEB_SIGNING_IN_MAX                                                                         \
@@ -21,10 +22,15 @@ struct web_api {
     struct web_events *events;
     atomic_uint signing_in;
     struct web_ready ready;
+    struct web_relay relay;
 };
 
 /* A web_handler; the context is a struct web_api. */
 void web_api_handle(void *context, const struct web_request *request, struct web_answer *answer);
+
+/* The same for the relay's port, which has nothing of the page. */
+void web_api_handle_relay(void *context, const struct web_request *request,
+                          struct web_answer *answer);
 
 /* Can this method be called from the page? Deny by default. */
 bool web_api_offers(enum rpc_method method);

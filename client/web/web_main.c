@@ -1,7 +1,8 @@
 /*
- * muster-web: the web page of a cluster, served by one of its nodes.
+ * muster-web: the web page of a cluster and its relay, served by one of its nodes.
  *
- * It has no rights of its own but to sign people in: each call is made with the session of whoever made it.
+ * It has no rights of its own but to sign people in: each call is made with the session, or the relay's secret,
+ * of whoever made it.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -28,6 +29,9 @@ enum option_key {
     OPTION_CERTIFICATE,
     OPTION_KEY,
     OPTION_SOCKET,
+    OPTION_RELAY_LISTEN,
+    OPTION_RELAY_CERTIFICATE,
+    OPTION_RELAY_KEY,
 };
 
 const char *argp_program_version = "muster-web " MUSTER_VERSION;
@@ -41,13 +45,27 @@ static const struct argp_option options[] = {
      "PEM, with those that issued it. Without one only this machine can be served", 0},
     {"key", OPTION_KEY, "FILE", 0, "PEM: key of the certificate", 0},
     {"socket", OPTION_SOCKET, "PATH", 0, "Socket of the node (" CONNECTION_SOCKET_DEFAULT ")", 0},
+    {"relay-listen", OPTION_RELAY_LISTEN, "HOST:PORT", 0,
+     "Where the cloud connects, if the cluster is registered through the relay", 0},
+    {"relay-certificate", OPTION_RELAY_CERTIFICATE, "FILE", 0, "As --certificate, for the relay",
+     0},
+    {"relay-key", OPTION_RELAY_KEY, "FILE", 0, "As --key, for the relay", 0},
     {0},
 };
 
-struct web_options {
-    struct web_server_options server;
+/* A port, and what it proves itself with. */
+struct door {
+    struct web_server_options options;
     const char *certificate_path;
     const char *key_path;
+    struct buffer certificate;
+    struct secret key;
+    struct web_server *server;
+};
+
+struct web_options {
+    struct door page;
+    struct door relay; /* Stays closed without an address. */
     const char *socket_path;
 };
 
@@ -57,67 +75,101 @@ static bool is_for_this_machine(const char *listen)
     return web_host_of(listen, host) && web_host_is_loopback(host);
 }
 
+/* `prefix` is how the names of its options begin. */
+static void check_door(const struct argp_state *state, const struct door *door, const char *prefix)
+{
+    const char *listen = door->options.listen;
+    if ((door->certificate_path == NULL) != (door->key_path == NULL)) {
+        argp_error(state, "%scertificate and %skey go together", prefix, prefix);
+    }
+    if (door->certificate_path != NULL && listen == NULL) {
+        argp_error(state, "%scertificate needs %slisten", prefix, prefix);
+    }
+    if (door->certificate_path == NULL && listen != NULL && !is_for_this_machine(listen)) {
+        argp_error(state, "to listen on %s, %scertificate and %skey are needed", listen, prefix,
+                   prefix);
+    }
+}
+
 /* NOLINTNEXTLINE(readability-non-const-parameter): argp's type. */
 static error_t parse(int key, char *value, struct argp_state *state)
 {
     struct web_options *web = state->input;
     switch (key) {
-    case OPTION_LISTEN: web->server.listen = value; return 0;
+    case OPTION_LISTEN: web->page.options.listen = value; return 0;
     case OPTION_NAME:
-        if (web->server.name_count == WEB_NAMES_MAX) {
+        if (web->page.options.name_count == WEB_NAMES_MAX) {
             argp_error(state, "at most %d names", WEB_NAMES_MAX);
         }
-        web->server.names[web->server.name_count++] = value;
+        web->page.options.names[web->page.options.name_count++] = value;
         return 0;
-    case OPTION_CERTIFICATE: web->certificate_path = value; return 0;
-    case OPTION_KEY: web->key_path = value; return 0;
+    case OPTION_CERTIFICATE: web->page.certificate_path = value; return 0;
+    case OPTION_KEY: web->page.key_path = value; return 0;
     case OPTION_SOCKET: web->socket_path = value; return 0;
+    case OPTION_RELAY_LISTEN: web->relay.options.listen = value; return 0;
+    case OPTION_RELAY_CERTIFICATE: web->relay.certificate_path = value; return 0;
+    case OPTION_RELAY_KEY: web->relay.key_path = value; return 0;
     case ARGP_KEY_ARG: argp_error(state, "there are no arguments, only options"); return 0;
     case ARGP_KEY_END:
-        if ((web->certificate_path == NULL) != (web->key_path == NULL)) {
-            argp_error(state, "--certificate and --key go together");
-        }
-        if (web->certificate_path == NULL && !is_for_this_machine(web->server.listen)) {
-            argp_error(state, "to listen on %s, --certificate and --key are needed",
-                       web->server.listen);
-        }
+        check_door(state, &web->page, "--");
+        check_door(state, &web->relay, "--relay-");
         return 0;
     default: return ARGP_ERR_UNKNOWN;
     }
 }
 
-static struct status find_identity(const struct web_options *web, struct buffer *certificate,
-                                   struct secret *key)
+static struct status open_door(struct door *door, web_handler handle, struct web_api *api)
 {
-    return web->certificate_path != NULL
-               ? web_certificate_read(web->certificate_path, web->key_path, certificate, key)
-               : web_certificate_make(certificate, key);
+    struct status status = door->certificate_path != NULL
+                               ? web_certificate_read(door->certificate_path, door->key_path,
+                                                      &door->certificate, &door->key)
+                               : web_certificate_make(&door->certificate, &door->key);
+    door->options.certificate = buffer_slice(&door->certificate);
+    door->options.key = secret_slice(&door->key);
+    door->options.handle = handle;
+    door->options.context = api;
+    if (!failed(status)) {
+        status = web_server_start(&door->options, &door->server);
+    }
+    if (!failed(status)) {
+        log_event(LOG_LEVEL_NOTICE, "serving", log_text("address", door->options.listen));
+    }
+    return status;
+}
+
+static void close_door(struct door *door)
+{
+    if (door->server != NULL) {
+        web_server_stop(door->server);
+    }
+    buffer_release(&door->certificate);
+    secret_release(&door->key);
 }
 
 static struct status serve(struct web_options *web, const sigset_t *signals)
 {
     struct web_api api = {.ready.lock = PTHREAD_MUTEX_INITIALIZER};
-    struct web_server *server = NULL;
     int signal_number = 0;
     struct status status = web_node_create(web->socket_path, &api.node);
+    web_relay_init(&api.relay, api.node);
     if (!failed(status)) {
         status = web_events_create(api.node, &api.events);
     }
-    web->server.handle = web_api_handle;
-    web->server.context = &api;
     if (!failed(status)) {
-        status = web_server_start(&web->server, &server);
+        status = open_door(&web->page, web_api_handle, &api);
+    }
+    if (!failed(status) && web->relay.options.listen != NULL) {
+        status = open_door(&web->relay, web_api_handle_relay, &api);
     }
     if (!failed(status)) {
-        log_event(LOG_LEVEL_NOTICE, "serving", log_text("address", web->server.listen));
         (void)sigwait(signals, &signal_number);
     }
     if (api.events != NULL) {
         web_events_stop(api.events);
     }
-    if (server != NULL) {
-        web_server_stop(server);
-    }
+    close_door(&web->relay);
+    close_door(&web->page);
+    web_relay_release(&api.relay);
     if (api.events != NULL) {
         web_events_destroy(api.events);
     }
@@ -133,9 +185,8 @@ int main(int argc, char **argv)
         .doc = "Serve the web page of the cluster that the node on this machine belongs to.\v"
                "Operators sign in with the password that `muster operator password NAME` sets.",
     };
-    struct web_options web = {.server.listen = LISTEN_DEFAULT};
-    struct buffer certificate = {0};
-    struct secret key = {0};
+    struct web_options web = {.page.options.listen = LISTEN_DEFAULT,
+                              .relay.options.for_programs = true};
     const struct rlimit no_core = {0};
     sigset_t signals;
     argp_err_exit_status = EXIT_USAGE;
@@ -149,14 +200,7 @@ int main(int argc, char **argv)
     (void)sigaddset(&signals, SIGINT);
     (void)pthread_sigmask(SIG_BLOCK, &signals, NULL);
     log_open("muster-web");
-    struct status status = find_identity(&web, &certificate, &key);
-    if (!failed(status)) {
-        web.server.certificate = buffer_slice(&certificate);
-        web.server.key = secret_slice(&key);
-        status = serve(&web, &signals);
-    }
-    buffer_release(&certificate);
-    secret_release(&key);
+    struct status status = serve(&web, &signals);
     if (failed(status)) {
         (void)fprintf(stderr, "muster-web: %s\n", status.message);
         return EXIT_FAILURE;

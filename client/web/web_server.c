@@ -335,6 +335,7 @@ static enum MHD_Result handle(struct web_server *server, struct MHD_Connection *
     request.local = web_host_is_loopback(request.address);
     request.params =
         slice_of(MHD_lookup_connection_value(connection, MHD_GET_ARGUMENT_KIND, "params"));
+    request.authorization = slice_of(header_of(connection, MHD_HTTP_HEADER_AUTHORIZATION));
     read_session(connection, &session);
     request.session = buffer_slice(&session);
     server->options->handle(server->options->context, &request, &answer);
@@ -356,7 +357,7 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
     if (exchange == NULL) {
         const char *words;
         unsigned status = check_headers(server, connection, verb, &words);
-        if (status != MHD_HTTP_OK) {
+        if (status != MHD_HTTP_OK && !server->options->for_programs) {
             return refuse(connection, status, words);
         }
         *slot = alloc_zeroed(1, sizeof *exchange);

@@ -35,8 +35,9 @@ struct web_request {
     const char *path;
     struct slice params; /* Of a download: the argument `params` of its address, JSON. */
     struct slice body;
-    char address[64];     /* The browser's, without its port. */
-    bool local;           /* It is on this machine. */
+    struct slice authorization; /* The value of that header. */
+    char address[64];           /* The browser's, without its port. */
+    bool local;                 /* It is on this machine. */
     struct slice session; /* What the cookie holds, decoded; empty: nothing that could be one. */
 };
 
@@ -70,6 +71,7 @@ struct web_server_options {
     size_t name_count;
     struct slice certificate; /* PEM, with those that issued it. */
     struct slice key;         /* PEM */
+    bool for_programs;        /* No cookie counts here, so any Host and any Origin will do. */
     web_handler handle;
     void *context;
 };

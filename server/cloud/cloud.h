@@ -135,6 +135,9 @@ void cloud_ask_connector(struct cloud *cloud, uint64_t epoch, uint64_t state,
 void cloud_on_connector(struct cloud *cloud, const struct connector_answer *answer,
                         struct slice guid);
 
+/* Can the selected API client keep a relay in this region? The failure says what is missing. */
+MUST_USE struct status cloud_may_relay(struct cloud *cloud, struct slice region);
+
 /* Did an operator say yes to sending metadata of mail? Where nobody said anything, to register by muster's
  * own contract was to say yes. */
 bool cloud_may_export(const struct export_view *export,

@@ -111,7 +111,7 @@ static bool read_intent(struct cloud *cloud, struct arena *arena, uint64_t epoch
 {
     return !failed(store_registration(cloud->context.store, arena, out)) && out->epoch == epoch &&
            out->state == state && out->node_id == cloud->context.node_id &&
-           slice_equal(out->through, slice_of(REGISTRATION_THROUGH_CONNECTOR));
+           registration_is_through(out, REGISTRATION_THROUGH_CONNECTOR);
 }
 
 static void begin_step(struct cloud *cloud)

@@ -5,12 +5,17 @@
  *                                                 │ yes                 │
  *                                                 └──► list by serial ◄─┘ ──► answered
  *
+ * The real cloud publishes no list of devices. There, the list of modules tells whether the appliance is the machine
+ * of another cluster's relay.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <stdlib.h>
 
 #include "base/alloc.h"
 #include "cloud_state.h"
+
+#define PAGE_TIMEOUT_MS 5000 /* A join waits for it. */
 
 static void answer(struct cloud_lookup *lookup, enum cloud_check check, const char *reason)
 {
@@ -77,6 +82,68 @@ static void on_token(struct oauth_waiter *waiter, const struct oauth_answer *tok
     }
 }
 
+static void on_page(struct visibility_call *call, const struct visibility_answer *page);
+
+static struct status list_instances(struct cloud_lookup *lookup)
+{
+    char path[INSTANCE_PATH_SIZE];
+    const struct visibility_request request = {
+        .method = "GET", .path = path, .timeout_ms = PAGE_TIMEOUT_MS};
+
+    instance_search_path(&lookup->search, path);
+    lookup->page.context = lookup;
+    return cloud_start_call(lookup->cloud, &lookup->page, "integration/module-instance:read",
+                            &request, on_page);
+}
+
+static struct status read_page(struct cloud_lookup *lookup, const json_t *page)
+{
+    struct arena arena = {0};
+    struct cluster_view cluster;
+
+    struct status status = store_cluster(lookup->cloud->context.store, &arena, &cluster);
+    if (!failed(status)) {
+        const struct instance_filter filter = {.cluster_id = cluster.cluster_id,
+                                               .serial = slice_of(lookup->serial)};
+        status = instance_search_read(&lookup->search, &filter, page);
+    }
+    arena_release(&arena);
+    return status;
+}
+
+static void on_page(struct visibility_call *call, const struct visibility_answer *page)
+{
+    struct cloud_lookup *lookup = call->context;
+
+    cloud_note_answer(lookup->cloud, page);
+    struct status status = cloud_status_of(page);
+    if (!failed(status)) {
+        status = read_page(lookup, page->body);
+    }
+    bool found = lookup->search.found[0] != '\0';
+    if (found || lookup->search.ended) {
+        answer(lookup, found ? CLOUD_CHECK_REGISTERED : CLOUD_CHECK_UNREGISTERED, "");
+        return;
+    }
+    if (!failed(status)) {
+        status = list_instances(lookup);
+    }
+    if (failed(status)) {
+        answer(lookup, CLOUD_CHECK_UNREACHABLE, status.message);
+    }
+}
+
+static bool looks_for_devices(const struct cloud *cloud)
+{
+    struct arena arena = {0};
+    struct registration_view registration;
+
+    bool relay = !failed(store_registration(cloud->context.store, &arena, &registration)) &&
+                 registration_is_through(&registration, REGISTRATION_THROUGH_RELAY);
+    arena_release(&arena);
+    return !relay && cloud_speaks_exchange(cloud);
+}
+
 /* The credentials' own region: their token is good nowhere else. */
 static struct status choose_region(struct cloud *cloud, enum region *out)
 {
@@ -101,12 +168,9 @@ static void begin(struct cloud_lookup *lookup)
                                ? choose_region(lookup->cloud, &lookup->region)
                                : fail(STATUS_NOT_LEADER, "only the leader asks the cloud");
 
-    if (!failed(status) && !cloud_speaks_exchange(lookup->cloud)) {
-        status = fail(STATUS_UNREACHABLE, "the cloud publishes no list of appliances to look in");
-    }
     lookup->begun = true;
     if (!failed(status)) {
-        status = list_devices(lookup);
+        status = looks_for_devices(lookup->cloud) ? list_devices(lookup) : list_instances(lookup);
     }
     if (failed(status)) {
         answer(lookup, CLOUD_CHECK_UNREACHABLE, status.message);
@@ -133,6 +197,7 @@ void cloud_end_lookups(struct cloud *cloud, const char *reason)
             oauth_leave(&cloud->oauth, &lookup->waiter);
         }
         exchange_cancel(&lookup->call);
+        visibility_cancel(&lookup->page);
         answer(lookup, CLOUD_CHECK_UNREACHABLE, reason);
     }
 }

@@ -53,8 +53,7 @@ bool verdict_policy_parse(const char *name, enum verdict_policy *out)
 
 /* ---- May we ask? ---- */
 
-/* The region of the API client, if there is one and it has this scope. */
-static struct status check_client(struct cloud *cloud, const char *scope, enum region *region)
+struct status cloud_check_client(struct cloud *cloud, const char *scope, enum region *region)
 {
     struct arena arena = {0};
     struct credential_view client;
@@ -88,7 +87,7 @@ struct status cloud_start_call(struct cloud *cloud, struct visibility_call *call
     if (!cloud->leading) {
         return fail(STATUS_UNREACHABLE, "this node is not the leader");
     }
-    struct status status = check_client(cloud, scope, &target.region);
+    struct status status = cloud_check_client(cloud, scope, &target.region);
     if (!failed(status)) {
         status = cloud_open_to_us(cloud);
     }
@@ -195,7 +194,7 @@ static void gate(void *context, enum verdict_wish wish, struct verdicts_gate *ou
     struct export_view export;
     enum region region;
 
-    struct status status = check_client(cloud, "enrich/observables/deliberate:read", &region);
+    struct status status = cloud_check_client(cloud, "enrich/observables/deliberate:read", &region);
     if (cloud->context.verdicts == VERDICTS_OFF) {
         out->why = "off";
         reason_say(out->what, "verdicts are switched off in the node's configuration");

@@ -11,17 +11,12 @@
 #include "device_secrets.h"
 #include "store/seal.h"
 
-static bool is_through_connector(const struct registration_view *intent)
-{
-    return slice_equal(intent->through, slice_of(REGISTRATION_THROUGH_CONNECTOR));
-}
-
 static struct status view(void *context, struct arena *arena, struct registration_view *out)
 {
     const struct cloud *cloud = context;
     struct status status = store_registration(cloud->context.store, arena, out);
-    if (!failed(status) && !is_through_connector(out) &&
-        (out->through.size > 0 || !cloud_speaks_exchange(cloud))) {
+    if (!failed(status) && (registration_is_through(out, REGISTRATION_THROUGH_APPLIANCE) ||
+                            (out->through.size == 0 && !cloud_speaks_exchange(cloud)))) {
         out->state = REGISTRATION_DISABLED; /* Not for the registrar. */
     }
     return status;
@@ -197,7 +192,10 @@ static struct status call(void *context, enum exchange_kind kind,
     if (failed(status)) {
         return status;
     }
-    if (is_through_connector(intent)) {
+    if (registration_is_through(intent, REGISTRATION_THROUGH_RELAY)) {
+        return cloud_call_relay(cloud, intent);
+    }
+    if (registration_is_through(intent, REGISTRATION_THROUGH_CONNECTOR)) {
         return cloud_call_connector(cloud, intent);
     }
     if (kind == EXCHANGE_LIST) {
@@ -217,6 +215,7 @@ static void cancel(void *context)
     struct cloud *cloud = context;
     exchange_cancel(&cloud->exchange);
     cloud_cancel_connector(cloud);
+    visibility_cancel(&cloud->relay.call);
     secret_release(&cloud->device_key);
 }
 

@@ -1,7 +1,7 @@
 /*
  * What the cloud's workers share. Private to cloud.c, cloud_loop.c, cloud_export.c,
  * cloud_registration.c, cloud_verify.c, cloud_trial.c, cloud_lookup.c, cloud_casebook.c, cloud_pivot.c and
- * cloud_action.c, cloud_connector.c, which tie each machine to the store, the node and HTTPS.
+ * cloud_action.c, cloud_connector.c, cloud_relay.c, which tie each machine to the store, the node and HTTPS.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -17,6 +17,7 @@
 #include "exchange.h"
 #include "exporter.h"
 #include "https/oauth.h"
+#include "instance.h"
 #include "registrar.h"
 #include "verifier.h"
 
@@ -50,6 +51,8 @@ struct cloud_lookup {
     char serial[STORE_SERIAL_SIZE_MAX + 1];
     enum region region;
     struct exchange_call call;
+    struct visibility_call page; /* In place of it, where relays are looked for. */
+    struct instance_search search;
     struct oauth_waiter waiter;
     struct oauth_token *token;
     struct cloud *cloud;
@@ -98,6 +101,31 @@ struct connector {
     struct connector_call call;
 };
 
+enum relay_step {
+    RELAY_LIST,
+    RELAY_READ_TYPE,
+    RELAY_LIST_TYPES,
+    RELAY_MAKE_TYPE,
+    RELAY_MAKE,
+    RELAY_READ,
+    RELAY_WRITE,
+    RELAY_PRUNE,
+    RELAY_CHECK,
+    RELAY_DELETE,
+};
+
+/* What the leader does for a relay: see cloud_relay.c. */
+struct relay {
+    enum relay_step step;
+    char id[INSTANCE_ID_SIZE]; /* Of the cluster's instance, or until there is one, of its type. */
+    struct instance_search search;
+    unsigned pruned;        /* In this round. */
+    bool disabled;          /* In the portal, as this round has read. */
+    uint64_t written_epoch; /* What this node knows the instance to have; 0: nothing. */
+    uint64_t written_edition;
+    struct visibility_call call;
+};
+
 /* An answer to a question that could not even begin; given at the end of the turn. */
 struct cloud_deferred {
     struct cloud_deferred *next;
@@ -134,6 +162,7 @@ struct cloud {
     struct secret device_key; /* Of a registration that is being asked for: to check the answer. */
     struct connector connector;
     bool connector_due; /* The registrar asks this machine's own. */
+    struct relay relay;
     struct verifier verifier;
     struct oauth_grant verify_grant;
     struct cloud_lookup lookups[CLOUD_LOOKUPS_MAX];
@@ -187,6 +216,14 @@ void cloud_answer_connector(
     struct cloud *cloud); /* At the end of a turn: when it is this machine. */
 void cloud_continue_connector(struct cloud *cloud); /* After a pause. */
 void cloud_end_connector(struct cloud *cloud);      /* This node is stopping. */
+
+/* One round for the relay. OK: one registrar_on_answer(), later. */
+MUST_USE struct status cloud_call_relay(struct cloud *cloud,
+                                        const struct registration_view *intent);
+
+/* The region of the API client, if there is one and it has this scope. */
+MUST_USE struct status cloud_check_client(struct cloud *cloud, const char *scope,
+                                          enum region *region);
 
 /* Ask the token endpoint with these credentials, whose password is opened for as long as that
  * takes. STATUS_INVALID, _REFUSED (region), _CORRUPT (not sealed for this), _BUSY (cloud_open_to_us()). */

@@ -267,11 +267,6 @@ static void on_pending(struct registrar *registrar, const struct registration_vi
     on_failed(registrar, view, &said);
 }
 
-static bool is_about_certificate(const struct exchange_answer *answer)
-{
-    return strncmp(answer->code, "certificate_", strlen("certificate_")) == 0;
-}
-
 static void on_deletion(struct registrar *registrar, const struct registration_view *view,
                         const struct exchange_answer *answer)
 {
@@ -284,7 +279,8 @@ static void on_deletion(struct registrar *registrar, const struct registration_v
         become(registrar, REGISTRAR_IDLE);
         break;
     case EXCHANGE_REFUSED:
-        registrar->certificate_dead = is_about_certificate(answer);
+        registrar->certificate_dead =
+            strncmp(answer->code, "certificate_", strlen("certificate_")) == 0;
         on_pending(registrar, view, answer);
         break;
     case EXCHANGE_IN_PROGRESS:
@@ -354,11 +350,13 @@ static bool next_call(const struct registrar *registrar, const struct registrati
 
 static void follow_intent(struct registrar *registrar, const struct registration_view *view)
 {
-    if (registrar->epoch == view->epoch && registrar->intent == view->state) {
+    if (registrar->epoch == view->epoch && registrar->intent == view->state &&
+        registrar->edition == view->edition) {
         return;
     }
     registrar->epoch = view->epoch;
     registrar->intent = view->state;
+    registrar->edition = view->edition;
     registrar->due_ms = 0;
     registrar->failures = 0;
     registrar->asked_anew = false;

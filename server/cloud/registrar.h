@@ -62,6 +62,7 @@ struct registrar {
     enum exchange_kind calling;
     uint64_t epoch;        /* Of the intent that the fields below are about, */
     uint64_t intent;       /* and its enum registration_state. */
+    uint64_t edition;      /* Of the registration: a new one is acted upon at once. */
     uint64_t due_ms;       /* Monotonic: nothing is asked earlier. */
     unsigned failures;     /* In a row. */
     bool asked_anew;       /* The cloud forgot the registration id: register again. */

@@ -7,7 +7,9 @@
 
 #include <assert.h>
 #include <stdio.h>
+#include <string.h>
 
+#include "base/secret.h"
 #include "https/json_read.h"
 
 #define RESPONSE_SIZE_MAX ((size_t)4 << 20) /* 100 documents a module are some 100 KB. */
@@ -88,6 +90,21 @@ static void explain_failure(const struct http_response *response, bool once,
             response->status.message);
 }
 
+/* The caller releases it. */
+static json_t *read_body(const struct http_response *response, bool once,
+                         struct visibility_answer *out)
+{
+    json_t *body = json_read(response->body);
+
+    out->body = body;
+    out->result = VISIBILITY_ANSWERED;
+    if (body == NULL) {
+        explain(out, once ? VISIBILITY_UNKNOWN : VISIBILITY_FAILED, "Threat Response",
+                "the answer is not JSON");
+    }
+    return body;
+}
+
 static struct visibility_answer answer_of_token(const struct oauth_answer *token)
 {
     struct visibility_answer answer = {
@@ -119,7 +136,7 @@ static void end(struct visibility_call *call, struct visibility_answer *answer)
 {
     become(call, VISIBILITY_IDLE);
     release(call);
-    buffer_release(&call->body);
+    secret_wipe_buffer(&call->body);
     answer->calls = call->calls;
     call->done(call, answer); /* May start the call again, or free it. */
 }
@@ -152,6 +169,7 @@ static void on_response(struct http_call *http, const struct http_response *resp
 {
     struct visibility_call *call = http->context;
     struct visibility_answer answer = {
+        .code = response->code,
         .retry_after_s = response->retry_after_s,
         .quota_remaining = response->quota_remaining,
         .quota_limit = response->quota_limit == UINT64_MAX ? 0 : response->quota_limit,
@@ -168,16 +186,12 @@ static void on_response(struct http_call *http, const struct http_response *resp
     }
     if (failed(response->status)) {
         explain_failure(response, call->once, &answer);
-    } else if (response->code != 200) {
+    } else if (response->code == 204 && strcmp(call->method, "DELETE") == 0) {
+        answer.result = VISIBILITY_ANSWERED;
+    } else if (response->code != 200 && response->code != 201) {
         explain_code(response, call->once, &answer);
     } else {
-        body = json_read(response->body);
-        answer.body = body;
-        answer.result = VISIBILITY_ANSWERED;
-        if (body == NULL) {
-            explain(&answer, call->once ? VISIBILITY_UNKNOWN : VISIBILITY_FAILED, "Threat Response",
-                    "the answer is not JSON");
-        }
+        body = read_body(response, call->once, &answer);
     }
     end(call, &answer);
     json_decref(body);
@@ -198,7 +212,7 @@ static struct status send_with_token(struct visibility_call *call)
         return fail(STATUS_BUSY, "the token ended before it could be used");
     }
     call->call = (struct http_call){
-        .method = "POST",
+        .method = call->method,
         .url = call->url,
         .headers = {call->token->line.pages, "Content-Type: application/json",
                     "Accept: application/json"},
@@ -238,6 +252,7 @@ struct status visibility_start(struct visibility_call *call, const struct visibi
     call->ca_pem = target->endpoints != NULL ? target->endpoints->ca_pem : (struct slice){0};
     call->timeout_ms = request->timeout_ms;
     call->once = request->once;
+    call->method = request->method != NULL ? request->method : "POST";
     call->calls = 0;
     call->done = done;
     struct status status = prepare(call, target, request);
@@ -250,7 +265,7 @@ struct status visibility_start(struct visibility_call *call, const struct visibi
     }
     if (failed(status)) {
         release(call);
-        buffer_release(&call->body);
+        secret_wipe_buffer(&call->body);
         if (call->state != VISIBILITY_IDLE) {
             become(call, VISIBILITY_IDLE);
         }
@@ -269,6 +284,6 @@ void visibility_cancel(struct visibility_call *call)
         http_cancel(&call->call);
     }
     release(call);
-    buffer_release(&call->body);
+    secret_wipe_buffer(&call->body);
     become(call, VISIBILITY_IDLE);
 }

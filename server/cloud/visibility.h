@@ -1,5 +1,5 @@
 /*
- * One question to the cloud's visibility service (inspect, enrich, respond): the request, its token
+ * One question to the cloud's visibility service (inspect, enrich, respond, modules): the request, its token
  * included, and what the answer means.
  *
  *              start, no token           token
@@ -24,7 +24,7 @@
 #define VISIBILITY_URL_SIZE 8192 /* Bytes; the values of response actions stand in it. */
 
 enum visibility_result {
-    VISIBILITY_ANSWERED, /* 200 with JSON. Its own errors[] are the reader's. */
+    VISIBILITY_ANSWERED, /* 200 or 201 with JSON. Its own errors[] are the reader's. */
     VISIBILITY_REFUSED,  /* 400, 404, ...: it did not do it, and will not do the same one later. */
     VISIBILITY_CREDENTIALS, /* The API client is refused: for good, or its fresh token. */
     VISIBILITY_FORBIDDEN,   /* 403: a scope is missing; the reason names it. */
@@ -36,6 +36,7 @@ enum visibility_result {
 struct visibility_answer {
     enum visibility_result result;
     const json_t *body;       /* VISIBILITY_ANSWERED only; valid during the callback. */
+    unsigned code;            /* Of HTTP; 0: none came. A DELETE is answered without a body. */
     unsigned calls;           /* Of the organisation's quota. */
     unsigned retry_after_s;   /* 0: not said. */
     uint64_t quota_remaining; /* UINT64_MAX: not said. */
@@ -60,6 +61,7 @@ struct visibility_call {
 
     /* Private. */
     enum visibility_state state;
+    const char *method;
     bool once;
     unsigned calls;
     unsigned timeout_ms;
@@ -86,6 +88,7 @@ struct visibility_request {
     struct slice body; /* Copied. JSON, or empty. */
     unsigned timeout_ms;
     bool once;
+    const char *method; /* A literal; NULL: "POST". */
 };
 
 /* A failure to start is a status; `done` then never comes. */

@@ -6,6 +6,7 @@
 #include "harden.h"
 
 #include <curl/curl.h>
+#include <jansson.h>
 #include <openssl/crypto.h>
 #include <signal.h>
 #include <sys/prctl.h>
@@ -49,6 +50,7 @@ struct status harden_libraries(void)
         return fail(STATUS_IO, "OpenSSL was used before its memory was hardened");
     }
     (void)CRYPTO_secure_malloc_init(SECURE_HEAP_SIZE, SECURE_HEAP_MIN);
+    json_set_alloc_funcs(alloc_wiped_bytes, alloc_wiped_free); /* Answers may repeat secrets. */
     if (curl_global_init_mem(CURL_GLOBAL_DEFAULT, alloc_wiped_bytes, alloc_wiped_free,
                              alloc_wiped_resize, alloc_wiped_text,
                              alloc_wiped_zeroed) != CURLE_OK) {

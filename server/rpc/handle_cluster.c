@@ -245,7 +245,7 @@ static bool refuse_machine(struct call *call, const struct member *machine)
         view.node_id != machine->node_id || view.state != REGISTRATION_REGISTERED) {
         return false;
     }
-    if (view.through.size > 0) {
+    if (!registration_is_movable(&view)) {
         (void)snprintf(
             way, sizeof way,
             "Deregister it in its own interface, or delete the device in the cloud's "

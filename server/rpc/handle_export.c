@@ -42,7 +42,13 @@ void handle_export_enable(struct call *call)
 static void on_disabled(struct call *call, struct apply_outcome outcome)
 {
     (void)outcome;
-    call_done(call, "disabled; nothing more is sent, and records are kept");
+    struct registration_view registration;
+    bool relay = !failed(store_registration(call->daemon->store, &call->arena, &registration)) &&
+                 registration.state == REGISTRATION_REGISTERED &&
+                 registration_is_through(&registration, REGISTRATION_THROUGH_RELAY);
+    call_done(call, "disabled; nothing more is sent, and records are kept%s",
+              relay ? ". The relay still answers the cloud, until `muster registration deregister`"
+                    : "");
 }
 
 void handle_export_disable(struct call *call)

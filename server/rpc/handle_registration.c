@@ -11,6 +11,7 @@
 #include "cloud/device_secrets.h"
 #include "handlers.h"
 #include "https/region.h"
+#include "https/relay_url.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/names.h"
@@ -96,31 +97,64 @@ void handle_registration_status(struct call *call)
     }
 }
 
-static void on_enabled(struct call *call, struct apply_outcome outcome)
-{
-    (void)outcome;
-    call_done(call, "enabled; `muster registration register` takes the token from the portal");
-}
+/* The ways, and what is to be done once one is chosen. */
+static const struct {
+    const char *name;
+    const char *next;
+} ways[] = {
+    {"", "`muster registration register` takes the token from the portal"},
+    {REGISTRATION_THROUGH_APPLIANCE,
+     "register the machine in its own interface (Network > Cloud Service "
+     "Settings), then run `muster registration register` on it"},
+    {REGISTRATION_THROUGH_CONNECTOR,
+     "start the connector program on the machine that is to be registered, then "
+     "run `muster registration register` there, which takes the token from the portal"},
+    {REGISTRATION_THROUGH_RELAY,
+     "start muster-web with --relay-listen, then run `muster registration register`"},
+};
 
-static void on_chosen(struct call *call, struct apply_outcome outcome)
+/* NULL: there is no such way. */
+static const char *find_next_step(struct slice way)
 {
-    (void)outcome;
-    call_done(call, "enabled; register the machine in its own interface (Network > Cloud Service "
-                    "Settings), then run `muster registration register` on it");
-}
-
-static void on_connector_chosen(struct call *call, struct apply_outcome outcome)
-{
-    (void)outcome;
-    call_done(call,
-              "enabled; start the connector program on the machine that is to be registered, then "
-              "run `muster registration register` there, which takes the token from the portal");
+    for (size_t i = 0; i < sizeof ways / sizeof ways[0]; i++) {
+        if (slice_equal(way, slice_of(ways[i].name))) {
+            return ways[i].next;
+        }
+    }
+    return NULL;
 }
 
 /* Muster's own contract for devices, which no vendor speaks: only where a URL was set for it. */
 static bool speaks_exchange(const struct call *call)
 {
     return call->daemon->config.sse_url[0] != '\0';
+}
+
+static struct slice way_of(const struct call *call, const struct rpc_enable *params)
+{
+    return params->through.size > 0 || speaks_exchange(call)
+               ? params->through
+               : slice_of(REGISTRATION_THROUGH_APPLIANCE);
+}
+
+static struct status check_way(struct rpc_enable *params)
+{
+    if (find_next_step(params->through) == NULL) {
+        return fail(STATUS_INVALID, "a cluster registers through: relay, appliance or connector");
+    }
+    if (slice_equal(params->through, slice_of(REGISTRATION_THROUGH_RELAY))) {
+        return relay_url_check(&params->url);
+    }
+    return params->url.size == 0 ? OK : fail(STATUS_INVALID, "only a relay has a URL");
+}
+
+static void on_enabled(struct call *call, struct apply_outcome outcome)
+{
+    struct rpc_enable params;
+    (void)outcome;
+    if (call_params(call, &params)) {
+        call_done(call, "enabled; %s", find_next_step(way_of(call, &params)));
+    }
 }
 
 void handle_registration_enable(struct call *call)
@@ -132,6 +166,9 @@ void handle_registration_enable(struct call *call)
         return;
     }
     struct status status = region_parse(params.region, &region);
+    if (!failed(status)) {
+        status = check_way(&params);
+    }
     if (failed(status)) {
         call_fail(call, status);
         return;
@@ -142,28 +179,15 @@ void handle_registration_enable(struct call *call)
     if (!check_scope(call, &scope, &machine)) {
         return;
     }
-    bool appliance = slice_equal(params.through, slice_of(REGISTRATION_THROUGH_APPLIANCE));
-    bool connector = slice_equal(params.through, slice_of(REGISTRATION_THROUGH_CONNECTOR));
-    if (params.through.size > 0 && !appliance && !connector) {
-        call_fail(call,
-                  fail(STATUS_INVALID, "a cluster registers through: appliance or connector"));
-        return;
+    const struct registration_choose chosen = {.region = slice_of(region_name(region)),
+                                               .through = way_of(call, &params),
+                                               .url = params.url};
+    struct command command = {.type = COMMAND_REGISTRATION_CHOOSE,
+                              .body.registration_choose = chosen};
+    if (chosen.through.size == 0) {
+        command = (struct command){.type = COMMAND_REGISTRATION_ENABLE,
+                                   .body.registration_enable = {.region = chosen.region}};
     }
-    if (appliance || connector || !speaks_exchange(call)) {
-        struct command choice = {
-            .type = COMMAND_REGISTRATION_CHOOSE,
-            .body.registration_choose = {.region = slice_of(region_name(region)),
-                                         .through =
-                                             slice_of(connector ? REGISTRATION_THROUGH_CONNECTOR
-                                                                : REGISTRATION_THROUGH_APPLIANCE)},
-        };
-        call_propose(call, &choice, connector ? on_connector_chosen : on_chosen);
-        return;
-    }
-    struct command command = {
-        .type = COMMAND_REGISTRATION_ENABLE,
-        .body.registration_enable = {.region = slice_of(region_name(region))},
-    };
     call_propose(call, &command, on_enabled);
 }
 
@@ -255,7 +279,7 @@ static void on_begun(struct call *call, struct apply_outcome outcome)
     handle_registration_status(call);
 }
 
-/* A connector program has keys of its own. */
+/* A connector program has keys of its own; a relay has neither keys nor a token. */
 static void propose_begin(struct call *call, const struct rpc_register *params,
                           const struct member *machine, uint64_t epoch, bool keyless)
 {
@@ -264,7 +288,7 @@ static void propose_begin(struct call *call, const struct rpc_register *params,
     struct buffer sealed_token = {0};
     const struct device_sealer sealer = {.keys = &identity->keys, .registration_epoch = epoch};
     struct status status = keyless ? OK : device_secrets_make(&sealer, machine->name, &secrets);
-    if (!failed(status)) {
+    if (!failed(status) && params->token.size > 0) {
         status = device_seal(&sealer, "registration_token", params->token, &sealed_token);
     }
     if (failed(status)) {
@@ -306,6 +330,20 @@ static void record_appliance(struct call *call, const struct rpc_register *param
     call_propose(call, &command, on_begun);
 }
 
+static void begin_relay(struct call *call, const struct rpc_register *params,
+                        const struct member *machine, const struct registration_view *present)
+{
+    struct status status =
+        params->token.size > 0
+            ? fail(STATUS_REFUSED, "a relay needs no token\nRun the command without one.")
+            : cloud_may_relay(call->daemon->cloud, present->region);
+    if (failed(status)) {
+        call_error(call, RPC_REFUSED, slice_of(status.message));
+    } else {
+        propose_begin(call, params, machine, present->epoch + 1, true);
+    }
+}
+
 void handle_registration_register(struct call *call)
 {
     struct rpc_register params;
@@ -319,8 +357,10 @@ void handle_registration_register(struct call *call)
         call_fail(call, status);
         return;
     }
-    bool connector = slice_equal(present.through, slice_of(REGISTRATION_THROUGH_CONNECTOR));
-    if (present.through.size > 0 && !connector) {
+    bool connector = registration_is_through(&present, REGISTRATION_THROUGH_CONNECTOR);
+    if (registration_is_through(&present, REGISTRATION_THROUGH_RELAY)) {
+        begin_relay(call, &params, &machine, &present);
+    } else if (registration_is_through(&present, REGISTRATION_THROUGH_APPLIANCE)) {
         record_appliance(call, &params, &machine, present.epoch + 1);
     } else if (params.token.size == 0) {
         call_fail(call, fail(STATUS_INVALID, "a registration token is needed; fetch one from the "
@@ -371,6 +411,12 @@ void handle_registration_deregister(struct call *call)
     const struct scope scope = {params.forget ? "deregister --forget" : "deregister", params.mode,
                                 params.machine};
     if (!check_registered_machine(call, &scope, &present)) {
+        return;
+    }
+    if (!params.forget && present.state == REGISTRATION_REGISTERED && present.through.size == 0 &&
+        !speaks_exchange(call)) {
+        call_fail(call, fail(STATUS_REFUSED, "without sse_url there is no cloud to ask\nRun "
+                                             "`muster registration deregister --forget`."));
         return;
     }
     struct command command = {

@@ -255,7 +255,7 @@ static void look_at_machine(struct daemon *daemon, struct problem_list *list)
              view_text(list->arena,
                        "the cluster is registered as %.*s, which is no member any more",
                        SLICE_ARG(machine.name)),
-             registration.through.size > 0
+             !registration_is_movable(&registration)
                  ? slice_of("Delete the device in the cloud's portal, then `muster registration "
                             "deregister`. Then register another appliance.")
                  : view_text(list->arena,
@@ -263,9 +263,39 @@ static void look_at_machine(struct daemon *daemon, struct problem_list *list)
                              daemon->config.name));
 }
 
-static void look_at_registration(struct problem_list *list, const struct rpc_registration *view)
+/* As version 0.1.0 leaves it. */
+static void look_at_way(const struct daemon *daemon, struct problem_list *list,
+                        const struct rpc_registration *view)
+{
+    if (view->through.size == 0 && view->serial.size > 0 && daemon->config.sse_url[0] == '\0') {
+        add(list,
+            slice_of("the registration has no effect: it was made for the simulated cloud, and "
+                     "sse_url is not set"),
+            "`muster export enable` if the export is to go on, then `muster registration "
+            "deregister --forget`.");
+    }
+}
+
+static const char *relay_remedy(const struct rpc_registration *view)
 {
     if (is(view->state, "failed")) {
+        return "Put that right, then `muster registration register`.";
+    }
+    if (is(view->error_code, "module_disabled")) {
+        return "Enable it in the portal, or `muster registration deregister`.";
+    }
+    return is(view->error_code, "module_deleted")
+               ? "`muster registration deregister`, then `muster registration register`."
+               : "Check that muster-web runs with --relay-listen, and that the URL in `muster "
+                 "registration status` leads to it from the internet, with a trusted certificate.";
+}
+
+static void look_at_registration(struct problem_list *list, const struct rpc_registration *view)
+{
+    if (is(view->through, "relay") && view->error_code.size > 0) {
+        add(list, view->error, relay_remedy(view));
+        severe(list);
+    } else if (is(view->state, "failed")) {
         add(list, view_text(list->arena, "the registration failed: %.*s", SLICE_ARG(view->error)),
             exchange_error_ends_token(view->error_code)
                 ? "Fetch a new registration token from the portal, then `muster registration "
@@ -354,6 +384,7 @@ struct status problems_list(struct daemon *daemon, struct arena *arena,
     problems_certificates(daemon, &list);
     look_at_versions(&list, out);
     list.about = "registration";
+    look_at_way(daemon, &list, &out->registration);
     look_at_machine(daemon, &list);
     look_at_registration(&list, &out->registration);
     list.about = "export";

@@ -141,6 +141,7 @@ struct status view_registration(struct daemon *daemon, struct arena *arena,
         .not_after_ms = view.not_after_ms,
         .through = view.through,
         .unconfirmed = view.unconfirmed,
+        .url = view.url,
     };
     return OK;
 }

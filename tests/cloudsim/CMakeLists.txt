@@ -15,6 +15,7 @@ add_library(cloudsim STATIC
     sim_family.c
     sim_fault.c
     sim_http.c
+    sim_instance.c
     sim_json.c
     sim_loop.c
     sim_map.c
@@ -23,6 +24,7 @@ add_library(cloudsim STATIC
     sim_pki.c
     sim_quota.c
     sim_record.c
+    sim_relay.c
     sim_reply.c
     sim_report.c
     sim_route.c
@@ -32,7 +34,7 @@ add_library(cloudsim STATIC
 target_include_directories(cloudsim PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(cloudsim
     PUBLIC base OpenSSL::SSL OpenSSL::Crypto PkgConfig::JANSSON
-    PRIVATE room_flags)
+    PRIVATE PkgConfig::CURL room_flags)
 
 add_executable(muster-cloudsim sim_main.c)
 target_link_libraries(muster-cloudsim PRIVATE cloudsim room_flags)

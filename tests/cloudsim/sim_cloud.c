@@ -47,6 +47,7 @@ void sim_release(struct sim *sim)
     sim_records_release(&sim->records);
     sim_exporters_release(&sim->exporters);
     sim_pivot_release(&sim->pivot);
+    sim_instances_release(&sim->instances);
 }
 
 uint64_t sim_now_ms(const struct sim *sim)

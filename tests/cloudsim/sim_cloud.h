@@ -15,6 +15,7 @@
 #include "sim_family.h"
 #include "sim_fault.h"
 #include "sim_http.h"
+#include "sim_instance.h"
 #include "sim_oauth.h"
 #include "sim_pivot.h"
 #include "sim_quota.h"
@@ -37,6 +38,7 @@ struct sim {
     struct sim_casebooks casebooks;
     struct sim_devices devices;
     struct sim_faults faults;
+    struct sim_instances instances;
     struct sim_records records;
     struct sim_exporters exporters;
     struct sim_pivot pivot;

@@ -51,6 +51,9 @@ add_fuzzer(client snapshot_fuzz SOURCES fuzz_value.c)
 add_fuzzer(client mail_logs_fuzz)
 add_fuzzer(client pasted_fuzz)
 add_fuzzer(client syslog_fuzz)
+add_fuzzer(client relay_fuzz
+    SOURCES ${PROJECT_SOURCE_DIR}/client/web/web_relay.c
+    NEEDS PkgConfig::JANSSON Threads::Threads)
 add_fuzzer(server cloud_answer_fuzz
     SOURCES fuzz_json.c
     NEEDS PkgConfig::JANSSON PkgConfig::CURL)

@@ -1,6 +1,6 @@
 /*
  * Fuzzing what the cloud answers: the token endpoint, the device service, the import, casebooks, the pivot menu,
- * the connector program and the checks of `muster doctor`, with JSON of the keys that are looked for, or with
+ * module instances, the connector program and the checks of `muster doctor`, with JSON of the keys that are looked for, or with
  * anything; and the header lines that
  * say when to come back.
  *
@@ -20,6 +20,7 @@
 #include "exchange.h"
 #include "exchange_error.h"
 #include "fuzz_json.h"
+#include "instance.h"
 #include "json_read.h"
 #include "oauth_grant.h"
 #include "pivot_answer.h"
@@ -165,6 +166,29 @@ static void try_connector(struct fuzz_input *input, const struct http_response *
     buffer_release(&body);
 }
 
+/* ---- Module instances ---- */
+
+/* As a page, and as an instance of ours in one. */
+static void try_instances(json_t *value)
+{
+    const struct instance_filter filter = {.cluster_id = slice_of("ours")};
+    struct instance_search search = {0};
+    char reason[REASON_SIZE];
+    json_t *page = json_pack("[O?]", value);
+    fuzz_must(failed(instance_search_read(&search, &filter, value)) == !json_is_array(value),
+              "only a list is a page");
+    (void)json_object_set_new(
+        value, "external_references",
+        json_pack("[{ss ss}]", "class", "muster-cluster", "external_id", "ours"));
+    fuzz_ok(instance_search_read(&search, &filter, page));
+    (void)instance_find_own_type(page, search.found);
+    check_words(search.found, sizeof search.found);
+    fuzz_must(strpbrk(search.found, "/.?#% \r\n") == NULL, "an id can stand in a path");
+    (void)instance_is_unwell(value, reason);
+    check_words(reason, sizeof reason);
+    json_decref(page);
+}
+
 /* ---- The import, and words ---- */
 
 static void try_ctia(const struct http_response *response)
@@ -253,7 +277,10 @@ static void try_answer(struct fuzz_input *input, const struct http_response *res
     case 2: try_ctia(response); break;
     case 3: try_casebook(value); break;
     case 4: try_pivot(value); break;
-    case 5: try_connector(input, response); break;
+    case 5:
+        try_connector(input, response);
+        try_instances(value);
+        break;
     default: try_words(response->body, value); break;
     }
     json_decref(value);

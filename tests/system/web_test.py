@@ -19,7 +19,7 @@ from muster_wait import PATIENCE, Failure, check, wait_for
 
 PEOPLE = {"vera": "viewer", "oscar": "operator", "adam": "admin"}
 NEVER = ("cluster.admit", "cluster.recovery_key", "snapshot.begin", "snapshot.read", "peer.forward", "peer.announce",
-         "cluster.join", "session.open", "no.such")
+         "cluster.join", "session.open", "relay.ask", "no.such")
 
 
 def password_of(name):

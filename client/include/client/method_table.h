@@ -57,6 +57,7 @@
     ROW(RPC_REGISTRATION_REGISTER,   registration_register,   WEB) \
     ROW(RPC_REGISTRATION_DEREGISTER, registration_deregister, WEB) \
     ROW(RPC_REGISTRATION_HAND_OVER,  registration_hand_over,  WEB) \
+    ROW(RPC_RELAY_ASK,               relay_ask,               NO)  \
     ROW(RPC_CREDENTIALS_LIST,        credentials_list,        WEB) \
     ROW(RPC_CREDENTIALS_ADD,         credentials_add,         WEB) \
     ROW(RPC_CREDENTIALS_VERIFY,      credentials_verify,      WEB) \

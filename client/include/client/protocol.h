@@ -181,8 +181,9 @@ struct rpc_registration {
     uint64_t not_after_ms;          /* Of the device certificate. */
     struct rpc_freshness freshness; /* In the answer of registration.status only. */
     struct slice through;           /* "appliance": it registered itself. "connector": its
-                                       connector program does. Empty: by `sse_url`. */
+                                       connector program does. "relay". Empty: by `sse_url`. */
     bool unconfirmed;               /* The connector program said that it was registered before. */
+    struct slice url;               /* Where the cloud reaches the relay. */
 };
 extern const struct codec rpc_registration_codec;
 
@@ -478,7 +479,8 @@ struct rpc_enable {
     struct slice region;
     struct slice mode;
     struct slice machine;
-    struct slice through; /* "appliance", "connector"; empty: the node's configuration decides. */
+    struct slice through; /* "appliance", "connector", "relay"; empty: the configuration decides. */
+    struct slice url;     /* Where the cloud reaches the relay. */
 };
 extern const struct codec rpc_enable_codec;
 

@@ -31,6 +31,7 @@
 #define STORE_SERIAL_SIZE_MAX 64   /* Appliance serial numbers. */
 #define STORE_ADDRESS_SIZE_MAX 127 /* host:port */
 #define STORE_REGION_SIZE_MAX 16
+#define STORE_URL_SIZE_MAX 256
 #define STORE_MODE_SIZE_MAX 16
 #define STORE_ID_SIZE_MAX 128       /* Cloud ids: device, registration, tenant, API client. */
 #define STORE_TEXT_SIZE_MAX 512     /* Comments, error texts. */
@@ -323,7 +324,8 @@ struct registration_enable {
 /* The same, with the way in which the cluster registers. */
 struct registration_choose {
     struct slice region;
-    struct slice through; /* One of the two below. */
+    struct slice through; /* One of the three below. */
+    struct slice url;     /* Of a relay, and of no other way. */
 };
 
 /* The appliance registers itself, as its manual says; the cluster only agrees on which one it is. */
@@ -331,6 +333,10 @@ struct registration_choose {
 
 /* The vendor's connector program on the machine does it, driven by muster with a token. */
 #define REGISTRATION_THROUGH_CONNECTOR "connector"
+
+/* The cluster is a module instance of the organisation, and the cloud asks it during investigations. It has
+ * neither token nor key. */
+#define REGISTRATION_THROUGH_RELAY "relay"
 
 /* An operator says that this machine was registered in its own interface. Refused unless the appliance is the
  * way that was chosen, and nothing is registered. */

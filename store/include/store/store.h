@@ -289,7 +289,14 @@ struct registration_view {
     struct slice former_device_id;   /* Forgotten, perhaps still in the cloud. */
     struct slice through; /* How it registers; empty: by muster's own contract, with `sse_url`. */
     bool unconfirmed;     /* See registration_complete. */
+    struct slice url;     /* Where the cloud reaches the relay. */
+    uint64_t edition;     /* Of a relay: rises when its machine or the cluster key changes. */
 };
+
+bool registration_is_through(const struct registration_view *registration, const char *way);
+
+/* Can another member become the registered machine? */
+bool registration_is_movable(const struct registration_view *registration);
 
 MUST_USE struct status store_registration(struct store *store, struct arena *arena,
                                           struct registration_view *out);

@@ -350,7 +350,7 @@ static void test_through_a_connector(void **state)
     } rows[] = {
         {"chosen",
          {.type = COMMAND_REGISTRATION_CHOOSE,
-          .body.registration_choose = {TEXT("EUROPE"), TEXT("connector")}},
+          .body.registration_choose = {.region = TEXT("EUROPE"), .through = TEXT("connector")}},
          REFUSAL_NONE,
          REGISTRATION_ENABLED},
         {"recorded, as if it registered itself",
@@ -443,12 +443,12 @@ static void test_through_the_appliance(void **state)
          REGISTRATION_DISABLED},
         {"a way that nobody knows",
          {.type = COMMAND_REGISTRATION_CHOOSE,
-          .body.registration_choose = {TEXT("EUROPE"), TEXT("pigeon")}},
+          .body.registration_choose = {.region = TEXT("EUROPE"), .through = TEXT("pigeon")}},
          REFUSAL_FIELD,
          REGISTRATION_DISABLED},
         {"chosen",
          {.type = COMMAND_REGISTRATION_CHOOSE,
-          .body.registration_choose = {TEXT("EUROPE"), TEXT("appliance")}},
+          .body.registration_choose = {.region = TEXT("EUROPE"), .through = TEXT("appliance")}},
          REFUSAL_NONE,
          REGISTRATION_ENABLED},
         {"another serial",
@@ -491,6 +491,43 @@ static void test_through_the_appliance(void **state)
     fixture_close(&fixture);
 }
 
+/* A relay has a URL and no token; no other way has a URL. */
+static void test_through_a_relay(void **state)
+{
+    struct command choose = {.type = COMMAND_REGISTRATION_CHOOSE};
+    struct command begin = {.type = COMMAND_REGISTRATION_BEGIN,
+                            .body.registration_begin = {.mode = TEXT("machine"),
+                                                        .node_id = NODE_A,
+                                                        .serial = TEXT("SA"),
+                                                        .sealed_token = TEXT("sealed"),
+                                                        .epoch = 1,
+                                                        .key_epoch = 1}};
+    struct registration_choose *chosen = &choose.body.registration_choose;
+    struct command init = cluster_init_command();
+    struct fixture fixture;
+    (void)state;
+    fixture_open(&fixture);
+    init.body.cluster_init.member.level = STORE_LEVEL;
+    CHECK_U64(fixture_apply(&fixture, init), REFUSAL_NONE);
+
+    *chosen = (struct registration_choose){.region = TEXT("EUROPE"), .through = TEXT("relay")};
+    CHECK_U64(fixture_apply(&fixture, choose), REFUSAL_FIELD);
+    chosen->url = slice_of("https://a.example");
+    CHECK_U64(fixture_apply(&fixture, choose), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, choose), REFUSAL_ALREADY_ENABLED);
+    chosen->url = slice_of("https://b.example");
+    CHECK_U64(fixture_apply(&fixture, choose), REFUSAL_NONE);
+    chosen->through = slice_of("connector");
+    CHECK_U64(fixture_apply(&fixture, choose), REFUSAL_FIELD);
+
+    CHECK_U64(fixture_apply(&fixture, begin), REFUSAL_FIELD);
+    begin.body.registration_begin.sealed_token = (struct slice){0};
+    CHECK_U64(fixture_apply(&fixture, begin), REFUSAL_NONE);
+    chosen->url = (struct slice){0};
+    CHECK_U64(fixture_apply(&fixture, choose), REFUSAL_REGISTRATION_EXISTS);
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -500,6 +537,7 @@ int main(void)
         cmocka_unit_test(test_code_of_a_note),
         cmocka_unit_test(test_through_the_appliance),
         cmocka_unit_test(test_through_a_connector),
+        cmocka_unit_test(test_through_a_relay),
         cmocka_unit_test(test_forget_keeps_the_device_id_only),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -457,7 +457,7 @@ static void live_registration(struct life *life)
     renew_registration(life, 3);
     STEP(life, REGISTRATION_FORGET, .registration_forget = {3});
     STEP(life, REGISTRATION_CHOOSE,
-         .registration_choose = {slice_of("EUROPE"), slice_of("appliance")});
+         .registration_choose = {.region = slice_of("EUROPE"), .through = slice_of("appliance")});
     STEP(life, REGISTRATION_RECORD, .registration_record = {NODE_A, slice_of("SA"), 4});
     step(life, deregister_begin_command(4));
     step(life, enable_command());
@@ -521,8 +521,9 @@ static void live_cases(struct life *life)
         .cloud_id = slice_of("casebook-1"), .title = slice_of("title"), .tlp = TLP_AMBER};
     struct case_content other = content;
     other.cloud_id = slice_of("casebook-2");
-    STEP(life, CASE_NEW,
-         .case_new = {slice_of("r"), slice_of("key"), slice_of("title"), {0}, TLP_AMBER, {0}, true});
+    STEP(
+        life, CASE_NEW,
+        .case_new = {slice_of("r"), slice_of("key"), slice_of("title"), {0}, TLP_AMBER, {0}, true});
     STEP(life, CASE_ADD, .case_add = {slice_of("r"), 1, one});
     STEP(life, CASE_EDIT, .case_edit = {slice_of("r"), 1, 1, slice_of("new title"), {0}, TLP_RED});
     STEP(life, CASE_NOTE, .case_note = {slice_of("r"), 1, slice_of("note"), 0});

@@ -1,0 +1,308 @@
+/*
+ * The routes of the relay.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "web_relay.h"
+
+#include <jansson.h>
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/clock.h"
+#include "client/relay.h"
+#include "client/sighting.h"
+
+#define PLACES 8
+#define PLACE_WAIT_S 2
+#define ANSWER_MS 4000U /* INFERRED: the cloud's time limit is not published. */
+#define OBSERVABLES_MAX 1000
+#define ANSWER_SIZE_MAX ((size_t)4 << 20U) /* Beyond it, no further observable is looked up. */
+#define SCHEMA_VERSION "1.1.3"
+
+/* A path may begin with anything, since a proxy may leave its own part in. */
+static const struct route {
+    const char *ending;
+    const char *fixed; /* NULL: sightings. */
+} routes[] = {
+    {"/health", "{\"data\":{\"status\":\"ok\"}}"},
+    {"/observe/observables", NULL},
+    /* Not offered to the cloud: muster has no verdicts of its own, and its page has no public address. */
+    {"/deliberate/observables", "{\"data\":{}}"},
+    {"/refer/observables", "{\"data\":[]}"},
+};
+
+/* One request. */
+struct inquiry {
+    struct web_node *node;
+    struct slice authorization;
+    uint64_t end_at_ms; /* Monotonic. */
+    json_t *docs;
+    json_t *ids; /* Of the docs, as keys: one message may answer several observables. */
+    json_t *warnings;
+    size_t size; /* Of what the node gave. */
+};
+
+void web_relay_init(struct web_relay *relay, struct web_node *node)
+{
+    *relay = (struct web_relay){.node = node};
+    (void)sem_init(&relay->places, 0, PLACES);
+}
+
+void web_relay_release(struct web_relay *relay)
+{
+    (void)sem_destroy(&relay->places);
+}
+
+bool web_relay_print_metrics(const struct web_relay *relay, struct buffer *out)
+{
+    return buffer_print(
+        out,
+        "# HELP muster_relay_requests_total Requests to the relay of this gateway.\n"
+        "# TYPE muster_relay_requests_total counter\n"
+        "muster_relay_requests_total{result=\"answered\"} %llu\n"
+        "muster_relay_requests_total{result=\"denied\"} %llu\n"
+        "muster_relay_requests_total{result=\"failed\"} %llu\n",
+        atomic_load(&relay->requests[WEB_RELAY_ANSWERED]),
+        atomic_load(&relay->requests[WEB_RELAY_DENIED]),
+        atomic_load(&relay->requests[WEB_RELAY_FAILED]));
+}
+
+/* ---- Sightings ---- */
+
+static struct status ask(const struct inquiry *inquiry, struct rpc_relay_question question,
+                         struct arena *arena, struct rpc_relay_answer *out)
+{
+    struct connection_error error;
+    uint64_t now_ms = clock_monotonic_ms();
+    if (now_ms >= inquiry->end_at_ms) {
+        return fail(STATUS_TIMEOUT, "the time is over");
+    }
+    question.authorization = inquiry->authorization;
+    const struct connection_request request = {.method = RPC_RELAY_ASK,
+                                               .params = &question,
+                                               .options.deadline_ms = inquiry->end_at_ms - now_ms};
+    return web_node_call(inquiry->node, &request, arena, out, &error);
+}
+
+static struct slice text_of(const json_t *text)
+{
+    return (struct slice){json_string_value(text), json_string_length(text)};
+}
+
+static struct status unless_out_of_memory(bool done)
+{
+    return done ? OK : fail(STATUS_NO_MEMORY, "answer the cloud");
+}
+
+/* A relay's entities carry an id of their own. Ours is made of the external id, so it is the same each time. */
+static bool add_sighting(struct inquiry *inquiry, json_t *sighting)
+{
+    struct slice external = text_of(json_array_get(json_object_get(sighting, "external_ids"), 0));
+    char id[64];
+    if (external.size < SIGHTING_DIGEST_DIGITS) {
+        return false;
+    }
+    const char *hex = (const char *)external.data + external.size - SIGHTING_DIGEST_DIGITS;
+    (void)snprintf(id, sizeof id, "transient:sighting-%.8s-%.4s-5%.3s-8%.3s-%.12s", hex, hex + 8,
+                   hex + 12, hex + 15, hex + 18);
+    return json_object_get(inquiry->ids, id) != NULL ||
+           (json_object_set_new(inquiry->ids, id, json_null()) == 0 &&
+            json_object_set_new(sighting, "id", json_string(id)) == 0 &&
+            json_object_set_new(sighting, "schema_version", json_string(SCHEMA_VERSION)) == 0 &&
+            json_array_append(inquiry->docs, sighting) == 0);
+}
+
+/* An analyst must not take a part for the whole. Takes the message over. */
+static struct status add_warning(struct inquiry *inquiry, json_t *message)
+{
+    json_t *warning = json_pack("{ss ss so}", "type", "warning", "code",
+                                "too-many-messages-warning", "message", message);
+    return unless_out_of_memory(json_array_append_new(inquiry->warnings, warning) == 0);
+}
+
+static struct rpc_relay_question question_of(const json_t *observable)
+{
+    return (struct rpc_relay_question){.type = text_of(json_object_get(observable, "type")),
+                                       .value = text_of(json_object_get(observable, "value"))};
+}
+
+static struct status look_up(struct inquiry *inquiry, struct rpc_relay_question question)
+{
+    struct arena arena = {0};
+    struct rpc_relay_answer answer = {0};
+    if (question.type.size > RPC_WORD_SIZE_MAX || question.value.size > RECORD_KEY_SIZE_MAX) {
+        return OK; /* No record has such a one. */
+    }
+    struct status status = ask(inquiry, question, &arena, &answer);
+    if (!failed(status)) {
+        json_t *sightings = json_loadb(answer.sightings.data, answer.sightings.size, 0, NULL);
+        bool added = sightings != NULL;
+        for (size_t i = 0; i < json_array_size(sightings) && added; i++) {
+            added = add_sighting(inquiry, json_array_get(sightings, i));
+        }
+        json_decref(sightings);
+        inquiry->size += answer.sightings.size;
+        status = unless_out_of_memory(added);
+    }
+    if (!failed(status) && answer.more) {
+        status = add_warning(
+            inquiry,
+            json_sprintf("Only the newest messages with %.*s are shown. Search in muster for all.",
+                         SLICE_ARG(question.value)));
+    }
+    arena_release(&arena);
+    return status;
+}
+
+static struct status look_up_all(struct inquiry *inquiry, const json_t *observables)
+{
+    size_t count = json_array_size(observables);
+    size_t done = 0;
+    struct status status = OK;
+    while (done < count && done < OBSERVABLES_MAX && inquiry->size < ANSWER_SIZE_MAX &&
+           !failed(status)) {
+        status = look_up(inquiry, question_of(json_array_get(observables, done)));
+        done += !failed(status);
+    }
+    if (done == count || (failed(status) && (status.code != STATUS_TIMEOUT || done == 0))) {
+        return status;
+    }
+    return add_warning(
+        inquiry,
+        json_sprintf("Only the first %zu of %zu observables were looked up.", done, count));
+}
+
+static bool are_observables(const json_t *list)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const struct rpc_relay_question question = question_of(json_array_get(list, i));
+        if (question.type.size == 0 || question.value.size == 0) {
+            return false;
+        }
+    }
+    return json_is_array(list);
+}
+
+static int on_dumped(const char *bytes, size_t size, void *out)
+{
+    return buffer_append(out, bytes, size) ? 0 : -1;
+}
+
+static struct status write_sightings(const struct inquiry *inquiry, struct buffer *out)
+{
+    json_int_t count = (json_int_t)json_array_size(inquiry->docs);
+    json_t *data =
+        count == 0 ? json_object()
+                   : json_pack("{s{sI sO}}", "sightings", "count", count, "docs", inquiry->docs);
+    json_t *whole = json_pack("{so sO*}", "data", data, "errors",
+                              json_array_size(inquiry->warnings) > 0 ? inquiry->warnings : NULL);
+    bool written = json_dump_callback(whole, on_dumped, out, JSON_COMPACT) == 0;
+    json_decref(whole);
+    return unless_out_of_memory(written);
+}
+
+static struct status observe(struct inquiry *inquiry, struct slice body, struct buffer *out)
+{
+    json_t *observables = json_loadb(body.data, body.size, 0, NULL);
+    inquiry->docs = json_array();
+    inquiry->ids = json_object();
+    inquiry->warnings = json_array();
+    struct status status = are_observables(observables)
+                               ? look_up_all(inquiry, observables)
+                               : fail(STATUS_INVALID, "not a list of observables");
+    if (!failed(status)) {
+        status = write_sightings(inquiry, out);
+    }
+    json_decref(inquiry->warnings);
+    json_decref(inquiry->ids);
+    json_decref(inquiry->docs);
+    json_decref(observables);
+    return status;
+}
+
+/* ---- Requests ---- */
+
+static struct status serve(struct web_relay *relay, const struct route *route,
+                           const struct web_request *request, struct buffer *out)
+{
+    struct inquiry inquiry = {.node = relay->node,
+                              .authorization = request->authorization,
+                              .end_at_ms = clock_monotonic_ms() + ANSWER_MS};
+    struct arena arena = {0};
+    struct rpc_relay_answer nothing = {0};
+    struct timespec until;
+    if (request->authorization.size != RELAY_AUTHORIZATION_SIZE ||
+        !slice_is_text(request->authorization)) {
+        return fail(STATUS_REFUSED, "not a secret");
+    }
+    (void)clock_gettime(CLOCK_REALTIME, &until);
+    until.tv_sec += PLACE_WAIT_S;
+    if (sem_timedwait(&relay->places, &until) != 0) {
+        return fail(STATUS_BUSY, "no place");
+    }
+    struct status status = ask(&inquiry, (struct rpc_relay_question){0}, &arena, &nothing);
+    arena_release(&arena);
+    if (!failed(status)) {
+        status = route->fixed != NULL ? unless_out_of_memory(buffer_print(out, "%s", route->fixed))
+                                      : observe(&inquiry, request->body, out);
+    }
+    (void)sem_post(&relay->places);
+    return status;
+}
+
+/* In fixed words: those of the node are not for strangers. */
+static bool write_error(enum status_code code, struct buffer *out)
+{
+    static const struct {
+        enum status_code status;
+        const char *code;
+        const char *message;
+    } rows[] = {
+        {STATUS_REFUSED, "authorization error", "Authorization failed: wrong or missing secret"},
+        {STATUS_INVALID, "invalid argument",
+         "Expected a JSON array of objects with type and value"},
+        {STATUS_BUSY, "too many requests", "muster is busy; try again"},
+        {STATUS_NO_QUORUM, "connection error", "This muster node is cut off from its cluster"},
+        {STATUS_OK, "connection error", "The muster node behind this relay does not answer"},
+    };
+    size_t i = 0;
+    while (rows[i].status != code && rows[i].status != STATUS_OK) {
+        i++;
+    }
+    buffer_clear(out);
+    return buffer_print(out,
+                        "{\"errors\":[{\"type\":\"fatal\",\"code\":\"%s\",\"message\":\"%s\"}]}",
+                        rows[i].code, rows[i].message);
+}
+
+static const struct route *find_route(const char *path)
+{
+    size_t path_size = strlen(path);
+    for (size_t i = 0; i < sizeof routes / sizeof routes[0]; i++) {
+        size_t size = strlen(routes[i].ending);
+        if (path_size >= size && strcmp(path + path_size - size, routes[i].ending) == 0) {
+            return &routes[i];
+        }
+    }
+    return NULL;
+}
+
+void web_relay_handle(struct web_relay *relay, const struct web_request *request,
+                      struct web_answer *answer)
+{
+    const struct route *route = find_route(request->path);
+    if (route == NULL || strcmp(request->verb, "POST") != 0) {
+        answer->status = route == NULL ? 404 : 405;
+        return;
+    }
+    struct status status = serve(relay, route, request, &answer->body);
+    enum web_relay_result failure =
+        status.code == STATUS_REFUSED ? WEB_RELAY_DENIED : WEB_RELAY_FAILED;
+    (void)atomic_fetch_add(&relay->requests[failed(status) ? failure : WEB_RELAY_ANSWERED], 1);
+    if (!failed(status) || write_error(status.code, &answer->body)) {
+        answer->status = 200;
+        answer->type = "application/json";
+    }
+}

@@ -1,0 +1,41 @@
+/*
+ * The relay module API: what the cloud asks during an investigation, on a port that faces the internet.
+ *
+ * KNOWN, from the vendor's published relays: the routes, and that every error is a 200 with "errors". The gateway does
+ * not know the secret. It has the node check the caller before it parses a body, and again with each observable.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef WEB_RELAY_H
+#define WEB_RELAY_H
+
+#include <semaphore.h>
+#include <stdatomic.h>
+
+#include "web_node.h"
+#include "web_server.h"
+
+enum web_relay_result {
+    WEB_RELAY_ANSWERED,
+    WEB_RELAY_DENIED,
+    WEB_RELAY_FAILED,
+    WEB_RELAY_RESULT_COUNT,
+};
+
+struct web_relay {
+    struct web_node *node;
+    sem_t places; /* For requests at the node: most of its connections stay free for the page. */
+    atomic_ullong requests[WEB_RELAY_RESULT_COUNT];
+};
+
+void web_relay_init(struct web_relay *relay, struct web_node *node);
+void web_relay_release(struct web_relay *relay);
+
+/* Answer one request. Any thread; blocks. */
+void web_relay_handle(struct web_relay *relay, const struct web_request *request,
+                      struct web_answer *answer);
+
+/* Append its counters, in Prometheus' text format. False: memory ran out. */
+bool web_relay_print_metrics(const struct web_relay *relay, struct buffer *out);
+
+#endif

@@ -1,0 +1,204 @@
+/*
+ * Module instances as JSON, and the secret of ours.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "instance.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/hex.h"
+#include "client/json_write.h"
+#include "client/relay.h"
+#include "https/json_read.h"
+
+#define CLASS_CLUSTER "muster-cluster"
+#define CLASS_SERIAL "muster-serial"
+#define OWN_TYPE_ABOUT "Sightings of a muster cluster"
+#define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
+#define SCHEME "Bearer "
+#define BODY_SIZE_MAX 4096 /* With the longest name, serial and URL, all of them escaped. */
+
+_Static_assert(RELAY_AUTHORIZATION_SIZE == sizeof SCHEME - 1 + (size_t)2 * SEAL_KEY_SIZE,
+               "a key in hexadecimal");
+
+/* ---- Writing ---- */
+
+struct status instance_secret(const struct keyring *keys,
+                              const struct registration_view *registration, struct secret *out)
+{
+    const struct seal_purpose salt = seal_purpose_of(slice_of("relay"), registration->epoch);
+    struct secret derived = {0};
+    char text[RELAY_AUTHORIZATION_SIZE + 1] = SCHEME;
+
+    struct status status = seal_derive(keyring_find(keys, registration->key_epoch),
+                                       slice_of(salt.text), "muster relay secret", &derived);
+    if (failed(status)) {
+        return wrap(status, "derive the relay's secret");
+    }
+    hex_encode(secret_slice(&derived), text + strlen(SCHEME));
+    status = secret_copy(out, slice_of(text));
+    secret_wipe(text, sizeof text);
+    secret_release(&derived);
+    return status;
+}
+
+static void put_reference(struct json_writer *json, const char *label, const char *class,
+                          struct slice id)
+{
+    json_open(json, '{');
+    json_member(json, "label", slice_of(label));
+    json_member(json, "class", slice_of(class));
+    json_member(json, "external_id", id);
+    json_close(json, '}');
+}
+
+/* Always whole: whether the cloud would merge a part is not published. */
+static void put_settings(struct json_writer *json, struct slice url, struct slice secret)
+{
+    json_key(json, "settings");
+    json_open(json, '{');
+    json_member(json, "url", url);
+    json_member(json, "auth-type", slice_of("authorization-header"));
+    json_member(json, "authorization-header", secret);
+    json_key(json, "supported-apis");
+    json_open(json, '[');
+    json_put(json, slice_of("health"));
+    json_put(json, slice_of("observe/observables"));
+    json_close(json, ']');
+    json_close(json, '}');
+}
+
+struct status instance_write(const struct keyring *keys, const struct cluster_view *cluster,
+                             const struct registration_view *registration, const char *type_id,
+                             struct buffer *out)
+{
+    struct secret secret = {0};
+    struct status status = instance_secret(keys, registration, &secret);
+    if (failed(status)) {
+        return status;
+    }
+    /* A buffer that grew would leave a copy of the secret behind. */
+    struct json_writer json = {.out = out, .failed = !buffer_reserve(out, BODY_SIZE_MAX)};
+    json_open(&json, '{');
+    if (type_id != NULL) {
+        char name[STORE_NAME_SIZE_MAX + sizeof "muster "];
+        struct slice called = cluster->name.size > 0 ? cluster->name : registration->serial;
+        (void)snprintf(name, sizeof name, "muster %.*s", SLICE_ARG(called));
+        json_member(&json, "name", slice_of(name));
+        json_member(&json, "module_type_id", slice_of(type_id));
+        json_member(&json, "visibility", slice_of("org"));
+        json_key(&json, "enabled");
+        json_put_bool(&json, true);
+    }
+    put_settings(&json, registration->url, secret_slice(&secret));
+    json_key(&json, "external_references");
+    json_open(&json, '[');
+    put_reference(&json, "muster cluster", CLASS_CLUSTER, cluster->cluster_id);
+    put_reference(&json, "registered appliance", CLASS_SERIAL, registration->serial);
+    json_close(&json, ']');
+    json_close(&json, '}');
+    secret_release(&secret);
+    return json.failed ? fail(STATUS_NO_MEMORY, "describe the relay") : OK;
+}
+
+const char instance_own_type[] =
+    "{\"title\":\"muster\",\"default_name\":\"muster\","
+    "\"short_description\":\"" OWN_TYPE_ABOUT "\","
+    "\"capabilities\":[{\"id\":\"health\",\"description\":\"Health\"},"
+    "{\"id\":\"observe\",\"description\":\"Sightings\"}],"
+    "\"configuration_spec\":"
+    "[{\"key\":\"url\",\"type\":\"string\",\"label\":\"URL\",\"required\":true}],"
+    "\"properties\":{\"supported-apis\":[\"health\",\"observe/observables\"],"
+    "\"auth-type\":\"authorization-header\"}}";
+
+/* ---- Reading ---- */
+
+bool instance_read_id(const json_t *object, char out[INSTANCE_ID_SIZE])
+{
+    struct slice id = json_text(object, "id");
+
+    return id.size > 0 && id.size < INSTANCE_ID_SIZE && strspn(id.data, PLAIN) == id.size &&
+           slice_to_text(id, out, INSTANCE_ID_SIZE);
+}
+
+bool instance_find_own_type(const json_t *list, char id[INSTANCE_ID_SIZE])
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *type = json_array_get(list, i);
+        if (slice_equal(json_text(type, "short_description"), slice_of(OWN_TYPE_ABOUT)) &&
+            instance_read_id(type, id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool instance_is_unwell(const json_t *answer, char reason[REASON_SIZE])
+{
+    const json_t *error = json_array_get(json_object_get(answer, "errors"), 0);
+    struct slice status =
+        json_text(json_object_get(json_object_get(answer, "data"), "data"), "status");
+    char words[JSON_ERROR_SIZE];
+
+    json_quote(json_text(error, "message"), words);
+    reason_say(reason, "the cloud cannot use the relay%s%s", words[0] != '\0' ? ": " : "", words);
+    return !slice_equal(status, slice_of("ok")) &&
+           (error != NULL || slice_equal(status, slice_of("error")));
+}
+
+static bool refers_to(const json_t *instance, const char *class, struct slice id)
+{
+    const json_t *references = json_object_get(instance, "external_references");
+
+    for (size_t i = 0; i < json_array_size(references); i++) {
+        const json_t *reference = json_array_get(references, i);
+        if (slice_equal(json_text(reference, "class"), slice_of(class)) &&
+            slice_equal(json_text(reference, "external_id"), id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void consider(struct instance_search *search, const struct instance_filter *filter,
+                     const json_t *instance)
+{
+    bool ours = refers_to(instance, CLASS_CLUSTER, filter->cluster_id);
+    bool fits = filter->serial.size == 0
+                    ? ours
+                    : !ours && refers_to(instance, CLASS_SERIAL, filter->serial);
+    struct slice at = slice_cut(json_text(instance, "created_at"), sizeof search->found_at - 1);
+    char id[INSTANCE_ID_SIZE] = "";
+
+    if (!fits || !instance_read_id(instance, id) || slice_equal(slice_of(id), filter->except)) {
+        return;
+    }
+    int order = slice_compare(at, slice_of(search->found_at));
+    if (search->found[0] == '\0' || order < 0 || (order == 0 && strcmp(id, search->found) < 0)) {
+        memcpy(search->found, id, sizeof id);
+        (void)slice_to_text(at, search->found_at, sizeof search->found_at);
+    }
+}
+
+void instance_search_path(const struct instance_search *search, char out[INSTANCE_PATH_SIZE])
+{
+    (void)snprintf(out, INSTANCE_PATH_SIZE, INSTANCE_PATH "?limit=100&offset=%zu", search->offset);
+}
+
+struct status instance_search_read(struct instance_search *search,
+                                   const struct instance_filter *filter, const json_t *page)
+{
+    if (!json_is_array(page) || ++search->page_count > INSTANCE_PAGES_MAX) {
+        return fail(STATUS_CORRUPT, "the cloud's list of modules %s",
+                    json_is_array(page) ? "has no end" : "cannot be read");
+    }
+    for (size_t i = 0; i < json_array_size(page); i++) {
+        consider(search, filter, json_array_get(page, i));
+    }
+    search->offset += json_array_size(page);
+    /* A short page is not the end: the cloud may have a lower limit than ours. */
+    search->ended = json_array_size(page) == 0;
+    return OK;
+}

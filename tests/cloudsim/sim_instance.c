@@ -1,0 +1,302 @@
+/*
+ * Module instances and module types: the handlers of the cloud and of the admin listener.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "sim_instance.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "sim_json.h"
+#include "sim_relay.h"
+#include "sim_route.h"
+
+#define GENERIC_TYPE "a14ae422-01b6-5013-9876-695ff1b0ebe0"
+
+/* KNOWN. The required ones come first. */
+static const char *const instance_keys[] = {"visibility", "name",     "module_type_id",
+                                            "enabled",    "settings", "external_references",
+                                            "parent_id",  NULL};
+static const char *const type_keys[] = {"title",
+                                        "default_name",
+                                        "short_description",
+                                        "capabilities",
+                                        "configuration_spec",
+                                        "properties",
+                                        NULL};
+
+void sim_instances_release(struct sim_instances *instances)
+{
+    json_decref(instances->all);
+    json_decref(instances->types);
+}
+
+static json_t *table(json_t **slot)
+{
+    *slot = *slot != NULL ? *slot : json_object();
+    return *slot;
+}
+
+/* Takes the value over. */
+static void say(struct sim_reply *reply, int status, json_t *value)
+{
+    char *text = json_dumps(value, JSON_COMPACT);
+    sim_print(sim_reply_begin(reply, status), "%s", text);
+    free(text);
+    json_decref(value);
+}
+
+static json_t *shown(const struct sim *sim, const json_t *object)
+{
+    json_t *copy = json_deep_copy(object);
+    (void)json_object_del(copy, "unlisted");
+    if (sim->instances.masked) {
+        (void)json_object_set_new(json_object_get(copy, "settings"), "authorization-header",
+                                  json_string("********"));
+    }
+    return copy;
+}
+
+/* The admin listener sees those of all organisations. */
+static bool is_visible(const struct sim_request *request, const json_t *object)
+{
+    const char *org = json_string_value(json_object_get(object, "org_id"));
+    return org != NULL && (request->token == NULL || strcmp(org, request->token->org) == 0);
+}
+
+/* NULL, here and below: the reply is made. */
+static json_t *find(struct sim *sim, const struct sim_request *request, struct sim_reply *reply)
+{
+    json_t *instance = json_object_get(sim->instances.all, request->capture);
+    if (!is_visible(request, instance)) {
+        say(reply, 404, json_pack("{ss}", "error", "module_instance_not_found"));
+        return NULL;
+    }
+    return instance;
+}
+
+static json_t *read_body(const struct sim_request *request, const char *const *keys,
+                         size_t required, struct sim_reply *reply)
+{
+    json_t *body = sim_json_object(request->http->body);
+    json_t *errors = json_object();
+    for (void *at = json_object_iter(body); at != NULL; at = json_object_iter_next(body, at)) {
+        (void)json_object_set_new(errors, json_object_iter_key(at), json_string("disallowed-key"));
+    }
+    for (size_t i = 0; keys[i] != NULL; i++) {
+        if (json_object_del(errors, keys[i]) != 0 && i < required) {
+            (void)json_object_set_new(errors, keys[i], json_string("missing-required-key"));
+        }
+    }
+    if (body == NULL || json_object_size(errors) > 0) {
+        say(reply, 400, json_pack("{so}", "errors", errors));
+        json_decref(body);
+        return NULL;
+    }
+    json_decref(errors);
+    return body;
+}
+
+static void add(struct sim *sim, json_t **slot, const struct sim_request *request, json_t *object,
+                struct sim_reply *reply)
+{
+    char id[SIM_UUID_SIZE];
+    char now[CLOCK_TEXT_SIZE];
+    (void)json_object_update_new(
+        object, json_pack("{ss ss ss ss sb}", "id", sim_uuid(id), "org_id", request->token->org,
+                          "client_id", request->token->client_id, "created_at",
+                          clock_format(sim_now_ms(sim), now), "unlisted",
+                          slot == &sim->instances.all && sim->instances.listed_late));
+    (void)json_object_set(table(slot), id, object);
+    say(reply, sim->instances.created_201 ? 201 : 200, shown(sim, object));
+}
+
+static size_t parameter(const struct sim_request *request, const char *name, size_t otherwise)
+{
+    char text[16];
+    return sim_http_parameter(request->http->query, name, text, sizeof text)
+               ? strtoul(text, NULL, 10)
+               : otherwise;
+}
+
+static void list(const struct sim *sim, json_t *all, const struct sim_request *request,
+                 struct sim_reply *reply)
+{
+    size_t offset = parameter(request, "offset", 0);
+    size_t limit = parameter(request, "limit", SIZE_MAX);
+    size_t seen = 0;
+    json_t *page = json_array();
+    if (sim->instances.page_size != 0 && sim->instances.page_size < limit) {
+        limit = sim->instances.page_size;
+    }
+    for (void *at = json_object_iter(all); at != NULL; at = json_object_iter_next(all, at)) {
+        const json_t *object = json_object_iter_value(at);
+        bool late = sim->instances.listed_late && json_is_true(json_object_get(object, "unlisted"));
+        if (is_visible(request, object) && !late && seen++ >= offset &&
+            json_array_size(page) < limit) {
+            (void)json_array_append_new(page, shown(sim, object));
+        }
+    }
+    say(reply, 200, page);
+}
+
+/* ---- Types ---- */
+
+static bool has_type(const struct sim *sim, const struct sim_request *request, const char *id,
+                     struct sim_reply *reply)
+{
+    bool generic = id != NULL && strcmp(id, GENERIC_TYPE) == 0 && !sim->instances.no_generic_type;
+    if (!generic && !is_visible(request, json_object_get(sim->instances.types, id))) {
+        say(reply, 404, json_pack("{ss}", "error", "module_type_not_found"));
+        return false;
+    }
+    return true;
+}
+
+void sim_answer_types(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
+{
+    list(sim, sim->instances.types, request, reply);
+}
+
+void sim_answer_type(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
+{
+    const json_t *own = json_object_get(sim->instances.types, request->capture);
+    if (has_type(sim, request, request->capture, reply)) {
+        say(reply, 200,
+            own != NULL ? shown(sim, own)
+                        : json_pack("{ss ss}", "id", GENERIC_TYPE, "title", "Generic relay"));
+    }
+}
+
+void sim_answer_type_new(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
+{
+    json_t *body = read_body(request, type_keys, 2, reply);
+    if (body != NULL) {
+        add(sim, &sim->instances.types, request, body, reply);
+    }
+    json_decref(body);
+}
+
+/* ---- Instances ---- */
+
+void sim_answer_instances(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
+{
+    list(sim, sim->instances.all, request, reply);
+}
+
+void sim_answer_instance_new(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
+{
+    json_t *body = read_body(request, instance_keys, 3, reply);
+    const char *type = json_string_value(json_object_get(body, "module_type_id"));
+    if (body != NULL && sim->instances.refuse_settings) {
+        say(reply, 400, json_pack("{sO?}", "errors", json_object_get(body, "settings")));
+    } else if (body != NULL && has_type(sim, request, type, reply)) {
+        add(sim, &sim->instances.all, request, body, reply);
+    }
+    json_decref(body);
+}
+
+void sim_answer_instance(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
+{
+    const json_t *instance = find(sim, request, reply);
+    if (instance != NULL) {
+        say(reply, 200, shown(sim, instance));
+    }
+}
+
+void sim_answer_instance_patch(struct sim *sim, struct sim_request *request,
+                               struct sim_reply *reply)
+{
+    json_t *instance = find(sim, request, reply);
+    json_t *body = instance != NULL ? read_body(request, instance_keys + 1, 0, reply) : NULL;
+    if (body != NULL) {
+        (void)json_object_update_new(instance, body);
+        say(reply, 200, shown(sim, instance));
+    }
+}
+
+void sim_answer_instance_delete(struct sim *sim, struct sim_request *request,
+                                struct sim_reply *reply)
+{
+    if (find(sim, request, reply) != NULL) {
+        (void)json_object_del(sim->instances.all, request->capture);
+        (void)sim_reply_begin(reply, 204);
+    }
+}
+
+void sim_answer_instance_health(struct sim *sim, struct sim_request *request,
+                                struct sim_reply *reply)
+{
+    const json_t *instance = find(sim, request, reply);
+    if (instance != NULL) {
+        json_t *said = sim_relay_call(instance, "/health", (struct slice){0});
+        say(reply, 200,
+            json_pack("{s{ss sO*} sO*}", "data", "module_instance_id", request->capture, "data",
+                      json_object_get(said, "data"), "errors", json_object_get(said, "errors")));
+        json_decref(said);
+    }
+}
+
+/* ---- Admin ---- */
+
+void sim_admin_integration(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
+{
+    struct sim_instances *instances = &sim->instances;
+    const struct sim_field fields[] = {
+        {"page_size", SIM_FIELD_U64, false, 1000, &instances->page_size},
+        {"created_201", SIM_FIELD_BOOL, false, 0, &instances->created_201},
+        {"masked", SIM_FIELD_BOOL, false, 0, &instances->masked},
+        {"no_generic_type", SIM_FIELD_BOOL, false, 0, &instances->no_generic_type},
+        {"listed_late", SIM_FIELD_BOOL, false, 0, &instances->listed_late},
+        {"refuse_settings", SIM_FIELD_BOOL, false, 0, &instances->refuse_settings},
+    };
+    json_t *body = sim_json_object(request->http->body);
+    struct status status =
+        body != NULL ? SIM_FIELDS_READ(body, fields) : fail(STATUS_INVALID, "not a JSON object");
+    if (failed(status)) {
+        sim_reply_code(reply, 400, "invalid_request", status.message);
+    } else {
+        say(reply, 200, json_object());
+    }
+    json_decref(body);
+}
+
+void sim_admin_instances(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
+{
+    (void)request;
+    say(reply, 200,
+        json_pack("{sO sO}", "instances", table(&sim->instances.all), "types",
+                  table(&sim->instances.types)));
+}
+
+void sim_admin_instance_change(struct sim *sim, struct sim_request *request,
+                               struct sim_reply *reply)
+{
+    json_t *all = table(&sim->instances.all);
+    json_t *body = sim_json_object(request->http->body);
+    const char *id = request->capture;
+    if (body == NULL) {
+        sim_reply_code(reply, 400, "invalid_request", "not a JSON object");
+        return;
+    }
+    if (json_object_size(body) == 0) {
+        (void)json_object_del(all, id);
+    } else {
+        (void)json_object_update_missing_new(
+            all, json_pack("{s{ss ss}}", id, "id", id, "org_id", "org-1"));
+        (void)json_object_update(json_object_get(all, id), body);
+    }
+    json_decref(body);
+    say(reply, 200, json_object());
+}
+
+void sim_admin_instance_observe(struct sim *sim, struct sim_request *request,
+                                struct sim_reply *reply)
+{
+    const json_t *instance = find(sim, request, reply);
+    if (instance != NULL) {
+        say(reply, 200, sim_relay_call(instance, "/observe/observables", request->http->body));
+    }
+}
