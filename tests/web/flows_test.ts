@@ -23,6 +23,20 @@ for (const { name: by, press, write } of hands) {
     });
   });
 
+  test(`an administrator registers a relay, by ${by}`, async () => {
+    await stage.visit({ at: 'cloud', state: 'fresh cluster' }, async page => {
+      const url = 'https://relay.example';
+      await page.getByLabel('Way to register').selectOption('relay');
+      await write(page.getByLabel('Public URL of the relay'), url);
+      await press(page.getByRole('button', { name: 'Enable' }));
+      await page.getByText('4 checks passed on mx1').waitFor();
+      await press(page.getByRole('button', { name: 'Register', exact: true }));
+      await page.getByRole('button', { name: 'Deregister' }).waitFor();
+      assert.deepEqual(stage.calls('registration.enable'), [{ region: 'AMERICAS', through: 'relay', url }]);
+      assert.deepEqual(stage.calls('registration.register'), [{ mode: 'machine' }]);
+    });
+  });
+
   test(`an administrator enables the cloud service and adds the API client, by ${by}`, async () => {
     await stage.visit({ at: 'cloud', state: 'fresh cluster' }, async page => {
       await page.getByLabel('Threat Response server').selectOption('EUROPE');

@@ -313,8 +313,8 @@ function cloudMethods(world: World, confirmed: Set<string>) {
   const registration = world.status.registration;
   return {
     'registration.status': () => registration,
-    'registration.enable': ({ region }) => {
-      Object.assign(registration, { state: 'enabled', region });
+    'registration.enable': ({ region, through, url }) => {
+      Object.assign(registration, { state: 'enabled', region, through, url });
       return done();
     },
     'registration.disable': () => {
@@ -322,7 +322,7 @@ function cloudMethods(world: World, confirmed: Set<string>) {
       return done();
     },
     'registration.register': ({ token }) => {
-      if (token.length < 8) {
+      if (token !== undefined && token.length < 8) {
         throw refused('token_refused', 'The cloud does not know this token.', 'Make a new one in the portal.');
       }
       const self = world.status.members[0];

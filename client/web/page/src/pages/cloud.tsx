@@ -49,35 +49,65 @@ function Step({
   );
 }
 
-function ServerDialog({ region, onClose }: { region: Region | undefined; onClose: () => void }) {
-  const [chosen, setChosen] = useState<string>(region ?? 'AMERICAS');
+/* The fields for the server and the way to register, and the call that saves them. */
+function useChoice(registration: Registration) {
+  const [region, setRegion] = useState<string>(regionOf(registration.region) ?? 'AMERICAS');
+  const [through, setThrough] = useState(registration.through ?? '');
+  const [url, setUrl] = useState(registration.url ?? '');
+  // Where no way is named, the node takes its default: the appliance.
+  const ways = [registration.through ? 'appliance' : '', 'relay', 'connector'];
+  const fields = (
+    <>
+      <Select
+        name={t('server')}
+        value={region}
+        onValue={setRegion}
+        choices={Object.entries(regions).map(([key, hosts]) => [key, `${word('region', key)} (${hosts.exchange})`])}
+      />
+      <Select
+        name={t('through')}
+        value={through}
+        onValue={setThrough}
+        choices={ways.map(way => [way, word('through', way || 'appliance')])}
+        help={word('gives', through || 'appliance')}
+      />
+      {through === 'relay' && (
+        <Field name={t('relay_url')} value={url} onValue={setUrl} class="mono" required maxLength={256} />
+      )}
+    </>
+  );
+  const save = () =>
+    call('registration.enable', {
+      region,
+      ...(through ? { through } : {}),
+      ...(through === 'relay' ? { url: url.trim() } : {}),
+    });
+  return { fields, save };
+}
+
+function ServerDialog({ registration, onClose }: { registration: Registration; onClose: () => void }) {
+  const { fields, save } = useChoice(registration);
   return (
     <Dialog
       title={t('choose_server')}
       about={t('server_one')}
       ok={t('save')}
       does="registration.enable"
-      onOk={() => call('registration.enable', { region: chosen })}
+      onOk={save}
       onClose={onClose}
     >
-      <ServerSelect region={chosen} onRegion={setChosen} />
+      {fields}
     </Dialog>
   );
 }
 
-function ServerSelect({ region, onRegion }: { region: string; onRegion: (region: string) => void }) {
-  return (
-    <Select
-      name={t('server')}
-      value={region}
-      onValue={onRegion}
-      choices={Object.entries(regions).map(([key, hosts]) => [key, `${word('region', key)} (${hosts.exchange})`])}
-    />
-  );
+function wayOf({ through = '', url }: Registration): string {
+  return url ? `${word('through', through)}, ${url}` : word('through', through);
 }
 
-function EnableStep({ region, enabled }: { region: Region | undefined; enabled: boolean }) {
-  const [chosen, setChosen] = useState<string>(region ?? 'AMERICAS');
+function EnableStep({ registration, enabled }: { registration: Registration; enabled: boolean }) {
+  const region = regionOf(registration.region);
+  const { fields, save } = useChoice(registration);
   const [changing, setChanging] = useState(false);
   if (enabled && region) {
     return (
@@ -99,24 +129,20 @@ function EnableStep({ region, enabled }: { region: Region | undefined; enabled: 
         }
       >
         <p class="dim">{t('server_is', { region: word('region', region), host: regions[region].exchange })}</p>
-        {changing && <ServerDialog region={region} onClose={() => setChanging(false)} />}
+        {registration.through && <p class="dim">{wayOf(registration)}</p>}
+        {changing && <ServerDialog registration={registration} onClose={() => setChanging(false)} />}
       </Step>
     );
   }
   return (
     <Step n={1} place="now" title={t('step_enable')}>
       <p class="dim">{t('step_enable_about')}</p>
-      <div class="narrow row gap">
-        <ServerSelect region={chosen} onRegion={setChosen} />
-        <span class="sp" />
-        <Button
-          kind="primary"
-          does="registration.enable"
-          onPress={() => call('registration.enable', { region: chosen })}
-        >
+      <div class="narrow gap">{fields}</div>
+      <p class="gap">
+        <Button kind="primary" does="registration.enable" onPress={save}>
           {t('enable')}
         </Button>
-      </div>
+      </p>
     </Step>
   );
 }
@@ -172,10 +198,12 @@ function RegisterStep({
   const [problem, setProblem] = useState<Notice | null>(null);
   const node = here.value;
   const busy = registration.state === 'registering' || registration.state === 'deregistering';
+  const way = registration.through;
+  const tokenless = way === 'appliance' || way === 'relay';
   const register = async () => {
     setProblem(null);
     try {
-      await call('registration.register', { token: token.trim(), mode: 'machine' });
+      await call('registration.register', { ...(tokenless ? {} : { token: token.trim() }), mode: 'machine' });
       setToken('');
     } catch (error) {
       setProblem(failure(error));
@@ -185,8 +213,14 @@ function RegisterStep({
     <Step n={3} place={open ? 'now' : 'later'} title={t('step_register')}>
       {open && (
         <div class="narrow">
-          <p class="dim">{t('step_register_about', { node })}</p>
-          {registration.state === 'failed' && <Problem text={registration.error} helps={t('new_token')} />}
+          <p class="dim">
+            {way === 'relay'
+              ? t('register_relay')
+              : t(tokenless ? 'register_appliance' : 'step_register_about', { node })}
+          </p>
+          {registration.state === 'failed' && (
+            <Problem text={registration.error} helps={tokenless ? '' : t('new_token')} />
+          )}
           {busy ? (
             <p class="row gap" role="status">
               <span class="dot w" />
@@ -195,6 +229,13 @@ function RegisterStep({
               })}
               <span class="dim">{registration.error}</span>
             </p>
+          ) : tokenless ? (
+            <div class="gap">
+              <Button kind="primary" does="registration.register" onPress={register}>
+                {t('register')}
+              </Button>
+              <Problem {...problem} />
+            </div>
           ) : (
             <form
               class="gap"
@@ -339,7 +380,7 @@ function Steps({ registration }: { registration: Registration }) {
   const enabled = registration.state !== 'disabled';
   return (
     <ol class="steps">
-      <EnableStep region={region} enabled={enabled} />
+      <EnableStep key={enabled} registration={registration} enabled={enabled} />
       <WayStep region={region} open={enabled} />
       <RegisterStep registration={registration} region={region} open={enabled} />
       <Step n={4} place={apiClients.value?.some(client => client.selected) ? 'done' : 'later'} title={t('step_client')}>
@@ -371,12 +412,12 @@ function HandOver({ registration, onClose }: { registration: Registration; onClo
   );
 }
 
-function Deregister({ onClose }: { onClose: () => void }) {
+function Deregister({ registration, onClose }: { registration: Registration; onClose: () => void }) {
   const [forget, setForget] = useState(false);
   return (
     <Dialog
       title={t('deregister_title')}
-      about={t('deregister_about')}
+      about={t(registration.through === 'appliance' ? 'deregister_appliance' : 'deregister_about')}
       ok={t('deregister')}
       danger
       does="registration.deregister"
@@ -394,13 +435,19 @@ function Deregister({ onClose }: { onClose: () => void }) {
 function Registered({ registration }: { registration: Registration }) {
   const [asked, ask] = useState<'hand over' | 'deregister' | null>(null);
   const region = regionOf(registration.region);
+  const movable = !registration.through || registration.through === 'relay';
   const delivered = cluster.value?.export.delivered_at;
   const rows: [string, ComponentChildren][] = [
     [t('server'), region ? `${word('region', region)}, ${regions[region].exchange}` : registration.region],
     [t('registered_machine_name'), t('machine_serial', { machine: registration.machine, serial: registration.serial })],
     [t('since'), registration.since ? fullDay(registration.since) : '–'],
     [t('last_heard'), delivered ? ago(delivered) : '–'],
-    [t('device_certificate'), registration.not_after ? t('renewed', { day: fullDay(registration.not_after) }) : '–'],
+    registration.through
+      ? [t('through'), wayOf(registration)]
+      : [
+          t('device_certificate'),
+          registration.not_after ? t('renewed', { day: fullDay(registration.not_after) }) : '–',
+        ],
   ];
   return (
     <div class="middle">
@@ -408,7 +455,7 @@ function Registered({ registration }: { registration: Registration }) {
         <header>
           <h2>{t('registration')}</h2>
           <span class="sp" />
-          {(cluster.value?.members.length ?? 0) > 1 && (
+          {movable && (cluster.value?.members.length ?? 0) > 1 && (
             <Button does="registration.hand_over" onPress={() => ask('hand over')}>
               {t('hand_over')}
             </Button>
@@ -419,10 +466,11 @@ function Registered({ registration }: { registration: Registration }) {
         </header>
         <dl class="kv body">{rows.map(([name, value]) => [<dt>{name}</dt>, <dd>{value}</dd>])}</dl>
       </div>
+      {registration.error && <Problem text={registration.error} />}
       <h2 class="gap under">{t('clients')}</h2>
       <Clients />
       {asked === 'hand over' && <HandOver registration={registration} onClose={() => ask(null)} />}
-      {asked === 'deregister' && <Deregister onClose={() => ask(null)} />}
+      {asked === 'deregister' && <Deregister registration={registration} onClose={() => ask(null)} />}
     </div>
   );
 }

@@ -62,6 +62,8 @@ export interface Registration {
   error_code: string;
   error: string;
   not_after: Time;
+  through?: string;
+  url?: string;
 }
 
 export interface Balance {
@@ -415,9 +417,9 @@ export interface Methods {
   'node.status': [None, NodeStatus];
   'node.check': [{ region?: string }, { name: string; findings: Finding[]; took_ms: number }];
   'registration.status': [None, Registration];
-  'registration.enable': [{ region: string }, Done];
+  'registration.enable': [{ region: string; through?: string; url?: string }, Done];
   'registration.disable': [None, Done];
-  'registration.register': [{ token: string; mode: 'machine' }, Registration];
+  'registration.register': [{ token?: string; mode: 'machine' }, Registration];
   'registration.deregister': [{ mode: 'machine'; forget?: boolean }, Registration];
   'registration.hand_over': [Named, Done];
   'credentials.list': [None, { credentials: ApiClient[] }];

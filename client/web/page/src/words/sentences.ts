@@ -375,6 +375,31 @@ export const sentences = {
   ],
   server_one: ['One for the whole cluster.', 'クラスタ全体で 1 つです。'],
   choose_server: ['Choose the server', 'サーバの選択'],
+  through: ['Way to register', '登録方法'],
+  through_appliance: ['The appliance registers itself', 'アプライアンス自身が登録する'],
+  through_connector: ['Connector program', 'コネクタプログラム'],
+  through_relay: ['Relay', 'リレー'],
+  gives_appliance: [
+    'Shows the appliance’s own reports and tracking in the cloud.',
+    'アプライアンスのレポートとトラッキングをクラウドに表示します。',
+  ],
+  gives_connector: [
+    'Lists this machine as a device. Needs the vendor’s connector program and a token.',
+    'この装置をデバイスとして登録します。ベンダーのコネクタプログラムとトークンが必要です。',
+  ],
+  gives_relay: [
+    'Investigations in the cloud search this cluster’s mail. Needs an API client with the scope Integration.',
+    'クラウドの調査でこのクラスタのメールを検索します。Integration スコープを持つ API クライアントが必要です。',
+  ],
+  relay_url: ['Public URL of the relay', 'リレーの公開 URL'],
+  register_appliance: [
+    'Register {node} in its own interface (Network > Cloud Service Settings), then record that here.',
+    '{node} の管理画面（ネットワーク > クラウドサービス設定）で登録してから、ここに記録してください。',
+  ],
+  register_relay: [
+    'Add an API client below first. Once registered, investigations in the cloud see senders, recipients, subjects, links and attachment names of matching mail, even while the export is off.',
+    '先に下で API クライアントを追加してください。登録後は、エクスポートが無効でも、該当するメールの送信者、受信者、件名、リンク、添付ファイル名がクラウドの調査に表示されます。',
+  ],
   step_way: ['The way to the cloud', 'クラウドへの経路'],
   check_again: ['Check again', 'もう一度確認'],
   way_checking: ['Asking the cloud’s hosts …', 'クラウドのホストに問い合わせています…'],
@@ -428,8 +453,12 @@ export const sentences = {
   deregister: ['Deregister', '登録解除'],
   deregister_title: ['Deregister the cluster?', 'クラスタの登録を解除しますか?'],
   deregister_about: [
-    'Nothing is exported any longer, and casebook and pivot menu stop until the cluster is registered again.',
-    '再び登録するまで、エクスポート、ケースブック、ピボットメニューは停止します。',
+    'The registration ends for the whole cluster. Casebook, pivot menu and an export that was enabled go on.',
+    'クラスタ全体の登録を解除します。ケースブック、ピボットメニュー、有効にしたエクスポートは継続します。',
+  ],
+  deregister_appliance: [
+    'Deregister the appliance in its own interface first. This only records that you did.',
+    '先にアプライアンスの管理画面で登録を解除してください。ここではその記録のみ行います。',
   ],
   deregister_forget: [
     'The device was deleted in the portal: do not ask the cloud',
