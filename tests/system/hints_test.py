@@ -13,13 +13,13 @@ import select
 import shlex
 import time
 
-from muster_cluster import PASSING, Cluster, Node, World
+from muster_cluster import PASSING, SLOWNESS, Cluster, Node, World
 from muster_wait import PATIENCE, check, check_equal, wait_for
 
 DONE, REFUSED, UNREACHABLE = 0, 3, 4  # Exit codes.
 JOIN = ["muster cluster token create", "muster cluster join"]
 TO_RENEW = ("could read the password", "the recovery key that was taken")
-JOIN_S = 20  # So long a node has to join.
+JOIN_S = min(20, 60 / SLOWNESS)  # To join; stretched on a busy machine, but not beyond the tool's patience.
 SNAPSHOTS = 10  # Before, one in eight lacked what was acknowledged.
 TYPED_S = 120 * PATIENCE  # For one command, with its questions.
 
