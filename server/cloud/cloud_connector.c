@@ -87,7 +87,7 @@ static struct status create(struct cloud *cloud, struct arena *arena,
         .exchange_host = region_url(region, FAMILY_EXCHANGE, NULL) + strlen("https://"),
     };
     return connector_start(&connector->call, cloud->http, cloud->context.connector_url,
-                           CONNECTOR_CREATE, &client, (struct slice){0}, on_step);
+                           CONNECTOR_CREATE, &client, on_step);
 }
 
 static struct status activate(struct cloud *cloud, const struct registration_view *intent)
@@ -98,8 +98,9 @@ static struct status activate(struct cloud *cloud, const struct registration_vie
     struct status status =
         keyring_open(cloud->context.keys, &purpose, intent->sealed_token, &token);
     if (!failed(status)) {
-        status = connector_start(&connector->call, cloud->http, cloud->context.connector_url,
-                                 CONNECTOR_ACTIVATE, NULL, secret_slice(&token), on_step);
+        status = connector_start(
+            &connector->call, cloud->http, cloud->context.connector_url, CONNECTOR_ACTIVATE,
+            &(struct connector_client){.token = secret_slice(&token)}, on_step);
     }
     secret_release(&token);
     return status;
@@ -130,7 +131,7 @@ static void begin_step(struct cloud *cloud)
             status = activate(cloud, &intent);
         } else {
             status = connector_start(&connector->call, cloud->http, cloud->context.connector_url,
-                                     step, NULL, (struct slice){0}, on_step);
+                                     step, NULL, on_step);
         }
     }
     arena_release(&arena);

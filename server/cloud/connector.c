@@ -199,9 +199,9 @@ static struct status write_body(struct connector_call *call, const struct connec
 
 struct status connector_start(struct connector_call *call, struct http_client *http,
                               const char *url, enum connector_step step,
-                              const struct connector_client *client, struct slice token,
-                              connector_done done)
+                              const struct connector_client *client, connector_done done)
 {
+    const struct slice token = client == NULL ? (struct slice){0} : client->token;
     call->step = step;
     call->done = done;
     (void)snprintf(call->url, sizeof call->url, "%s%s", url, rows[step].path);

@@ -68,14 +68,14 @@ struct connector_client {
     struct slice name;
     struct slice ip;           /* Optional. */
     const char *exchange_host; /* Of the region. */
+    struct slice token;        /* _ACTIVATE needs only this, _CREATE all else. */
 };
 
-/* `client` is needed for _CREATE, `token` for _ACTIVATE; neither after the call. A failure: `done` never
+/* `client` is needed for _CREATE and _ACTIVATE, and not after the call. A failure: `done` never
  * comes. */
 MUST_USE struct status connector_start(struct connector_call *call, struct http_client *http,
                                        const char *url, enum connector_step step,
-                                       const struct connector_client *client, struct slice token,
-                                       connector_done done);
+                                       const struct connector_client *client, connector_done done);
 
 /* `done` will not come. Nothing if none is under way. */
 void connector_cancel(struct connector_call *call);
