@@ -14,6 +14,7 @@ add_room(server
         cloud/back_off.c
         cloud/bundle.c
         cloud/case_clicks.c
+        cloud/case_doubts.c
         cloud/casebook.c
         cloud/casebook_json.c
         cloud/cloud.c

@@ -5,7 +5,7 @@ add_room(store
             apply.c apply_audit.c apply_cluster.c apply_member.c apply_recovery.c apply_key.c sealed_rows.c apply_registration.c apply_credential.c apply_records.c
             apply_export.c apply_action.c store.c reader.c digest.c checkpoint.c verify.c verify_child.c scrub.c image.c query_cluster.c query_records.c query_audit.c
             query_search.c query_count.c query_story.c query_action.c
-            case_row.c case_difference.c case_change.c apply_casebook.c apply_case_cloud.c query_casebook.c
+            case_row.c case_difference.c case_step.c case_change.c apply_casebook.c apply_case_cloud.c query_casebook.c
     DOOR    command.h command_table.h seal.h store.h
     USES    base
     NEEDS   PkgConfig::LMDB OpenSSL::Crypto Threads::Threads)

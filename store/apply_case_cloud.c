@@ -5,10 +5,11 @@
  *     changed        observables, notes                 title, description, TLP
  *     here only      stay, to be written                stay, to be written
  *     there only     taken over                         taken over
- *     both           union; a removal stands            the cloud's; ours becomes a note
+ *     both           union; a removal stands            the cloud's; ours becomes a note; the stricter TLP
  *
  * So the leader only looks, writes what the difference says, and looks again, until there is none. What it wrote itself
- * is no change there: while it was under way, people may have changed the same here once more.
+ * is no change there: while it was under way, people may have changed the same here once more. That is why each
+ * step is in the state before it is sent: its answer may be lost, and the next look may be another leader's.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -16,6 +17,7 @@
 #include "case_change.h"
 #include "case_difference.h"
 #include "case_row.h"
+#include "case_step.h"
 
 void case_forget(struct apply *apply, const struct case_view *row)
 {
@@ -33,7 +35,7 @@ struct merging {
     struct case_view *row;
     const struct case_content *base; /* What the cloud had. */
     const struct case_content *cloud;
-    const struct case_content *written; /* By us, since the base. */
+    const struct case_step *step; /* Ours, since the base. */
     struct slice by;
     bool changed; /* The case, by the cloud. */
 };
@@ -49,7 +51,7 @@ static struct codec_list observables_without(struct merging *merging, const stru
                                              const struct codec_list *other)
 {
     const struct observable *items = list->items;
-    const struct codec_list *written = &merging->written->observables;
+    const struct codec_list *written = &merging->step->content.observables;
     struct observable *left = arena_alloc(merging->apply->txn->arena, list->count, sizeof *left);
     struct codec_list out = {.items = left};
     if (left == NULL) {
@@ -83,7 +85,7 @@ static void merge_observables(struct merging *merging)
 
 static bool wrote_text(const struct merging *merging, const struct case_text *text)
 {
-    const struct codec_list *written = &merging->written->texts;
+    const struct codec_list *written = &merging->step->content.texts;
     return case_text_find(written, text) < written->count;
 }
 
@@ -115,9 +117,9 @@ static void merge_texts(struct merging *merging)
 
 /* True if ours becomes the cloud's. What somebody wrote here meanwhile is kept as a note. */
 static bool merge_words(struct merging *merging, struct slice *ours, struct slice base,
-                        struct slice cloud, struct slice written)
+                        struct slice cloud, const struct slice *written)
 {
-    bool is_own = written.size > 0 && slice_equal(cloud, written);
+    bool is_own = written != NULL && slice_equal(cloud, *written);
     if (is_own || slice_equal(cloud, base) || slice_equal(cloud, *ours)) {
         return false;
     }
@@ -135,13 +137,14 @@ static void merge_head(struct merging *merging)
     struct case_view *row = merging->row;
     const struct case_content *base = merging->base;
     const struct case_content *cloud = merging->cloud;
-    const struct case_content *written = merging->written;
+    const struct case_content *written = &merging->step->content;
     bool edited = cloud->title.size > 0 &&
-                  merge_words(merging, &row->title, base->title, cloud->title, written->title);
+                  merge_words(merging, &row->title, base->title, cloud->title, &written->title);
     edited |= merge_words(merging, &row->description, base->description, cloud->description,
-                          written->description);
+                          merging->step->describes ? &written->description : NULL);
+    bool tightened_here = row->tlp != base->tlp && row->tlp > cloud->tlp;
     if (cloud->tlp != base->tlp && cloud->tlp != row->tlp && cloud->tlp != 0 &&
-        cloud->tlp != written->tlp) {
+        cloud->tlp != written->tlp && !tightened_here) {
         row->tlp = cloud->tlp;
         edited = true;
     }
@@ -153,16 +156,18 @@ static void merge_head(struct merging *merging)
 
 /* ---- Commands ---- */
 
+static const struct case_step no_step = {.kind = CASE_STEP_NONE};
+
 /* Where it stands after a look at the cloud. */
 static void settle_saved(struct apply *apply, struct case_view *row,
-                         const struct case_content *cloud)
+                         const struct case_content *cloud, bool in_doubt)
 {
     struct case_difference difference;
     row->fault = CASE_FAULT_NONE;
     row->error = (struct slice){0};
     if (!case_differ(row, cloud, apply->txn->arena, &difference)) {
         txn_fail(apply->txn, fail(STATUS_NO_MEMORY, "merge a case"));
-    } else if (case_is_same(&difference)) {
+    } else if (case_is_same(&difference) && !in_doubt) {
         row->saved_revision = row->revision;
         row->saved_ms = apply->stamp->at_ms;
     } else if (row->saved_revision == row->revision) {
@@ -171,19 +176,24 @@ static void settle_saved(struct apply *apply, struct case_view *row,
 }
 
 static void merge(struct apply *apply, struct case_view *row, const struct case_content *cloud,
-                  const struct case_content *written)
+                  const struct case_step *step, bool in_doubt)
 {
     struct case_content base = {0};
     struct merging merging = {.apply = apply,
                               .row = row,
                               .base = &base,
                               .cloud = cloud,
-                              .written = written,
+                              .step = step,
                               .by = slice_of(STORE_CLOUD_ACTOR)};
     bool seen = case_base_get(apply->txn, row->id, &base);
+    if (step->kind == CASE_STEP_CREATE) { /* It was made so; the rest is the work of others. */
+        base = step->content;
+        merging.step = &no_step;
+        seen = true;
+    }
     merge_observables(&merging);
     merge_texts(&merging);
-    if (seen) { /* Else it is our own, whose answer was lost. */
+    if (seen) {
         merge_head(&merging);
     }
     if (merging.changed) {
@@ -193,7 +203,7 @@ static void merge(struct apply *apply, struct case_view *row, const struct case_
         row->saved_revision = saved ? row->revision : row->saved_revision;
     }
     row->cloud_id = cloud->cloud_id;
-    settle_saved(apply, row, cloud);
+    settle_saved(apply, row, cloud, in_doubt);
 }
 
 enum refusal apply_case_merge(struct apply *apply, const struct case_merge *command)
@@ -207,12 +217,17 @@ enum refusal apply_case_merge(struct apply *apply, const struct case_merge *comm
         return REFUSAL_CASE_UNKNOWN;
     }
     struct case_view row = before;
+    struct case_step step;
+    case_row_get_step(apply->txn, row.id, &step);
+    bool in_doubt = command->in_doubt && !case_step_is_done(&step, cloud);
+    const struct case_step *left = in_doubt ? &step : &no_step;
     if (row.removing) {
         row.cloud_id = cloud->cloud_id;
+        case_row_put_step(apply->txn, row.id, left);
         case_row_put(apply->txn, &row);
         return REFUSAL_NONE;
     }
-    merge(apply, &row, cloud, &command->written);
+    merge(apply, &row, cloud, &step, in_doubt);
     if (!case_fits(apply, &row)) {
         /* As it is stored: merging may have moved the notes of `before`. */
         (void)case_row_get(apply->txn, command->casebook, &row);
@@ -222,6 +237,7 @@ enum refusal apply_case_merge(struct apply *apply, const struct case_merge *comm
         return REFUSAL_NONE;
     }
     case_base_put(apply->txn, row.id, cloud);
+    case_row_put_step(apply->txn, row.id, left);
     case_write(apply, &before, &row);
     return REFUSAL_NONE;
 }
@@ -263,7 +279,7 @@ enum refusal apply_case_mirror(struct apply *apply, const struct case_mirror *mi
         .changed_ms = apply->stamp->at_ms,
         .begun_ms = apply->stamp->at_ms,
     };
-    merge(apply, &row, cloud, &(const struct case_content){0});
+    merge(apply, &row, cloud, &no_step, false);
     if (!case_fits(apply, &row)) {
         return REFUSAL_CASE_FULL;
     }
@@ -283,6 +299,16 @@ enum refusal apply_case_begin(struct apply *apply, const struct case_begin *begi
     if (!case_row_get(apply->txn, begin->casebook, &row)) {
         return REFUSAL_CASE_UNKNOWN;
     }
+    struct case_content base;
+    struct case_step step = no_step;
+    bool seen = case_base_get(apply->txn, row.id, &base);
+    if (!row.removing && !case_step_next(&row, seen ? &base : NULL, apply->txn->arena, &step)) {
+        txn_fail(apply->txn, fail(STATUS_NO_MEMORY, "compare a case"));
+    }
+    if (!row.removing && step.kind == CASE_STEP_NONE) { /* The change was taken back. */
+        row.saved_revision = row.revision;
+    }
+    case_row_put_step(apply->txn, row.id, &step);
     row.begun_ms = apply->stamp->at_ms == 0 ? 1 : apply->stamp->at_ms;
     case_row_put(apply->txn, &row);
     return REFUSAL_NONE;

@@ -8,6 +8,18 @@
 
 #include "store/store.h"
 
+/* What the cloud lacks of a case, or has too much. Observables: struct observable; texts: struct
+ * case_text. */
+struct case_difference {
+    struct codec_list added;
+    struct codec_list dropped;
+    struct codec_list texts_added;
+    struct codec_list texts_dropped;
+    bool title;
+    bool description;
+    bool tlp;
+};
+
 bool observable_equal(const struct observable *left, const struct observable *right);
 bool case_text_equal(const struct case_text *left, const struct case_text *right);
 

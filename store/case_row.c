@@ -96,6 +96,13 @@ static const struct codec_field case_counters_fields[] = {
 static const struct codec case_counters_codec =
     CODEC(struct case_counters, "case_counters", case_counters_fields);
 
+static const struct codec_field case_step_fields[] = {
+    CODEC_FIELD(struct case_step, 1, kind, CODEC_U64, STORE_ENUM_MAX),
+    CODEC_OPTIONAL(struct case_step, 2, describes, CODEC_BOOL, 1),
+    CODEC_NESTED(struct case_step, 3, content, CODEC_MESSAGE, 0, &case_content_codec),
+};
+static const struct codec case_step_codec = CODEC(struct case_step, "case_step", case_step_fields);
+
 /* ---- Keys ---- */
 
 struct key {
@@ -224,7 +231,7 @@ void case_row_put(struct txn *txn, const struct case_view *row)
 
 void case_row_delete(struct txn *txn, const struct case_view *row)
 {
-    static const char kinds[] = {'c', 'h', 'w', 'b'};
+    static const char kinds[] = {'c', 'h', 'w', 'b', 's'};
     const struct case_observable *observables = row->observables.items;
     for (size_t i = 0; i < row->observables.count; i++) {
         case_index_delete(txn, observables[i].observable.value, row->id);
@@ -249,6 +256,24 @@ void case_base_put(struct txn *txn, uint64_t id, const struct case_content *base
     uint64_t room;
     row_put(txn, TABLE_META, key_slice(&key), &case_content_codec, base);
     txn_put(txn, TABLE_META, key_slice(&cloud_key), u64_key(id, &room));
+}
+
+void case_row_get_step(struct txn *txn, uint64_t id, struct case_step *out)
+{
+    const struct key key = key_of_id('s', id);
+    if (!row_get(txn, TABLE_META, key_slice(&key), &case_step_codec, out)) {
+        *out = (struct case_step){0};
+    }
+}
+
+void case_row_put_step(struct txn *txn, uint64_t id, const struct case_step *step)
+{
+    const struct key key = key_of_id('s', id);
+    if (step->kind == CASE_STEP_NONE) {
+        txn_delete(txn, TABLE_META, key_slice(&key));
+    } else {
+        row_put(txn, TABLE_META, key_slice(&key), &case_step_codec, step);
+    }
 }
 
 uint64_t case_cloud_find(struct txn *txn, struct slice cloud_id)

@@ -5,6 +5,7 @@
  *   case/c ID           struct case_view: all of a case
  *   case/h ID           struct case_brief: what a list shows of it
  *   case/b ID           struct case_content: the base, what the cloud had at the last look
+ *   case/s ID           struct case_step: the write that is under way, or may be
  *   case/x CLOUD_ID     the case that mirrors this casebook
  *   case/w ID           it waits for the leader to write it to the cloud, or to remove it there
  *   case/o HASH ID      an observable's value, and a case that has it
@@ -52,6 +53,10 @@ void case_row_delete(struct txn *txn, const struct case_view *row);
 /* Nothing if the cloud was never seen to have it. */
 bool case_base_get(struct txn *txn, uint64_t id, struct case_content *out);
 void case_base_put(struct txn *txn, uint64_t id, const struct case_content *base);
+
+/* CASE_STEP_NONE is no row. */
+void case_row_get_step(struct txn *txn, uint64_t id, struct case_step *out);
+void case_row_put_step(struct txn *txn, uint64_t id, const struct case_step *step);
 
 /* The case that mirrors this casebook of the cloud, 0 if none does. */
 uint64_t case_cloud_find(struct txn *txn, struct slice cloud_id);

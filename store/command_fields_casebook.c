@@ -109,7 +109,7 @@ const struct codec case_begin_codec = CODEC(struct case_begin, "case_begin", cas
 static const struct codec_field case_merge_fields[] = {
     CODEC_FIELD(struct case_merge, 1, casebook, CODEC_U64, UINT64_MAX),
     CODEC_NESTED(struct case_merge, 2, content, CODEC_MESSAGE, 0, &case_content_codec),
-    CODEC_NESTED_OPTIONAL(struct case_merge, 3, written, CODEC_MESSAGE, 0, &case_content_codec),
+    CODEC_OPTIONAL(struct case_merge, 4, in_doubt, CODEC_BOOL, 1),
 };
 const struct codec case_merge_codec = CODEC(struct case_merge, "case_merge", case_merge_fields);
 

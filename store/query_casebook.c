@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "case_difference.h"
 #include "case_row.h"
 #include "store/store.h"
 #include "store_state.h"
@@ -229,13 +228,9 @@ struct status store_case_work(struct store *store, struct arena *arena, uint64_t
                               struct case_work *out)
 {
     struct txn txn;
-    struct case_content base = {0};
     *out = (struct case_work){0};
     reader_begin(&txn, store, arena);
     bool found = case_row_get(&txn, id, &out->view);
-    out->seen = found && case_base_get(&txn, id, &base);
-    if (found && !case_differ(&out->view, &base, arena, &out->difference)) {
-        txn_fail(&txn, fail(STATUS_NO_MEMORY, "compare a case"));
-    }
+    case_row_get_step(&txn, id, &out->step);
     return reader_end(&txn, store, found, "case");
 }

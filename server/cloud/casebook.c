@@ -7,7 +7,7 @@
  *      │  │                          └──► not: wait, or begin  │
  *      │  ├──► seen ──► READING ───────────────────────────────┼──► TELLING ──► the same? ──► IDLE
  *      │  │                                                    │                  │ no
- *      │  │                              WRITING ◄─────────────┼──────────────────┘
+ *      │  │                              WRITING ◄─────────────┼──── BEGINNING ◄──┘
  *      │  │                                 └──────────────────┘
  *      │  └──► to be removed ──► DELETING ──► TELLING ──► IDLE
  *      └── any failure that may pass, after a pause
@@ -25,12 +25,12 @@
 
 #define TO(state) (1U << (state))
 #define BEGIN                                                                                      \
-    (TO(CASEBOOK_BEGINNING) | TO(CASEBOOK_LOOKING) | TO(CASEBOOK_READING) | TO(CASEBOOK_WRITING) | \
+    (TO(CASEBOOK_BEGINNING) | TO(CASEBOOK_LOOKING) | TO(CASEBOOK_READING) |                        \
      TO(CASEBOOK_DELETING) | TO(CASEBOOK_TELLING))
 
 static const unsigned moves[CASEBOOK_STATE_COUNT] = {
     [CASEBOOK_IDLE] = BEGIN,
-    [CASEBOOK_BEGINNING] = TO(CASEBOOK_CREATING) | TO(CASEBOOK_IDLE),
+    [CASEBOOK_BEGINNING] = TO(CASEBOOK_CREATING) | TO(CASEBOOK_WRITING) | TO(CASEBOOK_IDLE),
     [CASEBOOK_LOOKING] = TO(CASEBOOK_TELLING) | TO(CASEBOOK_BEGINNING) | TO(CASEBOOK_IDLE),
     [CASEBOOK_CREATING] = TO(CASEBOOK_TELLING) | TO(CASEBOOK_IDLE),
     [CASEBOOK_READING] = TO(CASEBOOK_TELLING) | TO(CASEBOOK_IDLE),
@@ -81,6 +81,20 @@ static void pause_after(struct casebook *casebook, const char *reason, unsigned 
                                casebook->ops->random(casebook->context), retry_after_s));
 }
 
+/* Only a turn that ends well is progress: a good look before a write that fails is none. */
+static void finish(struct casebook *casebook, struct status status)
+{
+    casebook->failures = 0;
+    casebook->error[0] = '\0';
+    leave(casebook, status);
+}
+
+static void look_again_later(struct casebook *casebook, struct status status)
+{
+    leave(casebook, status);
+    wait(casebook, CASEBOOK_LOOK_MS);
+}
+
 /* What could not be started has left nothing under way. */
 static void start(struct casebook *casebook, enum casebook_state next, struct status status)
 {
@@ -107,6 +121,9 @@ static void ask(struct casebook *casebook, enum casebook_state next, const char 
         .once = next != CASEBOOK_LOOKING && next != CASEBOOK_READING,
         .timeout_ms = CASEBOOK_TIMEOUT_MS,
     };
+    uint64_t now_ms = casebook->ops->monotonic_ms(casebook->context);
+    casebook->in_doubt =
+        !request.once && now_ms < case_doubts_until_ms(&casebook->doubts, casebook->id);
     start(casebook, next, casebook->ops->ask(casebook->context, &request));
 }
 
@@ -126,32 +143,25 @@ static void settle(struct casebook *casebook, enum case_fault fault, const char 
 
 /* ---- What is to be done for a case ---- */
 
-static void begin_new(struct casebook *casebook)
+static void begin_step(struct casebook *casebook)
 {
     const struct command command = {.type = COMMAND_CASE_BEGIN, .body.case_begin = {casebook->id}};
     start(casebook, CASEBOOK_BEGINNING, casebook->ops->propose(casebook->context, &command));
 }
 
-static void create(struct casebook *casebook, const struct case_work *work, const char *external_id)
-{
-    if (!casebook_write_new(&work->view, external_id, &casebook->body)) {
-        start(casebook, CASEBOOK_CREATING, fail(STATUS_NO_MEMORY, "write a casebook"));
-        return;
-    }
-    ask(casebook, CASEBOOK_CREATING, "POST", "/ctia/casebook?wait_for=true");
-}
-
-static void write_step(struct casebook *casebook, const struct case_work *work)
+static void send_step(struct casebook *casebook, const struct case_work *work,
+                      const char *external_id)
 {
     char path[CTIA_PATH_SIZE];
     const char *method;
-    if (++casebook->steps > CASEBOOK_STEPS_MAX) {
-        settle(casebook, CASE_FAULT_REFUSED,
-               "the cloud keeps it in another form than it was given");
-    } else if (!casebook_write_step(work, path, &method, &casebook->body)) {
+    bool creates = work->step.kind == CASE_STEP_CREATE;
+    if (work->view.removing || work->step.kind == CASE_STEP_NONE) {
+        case_doubts_set(&casebook->doubts, casebook->id, 0);
+        become(casebook, CASEBOOK_IDLE);
+    } else if (!casebook_write_step(work, external_id, path, &method, &casebook->body)) {
         start(casebook, CASEBOOK_WRITING, fail(STATUS_NO_MEMORY, "write a casebook"));
     } else {
-        ask(casebook, CASEBOOK_WRITING, method, path);
+        ask(casebook, creates ? CASEBOOK_CREATING : CASEBOOK_WRITING, method, path);
     }
 }
 
@@ -168,15 +178,20 @@ static void go_on(struct casebook *casebook, const struct case_work *work)
     bool looks = case_clicks_have(&casebook->clicks, casebook->id);
     bool waits = is_due(&work->view);
     (void)snprintf(path, sizeof path, "/ctia/casebook/%.*s", SLICE_ARG(work->view.cloud_id));
-    if (work->view.removing) {
+    if (work->view.removing && work->step.kind == CASE_STEP_NONE) {
         ask(casebook, CASEBOOK_DELETING, "DELETE", path);
     } else if (casebook->steps == 0 && (waits || looks)) {
         casebook->steps++;
         ask(casebook, CASEBOOK_READING, "GET", path);
-    } else if (waits) {
-        write_step(casebook, work);
+    } else if (!waits) {
+        finish(casebook, OK);
+    } else if (work->step.kind != CASE_STEP_NONE) {
+        look_again_later(casebook, OK);
+    } else if (++casebook->steps > CASEBOOK_STEPS_MAX) {
+        settle(casebook, CASE_FAULT_REFUSED,
+               "the cloud keeps it in another form than it was given");
     } else {
-        leave(casebook, OK);
+        begin_step(casebook);
     }
 }
 
@@ -184,9 +199,9 @@ static void go_on(struct casebook *casebook, const struct case_work *work)
 static bool gathers(struct casebook *casebook, const struct case_view *view)
 {
     uint64_t now_ms = casebook->ops->now_ms(casebook->context);
-    if (casebook->state != CASEBOOK_IDLE || view->removing || casebook->steps > 0 ||
-        casebook->gathered == view->id || case_clicks_have(&casebook->clicks, view->id) ||
-        view->changed_ms > now_ms || now_ms - view->changed_ms >= CASEBOOK_GATHER_MS) {
+    if (view->removing || casebook->steps > 0 || casebook->gathered == view->id ||
+        case_clicks_have(&casebook->clicks, view->id) || view->changed_ms > now_ms ||
+        now_ms - view->changed_ms >= CASEBOOK_GATHER_MS) {
         return false;
     }
     casebook->gathered = view->id;
@@ -200,6 +215,11 @@ static void work_on(struct casebook *casebook, const struct case_work *work,
 {
     char external_id[CASEBOOK_EXTERNAL_ID_SIZE];
     char path[CTIA_PATH_SIZE];
+    casebook_external_id(cluster_id, work->view.key, external_id);
+    if (casebook->state == CASEBOOK_BEGINNING) {
+        send_step(casebook, work, external_id);
+        return;
+    }
     if (casebook->revision != work->view.revision) { /* Another one is written now. */
         casebook->steps = casebook->steps > 0;
     }
@@ -211,21 +231,10 @@ static void work_on(struct casebook *casebook, const struct case_work *work,
     casebook->gathered = 0;
     if (work->view.cloud_id.size > 0) {
         go_on(casebook, work);
-        return;
-    }
-    if (!is_due(&work->view)) {
-        leave(casebook, OK);
-        return;
-    }
-    if (casebook->state == CASEBOOK_BEGINNING && work->view.removing) {
-        casebook->not_made = casebook->id;
-        become(casebook, CASEBOOK_IDLE);
-    }
-    casebook_external_id(cluster_id, work->view.key, external_id);
-    if (casebook->state == CASEBOOK_BEGINNING) {
-        create(casebook, work, external_id);
+    } else if (!is_due(&work->view)) {
+        finish(casebook, OK);
     } else if (work->view.begun_ms == 0) {
-        begin_new(casebook);
+        begin_step(casebook);
     } else {
         (void)snprintf(path, sizeof path, "/ctia/casebook/external_id/%s", external_id);
         ask(casebook, CASEBOOK_LOOKING, "GET", path);
@@ -247,7 +256,7 @@ static void work_case(struct casebook *casebook)
             become(casebook, CASEBOOK_IDLE);
         }
         if (status.code == STATUS_NOT_FOUND) { /* Removed meanwhile. */
-            leave(casebook, status);
+            finish(casebook, status);
         } else {
             pause_after(casebook, status.message, 0);
         }
@@ -309,8 +318,8 @@ static void merge(struct casebook *casebook, const json_t *object)
 {
     struct arena arena = {0};
     struct command command = {.type = COMMAND_CASE_MERGE, .body.case_merge.casebook = casebook->id};
-    struct status status = casebook_read_answer(object, buffer_slice(&casebook->body), &arena,
-                                                &command.body.case_merge);
+    command.body.case_merge.in_doubt = casebook->in_doubt;
+    struct status status = casebook_read(object, &arena, &command.body.case_merge.content);
     if (failed(status)) {
         settle(casebook, CASE_FAULT_REFUSED, status.message);
     } else {
@@ -322,16 +331,14 @@ static void merge(struct casebook *casebook, const json_t *object)
 /* It is not there. A request that was not answered may still make it: that is waited for. */
 static void on_not_found(struct casebook *casebook)
 {
-    uint64_t now_ms = casebook->ops->monotonic_ms(casebook->context);
-    if (now_ms < casebook->quiet_at_ms && casebook->not_made != casebook->id) {
-        uint64_t left_ms = casebook->quiet_at_ms - now_ms;
+    if (casebook->in_doubt) {
         become(casebook, CASEBOOK_IDLE);
-        leave(casebook, fail(STATUS_BUSY, "the cloud has not shown the new casebook yet"));
-        wait(casebook, left_ms < CASEBOOK_LOOK_MS ? left_ms : CASEBOOK_LOOK_MS);
+        look_again_later(casebook,
+                         fail(STATUS_BUSY, "the cloud has not shown the new casebook yet"));
     } else if (casebook->removing) {
         settle(casebook, CASE_FAULT_NONE, "");
     } else {
-        begin_new(casebook);
+        begin_step(casebook);
     }
 }
 
@@ -387,18 +394,13 @@ static void on_forbidden(struct casebook *casebook, const struct ctia_answer *an
     pause_after(casebook, answer->reason, 0);
 }
 
-/* After a refusal nothing comes later; without an answer the cloud may still be at work. */
-static void on_creation_ended(struct casebook *casebook, enum ctia_result result)
-{
-    bool unknown = result == CTIA_TAKEN || result == CTIA_FAILED;
-    casebook->not_made = unknown ? 0 : casebook->id;
-    casebook->quiet_at_ms = casebook->ops->monotonic_ms(casebook->context) + CASEBOOK_QUIET_MS;
-}
-
 void casebook_on_answer(struct casebook *casebook, const struct ctia_answer *answer)
 {
-    if (casebook->state == CASEBOOK_CREATING) {
-        on_creation_ended(casebook, answer->result);
+    if (casebook->state == CASEBOOK_CREATING || casebook->state == CASEBOOK_WRITING) {
+        /* After a refusal nothing comes later; without an answer the cloud may still be at work. */
+        bool refused = answer->result != CTIA_TAKEN && answer->result != CTIA_FAILED;
+        uint64_t now_ms = casebook->ops->monotonic_ms(casebook->context);
+        case_doubts_set(&casebook->doubts, casebook->id, refused ? 0 : now_ms + CASEBOOK_QUIET_MS);
     }
     switch (answer->result) {
     case CTIA_TAKEN: on_taken(casebook, answer->body); break;
@@ -427,9 +429,7 @@ void casebook_on_proposed(struct casebook *casebook, bool applied)
         pause_after(casebook, "the cluster could not keep what came of it", 0);
     } else if (casebook->state == CASEBOOK_BEGINNING) {
         work_case(casebook);
-    } else { /* Only this is progress: answers that lead to nothing are asked for ever more rarely. */
-        casebook->failures = 0;
-        casebook->error[0] = '\0';
+    } else {
         become(casebook, CASEBOOK_IDLE);
     }
     look(casebook);
@@ -449,8 +449,8 @@ void casebook_on_change(struct casebook *casebook)
 void casebook_on_leader(struct casebook *casebook)
 {
     casebook->leading = true;
-    casebook->not_made = 0;
-    casebook->quiet_at_ms = casebook->ops->monotonic_ms(casebook->context) + CASEBOOK_QUIET_MS;
+    casebook->doubts = (struct case_doubts){
+        .others_until_ms = casebook->ops->monotonic_ms(casebook->context) + CASEBOOK_QUIET_MS};
     casebook_retry(casebook);
 }
 

@@ -6,9 +6,9 @@
  * difference is written, whose answer is the next look, until there is no difference. One case at a time, for
  * the cloud has no check of versions: two writers at once would lose one's work.
  *
- * A casebook is made once: the intent stands in the state before the cloud is asked, and whoever finds it there
- * without an answer looks by the case's external id, and asks again only when no request can be under way any
- * more.
+ * Each step is taken once: it stands in the state before the cloud is asked. Whoever finds it there without an
+ * answer looks (for a new casebook, by the case's external id), and writes again only when the step shows, or when no
+ * request can be under way any more.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -16,13 +16,14 @@
 #define SERVER_CASEBOOK_H
 
 #include "case_clicks.h"
+#include "case_doubts.h"
 #include "ctia.h"
 #include "store/store.h"
 
 #define CASEBOOK_GATHER_MS 1000 /* After the last change. */
 #define CASEBOOK_LOOK_MS 3000   /* For the cloud's index, after an answer that was lost. */
 #define CASEBOOK_TIMEOUT_MS 15000
-/* After which nothing that an earlier leader asked for, or that was not answered, makes a casebook. */
+/* After which nothing that an earlier leader asked for, or that was not answered, takes effect. */
 #define CASEBOOK_QUIET_MS 20000
 #define CASEBOOK_RETRY_MS_MIN 1000
 #define CASEBOOK_RETRY_MS_MAX 60000
@@ -76,8 +77,8 @@ struct casebook {
     unsigned failures; /* In a row. */
     uint64_t revision; /* That is being written. */
     bool removing;
-    uint64_t quiet_at_ms;    /* Monotonic. */
-    uint64_t not_made;       /* A case that the cloud surely did not make when it was asked last. */
+    bool in_doubt; /* When the last look began, a write might still have been under way. */
+    struct case_doubts doubts;
     char error[REASON_SIZE]; /* Why cases wait; empty: nothing stands in the way. */
     struct buffer body;      /* Of the request that was made last. */
     struct case_clicks clicks;

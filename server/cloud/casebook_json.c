@@ -137,18 +137,6 @@ struct status casebook_read(const json_t *object, struct arena *arena, struct ca
     return status;
 }
 
-struct status casebook_read_answer(const json_t *object, struct slice request, struct arena *arena,
-                                   struct case_merge *out)
-{
-    struct status status = casebook_read(object, arena, &out->content);
-    if (!failed(status) && request.size > 0) {
-        json_t *written = json_read(request);
-        status = read_content(written, arena, &out->written);
-        json_decref(written);
-    }
-    return status;
-}
-
 const json_t *casebook_first(const json_t *found)
 {
     const json_t *first = json_array_get(found, 0);
@@ -183,111 +171,87 @@ void casebook_external_id(struct slice cluster_id, struct slice key,
                    SIGHTING_CLUSTER_DIGITS, (const char *)cluster_id.data, hex);
 }
 
-bool casebook_write_new(const struct case_view *view, const char *external_id, struct buffer *out)
+static bool ctim_of(const struct case_content *content, struct arena *arena,
+                    struct ctim_casebook *out)
 {
-    struct arena arena = {0};
-    struct json_writer json = {.out = out};
-    const struct case_observable *observables = view->observables.items;
-    const struct case_note_view *notes = view->notes.items;
-    size_t count = view->observables.count;
-    struct ctim_pair *pairs = arena_alloc(&arena, count + view->notes.count, sizeof *pairs);
+    const struct observable *observables = content->observables.items;
+    const struct case_text *texts = content->texts.items;
+    size_t count = content->observables.count;
+    struct ctim_pair *pairs = arena_alloc(arena, count + content->texts.count, sizeof *pairs);
     if (pairs == NULL) {
         return false;
     }
     for (size_t i = 0; i < count; i++) {
-        pairs[i] =
-            (struct ctim_pair){observables[i].observable.type, observables[i].observable.value};
+        pairs[i] = (struct ctim_pair){observables[i].type, observables[i].value};
     }
-    for (size_t i = 0; i < view->notes.count; i++) {
-        pairs[count + i] = (struct ctim_pair){notes[i].text.type, notes[i].text.text};
+    for (size_t i = 0; i < content->texts.count; i++) {
+        pairs[count + i] = (struct ctim_pair){texts[i].type, texts[i].text};
     }
-    const struct ctim_casebook casebook = {
-        .title = view->title,
-        .description = view->description,
-        .tlp = slice_of(casebook_tlp(view->tlp)),
-        .external_id = slice_of(external_id),
+    *out = (struct ctim_casebook){
+        .title = content->title,
+        .description = content->description,
+        .tlp = slice_of(casebook_tlp(content->tlp)),
         .observables = pairs,
         .observable_count = count,
         .texts = pairs + count,
-        .text_count = view->notes.count,
+        .text_count = content->texts.count,
     };
-    buffer_clear(out);
-    ctim_casebook_write(&json, &casebook);
-    arena_release(&arena);
-    return !json.failed;
+    return true;
 }
 
-static bool write_operation(const char *operation, bool texts, const struct codec_list *list,
-                            struct buffer *out)
+static void write_operation(struct json_writer *json, const char *operation,
+                            const struct ctim_casebook *items)
 {
-    struct arena arena = {0};
-    struct json_writer json = {.out = out};
-    const struct observable *observables = list->items;
-    const struct case_text *notes = list->items;
-    struct ctim_pair *pairs = arena_alloc(&arena, list->count, sizeof *pairs);
-    if (pairs == NULL) {
-        return false;
-    }
-    for (size_t i = 0; i < list->count; i++) {
-        pairs[i] = texts ? (struct ctim_pair){notes[i].type, notes[i].text}
-                         : (struct ctim_pair){observables[i].type, observables[i].value};
-    }
-    json_open(&json, '{');
-    json_member(&json, "operation", slice_of(operation));
-    if (texts) {
-        ctim_texts_write(&json, pairs, list->count);
+    json_open(json, '{');
+    json_member(json, "operation", slice_of(operation));
+    if (items->text_count > 0) {
+        ctim_texts_write(json, items->texts, items->text_count);
     } else {
-        ctim_observables_write(&json, pairs, list->count);
+        ctim_observables_write(json, items->observables, items->observable_count);
     }
-    json_close(&json, '}');
-    arena_release(&arena);
-    return !json.failed;
+    json_close(json, '}');
 }
 
 /* Only what differs: arrays would be replaced as a whole. */
-static bool write_patch(const struct case_work *work, struct buffer *out)
+static void write_patch(struct json_writer *json, const struct case_step *step)
 {
-    struct json_writer json = {.out = out};
-    json_open(&json, '{');
-    if (work->difference.title) {
-        json_member(&json, "title", work->view.title);
+    json_open(json, '{');
+    if (step->content.title.size > 0) {
+        json_member(json, "title", step->content.title);
     }
-    if (work->difference.description) {
-        json_member(&json, "description", work->view.description);
+    if (step->describes) {
+        json_member(json, "description", step->content.description);
     }
-    if (work->difference.tlp) {
-        json_member(&json, "tlp", slice_of(casebook_tlp(work->view.tlp)));
+    if (step->content.tlp != 0) {
+        json_member(json, "tlp", slice_of(casebook_tlp(step->content.tlp)));
     }
-    json_close(&json, '}');
-    return !json.failed;
+    json_close(json, '}');
 }
 
-bool casebook_write_step(const struct case_work *work, char path[CTIA_PATH_SIZE],
-                         const char **method, struct buffer *out)
+bool casebook_write_step(const struct case_work *work, const char *external_id,
+                         char path[CTIA_PATH_SIZE], const char **method, struct buffer *out)
 {
-    const struct case_difference *difference = &work->difference;
-    const struct {
-        const struct codec_list *list;
-        const char *operation;
-        bool texts;
-    } steps[] = {
-        {&difference->added, "add", false},
-        {&difference->dropped, "remove", false},
-        {&difference->texts_added, "add", true},
-        {&difference->texts_dropped, "remove", true},
-    };
-    buffer_clear(out);
-    *method = "POST";
-    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
-        if (steps[i].list->count > 0) {
-            (void)snprintf(path, CTIA_PATH_SIZE, "/ctia/casebook/%.*s/%s?wait_for=true",
-                           SLICE_ARG(work->view.cloud_id),
-                           steps[i].texts ? "texts" : "observables");
-            return write_operation(steps[i].operation, steps[i].texts, steps[i].list, out);
-        }
+    const struct case_step *step = &work->step;
+    struct arena arena = {0};
+    struct json_writer json = {.out = out};
+    struct ctim_casebook casebook;
+    const char *list = "";
+    if (!ctim_of(&step->content, &arena, &casebook)) {
+        return false;
     }
-    *method = "PATCH";
-    (void)snprintf(path, CTIA_PATH_SIZE, "/ctia/casebook/%.*s?wait_for=true",
-                   SLICE_ARG(work->view.cloud_id));
-    return write_patch(work, out);
+    buffer_clear(out);
+    if (step->kind == CASE_STEP_CREATE) {
+        casebook.external_id = slice_of(external_id);
+        ctim_casebook_write(&json, &casebook);
+    } else if (step->kind == CASE_STEP_EDIT) {
+        write_patch(&json, step);
+    } else {
+        list = casebook.text_count > 0 ? "/texts" : "/observables";
+        write_operation(&json, step->kind == CASE_STEP_ADD ? "add" : "remove", &casebook);
+    }
+    *method = step->kind == CASE_STEP_EDIT ? "PATCH" : "POST";
+    (void)snprintf(path, CTIA_PATH_SIZE, "/ctia/casebook%s%.*s%s?wait_for=true",
+                   step->kind == CASE_STEP_CREATE ? "" : "/", SLICE_ARG(work->view.cloud_id), list);
+    arena_release(&arena);
+    return !json.failed;
 }

@@ -16,10 +16,6 @@
 MUST_USE struct status casebook_read(const json_t *object, struct arena *arena,
                                      struct case_content *out);
 
-/* The same, as the answer to a request of ours with this body, which says what we wrote. */
-MUST_USE struct status casebook_read_answer(const json_t *object, struct slice request,
-                                            struct arena *arena, struct case_merge *out);
-
 /* Of those found by an external id. There can be two only if the cloud went on with a request that had ended for
  * us: all nodes take the same. */
 const json_t *casebook_first(const json_t *found);
@@ -32,12 +28,9 @@ bool casebook_lacks_scope(struct slice body);
 void casebook_external_id(struct slice cluster_id, struct slice key,
                           char out[CASEBOOK_EXTERNAL_ID_SIZE]);
 
-/* The request that makes it. False when memory runs out, as below. */
-bool casebook_write_new(const struct case_view *view, const char *external_id, struct buffer *out);
-
-/* The next step of the difference: path, method and body. */
-bool casebook_write_step(const struct case_work *work, char path[CTIA_PATH_SIZE],
-                         const char **method, struct buffer *out);
+/* The request for the case's step: path, method and body. False when memory runs out. */
+bool casebook_write_step(const struct case_work *work, const char *external_id,
+                         char path[CTIA_PATH_SIZE], const char **method, struct buffer *out);
 
 /* "white", "green", "amber", "red" */
 const char *casebook_tlp(uint64_t tlp);

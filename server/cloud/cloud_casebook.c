@@ -60,7 +60,7 @@ static struct status gate_of_client(struct cloud *cloud, struct arena *arena,
         reason_say(out->reason, "the cloud refuses the API client: %.*s",
                    SLICE_ARG(credential.error));
     } else if (!scopes_cover(credential.scopes, slice_of("casebook:write")) &&
-               !scopes_cover(credential.scopes, slice_of("private-intel:write"))) {
+               !scopes_cover(credential.scopes, slice_of("private-intel/casebook:write"))) {
         reason_say(out->reason, "the API client lacks the scope casebook");
     }
     return OK;

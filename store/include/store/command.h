@@ -712,7 +712,7 @@ struct case_mirror {
     struct case_content content;
 };
 
-/* Intent, before the cloud is asked to make the casebook. */
+/* Intent, before each write to the cloud: the case's next step is fixed in the state (struct case_step). */
 struct case_begin {
     uint64_t casebook;
 };
@@ -722,7 +722,7 @@ struct case_begin {
 struct case_merge {
     uint64_t casebook;
     struct case_content content;
-    struct case_content written; /* By us, in the request that this answers: no change of others. */
+    bool in_doubt; /* The step was not answered: if it does not show yet, it still may. */
 };
 
 /* Why a case is not saved, until a person decides, or changes it. */

@@ -598,23 +598,26 @@ MUST_USE struct status store_case_related(struct store *store, struct arena *are
 MUST_USE struct status store_case_of_cloud(struct store *store, struct arena *arena,
                                            struct slice cloud_id, uint64_t *out);
 
-/* What the cloud lacks of a case, or has too much. Observables: struct observable; texts: struct
- * case_text. */
-struct case_difference {
-    struct codec_list added;
-    struct codec_list dropped;
-    struct codec_list texts_added;
-    struct codec_list texts_dropped;
-    bool title;
-    bool description;
-    bool tlp;
+enum case_step_kind {
+    CASE_STEP_NONE = 0,
+    CASE_STEP_CREATE = 1,
+    CASE_STEP_EDIT = 2,   /* An empty title and a TLP of 0 are not written. */
+    CASE_STEP_ADD = 3,    /* Observables or texts, not both. */
+    CASE_STEP_REMOVE = 4, /* The same. */
+};
+
+/* One write to the cloud. It stays in the state from case_begin until its outcome is known, so that any leader
+ * can tell it from what others wrote. */
+struct case_step {
+    uint64_t kind;  /* enum case_step_kind */
+    bool describes; /* The description is written, even an empty one. */
+    struct case_content content;
 };
 
 /* A case, and what is to be done in the cloud. */
 struct case_work {
     struct case_view view;
-    bool seen; /* The cloud has it, or had: the difference is to what it had last. */
-    struct case_difference difference;
+    struct case_step step;
 };
 
 /* The first case above the id `after` that waits for the cloud, or the case `id` itself. STATUS_NOT_FOUND. */

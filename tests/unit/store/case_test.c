@@ -261,8 +261,8 @@ static void test_limits(void **state)
 
 /* ---- The cloud ---- */
 
-static void see_written(struct fixture *fixture, uint64_t id, const char *title,
-                        const char *letters, struct case_content written)
+static void look(struct fixture *fixture, uint64_t id, const char *title, const char *letters,
+                 bool in_doubt)
 {
     const struct command command = {
         .type = COMMAND_CASE_MERGE,
@@ -271,13 +271,27 @@ static void see_written(struct fixture *fixture, uint64_t id, const char *title,
                                         .title = slice_of(title),
                                         .tlp = TLP_AMBER,
                                         .observables = domains(letters)},
-                            .written = written}};
+                            .in_doubt = in_doubt}};
     CHECK_U64(fixture_apply(fixture, command), REFUSAL_NONE);
 }
 
 static void see(struct fixture *fixture, uint64_t id, const char *title, const char *letters)
 {
-    see_written(fixture, id, title, letters, (struct case_content){0});
+    look(fixture, id, title, letters, false);
+}
+
+static struct case_step step_of(struct fixture *fixture, uint64_t id)
+{
+    struct case_work work;
+    CHECK_OK(store_case_work(fixture->store, &fixture->arena, id, &work));
+    return work.step;
+}
+
+static struct case_step begin(struct fixture *fixture, uint64_t id)
+{
+    const struct command command = {.type = COMMAND_CASE_BEGIN, .body.case_begin = {id}};
+    CHECK_U64(fixture_apply(fixture, command), REFUSAL_NONE);
+    return step_of(fixture, id);
 }
 
 /* Base "abc": what the cloud has by now, what was done here, what comes of it. */
@@ -335,7 +349,6 @@ static void test_merge(void **state)
 static void test_merge_words(void **state)
 {
     struct fixture fixture;
-    struct case_work work;
     (void)state;
     open_cases(&fixture);
     uint64_t id = open_case(&fixture, "First", "a");
@@ -348,8 +361,8 @@ static void test_merge_words(void **state)
         REFUSAL_NONE);
     see(&fixture, id, "First", "a");
     CHECK_SLICE(view_of(&fixture, id).title, slice_of("Ours"));
-    CHECK_OK(store_case_work(fixture.store, &fixture.arena, id, &work));
-    CHECK(work.seen && work.difference.title && !work.difference.tlp);
+    struct case_step step = begin(&fixture, id);
+    CHECK(step.kind == CASE_STEP_EDIT && step.content.title.size > 0 && step.content.tlp == 0);
     see(&fixture, id, "Theirs", "a");
     struct case_view view = view_of(&fixture, id);
     CHECK_SLICE(view.title, slice_of("Theirs"));
@@ -359,14 +372,22 @@ static void test_merge_words(void **state)
     fixture_close(&fixture);
 }
 
-static void edit_title(struct fixture *fixture, uint64_t id, const char *title)
+static void edit_head(struct fixture *fixture, uint64_t id, const char *title, uint64_t tlp)
 {
-    CHECK_U64(
-        fixture_apply(fixture, (struct command){.type = COMMAND_CASE_EDIT,
-                                                .body.case_edit = {.casebook = id,
-                                                                   .revision = UINT64_MAX,
-                                                                   .title = slice_of(title)}}),
-        REFUSAL_NONE);
+    const struct command command = {
+        .type = COMMAND_CASE_EDIT,
+        .body.case_edit = {
+            .casebook = id, .revision = UINT64_MAX, .title = slice_of(title), .tlp = tlp}};
+    CHECK_U64(fixture_apply(fixture, command), REFUSAL_NONE);
+}
+
+static void change(struct fixture *fixture, uint64_t id, const char *letters, bool adds)
+{
+    const struct command add = {.type = COMMAND_CASE_ADD,
+                                .body.case_add = {{0}, id, domains(letters)}};
+    const struct command drop = {.type = COMMAND_CASE_DROP,
+                                 .body.case_drop = {{0}, id, domains(letters)}};
+    CHECK_U64(fixture_apply(fixture, adds ? add : drop), REFUSAL_NONE);
 }
 
 /* What we write ourselves is no change of others: who changes it once more, while that is under way, is right. */
@@ -374,43 +395,77 @@ static void test_own_writes(void **state)
 {
     static const struct {
         const char *name;
-        const char *cloud; /* After our request about "x". */
-        enum command_type type;
-        const char *merged;
+        const char *before;
+        const char *after; /* Our request about "x". */
+        bool adds;
     } rows[] = {
-        {"added, then dropped here", "abx", COMMAND_CASE_DROP, "ab"},
-        {"dropped, then added here", "ab", COMMAND_CASE_ADD, "abx"},
+        {"added, then dropped here", "ab", "abx", true},
+        {"dropped, then added here", "abx", "ab", false},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct fixture fixture;
-        struct command change = {.type = rows[i].type};
         check_row(rows[i].name);
         open_cases(&fixture);
-        bool drops = rows[i].type == COMMAND_CASE_DROP;
-        uint64_t id = open_case(&fixture, "First", "a b x");
-        see(&fixture, id, "First", drops ? "a b" : "a b x");
-        if (drops) {
-            change.body.case_drop = (struct case_drop){{0}, id, domains("x")};
-        } else {
-            CHECK_U64(fixture_apply(&fixture,
-                                    (struct command){.type = COMMAND_CASE_DROP,
-                                                     .body.case_drop = {{0}, id, domains("x")}}),
-                      REFUSAL_NONE);
-            change.body.case_add = (struct case_add){{0}, id, domains("x")};
-        }
-        CHECK_U64(fixture_apply(&fixture, change), REFUSAL_NONE);
-        edit_title(&fixture, id, "Typo"); /* Written, too, */
-        edit_title(&fixture, id, "Right");
-        see_written(&fixture, id, "Typo", rows[i].cloud,
-                    (struct case_content){.title = slice_of("Typo"), .observables = domains("x")});
+        uint64_t id = open_case(&fixture, "First", rows[i].before);
+        see(&fixture, id, "First", rows[i].before);
+        change(&fixture, id, "x", rows[i].adds);
+        CHECK_U64(begin(&fixture, id).kind, rows[i].adds ? CASE_STEP_ADD : CASE_STEP_REMOVE);
+        change(&fixture, id, "x", !rows[i].adds);
+        look(&fixture, id, "First", rows[i].before, true);
+        CHECK(is_due(&fixture, id)); /* Both are the same, but the request may still arrive. */
+        look(&fixture, id, "First", rows[i].after, true);
+        CHECK_U64(step_of(&fixture, id).kind, CASE_STEP_NONE);
+        CHECK_U64(begin(&fixture, id).kind, rows[i].adds ? CASE_STEP_REMOVE : CASE_STEP_ADD);
+        see(&fixture, id, "First", rows[i].before);
+
+        edit_head(&fixture, id, "Typo", 0);
+        CHECK_U64(begin(&fixture, id).kind, CASE_STEP_EDIT);
+        edit_head(&fixture, id, "Right", 0);
+        look(&fixture, id, "Typo", rows[i].before, true);
         struct case_view view = view_of(&fixture, id);
-        CHECK_SLICE(slice_of(letters_of(&view)), slice_of(rows[i].merged));
+        CHECK_SLICE(slice_of(letters_of(&view)), slice_of(rows[i].before));
         CHECK_SLICE(view.title, slice_of("Right"));
         CHECK_U64(view.notes.count, 0);
         CHECK(is_due(&fixture, id));
         fixture_close(&fixture);
     }
+}
+
+/* The answer to the creation is lost, and both sides change it before it is found. */
+static void test_found_changed(void **state)
+{
+    struct fixture fixture;
+    (void)state;
+    open_cases(&fixture);
+    uint64_t id = open_case(&fixture, "First", "a b c");
+    CHECK_U64(begin(&fixture, id).kind, CASE_STEP_CREATE);
+    change(&fixture, id, "a", false);
+    look(&fixture, id, "Theirs", "a c x", true);
+    struct case_view view = view_of(&fixture, id);
+    CHECK_SLICE(slice_of(letters_of(&view)), slice_of("cx"));
+    CHECK_SLICE(view.title, slice_of("Theirs"));
+    fixture_close(&fixture);
+}
+
+/* Nothing is shown to more people than somebody meant, not even between two steps. */
+static void test_tlp(void **state)
+{
+    struct fixture fixture;
+    (void)state;
+    open_cases(&fixture);
+    uint64_t id = open_case(&fixture, "First", "a");
+    edit_head(&fixture, id, "", TLP_GREEN);
+    CHECK_U64(begin(&fixture, id).content.tlp, TLP_GREEN);
+    edit_head(&fixture, id, "", TLP_RED);
+    change(&fixture, id, "x", true);
+    change(&fixture, id, "a", false);
+    see(&fixture, id, "First", "a"); /* Somebody has made it amber there. */
+    CHECK_U64(begin(&fixture, id).content.tlp, TLP_RED);
+    edit_head(&fixture, id, "", TLP_GREEN);
+    see(&fixture, id, "First", "a");
+    CHECK_U64(begin(&fixture, id).kind, CASE_STEP_REMOVE);
+    fixture_close(&fixture);
 }
 
 /* What grows too large there changes nothing here. */
@@ -519,11 +574,12 @@ static void test_mirror(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_own_writes), cmocka_unit_test(test_grown_there),
-        cmocka_unit_test(test_people),     cmocka_unit_test(test_edits),
-        cmocka_unit_test(test_requests),   cmocka_unit_test(test_limits),
-        cmocka_unit_test(test_merge),      cmocka_unit_test(test_merge_words),
-        cmocka_unit_test(test_settle),     cmocka_unit_test(test_mirror),
+        cmocka_unit_test(test_own_writes),    cmocka_unit_test(test_grown_there),
+        cmocka_unit_test(test_people),        cmocka_unit_test(test_edits),
+        cmocka_unit_test(test_requests),      cmocka_unit_test(test_limits),
+        cmocka_unit_test(test_merge),         cmocka_unit_test(test_merge_words),
+        cmocka_unit_test(test_settle),        cmocka_unit_test(test_mirror),
+        cmocka_unit_test(test_found_changed), cmocka_unit_test(test_tlp),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
