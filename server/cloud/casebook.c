@@ -351,7 +351,7 @@ static void on_taken(struct casebook *casebook, struct slice body)
         settle(casebook, CASE_FAULT_NONE, "");
     } else if (looked && json_is_array(root) && json_array_size(root) == 0) {
         on_not_found(casebook);
-    } else if (looked ? json_is_array(root) : json_is_object(root)) {
+    } else if (looked ? json_is_array(root) : json_object_get(root, "id") != NULL) {
         merge(casebook, looked ? casebook_first(root) : root);
     } else {
         become(casebook, CASEBOOK_IDLE);

@@ -82,7 +82,7 @@ static void explain_failure(const struct http_response *response, bool once,
                             struct visibility_answer *out)
 {
     enum status_code code = response->status.code;
-    bool unsent = code == STATUS_UNREACHABLE || code == STATUS_TIMEOUT || code == STATUS_NO_MEMORY;
+    bool unsent = code == STATUS_UNREACHABLE || code == STATUS_TIMEOUT;
 
     explain(out, once && !unsent ? VISIBILITY_UNKNOWN : VISIBILITY_FAILED, "Threat Response",
             response->status.message);

@@ -181,6 +181,24 @@ static void test_saves(void **state)
     CHECK_U64(cloud_count(world), 0);
 }
 
+/* This cloud carries out nothing after it has answered, so CASEBOOK_QUIET_MS need not pass. sim.cases has one that does. */
+static bool saved_without_doubt(struct world *world)
+{
+    world->cloud->casebook.doubts = (struct case_doubts){0};
+    return all_saved(world);
+}
+
+static void test_more_doubts_than_places(void **state)
+{
+    struct case_doubts doubts = {.others_until_ms = 10};
+    (void)state;
+    case_doubts_set(&doubts, 1, 50);
+    CHECK_U64(case_doubts_until_ms(&doubts, 2), 10);
+    case_doubts_set(&doubts, 1 + CASE_DOUBTS_MAX, 0);
+    CHECK_U64(case_doubts_until_ms(&doubts, 1 + CASE_DOUBTS_MAX), 0);
+    CHECK_U64(case_doubts_until_ms(&doubts, 1), 50);
+}
+
 #define CASEBOOK "\"family\":\"private-intel\",\"path\":\"/ctia/casebook\",\"method\":\"POST\","
 
 static void test_failures(void **state)
@@ -212,7 +230,7 @@ static void test_failures(void **state)
         json_decref(world_admin(world, "DELETE", "/faults", NULL));
         world_fault(world, rows[i].fault); /* and when it is changed. */
         add(world, i + 1, "c");
-        world_until(world, all_saved, rows[i].name);
+        world_until(world, saved_without_doubt, rows[i].name);
         check_cloud(world, rows[i].name, "abc");
         CHECK_U64(cloud_count(world), i + 1);
         json_decref(world_admin(world, "DELETE", "/faults", NULL));
@@ -427,10 +445,15 @@ int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
     const struct CMUnitTest tests[] = {
-        TEST(test_changes_under_way),    TEST(test_forbidden_on_the_way),
-        TEST(test_somebody_else_writes), TEST(test_saves),
-        TEST(test_hostile_texts),        TEST(test_missing_scope),
-        TEST(test_leader_changes),       TEST(test_failures),
+        TEST(test_changes_under_way),
+        TEST(test_forbidden_on_the_way),
+        TEST(test_somebody_else_writes),
+        TEST(test_saves),
+        TEST(test_hostile_texts),
+        TEST(test_missing_scope),
+        TEST(test_leader_changes),
+        TEST(test_failures),
+        cmocka_unit_test(test_more_doubts_than_places),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
