@@ -16,6 +16,9 @@ add_executable(muster-sim
     sim_world.c
     history.c
     muster_sim.c
+    whole_analyst.c
+    whole_case_check.c
+    whole_casebook.c
     whole_check.c
     whole_device.c
     whole_feed.c
@@ -28,6 +31,7 @@ add_executable(muster-sim
     whole_operator.c
     whole_reads.c
     whole_register.c
+    whole_response.c
     whole_start.c
     whole_vendor.c
     ${PROJECT_SOURCE_DIR}/tests/unit/store/store_fixture.c
@@ -83,7 +87,8 @@ set(sim_tests sim.roles sim.roles_five sim.roles_fifty sim.guarded sim.guarded_f
 add_test(NAME sim.whole COMMAND muster-sim --whole --seeds 1..30 --nodes 3)
 add_test(NAME sim.whole_five COMMAND muster-sim --whole --seeds 1..8 --nodes 5)
 add_test(NAME sim.whole_roles COMMAND muster-sim --whole --roles --seeds 1..6 --nodes 5)
-list(APPEND sim_tests sim.whole sim.whole_five sim.whole_roles)
+add_test(NAME sim.cases COMMAND muster-sim --cases --seeds 1..10 --nodes 3)
+list(APPEND sim_tests sim.whole sim.whole_five sim.whole_roles sim.cases)
 
 # The checkers must be able to fail: bare libraft loses agreement within these seeds, and what the
 # soak itself does wrong with the store is noticed.
@@ -122,6 +127,12 @@ add_control(sees_stale_key "rule: wrong key: a secret is sealed by another key" 
 add_control(sees_exposed_key "rule: wrong key: who was removed can open" --whole --mutant exposed-key)
 add_control(sees_stale_read "rule: register-.: .*cannot be explained" --whole --sabotage read
     --seeds 41..300)
+add_control(sees_second_casebook "rule: two casebooks" --cases --sabotage lookup)
+add_control(sees_overwritten_case "lost: case [0-9]+ is wrong here" --cases --sabotage overwrite)
+add_control(sees_late_write "(rule: written twice|lost: case)" --cases --sabotage doubt)
+add_control(sees_casebook_left "lost: case [0-9]+ is wrong in the cloud" --cases --sabotage delete)
+add_control(sees_repeated_action "rule: action [0-9]+ is carried out twice" --cases --sabotage repeat)
+add_control(sees_misreported_action "rule: action [0-9]+ is misreported" --cases --sabotage outcome)
 
 # Each invariant of the log, and of what stands on it, is worth something: without it these seeds
 # come out wrong (docs/testing.md).

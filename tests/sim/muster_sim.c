@@ -78,7 +78,10 @@ static bool parse_sabotage(const char *text, enum sabotage *out)
         [SABOTAGE_ANSWER] = "answer",       [SABOTAGE_BODY] = "body",
         [SABOTAGE_REGISTER] = "register",   [SABOTAGE_VOTERS] = "voters",
         [SABOTAGE_LEAVERS] = "leavers",     [SABOTAGE_KEEP] = "keep",
-        [SABOTAGE_HASTE] = "haste",
+        [SABOTAGE_HASTE] = "haste",         [SABOTAGE_LOOKUP] = "lookup",
+        [SABOTAGE_OVERWRITE] = "overwrite", [SABOTAGE_DOUBT] = "doubt",
+        [SABOTAGE_DELETE] = "delete",       [SABOTAGE_REPEAT] = "repeat",
+        [SABOTAGE_OUTCOME] = "outcome",
     };
     for (int i = SABOTAGE_NONE + 1; i < SABOTAGE_COUNT; i++) {
         if (strcmp(text, words[i]) == 0) {
@@ -124,6 +127,7 @@ enum {
     KEY_MACHINE = 'f',
     KEY_SABOTAGE = 'b',
     KEY_MUTANT = 'u',
+    KEY_CASES = 'c',
     KEY_WHOLE = 'w'
 };
 
@@ -140,10 +144,11 @@ static const struct argp_option option_rows[] = {
      "what the entries are applied to (default store; digest is fast)", 0},
     {"whole", KEY_WHOLE, NULL, 0, "whole nodes: their workers too, a cloud, operators and feeds",
      0},
+    {"cases", KEY_CASES, NULL, 0, "whole nodes at work on cases and response actions", 0},
     {"sabotage", KEY_SABOTAGE, "NAME", 0,
      "do something wrong, to see that it is noticed: snapshot, replica, record; with --whole also "
      "barrier, exporters, read, admit, secret, answer, body, register, keep; with --roles voters, "
-     "leavers, haste",
+     "leavers, haste; with --cases lookup, overwrite, doubt, delete, repeat, outcome",
      0},
     {"mutant", KEY_MUTANT, "NAME", 0,
      "the product without one of its invariants: sync, late-sync, directory, rewrite, checksum, "
@@ -171,6 +176,7 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
     case KEY_ROT: soak->sim.rot = true; break;
     case KEY_MUTANT: good = parse_mutant(text, &soak->sim.mutant); break;
     case KEY_WHOLE: soak->sim.whole = true; break;
+    case KEY_CASES: soak->sim.whole = soak->sim.cases = true; break;
     case KEY_MACHINE:
         soak->sim.real_store = strcmp(text, "store") == 0;
         good = soak->sim.real_store || strcmp(text, "digest") == 0;

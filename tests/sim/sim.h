@@ -76,6 +76,12 @@ enum sabotage {
     SABOTAGE_VOTERS,    /* Leaders want two voters more than the state. */
     SABOTAGE_LEAVERS,   /* Who left stays in raft's configuration. */
     SABOTAGE_HASTE,     /* A new leader takes whom it has not heard yet for dead. */
+    SABOTAGE_LOOKUP,    /* No casebook is found by its external id. */
+    SABOTAGE_OVERWRITE, /* Adding to a list of a casebook replaces the list. */
+    SABOTAGE_DOUBT,     /* Nobody waits for a write whose answer was lost. */
+    SABOTAGE_DELETE,    /* A casebook is said to be deleted, and stays. */
+    SABOTAGE_REPEAT,    /* The request for a response action may be sent again. */
+    SABOTAGE_OUTCOME,   /* An action whose answer was lost is said to have failed. */
     SABOTAGE_COUNT,
 };
 
@@ -112,6 +118,7 @@ struct sim_options {
     bool quiet;              /* Few proposals. */
     bool rot;                /* Bits rot in every seed, with changes of the members, too. */
     bool whole;              /* The workers, too, and a cloud. */
+    bool cases;              /* Cases and response actions; whole_cases.h. */
     bool trace;
     enum sabotage sabotage;
     enum mutant mutant;
@@ -240,6 +247,7 @@ struct sim_proposal {
     bool applied;     /* Somewhere; then the refusals are known. */
     unsigned records; /* Bit i: command i puts a record that no other puts. */
     uint32_t refusals[SIM_COMMANDS_MAX];
+    uint32_t result; /* The value of the first command's outcome. */
 };
 
 struct temper { /* What kind of weather this seed has. */

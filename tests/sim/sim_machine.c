@@ -309,6 +309,7 @@ static void check_outcomes(struct sim_node *node, uint64_t value, uint32_t count
     for (uint32_t i = 0; i < count; i++) {
         if (!proposal->applied) {
             proposal->refusals[i] = outcomes[i].refusal;
+            proposal->result = outcomes[0].value;
         } else if (proposal->refusals[i] != outcomes[i].refusal) {
             check_fail(world, VERDICT_DIVERGED, "node %u answers proposal %llu with %s, not %s",
                        node->number, (unsigned long long)value,

@@ -476,6 +476,7 @@ enum verdict sim_run(struct world *world, const struct sim_options *options, uin
     enum verdict worst = options->guarded ? VERDICT_GOOD : VERDICT_CRASHED;
     for (unsigned i = 0; i < options->steps && world->verdict <= worst; i++) {
         unsigned pause_max_ms = world->whole != NULL ? 600 : 60;
+        pause_max_ms *= options->cases ? 3 : 1; /* Some leaders must outlast CASEBOOK_QUIET_MS. */
         world_run_until(world, world->now_ms + world_between(world, 1, pause_max_ms));
         act(world);
     }

@@ -7,7 +7,7 @@
  *     whole_node.c     the loop and the proposals of a node's workers (in place of cloud_loop.c)
  *     whole_reads.c    linearizable reads, by the algorithm of consensus
  *     whole_http.c     HTTPS: late, lost, twice (in place of http_client.c)
- *     whole_cloud.c    the cloud: tokens, imports, quota
+ *     whole_vendor.c   the cloud: tokens, imports, quota
  *     whole_device.c   the cloud's devices: registration tokens, registrations, the portal
  *     whole_operator.c who registers, pauses, adds credentials
  *     whole_feed.c     who submits records, and again until they are taken
@@ -15,6 +15,7 @@
  *     whole_lone.c     appliances that stand alone
  *     whole_join.c     ... and ask to be admitted
  *     whole_key.c      the cluster key and its rotation
+ *     whole_cases.h    cases and response actions, with --cases
  *     whole_check.c    the rules of the design, as far as they can be seen from outside; those
  *                      of the key in whole_key_check.c
  *
@@ -55,14 +56,19 @@ enum whole_count {
     WHOLE_BUNDLES,
     WHOLE_SIGHTINGS,
     WHOLE_REGISTRATIONS,
-    WHOLE_ACTIONS,    /* Of operators. */
-    WHOLE_ADMISSIONS, /* Of appliances that stood alone. */
-    WHOLE_ORPHANS,    /* ... that had given up waiting by then. */
-    WHOLE_ROTATIONS,  /* Of the cluster key, ended. */
-    WHOLE_RECORDS,    /* Acknowledged to feeds. */
-    WHOLE_READS,      /* Linearizable ones, answered. */
-    WHOLE_SWAPS,      /* Answered. */
-    WHOLE_UNDECIDED,  /* Histories that took too long to check. */
+    WHOLE_ACTIONS,      /* Of operators. */
+    WHOLE_ADMISSIONS,   /* Of appliances that stood alone. */
+    WHOLE_ORPHANS,      /* ... that had given up waiting by then. */
+    WHOLE_ROTATIONS,    /* Of the cluster key, ended. */
+    WHOLE_RECORDS,      /* Acknowledged to feeds. */
+    WHOLE_READS,        /* Linearizable ones, answered. */
+    WHOLE_SWAPS,        /* Answered. */
+    WHOLE_UNDECIDED,    /* Histories that took too long to check. */
+    WHOLE_CASE_CHANGES, /* Acknowledged to analysts. */
+    WHOLE_CASEBOOKS,
+    WHOLE_CASEBOOK_WRITES,
+    WHOLE_COLLEAGUE, /* Changes made in the cloud itself. */
+    WHOLE_RESPONSES, /* Carried out by the module. */
     WHOLE_COUNT_COUNT,
 };
 
@@ -104,6 +110,7 @@ struct errand {
     struct errand *next;    /* In the site's list, while somebody waits. */
     unsigned references;    /* Events that have it. */
     bool lost;              /* Its reply will not come. */
+    bool once;              /* The client never sends it again. */
     char *method;
     char *path; /* Without the host. */
     char *authorization;
@@ -112,6 +119,7 @@ struct errand {
     unsigned code; /* The reply. */
     char *reply;
     unsigned retry_after_s;
+    unsigned held_ms; /* The cloud keeps the reply back so long. */
 };
 
 struct http_client {
@@ -215,7 +223,10 @@ struct lone {
     char token[17]; /* That it asks with. */
 };
 
+struct whole_cases;
+
 struct whole {
+    struct whole_cases *cases; /* NULL without --cases. */
     struct lone lones[WHOLE_LONES];
     uint64_t join_token_count;
     raft_term term_leaders[SIM_INDEX_MAX]; /* By term: id of the node that led in it. */
@@ -270,12 +281,15 @@ void whole_later(struct world *world, struct site *site, uint64_t delay_ms,
 void whole_run_event(void *payload);
 
 /* whole_http.c */
+void errand_release(struct errand *errand);   /* One reference. */
 void http_forget(struct http_client *client); /* The node crashed. */
 
 /* whole_vendor.c */
 void vendor_serve(struct world *world, struct errand *errand);
 void vendor_reply(struct errand *errand, unsigned code, json_t *body);
 bool vendor_bearer(struct world *world, struct errand *errand, unsigned *client);
+/* To casebooks and response actions; false with a 401, 403 or 404 as the reply. */
+bool vendor_lets_in(struct world *world, struct errand *errand);
 const struct sighting *vendor_sighting(const struct world *world, const char *external_id);
 
 /* whole_device.c */

@@ -8,7 +8,7 @@
 
 #include "names.h"
 #include "raft_view.h"
-#include "whole.h"
+#include "whole_cases.h"
 
 const char *whole_count_name(enum whole_count count)
 {
@@ -31,6 +31,11 @@ const char *whole_count_name(enum whole_count count)
         [WHOLE_READS] = "reads",
         [WHOLE_SWAPS] = "swaps",
         [WHOLE_UNDECIDED] = "histories undecided",
+        [WHOLE_CASE_CHANGES] = "changes of cases",
+        [WHOLE_CASEBOOKS] = "casebooks",
+        [WHOLE_CASEBOOK_WRITES] = "writes to them",
+        [WHOLE_COLLEAGUE] = "writes of a colleague",
+        [WHOLE_RESPONSES] = "response actions",
     };
     return names[count];
 }
@@ -202,7 +207,8 @@ bool whole_is_settled(struct world *world)
                    export.pending == 0 && registration.state == REGISTRATION_REGISTERED &&
                    key_is_settled(world, site->node->store);
     arena_release(&arena);
-    return settled;
+    return settled &&
+           (!world->options.cases || (response_is_settled(site) && case_is_settled(site)));
 }
 
 /* How often each record of the feeds is in the store, by what became of it. */
@@ -290,7 +296,12 @@ void whole_check_end(struct world *world)
     }
     free(tallies);
     check_audits(world);
-    register_check(world);
+    if (world->options.cases) {
+        case_check_end(world);
+        response_check_end(world);
+    } else {
+        register_check(world);
+    }
     key_check_end(world);
     whole_check_devices(world);
 }

@@ -163,7 +163,8 @@ static void wake(void *context, uint64_t argument)
     struct feed *feed = context;
     (void)argument;
     look(feed);
-    whole_later(feed->world, NULL, whole_draw(feed->world, 50, 1500), wake, feed, 0);
+    unsigned pause_max_ms = feed->world->options.cases ? 60000 : 1500;
+    whole_later(feed->world, NULL, whole_draw(feed->world, 50, pause_max_ms), wake, feed, 0);
 }
 
 void feed_start(struct world *world)

@@ -30,7 +30,7 @@ void http_client_close(struct http_client *client, void (*closed)(void *context)
 
 /* ---- Errands ---- */
 
-static void release(struct errand *errand)
+void errand_release(struct errand *errand)
 {
     if (--errand->references > 0) {
         return;
@@ -87,6 +87,9 @@ static struct errand *new_errand(struct http_client *client, struct http_call *c
     }
     errand->site = client->site;
     errand->call = call;
+    const struct sim_options *options = &client->site->node->world->options;
+    bool repeats = options->sabotage == SABOTAGE_REPEAT && strstr(path, "/trigger/") != NULL;
+    errand->once = call->once && !repeats;
     errand->method = copy(slice_of(call->method));
     errand->path = copy(slice_of(path));
     errand->certificate = copy(call->certificate_pem);
@@ -147,7 +150,7 @@ static void finish(struct errand *errand, const struct http_response *response)
         leave(call->client, errand);
         call->done(call, response);
     }
-    release(errand);
+    errand_release(errand);
 }
 
 static void on_reply(void *context, uint64_t argument)
@@ -200,7 +203,7 @@ static void send_back(struct errand *errand)
                   errand->path);
         send_errand(errand, errand->site, patience_ms(world, errand), on_broken);
     } else {
-        send_errand(errand, errand->site, latency_ms(world), on_reply);
+        send_errand(errand, errand->site, errand->held_ms + latency_ms(world), on_reply);
     }
 }
 
@@ -218,14 +221,14 @@ static void on_second(void *context, uint64_t argument)
         free(unheard.reply);
     }
     (void)argument;
-    release(errand);
+    errand_release(errand);
 }
 
 static void on_arrival(void *context, uint64_t argument)
 {
     struct errand *errand = context;
     struct world *world = errand->site->node->world;
-    bool twice = whole_chance(world, world->whole->temper.twice_percent);
+    bool twice = whole_chance(world, world->whole->temper.twice_percent) && !errand->once;
     (void)argument;
     vendor_serve(world, errand);
     if (twice) {
@@ -239,7 +242,7 @@ static void on_arrival(void *context, uint64_t argument)
     } else {
         send_back(errand);
     }
-    release(errand);
+    errand_release(errand);
 }
 
 static void on_departure(void *context, uint64_t argument)
@@ -261,7 +264,7 @@ static void on_departure(void *context, uint64_t argument)
             send_errand(errand, NULL, latency_ms(world), on_arrival);
         }
     }
-    release(errand);
+    errand_release(errand);
 }
 
 /* ---- The client's functions ---- */

@@ -111,7 +111,7 @@ static void on_applied(struct raft_apply *request, int code, void *result)
         .done = asked->done,
         .argument = asked->argument,
         .status = code == 0 || lies ? OK : fail(STATUS_UNKNOWN, "leadership was lost on the way"),
-        .outcome = {.refusal = proposal->refusals[0]},
+        .outcome = {.refusal = proposal->refusals[0], .value = proposal->result},
     };
     if (asked->done != NULL) {
         answer_later(asked->site, &answer);
@@ -171,7 +171,17 @@ struct status site_propose(struct site *site, const struct command *command, clo
 static struct status ops_propose(void *context, const struct command *command, cloud_proposed done,
                                  void *argument)
 {
-    return site_propose(context, command, done, argument);
+    struct site *site = context;
+    struct command told = *command;
+    enum sabotage sabotage = site->node->world->options.sabotage;
+    if (sabotage == SABOTAGE_OUTCOME && told.type == COMMAND_ACTION_SETTLE &&
+        told.body.action_settle.state == ACTION_UNKNOWN) {
+        told.body.action_settle.state = ACTION_FAILED;
+    }
+    if (sabotage == SABOTAGE_DOUBT && told.type == COMMAND_CASE_MERGE) {
+        told.body.case_merge.in_doubt = false;
+    }
+    return site_propose(site, &told, done, argument);
 }
 
 static struct status ops_flush(void *context)
@@ -283,6 +293,7 @@ static void initialise(struct site *site)
                            .serial = slice_of("serial-1"),
                            .certificate = whole_certificate(site->node->world, &arena, 1),
                            .standing = STANDING_STANDALONE,
+                           .level = site->node->world->options.cases ? STORE_LEVEL : 0,
                            .since_ms = site_now_ms(site)},
             },
     };

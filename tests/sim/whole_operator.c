@@ -113,6 +113,7 @@ static void admit(struct outlook *outlook, const char *token, uint64_t node_id)
                                          .certificate = whole_certificate(outlook->world,
                                                                           &outlook->arena, node_id),
                                          .standing = STANDING_JOINING,
+                                         .level = outlook->world->options.cases ? STORE_LEVEL : 0,
                                          .since_ms = site_now_ms(outlook->site)},
                               .registration_state = REGISTRATION_DISABLED,
                               .statement = slice_of("signed"),
@@ -471,7 +472,7 @@ static void wake(void *context, uint64_t argument)
             form(&outlook);
         } else if (grow(&outlook) || tend_lones(&outlook)) {
             /* One thing at a time. */
-        } else if (world->whole->healed) {
+        } else if (world->whole->healed || (world->options.cases && whole_chance(world, 85))) {
             act_to_heal(&outlook);
         } else {
             act_randomly(&outlook);

@@ -8,9 +8,10 @@
 
 #include "raft_view.h"
 #include "store/seal.h"
-#include "whole.h"
+#include "whole_cases.h"
 
-#define MEND_PERCENT 8U /* Every half second: all cables are put back. */
+#define MEND_PERCENT 8U        /* Every half second: all cables are put back. */
+#define MEND_CASES_PERCENT 30U /* A case needs several calls of one leader. */
 #define GATHER_PERCENT 50U
 
 /* ---- Randomness and events ---- */
@@ -90,7 +91,7 @@ static void draw_temper(struct world *world)
     struct whole *whole = world->whole;
     bool wild = whole_chance(world, 70);
     whole->temper = (struct whole_temper){
-        .latency_max_ms = whole_draw(world, 20, 2000),
+        .latency_max_ms = whole_draw(world, 20, world->options.cases ? 600 : 2000),
         .unreachable_percent = wild ? whole_draw(world, 0, 15) : 1,
         .reply_lost_percent = wild ? whole_draw(world, 0, 20) : 1,
         .twice_percent = wild ? whole_draw(world, 0, 10) : 0,
@@ -107,7 +108,8 @@ static void tick(void *context, uint64_t argument)
     if (!world->whole->healed && whole_chance(world, world->whole->temper.portal_percent)) {
         device_portal(world);
     }
-    if (!world->whole->healed && whole_chance(world, MEND_PERCENT)) {
+    unsigned mend_percent = world->options.cases ? MEND_CASES_PERCENT : MEND_PERCENT;
+    if (!world->whole->healed && whole_chance(world, mend_percent)) {
         memset(world->cut, 0, sizeof world->cut); /* The workers need a leader now and then. */
     }
     if (!world->whole->healed && whole_chance(world, 1)) {
@@ -120,6 +122,17 @@ static void tick(void *context, uint64_t argument)
     }
     whole_check_devices(world);
     whole_later(world, NULL, 500, tick, world, 0);
+}
+
+static void start_cases(struct world *world)
+{
+    world->whole->cases = calloc(1, sizeof *world->whole->cases);
+    if (world->whole->cases == NULL) {
+        abort();
+    }
+    analyst_start(world);
+    colleague_start(world);
+    response_start(world);
 }
 
 void whole_start(struct world *world)
@@ -135,8 +148,12 @@ void whole_start(struct world *world)
     tick(world, 0);
     operator_start(world);
     feed_start(world);
-    register_start(world);
-    lone_start(world);
+    if (world->options.cases) {
+        start_cases(world);
+    } else {
+        register_start(world);
+        lone_start(world);
+    }
 }
 
 void whole_heal(struct world *world)

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "json_read.h"
-#include "whole.h"
+#include "whole_cases.h"
 
 #define TOKEN_LIFE_MS 600000U
 #define LIMITED_MS_MAX 20000U
@@ -90,6 +90,28 @@ bool vendor_bearer(struct world *world, struct errand *errand, unsigned *client)
         vendor_reply(errand, 401, json_pack("{s:s}", "error", "invalid_jwt"));
     }
     return good;
+}
+
+bool vendor_lets_in(struct world *world, struct errand *errand)
+{
+    struct whole *whole = world->whole;
+    unsigned client;
+    if (whole_chance(world, whole->temper.error_percent / 4)) {
+        whole->vendor.bearers_revoked = whole->vendor.bearer_count;
+    }
+    if (!vendor_bearer(world, errand, &client)) {
+        return false;
+    }
+    if (!clients[client].imports) {
+        vendor_reply(errand, 403, json_pack("{s:s}", "error", "missing_capability"));
+        return false;
+    }
+    if (whole_chance(world, whole->temper.error_percent / 4)) {
+        errand->code = whole_chance(world, 30) ? 403 : 404;
+        errand->reply = strdup("<html>a proxy's page</html>");
+        return false;
+    }
+    return true;
 }
 
 /* ---- Import ---- */
@@ -214,7 +236,8 @@ void vendor_serve(struct world *world, struct errand *errand)
     } else if (strncmp(errand->path, "/ctia/bundle/import", 19) == 0) {
         serve_import(world, errand);
         fail_after(world, errand);
-    } else if (device_serve(world, errand)) {
+    } else if (casebook_serve(world, errand) || response_serve(world, errand) ||
+               device_serve(world, errand)) {
         fail_after(world, errand);
     } else {
         vendor_reply(errand, 404, NULL);
