@@ -69,6 +69,7 @@ add_room(client
         inputs/number_map.c
         inputs/observables.c
         inputs/pasted.c
+        inputs/quoted_printable.c
         inputs/syslog.c
         inputs/text_scan.c
         inputs/time_zone.c
@@ -103,6 +104,7 @@ add_program(muster
         muster/cli_completion.c
         muster/cli_help.c
         muster/cli_output.c
+        muster/cli_pasted.c
         muster/cmd.c
         muster/cmd_casebook.c
         muster/cmd_cluster.c

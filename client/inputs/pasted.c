@@ -16,6 +16,7 @@
 
 #include "client/pivot.h"
 #include "observables.h"
+#include "quoted_printable.h"
 
 #define WORD_SIZE_MAX 6144 /* Bytes: a URL of 2,048 with many defanged characters. */
 
@@ -324,7 +325,7 @@ struct status pivot_find(struct slice text, struct arena *arena, struct rpc_pivo
     struct finder *finder = arena_alloc(arena, 1, sizeof *finder);
     struct record_observable *items = arena_alloc(arena, PIVOT_FOUND_MAX, sizeof *items);
     struct slice *stood = arena_alloc(arena, PIVOT_FOUND_MAX, sizeof *stood);
-    struct slice copy = arena_copy(arena, text);
+    struct slice copy = quoted_printable_undo(arena, text);
 
     if (finder == NULL || items == NULL || stood == NULL || copy.data == NULL) {
         return fail(STATUS_NO_MEMORY, "find observables");

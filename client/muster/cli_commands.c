@@ -204,6 +204,12 @@ const struct cli_command cli_commands[] = {
      "Print a case as a file for other tools", cmd_case_export},
     {"case remove", "CASE", 1, 1, YES | CLI_TAKES(CLI_IN_CLOUD), NULL, "Remove a case",
      cmd_case_remove},
+    {"case find", "TEXT", 1, 1, 0, NULL, "Find casebooks of your organisation in the cloud",
+     cmd_case_find},
+    {"case mirror", "CASEBOOK", 1, 1, 0, NULL,
+     "Make a casebook of the cloud a case of this cluster", cmd_case_mirror},
+    {"case refresh", "[CASE]", 0, 1, 0, NULL,
+     "Fetch what others changed in the cloud, and show the case", cmd_case_refresh},
 
     {"report flow", NULL, 0, 0, CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL), NULL,
      "Count the messages of each hour or day by what they were", cmd_report_flow},

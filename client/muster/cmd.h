@@ -62,6 +62,9 @@ int cmd_case_note(struct cli *cli);
 int cmd_case_use(struct cli *cli);
 int cmd_case_export(struct cli *cli);
 int cmd_case_remove(struct cli *cli);
+int cmd_case_find(struct cli *cli);
+int cmd_case_mirror(struct cli *cli);
+int cmd_case_refresh(struct cli *cli);
 
 int cmd_report_flow(struct cli *cli);
 int cmd_report_top(struct cli *cli);

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "cli_output.h"
+#include "cli_pasted.h"
 #include "client/cases.h"
 #include "client/ctim_casebook.h"
 #include "client/pivot.h"
@@ -24,29 +25,18 @@ static struct slice take_case(const struct cli *cli, size_t *next)
     return slice_of(is_case ? first : "");
 }
 
-static struct status read_stdin(struct cli *cli, struct slice *out)
-{
-    char *text = arena_alloc(&cli->arena, PIVOT_TEXT_SIZE_MAX + 1, 1);
-    if (text == NULL) {
-        return fail(STATUS_NO_MEMORY, "read the text");
-    }
-    size_t size = fread(text, 1, PIVOT_TEXT_SIZE_MAX + 1, stdin);
-    *out = (struct slice){.data = text, .size = size};
-    return size <= PIVOT_TEXT_SIZE_MAX
-               ? OK
-               : fail(STATUS_INVALID, "the text has more than %zu KiB\nGive it in parts.",
-                      PIVOT_TEXT_SIZE_MAX >> 10U);
-}
-
 struct values {
     struct record_observable *items; /* Room for RPC_CASE_OBSERVABLES_MAX. */
     size_t count;
+    bool cut; /* There were more. */
 };
 
 static void add_value(struct values *values, struct slice type, struct slice value)
 {
     if (values->count < RPC_CASE_OBSERVABLES_MAX) {
         values->items[values->count++] = (struct record_observable){.type = type, .value = value};
+    } else {
+        values->cut = true;
     }
 }
 
@@ -56,6 +46,7 @@ static struct status add_found(struct cli *cli, struct slice text, struct values
     struct rpc_pivot_found found = {0};
     struct status status = pivot_find(text, &cli->arena, &found);
     const struct rpc_found *items = found.found.items;
+    values->cut = values->cut || found.more;
     for (size_t i = 0; i < found.found.count && !failed(status); i++) {
         if (i == 0 || items[i].stood.data != items[i - 1].stood.data) {
             add_value(values, items[i].type, items[i].value);
@@ -93,11 +84,16 @@ static struct status take_values(struct cli *cli, size_t first, struct values *o
         struct slice text = slice_of(cli->arguments[i]);
         bool is_stdin = strcmp(cli->arguments[i], "-") == 0;
         if (is_stdin) {
-            status = read_stdin(cli, &text);
+            status = cli_pasted_read("-", &cli->arena, &text);
         }
         if (!failed(status)) {
             status = is_stdin ? add_found(cli, text, out) : add_argument(cli, text, out);
         }
+    }
+    if (!failed(status) && out->cut) {
+        status = fail(STATUS_INVALID,
+                      "there are more than %u observables; none was added\nGive them in parts.",
+                      (unsigned)RPC_CASE_OBSERVABLES_MAX);
     }
     if (!failed(status) && out->count == 0) {
         status = fail(STATUS_NOT_FOUND, "there are no observables in the text");
@@ -408,4 +404,42 @@ int cmd_case_remove(struct cli *cli)
         return exit_code;
     }
     return cli_call(cli, RPC_CASE_REMOVE, &params, NULL);
+}
+
+/* ---- Casebooks in the cloud ---- */
+
+int cmd_case_find(struct cli *cli)
+{
+    static const struct column columns[] = {
+        {"CASEBOOK", "cloud_id", COLUMN_TEXT},
+        {"TITLE", "title", COLUMN_TEXT},
+        {"OBSERVABLES", "count", COLUMN_TEXT},
+        {"OWNER", "by", COLUMN_TEXT},
+    };
+    const struct rpc_case_find find = {.text = cli_argument(cli, 0)};
+    struct rpc_cloud_cases found = {0};
+    int exit_code = cli_call(cli, RPC_CASE_FIND, &find, &found);
+    if (exit_code != 0 || output_json(cli, &rpc_cloud_cases_codec, &found, &exit_code)) {
+        return exit_code;
+    }
+    return output_list(cli, &rpc_cloud_case_codec, &found.cases, columns,
+                       sizeof columns / sizeof *columns, "The cloud has no such casebook.");
+}
+
+int cmd_case_mirror(struct cli *cli)
+{
+    const struct rpc_case_mirror mirror = {.cloud_id = cli_argument(cli, 0)};
+    struct rpc_case_change change = {0};
+    int exit_code = cli_call(cli, RPC_CASE_MIRROR, &mirror, &change);
+    return exit_code != 0 ? exit_code : show_change(cli, &change, "mirrored");
+}
+
+int cmd_case_refresh(struct cli *cli)
+{
+    const struct rpc_case_id params = {.casebook = cli_argument(cli, 0)};
+    struct rpc_case casebook = {0};
+    int exit_code = cli_call(cli, RPC_CASE_REFRESH, &params, &casebook);
+    return exit_code != 0 || output_json(cli, &rpc_case_codec, &casebook, &exit_code)
+               ? exit_code
+               : show_case(cli, &casebook);
 }

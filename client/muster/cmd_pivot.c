@@ -3,12 +3,12 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/random.h"
 #include "cli_output.h"
+#include "cli_pasted.h"
 #include "client/pivot.h"
 #include "cmd.h"
 
@@ -47,35 +47,6 @@ static bool read_value(struct cli *cli, size_t index, struct record_observable *
 
 /* ---- find ---- */
 
-static struct status read_text(const char *path, struct buffer *out)
-{
-    FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "r");
-    if (file == NULL) {
-        return fail(STATUS_NOT_FOUND, "%s cannot be read: %s", path, strerror(errno));
-    }
-    size_t size = 1;
-    struct status status = OK;
-    while (size > 0 && !failed(status)) {
-        char bytes[4096];
-        size = fread(bytes, 1, sizeof bytes, file);
-        if (!buffer_append(out, bytes, size)) {
-            status = fail(STATUS_NO_MEMORY, "read a text");
-        } else if (out->size > PIVOT_TEXT_SIZE_MAX) {
-            status = fail(STATUS_INVALID, "the text is longer than 64 KiB\nGive it in parts.");
-        }
-    }
-    if (ferror(file) != 0 && !failed(status)) {
-        status = fail(STATUS_IO, "%s cannot be read", path);
-    }
-    if (file != stdin) {
-        (void)fclose(file);
-    }
-    if (!failed(status) && !slice_is_text(buffer_slice(out))) {
-        status = fail(STATUS_INVALID, "this is no UTF-8 text");
-    }
-    return status;
-}
-
 int cmd_pivot_find(struct cli *cli)
 {
     static const struct column columns[] = {
@@ -84,18 +55,22 @@ int cmd_pivot_find(struct cli *cli)
         {"INTERNAL", "internal", COLUMN_YES_NO},
         {"STOOD", "stood", COLUMN_TEXT},
     };
-    struct buffer text = {0};
+    struct rpc_pivot_find find = {.cloud = cli_has(cli, CLI_CLOUD)};
     struct rpc_pivot_found found = {0};
-    struct status status = read_text(cli->argument_count > 0 ? cli->arguments[0] : "-", &text);
-    const struct rpc_pivot_find find = {.text = buffer_slice(&text),
-                                        .cloud = cli_has(cli, CLI_CLOUD)};
+    const char *path = cli->argument_count > 0 ? cli->arguments[0] : "-";
+    struct status status = cli_pasted_read(path, &cli->arena, &find.text);
+    if (!failed(status) && !slice_is_text(find.text)) {
+        status = fail(STATUS_INVALID, "the text is not in UTF-8");
+    }
     int exit_code = failed(status) ? cli_explain_status(cli, status)
                                    : cli_call(cli, RPC_PIVOT_FIND, &find, &found);
     if (exit_code == 0 && !output_json(cli, &rpc_pivot_found_codec, &found, &exit_code)) {
         exit_code = output_list(cli, &rpc_found_codec, &found.found, COLUMNS(columns),
                                 "No address, domain, URL or SHA-256 is in this text.");
     }
-    buffer_release(&text);
+    if (found.more) {
+        (void)fprintf(stderr, "The text has more observables than these: give it in parts.\n");
+    }
     return exit_code;
 }
 

@@ -196,12 +196,12 @@ static const struct codec_field cloud_case_fields[] = {
     CODEC_OPTIONAL(struct rpc_cloud_case, 3, count, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_cloud_case, 4, by, CODEC_TEXT, RPC_ACTOR_SIZE_MAX),
 };
-static const struct codec cloud_case_codec =
+const struct codec rpc_cloud_case_codec =
     CODEC(struct rpc_cloud_case, "cloud_case", cloud_case_fields);
 
 static const struct codec_field cloud_cases_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_cloud_cases, 1, cases, CODEC_LIST, RPC_CLOUD_CASES_MAX,
-                          &cloud_case_codec),
+                          &rpc_cloud_case_codec),
 };
 const struct codec rpc_cloud_cases_codec =
     CODEC(struct rpc_cloud_cases, "cloud_cases", cloud_cases_fields);

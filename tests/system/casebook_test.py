@@ -10,7 +10,7 @@ import os
 
 from muster_cluster import PASSING, Cluster, World
 from muster_rpc import RpcError
-from muster_wait import check, wait_for
+from muster_wait import Failure, check, wait_for
 
 USAGE, REFUSED, DENIED = 2, 3, 5
 
@@ -70,6 +70,8 @@ def files(node, number):
 def refusals(cluster, world, number):
     leader = cluster.leader()
     check("is no address" in leader.muster("case", "add", number, "hello", expect=USAGE), "a word is no observable")
+    many = " ".join(f"host{i}.example" for i in range(501))
+    check("none was added" in leader.muster("case", "add", number, "-", secret=many, expect=USAGE), "too many")
     check("--title" in leader.muster("case", "edit", number, expect=USAGE), "nothing to edit")
     text = leader.muster("case", "note", "99", "x", expect=REFUSED)
     check("There is no such case" in text and "muster case list" in text, text)
@@ -113,6 +115,14 @@ def cloud(cluster, number):
     check(len(found) == 1 and found[0]["count"] == len(case["observables"]) + 1, f"once in the cloud: {found}")
     mirrored = cluster.call("case.mirror", {"cloud_id": found[0]["cloud_id"]})
     check(mirrored["case"]["id"] == number, "a case that is mirrored already is that case")
+    node, cloud_id = cluster.followers()[0], found[0]["cloud_id"]
+
+    def says(*words: str) -> str:
+        return wait_for(f"case {words[0]} is answered", lambda: node.muster("case", *words), 60, (Failure,))
+    check(cloud_id in says("find", "Invoice"), "the terminal finds it")
+    check(f"case {number}," in says("mirror", cloud_id), "the terminal mirrors it")
+    cluster.cloud.post(f"/casebooks/{cloud_id}", {"description": "written there"})
+    check("written there" in says("refresh", number), "the terminal fetches what others wrote")
 
 
 def main():

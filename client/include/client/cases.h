@@ -180,6 +180,7 @@ struct rpc_cloud_case {
     uint64_t count; /* Of observables. */
     struct slice by;
 };
+extern const struct codec rpc_cloud_case_codec;
 
 struct rpc_cloud_cases {
     struct codec_list cases; /* struct rpc_cloud_case */

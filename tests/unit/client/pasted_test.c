@@ -35,6 +35,12 @@ static const struct row {
     {"invoice.pdf setup.exe notes.txt but invoice.zip", "domain invoice.zip;"},
     {"「evil.example」、192.0.2.1。", "domain evil.example;ip 192.0.2.1;"},
     {"d41d8cd98f00b204e9800998ecf8427e", ""},
+    {"Content-Transfer-Encoding: Quoted-Printable\r\nContent-Type: text/html\r\n\r\n"
+     "<a href=3D\"http://evil.exa=\r\nmple/?id=3D41\">=E9other=2Eexample=00=4",
+     "url http://evil.example/?id=41;domain evil.example;domain other.example;"},
+    {"Content-Transfer-Encoding: quoted-printable\nX: http://evil.example/?a=41\n\ntext\n"
+     "--next\nContent-Type: text/plain\n\nhttp://evil.example/?b=41",
+     "url http://evil.example/?a=41;domain evil.example;url http://evil.example/?b=41;"},
     {"://", ""},
     {"http://", ""},
     {"[.][.][.]", ""},

@@ -1,0 +1,41 @@
+/*
+ * Reading a pasted text.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "cli_pasted.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/typed_text.h"
+#include "client/pivot.h"
+
+struct status cli_pasted_read(const char *path, struct arena *arena, struct slice *out)
+{
+    char *text = arena_alloc(arena, PIVOT_TEXT_SIZE_MAX + 1, 1);
+    if (text == NULL) {
+        return fail(STATUS_NO_MEMORY, "read a text");
+    }
+    bool is_stdin = strcmp(path, "-") == 0;
+    FILE *file = is_stdin ? stdin : fopen(path, "r");
+    if (file == NULL) {
+        return fail(STATUS_NOT_FOUND, "%s cannot be read: %s", path, strerror(errno));
+    }
+    size_t size = fread(text, 1, PIVOT_TEXT_SIZE_MAX + 1, file);
+    bool broke = ferror(file) != 0;
+    if (!is_stdin) {
+        (void)fclose(file);
+    }
+    if (broke) {
+        return fail(STATUS_IO, "%s cannot be read", is_stdin ? "stdin" : path);
+    }
+    if (size > PIVOT_TEXT_SIZE_MAX) {
+        return fail(STATUS_INVALID, "the text is longer than %zu KiB\nGive it in parts.",
+                    PIVOT_TEXT_SIZE_MAX >> 10U);
+    }
+    struct status status = typed_text_tidy(text, &size);
+    *out = (struct slice){text, size};
+    return status;
+}
