@@ -8,6 +8,7 @@ add_library(cloudsim STATIC
     sim_auth.c
     sim_bundle.c
     sim_casebook.c
+    sim_casebook_schema.c
     sim_conn.c
     sim_device.c
     sim_distort.c

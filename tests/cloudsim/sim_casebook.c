@@ -10,13 +10,14 @@
 #include <string.h>
 
 #include "base/alloc.h"
+#include "base/clock.h"
+#include "sim_casebook_schema.h"
 #include "sim_json.h"
 #include "sim_map.h"
 #include "sim_route.h"
 #include "sim_scope.h"
 
-#define TITLE_UNITS_MAX 1024
-#define DESCRIPTION_UNITS_MAX 5000
+#define PAGE_COUNT 100
 
 void sim_casebooks_release(struct sim_casebooks *casebooks)
 {
@@ -28,31 +29,7 @@ void sim_casebooks_release(struct sim_casebooks *casebooks)
     *casebooks = (struct sim_casebooks){0};
 }
 
-/* ---- Replies ---- */
-
-static void reply_json(struct sim_reply *reply, int status, const json_t *value)
-{
-    char *text = json_dumps(value, JSON_COMPACT);
-    sim_need(text != NULL && buffer_append(sim_reply_begin(reply, status), text, strlen(text)));
-    free(text);
-}
-
-static void reply_error(struct sim_reply *reply, const char *key, const char *problem)
-{
-    sim_print(sim_reply_begin(reply, 400), "{\"errors\":{\"%s\":\"%s\"}}", key, problem);
-}
-
-/* A length: checked after the schema, and the whole entity is echoed. */
-static void reply_spec(struct sim_reply *reply, const char *key, const json_t *entity)
-{
-    char message[64];
-    (void)snprintf(message, sizeof message, "too long in: [:%s]", key);
-    json_t *value = json_pack("{s:s,s:s,s:s,s:O,s:s}", "error", "Spec Validation Client Error",
-                              "type", "Invalid Entity Error", "message", message, "entity", entity,
-                              "class", "clojure.lang.ExceptionInfo");
-    reply_json(reply, 400, value);
-    json_decref(value);
-}
+/* ---- Requests ---- */
 
 /* `casebook` gives it, and private-intel, which has all kinds of entities. */
 static bool may(const struct sim_request *request, bool write, struct sim_reply *reply)
@@ -71,102 +48,27 @@ static bool may(const struct sim_request *request, bool write, struct sim_reply 
     return false;
 }
 
-/* ---- The schema ---- */
-
-static size_t utf16_units(const char *text)
+/* What stands for {} in the route, without its percent-encoding. */
+static const char *captured(const struct sim_request *request, char out[SIM_CAPTURE_SIZE])
 {
-    size_t units = 0;
-    for (; *text != '\0'; text++) {
-        unsigned char byte = (unsigned char)*text;
-        units += (byte & 0xC0U) != 0x80U;
-        units += byte >= 0xF0U;
-    }
-    return units;
+    char query[SIM_CAPTURE_SIZE + 2];
+    (void)snprintf(query, sizeof query, "x=%s", request->capture);
+    return sim_http_parameter(slice_of(query), "x", out, SIM_CAPTURE_SIZE) ? out : "";
 }
 
-static bool is_one_of(const char *const *names, size_t count, const char *name)
+static bool says_true(const struct sim_request *request, const char *name)
 {
-    for (size_t i = 0; i < count; i++) {
-        if (strcmp(names[i], name) == 0) {
-            return true;
-        }
-    }
-    return false;
+    char text[8];
+    return sim_http_parameter(request->http->query, name, text, sizeof text) &&
+           strcmp(text, "true") == 0;
 }
 
-/* An array of {"type", VALUE_KEY}, nothing more. */
-static bool check_pairs(const json_t *array, const char *value_key, bool typed)
+static size_t number_of(const struct sim_request *request, const char *name, size_t otherwise)
 {
-    for (size_t i = 0; i < json_array_size(array); i++) {
-        const json_t *item = json_array_get(array, i);
-        const char *type = json_string_value(json_object_get(item, "type"));
-        if (json_object_size(item) != 2 || type == NULL ||
-            !json_is_string(json_object_get(item, value_key)) ||
-            (typed && !sim_observable_type(slice_of(type)))) {
-            return false;
-        }
-    }
-    return json_is_array(array);
-}
-
-static const char *check_value(const char *key, const json_t *value)
-{
-    static const char *const tlps[] = {"white", "green", "amber", "red"};
-    if (strcmp(key, "observables") == 0) {
-        return check_pairs(value, "value", true) ? NULL : "(not (observables? a-value))";
-    }
-    if (strcmp(key, "texts") == 0) {
-        return check_pairs(value, "text", false) ? NULL : "(not (texts? a-value))";
-    }
-    if (strcmp(key, "external_ids") == 0) {
-        return json_is_array(value) ? NULL : "(not (sequential? a-value))";
-    }
-    if (!json_is_string(value)) {
-        return "(not (string? a-value))";
-    }
-    if (strcmp(key, "tlp") == 0 && !is_one_of(tlps, 4, json_string_value(value))) {
-        return "(not (enum? a-value))";
-    }
-    return strcmp(key, "type") == 0 && strcmp(json_string_value(value), "casebook") != 0
-               ? "(not (= casebook a-value))"
-               : NULL;
-}
-
-/* False with a reply made. */
-static bool check_entity(json_t *entity, struct sim_reply *reply)
-{
-    static const char *const known[] = {
-        "type",         "schema_version", "title", "short_description", "description",
-        "source",       "source_uri",     "tlp",   "language",          "timestamp",
-        "external_ids", "observables",    "texts",
-    };
-    const char *key;
-    json_t *value;
-    if (json_object_get(entity, "id") != NULL) {
-        sim_reply_text(reply, 403, NULL, "{\"error\":\"Missing capability to specify entity ID\"}");
-        return false;
-    }
-    json_object_foreach(entity, key, value)
-    {
-        const char *problem = is_one_of(known, sizeof known / sizeof known[0], key)
-                                  ? check_value(key, value)
-                                  : "disallowed-key";
-        if (problem != NULL) {
-            reply_error(reply, key, problem);
-            return false;
-        }
-    }
-    const char *title = json_string_value(json_object_get(entity, "title"));
-    const char *description = json_string_value(json_object_get(entity, "description"));
-    if (title != NULL && utf16_units(title) > TITLE_UNITS_MAX) {
-        reply_spec(reply, "title", entity);
-        return false;
-    }
-    if (description != NULL && utf16_units(description) > DESCRIPTION_UNITS_MAX) {
-        reply_spec(reply, "description", entity);
-        return false;
-    }
-    return true;
+    char text[8];
+    return sim_http_parameter(request->http->query, name, text, sizeof text)
+               ? strtoul(text, NULL, 10)
+               : otherwise;
 }
 
 static json_t *read_object(const struct sim_request *request, struct sim_reply *reply)
@@ -186,10 +88,11 @@ static void place_of(const struct sim_request *request, char out[192])
     (void)snprintf(out, 192, "%s|%s", request->token->org, sim_region_name(request->region));
 }
 
-static const char *short_id(const json_t *content)
+/* By the long or the short form. */
+static bool has_id(const json_t *content, const char *wanted)
 {
     const char *id = json_string_value(json_object_get(content, "id"));
-    return strrchr(id, '/') + 1;
+    return id != NULL && (strcmp(id, wanted) == 0 || strcmp(strrchr(id, '/') + 1, wanted) == 0);
 }
 
 /* As the index shows it; NULL: not at all. */
@@ -198,12 +101,14 @@ static json_t *indexed(const struct sim *sim, const struct sim_casebook *caseboo
     return sim_now_ms(sim) >= casebook->found_ms ? casebook->content : casebook->indexed;
 }
 
+/* Without a place: anywhere, and whatever the index has. */
 static struct sim_casebook *find(struct sim *sim, const char *place, const char *id)
 {
     for (size_t i = 0; i < sim->casebooks.count; i++) {
         struct sim_casebook *casebook = &sim->casebooks.all[i];
-        if ((place == NULL || strcmp(casebook->place, place) == 0) && casebook->content != NULL &&
-            strcmp(short_id(casebook->content), id) == 0) {
+        if (place == NULL
+                ? has_id(casebook->content, id)
+                : strcmp(casebook->place, place) == 0 && has_id(indexed(sim, casebook), id)) {
             return casebook;
         }
     }
@@ -213,24 +118,44 @@ static struct sim_casebook *find(struct sim *sim, const char *place, const char 
 static struct sim_casebook *find_indexed(struct sim *sim, const struct sim_request *request)
 {
     char place[192];
+    char id[SIM_CAPTURE_SIZE];
     place_of(request, place);
-    struct sim_casebook *casebook = find(sim, place, request->capture);
-    return casebook != NULL && indexed(sim, casebook) != NULL ? casebook : NULL;
+    return find(sim, place, captured(request, id));
 }
 
-/* From now on written; found at once only by who waits for the index. */
+/* What the server sets. */
+static void stamp(const struct sim *sim, const struct sim_request *request, json_t *content,
+                  const json_t *before)
+{
+    static const char *const kept[] = {"id", "owner", "groups", "client_id", "created"};
+    char now[CLOCK_TEXT_SIZE];
+    const char *client = request->token->client_id;
+    (void)clock_format(sim_now_ms(sim), now);
+    (void)json_object_update_new(
+        content, json_pack("{s:s,s:s,s:s,s:s,s:[s],s:s,s:s}", "type", "casebook", "schema_version",
+                           "1.3.29", "owner", client, "client_id", client, "groups",
+                           request->token->org, "created", now, "modified", now));
+    (void)json_object_update_missing_new(content,
+                                         json_pack("{s:s,s:s}", "tlp", "green", "timestamp", now));
+    for (size_t i = 0; before != NULL && i < sizeof kept / sizeof kept[0]; i++) {
+        (void)json_object_set(content, kept[i], json_object_get(before, kept[i]));
+    }
+}
+
+/* From now on written, or with NULL deleted; found at once only by who waits for the index. */
 static void put(struct sim *sim, const struct sim_request *request, struct sim_casebook *casebook,
                 json_t *content, struct sim_reply *reply)
 {
-    char waits[8] = "";
-    (void)sim_http_parameter(request->http->query, "wait_for", waits, sizeof waits);
     json_t *before = json_incref(indexed(sim, casebook));
+    if (content != NULL) {
+        stamp(sim, request, content, before);
+    }
     json_decref(casebook->indexed);
     json_decref(casebook->content);
     casebook->indexed = before;
     casebook->content = content;
     casebook->found_ms = sim_now_ms(sim);
-    if (strcmp(waits, "true") == 0) {
+    if (says_true(request, "wait_for")) {
         reply->delay_ms += sim->refresh_ms;
     } else {
         casebook->found_ms += sim->refresh_ms;
@@ -243,7 +168,13 @@ void sim_answer_casebook_new(struct sim *sim, struct sim_request *request, struc
 {
     char uuid[SIM_UUID_SIZE];
     json_t *entity = may(request, true, reply) ? read_object(request, reply) : NULL;
-    if (entity == NULL || !check_entity(entity, reply)) {
+    if (entity == NULL || !sim_casebook_check(entity, reply)) {
+        json_decref(entity);
+        return;
+    }
+    const char *id = json_string_value(json_object_get(entity, "id"));
+    if (id != NULL && strncmp(id, "transient:", strlen("transient:")) != 0) {
+        sim_reply_text(reply, 403, NULL, "{\"error\":\"Missing capability to specify entity ID\"}");
         json_decref(entity);
         return;
     }
@@ -253,18 +184,12 @@ void sim_answer_casebook_new(struct sim *sim, struct sim_request *request, struc
     sim_need(sim->casebooks.all != NULL && sim->casebooks.count < SIM_CASEBOOKS_MAX);
     struct sim_casebook *casebook = &sim->casebooks.all[sim->casebooks.count++];
     place_of(request, casebook->place);
-    (void)json_object_set_new(entity, "type", json_string("casebook"));
-    (void)json_object_set_new(entity, "schema_version", json_string("1.3.29"));
-    (void)json_object_set_new(entity, "owner", json_string(request->token->client_id));
-    if (json_object_get(entity, "tlp") == NULL) {
-        (void)json_object_set_new(entity, "tlp", json_string("green"));
-    }
     (void)json_object_set_new(entity, "id",
                               json_sprintf("https://%s:443/ctia/casebook/casebook-%s",
                                            sim_family_host(SIM_PRIVATE_INTEL, request->region),
                                            sim_uuid(uuid)));
     put(sim, request, casebook, entity, reply);
-    reply_json(reply, 201, entity);
+    sim_casebook_reply(reply, 201, entity);
     sim_reply_header(reply, "Location", "%s", json_string_value(json_object_get(entity, "id")));
 }
 
@@ -272,50 +197,126 @@ void sim_answer_casebook(struct sim *sim, struct sim_request *request, struct si
 {
     struct sim_casebook *casebook = may(request, false, reply) ? find_indexed(sim, request) : NULL;
     if (casebook != NULL) {
-        reply_json(reply, 200, indexed(sim, casebook));
+        sim_casebook_reply(reply, 200, indexed(sim, casebook));
     } else if (reply->status == 0) {
         (void)sim_reply_begin(reply, 404);
     }
 }
 
-/* All of the place whose member `key`, a text or an array of texts, has the wanted text in it. */
-static void reply_matching(struct sim *sim, const struct sim_request *request, const char *key,
-                           const char *wanted, struct sim_reply *reply)
+/* ---- Searches ---- */
+
+static bool has_equal(const json_t *array, const json_t *wanted)
 {
-    char place[192];
-    json_t *found = json_array();
-    place_of(request, place);
-    for (size_t i = 0; i < sim->casebooks.count; i++) {
-        struct sim_casebook *casebook = &sim->casebooks.all[i];
-        json_t *content = strcmp(casebook->place, place) == 0 ? indexed(sim, casebook) : NULL;
-        const json_t *value = json_object_get(content, key);
-        const char *text =
-            json_string_value(json_is_array(value) ? json_array_get(value, 0) : value);
-        if (text != NULL && strstr(text, wanted) != NULL) {
-            (void)json_array_append(found, content);
+    for (size_t i = 0; i < json_array_size(array); i++) {
+        if (json_equal(json_array_get(array, i), wanted)) {
+            return true;
         }
     }
-    reply_json(reply, 200, found);
-    json_decref(found);
+    return false;
+}
+
+/* Empty texts match all. */
+struct filter {
+    char place[192];
+    char id[SIM_CAPTURE_SIZE];
+    char words[256];
+    json_t *external_id; /* Or NULL. */
+};
+
+static struct filter filter_of(const struct sim_request *request)
+{
+    struct filter filter = {0};
+    struct slice query = request->http->query;
+    place_of(request, filter.place);
+    (void)sim_http_parameter(query, "id", filter.id, sizeof filter.id);
+    (void)sim_http_parameter(query, "query", filter.words, sizeof filter.words);
+    (void)sim_http_parameter(query, "simple_query", filter.words, sizeof filter.words);
+    return filter;
+}
+
+static bool matches(const struct sim *sim, const struct sim_casebook *casebook,
+                    const struct filter *filter)
+{
+    const json_t *content = indexed(sim, casebook);
+    const char *title = json_string_value(json_object_get(content, "title"));
+    return content != NULL && strcmp(casebook->place, filter->place) == 0 &&
+           (filter->id[0] == '\0' || has_id(content, filter->id)) &&
+           strcasestr(title != NULL ? title : "", filter->words) != NULL &&
+           (filter->external_id == NULL ||
+            has_equal(json_object_get(content, "external_ids"), filter->external_id));
+}
+
+static void reply_page(struct sim *sim, const struct sim_request *request,
+                       const struct filter *filter, struct sim_reply *reply)
+{
+    size_t limit = number_of(request, "limit", PAGE_COUNT);
+    size_t offset = number_of(request, "offset", 0);
+    size_t count = 0;
+    json_t *page = json_array();
+    for (size_t i = 0; i < sim->casebooks.count; i++) {
+        const struct sim_casebook *casebook = &sim->casebooks.all[i];
+        if (matches(sim, casebook, filter) && count++ >= offset && json_array_size(page) < limit) {
+            (void)json_array_append(page, indexed(sim, casebook));
+        }
+    }
+    sim_casebook_reply(reply, 200, page);
+    sim_reply_header(reply, "X-Total-Hits", "%zu", count);
+    if (offset + limit < count) {
+        sim_reply_header(reply, "X-Next", "limit=%zu&offset=%zu", limit, offset + limit);
+    }
+    json_decref(page);
 }
 
 void sim_answer_casebook_external(struct sim *sim, struct sim_request *request,
                                   struct sim_reply *reply)
 {
+    char wanted[SIM_CAPTURE_SIZE];
+    struct filter filter = {.external_id = json_string_nocheck(captured(request, wanted))};
+    place_of(request, filter.place);
     if (may(request, false, reply)) {
-        reply_matching(sim, request, "external_ids", request->capture, reply);
+        reply_page(sim, request, &filter, reply);
     }
+    json_decref(filter.external_id);
 }
 
 void sim_answer_casebook_search(struct sim *sim, struct sim_request *request,
                                 struct sim_reply *reply)
 {
-    char wanted[256] = "";
-    (void)sim_http_parameter(request->http->query, "simple_query", wanted, sizeof wanted);
+    const struct filter filter = filter_of(request);
     if (may(request, false, reply)) {
-        reply_matching(sim, request, "title", wanted, reply);
+        reply_page(sim, request, &filter, reply);
     }
 }
+
+/* A DELETE only counts, too, unless it insists. */
+void sim_answer_casebook_count(struct sim *sim, struct sim_request *request,
+                               struct sim_reply *reply)
+{
+    const struct filter filter = filter_of(request);
+    bool deletes = slice_equal(request->http->method, slice_of("DELETE"));
+    size_t count = 0;
+    if (!may(request, deletes, reply)) {
+        return;
+    }
+    if (deletes && filter.id[0] == '\0' && filter.words[0] == '\0') {
+        sim_reply_text(reply, 403, NULL,
+                       "{\"error\":\"you must provide at least one of from, to, query or any field "
+                       "filter.\"}");
+        return;
+    }
+    deletes = deletes && says_true(request, "REALLY_DELETE_ALL_THESE_ENTITIES");
+    for (size_t i = 0; i < sim->casebooks.count; i++) {
+        struct sim_casebook *casebook = &sim->casebooks.all[i];
+        bool found = matches(sim, casebook, &filter);
+        count += found;
+        if (found && deletes && !casebook->foreign) {
+            put(sim, request, casebook, NULL, reply);
+        }
+    }
+    sim_print(sim_reply_begin(reply, 200), "%zu", count);
+}
+
+/* ---- Changes ---- */
 
 /* The casebook that is to be changed; NULL with a reply made. */
 static struct sim_casebook *find_to_change(struct sim *sim, struct sim_request *request,
@@ -339,47 +340,47 @@ void sim_answer_casebook_patch(struct sim *sim, struct sim_request *request,
 {
     struct sim_casebook *casebook = find_to_change(sim, request, reply);
     json_t *patch = casebook == NULL ? NULL : read_object(request, reply);
-    if (patch != NULL && check_entity(patch, reply)) {
+    if (patch != NULL && sim_casebook_check(patch, reply)) {
         json_t *content = json_deep_copy(indexed(sim, casebook));
         (void)json_object_update(content, patch); /* Arrays are replaced. */
         put(sim, request, casebook, content, reply);
-        reply_json(reply, 200, content);
+        sim_casebook_reply(reply, 200, content);
     }
     json_decref(patch);
+}
+
+void sim_answer_casebook_put(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
+{
+    struct sim_casebook *casebook = find_to_change(sim, request, reply);
+    json_t *content = casebook == NULL ? NULL : read_object(request, reply);
+    if (content != NULL && sim_casebook_check(content, reply)) {
+        put(sim, request, casebook, json_incref(content), reply);
+        sim_casebook_reply(reply, 200, content);
+    } else if (reply->status == 404) {
+        (void)sim_reply_begin(reply, 404); /* Without a body. */
+    }
+    json_decref(content);
 }
 
 void sim_answer_casebook_delete(struct sim *sim, struct sim_request *request,
                                 struct sim_reply *reply)
 {
-    struct sim_casebook *casebook = may(request, true, reply) ? find_indexed(sim, request) : NULL;
-    if (casebook != NULL) {
-        json_decref(casebook->content);
-        json_decref(casebook->indexed);
-        casebook->content = NULL;
-        casebook->indexed = NULL;
+    struct sim_casebook *casebook = find_to_change(sim, request, reply);
+    if (casebook != NULL && casebook->content != NULL) {
+        put(sim, request, casebook, NULL, reply);
         (void)sim_reply_begin(reply, 204);
-    } else if (reply->status == 0) {
+    } else if (reply->status != 403) {
         (void)sim_reply_begin(reply, 404);
     }
 }
 
-static bool has_equal(const json_t *array, const json_t *wanted)
-{
-    for (size_t i = 0; i < json_array_size(array); i++) {
-        if (json_equal(json_array_get(array, i), wanted)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static json_t *operate(const char *operation, const json_t *present, json_t *given)
 {
-    json_t *result = json_array();
-    if (present == NULL || strcmp(operation, "replace") == 0) { /* Even a `remove` sets it. */
-        (void)json_array_extend(result, given);
-        return result;
+    if (!json_is_array(present) ||
+        strcmp(operation, "replace") == 0) { /* Even a `remove` sets it. */
+        return json_incref(given);
     }
+    json_t *result = json_array();
     bool adds = strcmp(operation, "add") == 0;
     for (size_t i = 0; i < json_array_size(present); i++) {
         json_t *item = json_array_get(present, i);
@@ -393,44 +394,41 @@ static json_t *operate(const char *operation, const json_t *present, json_t *giv
     return result;
 }
 
-static void change_array(struct sim *sim, struct sim_request *request, struct sim_reply *reply,
-                         const char *key, const char *value_key)
+static void change_member(struct sim *sim, struct sim_request *request, struct sim_reply *reply,
+                          const char *key)
 {
-    static const char *const operations[] = {"add", "remove", "replace"};
     struct sim_casebook *casebook = find_to_change(sim, request, reply);
     json_t *body = casebook == NULL ? NULL : read_object(request, reply);
-    if (body == NULL) {
-        return;
-    }
-    const char *operation = json_string_value(json_object_get(body, "operation"));
-    json_t *given = json_object_get(body, key);
-    if (operation == NULL || !is_one_of(operations, 3, operation)) {
-        reply_error(reply, "operation",
-                    operation == NULL ? "missing-required-key" : "(not (enum? a))");
-    } else if (json_object_size(body) != (given == NULL ? 1U : 2U)) {
-        reply_error(reply, "body", "disallowed-key");
-    } else if (given != NULL && !check_pairs(given, value_key, strcmp(key, "texts") != 0)) {
-        reply_error(reply, key, "(not (valid? a-value))");
-    } else {
+    if (body != NULL && sim_casebook_check_operation(body, key, reply)) {
+        const char *operation = json_string_value(json_object_get(body, "operation"));
+        json_t *given = json_object_get(body, key);
         json_t *content = json_deep_copy(indexed(sim, casebook));
-        (void)json_object_set_new(content, key,
-                                  operate(operation, json_object_get(content, key), given));
+        if (given != NULL) {
+            (void)json_object_set_new(content, key,
+                                      operate(operation, json_object_get(content, key), given));
+        }
         put(sim, request, casebook, content, reply);
-        reply_json(reply, 200, content);
+        sim_casebook_reply(reply, 200, content);
     }
     json_decref(body);
+}
+
+void sim_answer_casebook_bundle(struct sim *sim, struct sim_request *request,
+                                struct sim_reply *reply)
+{
+    change_member(sim, request, reply, "bundle");
 }
 
 void sim_answer_casebook_observables(struct sim *sim, struct sim_request *request,
                                      struct sim_reply *reply)
 {
-    change_array(sim, request, reply, "observables", "value");
+    change_member(sim, request, reply, "observables");
 }
 
 void sim_answer_casebook_texts(struct sim *sim, struct sim_request *request,
                                struct sim_reply *reply)
 {
-    change_array(sim, request, reply, "texts", "text");
+    change_member(sim, request, reply, "texts");
 }
 
 /* ---- For tests: what there is, and somebody else who writes there ---- */
@@ -444,7 +442,7 @@ void sim_admin_casebooks(struct sim *sim, struct sim_request *request, struct si
             (void)json_array_append(all, sim->casebooks.all[i].content);
         }
     }
-    reply_json(reply, 200, all);
+    sim_casebook_reply(reply, 200, all);
     json_decref(all);
 }
 

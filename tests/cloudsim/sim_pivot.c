@@ -81,6 +81,21 @@ static json_t *read_observables(const struct sim_request *request, struct sim_re
     return list;
 }
 
+/* A URL with the value of the first observable in it. */
+static json_t *url_about(const json_t *observables, const char *before, const char *after)
+{
+    struct buffer url = {0};
+    const char *value = json_string_value(json_object_get(json_array_get(observables, 0), "value"));
+    sim_print(&url, "%s", before);
+    for (; value != NULL && *value != '\0'; value++) {
+        unsigned char byte = (unsigned char)*value;
+        sim_print(&url, isalnum(byte) != 0 || byte == '.' || byte == '-' ? "%c" : "%%%02X", byte);
+    }
+    json_t *text = json_sprintf("%.*s%s", SLICE_ARG(buffer_slice(&url)), after);
+    buffer_release(&url);
+    return text;
+}
+
 /* ---- Enrich ---- */
 
 static json_t *module_of(size_t number, json_t *data)
@@ -176,10 +191,11 @@ void sim_answer_refer(struct sim *sim, struct sim_request *request, struct sim_r
         return;
     }
     json_t *data = json_pack(
-        "[{s:s, s:s, s:s, s:s, s:s, s:s, s:s}]", "module", "Talos Intelligence",
+        "[{s:s, s:s, s:s, s:s, s:s, s:s, s:o}]", "module", "Talos Intelligence",
         "module_instance_id", "instance-1", "module_type_id", "type-1", "id", "ref-1", "title",
         "Search for this domain", "description", "Look it up", "url",
-        "https://www.talosintelligence.com/reputation_center/lookup?search=sender.example");
+        url_about(observables,
+                  "https://www.talosintelligence.com/reputation_center/lookup?search=", ""));
     (void)json_array_extend(data, script_of(sim, "refs"));
     reply_envelope(sim, reply, data);
     json_decref(observables);
@@ -199,12 +215,15 @@ void sim_answer_respond(struct sim *sim, struct sim_request *request, struct sim
     const char *type = json_string_value(json_object_get(first, "type"));
     if (type != NULL && strcmp(type, "domain") == 0) {
         (void)json_array_append_new(
-            data, json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:s}", "id", "block domain", "title",
-                            "Block this domain", "description", "Nobody will reach it", "module",
-                            "Umbrella", "module_instance_id", "instance-2", "module_type_id",
-                            "type-1", "url",
-                            "/respond/trigger/instance-2/block%20domain?observable_type=domain"
-                            "&observable_value=sender.example&list=7"));
+            data,
+            json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:o}", "id", "block domain", "title",
+                      "Block this domain", "description", "Nobody will reach it", "module",
+                      "Umbrella", "module_instance_id", "instance-2", "module_type_id", "type-1",
+                      "url",
+                      url_about(observables,
+                                "/respond/trigger/instance-2/block%20domain?observable_type=domain"
+                                "&observable_value=",
+                                "&list=7")));
     }
     (void)json_array_extend(data, script_of(sim, "actions"));
     reply_envelope(sim, reply, data);
