@@ -1,0 +1,58 @@
+/*
+ * The browser's part of deploy/demo-phishing --page: an analyst pastes a reported mail and blocks its domain.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { complaints, openBrowser, visit } from './browser';
+
+const PATIENCE_MS = 120_000;
+
+const [address = '', name = '', domain = '', folder = ''] = process.argv.slice(2);
+const browser = await openBrowser();
+try {
+  const page = await visit(browser, address, '');
+  const casebook = page.getByRole('complementary', { name: 'Casebook' });
+  let steps = 0;
+  const shown = async (what: string) => {
+    steps += 1;
+    const path = `${folder}/${steps}.png`;
+    await page.screenshot({ path });
+    process.stdout.write(`${path}  ${what}\n`);
+  };
+  page.setDefaultTimeout(PATIENCE_MS);
+  await page.getByLabel('Name').fill(name);
+  await page.getByLabel('Password').fill(process.env.MUSTER_PASSWORD ?? '');
+  await page.keyboard.press('Enter');
+
+  await page.getByRole('button', { name: 'Casebook' }).click();
+  await casebook.getByRole('textbox').fill(readFileSync(`${folder}/mail.txt`, 'utf8'));
+  const add = casebook.getByRole('button', { name: 'Add 3 observables' });
+  await add.waitFor();
+  await shown('the mail is pasted into the casebook');
+
+  await add.click();
+  await casebook.getByRole('link', { name: 'Investigate this case' }).waitFor();
+  await page.keyboard.press('/');
+  await page.keyboard.insertText(domain);
+  await page.keyboard.press('Enter');
+  await page.getByText('12 found, newest first').waitFor();
+  await shown('a search shows who else got it');
+
+  await casebook.getByRole('button', { name: `Pivot menu of ${domain}` }).click();
+  const block = page.getByRole('button', { name: /Block this domain/ });
+  await block.waitFor();
+  await shown('the pivot menu has verdicts, links and actions');
+
+  await block.click();
+  await page.getByText(/12 messages named it/).waitFor();
+  await shown('the page asks before it blocks');
+
+  await page.getByRole('button', { name: 'Block this domain', exact: true }).click();
+  await page.getByText('Umbrella: Block this domain. Done.').waitFor();
+  await shown('the domain is blocked');
+  assert.deepEqual(complaints.get(page), []);
+} finally {
+  await browser.close();
+}
