@@ -344,10 +344,11 @@ static void on_not_found(struct casebook *casebook)
 
 static void on_taken(struct casebook *casebook, struct slice body)
 {
-    json_t *root = body.size > 0 ? json_read(body) : NULL;
+    bool deletes = casebook->state == CASEBOOK_DELETING; /* Its only good answer is empty. */
+    json_t *root = body.size > 0 && !deletes ? json_read(body) : NULL;
     bool looked = casebook->state == CASEBOOK_LOOKING;
     casebook->missing = 0;
-    if (casebook->state == CASEBOOK_DELETING) {
+    if (deletes && body.size == 0) {
         settle(casebook, CASE_FAULT_NONE, "");
     } else if (looked && json_is_array(root) && json_array_size(root) == 0) {
         on_not_found(casebook);
@@ -422,12 +423,11 @@ void casebook_on_answer(struct casebook *casebook, const struct ctia_answer *ans
 
 void casebook_on_proposed(struct casebook *casebook, bool applied)
 {
-    if (casebook->id == 0) { /* It was asked by a leader that is none any more. */
-        become(casebook, CASEBOOK_IDLE);
-    } else if (!applied) {
+    bool matters = casebook->id != 0; /* Not if the leadership has ended since it was proposed. */
+    if (matters && !applied) {
         become(casebook, CASEBOOK_IDLE);
         pause_after(casebook, "the cluster could not keep what came of it", 0);
-    } else if (casebook->state == CASEBOOK_BEGINNING) {
+    } else if (matters && casebook->state == CASEBOOK_BEGINNING) {
         work_case(casebook);
     } else {
         become(casebook, CASEBOOK_IDLE);

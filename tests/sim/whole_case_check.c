@@ -26,11 +26,9 @@ bool case_is_settled(const struct site *leader)
     }
     for (size_t i = 0; i < cases->count && settled; i++) {
         struct whole_case *at = &cases->all[i];
-        if (!at->removed && !at->refreshed) {
-            if (leader->cloud->casebook.id == 0) {
-                cloud_case_refresh(leader->cloud, at->id, on_refreshed, at);
-            }
-            settled = false;
+        settled = at->removed || at->refreshed;
+        if (!settled && leader->cloud->casebook.id == 0) {
+            cloud_case_refresh(leader->cloud, at->id, on_refreshed, at);
         }
     }
     return settled;
@@ -41,16 +39,15 @@ static const char *wrong_in_list(const struct whole_case *at, const json_t *cont
                                  enum whole_list list)
 {
     size_t length = 0;
-    for (unsigned side = 0; side < SIDE_COUNT; side++) {
-        bool counts = side == SIDE_HERE || !at->deleted_there;
-        for (unsigned i = 0; i < WHOLE_ITEMS; i++) {
-            const char *item = whole_item((enum whole_side)side, i);
-            size_t count = casebook_count(content, list, item);
-            if (counts && count != (at->has[list][side][i] ? 1U : 0U)) {
-                return item;
-            }
-            length += count;
+    for (unsigned i = 0; i < SIDE_COUNT * WHOLE_ITEMS; i++) {
+        enum whole_side side = i < WHOLE_ITEMS ? SIDE_HERE : SIDE_THERE;
+        const char *item = whole_item(side, i % WHOLE_ITEMS);
+        size_t count = casebook_count(content, list, item);
+        size_t wanted = at->has[list][side][i % WHOLE_ITEMS];
+        if (count != wanted && (side == SIDE_HERE || !at->deleted_there)) {
+            return item;
         }
+        length += count;
     }
     return length == casebook_length(content, list) ? NULL : "an item that nobody added";
 }

@@ -174,6 +174,9 @@ static void test_saves(void **state)
     world_until(world, all_saved, "saved again");
     check_cloud(world, "Better", "bcd");
     CHECK_U64(cloud_count(world), 1);
+    /* A page from something on the way does not mean that it was deleted. */
+    world_fault(world, "{\"method\":\"DELETE\",\"action\":\"status\",\"status\":200,\"body\":"
+                       "\"html\",\"count\":1}");
     CHECK_U64(world_apply(world, (struct command){.type = COMMAND_CASE_REMOVE,
                                                   .body.case_remove = {{0}, 1, true}}),
               REFUSAL_NONE);

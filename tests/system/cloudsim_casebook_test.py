@@ -39,7 +39,7 @@ def lists(books: Casebooks) -> None:
     expect(books.operate(path, "replace", TWO), [TWO], "replacing")
     expect(books.call("POST", path + "/observables", {"operation": "replace"}).json["observables"], [TWO], "no list")
     bundle = {"source": "here"}
-    expect(books.call("POST", path + "/bundle", {"operation": "add", "bundle": bundle}).json["bundle"], bundle, "bundle")
+    expect(books.call("POST", path + "/bundle", {"operation": "add", "bundle": bundle}).json["bundle"], bundle, "added")
 
 
 def fields(books: Casebooks) -> None:
