@@ -273,9 +273,14 @@ void report_top(struct report *report, const struct rpc_top_query *asked, struct
     take_sample(&sample, &query);
     struct codec_list found = find_candidates(&sample);
     const struct candidate *candidates = found.items;
-    size_t count = rank(&ranking, found, limit);
-    for (size_t i = 0; i < count; i++) {
-        fill_value(&ranking, &candidates[i], &values[i]);
+    size_t ranked = rank(&ranking, found, limit);
+    size_t count = 0;
+    while (count < ranked && !failed(report->status)) {
+        fill_value(&ranking, &candidates[count], &values[count]);
+        count += !failed(report->status);
+    }
+    if (report->status.code == STATUS_BUSY && count >= LIMIT_DEFAULT) {
+        report->status = OK; /* The top of a long list, with exact numbers, is better than none. */
     }
     qsort_r(values, count, sizeof *values, compare_rows, &ranking);
     out->values = (struct codec_list){.items = values, .count = count < limit ? count : limit};

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Time the web page in chromium, on a real node that holds a month of records.
 
-Run it with MUSTER_BUILD=build/release. The data goes to TMPDIR; allow 2 KB for each record.
+Run it with MUSTER_BUILD=build/release. The data goes to TMPDIR; allow 1 KB for each record.
 
 SPDX-License-Identifier: Apache-2.0
 """

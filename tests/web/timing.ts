@@ -27,8 +27,8 @@ const tasks: Record<string, Task> = {
   'first view': { at: 'overview', shows: '.facts', count: 1 },
   '1,000 messages': { at: 'messages', click: 'Show more', shows: 'a.row-link', count: 1000 },
   'a month: mail flow with top senders and URLs': { at: `reports?${month}`, shows: '.rep table', count: 3 },
-  'a month: top 50 senders': { at: `reports/senders?${month}`, shows: 'main table', count: 1 },
-  'a month: top 50 recipients': { at: `reports/recipients?${month}`, shows: 'main table', count: 1 },
+  'a month: senders': { at: `reports/senders?${month}`, shows: 'main table', count: 1 },
+  'a month: recipients': { at: `reports/recipients?${month}`, shows: 'main table', count: 1 },
   'a month: web': { at: `reports/web?${month}`, shows: 'main table', count: 3 },
 };
 
@@ -50,7 +50,7 @@ function watch({ shows, count }: Task): void {
   look();
 }
 
-async function timed(page: Page, task: Task): Promise<string> {
+async function timed(page: Page, task: Task): Promise<[string, number]> {
   await signIn(page, address, 'admin');
   const session = await page.context().newCDPSession(page);
   await session.send('Network.enable');
@@ -66,20 +66,26 @@ async function timed(page: Page, task: Task): Promise<string> {
     await page.getByText(task.click).click();
   }
   const took = await page.locator('body[data-took]').getAttribute('data-took');
+  const rows = await page.locator('tbody tr').count();
   await page.context().close();
-  return took ?? '';
+  return [took ?? '', rows];
 }
 
 async function printTimes(): Promise<void> {
-  console.log(`| in the browser | median of ${ROUNDS}, ms | slowest, ms |\n|---|---:|---:|`);
+  console.log(`| in the browser | rows | median of ${ROUNDS}, ms | slowest, ms |\n|---|---:|---:|---:|`);
   for (const [name, task] of Object.entries(tasks)) {
     const said: string[] = [];
+    let fewest = Number.POSITIVE_INFINITY; /* A top list ends early when its time is up. */
     for (let round = 0; round < ROUNDS; round++) {
-      said.push(await timed(await openTab(browser), task));
+      const [took, rows] = await timed(await openTab(browser), task);
+      said.push(took);
+      fewest = Math.min(fewest, rows);
     }
     const error = said.find(one => Number.isNaN(Number(one)));
     const times = said.map(one => Math.round(Number(one))).sort((a, b) => a - b);
-    console.log(`| ${name} | ${error ? `failed: ${error} |` : `${times[ROUNDS >> 1]} | ${times.at(-1)}`} |`);
+    console.log(
+      `| ${name} | ${fewest} | ${error ? `failed: ${error} |` : `${times[ROUNDS >> 1]} | ${times.at(-1)}`} |`,
+    );
     process.exitCode ||= error ? 1 : 0;
   }
 }
