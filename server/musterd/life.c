@@ -35,8 +35,8 @@
 #include "cluster/membership_worker.h"
 #include "cluster/neighbours.h"
 #include "cluster/renewal.h"
-#include "cluster/retention.h"
 #include "cluster/saved.h"
+#include "cluster/upkeep.h"
 #include "node/call.h"
 #include "repair/comparer.h"
 #include "repair/rebuild.h"
@@ -111,11 +111,9 @@ static void on_tick(uv_timer_t *timer)
             life_initialise(life);
         }
         membership_step(daemon->membership);
-        retention_step(&life->retention, daemon);
+        upkeep_step(&life->upkeep, daemon);
         audit_journal_step(&life->audit_journal, daemon);
         renewal_step(&life->renewal, daemon);
-        level_step(&life->level, daemon);
-        converter_step(&life->converter, daemon);
         reporter_step(&life->reporter, daemon, now_ms);
         key_step(&life->key, now_ms);
         doubt_on_tick(daemon->doubt);
@@ -128,7 +126,7 @@ static void on_tick(uv_timer_t *timer)
         rebuild_on_tick(daemon->rebuild, now_ms);
         comparer_on_tick(daemon->comparer, now_ms);
         scrubber_step(&life->scrubber, daemon, now_ms);
-        inspector_step(&life->inspector, daemon, now_ms);
+        inspector_step(&life->inspector, daemon);
         look_for_damage(daemon);
     } else if (daemon->phase == DAEMON_SUSPENDED) {
         life_suspended_tick(life, now_ms);
@@ -444,6 +442,7 @@ int life_run(const struct config *config, struct life_next *next)
     daemon->succession = &life->succession;
     daemon->sessions = &life->sessions;
     daemon->reads = &life->reads;
+    daemon->inspector = &life->inspector;
     daemon->loop = &loop;
     daemon->config = *config;
     daemon->suspension = &next->suspension;

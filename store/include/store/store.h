@@ -150,6 +150,9 @@ MUST_USE struct status store_verify_end(struct store_verification *verification,
 /* Let it go; does nothing when none is under way. */
 void store_verify_cancel(struct store_verification *verification);
 
+/* After a verification: a child that was killed would keep freed pages from being used for ever. NULL is ignored. */
+void store_forget_dead_readers(struct store *store);
+
 /* Reading an open store bit by bit, for ever round: any thread, while others apply. */
 struct store_scrub {
     unsigned table;
@@ -230,6 +233,9 @@ struct sealed_view {
  * STORE_SEALED_MAX, and a hash of them, by which key_reseal knows them. */
 MUST_USE struct status store_sealed(struct store *store, struct arena *arena,
                                     struct codec_list *out, uint8_t hash[STORE_HASH_SIZE]);
+
+/* The cluster's level. It never falls, so nothing is read once it is this program's. */
+MUST_USE struct status store_level(struct store *store, uint64_t *out);
 
 /* Whether the cluster's level lets the command be used yet (command.h). */
 bool store_takes(struct store *store, enum command_type type);
@@ -328,6 +334,7 @@ struct export_view {
     uint64_t last_sequence;   /* Highest given out. */
     uint64_t retained;        /* Records in the store. */
     uint64_t oldest_sequence; /* Lowest retained. */
+    uint64_t trimmed;         /* Up to this sequence only dead letters are retained. */
     bool paused;
     struct slice pause_reason;
     uint64_t delivered_at_ms; /* Stamp of the last advance. */
