@@ -249,16 +249,9 @@ static void collect_recipient(struct collector *to, struct slice address)
 
 static void collect_request(struct collector *to, const struct message_record *record)
 {
-    const struct slice label = slice_of("category ");
-    const struct slice *verdicts = record->verdicts.items;
     char room[MESSAGE_TEXT_SIZE_MAX];
-    collect(to, RECORD_KEY_USER, unicode_fold(record->from, room, sizeof(room)));
-    for (size_t i = 0; i < record->verdicts.count; i++) {
-        if (slice_equal(slice_cut(verdicts[i], label.size), label)) {
-            struct slice category = part(verdicts[i], label.size, verdicts[i].size);
-            collect(to, RECORD_KEY_CATEGORY, unicode_fold(category, room, sizeof(room)));
-        }
-    }
+    collect(to, RECORD_KEY_USER, unicode_fold(record->request.user, room, sizeof(room)));
+    collect(to, RECORD_KEY_CATEGORY, unicode_fold(record->request.category, room, sizeof(room)));
 }
 
 /* Class and direction are one key, too: whoever counts by both subtracts two numbers (ADR 11). */
@@ -410,6 +403,14 @@ static bool is_whole_question(enum record_key_kind kind, struct slice text, stru
     return slice_equal(unicode_fold(text, room, sizeof(room)), key);
 }
 
+/* 0 if it is too long, or no text. */
+static size_t copy_text(struct slice text, size_t size_max, char *room)
+{
+    size_t size = text.size <= size_max && slice_is_text(text) ? text.size : 0;
+    memcpy(room, text.data, size);
+    return size;
+}
+
 size_t record_derived_normalise(enum record_key_kind kind, struct slice text,
                                 char room[RECORD_KEY_SIZE_MAX + 1])
 {
@@ -424,15 +425,13 @@ size_t record_derived_normalise(enum record_key_kind kind, struct slice text,
         return slice_is_text(text) ? unicode_fold(text, room, MESSAGE_TEXT_SIZE_MAX).size : 0;
     }
     if (kind == RECORD_KEY_CLASS || kind == RECORD_KEY_SERIAL) { /* As they are stored. */
-        bool sound = text.size <= RECORD_SERIAL_SIZE_MAX && slice_is_text(text);
-        memcpy(room, text.data, sound ? text.size : 0);
-        return sound ? text.size : 0;
+        return copy_text(text, RECORD_SERIAL_SIZE_MAX, room);
+    }
+    if (kind == RECORD_KEY_DISPOSITION && !message_disposition_parse(text, &disposition)) {
+        return 0;
     }
     if (kind == RECORD_KEY_DISPOSITION || kind == RECORD_KEY_VERDICT) {
-        bool sound = text.size <= RECORD_WORD_SIZE_MAX && slice_is_text(text) &&
-                     (kind == RECORD_KEY_VERDICT || message_disposition_parse(text, &disposition));
-        memcpy(room, text.data, sound ? text.size : 0);
-        return sound ? text.size : 0;
+        return copy_text(text, RECORD_WORD_SIZE_MAX, room);
     }
     if (!failed(record_question(kind, text, &arena, &keys)) && keys.count == 1 &&
         is_whole_question(kind, text, keys.items[0].value)) {

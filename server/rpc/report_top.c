@@ -132,9 +132,7 @@ static struct slice name_of_file(struct report *report, struct slice body, struc
     if (!failed(codec_decode(&message_record_codec, CODEC_TAGS, body, &arena, &record))) {
         const struct message_attachment *attachments = record.attachments.items;
         for (size_t i = 0; i < record.attachments.count && name.size == 0; i++) {
-            if (slice_equal(attachments[i].sha256, sha256)) {
-                name = attachments[i].name;
-            }
+            name = slice_equal(attachments[i].sha256, sha256) ? attachments[i].name : name;
         }
     }
     name = name.size == 0 ? name : arena_copy(&report->arena, name);
@@ -142,24 +140,29 @@ static struct slice name_of_file(struct report *report, struct slice body, struc
     return name;
 }
 
-/* When it was seen last, and as what. */
+/* When it was seen last, and as what. Records are found in the order of their arrival, and a log can arrive late:
+ * each find narrows the search to what is newer still. */
 static void look_at_newest(struct report *report, const struct record_query *query,
                            enum record_key_kind kind, struct rpc_top_value *out)
 {
-    struct arena arena = {0};
-    struct codec_list found = {0};
-    uint64_t next = 0;
-    if (!failed(report->status)) {
-        report->status = store_find(report->store, &arena, query, 1, &found, &next);
-    }
-    if (!failed(report->status) && found.count > 0) {
-        const struct record_view *view = found.items;
-        out->last_seen_ms = view->observed_at_ms;
-        if (kind == RECORD_KEY_SHA256) {
-            out->label = name_of_file(report, view->body, out->value);
+    struct record_query newer = *query;
+    bool more = true;
+    while (more && report_goes_on(report)) {
+        struct arena arena = {0};
+        struct codec_list found = {0};
+        uint64_t next = 0;
+        report->status = store_find(report->store, &arena, &newer, 1, &found, &next);
+        if (!failed(report->status) && found.count > 0) {
+            const struct record_view *view = found.items;
+            bool unnamed = kind == RECORD_KEY_SHA256 && out->label.size == 0;
+            out->label = unnamed ? name_of_file(report, view->body, out->value) : out->label;
+            out->last_seen_ms = view->observed_at_ms;
+            newer.since_ms = view->observed_at_ms + 1;
         }
+        arena_release(&arena);
+        newer.before_sequence = next;
+        more = next != 0;
     }
-    arena_release(&arena);
 }
 
 /* What is counted of each value. */

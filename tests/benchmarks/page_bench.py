@@ -60,9 +60,9 @@ def message(chance: random.Random) -> dict:
 def web_request(chance: random.Random) -> dict:
     host, user = f"site{skewed(chance, 1000)}.example", skewed(chance, 250)
     return {"mid": 0, "direction": "web", "disposition": "dropped" if chance.random() < 0.2 else "delivered",
-            "from": f"u{user}", "sender_ip": f"10.0.0.{user}", "subject": f"GET http://{host}/",
-            "verdicts": ["category " + chance.choice(["IW_game", "IW_news", "IW_shop"])],
-            "observables": [{"type": "domain", "value": host}]}
+            "request": {"user": f"u{user}", "method": "GET", "url": f"http://{host}/", "result": "TCP_MISS",
+                        "status": 200, "category": chance.choice(["IW_game", "IW_news", "IW_shop"])},
+            "sender_ip": f"10.0.0.{user}", "observables": [{"type": "domain", "value": host}]}
 
 
 def pattern(chance: random.Random, serials: list[str]) -> bytes:

@@ -86,6 +86,7 @@ def top(node, mail):
         own = [(kind, record) for kind, record in there if record["observables"][0]["value"] == domain]
         threats = [record for kind, record in own if kind == "threat"]
         rows.append({"value": domain, "messages": len(own), "threats": len(threats),
+                     "last_seen_ms": max(record["start_ms"] for _, record in own),
                      "delivered": sum(record["disposition"] == "delivered" for record in threats)})
     for by, order in (("messages", lambda row: (-row["messages"], row["value"])),
                       ("threats", lambda row: (-row["threats"], -row["messages"], row["value"]))):

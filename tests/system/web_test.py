@@ -196,7 +196,8 @@ def speaks(browser: Browser, version: ssl.TLSVersion) -> bool:
 def stream_limit(world: World, node: Node, cookie: str) -> None:
     """On a second gateway, which has no streams yet. The session is the node's, and holds there too."""
     browser = begin(world, node)
-    with open(f"/proc/{world.processes[-1].pid}/limits") as file:
+    gateway = world.processes[-1]
+    with open(f"/proc/{gateway.pid}/limits") as file:
         expect("size of a core", [line.split()[4:6] for line in file if "core file" in line], [["0", "0"]])
     context = ssl._create_unverified_context()
     answers: list[http.client.HTTPResponse] = []
@@ -209,6 +210,8 @@ def stream_limit(world: World, node: Node, cookie: str) -> None:
             answers.append(link.getresponse())
         check(len(answers) > 64 and answers[-1].status == 429, f"stream {len(answers)}: {answers[-1].status}")
         expect("beside them", browser.ask("GET", "/livez")[0], 200)
+    gateway.terminate()
+    expect("it stops", gateway.wait(60 * PATIENCE), 0)
 
 
 def half_a_request(browser):

@@ -174,7 +174,7 @@ export function makeMail(count: number, serials: string[], until = clock.now()):
 
 /* Three requests of one user, of which two were blocked. */
 export function addRequests(mail: StoredRecord[], serial: string, user: string): void {
-  const at = new Date(clock.now() - 60_000).toISOString();
+  const at = new Date(clock.now() - 2 * HOUR_MS).toISOString();
   for (const disposition of ['dropped', 'dropped', 'delivered']) {
     mail.unshift({
       sequence: mail.length + 1,

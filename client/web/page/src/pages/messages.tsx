@@ -384,7 +384,9 @@ export function MessagesPage() {
       : null,
   );
 
-  const records = reply.value?.records ?? [];
+  /* The node gives them in the order of their arrival, and a log can arrive late. */
+  const began = (one: StoredRecord) => Date.parse(one.record.start ?? '');
+  const records = [...(reply.value?.records ?? [])].sort((a, b) => began(b) - began(a));
   const open = records.find(one => String(one.sequence) === query.open);
   const observables = observablesOf(records);
   return (
