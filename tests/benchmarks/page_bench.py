@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Time the web page in chromium, on a real node that holds a month of records.
 
-Run it with MUSTER_BUILD=build/release. The data goes to TMPDIR; allow 2 KB for each record.
+Run it with MUSTER_BUILD=build/release. The data goes to TMPDIR; allow 1 KB for each record.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -60,9 +60,9 @@ def message(chance: random.Random) -> dict:
 def web_request(chance: random.Random) -> dict:
     host, user = f"site{skewed(chance, 1000)}.example", skewed(chance, 250)
     return {"mid": 0, "direction": "web", "disposition": "dropped" if chance.random() < 0.2 else "delivered",
-            "from": f"u{user}", "sender_ip": f"10.0.0.{user}", "subject": f"GET http://{host}/",
-            "verdicts": ["category " + chance.choice(["IW_game", "IW_news", "IW_shop"])],
-            "observables": [{"type": "domain", "value": host}]}
+            "request": {"user": f"u{user}", "method": "GET", "url": f"http://{host}/", "result": "TCP_MISS",
+                        "status": 200, "category": chance.choice(["IW_game", "IW_news", "IW_shop"])},
+            "sender_ip": f"10.0.0.{user}", "observables": [{"type": "domain", "value": host}]}
 
 
 def pattern(chance: random.Random, serials: list[str]) -> bytes:
