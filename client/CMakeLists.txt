@@ -113,6 +113,7 @@ add_program(muster
         muster/cmd_inspect.c
         muster/cmd_join.c
         muster/cmd_key.c
+        muster/cmd_notify.c
         muster/cmd_operator.c
         muster/cmd_records.c
         muster/cmd_pivot.c
@@ -126,6 +127,9 @@ add_program(muster
         muster/doctor_cluster.c
         muster/doctor_outside.c
         muster/muster_main.c
+        muster/notice_channel.c
+        muster/notices.c
+        muster/snapshot_folder.c
         muster/way.c
     USES client
     NEEDS PkgConfig::SMARTCOLS)

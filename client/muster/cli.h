@@ -60,6 +60,13 @@ enum cli_option {
     CLI_DIRECTORY,
     CLI_DEEP,
     CLI_WATCH,
+    CLI_MAIL,
+    CLI_RUN,
+    CLI_SYSLOG,
+    CLI_DELAY,
+    CLI_ALONE,
+    CLI_STATE_FILE,
+    CLI_KEEP,
     CLI_YES,
     CLI_DRY_RUN,
     CLI_RECOVERY_KEY_FILE,
@@ -85,6 +92,7 @@ enum cli_option {
 };
 
 #define CLI_TAKES(option) (UINT64_C(1) << (option))
+_Static_assert(CLI_OPTION_COUNT <= 64, "each option is a bit of cli_command.options");
 
 struct cli;
 
@@ -119,7 +127,7 @@ struct cli {
     struct connection_options connect;
     uint64_t timeout_ms; /* 0: not given. */
     bool json;
-    bool csv; /* For lists; the rest is as without. */
+    bool csv;  /* For lists; the rest is as without. */
     bool wide; /* Tables with all columns. */
     bool stale;
     const char *comment;

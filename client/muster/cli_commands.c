@@ -43,6 +43,13 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
                        "Write the files to FOLDER (default: the current one)"},
     [CLI_DEEP] = {"deep", NULL, "Read all data again instead of using the running digest"},
     [CLI_WATCH] = {"watch", NULL, "Repeat every two seconds"},
+    [CLI_MAIL] = {"mail", "ADDRESS", "Send a mail through sendmail; commas between addresses"},
+    [CLI_RUN] = {"run", "COMMAND", "Run this shell command, with the notice on its stdin"},
+    [CLI_SYSLOG] = {"syslog", NULL, "Write to syslog, with the facility daemon"},
+    [CLI_DELAY] = {"delay", "SPAN", "How long a problem, or its end, must last (default 2m)"},
+    [CLI_ALONE] = {"alone", NULL, "No other node sends notices: report even if another one leads"},
+    [CLI_STATE_FILE] = {"state-file", "FILE", "Remember in FILE what was reported"},
+    [CLI_KEEP] = {"keep", "COUNT", "In a folder: keep only this many snapshots, the newest"},
     [CLI_YES] = {"yes", NULL, "Do not ask for confirmation; required without a terminal"},
     [CLI_RECOVERY_KEY_FILE] = {"recovery-key-file", "FILE",
                                "Read the recovery key from FILE, or from stdin if it is -"},
@@ -75,6 +82,8 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
 #define WAITING (CLI_TAKES(CLI_WAIT) | CLI_TAKES(CLI_NO_WAIT))
 #define YES CLI_TAKES(CLI_YES)
 #define WATCH CLI_TAKES(CLI_WATCH)
+#define CHANNELS (CLI_TAKES(CLI_MAIL) | CLI_TAKES(CLI_RUN) | CLI_TAKES(CLI_SYSLOG))
+#define NOTIFY (CHANNELS | CLI_TAKES(CLI_DELAY) | CLI_TAKES(CLI_ALONE) | CLI_TAKES(CLI_STATE_FILE))
 #define TOKEN CLI_TAKES(CLI_TOKEN_FILE)
 #define PAGE (CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT))
 #define MACHINE (CLI_TAKES(CLI_MODE) | CLI_TAKES(CLI_MACHINE))
@@ -84,7 +93,8 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
 
 static const char status_summary[] =
     "Show leader, members, registration, export, and problems with their remedies";
-static const char enable_summary[] = "Enable the cloud service and choose its region";
+static const char enable_summary[] =
+    "Enable the cloud service and choose its region: AMERICAS or EUROPE";
 static const char disable_summary[] = "Disable the cloud service";
 static const char register_summary[] = "Register the cluster as the node that you are connected to";
 static const char deregister_summary[] = "Deregister the cluster";
@@ -237,8 +247,9 @@ const struct cli_command cli_commands[] = {
     {"export dead-letters discard", "SEQUENCE|all", 1, 1, YES, NULL, "Discard dead letters",
      cmd_dead_letters_discard},
 
-    {"snapshot save", "FILE", 1, 1, 0, NULL,
-     "Save the whole state of the cluster, encrypted, to FILE", cmd_snapshot_save},
+    {"snapshot save", "FILE|FOLDER", 1, 1, CLI_TAKES(CLI_KEEP) | CLI_TAKES(CLI_REPLACE), NULL,
+     "Save the whole state of the cluster, encrypted, to FILE or to a new file in FOLDER",
+     cmd_snapshot_save},
     {"snapshot status", "FILE", 1, 1, 0, NULL,
      "Show the origin of a snapshot, and check that it is intact", cmd_snapshot_status},
     {"snapshot restore", "FILE", 1, 1,
@@ -280,6 +291,13 @@ const struct cli_command cli_commands[] = {
 
     {"doctor", NULL, 0, 0, CLI_TAKES(CLI_REGION) | CLI_TAKES(CLI_CONFIG), NULL,
      "Check this node, its connection to the cloud and its cluster", cmd_doctor},
+
+    {"notify watch", NULL, 0, 0, NOTIFY, NULL,
+     "Keep checking the cluster, and report when a problem begins or ends", cmd_notify_watch},
+    {"notify once", NULL, 0, 0, NOTIFY, NULL,
+     "Check once, and report what has changed; needs --state-file", cmd_notify_once},
+    {"notify send", "TEXT", 1, 1, CHANNELS, NULL, "Send TEXT as a notice, for example as a test",
+     cmd_notify_send},
 
     {"version", NULL, 0, 0, 0, NULL, "Show the versions of this tool and of the node", cmd_version},
     {"describe", "[METHOD]", 0, 1, 0, NULL, "List the methods of the admin RPC", cmd_describe},

@@ -1,160 +1,302 @@
 /*
- * Completions: one list of "words of a command|its options", and a few lines for each shell that
- * look the next word up in it.
+ * Completions. Each shell has a few lines that ask the tool itself, which knows the commands, their options
+ * and their values, and asks the node for the names of members, API clients, operators and tokens.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "cli_completion.h"
 
+#include <ctype.h>
+#include <fnmatch.h>
+#include <stdlib.h>
 #include <string.h>
 
-#include "cli.h"
+#define ASK_MS 2000 /* A person waits at the keyboard. */
+#define PLACE_SIZE 128
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
-static const char global_options[] =
-    "--socket --address --ca --certificate --key --timeout --stale --output --comment --help";
+#define REGIONS "AMERICAS EUROPE"
 
-static void print_options(FILE *out, const struct cli_command *command)
+/* What may stand at a place: after an option, or as the argument with that number, from 0. */
+static const struct {
+    const char *place; /* A pattern of fnmatch(). */
+    const char *words; /* NULL: the names in the answer to `method`. */
+    enum rpc_method method;
+} values[] = {
+    {"@(-o|--output)", .words = "table wide json csv"},
+    {"--region", .words = REGIONS},
+    {"--mode", .words = "machine"},
+    {"--through", .words = "appliance connector"},
+    {"--tlp", .words = "white green amber red"},
+    {"--by", .words = "messages threats"},
+    {"--@(machine|hand-over)", .method = RPC_CLUSTER_MEMBERS},
+    {"--actor", .method = RPC_OPERATOR_LIST},
+    {"cluster @(remove|transfer) 0", .method = RPC_CLUSTER_MEMBERS},
+    {"cluster set 0", .words = "voters"},
+    {"cluster set 1", .words = "1 3 5 7"},
+    {"cluster token revoke 0", .method = RPC_CLUSTER_TOKEN_LIST},
+    {"@(registration|cloudserviceconfig) @(enable|settrs) 0", .words = REGIONS},
+    {"registration hand-over 0", .method = RPC_CLUSTER_MEMBERS},
+    {"credentials @(add|verify|select|remove) 0", .method = RPC_CREDENTIALS_LIST},
+    {"records search *[02468]",
+     .words =
+         "sender recipient subject ip network domain url sha256 mid message_id result verdict"},
+    {"report top 0", .words = "domain sender ip recipient url sha256 verdict"},
+    {"export omit 0", .words = "subjects recipients internal nothing"},
+    {"export dead-letters @(retry|discard) 0", .words = "all"},
+    {"operator @(add|remove|password) 0", .method = RPC_OPERATOR_LIST},
+    {"operator add 1", .words = "viewer operator admin"},
+    {"completion 0", .words = "bash zsh fish"},
+};
+
+/* The command line up to the cursor. */
+struct line {
+    struct cli *cli;
+    const struct argp_option *common;
+    char words[PLACE_SIZE / 2]; /* Of the command, each with a space after it. */
+    size_t argument_count;
+    struct slice option; /* That waits for its value. */
+    bool remote;         /* Another node is meant than the one at the socket. */
+    struct slice lead;   /* "--output=", if the last word begins so. */
+    const char *typed;   /* The rest of the last word. */
+};
+
+/* ---- Offering ---- */
+
+/* Only what a shell takes literally: bash puts it on the command line without quotes. */
+static void offer(const struct line *line, struct slice word)
 {
-    for (size_t i = 0; i < CLI_OPTION_COUNT; i++) {
-        if ((command->options & CLI_TAKES(i)) != 0) {
-            (void)fprintf(out, " --%s", cli_options[i].name);
+    const char *text = word.data;
+    size_t size = strlen(line->typed);
+    bool fits = word.size > 0 && word.size >= size && memcmp(text, line->typed, size) == 0;
+    for (size_t i = 0; i < word.size && fits; i++) {
+        fits = isalnum((unsigned char)text[i]) || strchr("-_.@", text[i]) != NULL;
+    }
+    if (fits) {
+        (void)printf("%.*s%.*s\n", SLICE_ARG(line->lead), SLICE_ARG(word));
+    }
+}
+
+static struct slice first_word(const char *words)
+{
+    return (struct slice){.data = words, .size = strcspn(words, " ")};
+}
+
+/* Empty if it is of no use any more. */
+static struct slice name_at(enum rpc_method method, const void *items, size_t i)
+{
+    if (method == RPC_CLUSTER_MEMBERS) {
+        const struct rpc_member *member = (const struct rpc_member *)items + i;
+        return slice_equal(member->standing, slice_of("removed")) ? slice_of("") : member->name;
+    }
+    if (method == RPC_CLUSTER_TOKEN_LIST) {
+        const struct rpc_token *token = (const struct rpc_token *)items + i;
+        return slice_equal(token->state, slice_of("usable")) ? token->token_id : slice_of("");
+    }
+    return method == RPC_OPERATOR_LIST ? ((const struct rpc_operator *)items)[i].name
+                                       : ((const struct rpc_credential *)items)[i].name;
+}
+
+/* Each of these answers begins with its list. */
+static void offer_names(const struct line *line, enum rpc_method method)
+{
+    struct cli *cli = line->cli;
+    struct rpc_empty empty = {0};
+    struct connection_error error;
+    struct codec_list *list = arena_alloc(&cli->arena, 1, rpc_methods[method].result->size);
+    cli->stale = true;
+    cli->timeout_ms = cli->timeout_ms != 0 ? cli->timeout_ms : ASK_MS;
+    if (list == NULL || line->remote || failed(cli_try(cli, method, &empty, list, &error))) {
+        return;
+    }
+    for (size_t i = 0; i < list->count; i++) {
+        offer(line, name_at(method, list->items, i));
+    }
+}
+
+static void offer_values(const struct line *line, const char *place)
+{
+    for (size_t i = 0; i < COUNT(values); i++) {
+        if (fnmatch(values[i].place, place, FNM_EXTMATCH) != 0) {
+            continue;
+        }
+        if (values[i].words == NULL) {
+            offer_names(line, values[i].method);
+        }
+        for (const char *at = values[i].words; at != NULL; at = strchr(at, ' ')) {
+            at += *at == ' ';
+            offer(line, first_word(at));
         }
     }
 }
 
-static void print_list(FILE *out, const char *indent)
+static bool is_end(const struct argp_option *option)
 {
-    for (size_t i = 0; i < cli_command_count; i++) {
-        (void)fprintf(out, "%s%s|%s", indent, cli_commands[i].words, global_options);
-        print_options(out, &cli_commands[i]);
-        (void)fprintf(out, "\n");
-    }
+    return option->name == NULL && option->doc == NULL;
 }
 
-static const char generated[] = "# Made by `muster completion`; do not edit.\n";
-
-/* The words so far, options left out, are looked up: what may follow them, or their options. */
-static const char shell_lookup[] =
-    "_muster_next() { # words so far -> words that may follow\n"
-    "    local so_far=\"$1\" current=\"$2\" line words\n"
-    "    while IFS= read -r line; do\n"
-    "        words=\"${line%%|*}\"\n"
-    "        if [[ \"$current\" == -* ]]; then\n"
-    "            [[ \"$words\" == \"$so_far\" ]] && printf '%s\\n' ${=line#*|}\n"
-    "        elif [[ -z \"$so_far\" ]]; then\n"
-    "            printf '%s\\n' \"${words%% *}\"\n"
-    "        elif [[ \"$words\" == \"$so_far \"* ]]; then\n"
-    "            words=\"${words#\"$so_far \"}\"\n"
-    "            printf '%s\\n' \"${words%% *}\"\n"
-    "        fi\n"
-    "    done <<<\"$_muster_commands\" | sort -u\n"
-    "}\n";
-
-static void print_lookup(FILE *out, bool zsh)
+static void offer_option(const struct line *line, const char *name)
 {
-    /* zsh splits a parameter into words only when it is told to. */
-    const char *marker = strstr(shell_lookup, "${=line");
-    (void)fprintf(out, "%.*s%s%s", (int)(marker - shell_lookup), shell_lookup,
-                  zsh ? "${=line" : "${line", marker + strlen("${=line"));
+    char word[PLACE_SIZE];
+    (void)snprintf(word, sizeof word, "--%s", name);
+    offer(line, slice_of(word));
 }
 
-static void print_bash(FILE *out)
+static void offer_options(const struct line *line)
 {
-    (void)fprintf(out, "%s_muster_commands='", generated);
-    print_list(out, "");
-    (void)fprintf(out, "'\n");
-    print_lookup(out, false);
-    (void)fprintf(out, "_muster() {\n"
-                       "    local current=\"${COMP_WORDS[COMP_CWORD]}\" so_far=\"\" i\n"
-                       "    for ((i = 1; i < COMP_CWORD; i++)); do\n"
-                       "        [[ \"${COMP_WORDS[i]}\" == -* ]] || "
-                       "so_far+=\"${so_far:+ }${COMP_WORDS[i]}\"\n"
-                       "    done\n"
-                       "    mapfile -t COMPREPLY < <(compgen -W "
-                       "\"$(_muster_next \"$so_far\" \"$current\")\" -- \"$current\")\n"
-                       "}\n"
-                       "complete -o default -F _muster muster\n");
-}
-
-static void print_zsh(FILE *out)
-{
-    (void)fprintf(out, "#compdef muster\n%s_muster_commands='", generated);
-    print_list(out, "");
-    (void)fprintf(out, "'\n");
-    print_lookup(out, true);
-    (void)fprintf(out,
-                  "_muster() {\n"
-                  "    local so_far=\"\" i\n"
-                  "    for ((i = 2; i < CURRENT; i++)); do\n"
-                  "        [[ \"${words[i]}\" == -* ]] || "
-                  "so_far+=\"${so_far:+ }${words[i]}\"\n"
-                  "    done\n"
-                  "    compadd -- ${(f)\"$(_muster_next \"$so_far\" \"${words[CURRENT]}\")\"}\n"
-                  "}\n"
-                  "compdef _muster muster\n");
-}
-
-/* Text between single quotes of fish. */
-static void print_quoted(FILE *out, const char *text)
-{
-    (void)fputc('\'', out);
-    for (; *text != '\0'; text++) {
-        (void)fprintf(out, *text == '\'' || *text == '\\' ? "\\%c" : "%c", *text);
-    }
-    (void)fputs("'\n", out);
-}
-
-static void print_fish_options(FILE *out, const struct cli_command *command)
-{
-    for (size_t i = 0; i < CLI_OPTION_COUNT; i++) {
+    const struct cli_command *command = line->cli->command;
+    for (size_t i = 0; command != NULL && i < CLI_OPTION_COUNT; i++) {
         if ((command->options & CLI_TAKES(i)) != 0) {
-            (void)fprintf(out, "complete -c muster -n '__muster_at \"%s\"' -l %s%s -d ",
-                          command->words, cli_options[i].name,
-                          cli_options[i].argument != NULL ? " -r" : "");
-            print_quoted(out, cli_options[i].summary);
+            offer_option(line, cli_options[i].name);
+        }
+    }
+    for (const struct argp_option *option = line->common; !is_end(option); option++) {
+        if (option->name != NULL && option->flags != OPTION_HIDDEN) {
+            offer_option(line, option->name);
+        }
+    }
+    offer_option(line, "help");
+}
+
+/* The shells drop what comes twice. */
+static void offer_commands(const struct line *line)
+{
+    size_t size = strlen(line->words);
+    for (size_t i = 0; i < cli_command_count; i++) {
+        if (strncmp(cli_commands[i].words, line->words, size) == 0) {
+            offer(line, first_word(cli_commands[i].words + size));
         }
     }
 }
 
-/* Each word of a command is offered after the words before it. */
-static void print_fish_words(FILE *out, const char *words)
+/* ---- Reading the line ---- */
+
+static bool takes_value(const struct line *line, const char *word)
 {
-    for (const char *at = words; at != NULL;) {
-        int before = at == words ? 0 : (int)(at - words) - 1;
-        (void)fprintf(out, "complete -c muster -n '__muster_at \"%.*s\"' -a '%.*s'", before, words,
-                      (int)strcspn(at, " "), at);
-        const char *space = strchr(at, ' ');
-        at = space == NULL ? NULL : space + 1;
-        (void)fputs(at == NULL ? " -d " : "\n", out);
+    const char *name = strcmp(word, "-o") == 0 ? "output" : word + strspn(word, "-");
+    for (const struct argp_option *option = line->common; !is_end(option); option++) {
+        if (option->name != NULL && strcmp(option->name, name) == 0) {
+            return option->arg != NULL;
+        }
+    }
+    for (size_t i = 0; i < CLI_OPTION_COUNT; i++) {
+        if (strcmp(cli_options[i].name, name) == 0) {
+            return cli_options[i].argument != NULL;
+        }
+    }
+    return false;
+}
+
+static void take_command_word(struct line *line, const char *word)
+{
+    size_t used = strlen(line->words);
+    if (used == 0 && strcmp(word, "help") == 0) {
+        return;
+    }
+    for (size_t i = 0; i < cli_command_count; i++) {
+        const char *words = cli_commands[i].words;
+        if (strncmp(words, line->words, used) == 0 && strcmp(words + used, word) == 0) {
+            line->cli->command = &cli_commands[i];
+        }
+    }
+    (void)snprintf(line->words + used, sizeof line->words - used, "%s ", word);
+}
+
+/* Of "--option=value", note the option and give the value; any other word as it is. */
+static const char *split_option(struct line *line, const char *word)
+{
+    const char *equals = strchr(word, '=');
+    if (line->option.size > 0 || word[0] != '-' || equals == NULL) {
+        return word;
+    }
+    line->option = (struct slice){.data = word, .size = (size_t)(equals - word)};
+    return equals + 1;
+}
+
+static void take_word(struct line *line, const char *word)
+{
+    if (line->option.size > 0) {
+        if (slice_equal(line->option, slice_of("--socket"))) {
+            line->cli->connect.socket_path = word;
+        }
+        if (slice_equal(line->option, slice_of("--timeout"))) {
+            line->cli->timeout_ms = strtoull(word, NULL, 10) * 1000;
+        }
+        line->remote |= slice_equal(line->option, slice_of("--address"));
+        line->option = (struct slice){0};
+    } else if (word[0] == '-' && word[1] != '\0') {
+        line->option = slice_of(takes_value(line, word) ? word : NULL);
+    } else if (line->cli->command != NULL) {
+        line->argument_count++;
+    } else {
+        take_command_word(line, word);
     }
 }
 
-static void print_fish(FILE *out)
+void cli_completion_offer(struct cli *cli, const struct argp_option *common, int count,
+                          char **words)
 {
-    (void)fprintf(out,
-                  "%sfunction __muster_at\n"
-                  "    set -l words (commandline -opc)\n"
-                  "    set -l so_far (string join ' ' -- (string match -v -- '-*' $words[2..]))\n"
-                  "    test \"$so_far\" = \"$argv[1]\"\n"
-                  "end\n"
-                  "complete -c muster -f\n",
-                  generated);
-    for (size_t i = 0; i < cli_command_count; i++) {
-        print_fish_words(out, cli_commands[i].words);
-        print_quoted(out, cli_commands[i].summary);
-        print_fish_options(out, &cli_commands[i]);
+    char place[PLACE_SIZE];
+    struct line line = {.cli = cli, .common = common};
+    for (int i = 0; i < count - 1; i++) {
+        take_word(&line, split_option(&line, words[i]));
+    }
+    const char *last = words[count - 1];
+    line.typed = split_option(&line, last);
+    line.lead = (struct slice){.data = last, .size = (size_t)(line.typed - last)};
+    if (line.option.size > 0) {
+        (void)slice_to_text(line.option, place, sizeof place);
+        offer_values(&line, place);
+    } else if (last[0] == '-') {
+        offer_options(&line);
+    } else if (cli->command != NULL) {
+        (void)snprintf(place, sizeof place, "%s%zu", line.words, line.argument_count);
+        offer_values(&line, place);
+    } else {
+        offer_commands(&line);
     }
 }
+
+/* ---- The shells ---- */
+
+#define GENERATED "# Made by `muster completion`; do not edit.\n"
+#define ASK "command muster " CLI_COMPLETION_WORD
+
+/* COMP_WORDS is split at ":" and "=", too, so the line is read anew; "." keeps an empty last word. */
+static const char bash[] =
+    GENERATED "_muster() {\n"
+              "    local words\n"
+              "    IFS=$' \\t' read -ra words <<<\"${COMP_LINE:0:COMP_POINT}.\"\n"
+              "    words[-1]=${words[-1]%.}\n"
+              "    mapfile -t COMPREPLY < <(" ASK " \"${words[@]:1}\" | sort -u)\n"
+              "    COMPREPLY=(\"${COMPREPLY[@]#*=}\")\n"
+              "}\n"
+              "complete -o default -F _muster muster\n";
+
+static const char zsh[] =
+    "#compdef muster\n" GENERATED "_muster() {\n"
+    "    compadd -- ${(f)\"$(" ASK " \"${(@Q)words[2,CURRENT]}\")\"} || _files\n"
+    "}\n"
+    "compdef _muster muster\n"
+    "[[ $funcstack[1] != _muster ]] || _muster\n";
+
+static const char fish[] =
+    GENERATED "function __muster\n"
+              "    set -l last (commandline -ct)\n"
+              "    " ASK " (commandline -opc)[2..] \"$last\" | string match -r '.+'\n"
+              "    or __fish_complete_path \"$last\"\n"
+              "end\n"
+              "complete -c muster -f -a '(__muster)'\n";
 
 bool cli_completion_print(FILE *out, const char *shell)
 {
     static const struct {
         const char *shell;
-        void (*print)(FILE *out);
-    } rows[] = {{"bash", print_bash}, {"zsh", print_zsh}, {"fish", print_fish}};
-    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        const char *script;
+    } rows[] = {{"bash", bash}, {"zsh", zsh}, {"fish", fish}};
+    for (size_t i = 0; i < COUNT(rows); i++) {
         if (strcmp(rows[i].shell, shell) == 0) {
-            rows[i].print(out);
+            (void)fputs(rows[i].script, out);
             return true;
         }
     }

@@ -22,6 +22,7 @@ static const struct {
 } groups[] = {
     {"status", "Leader, members, registration, export, and what is wrong"},
     {"doctor", "Check this node, its way to the cloud, and its cluster"},
+    {"notify", "Report problems by mail, syslog or a command"},
     {"cluster", "Form, join and leave a cluster; members, tokens and keys"},
     {"registration", "Register the cluster with the cloud"},
     {"credentials", "API clients for the cloud"},
@@ -137,6 +138,11 @@ void cli_help_guess(const char *words, const char *typed, char out[CLI_HELP_WORD
         if (off < nearest) {
             nearest = off;
             (void)snprintf(out, CLI_HELP_WORD_SIZE, "%.*s", (int)next_size, next);
+        }
+        const char *last = strrchr(next, ' ');
+        if (nearest > 1 && last != NULL && strcmp(last + 1, typed) == 0) { /* `muster join` */
+            nearest = 1;
+            (void)snprintf(out, CLI_HELP_WORD_SIZE, "%s", next);
         }
     }
 }

@@ -15,7 +15,7 @@ void cli_help_groups(FILE *out);
 /* The commands that begin with these words; without words, all: manuals are made from that. */
 void cli_help_list(FILE *out, const char *words);
 
-/* The word that may follow `words` and is meant by `typed`; empty if none is near. */
+/* What may follow `words` and is meant by `typed`; empty if none is near. */
 #define CLI_HELP_WORD_SIZE 32
 void cli_help_guess(const char *words, const char *typed, char out[CLI_HELP_WORD_SIZE]);
 

@@ -1,10 +1,12 @@
 /*
- * What several commands do: watch a read, show progress, wait.
+ * What several commands do: watch a read, show progress, wait, keep a file.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "cmd.h"
 
+#include <errno.h>
+#include <limits.h>
 #include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -39,8 +41,15 @@ static void watch_once(struct cli *cli, enum rpc_method method, void *result, cm
         (void)printf("\033[H\033[J");
     }
     if (failed(status)) {
+        (void)fflush(stdout); /* Or the screen would be cleared after the error. */
         (void)cli_explain(cli, &error);
-    } else {
+    }
+    if (failed(status) && method == RPC_CLUSTER_STATUS && !cli->json && !cli->stale) {
+        cli->stale = true; /* Where no leader answers, the node's own view says why. */
+        status = cli_try(cli, method, &empty, result, &error);
+        cli->stale = false;
+    }
+    if (!failed(status)) {
         (void)show(cli, method, result, !redraw, words);
     }
     (void)fflush(stdout);
@@ -87,4 +96,17 @@ void cmd_progress_end(const char last[CMD_PROGRESS_SIZE])
     if (last[0] != '\0' && isatty(STDERR_FILENO) != 0) {
         (void)fprintf(stderr, "\n");
     }
+}
+
+struct status cmd_replace_file(const char *path, struct slice bytes)
+{
+    char temporary[PATH_MAX];
+    if (snprintf(temporary, sizeof temporary, "%s.new", path) >= PATH_MAX) {
+        return fail_errno(ENAMETOOLONG, "write %.60s", path);
+    }
+    FILE *file = fopen(temporary, "we");
+    bool written = file != NULL && fwrite(bytes.data, 1, bytes.size, file) == bytes.size &&
+                   fflush(file) == 0 && fsync(fileno(file)) == 0;
+    written = (file == NULL || fclose(file) == 0) && written;
+    return written && rename(temporary, path) == 0 ? OK : fail_errno(errno, "write %s", path);
 }

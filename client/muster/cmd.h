@@ -90,6 +90,9 @@ int cmd_audit_verify(struct cli *cli);
 int cmd_node_status(struct cli *cli);
 int cmd_node_retry(struct cli *cli);
 int cmd_doctor(struct cli *cli);
+int cmd_notify_watch(struct cli *cli);
+int cmd_notify_once(struct cli *cli);
+int cmd_notify_send(struct cli *cli);
 int cmd_saved_list(struct cli *cli);
 int cmd_saved_submit(struct cli *cli);
 int cmd_saved_discard(struct cli *cli);
@@ -112,6 +115,9 @@ void cmd_progress(char last[CMD_PROGRESS_SIZE], const char *format, ...) PRINTF_
 void cmd_progress_end(const char last[CMD_PROGRESS_SIZE]);
 
 void cmd_pause(uint64_t pause_ms);
+
+/* After a crash the file has its old bytes or the new ones. */
+MUST_USE struct status cmd_replace_file(const char *path, struct slice bytes);
 
 /* Until a node that left a cluster stands alone and can be asked again. */
 void cmd_await_return(struct cli *cli);

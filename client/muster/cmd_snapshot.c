@@ -6,6 +6,7 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,6 +20,7 @@
 #include "client/snapshot.h"
 #include "cmd.h"
 #include "cmd_recovery.h"
+#include "snapshot_folder.h"
 
 #define MAKE_LOOK_MS 200U
 #define MAKE_PATIENCE_MS 600000U  /* A large state is copied and sealed. */
@@ -161,12 +163,11 @@ static int finish_save(struct cli *cli, int fd, const char *temporary, const cha
     return exit_code;
 }
 
-int cmd_snapshot_save(struct cli *cli)
+static int save(struct cli *cli, const char *path, bool *quorum)
 {
     char temporary[4096];
     struct rpc_empty empty = {0};
     struct rpc_snapshot_begun begun = {0};
-    const char *path = cli->arguments[0];
     int size = snprintf(temporary, sizeof temporary, "%s.tmp", path);
     if (size < 0 || (size_t)size >= sizeof temporary) {
         return cli_usage(cli, "the name of the file is too long");
@@ -180,6 +181,7 @@ int cmd_snapshot_save(struct cli *cli)
         return exit_code;
     }
     int exit_code = cli_call(cli, RPC_SNAPSHOT_BEGIN, &empty, &begun);
+    *quorum = begun.quorum;
     if (exit_code == 0 && !begun.quorum) {
         (void)fprintf(stderr, "muster: warning: this node has no quorum: changes that it has not "
                               "received are not in its state\n");
@@ -190,6 +192,60 @@ int cmd_snapshot_save(struct cli *cli)
     (void)close(fd);
     if (exit_code != 0) {
         (void)unlink(temporary);
+    }
+    return exit_code;
+}
+
+static int save_in_folder(struct cli *cli, const char *folder, uint64_t keep)
+{
+    char path[PATH_MAX];
+    bool quorum = false;
+    size_t removed = 0;
+    if (!snapshot_folder_name(folder, clock_now_ms(), path)) {
+        return cli_usage(cli, "the name of the folder is too long");
+    }
+    int exit_code = save(cli, path, &quorum);
+    /* A node that is cut off saves the same state again and again, which must not displace the history. */
+    if (exit_code != 0 || !quorum) {
+        return exit_code != 0 ? exit_code : CLI_EXIT_UNREACHABLE;
+    }
+    struct status status = snapshot_folder_prune(folder, path, keep, &removed);
+    if (removed > 0 && !cli->json) {
+        (void)fprintf(stderr, "Removed %zu older snapshot%s.\n", removed, removed == 1 ? "" : "s");
+    }
+    return failed(status) ? cli_explain_status(cli, status) : 0;
+}
+
+int cmd_snapshot_save(struct cli *cli)
+{
+    const char *path = cli->arguments[0];
+    struct stat file;
+    uint64_t keep = 0;
+    if (!cli_number(cli, CLI_KEEP, UINT64_MAX, &keep)) {
+        return CLI_EXIT_USAGE;
+    }
+    if (keep == 0) {
+        return cli_usage(cli, "--keep wants 1 or more");
+    }
+    bool exists = stat(path, &file) == 0;
+    if (exists && S_ISDIR(file.st_mode)) {
+        return save_in_folder(cli, path, keep);
+    }
+    if (cli_has(cli, CLI_KEEP)) {
+        return cli_usage(cli, "--keep needs a folder, and %s is not one", path);
+    }
+    if (exists && !S_ISREG(file.st_mode)) {
+        return cli_usage(cli, "%s is neither a file nor a folder", path);
+    }
+    struct snapshot_header old;
+    bool replaces = exists && file.st_size > 0;
+    if (replaces && !cli_has(cli, CLI_REPLACE) && !snapshot_folder_peek(path, &cli->arena, &old)) {
+        return cli_usage(cli, "%s exists and is not a snapshot; --replace overwrites it", path);
+    }
+    bool quorum = false;
+    int exit_code = save(cli, path, &quorum);
+    if (exit_code == 0 && replaces && !cli->json) {
+        (void)fprintf(stderr, "It replaces the earlier file of that name.\n");
     }
     return exit_code;
 }

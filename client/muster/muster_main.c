@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "cli.h"
+#include "cli_completion.h"
 #include "cli_help.h"
 #include "cli_output.h"
 
@@ -358,9 +359,13 @@ int main(int argc, char **argv)
     cli.terminal = isatty(STDOUT_FILENO) != 0;
     cli.colours = wants_colours(cli.terminal);
 
-    int first = find_words(&cli, argc, argv);
-    read_arguments(&cli, argc, argv, first);
-    int exit_code = cli.command->run(&cli);
+    int exit_code = 0;
+    if (argc > 2 && strcmp(argv[1], CLI_COMPLETION_WORD) == 0) {
+        cli_completion_offer(&cli, global_options, argc - 2, argv + 2);
+    } else {
+        read_arguments(&cli, argc, argv, find_words(&cli, argc, argv));
+        exit_code = cli.command->run(&cli);
+    }
     connection_close(cli.connection);
     arena_release(&cli.arena);
     if (fflush(stdout) != 0 && exit_code == 0) {

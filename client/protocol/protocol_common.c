@@ -41,6 +41,7 @@ static const struct codec_field problem_fields[] = {
     CODEC_FIELD(struct rpc_problem, 2, remedy, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_problem, 3, about, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_problem, 4, severe, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_problem, 5, topic, CODEC_TEXT, RPC_ID_SIZE_MAX),
 };
 const struct codec rpc_problem_codec = CODEC(struct rpc_problem, "problem", problem_fields);
 

@@ -106,7 +106,8 @@ static struct status read_config(const struct arguments *arguments, struct confi
     config_init(config);
     const char *file = arguments->file == NULL ? DEFAULT_FILE : arguments->file;
     struct status status = config_read_file(config, file);
-    if (status.code == STATUS_NOT_FOUND && arguments->file == NULL) {
+    bool no_file = status.code == STATUS_NOT_FOUND && arguments->file == NULL;
+    if (no_file) {
         status = OK;
     }
     if (!failed(status)) {
@@ -115,7 +116,11 @@ static struct status read_config(const struct arguments *arguments, struct confi
     for (size_t i = 0; !failed(status) && i < arguments->setting_count; i++) {
         status = config_set(config, arguments->settings[i].row->name, arguments->settings[i].value);
     }
-    return failed(status) ? status : config_finish(config);
+    if (failed(status)) {
+        return status;
+    }
+    status = config_finish(config);
+    return failed(status) && no_file ? wrap(status, "there is no " DEFAULT_FILE) : status;
 }
 
 /* Connections are files: as many as the administrator lets us have. */
@@ -147,6 +152,8 @@ int main(int argc, char **argv)
                "Options may also stand in the file (name = value, with underscores) or in the "
                "environment (MUSTER_NAME); the command line wins, then the environment.",
     };
+    /* glibc garbles the help of an option whose name reaches into the column of the texts. */
+    (void)setenv("ARGP_HELP_FMT", "opt-doc-col=42", 0);
     argp_err_exit_status = EXIT_CONFIG;
     (void)argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     struct status status = harden_libraries();

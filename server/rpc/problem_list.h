@@ -9,22 +9,36 @@
 
 #include "client/protocol.h"
 #include "node/daemon.h"
+#include "views.h"
 
 struct problem_list {
     struct arena *arena;
     struct rpc_problem *items;
     size_t count;
     const char *about;        /* Of those that are added now. */
+    struct slice topic;       /* Of the next one. */
     struct rpc_problem *last; /* NULL if there was no room for it. */
 };
+
+/* Name the next problem, so that `muster notify` recognises it, whichever node reports it. */
+static inline void topic(struct problem_list *list, const char *word)
+{
+    list->topic = slice_of(word);
+}
+
+static inline void topic_of(struct problem_list *list, const char *word, struct slice name)
+{
+    list->topic = view_text(list->arena, "%s:%.*s", word, SLICE_ARG(name));
+}
 
 static inline void add_told(struct problem_list *list, struct slice what, struct slice remedy)
 {
     list->last = list->count < RPC_PROBLEMS_MAX ? &list->items[list->count++] : NULL;
     if (list->last != NULL) {
-        *list->last =
-            (struct rpc_problem){.what = what, .remedy = remedy, .about = slice_of(list->about)};
+        *list->last = (struct rpc_problem){
+            .what = what, .remedy = remedy, .about = slice_of(list->about), .topic = list->topic};
     }
+    list->topic = (struct slice){0};
 }
 
 static inline void add(struct problem_list *list, struct slice what, const char *remedy)

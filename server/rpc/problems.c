@@ -25,6 +25,7 @@ static void look_at_suspension(struct daemon *daemon, struct problem_list *list)
 {
     const struct suspension *suspension = daemon->suspension;
     char since[CLOCK_TEXT_SIZE];
+    topic_of(list, "suspended", slice_of(daemon->config.name));
     if (daemon_is_suspended(daemon)) {
         add(list,
             view_text(list->arena, "this node takes no part since %s (%s): %s",
@@ -39,6 +40,7 @@ static void look_at_data(struct daemon *daemon, struct problem_list *list)
 {
     uint64_t open_index = comparer_open_index(daemon->comparer);
     const char *words = rebuild_words(daemon->rebuild);
+    topic(list, "data");
     if (daemon->damage->state != DAMAGE_NONE) {
         add(list,
             view_text(list->arena, "the data of this node is damaged (%s): %s%s%s",
@@ -49,6 +51,7 @@ static void look_at_data(struct daemon *daemon, struct problem_list *list)
                 : "It is being rebuilt from the other members.");
         severe(list);
     }
+    topic(list, "replicas");
     if (open_index != 0) {
         add(list,
             view_text(list->arena,
@@ -66,6 +69,7 @@ static void look_at_disk(struct daemon *daemon, const struct consensus_status *r
     const struct disk_watch *watch = &daemon->disk;
     unsigned long long free_mib = watch->space.free >> 20U;
     enum disk_state state = disk_watch_state(watch);
+    topic_of(list, "disk", slice_of(daemon->config.name));
     if (state == DISK_FULL) {
         add(list,
             view_text(list->arena,
@@ -79,6 +83,7 @@ static void look_at_disk(struct daemon *daemon, const struct consensus_status *r
                       daemon->config.name, free_mib, (unsigned long long)watch->space.free_inodes),
             "Free space on the data folder's disk before it is full.");
     }
+    topic_of(list, "log", slice_of(daemon->config.name));
     if (raft->log_low && state != DISK_FULL) {
         add(list, slice_of("the log's reserve could not be allocated"),
             "Free space on the data folder's disk; it is tried again every second.");
@@ -88,6 +93,7 @@ static void look_at_disk(struct daemon *daemon, const struct consensus_status *r
 static void look_at_quorum(struct daemon *daemon, struct problem_list *list,
                            const struct rpc_cluster_status *view)
 {
+    topic(list, "quorum");
     if (daemon->removed) {
         add(list,
             slice_of(daemon->removed_reason[0] == '\0' ? "the cluster has removed this node"
@@ -120,10 +126,12 @@ static void look_at_recovery(struct daemon *daemon, struct problem_list *list,
     for (size_t i = 0; i < view->members.count; i++) {
         count += is(members[i].standing, "member");
     }
+    topic(list, "setback");
     if (daemon->setback[0] != '\0') {
         add(list, view_text(list->arena, "what was ordered did not happen: %s", daemon->setback),
             "Nothing was changed. Mend the cause, and give the order again.");
     }
+    topic(list, "recovered");
     if (view->lineage > 1 && view->name.size > 0 && count < MEMBERS_WANTED && !daemon->removed) {
         char at[CLOCK_TEXT_SIZE];
         add(list,
@@ -140,6 +148,7 @@ static void look_at_neighbour(struct problem_list *list, const struct rpc_member
                               const struct neighbour *told)
 {
     unsigned long long free_mib = told == NULL ? 0 : told->disk_free >> 20U;
+    topic_of(list, told != NULL && told->suspended ? "suspended" : "disk", member->name);
     if (told != NULL && told->suspended) {
         add_told(list,
                  view_text(list->arena, "%.*s takes no part (%s): %s", SLICE_ARG(member->name),
@@ -167,6 +176,7 @@ static void look_at_saved(struct daemon *daemon, struct problem_list *list,
     uint64_t records = member->self   ? saved_undelivered(daemon->saved)
                        : told != NULL ? told->aside
                                       : 0;
+    topic_of(list, "saved", member->name);
     if (records > 0) {
         add(list,
             view_text(list->arena,
@@ -188,6 +198,7 @@ static void look_at_member(struct daemon *daemon, struct problem_list *list,
         member->self ? NULL : neighbours_find(daemon->neighbours, member->node_id);
     look_at_neighbour(list, member, told);
     look_at_saved(daemon, list, member, told);
+    topic_of(list, "member", member->name);
     if (member->damage.size > 0) {
         add(list,
             view_text(list->arena, "the data of %.*s is damaged: %.*s", SLICE_ARG(member->name),
@@ -230,6 +241,7 @@ static void look_at_versions(struct problem_list *list, const struct rpc_cluster
         newest = newest == NULL || member->level > newest->level ? member : newest;
         oldest = oldest == NULL || member->level < oldest->level ? member : oldest;
     }
+    topic(list, "versions");
     if (newest != NULL && newest->level > oldest->level) {
         add(list,
             view_text(list->arena, "%.*s still runs %.*s, %.*s runs %.*s", SLICE_ARG(oldest->name),
@@ -251,6 +263,7 @@ static void look_at_machine(struct daemon *daemon, struct problem_list *list)
         machine.standing != STANDING_REMOVED) {
         return;
     }
+    topic(list, "machine");
     add_told(list,
              view_text(list->arena,
                        "the cluster is registered as %.*s, which is no member any more",
@@ -265,6 +278,7 @@ static void look_at_machine(struct daemon *daemon, struct problem_list *list)
 
 static void look_at_registration(struct problem_list *list, const struct rpc_registration *view)
 {
+    topic(list, "registration");
     if (is(view->state, "failed")) {
         add(list, view_text(list->arena, "the registration failed: %.*s", SLICE_ARG(view->error)),
             exchange_error_ends_token(view->error_code)
@@ -294,22 +308,26 @@ static void look_at_registration(struct problem_list *list, const struct rpc_reg
 
 static void look_at_export(struct problem_list *list, const struct rpc_export *view)
 {
+    topic(list, "dead-letters");
     if (view->dead_lettered > 0) {
         add(list,
             view_text(list->arena, "the cloud refused %llu records for good",
                       (unsigned long long)view->dead_lettered),
             "`muster export dead-letters list` says why; retry or discard them.");
     }
+    topic(list, "paused");
     if (view->paused) {
         add(list,
             view_text(list->arena, "the export is paused%s%.*s",
                       view->pause_reason.size > 0 ? ": " : "", SLICE_ARG(view->pause_reason)),
             "`muster export resume` lets it go on.");
     }
+    topic(list, "export");
     if (view->last_error.size > 0) {
         add(list, view_text(list->arena, "export: %.*s", SLICE_ARG(view->last_error)),
             "`muster export status` shows whether it goes on; nothing is lost meanwhile.");
     }
+    topic(list, "outbox");
     if (view->outbox_max > 0 && view->pending >= view->outbox_max / 100 * FILLED_PERCENT) {
         add(list,
             view_text(list->arena, "%llu of at most %llu records wait for export",
@@ -320,6 +338,7 @@ static void look_at_export(struct problem_list *list, const struct rpc_export *v
 
 static void look_at_store(struct problem_list *list, const struct rpc_cluster_status *view)
 {
+    topic(list, "store");
     if (view->store_max > 0 && view->store_used >= view->store_max / 100 * FILLED_PERCENT) {
         add(list,
             view_text(list->arena, "the store uses %llu of %llu MiB",

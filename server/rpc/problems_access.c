@@ -19,6 +19,7 @@ void problem_certificate(struct problem_list *list, const char *kind, struct sli
     char until[CLOCK_TEXT_SIZE];
     unsigned days = renewal_warning_days(not_after_ms, clock_now_ms());
     if (not_after_ms != 0 && days != RENEWAL_FAR) {
+        list->topic = view_text(list->arena, "certificate:%s %.*s", kind, SLICE_ARG(name));
         add(list,
             view_text(list->arena, "the certificate of %s %.*s %s: %s", kind, SLICE_ARG(name),
                       renewal_warning_words(days), clock_format(not_after_ms, until)),
@@ -63,6 +64,7 @@ void problems_credentials(struct daemon *daemon, struct problem_list *list,
     }
     struct status status =
         store_credential(daemon->store, list->arena, (struct slice){0}, &credential);
+    topic(list, "credentials");
     if (status.code == STATUS_NOT_FOUND && enabled) {
         add(list, slice_of("nothing is exported: there is no API client"),
             "`muster credentials add NAME --client-id ID`, with a client of the cloud's portal.");
@@ -95,6 +97,7 @@ static void add_exposed(struct daemon *daemon, struct problem_list *list,
 {
     struct member back;
     bool is_back = !failed(view_member_named(daemon, list->arena, credential->exposed_to, &back));
+    topic_of(list, "exposed", credential->name);
     add_told(
         list,
         view_text(list->arena, "%.*s, which %s, could read the password of %.*s",
@@ -118,16 +121,19 @@ void problems_key(struct daemon *daemon, struct problem_list *list)
         failed(store_credentials(store, list->arena, &all))) {
         return;
     }
+    topic(list, "key");
     if (daemon->key->problem[0] != '\0') {
         add(list, view_text(list->arena, "the cluster key: %s", daemon->key->problem),
             "It is tried again every second; if it lasts, let this node leave and join again.");
     }
+    topic(list, "rotation");
     if (!failed(store_key_rotation(store, list->arena, &rotation)) &&
         clock_now_ms() > rotation.began_at_ms + KEY_PATIENCE_MS) {
         add(list,
             slice_of("the cluster key is being rotated, and a member does not take the new one"),
             "`muster cluster key` says which: bring it back, or remove it.");
     }
+    topic(list, "recovery-key");
     if (cluster.recovery_key_epoch != 0 && cluster.recovery_key_epoch < cluster.key_epoch) {
         add(list,
             view_text(list->arena,

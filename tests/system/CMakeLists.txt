@@ -28,6 +28,9 @@ add_test(NAME system.refusal_doc
 add_test(NAME system.muster
     COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/muster_test.py $<TARGET_FILE:muster>)
 set_tests_properties(system.muster PROPERTIES TIMEOUT 1200)
+add_test(NAME system.notify
+    COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/notify_test.py $<TARGET_FILE:muster>)
+set_tests_properties(system.notify PROPERTIES TIMEOUT 600)
 add_test(NAME system.follow
     COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/follow_test.py $<TARGET_FILE:muster>)
 set_tests_properties(system.follow PROPERTIES TIMEOUT 600)

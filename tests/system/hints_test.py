@@ -99,6 +99,8 @@ def wait_healthy(cluster, names):
     def healthy():
         cluster.check_alive()
         status = cluster.leader().status(stale=False)
+        topics = [problem.get("topic") for problem in status.get("problems", [])]
+        check(all(topics), f"`muster notify` would not recognise one of {status.get('problems')}")
         wrong = [problem["what"] for problem in status.get("problems", []) if not any(words in problem["what"] for words in TO_RENEW)]
         if wrong or members_of(cluster.leader()) != sorted(names):
             raise OSError(f"{members_of(cluster.leader())}: {wrong}")
@@ -182,6 +184,23 @@ def snapshot_holds_all(cluster, path):
         check(header["index"] > acknowledged, f"the snapshot ends at {header['index']}, {acknowledged} was acknowledged")
 
 
+def snapshots_kept(node: Node, foreign: str, key: str) -> None:
+    """A node that stands alone removes its own old snapshots, and touches no other file."""
+    folder = os.path.join(node.directory, "snapshots")
+    os.mkdir(folder)
+    others = ["muster-20000101T000000.000Z.snapshot", "muster-20000102T000000.000Z.snapshot", "by-hand.snapshot"]
+    os.link(foreign, os.path.join(folder, others[0]))
+    os.link(key, os.path.join(folder, others[1]))
+    node.muster("snapshot", "save", os.path.join(folder, others[2]))
+    saved: list[str] = []
+    for _ in range(3):
+        node.muster("snapshot", "save", folder, "--keep", "2")
+        saved += set(os.listdir(folder)) - {*others, *saved}
+    check_equal("snapshots saved", len(saved), 3)
+    check_equal("files kept", set(os.listdir(folder)), {*others, *saved[1:]})
+    check("is not a snapshot" in node.muster("snapshot", "save", key, expect=2), "the recovery key is overwritten")
+
+
 def damaged(cluster):
     """A member whose data is gone takes no part until it is rebuilt."""
     node = cluster.followers()[0]
@@ -221,6 +240,8 @@ def restore(world, cluster):
     fresh = Node(world, "n", cluster.cloud)
     fresh.start()
     wait_for("n leads itself", lambda: fresh.status()["leader"] == "n", 30, PASSING)
+    wait_for("n can be asked", lambda: fresh.status(stale=False)["quorum"], 30, PASSING)
+    snapshots_kept(fresh, path, key)
     typed(fresh, f"muster snapshot restore {path} --recovery-key-file {key} --yes")
     cluster.nodes = [fresh]
     told = trouble_of(fresh, "of at least 3 members")

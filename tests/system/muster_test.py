@@ -172,6 +172,25 @@ def check_usage(c):
         c.run("help: " + " ".join(arguments), arguments, out=["muster"])
 
 
+def check_completion(c: Checker) -> None:
+    """Through bash, as a person gets it."""
+    script = c.run("the script", ["completion", "bash"]).stdout
+    script += 'COMP_LINE="muster $0"; COMP_POINT=${#COMP_LINE}; _muster; echo "${COMPREPLY[*]}"'
+    c.node.answers = {"cluster.members": {"members": STATUS["members"], "freshness": FRESH},
+                      "credentials.list": {"credentials": [CREDENTIAL], "freshness": FRESH}}
+    environment = {**os.environ, "PATH": f"{os.path.dirname(c.muster)}:{os.environ['PATH']}",
+                   "MUSTER_SOCKET": c.node.path + ".none"}
+    node = f"--timeout 60 --socket {c.node.path}"
+    for line, expected in (("clu", "cluster"), ("-o json cluster token ", "create list revoke"),
+                           ("status -o ", "csv json table wide"), ("doctor --region=E", "EUROPE"),
+                           ("cluster remove b --f", "--force"), ("operator add --days 3 eve v", "viewer"),
+                           ("records search ip ::1 su", "subject"), ("snapshot save ", ""), ("cluster remove ", ""),
+                           (f"{node} cluster remove ", "esa1 esa2"), (f"{node} credentials select m", "main")):
+        ran = subprocess.run(["bash", "-c", script, line], env=environment, text=True, capture_output=True, check=True)
+        c.equal(f"completion of {line!r}", ran.stdout + ran.stderr, expected + "\n")
+    c.run("a verb without its noun", ["join"], code=2, err=["did you mean: muster cluster join"])
+
+
 def check_secrets(c):
     token = "muster1.c2VjcmV0"
     for arguments in (["cluster", "join", token], [token], ["cluster", "join", "--token", token],
@@ -539,6 +558,7 @@ def main():
     with tempfile.TemporaryDirectory(prefix="muster-test-") as folder:
         checker = Checker(sys.argv[1], Node(folder))
         check_usage(checker)
+        check_completion(checker)
         check_secrets(checker)
         check_errors(checker)
         check_certificate_files(checker, folder)

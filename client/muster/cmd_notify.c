@@ -1,0 +1,259 @@
+/*
+ * `muster notify`: tells people of the problems that `muster status` lists. It runs beside the daemon, so that
+ * the daemon starts no programs and its own death is reported, too.
+ *
+ * Each channel has its own books (notices.h): one that fails is tried again without repeating the others.
+ * Between two looks the books are JSON, in memory and in the state file.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "base/typed_text.h"
+#include "client/json_params.h"
+#include "client/json_view.h"
+#include "cmd.h"
+#include "notice_channel.h"
+#include "notices.h"
+
+#define LOOK_MS 10000U
+#define DELAY_DEFAULT_S 120 /* Longer than a restart or an upgrade of a node. */
+#define DELAY_MAX_S 86400
+#define STATE_SIZE_MAX (16U << 20U)
+
+struct state {
+    struct codec_list channels; /* struct notices, by enum notice_channel */
+};
+static const struct codec_field state_fields[] = {
+    CODEC_NESTED(struct state, 1, channels, CODEC_LIST, NOTICE_CHANNEL_COUNT, &notices_codec),
+};
+static const struct codec state_codec = CODEC(struct state, "state", state_fields);
+
+struct notifier {
+    struct cli *cli;
+    uint64_t delay_ms;
+    char node[HOST_NAME_MAX + 1]; /* The host's name, until the node has said its own. */
+    const char *path;             /* NULL: no state file. */
+    struct buffer text;           /* The state. */
+    struct rpc_problem trouble;   /* Why the cluster could not be asked. */
+};
+
+/* ---- The state ---- */
+
+static struct status decode_state(struct notifier *notifier, struct state *out)
+{
+    struct arena *arena = &notifier->cli->arena;
+    if (notifier->text.size == 0) {
+        out->channels.count = NOTICE_CHANNEL_COUNT;
+        out->channels.items = arena_alloc(arena, NOTICE_CHANNEL_COUNT, sizeof(struct notices));
+        return out->channels.items != NULL ? OK : fail(STATUS_NO_MEMORY, "list the problems");
+    }
+    struct status status = json_params(&state_codec, buffer_slice(&notifier->text), arena, out);
+    if (status.code == STATUS_INVALID ||
+        (!failed(status) && out->channels.count != NOTICE_CHANNEL_COUNT)) {
+        return fail(STATUS_INVALID,
+                    "the state file holds something else; remove it, or name another one");
+    }
+    return status;
+}
+
+static struct status load_state(struct notifier *notifier)
+{
+    struct state state = {0};
+    struct status status = notifier->path == NULL
+                               ? OK
+                               : typed_text_read(notifier->path, STATE_SIZE_MAX, &notifier->text);
+    return failed(status) && status.code != STATUS_NOT_FOUND ? status
+                                                             : decode_state(notifier, &state);
+}
+
+static struct status keep_state(struct notifier *notifier, const struct state *state)
+{
+    struct buffer text = {0};
+    struct status status = json_view(&state_codec, state, true, &text);
+    if (failed(status) || slice_equal(buffer_slice(&text), buffer_slice(&notifier->text))) {
+        buffer_release(&text);
+        return status;
+    }
+    buffer_release(&notifier->text);
+    notifier->text = text; /* Moved. */
+    return notifier->path == NULL ? OK : cmd_replace_file(notifier->path, buffer_slice(&text));
+}
+
+/* ---- Looking ---- */
+
+/* Without a leader, the voters report, and one other member in case all voters are lost. */
+static bool speaks_without_leader(const struct rpc_cluster_status *own)
+{
+    const struct rpc_member *members = own->members.items;
+    bool first_other = true;
+    for (size_t i = 0; i < own->members.count; i++) {
+        bool other = slice_equal(members[i].standing, slice_of("member")) &&
+                     !slice_equal(members[i].role, slice_of("voter"));
+        if (members[i].self) {
+            return !other || first_other || !slice_equal(own->standing, slice_of("member"));
+        }
+        first_other = first_other && !other;
+    }
+    return true;
+}
+
+static void explain_trouble(struct notifier *notifier, const struct connection_error *error,
+                            bool answers)
+{
+    char text[RPC_ERROR_SIZE_MAX + 128];
+    (void)snprintf(text, sizeof text, "musterd on %s %s: %.*s", notifier->node,
+                   answers ? "cannot reach a leader" : "gives no status",
+                   (int)strcspn(error->message, "\n"), error->message);
+    struct slice what = slice_cut(slice_of(text), RPC_TEXT_SIZE_MAX);
+    notifier->trouble = (struct rpc_problem){
+        .what = slice_is_text(what) ? arena_copy(&notifier->cli->arena, what)
+                                    : slice_of("musterd gives no status"),
+        .remedy =
+            slice_of(answers ? "`muster status` on that node says what to do."
+                             : "On that node: `systemctl status musterd`, then `muster doctor`."),
+        .severe = true,
+        .topic = slice_of(answers ? "no-leader" : "no-daemon"),
+    };
+}
+
+static struct notices_look look_at_cluster(struct notifier *notifier)
+{
+    struct cli *cli = notifier->cli;
+    struct rpc_empty empty = {0};
+    struct rpc_cluster_status own = {0};
+    struct rpc_cluster_status whole = {0};
+    struct connection_error error;
+    struct notices_look look = {.delay_ms = notifier->delay_ms, .speaks = cli_has(cli, CLI_ALONE)};
+    cli->stale = true;
+    bool answers = !failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &own, &error));
+    cli->stale = false;
+    if (answers) {
+        (void)slice_to_text(own.node_name, notifier->node, sizeof notifier->node);
+    }
+    if (answers && !failed(cli_try_patiently(cli, RPC_CLUSTER_STATUS, &empty, &whole, &error))) {
+        look.problems = whole.problems;
+        look.leader = whole.leader;
+        look.speaks |= slice_equal(whole.leader, own.node_name);
+    } else if (look.speaks || !answers || speaks_without_leader(&own)) {
+        explain_trouble(notifier, &error, answers);
+        look.problems = (struct codec_list){.items = &notifier->trouble, .count = 1};
+        look.speaks = true;
+    }
+    /* A daemon that restarts between two looks must not seem dead. */
+    connection_close(cli->connection);
+    cli->connection = NULL;
+    look.now_ms = clock_now_ms();
+    return look;
+}
+
+static struct status report(struct notifier *notifier, enum notice_channel channel,
+                            struct notices *notices, const struct notices_look *look)
+{
+    struct codec_list due = {0};
+    if (!notice_channel_is_chosen(notifier->cli, channel)) {
+        *notices = (struct notices){0};
+        return OK;
+    }
+    struct status status = notices_update(notices, look, &notifier->cli->arena, &due);
+    if (!failed(status) && due.count > 0) {
+        status = notice_channel_send(notifier->cli, channel, slice_of(notifier->node), &due);
+        notices_settle(notices, look, !failed(status));
+    }
+    return status;
+}
+
+static int look_and_report(struct notifier *notifier)
+{
+    struct state state = {0};
+    struct status status = decode_state(notifier, &state);
+    if (failed(status)) {
+        return cli_explain_status(notifier->cli, status);
+    }
+    int exit_code = 0;
+    struct notices *channels = state.channels.items;
+    struct notices_look look = look_at_cluster(notifier);
+    for (enum notice_channel channel = 0; channel < NOTICE_CHANNEL_COUNT; channel++) {
+        status = report(notifier, channel, &channels[channel], &look);
+        exit_code = failed(status) ? cli_explain_status(notifier->cli, status) : exit_code;
+    }
+    status = keep_state(notifier, &state);
+    return failed(status) ? cli_explain_status(notifier->cli, status) : exit_code;
+}
+
+/* ---- Commands ---- */
+
+static bool read_options(struct cli *cli, struct notifier *out)
+{
+    uint64_t delay_s = 0;
+    if (!notice_channel_check(cli) || !cli_span_s(cli, CLI_DELAY, DELAY_DEFAULT_S, &delay_s)) {
+        return false;
+    }
+    if (delay_s > DELAY_MAX_S) {
+        (void)cli_usage(cli, "--delay wants at most 1d");
+        return false;
+    }
+    *out = (struct notifier){
+        .cli = cli, .delay_ms = delay_s * 1000, .path = cli->values[CLI_STATE_FILE]};
+    (void)gethostname(out->node, sizeof out->node - 1);
+    return true;
+}
+
+/* No trouble with the state file ends it: a bad disk is just when notices are needed. */
+int cmd_notify_watch(struct cli *cli)
+{
+    struct notifier notifier;
+    if (!read_options(cli, &notifier)) {
+        return CLI_EXIT_USAGE;
+    }
+    struct status status = load_state(&notifier);
+    if (failed(status)) {
+        (void)cli_explain_status(cli, wrap(status, "going on without a state file"));
+        notifier.path = NULL;
+        buffer_clear(&notifier.text);
+    }
+    while (ferror(stdout) == 0) {
+        (void)look_and_report(&notifier);
+        arena_release(&cli->arena);
+        cmd_pause(LOOK_MS);
+    }
+    buffer_release(&notifier.text);
+    return CLI_EXIT_ERROR;
+}
+
+int cmd_notify_once(struct cli *cli)
+{
+    struct notifier notifier;
+    if (!read_options(cli, &notifier)) {
+        return CLI_EXIT_USAGE;
+    }
+    if (notifier.path == NULL) {
+        return cli_usage(cli, "--state-file is missing");
+    }
+    struct status status = load_state(&notifier);
+    int exit_code = failed(status) ? cli_explain_status(cli, status) : look_and_report(&notifier);
+    buffer_release(&notifier.text);
+    return exit_code;
+}
+
+int cmd_notify_send(struct cli *cli)
+{
+    struct notifier notifier;
+    if (!read_options(cli, &notifier)) {
+        return CLI_EXIT_USAGE;
+    }
+    int exit_code = 0;
+    struct notice notice = {.problem.what = cli_argument(cli, 0), .since_ms = clock_now_ms()};
+    struct codec_list one = {.items = &notice, .count = 1};
+    for (enum notice_channel channel = 0; channel < NOTICE_CHANNEL_COUNT; channel++) {
+        if (notice_channel_is_chosen(cli, channel)) {
+            struct status status = notice_channel_send(cli, channel, slice_of(notifier.node), &one);
+            exit_code = failed(status) ? cli_explain_status(cli, status) : exit_code;
+        }
+    }
+    return exit_code;
+}

@@ -1,0 +1,192 @@
+/*
+ * The books of what was reported.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "notices.h"
+
+#include <string.h>
+
+#define REMINDER_MS UINT64_C(86400000)
+#define BURST 6        /* Messages that may follow each other at once. */
+#define PACE_DELAYS 10 /* After a burst, one message in so many delays. */
+
+static const struct codec_field notice_fields[] = {
+    CODEC_NESTED(struct notice, 1, problem, CODEC_MESSAGE, 0, &rpc_problem_codec),
+    CODEC_FIELD(struct notice, 2, since_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct notice, 3, gone_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct notice, 4, due_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct notice, 5, reported_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct notice, 6, reported_severe, CODEC_BOOL, 1),
+    CODEC_FIELD(struct notice, 7, owed, CODEC_BOOL, 1),
+    CODEC_FIELD(struct notice, 8, ours, CODEC_BOOL, 1),
+};
+static const struct codec notice_codec = CODEC(struct notice, "notice", notice_fields);
+
+static const struct codec_field notices_fields[] = {
+    CODEC_NESTED(struct notices, 1, list, CODEC_LIST, NOTICES_MAX, &notice_codec),
+    CODEC_FIELD(struct notices, 2, leader, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_FIELD(struct notices, 3, leader_since_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct notices, 4, spent_until_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct notices, 5, failed_ms, CODEC_U64, UINT64_MAX),
+};
+const struct codec notices_codec = CODEC(struct notices, "notices", notices_fields);
+
+/* A time in the future counts as long ago: a clock that was set back must not silence anything. */
+static bool has_passed(const struct notices_look *look, uint64_t from_ms, uint64_t span_ms)
+{
+    return from_ms > look->now_ms || look->now_ms - from_ms >= span_ms;
+}
+
+/* A leader of version 0.1.0 names no topics. */
+static bool is_same(const struct rpc_problem *left, const struct rpc_problem *right)
+{
+    return left->topic.size > 0 && right->topic.size > 0 ? slice_equal(left->topic, right->topic)
+                                                         : slice_equal(left->what, right->what);
+}
+
+static void enter_problems(struct notices *notices, const struct notices_look *look,
+                           bool seen[NOTICES_MAX])
+{
+    const struct rpc_problem *problems = look->problems.items;
+    struct notice *items = notices->list.items;
+    for (size_t i = 0; i < look->problems.count; i++) {
+        size_t at = 0;
+        while (at < notices->list.count &&
+               (seen[at] || !is_same(&items[at].problem, &problems[i]))) {
+            at++;
+        }
+        if (at == NOTICES_MAX) {
+            continue;
+        }
+        if (at == notices->list.count) {
+            items[notices->list.count++] = (struct notice){.since_ms = look->now_ms};
+        }
+        items[at].problem = problems[i];
+        seen[at] = true;
+    }
+}
+
+static bool has_news(const struct notice *notice, const struct notices_look *look)
+{
+    if (notice->gone_ms != 0) {
+        return has_passed(look, notice->gone_ms, look->delay_ms);
+    }
+    if (notice->reported_ms == 0) {
+        return has_passed(look, notice->since_ms, look->delay_ms);
+    }
+    return (notice->problem.severe && !notice->reported_severe) ||
+           has_passed(look, notice->reported_ms, REMINDER_MS);
+}
+
+static void advance(struct notice *notice, const struct notices_look *look, bool seen)
+{
+    bool known = seen || look->leader.size > 0;
+    if (known && seen != (notice->gone_ms == 0)) {
+        notice->gone_ms = seen ? 0 : look->now_ms;
+        notice->due_ms = 0;
+    }
+    if (!known || !has_news(notice, look)) {
+        notice->due_ms = 0;
+    } else if (notice->due_ms == 0) {
+        notice->due_ms = look->now_ms;
+    }
+    notice->owed |= notice->due_ms != 0 && (look->speaks || (notice->ours && notice->gone_ms != 0));
+}
+
+/* Note that a notice was reported, by this node or by another; false if that was its end. */
+static bool note_reported(struct notice *notice, const struct notices_look *look)
+{
+    notice->ours = notice->owed;
+    notice->owed = false;
+    notice->due_ms = 0;
+    notice->reported_ms = look->now_ms;
+    notice->reported_severe = notice->problem.severe;
+    return notice->gone_ms == 0;
+}
+
+/* Settle a notice that needs no message from this node; false if it can be forgotten. */
+static bool pass_over(const struct notices *notices, struct notice *notice,
+                      const struct notices_look *look)
+{
+    if (notice->due_ms == 0 || (notice->owed && notice->gone_ms == 0)) {
+        return true;
+    }
+    if (notice->gone_ms != 0 && notice->reported_ms == 0) {
+        return false;
+    }
+    bool by_leader = !notice->owed && has_passed(look, notice->due_ms, look->delay_ms) &&
+                     has_passed(look, notices->leader_since_ms, 2 * look->delay_ms);
+    return !by_leader || note_reported(notice, look);
+}
+
+static bool is_to_send(const struct notice *notice)
+{
+    return notice->due_ms != 0 && notice->owed;
+}
+
+static bool may_send(struct notices *notices, const struct notices_look *look)
+{
+    uint64_t pace_ms = PACE_DELAYS * look->delay_ms;
+    if (notices->spent_until_ms > look->now_ms + BURST * pace_ms) {
+        notices->spent_until_ms = 0; /* The clock was set back, or the delay shortened. */
+    }
+    return notices->spent_until_ms <= look->now_ms + (BURST - 1) * pace_ms &&
+           has_passed(look, notices->failed_ms, look->delay_ms);
+}
+
+struct status notices_update(struct notices *notices, const struct notices_look *look,
+                             struct arena *arena, struct codec_list *due)
+{
+    bool seen[NOTICES_MAX] = {0};
+    struct notice *items = arena_alloc(arena, NOTICES_MAX, sizeof *items);
+    struct notice *due_items = arena_alloc(arena, NOTICES_MAX, sizeof *items);
+    if (items == NULL || due_items == NULL) {
+        return fail(STATUS_NO_MEMORY, "list the problems");
+    }
+    size_t count = notices->list.count < NOTICES_MAX ? notices->list.count : NOTICES_MAX;
+    if (count > 0) {
+        memcpy(items, notices->list.items, count * sizeof *items);
+    }
+    notices->list = (struct codec_list){.items = items, .count = count};
+    if (!slice_equal(notices->leader, look->leader)) {
+        notices->leader = look->leader;
+        notices->leader_since_ms = look->now_ms;
+    }
+    enter_problems(notices, look, seen);
+
+    bool may = may_send(notices, look);
+    size_t kept = 0;
+    *due = (struct codec_list){.items = due_items};
+    for (size_t i = 0; i < notices->list.count; i++) {
+        advance(&items[i], look, seen[i]);
+        if (!pass_over(notices, &items[i], look)) {
+            continue;
+        }
+        if (may && is_to_send(&items[i])) {
+            due_items[due->count++] = items[i];
+        }
+        items[kept++] = items[i];
+    }
+    notices->list.count = kept;
+    return OK;
+}
+
+void notices_settle(struct notices *notices, const struct notices_look *look, bool sent)
+{
+    notices->failed_ms = sent ? 0 : look->now_ms;
+    if (!sent) {
+        return;
+    }
+    struct notice *items = notices->list.items;
+    size_t kept = 0;
+    for (size_t i = 0; i < notices->list.count; i++) {
+        if (!is_to_send(&items[i]) || note_reported(&items[i], look)) {
+            items[kept++] = items[i];
+        }
+    }
+    notices->list.count = kept;
+    uint64_t from_ms =
+        notices->spent_until_ms > look->now_ms ? notices->spent_until_ms : look->now_ms;
+    notices->spent_until_ms = from_ms + PACE_DELAYS * look->delay_ms;
+}

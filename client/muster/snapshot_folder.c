@@ -1,0 +1,108 @@
+/*
+ * Naming snapshots in a folder, and removing the old ones.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "snapshot_folder.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+
+#define NAME_PATTERN "muster-????????T??????.???Z.snapshot"
+#define ABANDONED_S 86400
+
+bool snapshot_folder_name(const char *folder, uint64_t at_ms, char out[PATH_MAX])
+{
+    char stamp[CLOCK_TEXT_SIZE];
+    struct tm tm;
+    time_t at_s = (time_t)(at_ms / 1000);
+    (void)strftime(stamp, sizeof stamp, "%Y%m%dT%H%M%S", gmtime_r(&at_s, &tm));
+    return snprintf(out, PATH_MAX, "%s/muster-%s.%03uZ.snapshot", folder, stamp,
+                    (unsigned)(at_ms % 1000)) < PATH_MAX;
+}
+
+bool snapshot_folder_peek(const char *path, struct arena *arena, struct snapshot_header *out)
+{
+    size_t size = SNAPSHOT_LEAD_SIZE + SNAPSHOT_HEADER_SIZE_MAX;
+    void *lead = arena_alloc(arena, size, 1);
+    int fd = lead == NULL ? -1 : open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (fd < 0) {
+        return false;
+    }
+    ssize_t count = pread(fd, lead, size, 0);
+    (void)close(fd);
+    struct slice bytes = {.data = lead, .size = count < 0 ? 0 : (size_t)count};
+    return !failed(snapshot_header_decode(bytes, arena, out, &size));
+}
+
+static bool has_origin(const char *path, const struct snapshot_header *origin)
+{
+    struct arena arena = {0};
+    struct snapshot_header header;
+    bool same = snapshot_folder_peek(path, &arena, &header) &&
+                slice_equal(header.cluster_id, origin->cluster_id) &&
+                header.lineage == origin->lineage && slice_equal(header.node, origin->node);
+    arena_release(&arena);
+    return same;
+}
+
+static bool is_abandoned(const char *name, const char *path)
+{
+    struct stat file;
+    return fnmatch(NAME_PATTERN ".tmp", name, 0) == 0 && lstat(path, &file) == 0 &&
+           file.st_mtime < time(NULL) - ABANDONED_S;
+}
+
+static struct status prune_names(const char *folder, const char *saved, struct dirent **names,
+                                 int count, uint64_t keep, size_t *removed)
+{
+    struct arena arena = {0};
+    struct snapshot_header origin = {0};
+    struct status status =
+        snapshot_folder_peek(saved, &arena, &origin) ? OK : fail(STATUS_IO, "read %s again", saved);
+    uint64_t seen = 1;
+    for (int i = count - 1; i >= 0 && !failed(status); i--) {
+        char path[PATH_MAX];
+        const char *name = names[i]->d_name;
+        if (snprintf(path, sizeof path, "%s/%s", folder, name) >= PATH_MAX ||
+            strcmp(path, saved) == 0) {
+            continue;
+        }
+        bool old =
+            fnmatch(NAME_PATTERN, name, 0) == 0 && has_origin(path, &origin) && ++seen > keep;
+        if ((old || is_abandoned(name, path)) && unlink(path) != 0) {
+            status = fail_errno(errno, "remove %s", path);
+        } else {
+            *removed += old;
+        }
+    }
+    arena_release(&arena);
+    return status;
+}
+
+struct status snapshot_folder_prune(const char *folder, const char *saved, uint64_t keep,
+                                    size_t *removed)
+{
+    struct dirent **names = NULL;
+    int count = scandir(folder, &names, NULL, alphasort);
+    *removed = 0;
+    if (count < 0) {
+        return fail_errno(errno, "list %s", folder);
+    }
+    struct status status = prune_names(folder, saved, names, count, keep, removed);
+    for (int i = 0; i < count; i++) {
+        free(names[i]);
+    }
+    free(names);
+    return status;
+}

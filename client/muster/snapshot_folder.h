@@ -1,0 +1,27 @@
+/*
+ * A folder of snapshots that are named by their time, such as muster-20260131T080000.123Z.snapshot.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SNAPSHOT_FOLDER_H
+#define SNAPSHOT_FOLDER_H
+
+#include <limits.h>
+
+#include "client/snapshot.h"
+
+/* The path of a snapshot taken at this time; false if it is too long. */
+bool snapshot_folder_name(const char *folder, uint64_t at_ms, char out[PATH_MAX]);
+
+/* Read a file's header into the arena; false if it has none. The rest of the file is not checked. */
+bool snapshot_folder_peek(const char *path, struct arena *arena, struct snapshot_header *out);
+
+/*
+ * Keep `keep` snapshots: the one at the path `saved`, and the newest of the others. Only files count that
+ * have such a name and come from the same node, cluster and lineage as `saved`, so a node that was reset
+ * never removes the snapshots of its old cluster. Also removes what interrupted runs left a day ago or more.
+ */
+MUST_USE struct status snapshot_folder_prune(const char *folder, const char *saved, uint64_t keep,
+                                             size_t *removed);
+
+#endif

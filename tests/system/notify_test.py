@@ -1,0 +1,135 @@
+#!/usr/bin/env python3
+"""`muster notify` against a node that answers by a script: who reports what, and when. Usage: notify_test.py MUSTER
+
+Time passes by moving the times in the state files back. The delay is an hour, so the test's own time does not count.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import datetime
+import os
+import pathlib
+import re
+import sys
+import tempfile
+from typing import Any
+
+from muster_test import STATUS, Checker, Node, member
+
+Problem = dict[str, Any]
+GONE = {"what": "d does not answer", "remedy": "Look at d.", "severe": True, "topic": "member:d"}
+LOW = {"what": "the disk of b has only 90 MiB free", "remedy": "Free space.", "topic": "disk:b"}
+ROLES = {"a": "voter", "b": "voter", "c": "spare", "d": "spare"}
+FAILURE, RESOLVED = ["FAILURE: d does not answer"], ["RESOLVED: d does not answer"]
+
+
+class Notifier:
+    """That of one node, with a state file of its own."""
+
+    def __init__(self, checker: Checker, name: str, *options: str) -> None:
+        self.checker, self.name, self.options = checker, name, options
+        self.state = pathlib.Path(tempfile.mkdtemp(dir=os.path.dirname(checker.node.path))) / "state"
+
+    def pass_time(self, hours: int) -> None:
+        def earlier(found: re.Match[str]) -> str:
+            return (datetime.datetime.fromisoformat(found.group()) - datetime.timedelta(hours=hours)).isoformat()
+        if self.state.exists():
+            self.state.write_text(re.sub(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d", earlier, self.state.read_text()))
+
+    def look(self, what: str, hours: int, problems: list[Problem] | None, expected: list[str], leader: str = "a",
+             **run: Any) -> None:
+        """So many hours later; without a list of problems the daemon hangs up."""
+        self.pass_time(hours)
+        status = {**STATUS, "node_name": self.name, "leader": leader, "problems": problems,
+                  "members": [member(name, role, itself=name == self.name) for name, role in ROLES.items()]}
+        answer = Node.CLOSE if problems is None else (status, status if leader else [5, "no quorum"])
+        ran = self.checker.run(what, ["notify", "once", "--delay=1h", f"--state-file={self.state}", *self.options],
+                               answers={"cluster.status": answer}, **run)
+        lines = [re.sub(r"musterd on \S+ ([^:]*).*", r"\1", line) for line in re.findall(r"^\S.*", ran.stdout, re.M)]
+        self.checker.equal(what, lines, expected)
+
+
+def check_life(c: Checker) -> None:
+    a = Notifier(c, "a")
+    a.look("too young", 0, [GONE, LOW], [])
+    a.look("only what lasts", 1, [LOW], [f"WARNING: {LOW['what']}"], out=["Free space."])
+    a.look("other numbers, and the end of what was never reported", 1, [{**LOW, "what": "80 MiB"}], [])
+    full = {**LOW, "what": "full", "severe": True}
+    a.look("worse", 0, [full], ["FAILURE: full"])
+    a.look("gone for a moment", 1, [], [])
+    a.look("and back", 0, [full], [])
+    a.look("a day later", 23, [full], ["FAILURE: full"])
+    a.look("gone", 0, [], [])
+    a.look("for good", 1, [], ["RESOLVED: full"])
+    a.look("once", 30, [], [])
+    a.look("before the clock is set back", 0, [GONE], [])
+    a.look("after it", -1000, [GONE], FAILURE)
+
+
+def check_who_reports(c: Checker) -> None:
+    b = Notifier(c, "b")
+    for hours in (0, 1, 1):
+        b.look("a follower", hours, [GONE], [])
+    b.look("a new leader does not repeat", 0, [GONE], [], leader="b")
+    b.look("but notes the end", 0, [], [], leader="b")
+    b.look("and reports it", 1, [], RESOLVED, leader="b")
+    for hours in (0, 1):
+        b.look("a follower again", hours, [GONE], [])
+    b.look("the leader may have died before it reported", 0, [GONE], FAILURE, leader="b")
+    Notifier(c, "b", "--alone", "--delay=0").look("the only notifier", 0, [GONE], FAILURE)
+    for name in "bcd":
+        expected = [] if name == "d" else ["FAILURE: cannot reach a leader"]
+        Notifier(c, name, "--delay=0").look(f"{name} without a quorum", 0, [], expected, leader="")
+    a = Notifier(c, "a", "--delay=0")
+    a.look("before the daemon dies", 0, [GONE], FAILURE)
+    a.look("its death resolves nothing", 0, None, ["FAILURE: gives no status"])
+    a.look("it is back, and follows", 0, [GONE], ["RESOLVED: gives no status"], leader="b")
+
+
+def check_flood(c: Checker) -> None:
+    a = Notifier(c, "a")
+    problems = [{"what": str(number), "remedy": ""} for number in range(8)]
+    for count in range(9):
+        a.look("six at once", 1, problems[:count + 1], [f"WARNING: {count - 1}"] if 1 <= count <= 6 else [])
+    a.look("the rest together", 3, problems, ["WARNING: 6", "WARNING: 7"])
+
+
+def check_channels(c: Checker, folder: pathlib.Path) -> None:
+    sendmail, mail = folder / "sendmail", folder / "mail"
+    sendmail.write_text("#!/bin/sh\nexit 75\n")
+    sendmail.chmod(0o700)
+    path = {"PATH": f"{folder}:{os.environ['PATH']}"}
+    odd = {**GONE, "what": "é $(echo x)\nBcc: eve"}
+    subject = "[muster a] FAILURE: ?? $(echo x)?Bcc: eve (and 1 more)"
+    a = Notifier(c, "a", "--mail=anna@example.com", '--run=echo "$MUSTER_LEVEL $MUSTER_SUBJECT"; head -n 1')
+    a.look("seen", 0, [LOW, odd], [], environment=path)
+    a.look("the mail fails", 1, [LOW, odd], [f"FAILURE {subject}", f"WARNING: {LOW['what']}"], environment=path,
+           code=1, err=["sendmail: it ended with exit code 75"])
+    a.look("not again at once", 0, [LOW, odd], [], environment=path)
+    sendmail.write_text(f"#!/bin/sh\ncat >>'{mail}'\n")
+    a.look("only the mail is tried again, whoever leads", 1, [LOW, odd], [], leader="b", environment=path)
+    head, body = mail.read_text(encoding="utf-8").split("\n\n", 1)
+    c.equal("its head", head.splitlines()[:2], ["To: anna@example.com", f"Subject: {subject}"])
+    c.equal("its body", body.count("FAILURE: é $(echo x)?Bcc: eve\n"), 1)
+    c.run("a command that hangs", ["notify", "send", "x", "--run=tail -f /dev/null | cat", "--timeout=1"], code=1,
+          err=["did not end within 1 s"])
+    c.run("two lines of addresses", ["notify", "send", "x", "--mail=a\nb"], code=2, environment=path)
+    c.run("no state file", ["notify", "once"], code=2, err=["--state-file"])
+    for text in ("name = 1", "{}"):
+        a.state.write_text(text)
+        a.look("somebody else's file", 0, [], [], code=2, err=["holds something else"], environment=path)
+        c.equal("is left alone", a.state.read_text(), text)
+
+
+def main() -> bool:
+    with tempfile.TemporaryDirectory(prefix="muster-notify-") as folder:
+        checker = Checker(sys.argv[1], Node(folder))
+        check_life(checker)
+        check_who_reports(checker)
+        check_flood(checker)
+        check_channels(checker, pathlib.Path(folder))
+        print(f"{checker.checks} checks, {checker.failures} failed")
+        return checker.failures > 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
