@@ -7,6 +7,16 @@ include(CTest)
 include(GNUInstallDirs)
 include(Rooms)
 
+if(RAFT_VERSION VERSION_GREATER 0.15.0)
+    message(WARNING "On Debian 13, take libraft from Debian 12: see docs/install.md")
+endif()
+
+# Install everything or nothing.
+install(CODE "
+    if(NOT EXISTS \"${PROJECT_BINARY_DIR}/deploy/changelog.gz\")
+        message(FATAL_ERROR \"Nothing was installed. First: cmake --build ${PROJECT_BINARY_DIR} --target documents\")
+    endif()")
+
 # The house, from the ground up. A room may use only rooms listed above it, and only those it names
 # in USES. Rooms.cmake refuses everything else.
 add_subdirectory(base)
@@ -14,5 +24,11 @@ add_subdirectory(store)
 add_subdirectory(consensus)
 add_subdirectory(client)
 add_subdirectory(server)
-add_subdirectory(tests)
+pkg_check_modules(CMOCKA QUIET cmocka)
+if(BUILD_TESTING AND CMOCKA_FOUND)
+    add_subdirectory(tests)
+else()
+    add_subdirectory(tests/cloudsim) # For the tutorial and the demo.
+    add_test(NAME tests_need_cmocka COMMAND ${CMAKE_COMMAND} -E false) # An empty suite must not pass.
+endif()
 add_subdirectory(deploy)

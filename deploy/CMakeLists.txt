@@ -1,7 +1,7 @@
 # What is installed besides the programs: units, users and folders, man pages, completions, an
 # example configuration; and all of it as a Debian package:
 #
-#   cmake --build build/release --target package      (needs dpkg-dev and file)
+#   cmake --workflow --preset package      (needs dpkg-dev and file)
 
 # What the programs say of themselves is asked of them, so that it is never old.
 set(made)
@@ -9,12 +9,12 @@ foreach(page musterd.8 muster.1 muster-feed.1 muster-web.8)
     string(REGEX MATCH "^(.*)\\.([0-9])$" ignored ${page})
     set(program ${CMAKE_MATCH_1})
     set(section ${CMAKE_MATCH_2})
-    add_custom_command(OUTPUT ${page}
-        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/make_man.sh $<TARGET_FILE:${program}> ${section} > ${page}
-        DEPENDS ${program} make_man.sh
+    add_custom_command(OUTPUT man/${program}/${page}.gz
+        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/make_man.sh $<TARGET_FILE:${program}> ${section} man/${program}
+        DEPENDS ${program} make_man.sh make_man.awk examples.txt
         VERBATIM)
-    list(APPEND made ${page})
-    install(FILES ${CMAKE_CURRENT_BINARY_DIR}/${page}
+    list(APPEND made man/${program}/${page}.gz)
+    install(DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/man/${program}/
         DESTINATION ${CMAKE_INSTALL_MANDIR}/man${section})
 endforeach()
 add_custom_command(OUTPUT musterd.conf
@@ -28,13 +28,25 @@ foreach(shell bash zsh fish)
         VERBATIM)
     list(APPEND made muster.${shell})
 endforeach()
-add_custom_target(documents ALL DEPENDS ${made} musterd.conf)
+
+set(CPACK_PACKAGE_CONTACT "muster maintainers <maintainers@example.org>" CACHE STRING "Maintainer of the package")
+string(TIMESTAMP date "%a, %d %b %Y 00:00:00 +0000" UTC)
+configure_file(debian/changelog.in changelog @ONLY)
+# Made last: the installation takes it as the sign of a complete build.
+add_custom_command(OUTPUT changelog.gz
+    COMMAND gzip -9nc changelog > changelog.gz
+    DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/changelog ${made} musterd.conf
+    VERBATIM)
+add_custom_target(documents ALL DEPENDS changelog.gz)
 
 # The units in the tree name the programs where a package puts them; elsewhere the prefix, which is
 # known when it is installed, stands in its place.
-install(FILES musterd.service muster-feed@.service muster-syslog@.service muster-web.service DESTINATION lib/systemd/system)
+set(units musterd.service muster-feed@.service muster-syslog@.service muster-web.service
+    muster-notify.service muster-failed@.service muster-snapshot.service muster-snapshot.timer)
+install(FILES ${units} DESTINATION lib/systemd/system)
+install(CODE "set(units ${units})")
 install(CODE [[
-    foreach(unit musterd.service muster-feed@.service muster-syslog@.service muster-web.service)
+    foreach(unit IN LISTS units)
         set(path "$ENV{DESTDIR}${CMAKE_INSTALL_PREFIX}/lib/systemd/system/${unit}")
         file(READ ${path} text)
         string(REPLACE "=/usr/bin/" "=${CMAKE_INSTALL_PREFIX}/bin/" text "${text}")
@@ -46,6 +58,9 @@ install(FILES tmpfiles.conf DESTINATION lib/tmpfiles.d RENAME muster.conf)
 
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/muster.bash
     DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME muster)
+foreach(program musterd muster-feed muster-web)
+    install(FILES options.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME ${program})
+endforeach()
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/muster.zsh
     DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions RENAME _muster)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/muster.fish
@@ -54,24 +69,29 @@ install(FILES ${CMAKE_CURRENT_BINARY_DIR}/muster.fish
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/musterd.conf
     DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
 install(DIRECTORY monitoring DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
-install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright)
+install(FILES debian/copyright ${CMAKE_CURRENT_BINARY_DIR}/changelog.gz DESTINATION ${CMAKE_INSTALL_DOCDIR})
 # The manual, as it stands in the tree, so that its links lead somewhere.
 install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/ARCHITECTURE.md
     ${PROJECT_SOURCE_DIR}/CHANGELOG.md
     DESTINATION ${CMAKE_INSTALL_DOCDIR})
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR}
-    FILES_MATCHING PATTERN "*.md")
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR})
 
 set(CPACK_GENERATOR DEB)
-set(CPACK_PACKAGE_CONTACT "muster <root@localhost>")
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY ${PROJECT_DESCRIPTION})
+set(CPACK_DEBIAN_PACKAGE_DESCRIPTION
+"muster gives a cluster of e-mail and web security appliances one registration
+and one set of API clients in Cisco Threat Response. It stores what their logs
+say, exports it to the cloud, and offers search, reports and a casebook on a
+web page and in the terminal.")
 set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "ca-certificates, systemd")
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "default-mta | mail-transport-agent")
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA
-    ${CMAKE_CURRENT_SOURCE_DIR}/postinst ${CMAKE_CURRENT_SOURCE_DIR}/prerm)
+    ${CMAKE_CURRENT_SOURCE_DIR}/debian/postinst ${CMAKE_CURRENT_SOURCE_DIR}/debian/prerm
+    ${CMAKE_CURRENT_SOURCE_DIR}/debian/postrm)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 include(CPack)

@@ -102,8 +102,8 @@ static const char doc[] =
     "\vFILE may be a folder that appliances push their logs into, or - for standard input. A "
     "record that is known already is not stored again, so "
     "reading a log twice does no harm. Ends with 0 if all is submitted, 1 on an error, 2 on a "
-    "wrong "
-    "command line, 4 if no node could be reached, 5 if we are not authorised, 7 if the file is not "
+    "wrong command line, 3 if the file does not exist or the cluster refuses, "
+    "4 if no node could be reached, 5 if we are not authorised, 7 if the file is not "
     "a "
     "log that can be read so.";
 

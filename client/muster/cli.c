@@ -30,7 +30,8 @@ static const struct explanation explanations[] = {
     {RPC_UNKNOWN_METHOD, "not known to this node", "update musterd on the node you are asking"},
     {RPC_NOT_FOUND, "not found", NULL},
     {RPC_UNAUTHORIZED, "not authorised",
-     "call as root on the node, or with an operator's certificate of the needed role"},
+     "call as root on the node (the group muster may look), or with an operator's certificate of "
+     "the needed role"},
     {RPC_NO_QUORUM, "no quorum",
      "bring voters back (`muster cluster status --stale` shows which are missing)"},
     {RPC_UNREACHABLE, "not reachable",

@@ -8,11 +8,14 @@
 #include <assert.h>
 #include <libsmartcols.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <time.h>
 #include <unistd.h>
+#include <wchar.h>
 
+#include "base/alloc.h"
 #include "base/clock.h"
 #include "client/csv.h"
 #include "client/json_view.h"
@@ -219,20 +222,6 @@ static bool is_right(const struct codec *codec, const struct column *column)
     return field != NULL && field->kind == CODEC_U64 && column->format != COLUMN_TIME;
 }
 
-static int add_row(struct libscols_table *table, const struct codec *codec, const void *message,
-                   const struct column *columns, size_t column_count)
-{
-    struct arena arena = {0};
-    struct libscols_line *line = scols_table_new_line(table, NULL);
-    int error = line == NULL ? -1 : 0;
-    for (size_t i = 0; error == 0 && i < column_count; i++) {
-        char room[OUTPUT_TEXT_SIZE];
-        error = scols_line_set_data(line, i, cell_text(&arena, codec, message, &columns[i], room));
-    }
-    arena_release(&arena);
-    return error;
-}
-
 /* ---- CSV ---- */
 
 /* Without the commas of a count, which would begin another cell. */
@@ -283,15 +272,25 @@ static int print_csv(const struct codec *codec, const struct codec_list *list,
 /* Columns of a table that a narrow terminal does without, the first one first. */
 static const char *const spare[] = {
     "FINGERPRINT", "ID",      "SERIAL", "PEER ADDRESS", "ORIGIN",  "SINCE",  "CREATED",
-    "CLIENT ID",   "VERSION", "HEARD",  "COMMENT",      "ADDRESS", "REGION",
+    "CLIENT ID",   "VERSION", "HEARD",  "COMMENT",      "ADDRESS", "REGION", "EXPORT",
 };
 
-/* How many columns of the terminal a text takes: its characters, without those that follow on a byte. */
-static size_t text_width(const char *text)
+/* How many columns of the terminal a text takes, up to `width_max`; `*size` gets the bytes that fit. */
+static size_t text_width(const char *text, size_t width_max, size_t *size)
 {
     size_t width = 0;
-    for (; *text != '\0'; text++) {
-        width += ((unsigned char)*text & 0xC0U) != 0x80U;
+    for (*size = 0; text[*size] != '\0';) {
+        wchar_t code = 0;
+        int bytes = mbtowc(&code, text + *size, strnlen(text + *size, MB_CUR_MAX));
+        int cells = bytes < 0 ? -1 : wcwidth(code);
+        bytes = bytes < 0 ? 1 : bytes;
+        size_t more =
+            cells < 0 ? (size_t)bytes * strlen("\\xff") : (size_t)cells; /* As it is printed. */
+        if (width + more > width_max) {
+            break;
+        }
+        width += more;
+        *size += (size_t)bytes;
     }
     return width;
 }
@@ -303,8 +302,10 @@ static size_t column_width(const struct codec *codec, const struct codec_list *l
     size_t width = strlen(column->title);
     for (size_t i = 0; i < list->count; i++) {
         char room[OUTPUT_TEXT_SIZE];
+        size_t size;
         size_t needed = text_width(
-            cell_text(&arena, codec, (char *)list->items + i * codec->size, column, room));
+            cell_text(&arena, codec, (char *)list->items + i * codec->size, column, room), SIZE_MAX,
+            &size);
         width = needed > width ? needed : width;
     }
     arena_release(&arena);
@@ -317,7 +318,7 @@ static size_t terminal_width(void)
     return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : 80;
 }
 
-#define CUT_WIDTH_MIN 12U /* What is cut keeps so many characters. */
+#define CUT_WIDTH_MIN 8U /* What is cut keeps so many characters. */
 
 /* What a terminal has room for. */
 struct fitting {
@@ -336,12 +337,13 @@ static void leave_out(struct fitting *fitting, size_t i)
             (fitting->count - i) * sizeof(fitting->widths[0]));
 }
 
-/* The widest text that is still whole; 0, the first column, which always stays so: none. */
+/* The widest text that can be cut; 0, the first column, which stays whole: none. */
 static size_t find_widest(const struct codec *codec, const struct fitting *fitting)
 {
     size_t widest = 0;
     for (size_t i = 1; i < fitting->count; i++) {
-        bool can = !fitting->cut[i] && fitting->columns[i].format == COLUMN_TEXT &&
+        bool can = fitting->widths[i] > strlen(fitting->columns[i].title) &&
+                   fitting->columns[i].format == COLUMN_TEXT &&
                    !is_right(codec, &fitting->columns[i]) && fitting->widths[i] > CUT_WIDTH_MIN;
         if (can && (widest == 0 || fitting->widths[i] > fitting->widths[widest])) {
             widest = i;
@@ -369,10 +371,40 @@ static void fit(const struct codec *codec, const struct codec_list *list, struct
     }
     for (size_t i = find_widest(codec, fitting); width > room && i != 0;
          i = find_widest(codec, fitting)) {
-        size_t gained = fitting->widths[i] - CUT_WIDTH_MIN;
         fitting->cut[i] = true;
-        width -= gained < width - room ? gained : width - room;
+        fitting->widths[i]--;
+        width--;
     }
+}
+
+/* A text that is cut ends in an ellipsis: half an address must not look like a whole one. */
+static int set_cut(struct libscols_line *line, size_t i, const char *text, size_t width)
+{
+    size_t size;
+    if (text_width(text, SIZE_MAX, &size) <= width) {
+        return scols_line_set_data(line, i, text);
+    }
+    (void)text_width(text, width - 1, &size);
+    char *cut = alloc_print("%.*s\u2026", (int)size, text);
+    int error = cut == NULL ? -1 : scols_line_set_data(line, i, cut);
+    free(cut);
+    return error;
+}
+
+static int add_row(struct libscols_table *table, const struct codec *codec, const void *message,
+                   const struct fitting *fitting)
+{
+    struct arena arena = {0};
+    struct libscols_line *line = scols_table_new_line(table, NULL);
+    int error = line == NULL ? -1 : 0;
+    for (size_t i = 0; error == 0 && i < fitting->count; i++) {
+        char room[OUTPUT_TEXT_SIZE];
+        const char *text = cell_text(&arena, codec, message, &fitting->columns[i], room);
+        error = fitting->cut[i] ? set_cut(line, i, text, fitting->widths[i])
+                                : scols_line_set_data(line, i, text);
+    }
+    arena_release(&arena);
+    return error;
 }
 
 int output_list(const struct cli *cli, const struct codec *codec, const struct codec_list *list,
@@ -396,18 +428,14 @@ int output_list(const struct cli *cli, const struct codec *codec, const struct c
     int error = table == NULL ? -1 : 0;
     for (size_t i = 0; error == 0 && i < fitting.count; i++) {
         const struct column *column = &fitting.columns[i];
-        int flags =
-            (is_right(codec, column) ? SCOLS_FL_RIGHT : 0) | (fitting.cut[i] ? SCOLS_FL_TRUNC : 0);
+        int flags = is_right(codec, column) ? SCOLS_FL_RIGHT : 0;
         error = scols_table_new_column(table, column->title, 0, flags) == NULL ? -1 : 0;
     }
     for (size_t i = 0; error == 0 && i < list->count; i++) {
-        error = add_row(table, codec, (char *)list->items + i * codec->size, fitting.columns,
-                        fitting.count);
+        error = add_row(table, codec, (char *)list->items + i * codec->size, &fitting);
     }
     if (error == 0) {
-        (void)scols_table_enable_nowrap(table, narrow ? 0 : 1);
-        (void)scols_table_set_termforce(table,
-                                        cli->wide ? SCOLS_TERMFORCE_NEVER : SCOLS_TERMFORCE_AUTO);
+        (void)scols_table_set_termforce(table, SCOLS_TERMFORCE_NEVER);
         error = scols_print_table(table);
     }
     scols_unref_table(table);

@@ -184,7 +184,15 @@ int cmd_cluster_remove(struct cli *cli)
 int cmd_cluster_transfer(struct cli *cli)
 {
     struct rpc_name name = {.name = cli_argument(cli, 0)};
-    return cli_call(cli, RPC_CLUSTER_TRANSFER, &name, NULL);
+    struct rpc_cluster_status status = {0};
+    struct rpc_empty empty = {0};
+    struct connection_error error;
+    int exit_code = cli_call(cli, RPC_CLUSTER_TRANSFER, &name, NULL);
+    if (exit_code == 0 && cli->terminal && !cli->json &&
+        !failed(cli_try_patiently(cli, RPC_CLUSTER_STATUS, &empty, &status, &error))) {
+        (void)printf("leader: %s\n", output_safe(&cli->arena, status.leader));
+    }
+    return exit_code;
 }
 
 /* ---- Join tokens ---- */

@@ -34,7 +34,7 @@ static int show_credential(struct cli *cli, const struct rpc_credential *credent
     static const struct column columns[] = {
         {"name", "name", COLUMN_TEXT},           {"client id", "client_id", COLUMN_TEXT},
         {"region", "region", COLUMN_TEXT},       {"selected", "selected", COLUMN_YES_NO},
-        {"verified", "verified", COLUMN_YES_NO}, {"verified at", "verified_at_ms", COLUMN_TIME},
+        {"verified", "verified", COLUMN_YES_NO}, {"tested at", "verified_at_ms", COLUMN_TIME},
         {"scopes", "scopes", COLUMN_TEXT},       {"error", "error", COLUMN_TEXT},
         {"stored at", "put_at_ms", COLUMN_TIME},
     };
@@ -43,6 +43,10 @@ static int show_credential(struct cli *cli, const struct rpc_credential *credent
         exit_code = output_facts(cli, &rpc_credential_codec, credential, columns,
                                  sizeof(columns) / sizeof(columns[0]));
         print_features(cli, credential);
+        if (credential->error.size > 0) {
+            (void)printf("To correct it: muster credentials add %s --replace\n",
+                         output_safe(&cli->arena, credential->name));
+        }
     }
     return credential->error.size > 0 ? CLI_EXIT_ERROR : exit_code;
 }

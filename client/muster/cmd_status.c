@@ -1,7 +1,7 @@
 /*
  * `muster cluster status`: everything an operator asks first, on one page.
  *
- *     cluster       mail-eu (3 members), asked at esa1
+ *     cluster       mail-eu (3 members), answered by esa1
  *     leader        esa2, term 7
  *     quorum        yes; 1 more voter may fail
  *     registration  registered with AMERICAS as esa1, since 2026-11-22 09:01:12
@@ -71,7 +71,7 @@ static void print_cluster(struct cli *cli, const struct rpc_cluster_status *stat
         size_t count = cmd_count_members(&status->members);
         (void)printf(", %zu member%s", count, count == 1 ? "" : "s");
     }
-    (void)printf("; asked at %s", output_safe(&cli->arena, status->node_name));
+    (void)printf("; answered by %s", output_safe(&cli->arena, status->node_name));
     if (!is_word(status->standing, "standalone") && !is_word(status->standing, "member")) {
         (void)printf(", which is ");
         print_coloured(cli, COLOUR_WARN, status->standing);
@@ -324,7 +324,8 @@ static void fill_member_row(struct cli *cli, const struct rpc_member *member, bo
         .name = member->name,
         .role = member->role,
         .state = member_state(member, by_leader),
-        .lag = member->lag,
+        .lag = !member->self && by_leader && member->heard_ms_ago == UINT64_MAX ? UINT64_MAX
+                                                                                : member->lag,
         .version = member->version,
         .heard = arena_copy(&cli->arena, slice_of(heard)),
         .address = member->rpc_address,

@@ -123,7 +123,7 @@ static void look_at_config(struct doctor *doctor)
     if (code < 0) {
         doctor_add(doctor, "program", DOCTOR_FAILURE, "no-program",
                    slice_of("musterd cannot be run: it is not in $PATH"),
-                   slice_of("Install the package muster on this machine."));
+                   slice_of("Install the package muster, or add the folder of musterd to $PATH."));
         return;
     }
     doctor_add(doctor, "configuration", code == 0 ? DOCTOR_OK : DOCTOR_FAILURE,

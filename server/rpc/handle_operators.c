@@ -208,7 +208,7 @@ void handle_operator_list(struct call *call)
 static void on_removed(struct call *call, struct apply_outcome outcome)
 {
     (void)outcome;
-    call_done(call, "removed; the certificate is worth nothing from now on");
+    call_done(call, "removed; each member refuses the certificate as soon as it hears of this");
 }
 
 void handle_operator_remove(struct call *call)

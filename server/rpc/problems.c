@@ -241,8 +241,8 @@ static void look_at_versions(struct problem_list *list, const struct rpc_cluster
         newest = newest == NULL || member->level > newest->level ? member : newest;
         oldest = oldest == NULL || member->level < oldest->level ? member : oldest;
     }
-    topic(list, "versions");
     if (newest != NULL && newest->level > oldest->level) {
+        topic(list, "versions");
         add(list,
             view_text(list->arena, "%.*s still runs %.*s, %.*s runs %.*s", SLICE_ARG(oldest->name),
                       SLICE_ARG(oldest->version), SLICE_ARG(newest->name),
@@ -278,7 +278,6 @@ static void look_at_machine(struct daemon *daemon, struct problem_list *list)
 
 static void look_at_registration(struct problem_list *list, const struct rpc_registration *view)
 {
-    topic(list, "registration");
     if (is(view->state, "failed")) {
         add(list, view_text(list->arena, "the registration failed: %.*s", SLICE_ARG(view->error)),
             exchange_error_ends_token(view->error_code)
@@ -374,6 +373,7 @@ struct status problems_list(struct daemon *daemon, struct arena *arena,
     look_at_versions(&list, out);
     list.about = "registration";
     look_at_machine(daemon, &list);
+    topic(&list, "registration");
     look_at_registration(&list, &out->registration);
     list.about = "export";
     look_at_export(&list, &out->export);

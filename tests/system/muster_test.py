@@ -481,6 +481,7 @@ def check_people(c):
     c.node.seen = []
     text = shown(c, 80, "audit", "list")
     c.equal(f"fits, in UTF-8: {text}", (max(map(len, text.splitlines())) <= 80, "caf\u00e9" in text), (True, True))
+    c.equal(f"what is cut says so: {text}", "x\u2026" in text, True)
     c.equal("newest first", c.node.seen[0][1].get("newest_first"), True)
     text = shown(c, 80, "-o", "wide", "audit", "list")
     c.equal(f"all of it: {text}", ("x" * 60 in text, "y" * 50 in text, "192.0.2.1" in text), (True, True, True))

@@ -12,7 +12,7 @@ exposure_max=20 # Tenths, as systemd-analyze counts: 0 is closed, 100 is open.
 
 copy() { # The unit, with the programs of this build in it.
     sed -e "s|=/usr/bin/musterd|=$2|" -e "s|=/usr/bin/muster-feed|=$3|" -e "s|=/usr/bin/muster-web|=$4|" \
-        "$deploy/$1" >"$folder/$1"
+        -e "s|=/usr/bin/muster |=${3%-feed} |" "$deploy/$1" >"$folder/$1"
 }
 
 verify() { # systemd-analyze also speaks of units of this machine that are not ours.
@@ -39,6 +39,12 @@ for unit in musterd.service muster-feed@mail.service muster-syslog@mail.service 
     verify "$folder/$unit"
     hardened "$folder/$unit"
 done
+
+for unit in muster-notify.service muster-failed@.service muster-snapshot.service muster-snapshot.timer; do
+    copy "$unit" "$2" "$3" "$4"
+    verify "$folder/$unit"
+done
+hardened "$folder/muster-snapshot.service" # The others may run sendmail.
 
 if grep -q '^User=muster$' "$folder/muster-feed@mail.service"; then
     echo 'units_test.sh: a feed, which reads what strangers wrote, runs as the daemon, an administrator' >&2

@@ -1,0 +1,219 @@
+"""Install, upgrade while records come in, be told, save snapshots, remove and purge. tests/package/run starts it.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import json
+import os
+import pathlib
+import subprocess
+import sys
+import threading
+from typing import Any
+
+from muster_cloud import Cloud
+from muster_cluster import World
+from muster_wait import Failure, check, check_equal, wait_for
+
+MAKE_LOG = pathlib.Path(__file__).parent.parent / "system/make_mail_log.py"
+MESSAGES = 1500  # For each machine.
+MAILBOX = "/var/mail/anna"
+
+
+def own_cgroups(name: str) -> list[pathlib.Path]:
+    """Each systemd needs a control group to itself. They are made below ours, so this machine needs no systemd."""
+    top = pathlib.Path("/sys/fs/cgroup")
+    mounts = {"": top / "unified" if (top / "unified").exists() else top, "name=systemd": top / "systemd"}
+    rows = [line.split(":", 2) for line in pathlib.Path("/proc/self/cgroup").read_text().splitlines()]
+    return [mounts[kind] / path.lstrip("/") / name for _, kind, path in rows if kind in mounts]
+
+
+class Machine:
+    def __init__(self, world: World, root: str, number: int) -> None:
+        self.name, self.address = f"mx{number}", f"127.0.1.{number}"
+        self.root = pathlib.Path(root + "-" + self.name)
+        self.root.mkdir()
+        self.cgroups = own_cgroups(f"muster-{os.getpid()}-{self.name}")
+        world.cleanups.append(self.remove)
+        subprocess.run(["cp", "-aT", root, self.root], check=True)
+        self.write("/etc/hostname", self.name)
+        self.write("/etc/hosts", f"127.0.0.1 localhost\n{self.address} {self.name}.example {self.name}\n")
+        self.process = world.spawn(["systemd-nspawn", "--boot", "--register=no", "--keep-unit", "--link-journal=no",
+                                    "--resolv-conf=off", "--directory", self.root],
+                                   f"{world.directory}/{self.name}.log", preexec_fn=self.enter_cgroups)
+        self.init = wait_for(f"{self.name} has a systemd", self.find_init, 60, (OSError,))
+        self.wait("systemctl is-active multi-user.target")
+
+    def enter_cgroups(self) -> None:
+        for group in self.cgroups:
+            group.mkdir()
+            (group / "cgroup.procs").write_text("0")
+
+    def find_init(self) -> str | None:
+        check(self.process.poll() is None, "systemd-nspawn has ended")
+        children = subprocess.run(["pgrep", "-xP", str(self.process.pid), "systemd"], capture_output=True, text=True)
+        return children.stdout.strip() or None
+
+    def remove(self) -> None:
+        subprocess.run(["rm", "-rf", "--one-file-system", self.root], check=True)
+        subprocess.run(["find", *self.cgroups, "-type", "d", "-delete"], check=False)
+
+    def write(self, path: str, text: str) -> None:
+        (self.root / path.lstrip("/")).write_text(text)
+
+    def run(self, command: str, stdin: str = "") -> str:
+        ran = subprocess.run(["nsenter", "--all", "--target", self.init, "sh", "-ec", command], input=stdin,
+                             capture_output=True, text=True, env={"PATH": "/usr/sbin:/usr/bin"})
+        check(ran.returncode == 0, f"{self.name}# {command}: exit {ran.returncode}\n{ran.stdout}{ran.stderr}")
+        return ran.stdout
+
+    def wait(self, command: str) -> None:
+        wait_for(f"{self.name}# {command}", lambda: [self.run(command)], 60, (Failure,))
+
+    def status(self) -> Any:
+        return wait_for("a status", lambda: json.loads(self.run("muster status -o json")), 60, (Failure,))
+
+    def install(self, cloud: Cloud, package: str) -> None:
+        region = cloud.endpoints["regions"]["nam"]
+        self.run(f"dpkg -i {package}; ! systemctl is-active musterd")
+        self.write("/etc/muster/ca.pem", pathlib.Path(cloud.endpoints["ca"]).read_text())
+        settings = {"serial": self.name, "rpc_listen": f"{self.address}:7670", "peer_listen": f"{self.address}:7671",
+                    "visibility_url": region["visibility"], "ctia_url": region["private_intel"],
+                    "sse_url": region["sse"], "cloud_ca_file": "/etc/muster/ca.pem"}
+        self.write("/etc/muster/musterd.conf", "".join(f'{key} = "{value}"\n' for key, value in settings.items()))
+        self.run("musterd --check-config; systemctl enable --now musterd")
+        self.status()
+
+
+def form(machines: list[Machine], cloud: Cloud) -> None:
+    first = machines[0]
+    for machine in machines:
+        machine.install(cloud, "/old.deb")
+    first.run("muster cluster init office")
+    for machine in machines[1:]:
+        machine.run("muster cluster join --yes --token-file -", first.run("muster cluster token create"))
+    wait_for("three voters", lambda: first.status()["can_lose"] == 1)
+    first.run("muster registration enable AMERICAS; muster registration register --token-file -",
+              cloud.registration_token())
+    cloud.add_client("client-1", "a password")
+    first.run("muster credentials add main --client-id client-1 --password-file -", "a password")
+
+
+def write_log(machine: Machine, hurry: threading.Event) -> None:
+    with open(machine.root / "var/log/mail.current", "ab", buffering=0) as log:
+        for line in (machine.root / "whole.log").read_bytes().splitlines(keepends=True):
+            log.write(line)
+            hurry.wait(0.005)
+
+
+def upgrade(machines: list[Machine], cloud: Cloud) -> None:
+    hurry = threading.Event()
+    for machine in machines:
+        subprocess.run([sys.executable, MAKE_LOG, "--messages", str(MESSAGES), "--serial", machine.name,
+                        "--output", machine.root / "whole.log"], check=True)
+        machine.write("/etc/muster/feed-mail.conf", f"LOG=/var/log/mail.current\nOPTIONS=--serial {machine.name}\n")
+        machine.run("touch /var/log/mail.current; systemctl enable --now muster-feed@mail")
+        threading.Thread(target=write_log, args=(machine, hurry), daemon=True).start()
+    for machine in machines:
+        before = machine.status()["export"]["produced"]
+        wait_for("records come in", lambda: machine.status()["export"]["produced"] > before + 100, 60)
+        version = machine.run("dpkg -i /new.deb >&2; dpkg-deb -f /new.deb Version").strip()
+        wait_for(f"{machine.name} runs {version}", lambda: any(
+            member["name"] == machine.name and member["version"] == version for member in machine.status()["members"]))
+        machine.run("test /proc/$(systemctl show -P MainPID muster-feed@mail)/exe -ef /usr/bin/muster-feed")
+        print(f"{machine.name} upgraded at {machine.status()['export']['produced']} records", flush=True)
+    hurry.set()
+    first = machines[0]
+
+    def messages() -> list[Any]:
+        """Without refused connections, of which only the new version makes records."""
+        records = [json.loads(line)["record"] for line in first.run("muster records follow --no-wait").splitlines()]
+        return [(record["serial"], record["mid"]) for record in records if record["mid"]]
+
+    wait_for("every message is stored", lambda: len(set(messages())) == MESSAGES * len(machines), 30)
+    check_equal("records of messages", len(messages()), MESSAGES * len(machines))
+    total = first.status()["export"]["produced"]
+    wait_for("all is exported", lambda: first.status()["export"]["delivered"] >= total, 120)
+    summary = cloud.summary()
+    check_equal("records, sightings, doubled ones",
+                (first.status()["export"]["produced"], summary["distinct_external_ids"], summary["doubled"]),
+                (total, total, 0))
+    wait_for("nothing is wrong", lambda: not first.status()["problems"])
+    first.run("muster audit verify; systemctl enable --now muster-web")
+    first.wait(r"printf 'GET /readyz HTTP/1.0\r\nHost: localhost\r\n\r\n' | "
+               "openssl s_client -quiet -connect 127.0.0.1:8443 | grep ' 200 '")
+    print(f"{MESSAGES * len(machines)} messages, {total} records, each exported once", flush=True)
+
+
+def notices(machines: list[Machine]) -> None:
+    def subjects() -> str:
+        return "".join(machine.run(f"grep -s ^Subject: {MAILBOX} || true") for machine in machines)
+
+    for machine in machines:
+        machine.write("/etc/muster/notify.conf", "MAIL_TO=anna@localhost\nOPTIONS=--delay 5s\n"
+                      "COMMAND=echo $MUSTER_LEVEL >>/var/lib/muster-notify/ran\n")
+        machine.run("useradd -m anna; systemctl enable --now muster-notify")
+    leader = machines[0].status()["leader"]
+    dead = next(machine for machine in machines if machine.name == leader)
+    for verb, level in (("stop", "FAILURE"), ("start", "RESOLVED")):
+        dead.run(f"systemctl {verb} musterd")
+        for words in (f"{level}: {leader} does not answer", f"{level}: musterd on {leader} gives no status"):
+            wait_for(words, lambda: words in subjects(), 60)
+        dead.wait(f"journalctl -t muster | grep {level}; grep {level} /var/lib/muster-notify/ran")
+    print(subjects(), end="", flush=True)
+    check_equal("mails", subjects().count("\n"), 4)
+
+
+def snapshots(machine: Machine) -> None:
+    machine.write("/etc/muster/snapshot.conf", "KEEP=2\n")
+    machine.run("systemctl start muster-snapshot; systemctl start muster-snapshot")
+    oldest = machine.run("ls /var/backups/muster/*").split()[0]
+    machine.run("mkdir /etc/systemd/system/muster-snapshot.timer.d")
+    machine.write("/etc/systemd/system/muster-snapshot.timer.d/now.conf",
+                  "[Timer]\nOnActiveSec=1\nAccuracySec=1\nRandomizedDelaySec=0\n")
+    machine.run("systemctl enable --now muster-snapshot.timer")
+    machine.wait(f"test ! -e {oldest}; test $(systemctl show -P ActiveState muster-snapshot) = inactive")
+    checked = machine.run("ls /var/backups/muster/* | xargs -n 1 muster snapshot status")
+    check_equal("intact snapshots", checked.count("checksum fits"), 2)
+    machine.write("/etc/muster/snapshot.conf", "FOLDER=/nowhere\n")
+    machine.run("! systemctl start muster-snapshot")
+    machine.wait(f"grep 'Subject:.*muster-snapshot failed' {MAILBOX}")
+    print("the timer keeps two snapshots, and a failure is mailed", flush=True)
+
+
+def remove_and_purge(machine: Machine, cloud: Cloud) -> None:
+    machine.run("dpkg --remove muster")
+    check_equal("what runs", machine.run("systemctl list-units --no-legend --state=active 'muster*'"), "")
+    machine.run("dpkg -i /new.deb; systemctl start musterd")
+    check_equal("after it is installed again", machine.status()["standing"], "member")
+    machine.run("dpkg --purge muster; rm -r /etc/systemd/system/muster-snapshot.timer.d")
+    check_equal("what is left", machine.run("find /etc /usr /var -name '*muster*' -prune"), "/var/backups/muster\n")
+    machine.install(cloud, "/new.deb")
+    check_equal("after a purge", machine.status()["standing"], "standalone")
+    print("remove keeps the node, purge only its snapshots", flush=True)
+
+
+def main() -> None:
+    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+    with World("package") as world:
+        cloud = Cloud(world)
+        machines: list[Machine] = []
+        try:
+            for number in (1, 2, 3):
+                machines.append(Machine(world, os.path.abspath(sys.argv[1]), number))
+            form(machines, cloud)
+            upgrade(machines, cloud)
+            notices(machines)
+            snapshots(machines[0])
+            remove_and_purge(machines[0], cloud)
+        except Failure:
+            for machine in machines:
+                print(machine.run("journalctl --no-pager -n 30; muster status || true"))
+            raise
+        finally:
+            for machine in machines:
+                machine.process.terminate()  # An orderly shutdown.
+                machine.process.wait()
+
+
+if __name__ == "__main__":
+    main()
