@@ -170,7 +170,7 @@ const struct cli_command cli_commands[] = {
     {"credentials select", "NAME", 1, 1, 0, NULL, "Use another API client", cmd_credentials_select},
     {"credentials remove", "NAME", 1, 1, YES, NULL, "Delete an API client", cmd_credentials_remove},
 
-    {"records search", "[KEY VALUE]...", 0, 2 * RPC_SEARCH_KEYS_MAX,
+    {"records search", "[KEY VALUE]...", 0, (size_t)2 * RPC_SEARCH_KEYS_MAX,
      CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_BEFORE) | CLI_TAKES(CLI_LIMIT) |
          CLI_TAKES(CLI_SERIAL),
      NULL,

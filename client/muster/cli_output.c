@@ -328,13 +328,23 @@ struct fitting {
     size_t count;
 };
 
-static void leave_out(struct fitting *fitting, size_t i)
+/* The width that is gained. */
+static size_t leave_out(struct fitting *fitting, const char *title)
 {
+    size_t i = 1;
+    while (i < fitting->count && strcmp(fitting->columns[i].title, title) != 0) {
+        i++;
+    }
+    if (i >= fitting->count) {
+        return 0;
+    }
+    size_t gained = fitting->widths[i] + 1;
     fitting->count--;
     memmove(&fitting->columns[i], &fitting->columns[i + 1],
             (fitting->count - i) * sizeof(fitting->columns[0]));
     memmove(&fitting->widths[i], &fitting->widths[i + 1],
             (fitting->count - i) * sizeof(fitting->widths[0]));
+    return gained;
 }
 
 /* The widest text that can be cut; 0, the first column, which stays whole: none. */
@@ -361,13 +371,8 @@ static void fit(const struct codec *codec, const struct codec_list *list, struct
         fitting->widths[i] = column_width(codec, list, &fitting->columns[i]);
         width += fitting->widths[i] + 1;
     }
-    for (size_t k = 0; k < sizeof(spare) / sizeof(spare[0]); k++) {
-        for (size_t i = 1; i < fitting->count && width > room; i++) {
-            if (strcmp(fitting->columns[i].title, spare[k]) == 0) {
-                width -= fitting->widths[i] + 1;
-                leave_out(fitting, i);
-            }
-        }
+    for (size_t k = 0; k < sizeof(spare) / sizeof(spare[0]) && width > room; k++) {
+        width -= leave_out(fitting, spare[k]);
     }
     for (size_t i = find_widest(codec, fitting); width > room && i != 0;
          i = find_widest(codec, fitting)) {
@@ -389,6 +394,19 @@ static int set_cut(struct libscols_line *line, size_t i, const char *text, size_
     int error = cut == NULL ? -1 : scols_line_set_data(line, i, cut);
     free(cut);
     return error;
+}
+
+static int add_columns(struct libscols_table *table, const struct codec *codec,
+                       const struct fitting *fitting)
+{
+    for (size_t i = 0; i < fitting->count; i++) {
+        const struct column *column = &fitting->columns[i];
+        int flags = is_right(codec, column) ? SCOLS_FL_RIGHT : 0;
+        if (scols_table_new_column(table, column->title, 0, flags) == NULL) {
+            return -1;
+        }
+    }
+    return 0;
 }
 
 static int add_row(struct libscols_table *table, const struct codec *codec, const void *message,
@@ -425,12 +443,7 @@ int output_list(const struct cli *cli, const struct codec *codec, const struct c
         fit(codec, list, &fitting);
     }
     struct libscols_table *table = scols_new_table();
-    int error = table == NULL ? -1 : 0;
-    for (size_t i = 0; error == 0 && i < fitting.count; i++) {
-        const struct column *column = &fitting.columns[i];
-        int flags = is_right(codec, column) ? SCOLS_FL_RIGHT : 0;
-        error = scols_table_new_column(table, column->title, 0, flags) == NULL ? -1 : 0;
-    }
+    int error = table == NULL ? -1 : add_columns(table, codec, &fitting);
     for (size_t i = 0; error == 0 && i < list->count; i++) {
         error = add_row(table, codec, (char *)list->items + i * codec->size, &fitting);
     }

@@ -103,6 +103,13 @@ static void write_syslog(struct cli *cli, const struct codec_list *notices)
 
 /* ---- Programs ---- */
 
+static void kill_group(pid_t pid)
+{
+    if (kill(-pid, SIGKILL) == 0) { /* A set-user-id sendmail may be out of our reach. */
+        (void)waitpid(pid, NULL, 0);
+    }
+}
+
 /* In a process group of its own, so that a pipeline that hangs can be killed as a whole. */
 static struct status run(const char *command, int input, uint64_t patience_ms)
 {
@@ -121,9 +128,7 @@ static struct status run(const char *command, int input, uint64_t patience_ms)
     uint64_t deadline_ms = clock_monotonic_ms() + patience_ms;
     while (waitpid(pid, &how, WNOHANG) == 0) {
         if (clock_monotonic_ms() > deadline_ms) {
-            if (kill(-pid, SIGKILL) == 0) { /* A set-user-id sendmail may be out of our reach. */
-                (void)waitpid(pid, &how, 0);
-            }
+            kill_group(pid);
             return fail(STATUS_IO, "it did not end within %llu s",
                         (unsigned long long)patience_ms / 1000);
         }

@@ -7,10 +7,13 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <argp.h>
+#include <errno.h>
+#include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include <curl/curl.h>
 
@@ -123,6 +126,29 @@ static struct status read_config(const struct arguments *arguments, struct confi
     return failed(status) && no_file ? wrap(status, "there is no " DEFAULT_FILE) : status;
 }
 
+/* Only a warning: the file may be meant for another machine, or the interface may come up later. */
+static void warn_if_foreign(const char *option, const char *address)
+{
+    char host[CONFIG_TEXT_SIZE];
+    const struct addrinfo hints = {.ai_flags = AI_NUMERICHOST, .ai_socktype = SOCK_STREAM};
+    struct addrinfo *found = NULL;
+    bool bracket = address[0] == '[';
+    (void)snprintf(host, sizeof host, "%.*s", (int)strcspn(address + bracket, bracket ? "]" : ":"),
+                   address + bracket);
+    if (getaddrinfo(host, NULL, &hints, &found) != 0) {
+        return;
+    }
+    int fd = socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd >= 0) {
+        if (bind(fd, found->ai_addr, found->ai_addrlen) != 0 && errno == EADDRNOTAVAIL) {
+            (void)fprintf(stderr, "musterd: warning: %s: %s is not an address of this machine\n",
+                          option, host);
+        }
+        (void)close(fd);
+    }
+    freeaddrinfo(found);
+}
+
 /* Connections are files: as many as the administrator lets us have. */
 static void raise_files(void)
 {
@@ -170,6 +196,8 @@ int main(int argc, char **argv)
         return EXIT_CONFIG;
     }
     if (arguments.check) {
+        warn_if_foreign("rpc_listen", config.rpc_listen);
+        warn_if_foreign("peer_listen", config.peer_listen);
         (void)printf("the configuration is good\n");
         return 0;
     }
