@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "cli.h"
+#include "cli_completion.h"
 #include "cli_help.h"
 #include "cli_output.h"
 
@@ -50,7 +51,8 @@ static const struct argp_option global_options[] = {
      10},
     {"certificate", KEY_CERTIFICATE, "FILE", 0, "Your certificate", 10},
     {"key", KEY_KEY, "FILE", 0, "The key of your certificate", 10},
-    {"timeout", KEY_TIMEOUT, "SECONDS", 0, "Maximum time to wait", 10},
+    {"timeout", KEY_TIMEOUT, "SECONDS", 0,
+     "Maximum time to wait (default 10; longer for slow commands)", 10},
     {"stale", KEY_STALE, NULL, 0, "Read the node's own data, which may be old", 10},
     {NULL, 0, NULL, 0, "Output and audit:", 11},
     {"output", 'o', "FORMAT", 0,
@@ -358,9 +360,13 @@ int main(int argc, char **argv)
     cli.terminal = isatty(STDOUT_FILENO) != 0;
     cli.colours = wants_colours(cli.terminal);
 
-    int first = find_words(&cli, argc, argv);
-    read_arguments(&cli, argc, argv, first);
-    int exit_code = cli.command->run(&cli);
+    int exit_code = 0;
+    if (argc > 2 && strcmp(argv[1], CLI_COMPLETION_WORD) == 0) {
+        cli_completion_offer(&cli, global_options, argc - 2, argv + 2);
+    } else {
+        read_arguments(&cli, argc, argv, find_words(&cli, argc, argv));
+        exit_code = cli.command->run(&cli);
+    }
     connection_close(cli.connection);
     arena_release(&cli.arena);
     if (fflush(stdout) != 0 && exit_code == 0) {

@@ -7,10 +7,13 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <argp.h>
+#include <errno.h>
+#include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include <curl/curl.h>
 
@@ -106,7 +109,8 @@ static struct status read_config(const struct arguments *arguments, struct confi
     config_init(config);
     const char *file = arguments->file == NULL ? DEFAULT_FILE : arguments->file;
     struct status status = config_read_file(config, file);
-    if (status.code == STATUS_NOT_FOUND && arguments->file == NULL) {
+    bool no_file = status.code == STATUS_NOT_FOUND && arguments->file == NULL;
+    if (no_file) {
         status = OK;
     }
     if (!failed(status)) {
@@ -115,7 +119,34 @@ static struct status read_config(const struct arguments *arguments, struct confi
     for (size_t i = 0; !failed(status) && i < arguments->setting_count; i++) {
         status = config_set(config, arguments->settings[i].row->name, arguments->settings[i].value);
     }
-    return failed(status) ? status : config_finish(config);
+    if (failed(status)) {
+        return status;
+    }
+    status = config_finish(config);
+    return failed(status) && no_file ? wrap(status, "there is no " DEFAULT_FILE) : status;
+}
+
+/* Only a warning: the file may be meant for another machine, or the interface may come up later. */
+static void warn_if_foreign(const char *option, const char *address)
+{
+    char host[CONFIG_TEXT_SIZE];
+    const struct addrinfo hints = {.ai_flags = AI_NUMERICHOST, .ai_socktype = SOCK_STREAM};
+    struct addrinfo *found = NULL;
+    bool bracket = address[0] == '[';
+    (void)snprintf(host, sizeof host, "%.*s", (int)strcspn(address + bracket, bracket ? "]" : ":"),
+                   address + bracket);
+    if (getaddrinfo(host, NULL, &hints, &found) != 0) {
+        return;
+    }
+    int fd = socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd >= 0) {
+        if (bind(fd, found->ai_addr, found->ai_addrlen) != 0 && errno == EADDRNOTAVAIL) {
+            (void)fprintf(stderr, "musterd: warning: %s: %s is not an address of this machine\n",
+                          option, host);
+        }
+        (void)close(fd);
+    }
+    freeaddrinfo(found);
 }
 
 /* Connections are files: as many as the administrator lets us have. */
@@ -147,6 +178,8 @@ int main(int argc, char **argv)
                "Options may also stand in the file (name = value, with underscores) or in the "
                "environment (MUSTER_NAME); the command line wins, then the environment.",
     };
+    /* glibc garbles the help of an option whose name reaches into the column of the texts. */
+    (void)setenv("ARGP_HELP_FMT", "opt-doc-col=42", 0);
     argp_err_exit_status = EXIT_CONFIG;
     (void)argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     struct status status = harden_libraries();
@@ -163,6 +196,8 @@ int main(int argc, char **argv)
         return EXIT_CONFIG;
     }
     if (arguments.check) {
+        warn_if_foreign("rpc_listen", config.rpc_listen);
+        warn_if_foreign("peer_listen", config.peer_listen);
         (void)printf("the configuration is good\n");
         return 0;
     }
