@@ -26,7 +26,7 @@ static const struct {
     {"@(-o|--output)", .words = "table wide json csv"},
     {"--region", .words = REGIONS},
     {"--mode", .words = "machine"},
-    {"--through", .words = "appliance connector"},
+    {"--through", .words = "appliance connector relay"},
     {"--tlp", .words = "white green amber red"},
     {"--by", .words = "messages threats"},
     {"--@(machine|hand-over)", .method = RPC_CLUSTER_MEMBERS},
