@@ -144,14 +144,13 @@ add_room(server
         rpc/rpc_server.c
         rpc/session.c
         rpc/views.c
-        musterd/harden.c
-        musterd/last_words.c
         musterd/life.c
         musterd/life_connector.c
         musterd/life_disk.c
         musterd/life_events.c
         musterd/life_open.c
         musterd/life_suspended.c
+        musterd/process.c
     USES base store consensus client
     NEEDS PkgConfig::UV PkgConfig::CURL PkgConfig::JANSSON PkgConfig::CONFUSE OpenSSL::Crypto crypt)
 

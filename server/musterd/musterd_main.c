@@ -20,10 +20,9 @@
 #include "base/alloc.h"
 #include "base/fault.h"
 #include "base/log.h"
-#include "harden.h"
-#include "last_words.h"
 #include "life.h"
 #include "node/config.h"
+#include "process.h"
 
 #define EXIT_CONFIG 78
 #define DEFAULT_FILE "/etc/muster/musterd.conf"
@@ -91,7 +90,7 @@ static struct argp_option *make_options(char (*names)[CONFIG_TEXT_SIZE])
     for (size_t i = 0; i < config_row_count; i++) {
         (void)snprintf(names[i], CONFIG_TEXT_SIZE, "%s", config_rows[i].name);
         for (char *at = names[i]; *at != '\0'; at++) {
-            *at = *at == '_' ? '-' : *at;
+            *at = (char)(*at == '_' ? '-' : *at);
         }
         options[own_count + i] = (struct argp_option){
             .name = names[i],
@@ -182,7 +181,7 @@ int main(int argc, char **argv)
     (void)setenv("ARGP_HELP_FMT", "opt-doc-col=42", 0);
     argp_err_exit_status = EXIT_CONFIG;
     (void)argp_parse(&argp, argc, argv, 0, NULL, &arguments);
-    struct status status = harden_libraries();
+    struct status status = process_start_libraries();
     if (!failed(status)) {
         status = fault_open();
     }
@@ -205,8 +204,7 @@ int main(int argc, char **argv)
     (void)log_level_parse(config.log_level, &level);
     log_open("musterd");
     log_set_level(level);
-    harden_process();
-    last_words_prepare();
+    process_harden();
     raise_files();
     (void)setenv("UV_THREADPOOL_SIZE", WORKER_THREADS, 0);
     int exit_code;

@@ -1,9 +1,9 @@
 /*
- * Hardening the process.
+ * Preparing the process: its libraries, limits and signals.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "harden.h"
+#include "process.h"
 
 #include <curl/curl.h>
 #include <jansson.h>
@@ -12,6 +12,7 @@
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/alloc.h"
 #include "base/log.h"
@@ -44,7 +45,7 @@ static void openssl_free(void *memory, const char *file, int line)
 
 /* OpenSSL keeps the numbers of private keys on its secure heap: locked and left out of dumps, as
  * secret.h has it. Where it cannot be had they are on the other heap. */
-struct status harden_libraries(void)
+struct status process_start_libraries(void)
 {
     if (CRYPTO_set_mem_functions(openssl_malloc, openssl_realloc, openssl_free) != 1) {
         return fail(STATUS_IO, "OpenSSL was used before its memory was hardened");
@@ -71,7 +72,29 @@ static void look_at_locking(void)
     }
 }
 
-void harden_process(void)
+/* The kernel ends the process when a mapped file cannot be read; LMDB has no way to return an error for that.
+ * A signal handler may only write(), so the line is a constant: the collector of the log adds the time. */
+static const char last_words[] =
+    "{\"level\":\"error\",\"program\":\"musterd\",\"event\":\"the state's file cannot be read\","
+    "\"signal\":\"SIGBUS\",\"reason\":\"data.mdb was cut short, or its disk fails; "
+    "this process ends\","
+    "\"remedy\":\"look at the disk; started again the node verifies its state, takes no part "
+    "if that is damaged, and is rebuilt by `muster cluster rebuild`\"}\n";
+
+static void on_signal(int number)
+{
+    (void)!write(STDERR_FILENO, last_words, sizeof last_words - 1);
+    (void)raise(number); /* Taken by the default action, once this returns. */
+}
+
+static void prepare_last_words(void)
+{
+    struct sigaction action = {.sa_handler = on_signal, .sa_flags = (int)SA_RESETHAND};
+    (void)sigemptyset(&action.sa_mask);
+    (void)sigaction(SIGBUS, &action, NULL);
+}
+
+void process_harden(void)
 {
     const struct rlimit none = {0};
     (void)setrlimit(RLIMIT_CORE, &none);
@@ -81,4 +104,5 @@ void harden_process(void)
     (void)umask(077);
     (void)signal(SIGPIPE, SIG_IGN);
     look_at_locking();
+    prepare_last_words();
 }

@@ -4,15 +4,16 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#ifndef SERVER_HARDEN_H
-#define SERVER_HARDEN_H
+#ifndef SERVER_PROCESS_H
+#define SERVER_PROCESS_H
 
 #include "base/status.h"
 
 /* Before anything else of either library is used; once. Starts libcurl. STATUS_IO. */
-MUST_USE struct status harden_libraries(void);
+MUST_USE struct status process_start_libraries(void);
 
-/* RLIMIT_CORE, PR_SET_DUMPABLE, umask, SIGPIPE. Logs, once, if memory for secrets cannot be locked. */
-void harden_process(void);
+/* RLIMIT_CORE, PR_SET_DUMPABLE, umask, SIGPIPE. Logs, once, if memory for secrets cannot be locked.
+ * From now on a SIGBUS writes one line to the log before it ends the process. */
+void process_harden(void);
 
 #endif
