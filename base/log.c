@@ -89,6 +89,15 @@ static struct slice printable(struct slice text)
     return slice_is_text(text) ? text : slice_of("(not UTF-8)");
 }
 
+static bool append_value(struct buffer *line, const struct log_field *field)
+{
+    if (field->kind != LOG_FIELD_TEXT) {
+        return buffer_print(line, "%llu", (unsigned long long)field->number);
+    }
+    append_json_text(line, printable(field->text));
+    return true;
+}
+
 static const char *level_name(enum log_level level)
 {
     switch (level) {
@@ -111,12 +120,7 @@ static bool write_stderr(enum log_level level, const char *event, const struct l
                      clock_format(clock_now_ms(), now), level_name(level), program_name);
     append_json_text(&line, slice_of(event));
     for (size_t i = 0; good && i < field_count; i++) {
-        good = buffer_print(&line, ",\"%s\":", fields[i].name);
-        if (good && fields[i].kind == LOG_FIELD_TEXT) {
-            append_json_text(&line, printable(fields[i].text));
-        } else if (good) {
-            good = buffer_print(&line, "%llu", (unsigned long long)fields[i].number);
-        }
+        good = buffer_print(&line, ",\"%s\":", fields[i].name) && append_value(&line, &fields[i]);
     }
     good = buffer_append(&line, "}\n", 2) && good;
     /* One call, so lines stay whole. */
@@ -140,13 +144,27 @@ static bool journal_field(struct buffer *text, const struct log_field *field)
     return good && buffer_print(text, "%llu", (unsigned long long)field->number);
 }
 
-static bool write_journal(enum log_level level, const char *event, const struct log_field *fields,
-                          size_t field_count)
+/* journalctl shows nothing but the message, and an error is of no use without its reason. */
+static bool journal_message(struct buffer *text, const char *event, const struct log_field *fields,
+                            size_t field_count)
 {
-    struct buffer texts[FIELDS_MAX + 3] = {0};
-    struct iovec vectors[FIELDS_MAX + 3];
+    bool good = buffer_print(text, "MESSAGE=%s", event);
+    for (size_t i = 0; good && i < field_count; i++) {
+        good = buffer_print(text, "%s %s=", i == 0 ? ":" : "", fields[i].name) &&
+               append_value(text, &fields[i]);
+    }
+    return good;
+}
+
+/* The first `shown_count` fields are repeated in the message. */
+static bool write_journal(enum log_level level, const char *event, const struct log_field *fields,
+                          size_t field_count, size_t shown_count)
+{
+    struct buffer texts[FIELDS_MAX + 4] = {0};
+    struct iovec vectors[FIELDS_MAX + 4];
     size_t count = 0;
-    bool good = buffer_print(&texts[count++], "MESSAGE=%s", event);
+    bool good = journal_message(&texts[count++], event, fields, shown_count);
+    good = buffer_print(&texts[count++], "MUSTER_EVENT=%s", event) && good;
     good = buffer_print(&texts[count++], "PRIORITY=%d", (int)level) && good;
     good = buffer_print(&texts[count++], "SYSLOG_IDENTIFIER=%s", program_name) && good;
     for (size_t i = 0; good && i < field_count && i < FIELDS_MAX; i++) {
@@ -165,7 +183,7 @@ static bool write_journal(enum log_level level, const char *event, const struct 
 bool log_deliver(enum log_level level, const char *event, const struct log_field *fields,
                  size_t field_count)
 {
-    return to_journal ? write_journal(level, event, fields, field_count)
+    return to_journal ? write_journal(level, event, fields, field_count, 0)
                       : write_stderr(level, event, fields, field_count);
 }
 
@@ -175,5 +193,6 @@ void log_write(enum log_level level, const char *event, const struct log_field *
     if (level > level_max) {
         return;
     }
-    (void)log_deliver(level, event, fields, field_count);
+    (void)(to_journal ? write_journal(level, event, fields, field_count, field_count)
+                      : write_stderr(level, event, fields, field_count));
 }
