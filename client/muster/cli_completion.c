@@ -28,7 +28,7 @@ static const struct {
     {"--mode", .words = "machine"},
     {"--through", .words = "appliance connector relay"},
     {"--tlp", .words = "white green amber red"},
-    {"--by", .words = "messages threats"},
+    {"--by", .words = "messages threats blocked"},
     {"--@(machine|hand-over)", .method = RPC_CLUSTER_MEMBERS},
     {"--actor", .method = RPC_OPERATOR_LIST},
     {"cluster @(remove|transfer) 0", .method = RPC_CLUSTER_MEMBERS},
@@ -42,6 +42,7 @@ static const struct {
      .words =
          "sender recipient subject ip network domain url sha256 mid message_id result verdict"},
     {"report top 0", .words = "domain sender ip recipient url sha256 verdict"},
+    {"report web 0", .words = "category user domain ip url"},
     {"export omit 0", .words = "subjects recipients internal nothing"},
     {"export dead-letters @(retry|discard) 0", .words = "all"},
     {"operator @(add|remove|password) 0", .method = RPC_OPERATOR_LIST},

@@ -402,6 +402,7 @@ struct status problems_list(struct daemon *daemon, struct arena *arena,
     problems_certificates(daemon, &list);
     look_at_versions(&list, out);
     list.about = "registration";
+    topic(&list, "way");
     look_at_way(daemon, &list, &out->registration);
     look_at_machine(daemon, &list);
     topic(&list, "registration");
