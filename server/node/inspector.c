@@ -67,6 +67,7 @@ void inspector_yield(struct inspector *inspector, struct store *store)
     if (inspector->verification.child != 0) {
         store_verify_cancel(&inspector->verification);
         store_forget_dead_readers(store);
+        inspector->yielded = true;
         log_event(LOG_LEVEL_NOTICE, "the store was not read to its end",
                   log_text("reason", "it has changed too much since the start"));
     }
@@ -100,7 +101,7 @@ void inspector_step(struct inspector *inspector, struct daemon *daemon)
 
 void inspector_stop(struct inspector *inspector)
 {
-    if (inspector->verification.child != 0) {
+    if (inspector->verification.child != 0 || inspector->yielded) {
         store_verify_cancel(&inspector->verification);
         (void)unlink(inspector->mark);
     }

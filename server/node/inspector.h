@@ -26,6 +26,7 @@ struct inspector {
     struct store_verification verification;
     uint64_t begun_ms; /* Monotonic. */
     uint64_t size_max; /* Of the data file, while it is read. */
+    bool yielded;
     char data[IDENTITY_PATH_SIZE + 32];
     char mark[IDENTITY_PATH_SIZE + 16];
 };
@@ -38,7 +39,7 @@ MUST_USE struct status inspector_begin(struct inspector *inspector, const char *
 /* See whether the reading has ended, and what it found. */
 void inspector_step(struct inspector *inspector, struct daemon *daemon);
 
-/* End the reading, for the open store's sake. The next start reads all of it first. */
+/* End the reading, for the open store's sake. It is made up for at the next start. */
 void inspector_yield(struct inspector *inspector, struct store *store);
 
 /* The node stops in order: whatever is still to be read is read at the next start. */

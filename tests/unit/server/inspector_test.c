@@ -200,6 +200,8 @@ static void test_slow(void **state)
     CHECK_U64(readers(&scene), 0);
     CHECK_OK(failure);
     CHECK(access(scene.mark, F_OK) == 0);
+    inspector_stop(&scene.inspector);
+    CHECK(access(scene.mark, F_OK) != 0);
     fixture_close(&scene.fixture);
 }
 
