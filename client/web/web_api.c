@@ -34,17 +34,9 @@ enum http {
     HTTP_UNAVAILABLE = 503,
 };
 
-static const bool offered[RPC_METHOD_COUNT] = {
-#define WEB true
-#define NO false
-#define ROW(method, handler, web) [method] = web,
-    RPC_METHODS(ROW)
-#undef ROW
-};
-
 bool web_api_offers(enum rpc_method method)
 {
-    return method < RPC_METHOD_COUNT && offered[method];
+    return method < RPC_METHOD_COUNT && rpc_methods[method].web;
 }
 
 /* ---- Errors ---- */

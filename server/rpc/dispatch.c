@@ -32,7 +32,7 @@
 typedef void (*handler)(struct call *call);
 
 static const handler handlers[RPC_METHOD_COUNT] = {
-#define ROW(method, name, web) [method] = handle_##name,
+#define ROW(method, name, ...) [method] = handle_##name,
     RPC_METHODS(ROW)
 #undef ROW
 };

@@ -16,7 +16,7 @@
 struct call;
 
 /* handle_NAME() for each row of client/method_table.h. */
-#define ROW(method, name, web) void handle_##name(struct call *call);
+#define ROW(method, name, ...) void handle_##name(struct call *call);
 RPC_METHODS(ROW)
 #undef ROW
 

@@ -1,14 +1,24 @@
 /*
- * The list of the admin RPC's methods: the only one. The constants, the handlers' declarations, dispatch and
- * what a browser may call are made from it; what a row lacks does not compile or link.
+ * The methods of the admin RPC: one row for each. The constants, rpc_methods[], the handlers'
+ * declarations and dispatch are made from it; what a row lacks does not compile or link.
  *
  *   method   its constant in enum rpc_method
  *   handler  handle_HANDLER() in server/rpc/handle_*.c answers it
- *   web      WEB: the web gateway passes it on, with the rights of the operator who is signed in. Methods that only
- *            members or joining nodes call, and those for snapshots and keys, are never WEB. The gateway passes on
- *            operator.add only with a password: without one, the answer would contain a key
+ *   name     on the wire
  *
- * What it takes and answers, who may call it and who answers stand in its row in protocol.c.
+ *   params   the codec of what it takes
+ *   result   the codec of what it returns
+ *   role     the least one that may call it (enum rpc_role)
+ *   routing  who answers: HERE, READ or LEADER (enum rpc_routing)
+ *   web      WEB or NO: whether the web gateway passes it on, with the rights of the operator who
+ *            is signed in. Methods that only members or joining nodes call, and those for snapshots
+ *            and keys, are never WEB. The gateway passes on operator.add only with a password:
+ *            without one, the answer would contain a key
+ *   secrets  what is never traced, and wiped after use: NONE, PARAMS, RESULT or BOTH
+ *
+ *   summary  for `muster describe` and docs/rpc.md
+ *
+ * Only peer.forward is not here but in protocol.c: it has no handler and no result of its own.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -18,107 +28,320 @@
 /* clang-format off */
 #ifdef MUSTER_NEXT /* A program that pretends to be the next one: tests/system/upgrade_test.py. */
 #define RPC_METHODS_NEXT(ROW) \
-    ROW(RPC_NEXT_PROBE,              next_probe,              NO)
+    ROW(RPC_NEXT_PROBE, next_probe, "next.probe",                                                  \
+        rpc_name_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE,                                   \
+        "Propose a command that the version before does not know.")
 #else
 #define RPC_METHODS_NEXT(ROW)
 #endif
 
 #define RPC_METHODS(ROW) \
-    ROW(RPC_CLUSTER_STATUS,          cluster_status,          WEB) \
-    ROW(RPC_CLUSTER_MEMBERS,         cluster_members,         WEB) \
-    ROW(RPC_CLUSTER_INIT,            cluster_init,            NO)  \
-    ROW(RPC_CLUSTER_TOKEN_CREATE,    token_create,            WEB) \
-    ROW(RPC_CLUSTER_TOKEN_LIST,      token_list,              WEB) \
-    ROW(RPC_CLUSTER_TOKEN_REVOKE,    token_revoke,            WEB) \
-    ROW(RPC_CLUSTER_JOIN,            cluster_join,            NO)  \
-    ROW(RPC_CLUSTER_ADMIT,           cluster_admit,           NO)  \
-    ROW(RPC_CLUSTER_STANDING,        cluster_standing,        NO)  \
-    ROW(RPC_CLUSTER_LEAVE,           cluster_leave,           NO)  \
-    ROW(RPC_CLUSTER_RESET,           cluster_reset,           NO)  \
-    ROW(RPC_CLUSTER_REMOVE,          cluster_remove,          WEB) \
-    ROW(RPC_CLUSTER_TRANSFER,        cluster_transfer,        WEB) \
-    ROW(RPC_CLUSTER_SETTINGS,        cluster_settings,        WEB) \
-    ROW(RPC_CLUSTER_SET,             cluster_set,             WEB) \
-    ROW(RPC_CLUSTER_POSITION,        cluster_position,        NO)  \
-    ROW(RPC_CLUSTER_CERTIFICATES,    cluster_certificates,    WEB) \
-    ROW(RPC_CLUSTER_RECOVER,         cluster_recover,         NO)  \
-    ROW(RPC_CLUSTER_RECOVERY_KEY,    recovery_key,            NO)  \
-    ROW(RPC_CLUSTER_KEY,             cluster_key,             NO)  \
-    ROW(RPC_CLUSTER_ROTATE_KEY,      rotate_key,              NO)  \
-    ROW(RPC_SNAPSHOT_BEGIN,          snapshot_begin,          NO)  \
-    ROW(RPC_SNAPSHOT_NOTE,           snapshot_note,           NO)  \
-    ROW(RPC_SNAPSHOT_READ,           snapshot_read,           NO)  \
-    ROW(RPC_SNAPSHOT_UPLOAD,         snapshot_upload,         NO)  \
-    ROW(RPC_SNAPSHOT_RESTORE,        snapshot_restore,        NO)  \
-    ROW(RPC_CLUSTER_REBUILD,         cluster_rebuild,         NO)  \
-    ROW(RPC_REGISTRATION_STATUS,     registration_status,     WEB) \
-    ROW(RPC_REGISTRATION_ENABLE,     registration_enable,     WEB) \
-    ROW(RPC_REGISTRATION_DISABLE,    registration_disable,    WEB) \
-    ROW(RPC_REGISTRATION_REGISTER,   registration_register,   WEB) \
-    ROW(RPC_REGISTRATION_DEREGISTER, registration_deregister, WEB) \
-    ROW(RPC_REGISTRATION_HAND_OVER,  registration_hand_over,  WEB) \
-    ROW(RPC_RELAY_ASK,               relay_ask,               NO)  \
-    ROW(RPC_CREDENTIALS_LIST,        credentials_list,        WEB) \
-    ROW(RPC_CREDENTIALS_ADD,         credentials_add,         WEB) \
-    ROW(RPC_CREDENTIALS_VERIFY,      credentials_verify,      WEB) \
-    ROW(RPC_CREDENTIALS_SELECT,      credentials_select,      WEB) \
-    ROW(RPC_CREDENTIALS_REMOVE,      credentials_remove,      WEB) \
-    ROW(RPC_RECORDS_SUBMIT,          records_submit,          NO)  \
-    ROW(RPC_RECORDS_SEARCH,          records_search,          WEB) \
-    ROW(RPC_RECORDS_SHOW,            records_show,            WEB) \
-    ROW(RPC_REPORT_COUNT,            report_count,            WEB) \
-    ROW(RPC_REPORT_FLOW,             report_flow,             WEB) \
-    ROW(RPC_REPORT_TOP,              report_top,              WEB) \
-    ROW(RPC_EXPORT_STATUS,           export_status,           WEB) \
-    ROW(RPC_EXPORT_ENABLE,           export_enable,           NO)  \
-    ROW(RPC_EXPORT_DISABLE,          export_disable,          NO)  \
-    ROW(RPC_EXPORT_OMIT,             export_omit,             NO)  \
-    ROW(RPC_EXPORT_PAUSE,            export_pause,            WEB) \
-    ROW(RPC_EXPORT_RESUME,           export_resume,           WEB) \
-    ROW(RPC_EXPORT_DEAD_LETTERS,     dead_letters,            WEB) \
-    ROW(RPC_EXPORT_RETRY,            dead_letter_retry,       WEB) \
-    ROW(RPC_EXPORT_DISCARD,          dead_letter_discard,     WEB) \
-    ROW(RPC_OPERATOR_ADD,            operator_add,            WEB) \
-    ROW(RPC_OPERATOR_LIST,           operator_list,           WEB) \
-    ROW(RPC_OPERATOR_REMOVE,         operator_remove,         WEB) \
-    ROW(RPC_OPERATOR_PASSWORD,       operator_password,       WEB) \
-    ROW(RPC_SESSION_OPEN,            session_open,            NO)  \
-    ROW(RPC_SESSION_SHOW,            session_show,            NO)  \
-    ROW(RPC_SESSION_CONFIRM,         session_confirm,         WEB) \
-    ROW(RPC_SESSION_CLOSE,           session_close,           NO)  \
-    ROW(RPC_SESSION_LIST,            session_list,            WEB) \
-    ROW(RPC_PIVOT_FIND,              pivot_find,              WEB) \
-    ROW(RPC_PIVOT_VERDICTS,          pivot_verdicts,          WEB) \
-    ROW(RPC_PIVOT_MENU,              pivot_menu,              WEB) \
-    ROW(RPC_PIVOT_OBSERVE,           pivot_observe,           WEB) \
-    ROW(RPC_PIVOT_ACT,               pivot_act,               WEB) \
-    ROW(RPC_PIVOT_ACTIONS,           pivot_actions,           WEB) \
-    ROW(RPC_AUDIT_LIST,              audit_list,              WEB) \
-    ROW(RPC_AUDIT_VERIFY,            audit_verify,            WEB) \
-    ROW(RPC_NODE_VERSION,            node_version,            WEB) \
-    ROW(RPC_NODE_STATUS,             node_status,             WEB) \
-    ROW(RPC_NODE_RETRY,              node_retry,              NO)  \
-    ROW(RPC_NODE_SAVED_LIST,         saved_list,              NO)  \
-    ROW(RPC_NODE_SAVED_SUBMIT,       saved_submit,            NO)  \
-    ROW(RPC_NODE_SAVED_DISCARD,      saved_discard,           NO)  \
-    ROW(RPC_NODE_DIGEST,             node_digest,             NO)  \
-    ROW(RPC_NODE_CHECK,              node_check,              WEB) \
-    ROW(RPC_DESCRIBE,                describe,                NO)  \
-    ROW(RPC_CASE_LIST,               case_list,               WEB) \
-    ROW(RPC_CASE_SHOW,               case_show,               WEB) \
-    ROW(RPC_CASE_NEW,                case_new,                WEB) \
-    ROW(RPC_CASE_ADD,                case_add,                WEB) \
-    ROW(RPC_CASE_DROP,               case_drop,               WEB) \
-    ROW(RPC_CASE_EDIT,               case_edit,               WEB) \
-    ROW(RPC_CASE_NOTE,               case_note,               WEB) \
-    ROW(RPC_CASE_CURRENT,            case_current,            WEB) \
-    ROW(RPC_CASE_REMOVE,             case_remove,             WEB) \
-    ROW(RPC_CASE_FIND,               case_find,               WEB) \
-    ROW(RPC_CASE_MIRROR,             case_mirror,             WEB) \
-    ROW(RPC_CASE_REFRESH,            case_refresh,            WEB) \
-    ROW(RPC_PEER_QUARANTINE,         peer_quarantine,         NO)  \
-    ROW(RPC_PEER_ANNOUNCE,           announce,                NO)  \
-    ROW(RPC_PEER_CONNECTOR,          connector,               NO)  \
+    ROW(RPC_CLUSTER_STATUS, cluster_status, "cluster.status",                                      \
+        rpc_empty_codec, rpc_cluster_status_codec, VIEWER, READ, WEB, NONE,                        \
+        "Leader, quorum, members, registration, export, and all problems with their remedies.")    \
+    ROW(RPC_CLUSTER_MEMBERS, cluster_members, "cluster.members",                                   \
+        rpc_empty_codec, rpc_members_codec, VIEWER, READ, WEB, NONE,                               \
+        "The members with their roles, versions and addresses.")                                   \
+    ROW(RPC_CLUSTER_INIT, cluster_init, "cluster.init",                                            \
+        rpc_cluster_init_codec, rpc_done_codec, ADMIN, HERE, NO, NONE,                             \
+        "Form a cluster that begins with this standalone node.")                                   \
+    ROW(RPC_CLUSTER_TOKEN_CREATE, token_create, "cluster.token.create",                            \
+        rpc_token_create_codec, rpc_token_created_codec, ADMIN, LEADER, WEB, RESULT,               \
+        "Create a token that admits one node, once, until it expires.")                            \
+    ROW(RPC_CLUSTER_TOKEN_LIST, token_list, "cluster.token.list",                                  \
+        rpc_empty_codec, rpc_tokens_codec, VIEWER, READ, WEB, NONE,                                \
+        "The join tokens, without their secrets.")                                                 \
+    ROW(RPC_CLUSTER_TOKEN_REVOKE, token_revoke, "cluster.token.revoke",                            \
+        rpc_token_id_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE,                              \
+        "Revoke an unused join token.")                                                            \
+    ROW(RPC_CLUSTER_JOIN, cluster_join, "cluster.join",                                            \
+        rpc_join_codec, rpc_joined_codec, ADMIN, HERE, NO, PARAMS,                                 \
+        "Join the cluster that created the token. With `check`: only list the obstacles. This "    \
+        "node must be standalone and not registered.")                                             \
+    ROW(RPC_CLUSTER_ADMIT, cluster_admit, "cluster.admit",                                         \
+        rpc_admit_codec, rpc_admitted_codec, ANYONE, LEADER, NO, BOTH,                             \
+        "Called by a joining node, with its token: admit it, and return a certificate and the "    \
+        "cluster key.")                                                                            \
+    ROW(RPC_CLUSTER_STANDING, cluster_standing, "cluster.standing",                                \
+        rpc_node_id_codec, rpc_standing_codec, ANYONE, READ, NO, NONE,                             \
+        "Called by an admitted node without a leader: whether it is still a member.")              \
+    ROW(RPC_CLUSTER_LEAVE, cluster_leave, "cluster.leave",                                         \
+        rpc_empty_codec, rpc_done_codec, ADMIN, HERE, NO, NONE,                                    \
+        "Take this node out of its cluster. It becomes standalone, without registration and "      \
+        "secrets.")                                                                                \
+    ROW(RPC_CLUSTER_RESET, cluster_reset, "cluster.reset",                                         \
+        rpc_reset_codec, rpc_discarded_codec, ADMIN, HERE, NO, PARAMS,                             \
+        "Make this node standalone after its cluster removed it, or was restored without it. "     \
+        "With `check`: only list what would be deleted.")                                          \
+    ROW(RPC_CLUSTER_REMOVE, cluster_remove, "cluster.remove",                                      \
+        rpc_remove_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE,                                \
+        "Remove another node. With `force`: without asking it.")                                   \
+    ROW(RPC_CLUSTER_TRANSFER, cluster_transfer, "cluster.transfer",                                \
+        rpc_name_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE,                                  \
+        "Transfer the leadership to the named voter, or to the best one.")                         \
+    ROW(RPC_CLUSTER_SETTINGS, cluster_settings, "cluster.settings",                                \
+        rpc_empty_codec, rpc_settings_codec, VIEWER, READ, WEB, NONE,                              \
+        "The settings of the cluster.")                                                            \
+    ROW(RPC_CLUSTER_SET, cluster_set, "cluster.set",                                               \
+        rpc_settings_set_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE,                          \
+        "Change a setting of the cluster. The members follow step by step.")                       \
+    ROW(RPC_CLUSTER_POSITION, cluster_position, "cluster.position",                                \
+        rpc_empty_codec, rpc_position_codec, VIEWER, HERE, NO, NONE,                               \
+        "The end of this node's log, and its leader. Members compare these.")                      \
+    ROW(RPC_CLUSTER_CERTIFICATES, cluster_certificates, "cluster.certificates",                    \
+        rpc_empty_codec, rpc_certificates_codec, VIEWER, READ, WEB, NONE,                          \
+        "The certificates of the CA, nodes and operators, with their expiry.")                     \
+    ROW(RPC_CLUSTER_RECOVER, cluster_recover, "cluster.recover",                                   \
+        rpc_recover_codec, rpc_recovery_codec, ADMIN, HERE, NO, NONE,                              \
+        "Continue with this node alone after the quorum is lost for good. Without `proceed`: "     \
+        "only show what would happen.")                                                            \
+    ROW(RPC_CLUSTER_RECOVERY_KEY, recovery_key, "cluster.recovery_key",                            \
+        rpc_empty_codec, rpc_recovery_key_codec, ADMIN, LEADER, NO, RESULT,                        \
+        "Return the key that opens this cluster's snapshots. The audit records who took it.")      \
+    ROW(RPC_CLUSTER_KEY, cluster_key, "cluster.key",                                               \
+        rpc_empty_codec, rpc_cluster_key_codec, VIEWER, READ, NO, NONE,                            \
+        "The cluster key in use, and the progress of a rotation.")                                 \
+    ROW(RPC_CLUSTER_ROTATE_KEY, rotate_key, "cluster.rotate_key",                                  \
+        rpc_rotate_key_codec, rpc_cluster_key_codec, ADMIN, LEADER, NO, NONE,                      \
+        "Start to replace the cluster key. With `check`: only list the members that it would "     \
+        "wait for.")                                                                               \
+    ROW(RPC_SNAPSHOT_BEGIN, snapshot_begin, "snapshot.begin",                                      \
+        rpc_empty_codec, rpc_snapshot_begun_codec, ADMIN, HERE, NO, NONE,                          \
+        "Start an encrypted snapshot of this node's state. Read it with `snapshot.read`.")         \
+    ROW(RPC_SNAPSHOT_NOTE, snapshot_note, "snapshot.note",                                         \
+        rpc_name_codec, rpc_noted_codec, ADMIN, LEADER, NO, NONE,                                  \
+        "Record in the audit who takes a snapshot. `snapshot.begin` calls it.")                    \
+    ROW(RPC_SNAPSHOT_READ, snapshot_read, "snapshot.read",                                         \
+        rpc_snapshot_read_codec, rpc_snapshot_part_codec, ADMIN, HERE, NO, NONE,                   \
+        "One part of the snapshot, as soon as it is ready.")                                       \
+    ROW(RPC_SNAPSHOT_UPLOAD, snapshot_upload, "snapshot.upload",                                   \
+        rpc_snapshot_upload_codec, rpc_snapshot_stored_codec, ADMIN, HERE, NO, NONE,               \
+        "Upload one part of a snapshot that this node will restore.")                              \
+    ROW(RPC_SNAPSHOT_RESTORE, snapshot_restore, "snapshot.restore",                                \
+        rpc_restore_codec, rpc_recovery_codec, ADMIN, HERE, NO, PARAMS,                            \
+        "Continue a snapshot's cluster with this new node alone. Without `proceed`: only show "    \
+        "what would happen.")                                                                      \
+    ROW(RPC_CLUSTER_REBUILD, cluster_rebuild, "cluster.rebuild",                                   \
+        rpc_rebuild_codec, rpc_done_codec, ADMIN, HERE, NO, NONE,                                  \
+        "Move this node's damaged data aside, and fetch it from the other members. With "          \
+        "`check`: only show the plan.")                                                            \
+    ROW(RPC_REGISTRATION_STATUS, registration_status, "registration.status",                       \
+        rpc_empty_codec, rpc_registration_codec, VIEWER, READ, WEB, NONE,                          \
+        "The state of the registration, and the next attempt.")                                    \
+    ROW(RPC_REGISTRATION_ENABLE, registration_enable, "registration.enable",                       \
+        rpc_enable_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE,                                \
+        "Enable the cloud service and choose or change its region.")                               \
+    ROW(RPC_REGISTRATION_DISABLE, registration_disable, "registration.disable",                    \
+        rpc_disable_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE,                               \
+        "Disable the cloud service. Refused while registered.")                                    \
+    ROW(RPC_REGISTRATION_REGISTER, registration_register, "registration.register",                 \
+        rpc_register_codec, rpc_registration_codec, ADMIN, LEADER, WEB, PARAMS,                    \
+        "Start to register the cluster as the node that the caller is connected to. Follow it "    \
+        "with `registration.status`.")                                                             \
+    ROW(RPC_REGISTRATION_DEREGISTER, registration_deregister, "registration.deregister",           \
+        rpc_deregister_codec, rpc_registration_codec, ADMIN, LEADER, WEB, NONE,                    \
+        "Start to deregister the cluster. With `forget`: end the registration without asking "     \
+        "the cloud, after the portal deleted the device.")                                         \
+    ROW(RPC_REGISTRATION_HAND_OVER, registration_hand_over, "registration.hand_over",              \
+        rpc_name_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE,                                  \
+        "Make another member the registered machine, so that the current one can leave.")          \
+    ROW(RPC_RELAY_ASK, relay_ask, "relay.ask",                                                     \
+        rpc_relay_question_codec, rpc_relay_answer_codec, GATEWAY, HERE, NO, PARAMS,               \
+        "Asked by the web gateway, with the relay's secret: the sightings of an observable.")      \
+    ROW(RPC_CREDENTIALS_LIST, credentials_list, "credentials.list",                                \
+        rpc_empty_codec, rpc_credentials_codec, VIEWER, READ, WEB, NONE,                           \
+        "The API clients, without their passwords.")                                               \
+    ROW(RPC_CREDENTIALS_ADD, credentials_add, "credentials.add",                                   \
+        rpc_credential_add_codec, rpc_credential_codec, ADMIN, LEADER, WEB, PARAMS,                \
+        "Store an API client for all members. The first one is selected. One that works is only "  \
+        "replaced by one that the cloud accepts, unless `force` is set.")                          \
+    ROW(RPC_CREDENTIALS_VERIFY, credentials_verify, "credentials.verify",                          \
+        rpc_name_codec, rpc_credential_codec, ADMIN, LEADER, WEB, NONE,                            \
+        "Test the named API client, or the selected one, and list what it may do.")                \
+    ROW(RPC_CREDENTIALS_SELECT, credentials_select, "credentials.select",                          \
+        rpc_name_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE,                                  \
+        "Use the named API client.")                                                               \
+    ROW(RPC_CREDENTIALS_REMOVE, credentials_remove, "credentials.remove",                          \
+        rpc_name_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE,                                  \
+        "Delete an API client that is not selected.")                                              \
+    ROW(RPC_RECORDS_SUBMIT, records_submit, "records.submit",                                      \
+        rpc_submit_codec, rpc_submitted_codec, OPERATOR, LEADER, NO, NONE,                         \
+        "Store records for search and export. Known ones are ignored.")                            \
+    ROW(RPC_RECORDS_SEARCH, records_search, "records.search",                                      \
+        rpc_search_codec, rpc_records_codec, VIEWER, READ, WEB, NONE,                              \
+        "Find messages that fit all that is asked for, newest first.")                             \
+    ROW(RPC_RECORDS_SHOW, records_show, "records.show",                                            \
+        rpc_message_codec, rpc_records_codec, VIEWER, READ, WEB, NONE,                             \
+        "Tell all of a message, of what it was made of and what was made of it, in order of "      \
+        "time.")                                                                                   \
+    ROW(RPC_REPORT_COUNT, report_count, "report.count",                                            \
+        rpc_search_codec, rpc_count_codec, VIEWER, READ, WEB, NONE,                                \
+        "How many messages `records.search` finds in all.")                                        \
+    ROW(RPC_REPORT_FLOW, report_flow, "report.flow",                                               \
+        rpc_flow_query_codec, rpc_flow_codec, VIEWER, READ, WEB, NONE,                             \
+        "Messages of each hour or day, by what they were.")                                        \
+    ROW(RPC_REPORT_TOP, report_top, "report.top",                                                  \
+        rpc_top_query_codec, rpc_top_codec, VIEWER, READ, WEB, NONE,                               \
+        "Senders, recipients, addresses, URLs or files with the most messages, or threats.")       \
+    ROW(RPC_EXPORT_STATUS, export_status, "export.status",                                         \
+        rpc_empty_codec, rpc_export_codec, VIEWER, READ, WEB, NONE,                                \
+        "The state and the counts of the export.")                                                 \
+    ROW(RPC_EXPORT_ENABLE, export_enable, "export.enable",                                         \
+        rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE,                                  \
+        "Allow that metadata of mail is sent to the cloud.")                                       \
+    ROW(RPC_EXPORT_DISABLE, export_disable, "export.disable",                                      \
+        rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE,                                  \
+        "Send nothing to the cloud; records are kept.")                                            \
+    ROW(RPC_EXPORT_OMIT, export_omit, "export.omit",                                               \
+        rpc_omit_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE,                                   \
+        "Choose what of each message is kept back from the cloud: subjects, recipients, "          \
+        "internal, or nothing.")                                                                   \
+    ROW(RPC_EXPORT_PAUSE, export_pause, "export.pause",                                            \
+        rpc_pause_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE,                              \
+        "Pause the export. Records are kept.")                                                     \
+    ROW(RPC_EXPORT_RESUME, export_resume, "export.resume",                                         \
+        rpc_empty_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE,                              \
+        "Resume the export.")                                                                      \
+    ROW(RPC_EXPORT_DEAD_LETTERS, dead_letters, "export.dead_letters",                              \
+        rpc_page_codec, rpc_dead_letters_codec, VIEWER, READ, WEB, NONE,                           \
+        "Records that the cloud refused for good, with the reason.")                               \
+    ROW(RPC_EXPORT_RETRY, dead_letter_retry, "export.retry",                                       \
+        rpc_sequence_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE,                           \
+        "Export one dead letter, or all, again.")                                                  \
+    ROW(RPC_EXPORT_DISCARD, dead_letter_discard, "export.discard",                                 \
+        rpc_sequence_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE,                           \
+        "Discard one dead letter, or all.")                                                        \
+    ROW(RPC_OPERATOR_ADD, operator_add, "operator.add",                                            \
+        rpc_operator_add_codec, rpc_operator_added_codec, ADMIN, LEADER, WEB, BOTH,                \
+        "Create an operator with a role, and return its certificate and key.")                     \
+    ROW(RPC_OPERATOR_LIST, operator_list, "operator.list",                                         \
+        rpc_empty_codec, rpc_operators_codec, VIEWER, READ, WEB, NONE,                             \
+        "The operators with their roles and the expiry of their certificates.")                    \
+    ROW(RPC_OPERATOR_REMOVE, operator_remove, "operator.remove",                                   \
+        rpc_name_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE,                                  \
+        "Remove an operator and close its connections.")                                           \
+    ROW(RPC_OPERATOR_PASSWORD, operator_password, "operator.password",                             \
+        rpc_operator_password_codec, rpc_done_codec, ADMIN, LEADER, WEB, PARAMS,                   \
+        "Set an operator's password for the web page; operators may set their own.")               \
+    ROW(RPC_SESSION_OPEN, session_open, "session.open",                                            \
+        rpc_session_open_codec, rpc_session_codec, GATEWAY, HERE, NO, BOTH,                        \
+        "Asked by the web gateway: check an operator's name and password, and begin a session "    \
+        "on this node.")                                                                           \
+    ROW(RPC_SESSION_SHOW, session_show, "session.show",                                            \
+        rpc_empty_codec, rpc_session_codec, VIEWER, HERE, NO, NONE,                                \
+        "Whose session the call was made with, and when it ends.")                                 \
+    ROW(RPC_SESSION_CONFIRM, session_confirm, "session.confirm",                                   \
+        rpc_password_codec, rpc_done_codec, VIEWER, HERE, WEB, PARAMS,                             \
+        "Give the session's password again, which some methods want every 10 minutes.")            \
+    ROW(RPC_SESSION_CLOSE, session_close, "session.close",                                         \
+        rpc_empty_codec, rpc_done_codec, VIEWER, HERE, NO, NONE,                                   \
+        "End the session that the call was made with.")                                            \
+    ROW(RPC_SESSION_LIST, session_list, "session.list",                                            \
+        rpc_empty_codec, rpc_sessions_codec, ADMIN, HERE, WEB, NONE,                               \
+        "The sessions on this node.")                                                              \
+    ROW(RPC_PIVOT_FIND, pivot_find, "pivot.find",                                                  \
+        rpc_pivot_find_codec, rpc_pivot_found_codec, VIEWER, READ, WEB, NONE,                      \
+        "Find observables in a text, defanged ones too. The node that is asked does it, unless "   \
+        "`cloud` asks Threat Response as well.")                                                   \
+    ROW(RPC_PIVOT_VERDICTS, pivot_verdicts, "pivot.verdicts",                                      \
+        rpc_pivot_ask_codec, rpc_verdicts_codec, VIEWER, READ, WEB, NONE,                          \
+        "What Threat Response says of each observable, or why nothing is known.")                  \
+    ROW(RPC_PIVOT_MENU, pivot_menu, "pivot.menu",                                                  \
+        rpc_pivot_one_codec, rpc_pivot_menu_codec, VIEWER, READ, WEB, NONE,                        \
+        "Links and response actions for one observable, by the organisation's modules.")           \
+    ROW(RPC_PIVOT_OBSERVE, pivot_observe, "pivot.observe",                                         \
+        rpc_pivot_one_codec, rpc_pivot_report_codec, VIEWER, READ, WEB, NONE,                      \
+        "Judgements, sightings and indicators of one observable. May take 90 seconds.")            \
+    ROW(RPC_PIVOT_ACT, pivot_act, "pivot.act",                                                     \
+        rpc_pivot_act_codec, rpc_pivot_answer_codec, OPERATOR, LEADER, WEB, NONE,                  \
+        "Have a module carry out a response action, at most once. The audit keeps the reason.")    \
+    ROW(RPC_PIVOT_ACTIONS, pivot_actions, "pivot.actions",                                         \
+        rpc_page_codec, rpc_pivot_answers_codec, VIEWER, READ, WEB, NONE,                          \
+        "The response actions, newest first, and what became of them.")                            \
+    ROW(RPC_AUDIT_LIST, audit_list, "audit.list",                                                  \
+        rpc_audit_query_codec, rpc_audit_codec, VIEWER, READ, WEB, NONE,                           \
+        "Who changed what, from where, when, and with what outcome.")                              \
+    ROW(RPC_AUDIT_VERIFY, audit_verify, "audit.verify",                                            \
+        rpc_empty_codec, rpc_audit_verified_codec, VIEWER, READ, WEB, NONE,                        \
+        "Check that no line of the audit was changed or removed.")                                 \
+    ROW(RPC_NODE_VERSION, node_version, "node.version",                                            \
+        rpc_empty_codec, rpc_version_codec, VIEWER, HERE, WEB, NONE,                               \
+        "The versions of this node and its libraries, and its start time.")                        \
+    ROW(RPC_NODE_STATUS, node_status, "node.status",                                               \
+        rpc_empty_codec, rpc_node_status_codec, VIEWER, HERE, WEB, NONE,                           \
+        "Whether this node takes part; otherwise the reason, the remedy and the next attempt. "    \
+        "Also its free disk space.")                                                               \
+    ROW(RPC_NODE_RETRY, node_retry, "node.retry",                                                  \
+        rpc_empty_codec, rpc_done_codec, ADMIN, HERE, NO, NONE,                                    \
+        "Let this node check its disk now, if it is suspended.")                                   \
+    ROW(RPC_NODE_SAVED_LIST, saved_list, "node.saved.list",                                        \
+        rpc_empty_codec, rpc_saved_codec, VIEWER, HERE, NO, NONE,                                  \
+        "Folders with undelivered records from before this node joined.")                          \
+    ROW(RPC_NODE_SAVED_SUBMIT, saved_submit, "node.saved.submit",                                  \
+        rpc_lineage_codec, rpc_done_codec, ADMIN, HERE, NO, NONE,                                  \
+        "Submit the undelivered records of such a folder to the cluster, in the background.")      \
+    ROW(RPC_NODE_SAVED_DISCARD, saved_discard, "node.saved.discard",                               \
+        rpc_lineage_codec, rpc_done_codec, ADMIN, HERE, NO, NONE,                                  \
+        "Delete such a folder and its records.")                                                   \
+    ROW(RPC_NODE_DIGEST, node_digest, "node.digest",                                               \
+        rpc_digest_codec, rpc_digest_view_codec, VIEWER, HERE, NO, NONE,                           \
+        "The digest of this node's state at an index, to compare it with another's.")              \
+    ROW(RPC_NODE_CHECK, node_check, "node.check",                                                  \
+        rpc_check_codec, rpc_findings_codec, OPERATOR, HERE, WEB, NONE,                            \
+        "Check this node and its connection to the cloud. Each finding has a verdict and a "       \
+        "remedy.")                                                                                 \
+    ROW(RPC_DESCRIBE, describe, "rpc.describe",                                                    \
+        rpc_empty_codec, rpc_description_codec, VIEWER, HERE, NO, NONE,                            \
+        "This table: every method with its fields and limits.")                                    \
+    ROW(RPC_CASE_LIST, case_list, "case.list",                                                     \
+        rpc_case_query_codec, rpc_cases_codec, VIEWER, READ, WEB, NONE,                            \
+        "Cases, the last changed first: all, or those with a text in the title or as an "          \
+        "observable.")                                                                             \
+    ROW(RPC_CASE_SHOW, case_show, "case.show",                                                     \
+        rpc_case_id_codec, rpc_case_codec, VIEWER, READ, WEB, NONE,                                \
+        "One case, or the caller's current one.")                                                  \
+    ROW(RPC_CASE_NEW, case_new, "case.new",                                                        \
+        rpc_case_new_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE,                    \
+        "Open a case.")                                                                            \
+    ROW(RPC_CASE_ADD, case_add, "case.add",                                                        \
+        rpc_case_observables_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE,            \
+        "Add observables to a case.")                                                              \
+    ROW(RPC_CASE_DROP, case_drop, "case.drop",                                                     \
+        rpc_case_observables_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE,            \
+        "Take observables out of a case.")                                                         \
+    ROW(RPC_CASE_EDIT, case_edit, "case.edit",                                                     \
+        rpc_case_edit_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE,                   \
+        "Set the description of a case, and its title and TLP if they are given. Refused if "      \
+        "somebody edited them since `revision`.")                                                  \
+    ROW(RPC_CASE_NOTE, case_note, "case.note",                                                     \
+        rpc_case_note_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE,                   \
+        "Add a note to a case, or remove one.")                                                    \
+    ROW(RPC_CASE_CURRENT, case_current, "case.current",                                            \
+        rpc_case_id_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE,                            \
+        "Make a case the caller's current one.")                                                   \
+    ROW(RPC_CASE_REMOVE, case_remove, "case.remove",                                               \
+        rpc_case_remove_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE,                        \
+        "Remove a case. With `in_cloud`: its copy in the cloud, too.")                             \
+    ROW(RPC_CASE_FIND, case_find, "case.find",                                                     \
+        rpc_case_find_codec, rpc_cloud_cases_codec, OPERATOR, LEADER, WEB, NONE,                   \
+        "Find casebooks of the organisation in the cloud.")                                        \
+    ROW(RPC_CASE_MIRROR, case_mirror, "case.mirror",                                               \
+        rpc_case_mirror_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE,                 \
+        "Make such a casebook a case of this cluster, which is kept the same as it.")              \
+    ROW(RPC_CASE_REFRESH, case_refresh, "case.refresh",                                            \
+        rpc_case_id_codec, rpc_case_codec, VIEWER, READ, WEB, NONE,                                \
+        "Look at a case in the cloud now, and show it with what others changed there.")            \
+    ROW(RPC_PEER_QUARANTINE, peer_quarantine, "peer.quarantine",                                   \
+        rpc_quarantine_codec, rpc_quarantined_codec, PEER, HERE, NO, NONE,                         \
+        "Called by a member whose data is damaged: announce it, take the member out of the "       \
+        "voters, or let it in again.")                                                             \
+    ROW(RPC_PEER_ANNOUNCE, announce, "peer.announce",                                              \
+        rpc_announce_codec, rpc_announce_codec, PEER, HERE, NO, NONE,                              \
+        "Called by a member to announce its addresses and version. Returns those of the others.")  \
+    ROW(RPC_PEER_CONNECTOR, connector, "peer.connector",                                           \
+        rpc_connector_question_codec, rpc_connector_answer_codec, PEER, HERE, NO, NONE,            \
+        "Called by the leader, on the machine that is registered through its connector program: "  \
+        "how far it is.")                                                                          \
     RPC_METHODS_NEXT(ROW)
 /* clang-format on */
 

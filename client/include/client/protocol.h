@@ -948,7 +948,7 @@ extern const struct codec rpc_forward_codec;
 /* ---- The method table ---- */
 
 enum rpc_method {
-#define ROW(method, handler, web) method,
+#define ROW(method, ...) method,
     RPC_METHODS(ROW)
 #undef ROW
     /* clang-format off */
@@ -979,6 +979,7 @@ struct rpc_method_row {
     const struct codec *result;
     enum rpc_role role; /* Least one; deny by default. */
     enum rpc_routing routing;
+    bool web;            /* The web gateway passes it on. */
     bool secret_params;  /* Never traced; wiped after use. */
     bool secret_result;  /* The same. */
     const char *summary; /* One sentence. */
