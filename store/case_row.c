@@ -339,6 +339,7 @@ static bool add_id(struct txn *txn, struct slice key, struct slice value, void *
     return found->count < found->count_max;
 }
 
+/* NOLINTNEXTLINE(readability-non-const-parameter): add_id() writes to `ids`. */
 size_t case_index_find(struct txn *txn, struct slice value, uint64_t *ids, size_t count_max)
 {
     const struct key prefix = key_of_value(txn, value);

@@ -63,12 +63,13 @@ static bool is_among(const uint64_t *ids, size_t count, uint64_t id)
     return i < count;
 }
 
-static void list_cases(struct txn *txn, struct slice text, uint64_t after, size_t count_max,
-                       struct codec_list *out, bool *more)
+static void list_cases(struct txn *txn, const struct case_filter *filter, struct codec_list *out,
+                       bool *more)
 {
     struct listing listing = {.all = arena_alloc(txn->arena, STORE_CASES_MAX, sizeof *listing.all)};
     uint64_t *having = arena_alloc(txn->arena, STORE_CASES_MAX, sizeof *having);
-    bool begun = after == 0;
+    const struct slice text = filter->text;
+    bool begun = filter->after == 0;
     if (listing.all == NULL || having == NULL) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "list the cases"));
         return;
@@ -79,26 +80,27 @@ static void list_cases(struct txn *txn, struct slice text, uint64_t after, size_
     out->items = listing.all;
     for (size_t i = 0; i < listing.count; i++) {
         const struct case_brief brief = listing.all[i];
-        if (!begun) {
-            begun = brief.id == after;
-        } else if (has_part(brief.title, text) || is_among(having, having_count, brief.id)) {
-            if (out->count == count_max) {
-                *more = true;
-                return;
-            }
+        bool wanted =
+            begun && (has_part(brief.title, text) || is_among(having, having_count, brief.id));
+        if (wanted && out->count == filter->count_max) {
+            *more = true;
+            return;
+        }
+        if (wanted) {
             listing.all[out->count++] = brief;
         }
+        begun = begun || brief.id == filter->after;
     }
 }
 
-struct status store_cases(struct store *store, struct arena *arena, struct slice text,
-                          uint64_t after, size_t count_max, struct codec_list *out, bool *more)
+struct status store_cases(struct store *store, struct arena *arena,
+                          const struct case_filter *filter, struct codec_list *out, bool *more)
 {
     struct txn txn;
     reader_begin(&txn, store, arena);
     *out = (struct codec_list){0};
     *more = false;
-    list_cases(&txn, text, after, count_max, out, more);
+    list_cases(&txn, filter, out, more);
     return reader_end(&txn, store, true, "case");
 }
 

@@ -90,7 +90,7 @@ static const struct codec calls_minute_codec =
 
 static const struct codec_field calls_fields[] = {
     CODEC_OPTIONAL(struct calls_row, 1, limit, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED_OPTIONAL(struct calls_row, 2, counts, CODEC_LIST, 2 * CALLS_HOUR,
+    CODEC_NESTED_OPTIONAL(struct calls_row, 2, counts, CODEC_LIST, 2 * (uint64_t)CALLS_HOUR,
                           &calls_minute_codec),
 };
 static const struct codec calls_codec = CODEC(struct calls_row, "calls", calls_fields);

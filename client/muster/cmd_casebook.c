@@ -103,12 +103,12 @@ static struct status take_values(struct cli *cli, size_t first, struct values *o
 
 /* ---- Showing ---- */
 
-static void show_list(struct cli *cli, const char *title, const struct codec *codec,
-                      const char *field_name, const struct rpc_case *casebook,
-                      const struct column *columns, size_t column_count)
+static void show_list(struct cli *cli, const char *title, const char *field_name,
+                      const struct rpc_case *casebook, const struct column *columns,
+                      size_t column_count)
 {
-    for (size_t i = 0; i < codec->field_count; i++) {
-        const struct codec_field *field = &codec->fields[i];
+    for (size_t i = 0; i < rpc_case_codec.field_count; i++) {
+        const struct codec_field *field = &rpc_case_codec.fields[i];
         const struct codec_list *list =
             (const struct codec_list *)(const void *)((const char *)casebook + field->offset);
         if (strcmp(field->name, field_name) == 0 && list->count > 0) {
@@ -152,12 +152,10 @@ static int show_case(struct cli *cli, const struct rpc_case *casebook)
     };
     int exit_code =
         output_facts(cli, &rpc_case_codec, casebook, facts, sizeof facts / sizeof *facts);
-    show_list(cli, "Observables", &rpc_case_codec, "observables", casebook, observables,
+    show_list(cli, "Observables", "observables", casebook, observables,
               sizeof observables / sizeof *observables);
-    show_list(cli, "Notes", &rpc_case_codec, "notes", casebook, notes,
-              sizeof notes / sizeof *notes);
-    show_list(cli, "Other cases", &rpc_case_codec, "related", casebook, related,
-              sizeof related / sizeof *related);
+    show_list(cli, "Notes", "notes", casebook, notes, sizeof notes / sizeof *notes);
+    show_list(cli, "Other cases", "related", casebook, related, sizeof related / sizeof *related);
     return exit_code;
 }
 

@@ -224,6 +224,26 @@ static bool is_name(const char *value)
     return strlen(value) <= 64 && value[strspn(value, allowed)] == '\0';
 }
 
+/* What a value of this kind must be, or NULL if it is that. */
+static const char *complaint_of_kind(const struct config_row *row, const char *value)
+{
+    if (value[0] == '\0' && row->kind != CONFIG_NAME && row->kind != CONFIG_LOCAL) {
+        return NULL; /* The others may be unset. */
+    }
+    switch (row->kind) {
+    case CONFIG_NAME: return is_name(value) ? NULL : "is 1 to 64 letters, digits, '.', '_' or '-'";
+    case CONFIG_PATH: return value[0] == '/' ? NULL : "is an absolute path";
+    case CONFIG_ADDRESS: return is_address(value) ? NULL : "is host:port or [address]:port";
+    case CONFIG_URL: return !failed(region_url_check(value)) ? NULL : "is https://host[:port]";
+    case CONFIG_PROXY: return is_proxy(value) ? NULL : "is http://host:port";
+    case CONFIG_LOCAL:
+        return is_local(value) ? NULL : "is http://127.0.0.1:port or http://[::1]:port";
+    case CONFIG_TEXT:
+    case CONFIG_NUMBER: return NULL;
+    }
+    return NULL;
+}
+
 static const char *complaint(const struct config_row *row, const char *value)
 {
     for (const char *at = value; *at != '\0'; at++) {
@@ -234,21 +254,7 @@ static const char *complaint(const struct config_row *row, const char *value)
     if (strlen(value) >= CONFIG_TEXT_SIZE || !slice_is_text(slice_of(value))) {
         return "is text of at most 255 bytes in UTF-8";
     }
-    switch (row->kind) {
-    case CONFIG_NAME: return is_name(value) ? NULL : "is 1 to 64 letters, digits, '.', '_' or '-'";
-    case CONFIG_PATH: return value[0] == '\0' || value[0] == '/' ? NULL : "is an absolute path";
-    case CONFIG_ADDRESS:
-        return value[0] == '\0' || is_address(value) ? NULL : "is host:port or [address]:port";
-    case CONFIG_URL:
-        return value[0] == '\0' || !failed(region_url_check(value)) ? NULL
-                                                                    : "is https://host[:port]";
-    case CONFIG_PROXY: return value[0] == '\0' || is_proxy(value) ? NULL : "is http://host:port";
-    case CONFIG_LOCAL:
-        return is_local(value) ? NULL : "is http://127.0.0.1:port or http://[::1]:port";
-    case CONFIG_TEXT:
-    case CONFIG_NUMBER: return NULL;
-    }
-    return NULL;
+    return complaint_of_kind(row, value);
 }
 
 struct status config_set(struct config *config, const char *name, const char *value)

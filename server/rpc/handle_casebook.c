@@ -191,8 +191,9 @@ static struct status list_cases(struct call *call, const struct rpc_case_query *
     size_t limit = query->limit == 0 ? LIST_LIMIT_DEFAULT : (size_t)query->limit;
     struct status status = query->after.size == 0 ? OK : case_parse_id(query->after, &after);
     if (!failed(status)) {
-        status = store_cases(call->daemon->store, &call->arena, wanted_text(query->text, room),
-                             after, limit, &found, &out->more);
+        const struct case_filter filter = {
+            .text = wanted_text(query->text, room), .after = after, .count_max = limit};
+        status = store_cases(call->daemon->store, &call->arena, &filter, &found, &out->more);
     }
     if (!failed(status)) {
         status = store_case_holders(call->daemon->store, &call->arena, &holders);

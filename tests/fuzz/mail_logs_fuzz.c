@@ -13,6 +13,7 @@
 
 #define OPEN_MAX 8 /* Few, so that the limit is met. */
 
+/* NOLINTNEXTLINE(readability-identifier-naming): libFuzzer chose the name. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 struct outcome {

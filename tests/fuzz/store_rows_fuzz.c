@@ -145,7 +145,8 @@ static void read_cases(struct store *store, struct arena *arena)
     struct case_work work;
     uint64_t id = 0;
     bool more;
-    struct status status = store_cases(store, arena, slice_of("a.example"), 0, PAGE, &list, &more);
+    const struct case_filter filter = {.text = slice_of("a.example"), .count_max = PAGE};
+    struct status status = store_cases(store, arena, &filter, &list, &more);
     check(status);
     fuzz_must(failed(status) || list.count <= PAGE, "a page is limited");
     check(store_case_holders(store, arena, &list));

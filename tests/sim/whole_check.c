@@ -217,6 +217,21 @@ struct tally {
     unsigned char others;
 };
 
+static void tally_record(struct world *world, const struct record_view *record,
+                         struct tally *tallies)
+{
+    char text[32];
+    uint64_t number =
+        slice_to_text(record->id, text, sizeof text) ? strtoull(text, NULL, 10) : WHOLE_RECORDS_MAX;
+    if (number >= world->whole->record_count) {
+        check_fail(world, VERDICT_LOST, "a record that nobody submitted");
+    } else if (record->fate == RECORD_DELIVERED) {
+        tallies[number].delivered++;
+    } else {
+        tallies[number].others++;
+    }
+}
+
 static void tally_store(struct world *world, struct store *store, struct tally *tallies)
 {
     struct record_search search = {.count_max = 500};
@@ -229,18 +244,8 @@ static void tally_store(struct world *world, struct store *store, struct tally *
         }
         const struct record_view *records = list.items;
         for (size_t i = 0; i < list.count; i++) {
-            char text[32];
             search.before_sequence = records[i].sequence;
-            uint64_t number = slice_to_text(records[i].id, text, sizeof text)
-                                  ? strtoull(text, NULL, 10)
-                                  : WHOLE_RECORDS_MAX;
-            if (number >= world->whole->record_count) {
-                check_fail(world, VERDICT_LOST, "a record that nobody submitted");
-            } else if (records[i].fate == RECORD_DELIVERED) {
-                tallies[number].delivered++;
-            } else {
-                tallies[number].others++;
-            }
+            tally_record(world, &records[i], tallies);
         }
         more = more && list.count > 0;
         arena_release(&arena);

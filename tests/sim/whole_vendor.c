@@ -67,7 +67,7 @@ static void serve_token(struct world *world, struct errand *errand)
         if (is_basic_of(&clients[i], errand->authorization)) {
             (void)snprintf(token, sizeof token, "tok-%zu-%llu-%llu", i,
                            (unsigned long long)++world->whole->vendor.bearer_count,
-                           (unsigned long long)(world->now_ms + TOKEN_LIFE_MS));
+                           (unsigned long long)world->now_ms + TOKEN_LIFE_MS);
             vendor_reply(errand, 200,
                          json_pack("{s:s,s:s,s:i,s:s}", "access_token", token, "token_type",
                                    "bearer", "expires_in", (int)(TOKEN_LIFE_MS / 1000), "scope",

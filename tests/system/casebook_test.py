@@ -41,7 +41,8 @@ def terminal(cluster):
     number = new["case"]["id"]
     check(new["case"]["current"] and new["case"]["tlp"] == "amber", f"a new case: {new}")
     found = json.loads(other.muster("-o", "json", "case", "add", "-", secret=MAIL))
-    check(values(found["case"]) == FOUND and found["changed"] == len(FOUND), f"found in the mail: {values(found['case'])}")
+    check(values(found["case"]) == FOUND and found["changed"] == len(FOUND),
+          f"found in the mail: {values(found['case'])}")
     again = shown(leader, "add", number, "EVIL.example", "new.example")
     check((again["changed"], again["known"]) == (1, 1), f"one was known: {again['changed']}, {again['known']}")
     check("invoice.pdf" not in values(again["case"]), f"a file's name is no domain: {values(again['case'])}")
@@ -51,7 +52,8 @@ def terminal(cluster):
     shown(leader, "note", number, "blocked on the proxy")
     case = shown(other, "show", number)
     check(case["tlp"] == "green" and case["description"] == "=1+1" and len(case["notes"]) == 1, f"{case}")
-    check(case["investigate_url"].startswith("https://visibility.amp.cisco.com/investigate?q="), case["investigate_url"])
+    check(case["investigate_url"].startswith("https://visibility.amp.cisco.com/investigate?q="),
+          case["investigate_url"])
     text = leader.muster("case", "show", number)
     check("\x1b" not in text and "192.0.2.7" in text and "blocked on the proxy" in text, repr(text))
     check([one["id"] for one in shown(leader, "list", "Evil.EXAMPLE")["cases"]] == [number], "found by an observable")
@@ -77,7 +79,8 @@ def refusals(cluster, world, number):
     check("There is no such case" in text and "muster case list" in text, text)
     leader.muster("operator", "add", "vera", "viewer", "--directory", world.directory)
     certificate = [os.path.join(world.directory, f"vera.{end}") for end in ("crt", "key")]
-    vera = ["--address", leader.settings["rpc_listen"], "--certificate", certificate[0], "--key", certificate[1], "case"]
+    vera = ["--address", leader.settings["rpc_listen"],
+            "--certificate", certificate[0], "--key", certificate[1], "case"]
     check("192.0.2.7" in leader.muster(*vera, "show", number), "a viewer reads")
     leader.muster(*vera, "add", number, "192.0.2.8", expect=DENIED)
 

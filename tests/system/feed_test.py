@@ -282,7 +282,8 @@ class Test:
     def listen(self, ports, *args):
         """muster-feed as a syslog server, when it listens."""
         options = [f"--listen={kind}:127.0.0.1:{port}" for kind, port in ports.items()]
-        process = subprocess.Popen(self.command("spool", *options, *args, "--listen-certificate", self.path("cert"), "--listen-key",
+        process = subprocess.Popen(self.command("spool", *options, *args,
+                                                "--listen-certificate", self.path("cert"), "--listen-key",
                                                 self.path("key"), "--serial", "esa1=S1", "--serial", "127.0.0.1=S2"),
                                    stdout=subprocess.PIPE, stderr=subprocess.PIPE if args else None)
 
@@ -333,7 +334,8 @@ class Test:
 
     def listened(self):
         """Appliances send over TCP and TLS while the node is away, and muster-feed is killed: nothing is lost."""
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj",
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
+                        "-nodes", "-subj",
                         "/CN=localhost", "-keyout", self.path("key"), "-out", self.path("cert")], check=True,
                        stderr=subprocess.DEVNULL)
         expect = self.make("whole.log", "--messages", "300", "--utc-offset", "0")
@@ -372,7 +374,8 @@ class Test:
         wait_until("all syslog records", lambda: len(node.records) >= 2 * expect["records"], process)
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as datagrams:
             for line in ("Start MID 77 ICID 0", "MID 77 ICID 0 From: <a@example.com>", "Message finished MID 77 done"):
-                datagrams.sendto(f"<166>Jan  2 09:00:00 esa1 mail_logs: Info: {line}".encode(), ("127.0.0.1", ports["udp"]))
+                datagrams.sendto(f"<166>Jan  2 09:00:00 esa1 mail_logs: Info: {line}".encode(),
+                                 ("127.0.0.1", ports["udp"]))
         wait_until("the record over UDP", lambda: any(key[:2] == ("S1", 77) for key in node.records), process)
         process.send_signal(signal.SIGTERM)
         summary = json.loads(process.communicate(timeout=DEADLINE_S)[0])
@@ -415,7 +418,8 @@ class Test:
     def other_files(self):
         """What is no mail log is named, with an exit code of its own; nothing is submitted."""
         two = "".join(f"Mar 10 09:46:40 esa{n} mail_logs: Info: Start MID 5 ICID 7\n" for n in (1, 2)).encode()
-        for word, data, args in [("compressed", b"\x1f\x8b\x08\x00", ()), ("CEF", b"CEF:0|Cisco|C390|14|X|Y|5|a=b\n", ()),
+        for word, data, args in [("compressed", b"\x1f\x8b\x08\x00", ()),
+                                 ("CEF", b"CEF:0|Cisco|C390|14|X|Y|5|a=b\n", ()),
                                  ("carriage returns", two.replace(b"\n", b"\r"), ()),
                                  ("--format cef", "CEF:0|Cisco|C390|14|X|Y|5|a=b\n".encode("utf-16"), ()),
                                  ("unknown kind", b"name,value\na,1\n", ()), ("esa2", two, ("--serial", "S"))]:

@@ -101,7 +101,8 @@ def wait_healthy(cluster, names):
         status = cluster.leader().status(stale=False)
         topics = [problem.get("topic") for problem in status.get("problems", [])]
         check(all(topics), f"`muster notify` would not recognise one of {status.get('problems')}")
-        wrong = [problem["what"] for problem in status.get("problems", []) if not any(words in problem["what"] for words in TO_RENEW)]
+        wrong = [problem["what"] for problem in status.get("problems", [])
+                 if not any(words in problem["what"] for words in TO_RENEW)]
         if wrong or members_of(cluster.leader()) != sorted(names):
             raise OSError(f"{members_of(cluster.leader())}: {wrong}")
         return True
@@ -151,7 +152,8 @@ def typed_elsewhere(cluster):
     machine = cluster.registration()["machine"]
     here, other = [node for node in cluster.nodes if node.name != machine]
     text = typed(here, f"muster cluster leave --hand-over {other.name}", expect=REFUSED)
-    check(f"the registered machine is {machine}" in text and f"`muster registration hand-over {other.name}`" in text, text)
+    check(f"the registered machine is {machine}" in text and f"`muster registration hand-over {other.name}`" in text,
+          text)
     text = typed(here, f"muster cluster remove {here.name}", expect=REFUSED)
     check("`muster cluster leave`" in text, text)
     check_equal("members", members_of(cluster.leader()), names)
@@ -181,7 +183,8 @@ def snapshot_holds_all(cluster, path):
         node.muster("cluster", "token", "create")
         acknowledged = cluster.leader().status(stale=False)["commit_index"]
         header = json.loads(node.muster("-o", "json", "snapshot", "save", path))
-        check(header["index"] > acknowledged, f"the snapshot ends at {header['index']}, {acknowledged} was acknowledged")
+        check(header["index"] > acknowledged,
+              f"the snapshot ends at {header['index']}, {acknowledged} was acknowledged")
 
 
 def snapshots_kept(node: Node, foreign: str, key: str) -> None:

@@ -225,8 +225,8 @@ def check_certificate_files(c, folder):
     path = os.path.join(folder, "anna.crt")
     with open(path, "w", encoding="utf-8-sig") as file:
         file.write("-----BEGIN CERTIFICATE-----\n")
-    c.run("a certificate with a mark", ["status", "--address", c.node.path, "--certificate", path, "--key", path], code=2,
-          err=["byte-order mark", "anna.crt"])
+    c.run("a certificate with a mark", ["status", "--address", c.node.path, "--certificate", path, "--key", path],
+          code=2, err=["byte-order mark", "anna.crt"])
 
 
 def check_errors(c):
@@ -315,10 +315,12 @@ def check_records(c):
     c.equal("its recipients", dict(zip(*lines))["TO"], "bob@x.test +1")
 
     outcomes = [{"recipient": "bob@x.test", "disposition": "delivered", "response": "250 ok", "at_ms": 1700000060000},
-                {"recipient": "eve@x.test", "disposition": "bounced", "response": "5.1.1 unknown", "at_ms": 1700000030000}]
+                {"recipient": "eve@x.test", "disposition": "bounced", "response": "5.1.1 unknown",
+                 "at_ms": 1700000030000}]
     story = found(stored(7, sender="ann@x.test", outcomes=outcomes, started=True),
                   stored(8, mid=2, relations=[{"relation": "generated_from", "mid": 1}]))
-    text = c.run("a message", ["records", "show", "1"], answers={"records.show": story}, out=["generated from 1"]).stdout
+    text = c.run("a message", ["records", "show", "1"], answers={"records.show": story},
+                 out=["generated from 1"]).stdout
     steps = ["began", "bounced 5.1.1 unknown", "delivered 250 ok"]
     c.equal("in order of time", sorted(steps, key=" ".join(text.split()).index), steps)
     c.run("a connection", ["records", "show", "icid", "7", "--serial", "S"], answers={"records.show": story})
@@ -334,24 +336,30 @@ def check_doctor(c):
         record = {"sequence": 1, "fate": "delivered", "external_id": "x", "stored_at_ms": now_ms - stored_ago_ms,
                   "record": {"serial": "S", "mid": 1, "revision": 1, "start_ms": 1, "disposition": "delivered",
                              "last_ms": now_ms - stored_ago_ms - (lag_ms or 0)}}
-        finding = {"group": "disk", "subject": "space", "verdict": own, "code": "x", "what": "w", "remedy": "" if own == "ok" else "r"}
+        finding = {"group": "disk", "subject": "space", "verdict": own, "code": "x", "what": "w",
+                   "remedy": "" if own == "ok" else "r"}
         answers = {"node.check": {"name": "esa1", "findings": [finding], "took_ms": 5},
                    "cluster.status": {**STATUS, "problems": [], "export": {**EXPORT, **(export or {})}, **status},
-                   "records.search": {"records": [record] if lag_ms is not None else [], "more": False, "freshness": FRESH}}
+                   "records.search": {"records": [record] if lag_ms is not None else [], "more": False,
+                                      "freshness": FRESH}}
         found = json.loads(c.run(name, ["-o", "json", "doctor"], code=code, answers=answers).stdout)["findings"]
         for subject, verdict, kind, text in words:
-            seen = [f for f in found if (f["subject"], f["verdict"], f["code"]) == (subject, verdict, kind) and text in f["what"]]
+            seen = [f for f in found
+                    if (f["subject"], f["verdict"], f["code"]) == (subject, verdict, kind) and text in f["what"]]
             c.equal(f"{name}: {subject} in {found}", len(seen), 1)
         c.equal(f"{name}: remedies", [f for f in found if (f["verdict"] == "ok") != (f["remedy"] == "")], [])
 
-    run("all is well", 0, [("quorum", "ok", "ok", "esa2 leads"), ("members", "ok", "ok", "of one version"), ("feed", "ok", "ok", "after its message"),
+    run("all is well", 0, [("quorum", "ok", "ok", "esa2 leads"), ("members", "ok", "ok", "of one version"),
+                           ("feed", "ok", "ok", "after its message"),
                            ("quota", "ok", "ok", "the cloud does not say how many are left")])
     run("calls left", 0, [("quota", "ok", "ok", "800 calls are left")], {"quota_remaining": 800})
     run("few calls left", 7, [("quota", "warning", "quota-low", "799 calls are left")], {"quota_remaining": 799})
     run("calls made", 0, [("quota", "ok", "ok", "7199 calls in the last hour by this cluster, of 8,000")],
         {"calls_last_hour": 7199, "quota_limit": 8000})
-    run("many calls made", 7, [("quota", "warning", "quota-low", "7200 calls")], {"calls_last_hour": 7200, "quota_limit": 8000})
-    run("a pause", 7, [("quota", "warning", "paused", "the cloud is left alone until")], {"cloud_pause_until_ms": now_ms + hour_ms})
+    run("many calls made", 7, [("quota", "warning", "quota-low", "7200 calls")],
+        {"calls_last_hour": 7200, "quota_limit": 8000})
+    run("a pause", 7, [("quota", "warning", "paused", "the cloud is left alone until")],
+        {"cloud_pause_until_ms": now_ms + hour_ms})
     run("a pause that is over", 0, [("quota", "ok", "ok", "")], {"cloud_pause_until_ms": now_ms - hour_ms})
     run("no record", 7, [("feed", "warning", "no-records", "")], lag_ms=None)
     run("late records", 7, [("feed", "warning", "feed-lag", "11 min after its message")], lag_ms=660000)
@@ -361,7 +369,8 @@ def check_doctor(c):
     run("a problem", 7, [("members", "warning", "problem", "esa3 is not reached")], problems=[problem])
     run("a severe problem", 1, [("members", "failure", "problem", "")], problems=[{**problem, "severe": True}])
     run("the node's own", 7, [("space", "warning", "x", "w")], own="warning")
-    run("the worst of both", 1, [("space", "failure", "x", "w"), ("quota", "warning", "quota-low", "")], {"quota_remaining": 0}, own="failure")
+    run("the worst of both", 1, [("space", "failure", "x", "w"), ("quota", "warning", "quota-low", "")],
+        {"quota_remaining": 0}, own="failure")
 
 
 def check_changes(c):
@@ -372,7 +381,8 @@ def check_changes(c):
                     "registration deregister", "credentials remove main", "operator remove eve",
                     "export dead-letters discard all", "cluster token revoke 0011"):
         c.run("needs a yes: " + command, command.split(), code=2, answers=answers, err=["--yes"])
-        c.equal("nothing was changed: " + command, [call for call in c.node.seen if call[0] != "registration.status"], [])
+        c.equal("nothing was changed: " + command,
+                [call for call in c.node.seen if call[0] != "registration.status"], [])
         if command == "cluster leave":
             alone = {**STATUS, "standing": "standalone"}
             c.run("leaves", command.split() + ["--yes"], out=["It is done."], err=["Waiting for the node to come back"],
@@ -470,12 +480,14 @@ def check_people(c):
         c.equal("lines that are too long", [line for line in ran.stdout.splitlines() if len(line) > 80], [])
     c.run("help for one command", ["help", "cluster", "join"], out=["--token-file"])
     c.run("-h after a command", ["cluster", "join", "-h"], out=["--token-file"])
-    for typed, meant in (("recrods search", "records"), ("cluster jion", "cluster join"), ("cluster token crate", "cluster token create")):
+    for typed, meant in (("recrods search", "records"), ("cluster jion", "cluster join"),
+                         ("cluster token crate", "cluster token create")):
         c.run("a slip: " + typed, typed.split(), code=2, err=[f"did you mean: muster {meant}\n"])
     ran = c.run("no such command", ["cluster", "nonsense"], code=2)
     c.equal("the error is last", "there is no command" in ran.stderr.splitlines()[-2], True)
 
-    line = {"sequence": 7, "at_ms": 1700000000000, "actor": "operator anna", "origin": "192.0.2.1:50000", "command": "member_admit",
+    line = {"sequence": 7, "at_ms": 1700000000000, "actor": "operator anna", "origin": "192.0.2.1:50000",
+            "command": "member_admit",
             "target": "caf\u00e9 " + "x" * 60, "outcome": "done", "comment": "y" * 50, "hash": "00"}
     c.node.answers = {"audit.list": {"lines": [line], "next": 0, "freshness": FRESH}}
     c.node.seen = []
@@ -490,7 +502,8 @@ def check_people(c):
     c.equal("oldest first", c.node.seen[0][1].get("newest_first", False), False)
 
     gone = {**member("esa9", "none"), "standing": "removed"}
-    answers = {"cluster.status": {**STATUS, "members": STATUS["members"] + [gone]}, "cluster.members": {"members": [gone], "freshness": FRESH}}
+    answers = {"cluster.status": {**STATUS, "members": STATUS["members"] + [gone]},
+               "cluster.members": {"members": [gone], "freshness": FRESH}}
     c.run("who was removed is no member", ["status"], answers=answers, out=["mail-eu, 3 members"], not_out=["esa9"])
     c.run("nor listed", ["cluster", "members"], answers=answers, not_out=["esa9"])
     c.run("but for --all", ["cluster", "members", "--all"], answers=answers, out=["esa9"])

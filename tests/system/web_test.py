@@ -1,4 +1,4 @@
-"""muster-web in front of a real node: signing in, what each role may call, requests from elsewhere, and the end of sessions.
+"""muster-web with a real node: signing in, what each role may call, requests from elsewhere, and the end of sessions.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -95,6 +95,7 @@ def begin(world, node):
 def make_people(node):
     for name, role in PEOPLE.items():
         node.muster("operator", "add", name, role, "--directory", node.directory)
+
         def set_password(name=name):
             node.muster("operator", "password", name, "--password-file", "-", secret=password_of(name))
             return True
@@ -117,7 +118,8 @@ def signing_in(browser):
     check("try again in" in answer["message"], answer)
     wait_for("vera signs in", lambda: browser.sign_in("vera")[0] == 200, 90)
     status, _, answer = browser.ask("GET", "/api/v1/session")
-    expect("whose session", (status, answer["name"], answer["role"], "session" in answer), (200, "vera", "viewer", False))
+    expect("whose session", (status, answer["name"], answer["role"], "session" in answer),
+           (200, "vera", "viewer", False))
     check("cluster.status" in answer["methods"] and not set(NEVER) & set(answer["methods"]), answer["methods"])
 
 
@@ -257,6 +259,7 @@ def download(browser, node):
               "disposition": "delivered", "sender": "eve@example.com", "subject": '=1+1,"x"'}
     node.call("records.submit", {"feed": "test", "records": [record]})
     path = "/api/v1/file/messages/messages.csv"
+
     def by(sender):
         params = {"key": "sender", "value": sender, "since": "2026-01-01T00:00Z"}
         return f"{path}?{urllib.parse.urlencode({'params': json.dumps(params)})}"
@@ -293,7 +296,8 @@ def cases(everything):
 def monitoring(browser, node):
     expect("alive", browser.ask("GET", "/livez")[2], "alive\n")
     text = browser.ask("GET", "/metrics")[2]
-    for line in ("muster_up 1", "muster_quorum 1", "muster_is_leader 1", f'muster_member_connected{{node="{node.name}"}} 1'):
+    for line in ("muster_up 1", "muster_quorum 1", "muster_is_leader 1",
+                 f'muster_member_connected{{node="{node.name}"}} 1'):
         check(line + "\n" in text, f"{line} in the metrics")
     check(not any(name in text for name in PEOPLE), "no names of people in the metrics")
     if shutil.which("promtool"):

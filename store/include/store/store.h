@@ -576,10 +576,15 @@ struct case_brief {
     uint64_t saved_ms;
 };
 
-/* Cases by their last change, the newest first, below that of the id `after` (0: from the newest): those
- * whose title has the text in it, or that have an observable of this value. A list of struct case_brief. */
-MUST_USE struct status store_cases(struct store *store, struct arena *arena, struct slice text,
-                                   uint64_t after, size_t count_max, struct codec_list *out,
+struct case_filter {
+    struct slice text; /* A part of the title, or the value of an observable. Empty: all. */
+    uint64_t after;    /* The id of the last case of the page before. 0: from the newest. */
+    size_t count_max;
+};
+
+/* Cases by their last change, the newest first. A list of struct case_brief. */
+MUST_USE struct status store_cases(struct store *store, struct arena *arena,
+                                   const struct case_filter *filter, struct codec_list *out,
                                    bool *more);
 
 /* STATUS_NOT_FOUND. */

@@ -553,17 +553,18 @@ static void test_long_lines(void **state)
 {
     (void)state;
     static const size_t chunk_sizes[] = {1000, LINE_SIZE_MAX, 1 << 20};
+    const struct slice tail = slice_of("\r\nshort\n");
     for (size_t extra = 0; extra < 3; extra++) {
         size_t size = LINE_SIZE_MAX + extra;
-        char *bytes = malloc(size + 8);
+        char *bytes = malloc(size + tail.size);
         CHECK(bytes != NULL);
         memset(bytes, 'a', size);
-        memcpy(bytes + size, "\r\nshort\n", 8);
+        memcpy(bytes + size, tail.data, tail.size);
         for (size_t i = 0; i < 3; i++) {
             struct lines lines;
             struct line_reader reader;
-            cut_into_lines((struct slice){.data = bytes, .size = size + 8}, chunk_sizes[i], &lines,
-                           &reader);
+            cut_into_lines((struct slice){.data = bytes, .size = size + tail.size}, chunk_sizes[i],
+                           &lines, &reader);
             CHECK_U64(lines.text.size, LINE_SIZE_MAX + 1 + 6);
             CHECK_U64(reader.lines_cut, extra > 0);
             CHECK_U64(reader.lines, 2);

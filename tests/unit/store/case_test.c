@@ -127,15 +127,17 @@ static void test_people(void **state)
                 {"c", 2, 2}, {"first", 1, 1},  {"no", 0, 0}};
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         check_row(rows[i].text);
-        CHECK_OK(
-            store_cases(fixture.store, &fixture.arena, slice_of(rows[i].text), 0, 9, &list, &more));
+        const struct case_filter filter = {.text = slice_of(rows[i].text), .count_max = 9};
+        CHECK_OK(store_cases(fixture.store, &fixture.arena, &filter, &list, &more));
         CHECK_U64(list.count, rows[i].count);
         CHECK(list.count == 0 || ((struct case_brief *)list.items)[0].id == rows[i].first);
     }
     check_row("a page");
-    CHECK_OK(store_cases(fixture.store, &fixture.arena, slice_of(""), 0, 1, &list, &more));
+    struct case_filter page = {.text = slice_of(""), .count_max = 1};
+    CHECK_OK(store_cases(fixture.store, &fixture.arena, &page, &list, &more));
     CHECK(list.count == 1 && more);
-    CHECK_OK(store_cases(fixture.store, &fixture.arena, slice_of(""), second, 1, &list, &more));
+    page.after = second;
+    CHECK_OK(store_cases(fixture.store, &fixture.arena, &page, &list, &more));
     CHECK(list.count == 1 && !more && ((struct case_brief *)list.items)[0].id == id);
     fixture_close(&fixture);
 }

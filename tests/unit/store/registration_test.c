@@ -190,10 +190,27 @@ static size_t split(char *line, char *cells[COLUMNS + 1])
     return count;
 }
 
+static void check_heading(char *line)
+{
+    char *cells[COLUMNS + 1];
+    CHECK_U64(split(line, cells), COLUMNS + 1);
+    for (size_t i = 0; i < COLUMNS; i++) {
+        CHECK_SLICE(slice_of(cells[i + 1]), slice_of(states[i]));
+    }
+}
+
+static void carry_out_line(char *line)
+{
+    char *cells[COLUMNS + 1];
+    CHECK_U64(split(line, cells), COLUMNS + 1);
+    for (size_t i = 0; i < COLUMNS; i++) {
+        carry_out(cells[0], i, cells[i + 1]);
+    }
+}
+
 static void test_every_cell_of_the_page(void **state)
 {
     char line[LINE_SIZE];
-    char *cells[COLUMNS + 1];
     size_t rows = 0;
     bool inside = false;
     FILE *page = fopen(REGISTRATION_PAGE, "r");
@@ -202,17 +219,11 @@ static void test_every_cell_of_the_page(void **state)
     while (fgets(line, sizeof line, page) != NULL) {
         if (strncmp(line, "| command |", 11) == 0) {
             inside = true;
-            CHECK_U64(split(line, cells), COLUMNS + 1);
-            for (size_t i = 0; i < COLUMNS; i++) {
-                CHECK_SLICE(slice_of(cells[i + 1]), slice_of(states[i]));
-            }
+            check_heading(line);
         } else if (inside && line[0] != '|') {
             break;
         } else if (inside && line[1] == ' ') {
-            CHECK_U64(split(line, cells), COLUMNS + 1);
-            for (size_t i = 0; i < COLUMNS; i++) {
-                carry_out(cells[0], i, cells[i + 1]);
-            }
+            carry_out_line(line);
             rows++;
         }
     }
@@ -340,86 +351,85 @@ static void test_forget_keeps_the_device_id_only(void **state)
 
 /* A connector program registers the machine: as with muster's own contract, but without keys, and nobody takes
  * it over. */
+static const struct {
+    const char *name;
+    struct command command;
+    enum refusal refusal;
+    enum registration_state after;
+} connector_steps[] = {
+    {"chosen",
+     {.type = COMMAND_REGISTRATION_CHOOSE,
+      .body.registration_choose = {.region = TEXT("EUROPE"), .through = TEXT("connector")}},
+     REFUSAL_NONE,
+     REGISTRATION_ENABLED},
+    {"recorded, as if it registered itself",
+     {.type = COMMAND_REGISTRATION_RECORD, .body.registration_record = {NODE_A, TEXT("SA"), 1}},
+     REFUSAL_FIELD,
+     REGISTRATION_ENABLED},
+    {"begun in group mode",
+     {.type = COMMAND_REGISTRATION_BEGIN,
+      .body.registration_begin = {.mode = TEXT("group"),
+                                  .node_id = NODE_A,
+                                  .serial = TEXT("SA"),
+                                  .sealed_token = TEXT("sealed"),
+                                  .epoch = 1,
+                                  .key_epoch = 1}},
+     REFUSAL_NOT_MACHINE_MODE,
+     REGISTRATION_ENABLED},
+    {"begun without a token",
+     {.type = COMMAND_REGISTRATION_BEGIN,
+      .body.registration_begin = {.mode = TEXT("machine"),
+                                  .node_id = NODE_A,
+                                  .serial = TEXT("SA"),
+                                  .epoch = 1,
+                                  .key_epoch = 1}},
+     REFUSAL_FIELD,
+     REGISTRATION_ENABLED},
+    {"begun",
+     {.type = COMMAND_REGISTRATION_BEGIN,
+      .body.registration_begin = {.mode = TEXT("machine"),
+                                  .node_id = NODE_A,
+                                  .serial = TEXT("SA"),
+                                  .sealed_token = TEXT("sealed"),
+                                  .epoch = 1,
+                                  .key_epoch = 1}},
+     REFUSAL_NONE,
+     REGISTRATION_REGISTERING},
+    {"found registered",
+     {.type = COMMAND_REGISTRATION_COMPLETE,
+      .body.registration_complete = {.epoch = 1, .device_id = TEXT("guid"), .unconfirmed = true}},
+     REFUSAL_NONE,
+     REGISTRATION_REGISTERED},
+    {"handed over",
+     {.type = COMMAND_REGISTRATION_HAND_OVER,
+      .body.registration_hand_over = {1, NODE_A, TEXT("SA")}},
+     REFUSAL_OWN_REGISTRATION,
+     REGISTRATION_REGISTERED},
+    {"deregistering",
+     {.type = COMMAND_DEREGISTRATION_BEGIN, .body.deregistration_begin = {1}},
+     REFUSAL_NONE,
+     REGISTRATION_DEREGISTERING},
+    {"deregistered",
+     {.type = COMMAND_DEREGISTRATION_COMPLETE, .body.deregistration_complete = {.epoch = 1}},
+     REFUSAL_NONE,
+     REGISTRATION_ENABLED},
+};
+
 static void test_through_a_connector(void **state)
 {
-    static const struct {
-        const char *name;
-        struct command command;
-        enum refusal refusal;
-        enum registration_state after;
-    } rows[] = {
-        {"chosen",
-         {.type = COMMAND_REGISTRATION_CHOOSE,
-          .body.registration_choose = {.region = TEXT("EUROPE"), .through = TEXT("connector")}},
-         REFUSAL_NONE,
-         REGISTRATION_ENABLED},
-        {"recorded, as if it registered itself",
-         {.type = COMMAND_REGISTRATION_RECORD, .body.registration_record = {NODE_A, TEXT("SA"), 1}},
-         REFUSAL_FIELD,
-         REGISTRATION_ENABLED},
-        {"begun in group mode",
-         {.type = COMMAND_REGISTRATION_BEGIN,
-          .body.registration_begin = {.mode = TEXT("group"),
-                                      .node_id = NODE_A,
-                                      .serial = TEXT("SA"),
-                                      .sealed_token = TEXT("sealed"),
-                                      .epoch = 1,
-                                      .key_epoch = 1}},
-         REFUSAL_NOT_MACHINE_MODE,
-         REGISTRATION_ENABLED},
-        {"begun without a token",
-         {.type = COMMAND_REGISTRATION_BEGIN,
-          .body.registration_begin = {.mode = TEXT("machine"),
-                                      .node_id = NODE_A,
-                                      .serial = TEXT("SA"),
-                                      .epoch = 1,
-                                      .key_epoch = 1}},
-         REFUSAL_FIELD,
-         REGISTRATION_ENABLED},
-        {"begun",
-         {.type = COMMAND_REGISTRATION_BEGIN,
-          .body.registration_begin = {.mode = TEXT("machine"),
-                                      .node_id = NODE_A,
-                                      .serial = TEXT("SA"),
-                                      .sealed_token = TEXT("sealed"),
-                                      .epoch = 1,
-                                      .key_epoch = 1}},
-         REFUSAL_NONE,
-         REGISTRATION_REGISTERING},
-        {"found registered",
-         {.type = COMMAND_REGISTRATION_COMPLETE,
-          .body.registration_complete = {.epoch = 1,
-                                         .device_id = TEXT("guid"),
-                                         .unconfirmed = true}},
-         REFUSAL_NONE,
-         REGISTRATION_REGISTERED},
-        {"handed over",
-         {.type = COMMAND_REGISTRATION_HAND_OVER,
-          .body.registration_hand_over = {1, NODE_A, TEXT("SA")}},
-         REFUSAL_OWN_REGISTRATION,
-         REGISTRATION_REGISTERED},
-        {"deregistering",
-         {.type = COMMAND_DEREGISTRATION_BEGIN, .body.deregistration_begin = {1}},
-         REFUSAL_NONE,
-         REGISTRATION_DEREGISTERING},
-        {"deregistered",
-         {.type = COMMAND_DEREGISTRATION_COMPLETE, .body.deregistration_complete = {.epoch = 1}},
-         REFUSAL_NONE,
-         REGISTRATION_ENABLED},
-    };
     (void)state;
     struct fixture fixture;
     fixture_open(&fixture);
     struct command init = cluster_init_command();
     init.body.cluster_init.member.level = STORE_LEVEL;
     CHECK_U64(fixture_apply(&fixture, init), REFUSAL_NONE);
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < sizeof connector_steps / sizeof connector_steps[0]; i++) {
         struct arena arena = {0};
         struct registration_view view;
-        check_row(rows[i].name);
-        CHECK_U64(fixture_apply(&fixture, rows[i].command), rows[i].refusal);
+        check_row(connector_steps[i].name);
+        CHECK_U64(fixture_apply(&fixture, connector_steps[i].command), connector_steps[i].refusal);
         read_registration(&fixture, &arena, &view);
-        CHECK_U64(view.state, rows[i].after);
+        CHECK_U64(view.state, connector_steps[i].after);
         CHECK_U64(view.sealed_token.size > 0, view.state == REGISTRATION_REGISTERING);
         CHECK_U64(view.unconfirmed, view.state == REGISTRATION_REGISTERED ||
                                         view.state == REGISTRATION_DEREGISTERING);

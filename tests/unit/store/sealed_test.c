@@ -124,6 +124,7 @@ static bool is_known_sealed(const struct life *life, const char *path)
 typedef void (*field_visit)(struct life *life, const char *path, const struct slice *value);
 
 /* Every field of bytes, by its path; `value` is NULL without a struct to look at, as in lists. */
+/* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
 static void walk(struct life *life, const struct codec *codec, const char *prefix, const void *body,
                  field_visit visit)
 {
