@@ -51,7 +51,7 @@ struct status web_certificate_read(const char *certificate_path, const char *key
         status = secret_copy(key, buffer_slice(&bytes));
     }
     secret_wipe_buffer(&bytes);
-    return status; /* Whether they belong together is seen when the server starts. */
+    return status;
 }
 
 static struct status issue(struct slice ca_key, struct slice key, struct buffer *out)
@@ -99,4 +99,24 @@ struct status web_certificate_make(struct buffer *certificate, struct secret *ke
     }
     secret_release(&ca_key); /* Nothing else is ever signed with it. */
     return status;
+}
+
+bool web_certificate_is_old(struct slice certificate, uint64_t now_ms)
+{
+    uint64_t not_after_ms = 0;
+    return !failed(x509_not_after_ms(certificate, &not_after_ms)) &&
+           now_ms + LIFE_MS / 3 > not_after_ms;
+}
+
+bool web_certificate_was_renewed(struct slice certificate, const char *certificate_path,
+                                 const char *key_path)
+{
+    struct buffer found = {0};
+    struct secret key = {0};
+    bool renewed = !failed(web_certificate_read(certificate_path, key_path, &found, &key)) &&
+                   !slice_equal(buffer_slice(&found), certificate) &&
+                   !failed(x509_check_key(buffer_slice(&found), secret_slice(&key)));
+    buffer_release(&found);
+    secret_release(&key);
+    return renewed;
 }

@@ -15,12 +15,14 @@
 #include <sys/prctl.h>
 #include <sys/resource.h>
 
+#include "base/clock.h"
 #include "base/log.h"
 #include "web_api.h"
 #include "web_certificate.h"
 #include "web_hosts.h"
 
 #define EXIT_USAGE 2
+#define CERTIFICATE_CHECK_S 60
 #define LISTEN_DEFAULT "127.0.0.1:8443"
 
 enum option_key {
@@ -141,15 +143,39 @@ static void close_door(struct door *door)
 {
     if (door->server != NULL) {
         web_server_stop(door->server);
+        door->server = NULL;
     }
     buffer_release(&door->certificate);
     secret_release(&door->key);
 }
 
-static struct status serve(struct web_options *web, const sigset_t *signals)
+static bool needs_new_certificate(const struct door *door)
+{
+    const struct slice certificate = buffer_slice(&door->certificate);
+    if (door->server == NULL) {
+        return false;
+    }
+    return door->certificate_path == NULL
+               ? web_certificate_is_old(certificate, clock_now_ms())
+               : web_certificate_was_renewed(certificate, door->certificate_path, door->key_path);
+}
+
+/* False if the program is told to end first. SIGHUP makes it check at once. */
+static bool await_renewal(const struct web_options *web, const sigset_t *signals)
+{
+    do {
+        int number = sigtimedwait(signals, NULL, &(struct timespec){.tv_sec = CERTIFICATE_CHECK_S});
+        if (number == SIGTERM || number == SIGINT) {
+            return false;
+        }
+    } while (!needs_new_certificate(&web->page) && !needs_new_certificate(&web->relay));
+    return true;
+}
+
+/* `*again`: it has ended for a new certificate. The node keeps the sessions, so nobody is signed out. */
+static struct status serve(struct web_options *web, const sigset_t *signals, bool *again)
 {
     struct web_api api = {.ready.lock = PTHREAD_MUTEX_INITIALIZER};
-    int signal_number = 0;
     struct status status = web_node_create(web->socket_path, &api.node);
     web_relay_init(&api.relay, api.node);
     if (!failed(status)) {
@@ -161,9 +187,7 @@ static struct status serve(struct web_options *web, const sigset_t *signals)
     if (!failed(status) && web->relay.options.listen != NULL) {
         status = open_door(&web->relay, web_api_handle_relay, &api);
     }
-    if (!failed(status)) {
-        (void)sigwait(signals, &signal_number);
-    }
+    *again = !failed(status) && await_renewal(web, signals);
     if (api.events != NULL) {
         web_events_stop(api.events);
     }
@@ -198,9 +222,13 @@ int main(int argc, char **argv)
     (void)sigemptyset(&signals);
     (void)sigaddset(&signals, SIGTERM);
     (void)sigaddset(&signals, SIGINT);
+    (void)sigaddset(&signals, SIGHUP);
     (void)pthread_sigmask(SIG_BLOCK, &signals, NULL);
     log_open("muster-web");
-    struct status status = serve(&web, &signals);
+    struct status status = OK;
+    for (bool again = true; again;) {
+        status = serve(&web, &signals, &again);
+    }
     if (failed(status)) {
         (void)fprintf(stderr, "muster-web: %s\n", status.message);
         return EXIT_FAILURE;

@@ -9,6 +9,7 @@ import http.client
 import json
 import os
 import shutil
+import signal
 import socket
 import ssl
 import subprocess
@@ -77,7 +78,7 @@ def expect(what, actual, wanted):
     check(actual == wanted, f"{what}: {actual!r}, not {wanted!r}")
 
 
-def begin(world, node):
+def begin(world, node, *arguments):
     """The gateway, as a user of its own if this is root."""
     port = world.free_port()
     options = {}
@@ -85,7 +86,7 @@ def begin(world, node):
         os.chmod(world.directory, 0o711)
         os.chmod(node.directory, 0o711)
         options = {"user": "nobody", "group": "nogroup", "extra_groups": [0]}
-    world.spawn([world.program("muster-web"), "--listen", f"127.0.0.1:{port}", "--socket", node.socket],
+    world.spawn([world.program("muster-web"), "--listen", f"127.0.0.1:{port}", "--socket", node.socket, *arguments],
                 os.path.join(world.directory, "web.log"), **options)
     browser = Browser(f"127.0.0.1:{port}")
     wait_for("muster-web is ready", lambda: browser.ask("GET", "/readyz")[0] == 200, 30, (OSError,))
@@ -333,6 +334,27 @@ def no_secrets(world, browsers):
         check(not any(secret in text for secret in secrets), f"a secret in {path}")
 
 
+def renewal(world: World, node: Node, cookie: str) -> None:
+    """A certificate that is renewed in its files is served, and a session goes on."""
+    certificate, key = (os.path.join(world.directory, name) for name in ("web.crt", "web.key"))
+
+    def issue(*kind: str) -> str:
+        subprocess.run(["openssl", "req", "-x509", "-nodes", "-subj", "/CN=localhost", "-newkey", *kind,
+                        "-keyout", key, "-out", certificate], capture_output=True, check=True)
+        os.chmod(key, 0o644)
+        with open(certificate) as file:
+            return file.read()
+    issue("ec", "-pkeyopt", "ec_paramgen_curve:P-256")
+    browser = begin(world, node, "--certificate", certificate, "--key", key)
+    browser.cookie = cookie
+    host, port = browser.address.split(":")
+    renewed = issue("rsa:2048")
+    world.processes[-1].send_signal(signal.SIGHUP)
+    wait_for("the new certificate is served", lambda: ssl.get_server_certificate((host, int(port))) == renewed,
+             ignore=(OSError,))
+    expect("the session", browser.call("cluster.status")[0], 200)
+
+
 def main():
     with World("web") as world:
         cluster = Cluster(world, 1, web_user="nobody")
@@ -349,6 +371,7 @@ def main():
         limits(browser)
         expect("TLS 1.1, 1.2", [speaks(browser, ssl.TLSVersion[one]) for one in ("TLSv1_1", "TLSv1_2")], [False, True])
         stream_limit(world, node, browser.cookie)
+        renewal(world, node, browser.cookie)
         events(browser, node)
         download(browser, node)
         cases(everything)

@@ -26,3 +26,5 @@ add_unit_test(client web_server_test
         ${PROJECT_SOURCE_DIR}/client/web/web_server.c
     NEEDS PkgConfig::MICROHTTPD OpenSSL::Crypto Threads::Threads)
 target_include_directories(web_server_test PRIVATE ${PROJECT_SOURCE_DIR}/client/web)
+add_unit_test(client web_certificate_test SOURCES ${PROJECT_SOURCE_DIR}/client/web/web_certificate.c)
+target_include_directories(web_certificate_test PRIVATE ${PROJECT_SOURCE_DIR}/client/web)
