@@ -162,7 +162,7 @@ bool cli_confirm(const struct cli *cli, int *exit_code, const char *format, ...)
     *exit_code = CLI_EXIT_USAGE;
     if (isatty(STDIN_FILENO) == 0) {
         (void)fprintf(stderr,
-                      "muster: %s This needs a person's yes, and there is no terminal to ask on.\n"
+                      "muster: %s Confirmation is required, but there is no terminal to ask on.\n"
                       "  what helps: --yes\n",
                       text);
         return false;

@@ -20,7 +20,7 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
     [CLI_CLIENT_ID] = {"client-id", "ID", "Id of the API client, as the cloud's portal shows it"},
     [CLI_REPLACE] = {"replace", NULL, "Replace the one that has this name"},
     [CLI_WAIT] = {"wait", NULL, "Show progress until it is done (default)"},
-    [CLI_NO_WAIT] = {"no-wait", NULL, "Return as soon as it has started, or nothing more is there"},
+    [CLI_NO_WAIT] = {"no-wait", NULL, "Do not wait for the outcome, or for new records"},
     [CLI_MODE] = {"mode", "MODE", "Must be \"machine\" in a cluster"},
     [CLI_THROUGH] =
         {"through", "WAY",
@@ -223,7 +223,7 @@ const struct cli_command cli_commands[] = {
      "Fetch what others changed in the cloud, and show the case", cmd_case_refresh},
 
     {"report flow", NULL, 0, 0, CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL), NULL,
-     "Count the messages of each hour or day by what they were", cmd_report_flow},
+     "Count the messages of each hour or day by class", cmd_report_flow},
     {"report top", "KIND", 1, 1,
      CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_BY) | CLI_TAKES(CLI_LIMIT), NULL,
      "Show who or what has the most: domain, sender, ip, recipient, url, sha256 or verdict",
@@ -243,8 +243,8 @@ const struct cli_command cli_commands[] = {
      cmd_export_status},
     {"export enable", NULL, 0, 0, YES, NULL, "Allow metadata of mail to be sent to the cloud",
      cmd_export_enable},
-    {"export disable", NULL, 0, 0, 0, NULL, "Send nothing to the cloud; records are kept",
-     cmd_export_disable},
+    {"export disable", NULL, 0, 0, 0, NULL,
+     "Stop sending records, cases and automatic lookups to the cloud", cmd_export_disable},
     {"export omit", "WHAT[,WHAT]", 1, 1, 0, NULL,
      "Keep subjects, recipients or internal addresses back from the cloud, or nothing",
      cmd_export_omit},

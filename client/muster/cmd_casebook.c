@@ -67,7 +67,7 @@ static struct status add_argument(struct cli *cli, struct slice text, struct val
     return failed(status) || values->count > before
                ? status
                : fail(STATUS_INVALID,
-                      "this is no address, domain, URL or SHA-256: %.*s\nFor another kind say "
+                      "this is not an address, domain, URL or SHA-256: %.*s\nFor another kind say "
                       "which: --type email",
                       SLICE_ARG(text));
 }

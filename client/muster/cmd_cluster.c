@@ -178,7 +178,12 @@ int cmd_cluster_remove(struct cli *cli)
                       "`muster cluster leave`.",
                       cli->arguments[0]);
     }
-    return cli_call(cli, RPC_CLUSTER_REMOVE, &removal, NULL);
+    exit_code = cli_call(cli, RPC_CLUSTER_REMOVE, &removal, NULL);
+    if (exit_code == 0 && removal.force && !cli->json) {
+        (void)printf("If it was stolen, also revoke the join tokens and check the operators:\n"
+                     "see \"A stolen machine\" in security.md of the manual.\n");
+    }
+    return exit_code;
 }
 
 int cmd_cluster_transfer(struct cli *cli)
@@ -213,7 +218,7 @@ int cmd_token_create(struct cli *cli)
         return exit_code;
     }
     const char *token = output_safe(&cli->arena, created.token);
-    (void)fprintf(stderr, "Good once, until %s; id %s. On the node that shall join:\n",
+    (void)fprintf(stderr, "Single use, valid until %s; id %s. On the joining node:\n",
                   output_time(created.expires_at_ms, until),
                   output_safe(&cli->arena, created.token_id));
     /* The token is no argument: those can be read by everybody on that node. A shell that heeds

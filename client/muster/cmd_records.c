@@ -8,8 +8,11 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "cli_output.h"
+#include "client/csv.h"
+#include "client/pivot.h"
 #include "cmd.h"
 
 #define SEARCH_ROWS_DEFAULT 100
@@ -100,6 +103,17 @@ static struct slice recipients_of(struct cli *cli, const struct message_record *
                : record_text(cli, "%.*s +%llu", SLICE_ARG(first), (unsigned long long)count - 1);
 }
 
+/* A spreadsheet has room for all of them. False when memory runs out. */
+static bool list_recipients(struct cli *cli, const struct message_record *record, struct slice *out)
+{
+    struct buffer all = {0};
+    bool done = csv_recipients(&all, record);
+    *out = arena_copy(&cli->arena, buffer_slice(&all));
+    done = done && out->size == all.size;
+    buffer_release(&all);
+    return done;
+}
+
 static void fill_found(struct cli *cli, const struct rpc_record *row, struct found *out)
 {
     const struct message_record *record = &row->record;
@@ -173,7 +187,11 @@ static int list_messages(struct cli *cli, const struct rpc_records *records)
         return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the records"));
     }
     for (size_t i = 0; i < count; i++) {
-        fill_found(cli, (const struct rpc_record *)records->records.items + i, &rows[i]);
+        const struct rpc_record *row = (const struct rpc_record *)records->records.items + i;
+        fill_found(cli, row, &rows[i]);
+        if (cli->csv && !list_recipients(cli, &row->record, &rows[i].recipient)) {
+            return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the records"));
+        }
     }
     struct codec_list list = {.items = rows, .count = count};
     return output_list(cli, &found_codec, &list, found_columns,
@@ -238,6 +256,22 @@ static int refuse_key(const struct cli *cli, const char *key)
     return cli_usage(cli, "KEY is one of %s, subject and result, not %.40s", names, key);
 }
 
+/* Subjects, and valid URLs and addresses, may contain what only looks defanged. */
+static bool may_be_defanged(enum record_key_kind kind, const char *value)
+{
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    struct slice normal;
+    if (kind == RECORD_KEY_URL) {
+        return strncasecmp(value, "hxxp", 4) == 0 ||
+               !record_key_normalise(kind, slice_of(value), room, &normal);
+    }
+    if (kind == RECORD_KEY_SENDER || kind == RECORD_KEY_RECIPIENT) {
+        return strchr(value, '[') != NULL;
+    }
+    return kind == RECORD_KEY_IP || kind == RECORD_KEY_NETWORK || kind == RECORD_KEY_DOMAIN ||
+           kind == RECORD_KEY_PARENT_DOMAIN;
+}
+
 /* KEY VALUE, as often as there are things to ask for. */
 static bool read_keys(struct cli *cli, struct rpc_search *search)
 {
@@ -252,6 +286,14 @@ static bool read_keys(struct cli *cli, struct rpc_search *search)
         }
         if (i + 1 == cli->argument_count) {
             (void)cli_usage(cli, "a KEY needs a VALUE");
+            return false;
+        }
+        if (may_be_defanged(kind, cli->arguments[i + 1])) {
+            pair.value = pivot_refang(pair.value, &cli->arena);
+        }
+        if (kind == RECORD_KEY_IP && strchr(cli->arguments[i + 1], '/') != NULL) {
+            (void)cli_usage(cli, "ip takes one address; for a range, use: network %.60s",
+                            output_safe(&cli->arena, pair.value));
             return false;
         }
         if (i == 0) {

@@ -33,7 +33,7 @@ int cmd_report_flow(struct cli *cli)
         {"SPAM", "spam", COLUMN_COUNT},
         {"REFUSED", "refused", COLUMN_COUNT},
         {"THREATS", "threat", COLUMN_COUNT},
-        {"DELIVERED", "threat_delivered", COLUMN_COUNT},
+        {"THREATS DELIVERED", "threat_delivered", COLUMN_COUNT},
     };
     struct rpc_flow_query query = {0};
     struct rpc_flow flow;
@@ -68,9 +68,12 @@ static int show_top(struct cli *cli, struct rpc_top_query query, const struct co
 int cmd_report_top(struct cli *cli)
 {
     static const struct column columns[] = {
-        {"VALUE", "value", COLUMN_TEXT},          {"NAME", "label", COLUMN_TEXT},
-        {"MESSAGES", "messages", COLUMN_COUNT},   {"THREATS", "threats", COLUMN_COUNT},
-        {"DELIVERED", "delivered", COLUMN_COUNT}, {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
+        {"VALUE", "value", COLUMN_TEXT},
+        {"NAME", "label", COLUMN_TEXT},
+        {"MESSAGES", "messages", COLUMN_COUNT},
+        {"THREATS", "threats", COLUMN_COUNT},
+        {"THREATS DELIVERED", "delivered", COLUMN_COUNT},
+        {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
     };
     const struct rpc_top_query query = {.kind = cli_argument(cli, 0), .by = cli_value(cli, CLI_BY)};
     return show_top(cli, query, columns, sizeof columns / sizeof columns[0]);

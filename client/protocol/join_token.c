@@ -1,5 +1,5 @@
 /*
- * Join tokens as text: what a person carries from the cluster to the node that shall join it. The
+ * Join tokens as text: what a person carries from the cluster to the joining node. The
  * format stands in protocol.h. A token is read strictly, for it decides whom a node trusts: the one
  * text that join_token_format() writes for a token is the only one that parses into it.
  *

@@ -23,16 +23,18 @@ static const char head[] =
 static bool print_row(struct buffer *out, const struct message_record *record)
 {
     char time[CLOCK_TEXT_SIZE];
-    const struct slice *recipients = record->recipients.items;
-    const struct slice first = record->recipients.count > 0 ? recipients[0] : (struct slice){0};
-    return csv_text(out, slice_of(clock_format(record->start_ms, time)), ",") &&
-           csv_text(out, record->serial, ",") &&
-           buffer_print(out, "%llu,", (unsigned long long)record->mid) &&
-           csv_text(out, record->sender, ",") && csv_text(out, first, ",") &&
-           buffer_print(out, "%llu,", (unsigned long long)record->recipient_count) &&
-           csv_text(out, record->subject, ",") && csv_text(out, record->disposition, ",") &&
-           buffer_print(out, "%llu,", (unsigned long long)record->size) &&
-           csv_text(out, record->sender_ip, ",") && csv_text(out, record->message_id, "\r\n");
+    struct buffer to = {0};
+    bool done = csv_recipients(&to, record) &&
+                csv_text(out, slice_of(clock_format(record->start_ms, time)), ",") &&
+                csv_text(out, record->serial, ",") &&
+                buffer_print(out, "%llu,", (unsigned long long)record->mid) &&
+                csv_text(out, record->sender, ",") && csv_text(out, buffer_slice(&to), ",") &&
+                buffer_print(out, "%llu,", (unsigned long long)record->recipient_count) &&
+                csv_text(out, record->subject, ",") && csv_text(out, record->disposition, ",") &&
+                buffer_print(out, "%llu,", (unsigned long long)record->size) &&
+                csv_text(out, record->sender_ip, ",") && csv_text(out, record->message_id, "\r\n");
+    buffer_release(&to);
+    return done;
 }
 
 /* A search under way. */

@@ -76,7 +76,7 @@ static void pause_after(struct casebook *casebook, const char *reason, unsigned 
 {
     casebook->failures++;
     (void)snprintf(casebook->error, sizeof casebook->error, "%s", reason);
-    leave(casebook, fail(STATUS_UNREACHABLE, "the cloud has not answered: %s", reason));
+    leave(casebook, fail(STATUS_UNREACHABLE, CASEBOOK_NO_ANSWER, reason));
     wait(casebook, back_off_ms(&retries, casebook->failures,
                                casebook->ops->random(casebook->context), retry_after_s));
 }
@@ -291,7 +291,7 @@ static bool is_open(struct casebook *casebook)
         return true;
     }
     (void)snprintf(casebook->error, sizeof casebook->error, "%s", gate.reason);
-    case_clicks_answer(&casebook->clicks, 0, fail(STATUS_BUSY, "%s", gate.reason));
+    case_clicks_answer(&casebook->clicks, 0, casebook_gate_status(&gate));
     if (gate.until_ms > now_ms) {
         wait(casebook, gate.until_ms - now_ms);
     }

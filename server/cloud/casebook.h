@@ -44,8 +44,19 @@ enum casebook_state {
 /* Why nothing is done now; empty reason: nothing stands in the way. */
 struct casebook_gate {
     char reason[REASON_SIZE];
-    uint64_t until_ms; /* Wall clock; 0: until something is changed here. */
+    uint64_t until_ms;  /* Wall clock; 0: until something is changed here. */
+    const char *remedy; /* What a person must do; NULL if waiting is enough. */
 };
+
+#define CASEBOOK_NO_ANSWER                                                                         \
+    "the cloud has not answered: %s\n`muster doctor` checks the connection and the API client."
+
+/* The answer to a person who asks while the gate is closed. */
+static inline struct status casebook_gate_status(const struct casebook_gate *gate)
+{
+    return gate->remedy != NULL ? fail(STATUS_REFUSED, "%s\n%s", gate->reason, gate->remedy)
+                                : fail(STATUS_BUSY, "%s", gate->reason);
+}
 
 /* The world. Calls that start something are answered by one casebook_on_...(), later, if their status is OK. */
 struct casebook_ops {

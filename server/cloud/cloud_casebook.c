@@ -49,6 +49,7 @@ static struct status gate_of_client(struct cloud *cloud, struct arena *arena,
         store_credential(cloud->context.store, arena, (struct slice){0}, &credential);
     if (status.code == STATUS_NOT_FOUND) {
         reason_say(out->reason, "there is no API client");
+        out->remedy = "`muster credentials add NAME --client-id ID` stores one.";
         return OK;
     }
     if (failed(status)) {
@@ -59,9 +60,11 @@ static struct status gate_of_client(struct cloud *cloud, struct arena *arena,
     } else if (!credential.verified) {
         reason_say(out->reason, "the cloud refuses the API client: %.*s",
                    SLICE_ARG(credential.error));
+        out->remedy = "Correct the client, then run `muster credentials verify`.";
     } else if (!scopes_cover(credential.scopes, slice_of("casebook:write")) &&
                !scopes_cover(credential.scopes, slice_of("private-intel/casebook:write"))) {
         reason_say(out->reason, "the API client lacks the scope casebook");
+        out->remedy = SCOPE_REMEDY;
     }
     return OK;
 }
@@ -75,6 +78,7 @@ static struct status read_gate(struct cloud *cloud, struct arena *arena, struct 
     }
     if (export.consent == CONSENT_REFUSED) {
         reason_say(out->reason, "nothing is sent to the cloud: muster export enable allows it");
+        out->remedy = "`muster case list` searches the cluster's own cases.";
         return OK;
     }
     status = gate_of_client(cloud, arena, out);
@@ -220,10 +224,11 @@ static void on_question_answered(struct ctia_import *import, const struct ctia_a
     if (answer->result == CTIA_MISROUTED) {
         status = fail(STATUS_NOT_FOUND, "the cloud has no such casebook");
     } else if (answer->result == CTIA_FORBIDDEN) {
-        status = fail(STATUS_UNAUTHORIZED, "the API client may not read casebooks: it needs the "
-                                           "scope casebook");
+        status = fail(
+            STATUS_REFUSED,
+            "the API client may not read casebooks: it needs the scope casebook\n" SCOPE_REMEDY);
     } else if (answer->result != CTIA_TAKEN) {
-        status = fail(STATUS_UNREACHABLE, "the cloud has not answered: %s", answer->reason);
+        status = fail(STATUS_UNREACHABLE, CASEBOOK_NO_ANSWER, answer->reason);
     }
     end_question(question, status, answer->body);
 }
@@ -238,7 +243,7 @@ void cloud_ask_casebooks(struct cloud *cloud, const char *path, cloud_answered d
                                ? gate(cloud, &closed)
                                : fail(STATUS_NOT_LEADER, "only the leader asks the cloud");
     if (!failed(status) && closed.reason[0] != '\0') {
-        status = fail(STATUS_UNREACHABLE, "the cloud cannot be asked: %s", closed.reason);
+        status = casebook_gate_status(&closed);
     }
     if (!failed(status)) {
         question = alloc_zeroed(1, sizeof *question);

@@ -72,7 +72,7 @@ struct status cloud_check_client(struct cloud *cloud, const char *scope, enum re
     } else if (!failed(status) && client.verified &&
                !scopes_cover(client.scopes, slice_of(scope))) {
         /* The portal offers whole scopes only. */
-        status = fail(STATUS_REFUSED, "the API client lacks the scope %.*s",
+        status = fail(STATUS_REFUSED, "the API client lacks the scope %.*s\n" SCOPE_REMEDY,
                       (int)strcspn(scope, "/:"), scope);
     }
     arena_release(&arena);
@@ -165,6 +165,18 @@ static void refuse_calls(struct verdicts_gate *out, uint64_t until_ms, const cha
     reason_say(out->what, "%s", what);
 }
 
+/* After `export disable`, or if that cannot be read. */
+static bool is_sending_forbidden(const struct cloud *cloud)
+{
+    struct arena arena = {0};
+    struct export_view export;
+
+    bool forbidden = failed(store_export(cloud->context.store, &arena, &export)) ||
+                     export.consent == CONSENT_REFUSED;
+    arena_release(&arena);
+    return forbidden;
+}
+
 /* Verdicts that nobody clicked leave a quarter of the organisation's quota to others. */
 static void check_rows(struct cloud *cloud, struct verdicts_gate *out)
 {
@@ -174,6 +186,10 @@ static void check_rows(struct cloud *cloud, struct verdicts_gate *out)
     if (cloud->context.verdicts != VERDICTS_SCREEN) {
         out->why = "off";
         reason_say(out->what, "verdicts are asked for only when somebody wants one");
+    } else if (is_sending_forbidden(cloud)) {
+        out->why = "off";
+        reason_say(out->what,
+                   "the export is disabled, so the cloud is asked only on request (--again)");
     } else if (is_below(cloud, 4)) {
         refuse_calls(out, pivot->remaining_until_ms, SCARCE);
     } else if (pivot->rows_until_ms > now_ms && pivot->rows_calls >= ROWS_CALLS_MAX) {

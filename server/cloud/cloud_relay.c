@@ -16,8 +16,8 @@
 #include <string.h>
 
 #include "cloud_state.h"
+#include "https/scopes.h"
 
-#define SCOPE "integration/module-instance"
 #define TIMEOUT_MS 60000     /* A health check waits for the relay. */
 #define LISTED_AFTER_S 5     /* INFERRED: by then the list has what was made. */
 #define PRUNED_MAX 8         /* In one round: a list may go on showing what was deleted. */
@@ -51,7 +51,7 @@ struct round {
 struct status cloud_may_relay(struct cloud *cloud, struct slice region)
 {
     enum region of_client = REGION_AMERICAS;
-    struct status status = cloud_check_client(cloud, SCOPE, &of_client);
+    struct status status = cloud_check_client(cloud, SCOPE_RELAY, &of_client);
 
     if (!failed(status) && !slice_equal(region, slice_of(region_name(of_client)))) {
         return fail(STATUS_REFUSED, "the API client belongs to %s, and the registration to %.*s",
@@ -114,7 +114,7 @@ static struct status start(struct round *round, enum relay_step step)
     relay->step = step;
     relay->call.context = round->cloud;
     if (!failed(status)) {
-        status = cloud_start_call(round->cloud, &relay->call, SCOPE, &request, on_answer);
+        status = cloud_start_call(round->cloud, &relay->call, SCOPE_RELAY, &request, on_answer);
     }
     secret_wipe_buffer(&body);
     return status;

@@ -21,6 +21,7 @@ static const struct feature_row rows[FEATURE_COUNT] = {
     [FEATURE_CASEBOOK] = {"casebook", {"casebook", "private-intel", "inspect:read"}},
     [FEATURE_PIVOT_MENU] = {"pivot_menu", {"enrich:read", "response"}},
     [FEATURE_EXPORT] = {"export", {"private-intel:write"}},
+    [FEATURE_RELAY] = {"relay", {SCOPE_RELAY}},
 };
 
 struct scope {

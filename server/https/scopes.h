@@ -22,12 +22,20 @@ enum feature {
     FEATURE_CASEBOOK,   /* Casebook widget: casebook, private-intel, inspect. */
     FEATURE_PIVOT_MENU, /* Pivot menu: enrich, response. */
     FEATURE_EXPORT,     /* Bundle import: private-intel:write. */
+    FEATURE_RELAY,      /* Registration as a module: integration. */
     FEATURE_COUNT,
 };
 
+#define SCOPE_RELAY "integration/module-instance"
+
+/* The second line of a refusal for a missing scope. */
+#define SCOPE_REMEDY                                                                               \
+    "Add the scope to the selected client in the cloud's portal, then run `muster credentials "    \
+    "verify`. Other stored clients are not used."
+
 #define FEATURE_MISSING_SIZE 128 /* Bytes; fits the needs of any feature. */
 
-/* "casebook", "pivot_menu", "export": as on the RPC. Never NULL. */
+/* "casebook", "pivot_menu", "export", "relay": as on the RPC. Never NULL. */
 const char *feature_name(enum feature feature);
 
 /* Whether the feature works with these scopes; `missing` gets those that lack, separated by a

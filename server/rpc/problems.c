@@ -107,7 +107,9 @@ static void look_at_quorum(struct daemon *daemon, struct problem_list *list,
         bool lost = strncmp(status.message, "no quorum", strlen("no quorum")) == 0;
         add(list, view_text(list->arena, "%.*s", reason_size, status.message),
             lost ? "Bring the nodes that are down back, or their network; writes are refused until "
-                   "then. If the cluster was restored elsewhere: `muster cluster token create` "
+                   "then. If this node has just started, wait a minute: it may learn that it was "
+                   "removed. "
+                   "If the cluster was restored elsewhere: `muster cluster token create` "
                    "there, then `muster cluster join` here. If they are lost for good, and nothing "
                    "was restored: `muster cluster recover`."
                  : "It is usually over in a second.");
@@ -361,7 +363,8 @@ static void look_at_export(struct problem_list *list, const struct rpc_export *v
         add(list,
             view_text(list->arena, "%llu of at most %llu records wait for export",
                       (unsigned long long)view->pending, (unsigned long long)view->outbox_max),
-            "At the limit producers are told to wait; see why the export does not keep up.");
+            "At the limit no new records are stored. `muster export status` says why they wait. If "
+            "nothing is to be exported, raise outbox_max on every node.");
     }
 }
 

@@ -173,7 +173,7 @@ def snapshots(machine: Machine) -> None:
     machine.run("systemctl enable --now muster-snapshot.timer")
     machine.wait(f"test ! -e {oldest}; test $(systemctl show -P ActiveState muster-snapshot) = inactive")
     checked = machine.run("ls /var/backups/muster/* | xargs -n 1 muster snapshot status")
-    check_equal("intact snapshots", checked.count("checksum fits"), 2)
+    check_equal("intact snapshots", checked.count("checksum matches"), 2)
     machine.write("/etc/muster/snapshot.conf", "FOLDER=/nowhere\n")
     machine.run("! systemctl start muster-snapshot")
     machine.wait(f"grep 'Subject:.*muster-snapshot failed' {MAILBOX}")

@@ -169,6 +169,7 @@ class Admission:
                               env={**self.world.environment(), "PATH": f"{folder}:{os.environ['PATH']}"})
         check(done.returncode == 0, f"the ready command: {done.returncode} {done.stdout}{done.stderr}")
         check("could not be asked" in done.stderr, f"nothing says that the cloud could not be asked: {done.stderr}")
+        check("scope Integration" in done.stderr, f"nothing names the scope that it takes: {done.stderr}")
         check_equal("who joined", self.settle(d), [d])
         audit = [line for line in self.cluster.call("audit.list", {"limit": 1000})["lines"]
                  if line["command"] == "member_admit"]

@@ -71,7 +71,7 @@ def files(node, number):
 
 def refusals(cluster, world, number):
     leader = cluster.leader()
-    check("is no address" in leader.muster("case", "add", number, "hello", expect=USAGE), "a word is no observable")
+    check("is not an address" in leader.muster("case", "add", number, "hello", expect=USAGE), "a word is no observable")
     many = " ".join(f"host{i}.example" for i in range(501))
     check("none was added" in leader.muster("case", "add", number, "-", secret=many, expect=USAGE), "too many")
     check("--title" in leader.muster("case", "edit", number, expect=USAGE), "nothing to edit")
@@ -128,6 +128,33 @@ def cloud(cluster, number):
     check("written there" in says("refresh", number), "the terminal fetches what others wrote")
 
 
+def disabled(cluster: Cluster) -> None:
+    """After `export disable`, an observable leaves only when a person asks about it."""
+    def verdict(again: bool) -> dict:
+        asked = {"observables": [{"type": "domain", "value": "shown.example"}], "again": again}
+        return cluster.call("pivot.verdicts", asked)["verdicts"][0]
+    path = "/iroh/iroh-enrich/deliberate/observables"
+    cluster.call("export.disable")
+    wait_for("a row on a screen gets no verdict", lambda: verdict(False).get("why") == "off", 60, PASSING)
+    check(not cluster.cloud.requests(path), "the cloud was asked")
+    wait_for("a person gets one", lambda: verdict(True) and cluster.cloud.requests(path), 60, PASSING)
+    cluster.call("export.enable")
+
+
+def missing_scopes(cluster: Cluster, number: str) -> None:
+    """The remedy is the same whether the leader or the cloud notices it."""
+    node = cluster.nodes[0]
+    for name, scopes, words in (("writer", "private-intel:write", ("find", "Invoice")),
+                                ("finder", "enrich:read response", ("find", "Invoice")),
+                                ("refresher", "enrich:read response", ("refresh", number))):
+        cluster.cloud.add_client(name, cluster.PASSWORD, scopes=scopes)
+        wait_for(f"{name} is stored", lambda: node.muster(
+            "credentials", "add", "main", "--replace", "--client-id", name, "--region", "AMERICAS",
+            "--password-file", "-", secret=cluster.PASSWORD), 60, (Failure,))
+        wait_for(f"{name} is told to add the scope",
+                 lambda: "Add the scope" in node.muster("case", *words, expect=REFUSED), 60, (Failure,))
+
+
 def main():
     with World("casebook") as world:
         cluster = Cluster(world, 3)
@@ -137,6 +164,8 @@ def main():
         refusals(cluster, world, number)
         repeats(cluster)
         cloud(cluster, number)
+        disabled(cluster)
+        missing_scopes(cluster, number)
 
 
 if __name__ == "__main__":

@@ -312,7 +312,17 @@ def check_records(c):
     lines = list(csv.reader(io.StringIO(text.lstrip("\ufeff"))))
     c.equal("a mark for Excel", text[0], "\ufeff")
     c.equal("a row", dict(zip(*lines))["SUBJECT"], "'=1+1 \"x\", y")
-    c.equal("its recipients", dict(zip(*lines))["TO"], "bob@x.test +1")
+    c.equal("its recipients", dict(zip(*lines))["TO"], "bob@x.test, eve@x.test")
+    many = [f"recipient-{n}@x.test" for n in range(100)]
+    c.run("more than a record names", ["records", "search", "-o", "csv"], out=[", ".join(many) + " +20"],
+          answers={"records.search": found(stored(7, recipients=many, recipient_count=120))})
+    for key, typed, meant in (("domain", "example[.]org", "example.org"), ("sender", "a[@]x[.]test", "a@x.test"),
+                              ("url", "hxxps://x.test/a", "https://x.test/a"), ("subject", "a[.]b", "a[.]b"),
+                              ("url", "http://x[.]test/", "http://x.test/"),
+                              ("url", "http://x.test/(at)", "http://x.test/(at)")):
+        c.run(typed, ["records", "search", key, typed], answers={"records.search": found()})
+        c.equal(f"what {typed} means", c.node.seen[0][1]["value"], meant)
+    c.run("a range as ip", ["records", "search", "ip", "192.0.2.0/24"], code=2, err=["network 192.0.2.0/24"])
 
     outcomes = [{"recipient": "bob@x.test", "disposition": "delivered", "response": "250 ok", "at_ms": 1700000060000},
                 {"recipient": "eve@x.test", "disposition": "bounced", "response": "5.1.1 unknown",

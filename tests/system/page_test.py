@@ -50,8 +50,7 @@ def prepare(cluster, now_ms):
     node.call("records.submit", {"records": [{**RECORD, "serial": node.serial, "start_ms": now_ms, "last_ms": now_ms}]})
     cluster.cloud.add_client(cluster.CLIENT_ID, cluster.PASSWORD)
     return {"name": "anna", "password": PASSWORD, "sender": RECORD["sender"], "subject": RECORD["subject"],
-            "domain": "example.com", "token": cluster.cloud.registration_token(),
-            "client": cluster.CLIENT_ID, "client_password": cluster.PASSWORD}
+            "domain": "example.com", "client": cluster.CLIENT_ID, "client_password": cluster.PASSWORD}
 
 
 def main():
@@ -67,6 +66,8 @@ def main():
                        "MUSTER_CLUSTER": json.dumps({**known, "at": f"https://{browser.address}"})}
         done = subprocess.run(["node", "--test", program], env=environment, capture_output=True, text=True, check=False)
         check(done.returncode == 0, done.stdout + done.stderr)
+        export = cluster.call("export.status")
+        check(export["enabled"] == "no", f"nobody has allowed the export: {export}")
 
 
 if __name__ == "__main__":

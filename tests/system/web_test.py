@@ -257,7 +257,10 @@ def events(browser, node):
 def download(browser, node):
     """What a sender wrote is text to a spreadsheet, too."""
     record = {"serial": node.serial, "mid": 7, "revision": 1, "start_ms": 1767323045000, "last_ms": 1767323045000,
-              "disposition": "delivered", "sender": "eve@example.com", "subject": '=1+1,"x"'}
+              "disposition": "delivered", "sender": "eve@example.com", "subject": '=1+1,"x"',
+              "recipients": ["a@x.test", "b@x.test"], "recipient_count": 2,
+              "outcomes": [{"recipient": "b@x.test", "disposition": "delivered"},
+                           {"recipient": "c@x.test", "disposition": "rejected"}]}
     node.call("records.submit", {"feed": "test", "records": [record]})
     path = "/api/v1/file/messages/messages.csv"
 
@@ -269,6 +272,7 @@ def download(browser, node):
     rows = list(csv.reader(text.removeprefix("\ufeff").splitlines()))
     expect("its rows", [(row[2], row[3], row[6]) for row in rows],
            [("mid", "from", "subject"), ("7", "eve@example.com", "'=1+1,\"x\"")])
+    expect("every recipient, once", rows[1][4], "a@x.test, b@x.test, c@x.test")
     expect("of another sender", len(browser.ask("GET", by("bob@example.com"))[2].splitlines()), 1)
     expect("by nobody", Browser(browser.address).ask("GET", path)[0], 401)
 

@@ -16,7 +16,6 @@ interface Cluster {
   sender: string;
   subject: string;
   domain: string;
-  token: string;
   client: string;
   client_password: string;
 }
@@ -94,7 +93,7 @@ test('a report names who sent it, and its number opens the message', async () =>
 test('the cluster is registered', async () => {
   await open('Cloud service');
   await page.getByRole('button', { name: 'Enable' }).click();
-  await page.getByLabel('Registration token').fill(cluster.token);
+  await page.getByText('in its own interface').waitFor();
   await page.getByRole('button', { name: 'Register', exact: true }).click();
   await page.getByText('machine mode').waitFor();
   await answered();

@@ -13,6 +13,7 @@ for (const { name: by, press, write } of hands) {
   test(`an administrator registers the cluster, by ${by}`, async () => {
     await stage.visit({ state: 'not registered' }, async page => {
       await press(page.getByRole('link', { name: 'Cloud service' }));
+      await page.getByText('This also allows the export').waitFor();
       await write(page.getByLabel('Registration token'), 'a1b2c3d4e5f6a7b8c9d0a1b2c3d4e5f6');
       await press(page.getByRole('button', { name: 'Register', exact: true }));
       await page.getByText('mx1, serial 0123456789ABCDEF0123-1, machine mode').waitFor();
@@ -52,6 +53,7 @@ for (const { name: by, press, write } of hands) {
       await press(page.getByRole('button', { name: 'Authenticate' }));
       await page.getByRole('cell', { name: 'main in use' }).waitFor();
       assert.equal(stage.calls('credentials.add').at(-1)?.region, 'EUROPE');
+      assert.deepEqual(stage.calls('registration.enable'), [{ region: 'EUROPE', through: 'appliance' }]);
     });
   });
 
@@ -174,6 +176,26 @@ test('an observable is dragged onto the casebook', async () => {
     const row = page.locator('.obs', { hasText: 'parcel-notice.example' }).first();
     await row.dragTo(page.getByRole('complementary', { name: 'Casebook' }));
     await page.getByText('Added 1 observable to “Parcel notices, 11 Dec”.').waitFor();
+  });
+});
+
+test('an observable is dragged onto the closed casebook', async () => {
+  await stage.visit({ who: 'analyst', state: 'an old case' }, async page => {
+    const casebook = page.getByRole('complementary', { name: 'Casebook' });
+    await casebook.getByRole('textbox').press('Escape');
+    await page.locator('.obs', { hasText: 'parcel-notice.example' }).first().dragTo(page.locator('.launch'));
+    await page.getByText('Added 1 observable to “Parcel notices, 11 Dec”.').waitFor();
+    await casebook.waitFor();
+  });
+});
+
+test('a refused connection shows its address, and the subject keeps its room beside it', async () => {
+  await stage.visit({ who: 'analyst', at: 'messages?class=refused', width: 1300 }, async page => {
+    const row = page.getByRole('row').filter({ has: page.getByRole('cell', { name: /^(\d+\.){3}\d+$/ }) });
+    await row.first().getByRole('link').click();
+    await page.locator('.split > .one').waitFor();
+    const subject = await page.getByRole('columnheader', { name: 'Subject' }).boundingBox();
+    assert.ok(subject && subject.width > 180, `${subject?.width} px`);
   });
 });
 

@@ -9,11 +9,16 @@
 #include <stdbool.h>
 
 #include "base/slice.h"
+#include "client/record.h"
 
 #define CSV_MARK "\xEF\xBB\xBF" /* In front of a file: tells Excel that it is UTF-8. */
 
 /* Append a text in quotes, then `end`: "," or "\r\n". A spreadsheet would compute a text that begins as a formula
  * does, and texts come from strangers' mail: it gets an apostrophe in front. False when memory runs out. */
 bool csv_text(struct buffer *out, struct slice text, const char *end);
+
+/* Append the text of a cell that lists every recipient, rejected ones too: "a@x.test, b@x.test". It ends
+ * with " +N" if the message had N more than its record names. False when memory runs out. */
+bool csv_recipients(struct buffer *out, const struct message_record *record);
 
 #endif

@@ -86,6 +86,8 @@ static void test_scopes(void **state)
         {FEATURE_CASEBOOK, "casebook enrich", "private-intel inspect:read"},
         {FEATURE_PIVOT_MENU, "enrich:read response", ""},
         {FEATURE_PIVOT_MENU, "response:read", "enrich:read response"},
+        {FEATURE_RELAY, "integration", ""},
+        {FEATURE_RELAY, "integration:read", "integration/module-instance"},
         {FEATURE_EXPORT, "private-intel", ""},
         {FEATURE_EXPORT, "private-intel:read", "private-intel:write"},
     };

@@ -145,7 +145,7 @@ export function makeMail(count: number, serials: string[], until = clock.now()):
         disposition: outcomeOf(kind, random),
         response: kind === 'refused' ? 'sender rejected' : '2.0.0 Ok: queued',
         direction: 'incoming',
-        sender: `${waves ? 'billing' : 'office'}@${sender.domain}`,
+        sender: kind === 'refused' && i % 2 === 0 ? '' : `${waves ? 'billing' : 'office'}@${sender.domain}`,
         recipients: [`${to}@example.com`],
         recipient_count: random() < 0.1 ? 3 : 1,
         subject: waves ? `${sender.subject} ${4000 + (i % 900)}` : sender.subject,

@@ -64,6 +64,23 @@ export function dropped(event: DragEvent): Observable[] {
   }
 }
 
+function allowDrop(event: DragEvent): boolean {
+  const ours = event.dataTransfer?.types.includes(DRAGGED) ?? false;
+  if (ours) {
+    event.preventDefault();
+  }
+  return ours;
+}
+
+function addDropped(event: DragEvent): void {
+  const observables = dropped(event);
+  if (observables.length > 0) {
+    event.preventDefault();
+    openWidget(true);
+    void tryAdd(observables);
+  }
+}
+
 export function Investigate({
   url,
   kind = 'btn primary',
@@ -128,20 +145,11 @@ function Widget() {
     <aside
       class={`casebook ${over ? 'over' : ''}`}
       aria-label={t('casebook')}
-      onDragOver={event => {
-        if (event.dataTransfer?.types.includes(DRAGGED)) {
-          event.preventDefault();
-          setOver(true);
-        }
-      }}
+      onDragOver={event => setOver(allowDrop(event))}
       onDragLeave={() => setOver(false)}
       onDrop={event => {
         setOver(false);
-        const observables = dropped(event);
-        if (observables.length > 0) {
-          event.preventDefault();
-          void tryAdd(observables);
-        }
+        addDropped(event);
       }}
       onKeyDown={event => {
         if (event.key === 'Escape') {
@@ -270,6 +278,8 @@ export function Casebook({ shown }: { shown: boolean }) {
           class="launch"
           title={t('casebook_tip')}
           onClick={openCasebook}
+          onDragOver={allowDrop}
+          onDrop={addDropped}
           onContextMenu={event => {
             if (mayCall('credentials.add')) {
               event.preventDefault();

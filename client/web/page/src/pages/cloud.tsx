@@ -20,6 +20,8 @@ import type { ApiClient, Finding, Registration } from '../wire/types';
 import { t, word } from '../words/words';
 import { Failed } from './freshness';
 
+const ways = ['appliance', 'relay', 'connector'];
+
 type Place = 'done' | 'now' | 'later';
 
 function Step({
@@ -52,10 +54,8 @@ function Step({
 /* The fields for the server and the way to register, and the call that saves them. */
 function useChoice(registration: Registration) {
   const [region, setRegion] = useState<string>(regionOf(registration.region) ?? 'AMERICAS');
-  const [through, setThrough] = useState(registration.through ?? '');
+  const [through, setThrough] = useState(registration.through || 'appliance');
   const [url, setUrl] = useState(registration.url ?? '');
-  // Where no way is named, the node takes its default: the appliance.
-  const ways = [registration.through ? 'appliance' : '', 'relay', 'connector'];
   const fields = (
     <>
       <Select
@@ -68,8 +68,8 @@ function useChoice(registration: Registration) {
         name={t('through')}
         value={through}
         onValue={setThrough}
-        choices={ways.map(way => [way, word('through', way || 'appliance')])}
-        help={word('gives', through || 'appliance')}
+        choices={ways.map(way => [way, word('through', way)])}
+        help={word('gives', through)}
       />
       {through === 'relay' && (
         <Field name={t('relay_url')} value={url} onValue={setUrl} class="mono" required maxLength={256} />
@@ -79,7 +79,7 @@ function useChoice(registration: Registration) {
   const save = () =>
     call('registration.enable', {
       region,
-      ...(through ? { through } : {}),
+      through,
       ...(through === 'relay' ? { url: url.trim() } : {}),
     });
   return { fields, save };
@@ -218,6 +218,7 @@ function RegisterStep({
               ? t('register_relay')
               : t(tokenless ? 'register_appliance' : 'step_register_about', { node })}
           </p>
+          {!way && <p>{t('register_exports')}</p>}
           {registration.state === 'failed' && (
             <Problem text={registration.error} helps={tokenless ? '' : t('new_token')} />
           )}

@@ -102,7 +102,7 @@ const outcomeOf = (of: { direction?: string | undefined }, disposition: string) 
   word(isWeb(of) ? 'web' : 'outcome', disposition);
 
 /* A web request is from a user or an address, and to a host. */
-const senderOf = (record: MessageRecord) => (isWeb(record) ? record.from || record.sender_ip : record.sender);
+const senderOf = (record: MessageRecord) => (isWeb(record) ? record.from : record.sender) || record.sender_ip;
 const recipientsOf = (record: MessageRecord) =>
   isWeb(record) ? record.observables?.filter(one => one.type === 'domain').map(one => one.value) : record.recipients;
 
