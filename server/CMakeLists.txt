@@ -132,6 +132,7 @@ add_room(server
         rpc/record_page.c
         rpc/reads.c
         rpc/record_puts.c
+        rpc/record_recall.c
         rpc/problems_access.c
         rpc/rpc_caller.c
         rpc/rpc_doors.c

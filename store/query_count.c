@@ -2,7 +2,7 @@
  * Counting messages by the search index: the records that have the keys, less those that replaced another
  * that had them (search_index.h). Inside the window of time one key's entries are counted by subtracting
  * ranks; at its edges, and with several keys, one by one. No record is read but the newest, which the
- * runs do not hold yet, and dead letters older than all others.
+ * runs do not hold yet, dead letters older than all others, and some revisions near the edges.
  *
  * Few are counted by reading them: hashes may collide.
  *
@@ -36,7 +36,7 @@ static void count_record(struct counting *counting, uint64_t sequence, const str
     struct finding *finding = counting->finding;
     struct record_row replaced;
     counting->added += query_fits(finding->query, row);
-    if (search_replaced(finding->txn, sequence, row, &replaced)) {
+    if (search_replaced(finding->txn, sequence, row, &replaced) != 0) {
         counting->taken += query_fits(finding->query, &replaced);
     }
 }
@@ -133,6 +133,67 @@ static void count_by_runs(struct counting *counting, uint64_t last)
     count_letters(counting, last);
 }
 
+/* ---- Revisions on both sides of an edge (search_index.h) ---- */
+
+static bool in_window(const struct counting *counting, const struct record_row *row)
+{
+    return search_time_touches(&counting->time, row->observed_at_ms, row->observed_at_ms);
+}
+
+/* The runs subtract what this record replaced at this record's time, and even if it is gone. */
+static void correct_record(struct counting *counting, enum search_axis axis, uint64_t sequence)
+{
+    struct txn *txn = counting->finding->txn;
+    struct record_row row;
+    struct record_row replaced;
+    if ((axis == SEARCH_AXIS_SEQUENCE && !search_time_fits(&counting->time, sequence)) ||
+        !record_row_get(txn, sequence, &row)) {
+        return;
+    }
+    bool is_gone = search_replaced(txn, sequence, &row, &replaced) == 0;
+    if (axis == SEARCH_AXIS_SEQUENCE) {
+        counting->added += is_gone && in_window(counting, &row) && !record_any_moved(txn, &row);
+    } else if (!is_gone) {
+        counting->added += in_window(counting, &row);
+        counting->taken += in_window(counting, &replaced);
+    }
+}
+
+static void correct_cell(struct counting *counting, const struct search_state *state,
+                         enum search_axis axis, uint64_t cell)
+{
+    struct search_walk walk;
+    uint64_t effort = UINT64_MAX;
+    uint64_t sequence = state->unindexed - 1;
+    search_walk_open(&walk, counting->finding->txn, state, counting->finding->query, true);
+    search_walk_narrow(&walk, cell);
+    while (sequence > counting->trimmed && search_walk_next(&walk, &sequence, &effort)) {
+        correct_record(counting, axis, sequence--);
+    }
+    search_walk_close(&walk);
+}
+
+static void correct_edges(struct counting *counting, const struct search_state *state)
+{
+    const struct search_time *time = &counting->time;
+    for (unsigned level = 0; level < SEARCH_CELL_LEVELS; level++) {
+        uint64_t since = search_cell(state, SEARCH_AXIS_TIME, level, time->since_ms);
+        uint64_t until = search_cell(state, SEARCH_AXIS_TIME, level, time->until_ms);
+        if (time->since_ms != 0) {
+            correct_cell(counting, state, SEARCH_AXIS_TIME, since);
+        }
+        if (time->until_ms != 0 && (time->since_ms == 0 || until != since)) {
+            correct_cell(counting, state, SEARCH_AXIS_TIME, until);
+        }
+        if (counting->trimmed != 0) {
+            correct_cell(counting, state, SEARCH_AXIS_SEQUENCE,
+                         search_cell(state, SEARCH_AXIS_SEQUENCE, level, counting->trimmed));
+        }
+    }
+}
+
+/* ---- All together ---- */
+
 static void count_all(struct finding *finding, const struct search_state *state, uint64_t last)
 {
     const struct record_query *query = finding->query;
@@ -142,13 +203,16 @@ static void count_all(struct finding *finding, const struct search_state *state,
         .time = {.txn = txn, .since_ms = query->since_ms, .until_ms = query->until_ms},
         .trimmed = txn->head->export.trimmed,
     };
-    search_walk_open(&counting.having, txn, state, query->keys, query->key_count, false);
-    search_walk_open(&counting.replaced, txn, state, query->keys, query->key_count, true);
+    search_walk_open(&counting.having, txn, state, query, false);
+    search_walk_open(&counting.replaced, txn, state, query, true);
     if (last >= state->unindexed) {
         count_newest(&counting, state->unindexed, last);
         last = state->unindexed - 1;
     }
     count_by_runs(&counting, last);
+    if (query->before_sequence == 0) {
+        correct_edges(&counting, state);
+    }
     search_walk_close(&counting.having);
     search_walk_close(&counting.replaced);
     finding->found =
@@ -169,6 +233,11 @@ void count_records(struct finding *finding)
     bool by_runs = query->key_count > 0 && query->kind == 0 && query->serial.size == 0 &&
                    search_state_get(finding->txn, &state) &&
                    newest < state.unindexed + UNINDEXED_MAX;
+    if (by_runs && query->before_sequence != 0) {
+        count_all(finding, &state,
+                  last); /* The call before subtracted records that reading would skip. */
+        return;
+    }
     if (by_runs) {
         finding->wanted = READ_MAX;
         finding->effort = READ_MAX * EFFORT_OF_RECORD;

@@ -16,6 +16,22 @@
 
 /* ---- What fits ---- */
 
+static bool may_have(const struct record_row *row, uint64_t kind)
+{
+    const struct index_key overflow = {.kind = kind, .value = slice_of(STORE_KEY_OVERFLOW)};
+    return record_row_is_bare(row) || record_row_has(row, &overflow);
+}
+
+static bool has_loose_keys(const struct record_query *query, const struct record_row *row)
+{
+    for (size_t i = 0; i < query->key_count; i++) {
+        if (query->loose[i] && !record_row_has(row, &query->keys[i])) {
+            return false;
+        }
+    }
+    return true;
+}
+
 bool query_fits(const struct record_query *query, const struct record_row *row)
 {
     if (row->observed_at_ms < query->since_ms ||
@@ -25,7 +41,8 @@ bool query_fits(const struct record_query *query, const struct record_row *row)
         return false;
     }
     for (size_t i = 0; i < query->key_count; i++) {
-        if (!record_row_has(row, &query->keys[i])) {
+        if (!record_row_has(row, &query->keys[i]) &&
+            !(query->loose[i] && may_have(row, query->keys[i].kind))) {
             return false;
         }
     }
@@ -42,10 +59,12 @@ static void consider(struct finding *finding, uint64_t sequence, const struct re
 {
     const struct record_query *query = finding->query;
     spend(finding, EFFORT_OF_RECORD);
-    if (query_fits(query, row) && (!query->newest_only || record_is_newest(finding->txn, row))) {
+    if (query_fits(query, row) &&
+        (!query->newest_only || record_current(finding->txn, row, UINT64_MAX) == sequence)) {
         if (finding->out != NULL) {
             struct record_view *view = finding->out->items;
-            record_view_fill(finding->txn, sequence, row, view + finding->out->count++);
+            record_view_fill(finding->txn, sequence, row, view + finding->out->count);
+            view[finding->out->count++].fits = has_loose_keys(query, row);
         }
         finding->found++;
     }
@@ -87,14 +106,25 @@ static void read_range(struct finding *finding, uint64_t first, uint64_t last)
 
 /* ---- Through blocks of the released format ---- */
 
-/* By the query's first key; the others are compared in the record. */
+/* The first key that is not loose, or NULL: blocks do not list bare records. */
+static const struct index_key *find_firm_key(const struct record_query *query)
+{
+    for (size_t i = 0; i < query->key_count; i++) {
+        if (!query->loose[i]) {
+            return &query->keys[i];
+        }
+    }
+    return NULL;
+}
+
+/* By one key; the others are compared in the record. */
 static void read_entries(struct finding *finding, const struct search_block *block, uint64_t first,
                          uint64_t last)
 {
     size_t begin;
     size_t end;
     uint64_t before = 0; /* Two keys of one record may share a hash: entries then repeat. */
-    search_block_find(block, &finding->query->keys[0], &begin, &end);
+    search_block_find(block, find_firm_key(finding->query), &begin, &end);
     while (end > begin && !has_ended(finding)) {
         uint64_t sequence = search_block_sequence(block, --end);
         struct record_row row;
@@ -115,7 +145,7 @@ static void read_block(struct finding *finding, const struct search_block *block
     if (!search_time_touches(&window, block->observed_min_ms, block->observed_max_ms)) {
         return;
     }
-    if (finding->query->key_count == 0) {
+    if (find_firm_key(finding->query) == NULL) {
         read_range(finding, first > block->first_sequence ? first : block->first_sequence,
                    last < block_last ? last : block_last);
     } else {
@@ -180,8 +210,7 @@ static void follow_keys(struct finding *finding, struct search_time *time, uint6
                         const struct search_state *state)
 {
     struct search_walk walk;
-    search_walk_open(&walk, finding->txn, state, finding->query->keys, finding->query->key_count,
-                     false);
+    search_walk_open(&walk, finding->txn, state, finding->query, false);
     while (last > 0 && !has_ended(finding)) {
         struct record_row row;
         if (!search_walk_next(&walk, &last, &finding->effort)) {

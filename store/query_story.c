@@ -11,7 +11,7 @@ static void add_revision(struct scan *scan, const struct story_query *query, str
 {
     uint64_t sequence = u64_of_key(scan->txn, scan->value);
     struct record_row row;
-    if (record_row_get(scan->txn, sequence, &row)) {
+    if (sequence > query->after_sequence && record_row_get(scan->txn, sequence, &row)) {
         struct record_view *view = (struct record_view *)out->items + out->count++;
         record_view_fill(scan->txn, sequence, &row, view);
         view->fits = query->fits == NULL || query_fits(query->fits, &row);
@@ -41,7 +41,9 @@ static void read_story(struct txn *txn, const struct story_query *query, size_t 
     if (down) {
         more = more ? scan_previous(&scan) : scan_last(&scan);
     }
-    while (more && out->count < count_max && record_is_message(from, scan.key)) {
+    for (int i = 0; more && i < RECORD_REVISIONS_MAX && out->count < count_max &&
+                    record_is_message(from, scan.key);
+         i++) {
         add_revision(&scan, query, out);
         more = down ? scan_previous(&scan) : scan_next(&scan);
     }

@@ -177,18 +177,64 @@ bool record_is_message(struct slice identity, struct slice other)
            memcmp(identity.data, other.data, identity.size - sizeof(uint64_t)) == 0;
 }
 
-bool record_is_newest(struct txn *txn, const struct record_row *row)
+bool record_row_is_bare(const struct record_row *row)
+{
+    struct slice keys = row->keys;
+    struct index_key key;
+    while (record_row_key(&keys, &key)) {
+        if (key.kind > STORE_KEY_KIND_BARE_MAX) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The sequences below `below` of this row's message, in the order of revisions. Returns how many. */
+static size_t list_revisions(struct txn *txn, const struct record_row *row, uint64_t below,
+                             uint64_t out[RECORD_REVISIONS_MAX])
 {
     uint8_t storage[RECORD_IDENTITY_SIZE_MAX];
-    if (row->revision == UINT64_MAX) {
-        return true;
-    }
-    struct slice next = record_identity(row->kind, row->serial, row->id, row->revision + 1, storage);
+    struct slice identity = record_identity(row->kind, row->serial, row->id, 0, storage);
+    size_t count = 0;
     struct scan scan;
     scan_open(&scan, txn, TABLE_IDENTITY);
-    bool newer = scan_seek(&scan, next) && record_is_message(next, scan.key);
+    bool more = scan_seek(&scan, identity);
+    for (int i = 0; more && i < RECORD_REVISIONS_MAX && record_is_message(identity, scan.key);
+         i++) {
+        out[count] = u64_of_key(txn, scan.value);
+        count += out[count] < below;
+        more = scan_next(&scan);
+    }
     scan_close(&scan);
-    return !newer;
+    return count;
+}
+
+uint64_t record_current(struct txn *txn, const struct record_row *row, uint64_t below)
+{
+    uint64_t sequences[RECORD_REVISIONS_MAX];
+    size_t count = list_revisions(txn, row, below, sequences);
+    uint64_t current = count == 0 ? 0 : sequences[count - 1];
+    for (size_t i = 0; i < count; i++) {
+        struct record_row other;
+        if (sequences[i] > current && record_row_get(txn, sequences[i], &other) &&
+            record_row_has(&other, &STORE_KEY_LATE)) {
+            current = sequences[i];
+        }
+    }
+    return current;
+}
+
+bool record_any_moved(struct txn *txn, const struct record_row *row)
+{
+    uint64_t sequences[RECORD_REVISIONS_MAX];
+    size_t count = list_revisions(txn, row, UINT64_MAX, sequences);
+    for (size_t i = 0; i < count; i++) {
+        struct record_row other;
+        if (record_row_get(txn, sequences[i], &other) && (other.flags & RECORD_FLAG_MOVED) != 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool record_row_get(struct txn *txn, uint64_t sequence, struct record_row *out)

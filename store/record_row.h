@@ -59,8 +59,18 @@ struct slice record_identity(uint64_t kind, struct slice serial, struct slice id
 /* Are these two identities, as keys, of the same message? Only their revisions differ. */
 bool record_is_message(struct slice identity, struct slice other);
 
-/* Is there no higher revision of the same message? */
-bool record_is_newest(struct txn *txn, const struct record_row *row);
+/* Revisions of one message that are looked at: ten times the hourly retries of four days. */
+#define RECORD_REVISIONS_MAX 1024
+
+/* The sequence of the current record (see STORE_KEY_LATE) of this row's message, among those below a sequence;
+ * 0 if there is none. */
+uint64_t record_current(struct txn *txn, const struct record_row *row, uint64_t below);
+
+/* Does a record of this row's message have RECORD_FLAG_MOVED? */
+bool record_any_moved(struct txn *txn, const struct record_row *row);
+
+/* See STORE_KEY_KIND_BARE_MAX. */
+bool record_row_is_bare(const struct record_row *row);
 
 /* Read the record of this sequence; false if there is none. STATUS_CORRUPT is latched. */
 bool record_row_get(struct txn *txn, uint64_t sequence, struct record_row *out);

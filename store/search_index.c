@@ -15,9 +15,6 @@
 /* Rows that trimming 4,096 sequences deletes of the index: more than records with the most keys fill. */
 #define TRIM_ROWS_MAX 4096
 
-/* Other revisions of one message that are looked at. */
-#define REVISIONS_MAX 64
-
 #define HASH_SHIFT 24U
 #define HASH_REPLACED ((uint64_t)STORE_KEY_KIND_MAX + 1)
 
@@ -88,38 +85,51 @@ uint64_t search_hash(const struct search_state *state, const struct index_key *k
            HASH_SHIFT;
 }
 
-/* The newest revision that was there before this sequence; 0: none. */
-static uint64_t newest_before(struct txn *txn, uint64_t sequence, const struct record_row *row)
+uint64_t search_cell(const struct search_state *state, enum search_axis axis, unsigned level,
+                     uint64_t at)
 {
-    uint8_t storage[RECORD_IDENTITY_SIZE_MAX];
-    struct slice identity = record_identity(row->kind, row->serial, row->id, 0, storage);
-    uint64_t newest = 0;
-    struct scan scan;
-    scan_open(&scan, txn, TABLE_IDENTITY);
-    bool more = scan_seek(&scan, identity);
-    for (int i = 0; more && i < REVISIONS_MAX && record_is_message(identity, scan.key); i++) {
-        uint64_t other = u64_of_key(txn, scan.value);
-        newest = other < sequence ? other : newest;
-        more = scan_next(&scan);
-    }
-    scan_close(&scan);
-    return newest;
+    static const unsigned bits[][SEARCH_CELL_LEVELS - 1] = {
+        [SEARCH_AXIS_SEQUENCE] = {10, 15, 20},
+        [SEARCH_AXIS_TIME] = {16, 23, 30}, /* About a minute, two hours, twelve days. */
+    };
+    uint64_t words[2];
+    uint64_t cell = level + 1 < SEARCH_CELL_LEVELS ? at >> bits[axis][level] : 0;
+    const struct index_key key = {
+        .value = search_row_pair((uint64_t)axis * SEARCH_CELL_LEVELS + level, cell, words)};
+    return search_hash(state, &key, true);
 }
 
-bool search_replaced(struct txn *txn, uint64_t sequence, const struct record_row *row,
-                     struct record_row *out)
+uint64_t search_replaced(struct txn *txn, uint64_t sequence, const struct record_row *row,
+                         struct record_row *out)
 {
     *out = *row;
     if ((row->flags & RECORD_FLAG_MOVED) != 0) {
-        return true;
+        return sequence;
     }
-    uint64_t newest = newest_before(txn, sequence, row);
-    struct record_row other;
-    if (newest == 0 || !record_row_get(txn, newest, &other)) {
-        return false;
+    uint64_t before = record_current(txn, row, sequence);
+    if (before == 0) {
+        return 0;
     }
-    *out = other.revision < row->revision ? other : *row;
-    return true;
+    if (record_current(txn, row, sequence + 1) != sequence) {
+        return sequence;
+    }
+    return record_row_get(txn, before, out) ? before : 0;
+}
+
+static bool add_entry(uint64_t hash, uint64_t sequence, struct buffer *out)
+{
+    uint64_t entry = run_entry(hash, sequence);
+    return buffer_append(out, &entry, sizeof entry);
+}
+
+static bool add_cell(const struct search_state *state, uint64_t sequence, enum search_axis axis,
+                     uint64_t one, uint64_t other, struct buffer *out)
+{
+    unsigned level = 0;
+    while (search_cell(state, axis, level, one) != search_cell(state, axis, level, other)) {
+        level++;
+    }
+    return one == other || add_entry(search_cell(state, axis, level, one), sequence, out);
 }
 
 static bool add_keys(const struct search_state *state, uint64_t sequence,
@@ -128,8 +138,7 @@ static bool add_keys(const struct search_state *state, uint64_t sequence,
     struct slice keys = row->keys;
     struct index_key key;
     while (record_row_key(&keys, &key)) {
-        uint64_t entry = run_entry(search_hash(state, &key, replaced), sequence);
-        if (!buffer_append(out, &entry, sizeof entry)) {
+        if (!add_entry(search_hash(state, &key, replaced), sequence, out)) {
             return false;
         }
     }
@@ -140,9 +149,19 @@ static void add_record(struct txn *txn, const struct search_state *state, uint64
                        const struct record_row *row)
 {
     struct record_row replaced;
-    if (!add_keys(state, sequence, row, false, &txn->words) ||
-        (search_replaced(txn, sequence, row, &replaced) &&
-         !add_keys(state, sequence, &replaced, true, &txn->words))) {
+    struct buffer *out = &txn->words;
+    uint64_t before = search_replaced(txn, sequence, row, &replaced);
+    bool added = add_keys(state, sequence, row, false, out);
+    if (added && record_row_is_bare(row)) {
+        added = add_entry(search_hash(state, &SEARCH_KEY_BARE, false), sequence, out);
+    }
+    if (added && before != 0) {
+        added = add_keys(state, sequence, &replaced, true, out) &&
+                add_cell(state, sequence, SEARCH_AXIS_SEQUENCE, before, sequence, out) &&
+                add_cell(state, sequence, SEARCH_AXIS_TIME, replaced.observed_at_ms,
+                         row->observed_at_ms, out);
+    }
+    if (!added) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "index the records"));
     }
 }
@@ -361,11 +380,12 @@ static void change_letter(struct txn *txn, uint64_t sequence, const struct recor
 {
     struct search_state state;
     struct slice keys = row->keys;
-    struct index_key key;
+    struct index_key key = SEARCH_KEY_BARE;
     if (!search_state_get(txn, &state)) {
         return;
     }
-    while (record_row_key(&keys, &key)) {
+    for (bool more = record_row_is_bare(row) || record_row_key(&keys, &key); more;
+         more = record_row_key(&keys, &key)) {
         uint64_t storage[2];
         uint64_t word = search_row_word(SEARCH_ROW_LETTER, search_hash(&state, &key, false));
         struct slice place = search_row_pair(word, sequence, storage);

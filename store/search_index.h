@@ -57,10 +57,25 @@ bool search_index_has(struct txn *txn, uint64_t sequence);
  * sequences are left. */
 uint64_t search_index_convert(struct txn *txn, uint64_t seed, uint64_t steps);
 
-/* The record whose place this one took: an older revision of the message; itself if a newer one had come
- * before it, or it had another sequence before. False if it is the message's first. */
-bool search_replaced(struct txn *txn, uint64_t sequence, const struct record_row *row,
-                     struct record_row *out);
+/* The record that stopped being current when this one arrived, and its sequence: itself if it never was
+ * current, or had another sequence before. 0 if it is the message's first. */
+uint64_t search_replaced(struct txn *txn, uint64_t sequence, const struct record_row *row,
+                         struct record_row *out);
+
+/* The index lists bare records under this key. No record has a key of kind 0. */
+#define SEARCH_KEY_BARE ((struct index_key){.value = {"bare", 4}})
+
+/*
+ * A count subtracts a replaced record at the sequence and time of its successor. That is wrong if an edge of the
+ * count lies between the two. So the successor is also listed under the smallest cell that holds both, on each
+ * axis where they differ, and a count checks the few that are listed in the cells around its edges.
+ */
+enum search_axis { SEARCH_AXIS_SEQUENCE, SEARCH_AXIS_TIME };
+#define SEARCH_CELL_LEVELS 4U /* The last has one cell. */
+
+/* The hash of the cell of this level around a sequence or a time. */
+uint64_t search_cell(const struct search_state *state, enum search_axis axis, unsigned level,
+                     uint64_t at);
 
 /* Runs of a level when `indexed` sequences are: those that are begun, and of them those that are whole. */
 struct run_extent {

@@ -97,21 +97,44 @@ static void find_stretches(struct search_walk *walk)
     }
 }
 
-void search_walk_open(struct search_walk *walk, struct txn *txn, const struct search_state *state,
-                      const struct index_key *keys, size_t key_count, bool replaced)
+static void open_trail(struct search_walk *walk, struct trail *trail, uint64_t hash)
 {
-    *walk = (struct search_walk){.txn = txn, .state = *state, .trail_count = key_count};
+    *trail = (struct trail){.hash = hash, .found = UINT64_MAX};
+    scan_open(&trail->scan, walk->txn, TABLE_SEARCH);
+}
+
+void search_walk_open(struct search_walk *walk, struct txn *txn, const struct search_state *state,
+                      const struct record_query *query, bool replaced)
+{
+    *walk = (struct search_walk){.txn = txn, .state = *state, .trail_count = query->key_count};
     find_stretches(walk);
-    for (size_t i = 0; i < key_count; i++) {
-        walk->trails[i].hash = search_hash(state, &keys[i], replaced);
-        scan_open(&walk->trails[i].scan, txn, TABLE_SEARCH);
+    for (size_t i = 0; i < query->key_count; i++) {
+        open_trail(walk, &walk->trails[i], search_hash(state, &query->keys[i], replaced));
+        walk->loose[i] = query->loose[i];
+        if (walk->loose[i]) {
+            const struct index_key overflow = {.kind = query->keys[i].kind,
+                                               .value = slice_of(STORE_KEY_OVERFLOW)};
+            open_trail(walk, &walk->overflows[i], search_hash(state, &overflow, replaced));
+            open_trail(walk, &walk->bare[i], search_hash(state, &SEARCH_KEY_BARE, replaced));
+        }
     }
+}
+
+void search_walk_narrow(struct search_walk *walk, uint64_t hash)
+{
+    /* It goes first: most often nothing is listed under it. */
+    open_trail(walk, &walk->trails[walk->trail_count++], walk->trails[0].hash);
+    walk->trails[0].hash = hash;
 }
 
 void search_walk_close(struct search_walk *walk)
 {
     for (size_t i = 0; i < walk->trail_count; i++) {
         scan_close(&walk->trails[i].scan);
+        if (walk->loose[i]) {
+            scan_close(&walk->overflows[i].scan);
+            scan_close(&walk->bare[i].scan);
+        }
     }
 }
 
@@ -189,6 +212,20 @@ static uint64_t follow(struct search_walk *walk, struct trail *trail, uint64_t s
     return find_letter(trail, sequence < trimmed ? sequence : trimmed);
 }
 
+/* The same for a loose key: the highest that has it or may have it. */
+static uint64_t follow_loosely(struct search_walk *walk, size_t key, uint64_t sequence)
+{
+    struct trail *trails[] = {&walk->trails[key], &walk->overflows[key], &walk->bare[key]};
+    uint64_t highest = 0;
+    for (size_t i = 0; i < sizeof trails / sizeof trails[0]; i++) {
+        if (trails[i]->found > sequence) {
+            trails[i]->found = follow(walk, trails[i], sequence);
+        }
+        highest = trails[i]->found > highest ? trails[i]->found : highest;
+    }
+    return highest;
+}
+
 /* ---- All of them ---- */
 
 bool search_walk_next(struct search_walk *walk, uint64_t *sequence, uint64_t *effort)
@@ -199,7 +236,8 @@ bool search_walk_next(struct search_walk *walk, uint64_t *sequence, uint64_t *ef
             return false;
         }
         (*effort)--;
-        uint64_t found = follow(walk, &walk->trails[i], *sequence);
+        uint64_t found = walk->loose[i] ? follow_loosely(walk, i, *sequence)
+                                        : follow(walk, &walk->trails[i], *sequence);
         agreed = found == *sequence ? agreed + 1 : 1;
         *sequence = found;
         if (found == 0) {

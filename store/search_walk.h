@@ -28,6 +28,7 @@ struct trail {
     size_t stretch;       /* Where it stands. */
     struct run_page page; /* Of that stretch, if `at` is not 0. */
     size_t at;            /* Entries of the page that may still come. */
+    uint64_t found;       /* Of a loose key and its stand-ins: the last answer. */
 };
 
 struct search_walk {
@@ -35,15 +36,21 @@ struct search_walk {
     struct search_state state;
     struct stretch *stretches; /* The newest first. */
     size_t stretch_count;
-    struct trail trails[STORE_QUERY_KEYS_MAX];
+    struct trail trails[STORE_QUERY_KEYS_MAX + 1];
     size_t trail_count;
+    bool loose[STORE_QUERY_KEYS_MAX + 1]; /* Then the two below stand in for the trail. */
+    struct trail overflows[STORE_QUERY_KEYS_MAX];
+    struct trail bare[STORE_QUERY_KEYS_MAX];
 };
 
 /* Begin to walk; with `replaced`, over the records that replaced one that had these keys. The walk holds
  * cursors until it is closed. */
 void search_walk_open(struct search_walk *walk, struct txn *txn, const struct search_state *state,
-                      const struct index_key *keys, size_t key_count, bool replaced);
+                      const struct record_query *query, bool replaced);
 void search_walk_close(struct search_walk *walk);
+
+/* Once, before the first step: only sequences that are listed under this hash, too. No key may be loose. */
+void search_walk_narrow(struct search_walk *walk, uint64_t hash);
 
 /* Go down to the highest sequence at or below `*sequence` that has all keys; it falls from call to call.
  * Each move of a trail takes 1 from `*effort`. False, with `*sequence` where to go on, when that is used up;

@@ -100,16 +100,8 @@ static bool has_all_keys(const struct message_record *record, enum record_key_ki
 {
     struct arena arena = {0};
     struct record_key_list asked;
-    struct record_key_list known;
     bool found = !failed(record_question(kind, text, &arena, &asked)) && asked.count > 0 &&
-                 record_all_keys(record, &arena, &known);
-    for (size_t i = 0; found && i < asked.count; i++) {
-        found = false;
-        for (size_t j = 0; !found && j < known.count; j++) {
-            found = known.items[j].kind == asked.items[i].kind &&
-                    slice_equal(known.items[j].value, asked.items[i].value);
-        }
-    }
+                 record_has_keys(record, &arena, &asked);
     arena_release(&arena);
     return found;
 }

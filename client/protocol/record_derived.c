@@ -18,9 +18,7 @@
 
 #define KEY_COST 8           /* Bytes of a key beside its value. */
 #define WORD_SIZE_MAX 32     /* Bytes; a longer word is known by its beginning. */
-#define PARENTS_MAX 4        /* Parents of one domain. */
 #define QUESTION_KEYS_MAX 16 /* Of a longer question the first ones are looked up. */
-#define WHOLE_KEYS_MAX 1000  /* Of a message that is at hand. */
 
 /* Lengths, in letters, by which the beginnings of names are stored. */
 static const size_t mailbox_lengths[] = {16, 8, 4, 2};
@@ -34,19 +32,28 @@ struct collector {
     size_t size_max;
     size_t count;
     size_t size;
+    uint32_t overflow; /* A bit for each kind of which a key was left out. */
+    bool
+        only_looks; /* Nothing is added; `seen` gets a bit for each key of the list that comes by. */
+    uint32_t seen;
     bool no_memory;
 };
 
 static void collect(struct collector *to, enum record_key_kind kind, struct slice value)
 {
-    if (value.size == 0 || to->count == to->count_max ||
-        to->size + value.size + KEY_COST > to->size_max) {
+    if (value.size == 0) {
         return;
     }
     for (size_t i = 0; i < to->list->count; i++) {
         if (to->list->items[i].kind == kind && slice_equal(to->list->items[i].value, value)) {
+            to->seen |= to->only_looks ? 1U << i : 0;
             return;
         }
+    }
+    if (to->only_looks || to->count == to->count_max ||
+        to->size + value.size + KEY_COST > to->size_max) {
+        to->overflow |= 1U << (unsigned)kind;
+        return;
     }
     struct slice kept = arena_copy(to->arena, value);
     if (kept.data == NULL) {
@@ -76,7 +83,7 @@ static void collect_parents(struct collector *to, struct slice domain)
         return;
     }
     const char *bytes = name.data;
-    for (size_t i = name.size; i > 0 && labels <= PARENTS_MAX; i--) {
+    for (size_t i = name.size; i > 0; i--) {
         if (bytes[i - 1] != '.') {
             continue;
         }
@@ -85,9 +92,7 @@ static void collect_parents(struct collector *to, struct slice domain)
             collect(to, RECORD_KEY_PARENT_DOMAIN, part(name, i, name.size));
         }
     }
-    if (labels <= PARENTS_MAX) {
-        collect(to, RECORD_KEY_PARENT_DOMAIN, name);
-    }
+    collect(to, RECORD_KEY_PARENT_DOMAIN, name);
 }
 
 /* -------------------------------------------------------------------------------------- networks */
@@ -247,6 +252,24 @@ static void collect_recipient(struct collector *to, struct slice address)
     }
 }
 
+/* The sender's domain is usually an observable, and then it has its keys already. */
+static void collect_sender(struct collector *to, const struct message_record *record)
+{
+    const struct record_observable *observables = record->observables.items;
+    struct slice name = record_mailbox_of(record->sender);
+    collect_mailbox(to, record->sender);
+    if (name.size == record->sender.size) {
+        return;
+    }
+    struct slice domain = part(record->sender, name.size + 1, record->sender.size);
+    for (size_t i = 0; i < record->observables.count; i++) {
+        if (slice_equal(observables[i].value, domain)) {
+            return;
+        }
+    }
+    collect_parents(to, domain);
+}
+
 static void collect_request(struct collector *to, const struct message_record *record)
 {
     const struct slice label = slice_of("category ");
@@ -291,15 +314,15 @@ static void derive(struct collector *to, const struct message_record *stored)
     const struct slice *recipients = record->recipients.items;
     const struct message_outcome *outcomes = record->outcomes.items;
     collect_results(to, record);
+    collect_class(to, record); /* Reports count by these, so they come first. */
     collect_origins(to, record);
-    collect_class(to, record);
     for (size_t i = 0; i < record->observables.count; i++) {
         if (slice_equal(observables[i].type, slice_of("domain"))) {
             collect_parents(to, observables[i].value);
         }
         collect_networks(to, observables[i].value);
     }
-    collect_mailbox(to, record->sender);
+    collect_sender(to, record);
     collect_words(to, record_display_name(record->from));
     collect_words(to, record->request.user);
     collect_words(to, record->subject);
@@ -311,6 +334,26 @@ static void derive(struct collector *to, const struct message_record *stored)
     }
 }
 
+/* The last keys give way to those that say what was left out. */
+static void mark_overflow(struct collector *to)
+{
+    const struct slice mark = slice_of(RECORD_KEY_OVERFLOW);
+    size_t marks = (size_t)__builtin_popcount(to->overflow);
+    while (to->count + marks > to->count_max ||
+           to->size + marks * (mark.size + KEY_COST) > to->size_max) {
+        const struct record_key *last = &to->list->items[--to->list->count];
+        to->count--;
+        to->size -= last->value.size + KEY_COST;
+        to->overflow |= 1U << (unsigned)last->kind;
+        marks = (size_t)__builtin_popcount(to->overflow);
+    }
+    for (unsigned kind = 0; to->overflow >> kind != 0; kind++) {
+        if ((to->overflow >> kind & 1U) != 0) {
+            collect(to, (enum record_key_kind)kind, mark);
+        }
+    }
+}
+
 struct status record_derived_keys(const struct message_record *record, struct arena *arena,
                                   struct record_key_list *out)
 {
@@ -319,26 +362,28 @@ struct status record_derived_keys(const struct message_record *record, struct ar
                            .count_max = RECORD_DERIVED_KEYS_MAX,
                            .size_max = RECORD_DERIVED_KEYS_SIZE_MAX};
     derive(&to, record);
+    mark_overflow(&to);
     return to.no_memory ? fail(STATUS_NO_MEMORY, "list the keys of a record") : OK;
 }
 
-bool record_all_keys(const struct message_record *record, struct arena *arena,
-                     struct record_key_list *out)
+bool record_has_keys(const struct message_record *record, struct arena *arena,
+                     struct record_key_list *asked)
 {
-    struct collector to = {
-        .list = out, .arena = arena, .count_max = WHOLE_KEYS_MAX, .size_max = SIZE_MAX};
-    struct record_key_list few;
-    if (failed(record_keys(record, arena, &few))) {
-        return false;
+    struct collector to = {.list = asked, .arena = arena, .only_looks = true};
+    struct record_key_list stored;
+    if (asked->items[0].kind >= RECORD_KEY_PARENT_DOMAIN) {
+        derive(&to, record);
+    } else if (!failed(record_keys(record, arena, &stored))) {
+        for (size_t i = 0; i < stored.count; i++) {
+            collect(&to, stored.items[i].kind, stored.items[i].value);
+        }
     }
-    out->items = arena_alloc(arena, few.count + WHOLE_KEYS_MAX, sizeof(*out->items));
-    if (out->items == NULL) {
-        return false;
-    }
-    memcpy(out->items, few.items, few.count * sizeof(*out->items));
-    out->count = few.count;
-    derive(&to, record);
-    return !to.no_memory;
+    return to.seen == (1U << asked->count) - 1;
+}
+
+bool record_key_may_be_missing(enum record_key_kind kind)
+{
+    return kind >= RECORD_KEY_PARENT_DOMAIN && kind <= RECORD_KEY_ORIGIN;
 }
 
 /* ------------------------------------------------------------------------------------- questions */

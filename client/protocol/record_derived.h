@@ -17,10 +17,10 @@ MUST_USE struct status record_derived_keys(const struct message_record *record, 
 size_t record_derived_normalise(enum record_key_kind kind, struct slice text,
                                 char room[RECORD_KEY_SIZE_MAX + 1]);
 
-/* The stored keys of a record and all that it would have without limits on them: of a message that was put
- * together each revision had some. False when memory runs out. */
-bool record_all_keys(const struct message_record *record, struct arena *arena,
-                     struct record_key_list *out);
+/* Whether a record has all these keys of record_question(), or would without a limit on derived keys. False, too,
+ * when memory runs out. */
+bool record_has_keys(const struct message_record *record, struct arena *arena,
+                     struct record_key_list *asked);
 
 /* What stands before the "@", or all of it. */
 struct slice record_mailbox_of(struct slice address);

@@ -14,18 +14,34 @@
 
 _Static_assert(CONSENSUS_COMMAND_SIZE_MAX >= 3 * RPC_FRAME_SIZE_MAX, "a full frame is taken");
 
-struct submit_state {
-    uint64_t count;
-};
-
 static void on_stored(struct call *call, struct apply_outcome outcome)
 {
-    const struct submit_state *state = call->state;
+    const struct record_batch *batch = call->state;
     const struct rpc_submitted submitted = {
         .accepted = outcome.value,
-        .duplicates = state->count - outcome.value,
+        .duplicates = batch->count - outcome.value,
     };
     call_reply(call, &submitted);
+}
+
+/* Link the batches that are proposed and not applied yet, if one of these records needs them. Returns the oldest. */
+static const struct record_batch *find_in_flight(const struct daemon *daemon,
+                                                 const struct codec_list *records)
+{
+    const struct message_record *record = records->items;
+    const struct record_batch *oldest = NULL;
+    bool needed = false;
+    for (size_t i = 0; i < records->count && !needed; i++) {
+        needed = record_needs_recall(&record[i]);
+    }
+    for (struct call *call = daemon->calls; needed && call != NULL; call = call->next) {
+        if (call->applied == on_stored && call->changing) {
+            struct record_batch *batch = call->state;
+            batch->newer = oldest;
+            oldest = batch;
+        }
+    }
+    return oldest;
 }
 
 static struct status take_records(struct call *call, const struct rpc_submit *params,
@@ -42,7 +58,10 @@ static struct status take_records(struct call *call, const struct rpc_submit *pa
                                          .level = level,
                                          .earlier_room = &earlier_room,
                                          .arena = &call->arena,
-                                         .bodies = bodies};
+                                         .bodies = bodies,
+                                         .in_flight =
+                                             find_in_flight(call->daemon, &params->records),
+                                         .made = call->state};
     return record_puts_make(&taking, &params->records, puts);
 }
 
@@ -54,14 +73,12 @@ void handle_records_submit(struct call *call)
     if (!call_params(call, &params)) {
         return;
     }
-    struct submit_state *state = arena_alloc(&call->arena, 1, sizeof *state);
-    struct status status = state == NULL ? fail(STATUS_NO_MEMORY, "take records")
-                                         : take_records(call, &params, &bodies, &puts);
-    if (state == NULL || failed(status)) {
+    call->state = arena_alloc(&call->arena, 1, sizeof(struct record_batch));
+    struct status status = call->state == NULL ? fail(STATUS_NO_MEMORY, "take records")
+                                               : take_records(call, &params, &bodies, &puts);
+    if (failed(status)) {
         call_fail(call, status);
     } else {
-        state->count = params.records.count;
-        call->state = state;
         struct command command = {
             .type = COMMAND_RECORDS_PUT,
             .body.records_put = {.feed = params.feed, .records = puts},

@@ -132,12 +132,35 @@ static struct status add_question(struct job *job, struct slice name, struct sli
     return status;
 }
 
+/* Whether records that lack a key of the question might answer it. Only a search reads them. */
+static bool misses_keys(struct report *report, struct record_query query)
+{
+    bool misses = false;
+    for (size_t i = 0; i < query.key_count; i++) {
+        query.loose[i] = record_key_may_be_missing((enum record_key_kind)query.keys[i].kind);
+    }
+    for (size_t i = 0; i < query.key_count; i++) {
+        struct record_query rest = query;
+        bool more = query.loose[i];
+        rest.keys[i].value = slice_of(RECORD_KEY_OVERFLOW);
+        while (more && !misses && report_goes_on(report)) {
+            struct codec_list found = {0};
+            report->status =
+                store_find(report->store, &report->arena, &rest, 1, &found, &rest.before_sequence);
+            misses = found.count > 0;
+            more = rest.before_sequence != 0;
+        }
+    }
+    return misses;
+}
+
 static void run_count(struct job *job)
 {
     struct report *report = &job->report;
     if (job->query.key_count == 0) {
         report->end_at_ms = clock_monotonic_ms() + KEYLESS_COUNT_MS_MAX;
     }
+    job->uncountable = job->uncountable || misses_keys(report, job->query);
     uint64_t count = job->uncountable ? 0 : report_count(report, &job->query);
     bool known = !job->uncountable && !failed(report->status);
     job->view.count.count = known ? count : UINT64_MAX;

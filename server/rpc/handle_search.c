@@ -5,7 +5,8 @@
  * revision that fits is found: that place stays as it is when more becomes known of the message, so whoever
  * pages on meets each message once.
  *
- * What may have changed since, and what no single key stands for, is compared in the whole message.
+ * What may have changed since, what no single key stands for, and what a record has no stored key for, is compared
+ * in the whole message.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -100,6 +101,7 @@ static struct status add_part(struct search *search, struct slice name, struct s
 static void add_key(struct record_query *query, const struct record_key_list *keys, size_t i)
 {
     if (i < keys->count && query->key_count < STORE_QUERY_KEYS_MAX) {
+        query->loose[query->key_count] = record_key_may_be_missing(keys->items[i].kind);
         query->keys[query->key_count++] =
             (struct index_key){.kind = keys->items[i].kind, .value = keys->items[i].value};
     }
@@ -143,14 +145,15 @@ static struct status search_of_params(const struct rpc_search *params, struct se
 
 /* ---- The answer ---- */
 
-static bool answers(const struct search *search, const struct message_story *story)
+static bool answers(const struct search *search, const struct message_story *story, bool has_keys)
 {
     for (size_t i = 0; i < search->part_count; i++) {
         const struct part *part = &search->parts[i];
         bool may_have_changed =
             (part->kind == RECORD_KEY_DISPOSITION || part->kind == RECORD_KEY_CLASS) &&
             story->revision_count > 1;
-        if ((part->is_vague || may_have_changed) &&
+        bool is_unsure = !has_keys && record_key_may_be_missing(part->kind);
+        if ((part->is_vague || is_unsure || may_have_changed) &&
             !record_answers(&story->whole, part->kind, part->text)) {
             return false;
         }
@@ -171,6 +174,30 @@ static void place_at(const struct record_view *found, struct codec_list *list)
     }
 }
 
+/* A message belongs to the time of its start, even if a later part of it was stored first. It is shown at the
+ * time of that part only if the same search would not find it at its start. */
+static struct status add_if_in_time(struct search *search, const struct message_story *story,
+                                    struct story_query query, struct arena *arena)
+{
+    if (search->each_revision || story->whole.start_ms >= search->query.since_ms) {
+        return record_page_add(&search->page, story);
+    }
+    struct codec_list list = {0};
+    struct record_query at_start = search->query;
+    at_start.since_ms = at_start.until_ms = story->whole.start_ms;
+    query.fits = &at_start;
+    query.below = UINT64_MAX;
+    struct status status =
+        store_story(search->page.store, arena, &query, STORY_REVISIONS_MAX, &list);
+    const struct record_view *revisions = list.items;
+    for (size_t i = 0; i < list.count && !failed(status); i++) {
+        if (revisions[i].fits) {
+            return OK;
+        }
+    }
+    return failed(status) ? status : record_page_add(&search->page, story);
+}
+
 /* Show the message of a record if this is its place. */
 static struct status consider(struct search *search, const struct record_view *found)
 {
@@ -185,8 +212,8 @@ static struct status consider(struct search *search, const struct record_view *f
     }
     for (size_t i = 0; !failed(status) && i < list.count; i++) {
         search->revision_count += stories[i].revision_count;
-        if (stories[i].place == found->sequence && answers(search, &stories[i])) {
-            status = record_page_add(&search->page, &stories[i]);
+        if (stories[i].place == found->sequence && answers(search, &stories[i], found->fits)) {
+            status = add_if_in_time(search, &stories[i], query, &arena);
         }
     }
     arena_release(&arena);

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/clock.h"
 #include "handlers.h"
 #include "record_page.h"
 
@@ -15,6 +16,7 @@
 struct show {
     struct record_page page; /* First. */
     struct rpc_message asked;
+    uint64_t end_at_ms; /* Monotonic. */
 };
 
 static bool is_shown(const struct show *show, const struct message_story *story)
@@ -63,20 +65,25 @@ static struct status add_messages(struct show *show, uint64_t kind, struct slice
 static struct status add_found(struct show *show, enum record_key_kind kind, uint64_t mid,
                                struct slice serial, const struct message_record *near)
 {
-    struct arena arena = {0};
-    struct codec_list found = {0};
     char text[RECORD_ID_SIZE];
-    uint64_t next = 0;
     (void)snprintf(text, sizeof text, "%llu", (unsigned long long)mid);
-    const struct record_query query = {
+    struct record_query query = {
         .keys = {{.kind = kind, .value = slice_of(text)}}, .key_count = 1, .serial = serial};
-    struct status status =
-        store_find(show->page.store, &arena, &query, SHOW_MESSAGES_MAX, &found, &next);
-    const struct record_view *records = found.items;
-    for (size_t i = 0; i < found.count && !failed(status); i++) {
-        status = add_messages(show, records[i].kind, records[i].serial, records[i].id, near);
-    }
-    arena_release(&arena);
+    struct status status;
+    do {
+        struct arena arena = {0};
+        struct codec_list found = {0};
+        if (clock_monotonic_ms() > show->end_at_ms) {
+            return fail(STATUS_TIMEOUT, "the deadline passed before all records were searched");
+        }
+        status = store_find(show->page.store, &arena, &query, SHOW_MESSAGES_MAX, &found,
+                            &query.before_sequence);
+        const struct record_view *records = found.items;
+        for (size_t i = 0; i < found.count && !failed(status); i++) {
+            status = add_messages(show, records[i].kind, records[i].serial, records[i].id, near);
+        }
+        arena_release(&arena);
+    } while (!failed(status) && query.before_sequence != 0 && !show->page.view.more);
     return status;
 }
 
@@ -156,6 +163,7 @@ void handle_records_show(struct call *call)
     }
     struct status status = OK;
     show->page.tells_history = true;
+    show->end_at_ms = call->deadline_at_ms;
     show->asked = asked;
     show->asked.serial = arena_copy(&show->page.arena, asked.serial);
     if (asked.mid == 0 && (asked.icid == 0 || asked.serial.size == 0)) {

@@ -8,108 +8,56 @@
  */
 #include "record_puts.h"
 
-#include <string.h>
-
 #include "client/record.h"
 #include "store/store.h"
 
-static struct status index_record(const struct message_record *record, struct arena *arena,
-                                  struct codec_list *out)
+_Static_assert(RECORD_KEY_PARENT_DOMAIN == STORE_KEY_KIND_BARE_MAX + 1, "the first derived kind");
+_Static_assert(RECORD_KEYS_MAX < STORE_RECORD_KEYS_MAX, "there is room for STORE_KEY_LATE");
+
+static struct status index_record(const struct message_record *record, bool is_late,
+                                  struct arena *arena, struct codec_list *out)
 {
     struct record_key_list keys;
     struct status status = record_keys(record, arena, &keys);
     if (failed(status)) {
         return status;
     }
-    struct index_key *index = arena_alloc(arena, keys.count, sizeof *index);
+    struct index_key *index = arena_alloc(arena, keys.count + 1, sizeof *index);
     if (index == NULL) {
         return fail(STATUS_NO_MEMORY, "take a record");
     }
     for (size_t i = 0; i < keys.count; i++) {
         index[i] = (struct index_key){.kind = keys.items[i].kind, .value = keys.items[i].value};
     }
+    if (is_late) {
+        index[keys.count++] = STORE_KEY_LATE;
+    }
     *out = (struct codec_list){.items = index, .count = keys.count};
     return OK;
 }
 
-/* The record with what is known of its message from earlier, as far as the command has room: in the body, and
- * once more in the keys. */
-static struct status recall(const struct record_taking *taking, const struct record_put *put,
-                            const struct message_record *record, struct message_record *out)
+/* Take room in the command for what the whole message adds to a record: in the body, and once more in the
+ * keys. False if there is none. */
+static bool take_room(const struct record_taking *taking, const struct message_record *record,
+                      const struct message_record *whole)
 {
-    const struct story_query query = {
-        .kind = put->kind, .serial = put->serial, .id = put->id, .below = put->revision};
-    struct message_record earlier;
-    struct record_view view;
-    *out = *record;
-    if (record->started || record->complete || record->supplement || put->revision == 0) {
-        return OK;
-    }
-    struct status status = store_earlier(taking->store, taking->arena, &query, &view);
-    if (status.code == STATUS_NOT_FOUND) {
-        return OK;
-    }
-    if (failed(status) || 2 * view.body.size > *taking->earlier_room) {
-        return status;
-    }
-    status = codec_decode(&message_record_codec, CODEC_TAGS, view.body, taking->arena, &earlier);
-    if (failed(status) || !message_record_continues(&earlier, record)) {
-        return status;
-    }
-    *taking->earlier_room -= 2 * view.body.size;
-    return message_record_fold(&earlier, record, taking->arena, out);
+    struct buffer bytes = {0};
+    bool fits = !failed(codec_encode(&message_record_codec, CODEC_TAGS, record, &bytes));
+    size_t own_size = bytes.size;
+    buffer_clear(&bytes);
+    fits = fits && !failed(codec_encode(&message_record_codec, CODEC_TAGS, whole, &bytes));
+    size_t added = bytes.size > own_size ? 2 * (bytes.size - own_size) : 0;
+    fits = fits && bytes.size <= STORE_RECORD_SIZE_MAX && added <= *taking->earlier_room;
+    *taking->earlier_room -= fits ? added : 0;
+    buffer_release(&bytes);
+    return fits;
 }
 
-/* Whether the scanners' logs may say more of a message. Most have no files, and cost no look-up. */
-static bool has_files(const struct message_record *record)
+static struct status make_put(const struct record_taking *taking, struct record_recall *recall,
+                              size_t index, struct record_put *out)
 {
-    static const char amp[] = "AMP file reputation verdict";
-    const struct slice *verdicts = record->verdicts.items;
-    bool found = record->attachments.count > 0;
-    for (size_t i = 0; !found && i < record->verdicts.count; i++) {
-        found = verdicts[i].size > strlen(amp) && memcmp(verdicts[i].data, amp, strlen(amp)) == 0 &&
-                memmem(verdicts[i].data, verdicts[i].size, "SKIPPED", strlen("SKIPPED")) == NULL;
-    }
-    return found && record->mid != 0;
-}
-
-/*
- * Add to `whole` what the other log has said: to a message its supplements, to a supplement its message. A search
- * by digest and sender needs both keys in one record, and either may be submitted first.
- */
-static struct status join_logs(const struct record_taking *taking, const struct record_put *put,
-                               struct message_record *whole)
-{
-    struct story_query query = {.kind = put->kind,
-                                .serial = put->serial,
-                                .id = put->id,
-                                .below = whole->supplement ? UINT64_MAX : whole->last_ms};
-    const struct message_record own = *whole;
-    struct status status = OK;
-    for (size_t i = 0; i < MESSAGE_ATTACHMENTS_MAX && query.below > 0 && !failed(status); i++) {
-        struct message_record other;
-        struct record_view view;
-        status = store_earlier(taking->store, taking->arena, &query, &view);
-        if (failed(status) || 2 * view.body.size > *taking->earlier_room) {
-            break;
-        }
-        query.below =
-            own.supplement ? 0 : view.revision; /* The newest record has all the message. */
-        *taking->earlier_room -= 2 * view.body.size;
-        status = codec_decode(&message_record_codec, CODEC_TAGS, view.body, taking->arena, &other);
-        if (!failed(status) && other.supplement != own.supplement &&
-            message_record_continues(&other, &own) && message_record_continues(&own, &other)) {
-            const struct message_record known = *whole;
-            status = message_record_fold(&known, &other, taking->arena, whole);
-        }
-    }
-    return status.code == STATUS_NOT_FOUND ? OK : status;
-}
-
-static struct status make_put(const struct record_taking *taking,
-                              const struct message_record *record, struct record_put *out)
-{
-    struct message_record whole;
+    const struct message_record *record = &recall->batch->records[index];
+    const struct message_record *whole = record;
     char id[RECORD_ID_SIZE];
     size_t start = taking->bodies->size;
     struct status status = message_record_check(record);
@@ -118,7 +66,6 @@ static struct status make_put(const struct record_taking *taking,
         .serial = record->serial,
         .id = arena_copy(taking->arena, slice_of(message_record_id(record, id))),
         .revision = record->revision,
-        .observed_at_ms = record->start_ms,
     };
     if (!failed(status) && out->id.data == NULL) {
         status = fail(STATUS_NO_MEMORY, "take a record");
@@ -126,19 +73,22 @@ static struct status make_put(const struct record_taking *taking,
     if (!failed(status) && taking->level < record_form_of(record)->level) {
         status = fail(STATUS_BUSY, "this kind of record can be stored once all nodes are upgraded");
     }
-    if (!failed(status)) {
-        status = recall(taking, out, record, &whole);
+    if (!failed(status) && record_needs_recall(record)) {
+        status = record_recall(recall, index, out);
+        const struct message_record *known = recall->batch->wholes[index];
+        whole =
+            !failed(status) && known != record && take_room(taking, record, known) ? known : record;
     }
-    if (!failed(status) && (record->supplement || has_files(record))) {
-        status = join_logs(taking, out, &whole);
+    bool is_late = whole->revision > record->revision;
+    out->observed_at_ms = whole->start_ms;
+    if (!failed(status)) {
+        status = index_record(whole, is_late, taking->arena, &out->keys);
     }
     if (!failed(status)) {
-        status = index_record(&whole, taking->arena, &out->keys);
-    }
-    if (!failed(status)) {
-        whole = record->supplement ? *record : whole; /* It stands before the message's history. */
-        message_record_reduce(&whole, taking->level);
-        status = codec_encode(&message_record_codec, CODEC_TAGS, &whole, taking->bodies);
+        /* A message's history is read from its bodies in order, so none may tell what came after it. */
+        struct message_record body = is_late || record->supplement ? *record : *whole;
+        message_record_reduce(&body, taking->level);
+        status = codec_encode(&message_record_codec, CODEC_TAGS, &body, taking->bodies);
     }
     /* The buffer may still move: the caller sets where the body lies when all are written. */
     out->body = (struct slice){.data = NULL, .size = taking->bodies->size - start};
@@ -148,15 +98,22 @@ static struct status make_put(const struct record_taking *taking,
 struct status record_puts_make(const struct record_taking *taking, const struct codec_list *records,
                                struct codec_list *out)
 {
-    const struct message_record *record = records->items;
+    const struct record_batch batch = {
+        .records = records->items,
+        .wholes = arena_alloc(taking->arena, records->count, sizeof(struct message_record *)),
+        .count = records->count};
+    struct record_recall recall = {.store = taking->store,
+                                   .arena = taking->arena,
+                                   .batch = &batch,
+                                   .in_flight = taking->in_flight};
     struct record_put *puts = arena_alloc(taking->arena, records->count, sizeof *puts);
     size_t offset = taking->bodies->size;
     *out = (struct codec_list){.items = puts, .count = records->count};
-    if (puts == NULL) {
+    if (puts == NULL || batch.wholes == NULL) {
         return fail(STATUS_NO_MEMORY, "take records");
     }
     for (size_t i = 0; i < records->count; i++) {
-        struct status status = make_put(taking, &record[i], &puts[i]);
+        struct status status = make_put(taking, &recall, i, &puts[i]);
         if (failed(status)) {
             return wrap(status, "record %zu of %zu", i + 1, records->count);
         }
@@ -164,6 +121,9 @@ struct status record_puts_make(const struct record_taking *taking, const struct 
     for (size_t i = 0; i < records->count; i++) {
         puts[i].body.data = taking->bodies->data + offset;
         offset += puts[i].body.size;
+    }
+    if (taking->made != NULL) {
+        *taking->made = batch;
     }
     return OK;
 }

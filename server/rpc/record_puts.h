@@ -3,8 +3,9 @@
  * member of the cluster can read.
  *
  * A reader of logs does not remember a message for ever. When it tells of one that it did not see begin (of the
- * release from a quarantine weeks later, say), what the state knows of the message is added: so the newest
- * revision tells all, to the search index and to the cloud.
+ * release from a quarantine weeks later, say), what is known of the message is added: so the newest
+ * revision tells all to the cloud. In whatever order records arrive, the last has the keys and the start time of
+ * the whole message.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -14,8 +15,7 @@
 #include "base/arena.h"
 #include "base/codec.h"
 #include "base/status.h"
-
-struct store;
+#include "record_recall.h"
 
 /* What they are made with. */
 struct record_taking {
@@ -23,7 +23,9 @@ struct record_taking {
     uint64_t level;       /* Of the cluster. */
     size_t *earlier_room; /* Bytes that a command has left for what was known earlier. */
     struct arena *arena;
-    struct buffer *bodies; /* Stays as it is for as long as the puts are used. */
+    struct buffer *bodies;                /* Stays as it is for as long as the puts are used. */
+    const struct record_batch *in_flight; /* The oldest that is not applied yet, or NULL. */
+    struct record_batch *made; /* If not NULL, gets this batch, for those that follow it. */
 };
 
 /* From a list of struct message_record one of struct record_put. STATUS_INVALID says which record is none, and

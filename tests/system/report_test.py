@@ -39,8 +39,8 @@ def make_records(serials):
                   "disposition": disposition, "verdicts": verdicts, "direction": chance.choice(["incoming", "outgoing"]),
                   "sender": f"ann@{domain}", "recipients": [f"u{mid % 7}@example.com"], "recipient_count": 1,
                   "observables": [{"type": "domain", "value": domain}]}
-        if mid % 10 == 0 and kind != "refused":  # What was delivered is not refused later.
-            yield "told again", {**record, "revision": 1, "verdicts": [], "disposition": "delivered"}
+        if mid % 10 == 0 and kind != "refused":  # What was accepted is not refused later.
+            yield "told again", {**record, "revision": 1, "verdicts": [], "disposition": "pending"}
         yield kind, record
 
 

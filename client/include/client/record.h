@@ -123,6 +123,13 @@ struct record_key_list {
 #define RECORD_DERIVED_KEYS_MAX 64
 #define RECORD_DERIVED_KEYS_SIZE_MAX 1000
 
+/* If keys of a kind had to be left out, the record has one with this value instead. */
+#define RECORD_KEY_OVERFLOW "*"
+
+/* Whether a stored record can lack a key of this kind that a search should find it by: after an overflow, or
+ * because release 0.1.0 stored it. */
+bool record_key_may_be_missing(enum record_key_kind kind);
+
 /* Observables, recipients, sender, MID and Message-ID; and the derived ones. */
 #define RECORD_KEYS_MAX                                                                            \
     (RECORD_OBSERVABLES_MAX + MESSAGE_RECIPIENTS_MAX + 3 + RECORD_DERIVED_KEYS_MAX)

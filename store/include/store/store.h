@@ -374,7 +374,7 @@ struct record_view {
     uint64_t stored_at_ms;
     struct slice body;
     enum record_fate fate;
-    bool fits; /* store_story() only. */
+    bool fits; /* store_story(): it fits. store_find(): it has every key, even the loose ones. */
 };
 
 /* Pending records above `sequence`, oldest first, until `count_max` records or `size_max` bytes of
@@ -401,6 +401,16 @@ bool store_convert_due(struct store *store);
 #define STORE_QUERY_KEYS_MAX 8
 #define STORE_LOOKS_MAX 10000 /* Records that one query reads: some milliseconds. */
 
+/* A key with this value says that the record has more keys of that kind than were stored. */
+#define STORE_KEY_OVERFLOW "*"
+
+/* A record with no kind of key above this is bare: release 0.1.0 stored it. */
+#define STORE_KEY_KIND_BARE_MAX 8
+
+/* The current record of a message is its highest revision, unless lower ones arrived later with this key: then
+ * it is the last of those. The key says that the record has the keys of all that arrived before it. */
+#define STORE_KEY_LATE ((struct index_key){.kind = STORE_KEY_KIND_MAX, .value = {"late", 4}})
+
 /* Which records: those that fit all of it. Zero is every record. */
 struct record_query {
     struct index_key keys[STORE_QUERY_KEYS_MAX];
@@ -411,7 +421,9 @@ struct record_query {
     uint64_t until_ms;   /* 0 to the end. */
     uint64_t
         before_sequence; /* Below this; 0 from the newest. Where the answer before said to go on. */
-    bool newest_only;    /* Pass over a revision when there is a newer one of the same message. */
+    bool newest_only;    /* Only the current record of each message, see STORE_KEY_LATE. */
+    /* For each key: bare records and those with an overflow of its kind fit, too. Not for counts. */
+    bool loose[STORE_QUERY_KEYS_MAX];
 };
 
 /*
@@ -426,8 +438,8 @@ MUST_USE struct status store_find(struct store *store, struct arena *arena,
                                   struct codec_list *out, uint64_t *next);
 
 /* How many there are. `*next` as above: what the calls count adds up. Records that have one key, in a window
- * of time or not, are counted without being read, however many they are. With newest_only some messages may
- * then be missing of whose revisions the older ones were trimmed already. */
+ * of time or not, are counted without being read, however many they are. A message may then be
+ * missing if it was partly trimmed after a retry, or after a lower revision came late without STORE_KEY_LATE. */
 MUST_USE struct status store_count(struct store *store, struct arena *arena,
                                    const struct record_query *query, uint64_t *count,
                                    uint64_t *next);
@@ -439,6 +451,7 @@ struct story_query {
     struct slice id;
     uint64_t from_revision;          /* 0: the first. */
     uint64_t below;                  /* Not 0: the last ones below this revision instead. */
+    uint64_t after_sequence;         /* Only revisions that arrived after this one. */
     const struct record_query *fits; /* For record_view.fits; NULL: every record fits. */
 };
 

@@ -172,6 +172,7 @@ static void test_keys(void **state)
         {RECORD_KEY_NETWORK, "2001:db8::/64"},
         {RECORD_KEY_NETWORK, "2001:db8::/48"},
         {RECORD_KEY_MAILBOX, "bo"},
+        {RECORD_KEY_PARENT_DOMAIN, "example.test"},
         {RECORD_KEY_MAILBOX, "an"},
         {RECORD_KEY_PARENT_DOMAIN, "example.com"},
     };

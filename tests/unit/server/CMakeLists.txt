@@ -49,6 +49,8 @@ add_unit_test(server saved_life_test NEEDS daemon_harness)
 add_unit_test(server certificates_test NEEDS daemon_harness)
 target_link_options(certificates_test PRIVATE LINKER:--wrap=clock_now_ms)
 add_unit_test(server impostor_test NEEDS daemon_harness store_fixture)
+add_unit_test(server old_records_test NEEDS daemon_harness)
+target_link_options(old_records_test PRIVATE LINKER:--wrap=store_find LINKER:--wrap=record_derived_keys)
 add_unit_test(server work_test NEEDS daemon_harness OpenSSL::SSL PkgConfig::LMDB)
 target_link_options(work_test PRIVATE LINKER:--wrap=skim_continue LINKER:--wrap=PEM_read_bio_X509_REQ
                     LINKER:--wrap=PEM_read_bio_PUBKEY LINKER:--wrap=X509_REQ_verify LINKER:--wrap=mdb_cursor_get

@@ -27,9 +27,10 @@ static struct message_record sample(uint64_t mid)
         .revision = 1700000000000,
         .start_ms = 1700000000000,
         .last_ms = 1700000000000,
-        .disposition = slice_of("partial"),
+        .disposition = slice_of("delivered"),
         .outcomes = {.items = outcomes, .count = 2},
         .started = true,
+        .complete = true,
         .from = slice_of("\"Lee, Ann\" <ann@example.com>"),
     };
 }
@@ -170,7 +171,7 @@ static void test_earlier(void **state)
                                              .bodies = &bodies};
         struct codec_list puts;
         check_row(rows[i].name);
-        later.started = false;
+        later.started = later.complete = false;
         later.outcomes = (struct codec_list){0};
         later.start_ms = later.last_ms = later.revision = START_MS + rows[i].days * DAY_MS;
         CHECK_OK(record_puts_make(&taking, &list, &puts));
@@ -178,7 +179,7 @@ static void test_earlier(void **state)
         CHECK(is_found_by(put, RECORD_KEY_SENDER, "ann@example.com") == rows[i].is_whole);
         CHECK(is_found_by(put, RECORD_KEY_WORD, "offer") == rows[i].is_whole);
         CHECK(sighting_names_sender(put) == rows[i].is_whole);
-        CHECK_U64(put->observed_at_ms, later.start_ms);
+        CHECK_U64(put->observed_at_ms, rows[i].is_whole ? START_MS : later.start_ms);
         CHECK((room < rows[i].room) == rows[i].is_whole);
         arena_release(&arena);
         buffer_release(&bodies);

@@ -21,18 +21,22 @@
 
 #include "base/skim.h"
 #include "base/stream.h"
+#include "client/mail_report.h"
 #include "client/rpc_frame.h"
 #include "daemon_harness.h"
 #include "store/store.h"
 
+#define LOOP_ROWS_MAX 80 /* For one search or report; each reads more than that on its worker. */
+
 static struct work {
-    atomic_ullong headers; /* Of MessagePack values, skimmed on the way in. */
-    atomic_ullong keys;    /* Signing requests and public keys that were parsed. */
-    atomic_ullong checks;  /* Signatures that were verified. */
-    atomic_ullong rows;    /* Of the state, read on the loop's thread. */
-    atomic_ullong finds;   /* Searches for records, on any thread. */
-    atomic_ullong shed;    /* Connections that were closed for lack of room. */
-    atomic_ullong scale;   /* Not 0: an unsent byte counts for so many. */
+    atomic_ullong headers;     /* Of MessagePack values, skimmed on the way in. */
+    atomic_ullong keys;        /* Signing requests and public keys that were parsed. */
+    atomic_ullong checks;      /* Signatures that were verified. */
+    atomic_ullong rows;        /* Of the state, read on the loop's thread. */
+    atomic_ullong worker_rows; /* The same, on other threads. */
+    atomic_ullong finds;       /* Searches for records, on any thread. */
+    atomic_ullong shed;        /* Connections that were closed for lack of room. */
+    atomic_ullong scale;       /* Not 0: an unsent byte counts for so many. */
 } * work;
 
 /* ---- What counts ---- */
@@ -79,7 +83,7 @@ void __wrap_stream_close_because(struct stream *stream, struct status reason)
 
 int __wrap_mdb_cursor_get(MDB_cursor *cursor, MDB_val *key, MDB_val *value, MDB_cursor_op op)
 {
-    (void)atomic_fetch_add(&work->rows, gettid() == getpid() ? 1 : 0);
+    (void)atomic_fetch_add(gettid() == getpid() ? &work->rows : &work->worker_rows, 1);
     return __real_mdb_cursor_get(cursor, key, value, op);
 }
 
@@ -336,6 +340,7 @@ static void submit_large_records(void)
                                              .start_ms = 1700000000000,
                                              .last_ms = 1700000000000,
                                              .disposition = slice_of("delivered"),
+                                             .sender = slice_of("ann@example.com"),
                                              .subject = {.data = subject, .size = sizeof subject}};
     }
     const struct rpc_submit params = {.feed = slice_of("test"),
@@ -343,6 +348,51 @@ static void submit_large_records(void)
     const struct connection_request request = {
         .method = RPC_RECORDS_SUBMIT, .params = &params, .options.deadline_ms = PATIENCE_MS};
     CHECK_U64(daemon_harness_ask(&node, &request, NULL, NULL, NULL), 0);
+}
+
+/* The fewest rows that the loop reads for a request in several tries: its regular work may fall into some. */
+static uint64_t rows_on_loop(const struct connection_request *request)
+{
+    uint64_t fewest = UINT64_MAX;
+    for (int i = 0; i < 200 && fewest > LOOP_ROWS_MAX; i++) {
+        uint64_t before = atomic_load(&work->rows);
+        CHECK_U64(daemon_harness_ask(&node, request, NULL, NULL, NULL), 0);
+        uint64_t rows = atomic_load(&work->rows) - before;
+        fewest = rows < fewest ? rows : fewest;
+    }
+    return fewest;
+}
+
+/* Searches, stories and reports that do find records read them on a worker. */
+static void test_rows_of_searches(void **state)
+{
+    const uint64_t from_ms = 1700000000000;
+    const uint64_t until_ms = from_ms + 86400000;
+    const struct rpc_search by_part = {.key = slice_of("sender"),
+                                       .value = slice_of("@example.com")};
+    const struct rpc_search by_result = {
+        .key = slice_of("result"), .value = slice_of("delivered"), .since_ms = from_ms};
+    const struct rpc_message message = {.mid = 7};
+    const struct rpc_flow_query flow = {.from_ms = from_ms, .until_ms = until_ms};
+    const struct rpc_top_query top = {
+        .kind = slice_of("sender"), .from_ms = from_ms, .until_ms = until_ms};
+    struct connection_request requests[] = {
+        {.method = RPC_RECORDS_SEARCH, .params = &by_part},
+        {.method = RPC_RECORDS_SEARCH, .params = &by_result},
+        {.method = RPC_RECORDS_SHOW, .params = &message},
+        {.method = RPC_REPORT_COUNT, .params = &by_result},
+        {.method = RPC_REPORT_FLOW, .params = &flow},
+        {.method = RPC_REPORT_TOP, .params = &top},
+    };
+    (void)state;
+    submit_large_records();
+    for (size_t i = 0; i < sizeof requests / sizeof requests[0]; i++) {
+        uint64_t before = atomic_load(&work->worker_rows);
+        check_row(rpc_methods[requests[i].method].name);
+        requests[i].options.deadline_ms = PATIENCE_MS;
+        CHECK(rows_on_loop(&requests[i]) <= LOOP_ROWS_MAX);
+        CHECK(atomic_load(&work->worker_rows) - before > LOOP_ROWS_MAX);
+    }
 }
 
 /* Who asks and does not read is not answered on: a page has 300 KB, and 1 MiB may wait. */
@@ -426,6 +476,7 @@ int main(void)
         cmocka_unit_test(test_strangers_wait),
         cmocka_unit_test(test_unread_answers),
         cmocka_unit_test(test_unread_answers_of_all),
+        cmocka_unit_test(test_rows_of_searches),
         cmocka_unit_test(test_rows_of_a_question),
     };
     return cmocka_run_group_tests(tests, set_up, tear_down);

@@ -492,6 +492,73 @@ static void test_readers(void **state)
     fixture_close(&fixture);
 }
 
+/* ---- Revisions and trimming ---- */
+
+#define REVISED ((uint64_t)2100) /* Messages: both revisions of all fill more than one block. */
+
+/* The second revision of each is observed much later. Keys are of a kind that leaves the records bare. */
+static void put_revised(struct fixture *fixture)
+{
+    struct index_key key = {.kind = 1, .value = slice_of("all")};
+    for (uint64_t i = 0; i < 2 * REVISED; i++) {
+        char id[24];
+        (void)snprintf(id, sizeof id, "%llu", (unsigned long long)(i % REVISED));
+        struct record_put put = {.kind = 1,
+                                 .serial = slice_of("S"),
+                                 .id = slice_of(id),
+                                 .revision = i,
+                                 .observed_at_ms = 1000 * i,
+                                 .keys = {&key, 1}};
+        const struct command command = {.type = COMMAND_RECORDS_PUT,
+                                        .body.records_put.records = {&put, 1}};
+        CHECK_U64(fixture_apply(fixture, command), REFUSAL_NONE);
+    }
+}
+
+/* How many records a loose key finds that none of them has. */
+static uint64_t find_bare(struct fixture *fixture)
+{
+    struct record_query query = {
+        .keys = {{.kind = STORE_KEY_KIND_BARE_MAX + 1, .value = slice_of("x")}},
+        .key_count = 1,
+        .loose = {true}};
+    uint64_t count = 0;
+    CHECK_OK(store_flush(fixture->store));
+    do {
+        struct codec_list list;
+        CHECK_OK(store_find(fixture->store, &fixture->arena, &query, PAGE, &list,
+                            &query.before_sequence));
+        count += list.count;
+    } while (query.before_sequence != 0);
+    return count;
+}
+
+static void test_revised(void **state)
+{
+    struct fixture fixture;
+    struct record_query query = {.keys = {{.kind = 1, .value = slice_of("all")}}, .key_count = 1};
+    (void)state;
+    open_store(&fixture);
+    put_revised(&fixture);
+    CHECK_U64(find_bare(&fixture), 2 * REVISED);
+    CHECK_U64(convert(&fixture), 0);
+    CHECK_U64(fixture_apply(&fixture, advance_command(0, REVISED)), REFUSAL_NONE);
+    for (uint64_t trimmed = 0; trimmed <= REVISED; trimmed += REVISED / 3) {
+        const struct command trim = {.type = COMMAND_RECORDS_TRIM,
+                                     .body.records_trim.sequence = trimmed + 1};
+        CHECK_U64(fixture_apply(&fixture, trim), REFUSAL_NONE);
+        CHECK_U64(find_bare(&fixture), 2 * REVISED - trimmed);
+        for (uint64_t first = 0; first < 2 * REVISED; first += REVISED / 2) {
+            uint64_t count;
+            uint64_t next;
+            query.since_ms = 1000 * first;
+            CHECK_OK(store_count(fixture.store, &fixture.arena, &query, &count, &next));
+            CHECK_U64(count, first < REVISED ? REVISED : 2 * REVISED - first);
+        }
+    }
+    fixture_close(&fixture);
+}
+
 /* ---- All levels ---- */
 
 #define SPARSE_STEP 40U
@@ -583,9 +650,8 @@ static void test_all_levels(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_model),
-        cmocka_unit_test(test_same_rows),
-        cmocka_unit_test(test_readers),
+        cmocka_unit_test(test_model),      cmocka_unit_test(test_same_rows),
+        cmocka_unit_test(test_readers),    cmocka_unit_test(test_revised),
         cmocka_unit_test(test_all_levels),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

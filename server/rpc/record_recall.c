@@ -1,0 +1,160 @@
+/*
+ * Putting a submitted record together with the other records of its message.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "record_recall.h"
+
+#include <string.h>
+
+/* This runs on the loop. Other records that one record is compared with: a supplement for each file, and as many
+ * again. And the bytes that one batch reads of the state. */
+#define OTHERS_MAX ((size_t)2 * MESSAGE_ATTACHMENTS_MAX)
+#define READ_SIZE_MAX ((size_t)4 << 20U)
+
+struct recall_entry {
+    const struct message_record *record;
+    bool is_whole; /* It has all that was submitted before it. */
+    const struct recall_entry *older;
+};
+
+/* Whether the scanners' logs may say more of a message. Most have no files, and cost no look-up. */
+static bool has_files(const struct message_record *record)
+{
+    static const char amp[] = "AMP file reputation verdict";
+    const struct slice *verdicts = record->verdicts.items;
+    bool found = record->attachments.count > 0;
+    for (size_t i = 0; !found && i < record->verdicts.count; i++) {
+        found = verdicts[i].size > strlen(amp) && memcmp(verdicts[i].data, amp, strlen(amp)) == 0 &&
+                memmem(verdicts[i].data, verdicts[i].size, "SKIPPED", strlen("SKIPPED")) == NULL;
+    }
+    return found && record->mid != 0;
+}
+
+bool record_needs_recall(const struct message_record *record)
+{
+    bool goes_on = !record->complete || slice_equal(record->disposition, slice_of("quarantined")) ||
+                   slice_equal(record->disposition, slice_of("partial"));
+    return (goes_on || has_files(record)) && record_form_of(record)->kind == RECORD_MESSAGE;
+}
+
+/* Fold in `other`, unless it is another message with the same number: then `*whole` stays as it is. */
+static struct status join(struct arena *arena, const struct record_put *put,
+                          const struct message_record *other, const struct message_record **whole)
+{
+    const struct message_record *known = *whole;
+    if (other->revision > put->revision ? !message_record_continues(known, other)
+                                        : !message_record_continues(other, known)) {
+        return OK;
+    }
+    struct message_record *both = arena_alloc(arena, 1, sizeof *both);
+    if (both == NULL) {
+        return fail(STATUS_NO_MEMORY, "put a message together");
+    }
+    *whole = both;
+    return message_record_fold(other, known, arena, both);
+}
+
+/* ---- Records that are not applied yet ---- */
+
+static uint64_t number_of(const struct message_record *record)
+{
+    return record->mid != 0 ? record->mid : record->icid;
+}
+
+static bool enter(struct record_recall *recall, const struct record_batch *batch, size_t from,
+                  size_t end)
+{
+    struct recall_entry *entries = arena_alloc(recall->arena, end - from, sizeof *entries);
+    for (size_t i = from; entries != NULL && i < end; i++) {
+        const struct message_record *whole = batch->wholes[i];
+        struct recall_entry **bucket =
+            &recall->buckets[number_of(&batch->records[i]) % recall->batch->count];
+        entries[i - from] =
+            (struct recall_entry){.record = whole != NULL ? whole : &batch->records[i],
+                                  .is_whole = whole != NULL,
+                                  .older = *bucket};
+        *bucket = &entries[i - from];
+    }
+    return entries != NULL;
+}
+
+/* All that were submitted before this record of the batch. False when memory runs out. */
+static bool enter_before(struct record_recall *recall, size_t index)
+{
+    if (recall->buckets == NULL) {
+        recall->buckets =
+            arena_alloc(recall->arena, recall->batch->count, sizeof(struct recall_entry *));
+    }
+    bool done = recall->buckets != NULL;
+    for (; done && recall->in_flight != NULL; recall->in_flight = recall->in_flight->newer) {
+        done = enter(recall, recall->in_flight, 0, recall->in_flight->count);
+    }
+    done = done && enter(recall, recall->batch, recall->entered, index);
+    recall->entered = index;
+    return done;
+}
+
+static struct status join_unapplied(struct record_recall *recall, const struct record_put *put,
+                                    const struct message_record **whole)
+{
+    const struct recall_entry *entry = recall->buckets[number_of(*whole) % recall->batch->count];
+    struct status status = OK;
+    for (size_t left = OTHERS_MAX; entry != NULL && left > 0 && !failed(status);
+         entry = entry->older) {
+        const struct message_record *known = *whole;
+        const struct message_record *other = entry->record;
+        if (other->mid == known->mid && number_of(other) == number_of(known) &&
+            slice_equal(other->serial, put->serial) && record_form_of(other)->kind == put->kind) {
+            status = join(recall->arena, put, other, whole);
+            left = entry->is_whole && *whole != known ? 0 : left - 1;
+        }
+    }
+    return status;
+}
+
+/* ---- Records in the state ---- */
+
+/* From the highest revision down. One that arrived in order tells all that arrived before it, unless it is a
+ * supplement; so usually one record is read. */
+static struct status join_stored(struct record_recall *recall, const struct record_put *put,
+                                 const struct message_record **whole)
+{
+    struct story_query query = {
+        .kind = put->kind, .serial = put->serial, .id = put->id, .below = UINT64_MAX};
+    uint64_t first_higher = UINT64_MAX; /* The lowest sequence of the revisions read so far. */
+    for (size_t i = 0; i < OTHERS_MAX && query.below > 0 && recall->read_size < READ_SIZE_MAX;
+         i++) {
+        const struct message_record *known = *whole;
+        struct message_record other;
+        struct record_view view;
+        struct status status = store_earlier(recall->store, recall->arena, &query, &view);
+        if (failed(status)) {
+            return status.code == STATUS_NOT_FOUND ? OK : status;
+        }
+        status = codec_decode(&message_record_codec, CODEC_TAGS, view.body, recall->arena, &other);
+        status = failed(status) ? status : join(recall->arena, put, &other, whole);
+        if (failed(status)) {
+            return status;
+        }
+        if (view.sequence < first_higher) {
+            first_higher = view.sequence;
+            query.after_sequence = *whole != known && !other.supplement ? view.sequence : 0;
+        }
+        query.below = view.revision;
+        recall->read_size += view.body.size;
+    }
+    return OK;
+}
+
+struct status record_recall(struct record_recall *recall, size_t index,
+                            const struct record_put *put)
+{
+    const struct message_record **whole = &recall->batch->wholes[index];
+    if (!enter_before(recall, index)) {
+        return fail(STATUS_NO_MEMORY, "take records");
+    }
+    *whole = &recall->batch->records[index];
+    struct status status = join_unapplied(recall, put, whole);
+    return failed(status) ? status : join_stored(recall, put, whole);
+}

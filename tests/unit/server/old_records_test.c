@@ -1,0 +1,121 @@
+/*
+ * Searches and stories over records as release 0.1.0 left them. The linker puts two functions before the real
+ * ones: records get no derived keys, and a look at the index ends early, as it does among many blocks.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "client/mail_report.h"
+#include "daemon_harness.h"
+#include "store/store.h"
+
+#define RECORD_COUNT 300 /* More than one run of the index. */
+
+/* The linker's names. NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming) */
+
+__typeof__(store_find) __real_store_find, __wrap_store_find;
+__typeof__(record_keys) __wrap_record_derived_keys;
+
+struct status __wrap_record_derived_keys(const struct message_record *record, struct arena *arena,
+                                         struct record_key_list *out)
+{
+    (void)record;
+    (void)arena;
+    (void)out;
+    return OK;
+}
+
+struct status __wrap_store_find(struct store *store, struct arena *arena,
+                                const struct record_query *query, size_t count_max,
+                                struct codec_list *out, uint64_t *next)
+{
+    if (query->before_sequence != 0) {
+        return __real_store_find(store, arena, query, count_max, out, next);
+    }
+    *out = (struct codec_list){0};
+    *next = RECORD_COUNT + 1;
+    return OK;
+}
+
+/* NOLINTEND(bugprone-reserved-identifier,readability-identifier-naming) */
+
+static struct daemon_harness node;
+static struct arena answers;
+
+static void ask(enum rpc_method method, const void *params, void *out)
+{
+    const struct connection_request request = {
+        .method = method, .params = params, .options.deadline_ms = PATIENCE_MS};
+    CHECK_U64(daemon_harness_ask(&node, &request, &answers, out, NULL), 0);
+}
+
+static void test_show(void **state)
+{
+    struct rpc_records page;
+    (void)state;
+    ask(RPC_RECORDS_SHOW, &(struct rpc_message){.mid = 7}, &page);
+    CHECK_U64(page.records.count, 1);
+}
+
+static void test_search(void **state)
+{
+    static const char *const rows[][2] = {{"subject", "invoice"},
+                                          {"result", "bounced"},
+                                          {"network", "192.0.2.0/24"},
+                                          {"sender", "@example.com"}};
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        const struct rpc_search search = {.key = slice_of(rows[i][0]),
+                                          .value = slice_of(rows[i][1])};
+        struct rpc_records page;
+        struct rpc_count count;
+        check_row(rows[i][0]);
+        ask(RPC_RECORDS_SEARCH, &search, &page);
+        CHECK_U64(page.records.count, RECORD_COUNT / 10);
+        ask(RPC_REPORT_COUNT, &search, &count);
+        CHECK_U64(count.count, UINT64_MAX);
+    }
+}
+
+static int set_up(void **state)
+{
+    static struct message_record records[RECORD_COUNT];
+    struct record_observable ip = {.type = slice_of("ip"), .value = slice_of("192.0.2.7")};
+    struct rpc_submitted submitted;
+    (void)state;
+    for (size_t i = 0; i < RECORD_COUNT; i++) {
+        bool wanted = i % 10 == 0;
+        records[i] = (struct message_record){
+            .serial = slice_of("SERIAL-a"),
+            .mid = 1 + i,
+            .revision = 1700000000000,
+            .start_ms = 1700000000000,
+            .last_ms = 1700000000000,
+            .disposition = slice_of(wanted ? "bounced" : "delivered"),
+            .sender = slice_of(wanted ? "ann@example.com" : "ann@example.org"),
+            .subject = slice_of(wanted ? "Your invoice" : "Invoices"),
+            .observables = {.items = &ip, .count = wanted},
+        };
+    }
+    daemon_harness_make(&node, "a");
+    daemon_harness_start(&node);
+    ask(RPC_RECORDS_SUBMIT, &(struct rpc_submit){.records = {records, RECORD_COUNT}}, &submitted);
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    (void)state;
+    CHECK_U64((uint64_t)daemon_harness_stop(&node), 0);
+    daemon_harness_release(&node);
+    arena_release(&answers);
+    return 0;
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_show),
+        cmocka_unit_test(test_search),
+    };
+    return cmocka_run_group_tests(tests, set_up, tear_down);
+}
