@@ -116,7 +116,7 @@ static struct status join_unapplied(struct record_recall *recall, const struct r
 /* ---- Records in the state ---- */
 
 /* From the highest revision down. One that arrived in order tells all that arrived before it, unless it is a
- * supplement; so usually one record is read. */
+ * supplement; so usually one record is read. STATUS_NOT_FOUND when there are no more. */
 static struct status join_stored(struct record_recall *recall, const struct record_put *put,
                                  const struct message_record **whole)
 {
@@ -130,16 +130,17 @@ static struct status join_stored(struct record_recall *recall, const struct reco
         struct record_view view;
         struct status status = store_earlier(recall->store, recall->arena, &query, &view);
         if (failed(status)) {
-            return status.code == STATUS_NOT_FOUND ? OK : status;
+            return status;
         }
         status = codec_decode(&message_record_codec, CODEC_TAGS, view.body, recall->arena, &other);
         status = failed(status) ? status : join(recall->arena, put, &other, whole);
         if (failed(status)) {
             return status;
         }
+        uint64_t told_up_to = *whole != known && !other.supplement ? view.sequence : 0;
         if (view.sequence < first_higher) {
             first_higher = view.sequence;
-            query.after_sequence = *whole != known && !other.supplement ? view.sequence : 0;
+            query.after_sequence = told_up_to;
         }
         query.below = view.revision;
         recall->read_size += view.body.size;
@@ -156,5 +157,6 @@ struct status record_recall(struct record_recall *recall, size_t index,
     }
     *whole = &recall->batch->records[index];
     struct status status = join_unapplied(recall, put, whole);
-    return failed(status) ? status : join_stored(recall, put, whole);
+    status = failed(status) ? status : join_stored(recall, put, whole);
+    return status.code == STATUS_NOT_FOUND ? OK : status;
 }
