@@ -74,6 +74,7 @@ add_room(client
         inputs/observables.c
         inputs/pasted.c
         inputs/scanner.c
+        inputs/quoted_printable.c
         inputs/syslog.c
         inputs/text_scan.c
         inputs/time_zone.c
@@ -108,6 +109,7 @@ add_program(muster
         muster/cli_completion.c
         muster/cli_help.c
         muster/cli_output.c
+        muster/cli_pasted.c
         muster/cmd.c
         muster/cmd_casebook.c
         muster/cmd_cluster.c
@@ -118,6 +120,7 @@ add_program(muster
         muster/cmd_inspect.c
         muster/cmd_join.c
         muster/cmd_key.c
+        muster/cmd_notify.c
         muster/cmd_operator.c
         muster/cmd_records.c
         muster/cmd_pivot.c
@@ -132,6 +135,9 @@ add_program(muster
         muster/doctor_cluster.c
         muster/doctor_outside.c
         muster/muster_main.c
+        muster/notice_channel.c
+        muster/notices.c
+        muster/snapshot_folder.c
         muster/way.c
     USES client
     NEEDS PkgConfig::SMARTCOLS)
@@ -173,6 +179,7 @@ add_program(muster-web
         web/web_main.c
         web/web_metrics.c
         web/web_node.c
+        web/web_relay.c
         web/web_server.c
         ${page_files}
     USES client

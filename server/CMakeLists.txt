@@ -10,10 +10,12 @@ add_room(server
         https/oauth_grant.c
         https/reason.c
         https/region.c
+        https/relay_url.c
         https/scopes.c
         cloud/back_off.c
         cloud/bundle.c
         cloud/case_clicks.c
+        cloud/case_doubts.c
         cloud/casebook.c
         cloud/casebook_json.c
         cloud/cloud.c
@@ -27,6 +29,7 @@ add_room(server
         cloud/cloud_pivot.c
         cloud/cloud_registration.c
         cloud/cloud_reports.c
+        cloud/cloud_relay.c
         cloud/cloud_trial.c
         cloud/cloud_verify.c
         cloud/connector.c
@@ -35,6 +38,7 @@ add_room(server
         cloud/exchange.c
         cloud/exchange_error.c
         cloud/exporter.c
+        cloud/instance.c
         cloud/pivot_answer.c
         cloud/registrar.c
         cloud/verdict_cache.c
@@ -118,6 +122,7 @@ add_room(server
         rpc/handle_records.c
         rpc/handle_recovery.c
         rpc/handle_registration.c
+        rpc/handle_relay.c
         rpc/handle_report.c
         rpc/handle_saved.c
         rpc/handle_search.c
@@ -140,14 +145,13 @@ add_room(server
         rpc/rpc_server.c
         rpc/session.c
         rpc/views.c
-        musterd/harden.c
-        musterd/last_words.c
         musterd/life.c
         musterd/life_connector.c
         musterd/life_disk.c
         musterd/life_events.c
         musterd/life_open.c
         musterd/life_suspended.c
+        musterd/process.c
     USES base store consensus client
     NEEDS PkgConfig::UV PkgConfig::CURL PkgConfig::JANSSON PkgConfig::CONFUSE OpenSSL::Crypto crypt)
 

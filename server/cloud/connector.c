@@ -103,7 +103,9 @@ void connector_answer_read(enum connector_step step, const struct http_response 
     *out = (struct connector_answer){.result = CONNECTOR_FAILED};
     if (step == CONNECTOR_RESET && response->status.code == STATUS_UNKNOWN) {
         out->result = CONNECTOR_DONE; /* It may end before it answers. */
-    } else if (failed(response->status)) {
+        return;
+    }
+    if (failed(response->status)) {
         reason_say(out->reason, "the connector program does not answer: %s",
                    response->status.message);
     } else if (response->code < 400) {
@@ -197,9 +199,9 @@ static struct status write_body(struct connector_call *call, const struct connec
 
 struct status connector_start(struct connector_call *call, struct http_client *http,
                               const char *url, enum connector_step step,
-                              const struct connector_client *client, struct slice token,
-                              connector_done done)
+                              const struct connector_client *client, connector_done done)
 {
+    const struct slice token = client == NULL ? (struct slice){0} : client->token;
     call->step = step;
     call->done = done;
     (void)snprintf(call->url, sizeof call->url, "%s%s", url, rows[step].path);

@@ -7,20 +7,22 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <argp.h>
+#include <errno.h>
+#include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include <curl/curl.h>
 
 #include "base/alloc.h"
 #include "base/fault.h"
 #include "base/log.h"
-#include "harden.h"
-#include "last_words.h"
 #include "life.h"
 #include "node/config.h"
+#include "process.h"
 
 #define EXIT_CONFIG 78
 #define DEFAULT_FILE "/etc/muster/musterd.conf"
@@ -88,7 +90,7 @@ static struct argp_option *make_options(char (*names)[CONFIG_TEXT_SIZE])
     for (size_t i = 0; i < config_row_count; i++) {
         (void)snprintf(names[i], CONFIG_TEXT_SIZE, "%s", config_rows[i].name);
         for (char *at = names[i]; *at != '\0'; at++) {
-            *at = *at == '_' ? '-' : *at;
+            *at = (char)(*at == '_' ? '-' : *at);
         }
         options[own_count + i] = (struct argp_option){
             .name = names[i],
@@ -106,7 +108,8 @@ static struct status read_config(const struct arguments *arguments, struct confi
     config_init(config);
     const char *file = arguments->file == NULL ? DEFAULT_FILE : arguments->file;
     struct status status = config_read_file(config, file);
-    if (status.code == STATUS_NOT_FOUND && arguments->file == NULL) {
+    bool no_file = status.code == STATUS_NOT_FOUND && arguments->file == NULL;
+    if (no_file) {
         status = OK;
     }
     if (!failed(status)) {
@@ -115,7 +118,34 @@ static struct status read_config(const struct arguments *arguments, struct confi
     for (size_t i = 0; !failed(status) && i < arguments->setting_count; i++) {
         status = config_set(config, arguments->settings[i].row->name, arguments->settings[i].value);
     }
-    return failed(status) ? status : config_finish(config);
+    if (failed(status)) {
+        return status;
+    }
+    status = config_finish(config);
+    return failed(status) && no_file ? wrap(status, "there is no " DEFAULT_FILE) : status;
+}
+
+/* Only a warning: the file may be meant for another machine, or the interface may come up later. */
+static void warn_if_foreign(const char *option, const char *address)
+{
+    char host[CONFIG_TEXT_SIZE];
+    const struct addrinfo hints = {.ai_flags = AI_NUMERICHOST, .ai_socktype = SOCK_STREAM};
+    struct addrinfo *found = NULL;
+    bool bracket = address[0] == '[';
+    (void)snprintf(host, sizeof host, "%.*s", (int)strcspn(address + bracket, bracket ? "]" : ":"),
+                   address + bracket);
+    if (getaddrinfo(host, NULL, &hints, &found) != 0) {
+        return;
+    }
+    int fd = socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd >= 0) {
+        if (bind(fd, found->ai_addr, found->ai_addrlen) != 0 && errno == EADDRNOTAVAIL) {
+            (void)fprintf(stderr, "musterd: warning: %s: %s is not an address of this machine\n",
+                          option, host);
+        }
+        (void)close(fd);
+    }
+    freeaddrinfo(found);
 }
 
 /* Connections are files: as many as the administrator lets us have. */
@@ -147,9 +177,11 @@ int main(int argc, char **argv)
                "Options may also stand in the file (name = value, with underscores) or in the "
                "environment (MUSTER_NAME); the command line wins, then the environment.",
     };
+    /* glibc garbles the help of an option whose name reaches into the column of the texts. */
+    (void)setenv("ARGP_HELP_FMT", "opt-doc-col=42", 0);
     argp_err_exit_status = EXIT_CONFIG;
     (void)argp_parse(&argp, argc, argv, 0, NULL, &arguments);
-    struct status status = harden_libraries();
+    struct status status = process_start_libraries();
     if (!failed(status)) {
         status = fault_open();
     }
@@ -163,6 +195,8 @@ int main(int argc, char **argv)
         return EXIT_CONFIG;
     }
     if (arguments.check) {
+        warn_if_foreign("rpc_listen", config.rpc_listen);
+        warn_if_foreign("peer_listen", config.peer_listen);
         (void)printf("the configuration is good\n");
         return 0;
     }
@@ -170,8 +204,7 @@ int main(int argc, char **argv)
     (void)log_level_parse(config.log_level, &level);
     log_open("musterd");
     log_set_level(level);
-    harden_process();
-    last_words_prepare();
+    process_harden();
     raise_files();
     (void)setenv("UV_THREADPOOL_SIZE", WORKER_THREADS, 0);
     int exit_code;

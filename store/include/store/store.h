@@ -295,7 +295,14 @@ struct registration_view {
     struct slice former_device_id;   /* Forgotten, perhaps still in the cloud. */
     struct slice through; /* How it registers; empty: by muster's own contract, with `sse_url`. */
     bool unconfirmed;     /* See registration_complete. */
+    struct slice url;     /* Where the cloud reaches the relay. */
+    uint64_t edition;     /* Of a relay: rises when its machine or the cluster key changes. */
 };
+
+bool registration_is_through(const struct registration_view *registration, const char *way);
+
+/* Can another member become the registered machine? */
+bool registration_is_movable(const struct registration_view *registration);
 
 MUST_USE struct status store_registration(struct store *store, struct arena *arena,
                                           struct registration_view *out);
@@ -618,23 +625,26 @@ MUST_USE struct status store_case_related(struct store *store, struct arena *are
 MUST_USE struct status store_case_of_cloud(struct store *store, struct arena *arena,
                                            struct slice cloud_id, uint64_t *out);
 
-/* What the cloud lacks of a case, or has too much. Observables: struct observable; texts: struct
- * case_text. */
-struct case_difference {
-    struct codec_list added;
-    struct codec_list dropped;
-    struct codec_list texts_added;
-    struct codec_list texts_dropped;
-    bool title;
-    bool description;
-    bool tlp;
+enum case_step_kind {
+    CASE_STEP_NONE = 0,
+    CASE_STEP_CREATE = 1,
+    CASE_STEP_EDIT = 2,   /* An empty title and a TLP of 0 are not written. */
+    CASE_STEP_ADD = 3,    /* Observables or texts, not both. */
+    CASE_STEP_REMOVE = 4, /* The same. */
+};
+
+/* One write to the cloud. It stays in the state from case_begin until its outcome is known, so that any leader
+ * can tell it from what others wrote. */
+struct case_step {
+    uint64_t kind;  /* enum case_step_kind */
+    bool describes; /* The description is written, even an empty one. */
+    struct case_content content;
 };
 
 /* A case, and what is to be done in the cloud. */
 struct case_work {
     struct case_view view;
-    bool seen; /* The cloud has it, or had: the difference is to what it had last. */
-    struct case_difference difference;
+    struct case_step step;
 };
 
 /* The first case above the id `after` that waits for the cloud, or the case `id` itself. STATUS_NOT_FOUND. */
