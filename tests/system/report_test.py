@@ -36,7 +36,8 @@ def make_records(serials):
         start = FROM_MS + chance.randrange(HOURS * HOUR_MS)
         domain = f"d{int(chance.expovariate(0.3))}.example"
         record = {"serial": chance.choice(serials), "mid": mid, "revision": 2, "start_ms": start, "last_ms": start,
-                  "disposition": disposition, "verdicts": verdicts, "direction": chance.choice(["incoming", "outgoing"]),
+                  "disposition": disposition, "verdicts": verdicts,
+                  "direction": chance.choice(["incoming", "outgoing"]),
                   "sender": f"ann@{domain}", "recipients": [f"u{mid % 7}@example.com"], "recipient_count": 1,
                   "observables": [{"type": "domain", "value": domain}]}
         if mid % 10 == 0 and kind != "refused":  # What was accepted is not refused later.
@@ -94,7 +95,8 @@ def top(node, mail):
         expected = [row for row in sorted(rows, key=order) if row[by] > 0][:5]
         got = [{name: row[name] for name in expected[0]} for row in told["values"]]
         check(got == expected, f"by {by}: {got}, not {expected}")
-    return expected[0]["value"], len([1 for _, record in there if record["observables"][0]["value"] == expected[0]["value"]])
+    first = expected[0]["value"]
+    return first, len([1 for _, record in there if record["observables"][0]["value"] == first])
 
 
 def count(node, domain, messages):
@@ -138,8 +140,10 @@ def web_report(node: Node, mail: list) -> None:
 def refuses(node):
     window = {"from_ms": FROM_MS, "until_ms": FROM_MS + HOUR_MS}
     for method, params in (("report.flow", {"from_ms": 2, "until_ms": 1}), ("report.flow", {**window, "step": "year"}),
-                           ("report.flow", {"from_ms": 0, "until_ms": FROM_MS}), ("report.top", {**window, "kind": "colour"}),
-                           ("report.top", {**window, "kind": "ip", "by": "age"}), ("report.count", {"key": "no", "value": "x"})):
+                           ("report.flow", {"from_ms": 0, "until_ms": FROM_MS}),
+                           ("report.top", {**window, "kind": "colour"}),
+                           ("report.top", {**window, "kind": "ip", "by": "age"}),
+                           ("report.count", {"key": "no", "value": "x"})):
         try:
             node.call(method, params)
         except RpcError as error:
@@ -163,8 +167,8 @@ def main():
         refuses(node)
         words = ("--since", "2026-01-01T00:00:00Z", "--until", "2026-01-02T00:00:00Z", "-o", "json")
         steps = json.loads(node.muster("report", "flow", *words))["steps"]
-        check(sum(row["spam"] for row in steps) == sum(kind == "spam" for kind, _ in within(mail, FROM_MS, FROM_MS + 24 * HOUR_MS)),
-              steps)
+        spam = sum(kind == "spam" for kind, _ in within(mail, FROM_MS, FROM_MS + 24 * HOUR_MS))
+        check(sum(row["spam"] for row in steps) == spam, steps)
         check("example" in node.muster("report", "top", "domain", "--by", "threats", *words[:4]), "a table")
 
 

@@ -205,57 +205,58 @@ static void test_names_parse(void **state)
     CHECK(!record_key_kind_parse(slice_of("md5"), &kind));
 }
 
+static const struct {
+    const char *name;
+    enum record_key_kind kind;
+    const char *text;
+    bool found;
+} questions[] = {
+    {"a domain itself", RECORD_KEY_PARENT_DOMAIN, "mail.shop.example", true},
+    {"its parent", RECORD_KEY_PARENT_DOMAIN, "Shop.Example", true},
+    {"another", RECORD_KEY_PARENT_DOMAIN, "op.example", false},
+    {"a name's beginning", RECORD_KEY_MAILBOX, "Bil", true},
+    {"all of a name", RECORD_KEY_MAILBOX, "billing.department", true},
+    {"more than the name", RECORD_KEY_MAILBOX, "billing.departments", false},
+    {"another beginning", RECORD_KEY_MAILBOX, "bi-l", false},
+    {"a name and a part of its domain", RECORD_KEY_MAILBOX, "billing.department@shop", true},
+    {"the name at another domain", RECORD_KEY_MAILBOX, "billing.department@store", false},
+    {"a sender's beginning", RECORD_KEY_SENDER, "Billing", true},
+    {"a recipient's, as a sender", RECORD_KEY_SENDER, "ann", false},
+    {"a recipient's beginning", RECORD_KEY_RECIPIENT, "Ann@", true},
+    {"all of a sender", RECORD_KEY_SENDER, "billing.department@shop.example", true},
+    {"all of another", RECORD_KEY_SENDER, "ann@example.com", false},
+    {"who is at a domain", RECORD_KEY_SENDER, "@Shop.example", true},
+    {"or below it", RECORD_KEY_RECIPIENT, "@com", false},
+    {"who is at another", RECORD_KEY_SENDER, "@example.com", false},
+    {"at the end of a domain's name", RECORD_KEY_RECIPIENT, "@ample.com", false},
+    {"a recipient's domain", RECORD_KEY_PARENT_DOMAIN, "example.com", true},
+    {"a network", RECORD_KEY_NETWORK, "203.0.113.0/24", true},
+    {"a smaller one", RECORD_KEY_NETWORK, "203.0.113.128/25", true},
+    {"its other half", RECORD_KEY_NETWORK, "203.0.113.0/25", false},
+    {"a larger one", RECORD_KEY_NETWORK, "203.0.0.0/17", true},
+    {"of version 6", RECORD_KEY_NETWORK, "2001:db8::/48", false},
+    {"no network", RECORD_KEY_NETWORK, "203.0.113.0/33", false},
+    {"a word", RECORD_KEY_WORD, "M\xC3\x9CNCHEN", true}, /* Without regard to case. */
+    {"two words", RECORD_KEY_WORD, "invoice m\xC3\xBCnchen", true},
+    {"one of them wrong", RECORD_KEY_WORD, "invoice Berlin", false},
+    {"a part of a word", RECORD_KEY_WORD, "invoi", false},
+    {"Japanese", RECORD_KEY_WORD, "\xE8\xAB\x8B\xE6\xB1\x82\xE6\x9B\xB8", true},
+    {"in another order", RECORD_KEY_WORD, "\xE6\xB1\x82\xE8\xAB\x8B", false},
+    {"full width", RECORD_KEY_WORD, "\xEF\xBC\xA1\xEF\xBC\xA2\xEF\xBC\x91", true},
+    {"the sender's name", RECORD_KEY_WORD, "lee", true},
+    {"what became of it", RECORD_KEY_DISPOSITION, "partial", true},
+    {"for one recipient", RECORD_KEY_DISPOSITION, "bounced", true},
+    {"what did not", RECORD_KEY_DISPOSITION, "dropped", false},
+    {"what was found", RECORD_KEY_VERDICT, "virus", true},
+    {"what it was made of", RECORD_KEY_ORIGIN, "41", true},
+    {"what was made of it", RECORD_KEY_ORIGIN, "43", false},
+    {"nothing", RECORD_KEY_WORD, "", false},
+};
+
 /* What people ask for in parts is found, and nothing else. */
 static void test_questions(void **state)
 {
     (void)state;
-    static const struct {
-        const char *name;
-        enum record_key_kind kind;
-        const char *text;
-        bool found;
-    } rows[] = {
-        {"a domain itself", RECORD_KEY_PARENT_DOMAIN, "mail.shop.example", true},
-        {"its parent", RECORD_KEY_PARENT_DOMAIN, "Shop.Example", true},
-        {"another", RECORD_KEY_PARENT_DOMAIN, "op.example", false},
-        {"a name's beginning", RECORD_KEY_MAILBOX, "Bil", true},
-        {"all of a name", RECORD_KEY_MAILBOX, "billing.department", true},
-        {"more than the name", RECORD_KEY_MAILBOX, "billing.departments", false},
-        {"another beginning", RECORD_KEY_MAILBOX, "bi-l", false},
-        {"a name and a part of its domain", RECORD_KEY_MAILBOX, "billing.department@shop", true},
-        {"the name at another domain", RECORD_KEY_MAILBOX, "billing.department@store", false},
-        {"a sender's beginning", RECORD_KEY_SENDER, "Billing", true},
-        {"a recipient's, as a sender", RECORD_KEY_SENDER, "ann", false},
-        {"a recipient's beginning", RECORD_KEY_RECIPIENT, "Ann@", true},
-        {"all of a sender", RECORD_KEY_SENDER, "billing.department@shop.example", true},
-        {"all of another", RECORD_KEY_SENDER, "ann@example.com", false},
-        {"who is at a domain", RECORD_KEY_SENDER, "@Shop.example", true},
-        {"or below it", RECORD_KEY_RECIPIENT, "@com", false},
-        {"who is at another", RECORD_KEY_SENDER, "@example.com", false},
-        {"at the end of a domain's name", RECORD_KEY_RECIPIENT, "@ample.com", false},
-        {"a recipient's domain", RECORD_KEY_PARENT_DOMAIN, "example.com", true},
-        {"a network", RECORD_KEY_NETWORK, "203.0.113.0/24", true},
-        {"a smaller one", RECORD_KEY_NETWORK, "203.0.113.128/25", true},
-        {"its other half", RECORD_KEY_NETWORK, "203.0.113.0/25", false},
-        {"a larger one", RECORD_KEY_NETWORK, "203.0.0.0/17", true},
-        {"of version 6", RECORD_KEY_NETWORK, "2001:db8::/48", false},
-        {"no network", RECORD_KEY_NETWORK, "203.0.113.0/33", false},
-        {"a word", RECORD_KEY_WORD, "M\xC3\x9CNCHEN", true}, /* Without regard to case. */
-        {"two words", RECORD_KEY_WORD, "invoice m\xC3\xBCnchen", true},
-        {"one of them wrong", RECORD_KEY_WORD, "invoice Berlin", false},
-        {"a part of a word", RECORD_KEY_WORD, "invoi", false},
-        {"Japanese", RECORD_KEY_WORD, "\xE8\xAB\x8B\xE6\xB1\x82\xE6\x9B\xB8", true},
-        {"in another order", RECORD_KEY_WORD, "\xE6\xB1\x82\xE8\xAB\x8B", false},
-        {"full width", RECORD_KEY_WORD, "\xEF\xBC\xA1\xEF\xBC\xA2\xEF\xBC\x91", true},
-        {"the sender's name", RECORD_KEY_WORD, "lee", true},
-        {"what became of it", RECORD_KEY_DISPOSITION, "partial", true},
-        {"for one recipient", RECORD_KEY_DISPOSITION, "bounced", true},
-        {"what did not", RECORD_KEY_DISPOSITION, "dropped", false},
-        {"what was found", RECORD_KEY_VERDICT, "virus", true},
-        {"what it was made of", RECORD_KEY_ORIGIN, "41", true},
-        {"what was made of it", RECORD_KEY_ORIGIN, "43", false},
-        {"nothing", RECORD_KEY_WORD, "", false},
-    };
     struct record_observable observables[] = {
         {slice_of("ip"), slice_of("203.0.113.200"), false},
         {slice_of("domain"), slice_of("mail.shop.example"), false}};
@@ -273,9 +274,10 @@ static void test_questions(void **state)
     record.verdicts = (struct codec_list){.items = verdicts, .count = 1};
     record.relations = (struct codec_list){.items = relations, .count = 2};
     CHECK_OK(message_record_check(&record));
-    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        check_row(rows[i].name);
-        CHECK(record_answers(&record, rows[i].kind, slice_of(rows[i].text)) == rows[i].found);
+    for (size_t i = 0; i < sizeof(questions) / sizeof(questions[0]); i++) {
+        check_row(questions[i].name);
+        CHECK(record_answers(&record, questions[i].kind, slice_of(questions[i].text)) ==
+              questions[i].found);
     }
 }
 
@@ -292,7 +294,7 @@ static void test_derived_keys_are_limited(void **state)
     for (size_t i = 0; i < MESSAGE_SUBJECT_SIZE_MAX; i++) {
         size_t word = i / 4; /* "aaa", "baa", ..., "abb": no two are equal. */
         size_t letter = i % 4 == 0 ? word % 26 : word / 26;
-        subject[i] = i % 4 == 3 ? ' ' : (char)('a' + letter);
+        subject[i] = (char)(i % 4 == 3 ? ' ' : 'a' + letter);
     }
     record.subject = (struct slice){.data = subject, .size = MESSAGE_SUBJECT_SIZE_MAX};
     CHECK_OK(record_keys(&record, &arena, &keys));
