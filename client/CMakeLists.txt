@@ -25,6 +25,7 @@ add_room(client
         protocol/recovery_key.c
         protocol/rpc_error.c
         protocol/rpc_frame.c
+        protocol/rpc_level.c
         protocol/snapshot_file.c
         protocol/unicode_fold.c
         ctim/ctim_casebook.c

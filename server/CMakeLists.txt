@@ -129,6 +129,7 @@ add_room(server
         rpc/handle_session.c
         rpc/handle_show.c
         rpc/message_story.c
+        rpc/mixed.c
         rpc/report.c
         rpc/report_top.c
         rpc/reporter.c

@@ -25,6 +25,7 @@
 #include "base/secret.h"
 #include "base/skim.h"
 #include "client/rpc_frame.h"
+#include "client/rpc_level.h"
 #include "known_nodes.h"
 #include "rpc_request.h"
 #include "transport.h"
@@ -45,6 +46,7 @@ struct connection {
     struct connection_options options; /* Its texts are ours. */
     bool adopted;
     bool broken;
+    bool knows_level_2;          /* The node was asked, and does. */
     struct transport *transport; /* NULL only while reopening failed. */
     struct buffer in;
     struct skim skim;     /* Of the answer that comes after the last reply. */
@@ -126,8 +128,7 @@ struct status connection_open(const struct connection_options *options, struct c
 
 struct status connection_adopt(int fd, struct connection **out)
 {
-    struct connection_options none = {0};
-    struct connection *connection = make_connection(&none);
+    struct connection *connection = make_connection(&(struct connection_options){0});
     struct transport *transport = connection == NULL ? NULL : transport_adopt(fd);
     if (transport == NULL) {
         connection_close(connection);
@@ -150,6 +151,7 @@ static void forget_all(struct connection *connection)
     connection->skim = (struct skim){0};
     connection->taken = 0;
     memset(connection->slots, 0, sizeof(connection->slots));
+    connection->knows_level_2 = false;
     connection->broken = true;
 }
 
@@ -456,6 +458,25 @@ static struct status exchange(struct connection *connection,
     return failed(status) ? explain_lost_answer(request->method, status) : OK;
 }
 
+/* A node on this machine was installed with this program; one elsewhere may be older. */
+static struct status check_version(struct connection *connection,
+                                   const struct connection_request *request, struct arena *arena)
+{
+    if (connection->options.address == NULL || connection->knows_level_2 ||
+        request->params == NULL || !rpc_needs_level_2(request->method, request->params)) {
+        return OK;
+    }
+    const struct connection_request ask = {
+        .method = RPC_NODE_VERSION, .params = &(struct rpc_empty){0}, .options = request->options};
+    struct connection_reply reply = {0};
+    struct rpc_version node = {0};
+    struct status status = exchange(connection, &ask, &reply);
+    status = failed(status) ? status : connection_decode(&reply, arena, &node);
+    status = failed(status) ? status : rpc_check_level_2(&node);
+    connection->knows_level_2 = !failed(status);
+    return status;
+}
+
 struct status connection_call(struct connection *connection,
                               const struct connection_request *request, struct arena *arena,
                               void *result, struct connection_error *error)
@@ -463,7 +484,8 @@ struct status connection_call(struct connection *connection,
     assert(connection->broken || connection_in_flight(connection) == 0);
     struct connection_reply reply = {0};
     fill_error(error, RPC_OK, slice_of(""));
-    struct status status = exchange(connection, request, &reply);
+    struct status status = check_version(connection, request, arena);
+    status = failed(status) ? status : exchange(connection, request, &reply);
     if (!failed(status)) {
         status = connection_decode(&reply, arena, result);
         if (reply.error != RPC_OK) {

@@ -11,6 +11,7 @@
 
 #include "base/secret.h"
 #include "cli_output.h"
+#include "client/rpc_level.h"
 #include "cmd.h"
 
 #define PATH_SIZE 4096
@@ -205,6 +206,15 @@ static int read_audit(struct cli *cli, struct rpc_audit_query *query, struct rpc
     return 0;
 }
 
+static bool asks_old_node(struct cli *cli)
+{
+    struct connection_error error;
+    struct rpc_version node = {0};
+    return cli->connect.address != NULL &&
+           !failed(cli_try(cli, RPC_NODE_VERSION, &(struct rpc_empty){0}, &node, &error)) &&
+           failed(rpc_check_level_2(&node));
+}
+
 int cmd_audit_list(struct cli *cli)
 {
     static const struct column columns[] = {
@@ -229,6 +239,10 @@ int cmd_audit_list(struct cli *cli)
     }
     if (query.limit == 0 || query.limit > RPC_LIST_MAX) {
         return cli_usage(cli, "--limit is 1 to %d", RPC_LIST_MAX);
+    }
+    if (query.newest_first && !cli_has(cli, CLI_BEFORE) && asks_old_node(cli)) {
+        (void)fprintf(stderr, "the node runs version 0.1.0: the oldest lines come first\n");
+        query.newest_first = false;
     }
     int exit_code = read_audit(cli, &query, &audit);
     if (exit_code != 0 || output_json(cli, &rpc_audit_codec, &audit, &exit_code)) {

@@ -23,6 +23,7 @@
 #include "cluster/announce.h"
 #include "forward.h"
 #include "handlers.h"
+#include "mixed.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
 #include "session.h"
@@ -199,7 +200,7 @@ static void check_and_route(struct call *call)
     }
     if (daemon_is_suspended(call->daemon)) {
         route_suspended(call);
-    } else {
+    } else if (mixed_take_call(call)) {
         route(call);
     }
 }

@@ -1,0 +1,97 @@
+/*
+ * Calls in a cluster that may still have members of release 0.1.0. What such a leader would misunderstand is
+ * not passed on: reads are answered from this node's copy, records wait, and other changes are refused.
+ *
+ * The cluster's level decides, not the leader's version: another node may lead by the time the call is sent.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "mixed.h"
+
+#include "client/rpc_level.h"
+#include "node/daemon.h"
+
+#define UNMIXED_LEVEL 2
+
+/* Of the methods that have changed since 0.1.0. */
+union params {
+    struct rpc_submit submit;
+    struct rpc_search search;
+    struct rpc_audit_query audit;
+    struct rpc_enable enable;
+    struct rpc_register registration;
+    struct rpc_credential_add credential;
+    struct rpc_operator_add operator_add;
+};
+
+static bool has_changed(enum rpc_method method)
+{
+    return method == RPC_RECORDS_SUBMIT || method == RPC_RECORDS_SEARCH ||
+           method == RPC_AUDIT_LIST || method == RPC_REGISTRATION_ENABLE ||
+           method == RPC_REGISTRATION_REGISTER || method == RPC_CREDENTIALS_ADD ||
+           method == RPC_OPERATOR_ADD;
+}
+
+static bool changes_role_unasked(struct call *call, const struct rpc_operator_add *add)
+{
+    struct operator_view present;
+    return !add->replace &&
+           !failed(store_operator(call->daemon->store, &call->arena, add->name, &present)) &&
+           !slice_equal(add->role, slice_of(rpc_role_name((enum rpc_role)present.role)));
+}
+
+static bool is_misunderstood(struct call *call, enum rpc_method method, const union params *params)
+{
+    /* Without sse_url, 0.1.0 sends the token to the vendor in a form that only the simulated cloud knows. */
+    bool registers = method == RPC_REGISTRATION_ENABLE || method == RPC_REGISTRATION_REGISTER;
+    return rpc_needs_level_2(method, params) ||
+           (registers && call->daemon->config.sse_url[0] == '\0') ||
+           (method == RPC_OPERATOR_ADD && changes_role_unasked(call, &params->operator_add));
+}
+
+/* Until a node has applied its own admission, the level in its copy is one of the past. */
+static bool knows_level(struct call *call)
+{
+    struct member self;
+    return !failed(
+        store_member(call->daemon->store, &call->arena, call->daemon->identity.node_id, &self));
+}
+
+bool mixed_take_call(struct call *call)
+{
+    struct daemon *daemon = call->daemon;
+    enum rpc_method method = (enum rpc_method)(call->row - rpc_methods);
+    bool reads = call->row->routing == RPC_READ;
+    union params params;
+    uint64_t level;
+    if (!has_changed(method) ||
+        (!failed(store_level(daemon->store, &level)) && level >= UNMIXED_LEVEL)) {
+        return true;
+    }
+    /* Old members must be able to read a record, whoever leads. */
+    bool stays_here =
+        daemon_leads(daemon) || daemon->event.leader_id == 0 || (reads && call->options.stale);
+    if (stays_here && method != RPC_RECORDS_SUBMIT) {
+        return true;
+    }
+    if (!call_params(call, &params)) {
+        return false;
+    }
+    if (!is_misunderstood(call, method, &params)) {
+        return true;
+    }
+    if (!knows_level(call)) {
+        call_fail_unchanged(
+            call,
+            fail(STATUS_NO_QUORUM, "this node is still catching up with its cluster\nAsk again."));
+    } else if (reads) {
+        call->options.stale = true;
+        return true;
+    } else if (method == RPC_RECORDS_SUBMIT) {
+        call_fail(call, fail(STATUS_BUSY, "records of access, AMP and anti-virus logs can be "
+                                          "stored once all nodes are upgraded"));
+    } else {
+        call_refuse(call, REFUSAL_LEVEL);
+    }
+    return false;
+}

@@ -1,0 +1,123 @@
+/*
+ * What a node keeps from a leader that may be of release 0.1.0, over a real store.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "mixed.h"
+
+#include "client/record.h"
+#include "client/rpc_frame.h"
+#include "node/daemon.h"
+#include "store_fixture.h"
+
+#define TEXT(literal)                                                                              \
+    {                                                                                              \
+        literal, sizeof(literal) - 1                                                               \
+    }
+
+/* The fate of a call is one of these, or the number of its error. */
+#define GOES_ON 0
+#define OWN_COPY UINT64_MAX
+#define REFUSED (RPC_REFUSED + REFUSAL_LEVEL)
+
+static struct message_record mail_then_scan[] = {{.mid = 1, .started = true},
+                                                 {.mid = 1, .supplement = true}};
+static struct message_record web = {.direction = TEXT(RECORD_DIRECTION_WEB)};
+static struct rpc_search_key mid = {.key = TEXT("mid"), .value = TEXT("1")};
+
+static const struct row {
+    const char *name;
+    enum rpc_method method;
+    uint64_t fate; /* On a follower at level 1. */
+    const void *params;
+} rows[] = {
+    {"mail", RPC_RECORDS_SUBMIT, GOES_ON,
+     &(struct rpc_submit){.records = {.items = mail_then_scan, .count = 1}}},
+    {"a supplement", RPC_RECORDS_SUBMIT, RPC_BUSY,
+     &(struct rpc_submit){.records = {.items = mail_then_scan, .count = 2}}},
+    {"a web request", RPC_RECORDS_SUBMIT, RPC_BUSY,
+     &(struct rpc_submit){.records = {.items = &web, .count = 1}}},
+    {"an address", RPC_RECORDS_SEARCH, GOES_ON,
+     &(struct rpc_search){.key = TEXT("sender"), .value = TEXT("ann@example.com")}},
+    {"its start", RPC_RECORDS_SEARCH, OWN_COPY,
+     &(struct rpc_search){.key = TEXT("sender"), .value = TEXT("ann")}},
+    {"its domain", RPC_RECORDS_SEARCH, OWN_COPY,
+     &(struct rpc_search){.key = TEXT("sender"), .value = TEXT("@example.com")}},
+    {"a new key", RPC_RECORDS_SEARCH, OWN_COPY,
+     &(struct rpc_search){.key = TEXT("subject"), .value = TEXT("invoice")}},
+    {"two keys", RPC_RECORDS_SEARCH, OWN_COPY,
+     &(struct rpc_search){.also = {.items = &mid, .count = 1}}},
+    {"a serial", RPC_RECORDS_SEARCH, OWN_COPY, &(struct rpc_search){.serial = TEXT("S")}},
+    {"following", RPC_RECORDS_SEARCH, OWN_COPY, &(struct rpc_search){.each_revision = true}},
+    {"oldest first", RPC_AUDIT_LIST, GOES_ON, &(struct rpc_audit_query){.after = 1}},
+    {"newest first", RPC_AUDIT_LIST, OWN_COPY, &(struct rpc_audit_query){.newest_first = true}},
+    {"a way", RPC_REGISTRATION_ENABLE, REFUSED, &(struct rpc_enable){.through = TEXT("relay")}},
+    {"a token without sse_url", RPC_REGISTRATION_REGISTER, REFUSED,
+     &(struct rpc_register){.token = TEXT("0")}},
+    {"a new client", RPC_CREDENTIALS_ADD, GOES_ON,
+     &(struct rpc_credential_add){.name = TEXT("main")}},
+    {"an untried client", RPC_CREDENTIALS_ADD, REFUSED,
+     &(struct rpc_credential_add){.replace = true}},
+    {"a certificate", RPC_OPERATOR_ADD, GOES_ON, &(struct rpc_operator_add){.name = TEXT("ann")}},
+    {"a password", RPC_OPERATOR_ADD, REFUSED, &(struct rpc_operator_add){.web = TEXT("secret")}},
+};
+
+static void on_answer(struct call *call, struct slice bytes)
+{
+    struct rpc_frame frame;
+    bool id_known;
+    CHECK_OK(rpc_frame_parse(bytes, &frame, &id_known));
+    *(uint64_t *)call->connection = frame.error;
+}
+
+static uint64_t fate_of(const struct row *row, struct store *store, bool leads)
+{
+    struct daemon daemon = {.store = store, .identity.node_id = NODE_A, .event.leader_id = NODE_B};
+    struct buffer params = {0};
+    uint64_t fate = GOES_ON;
+    if (leads) {
+        daemon.event =
+            (struct consensus_event){.role = CONSENSUS_LEADER, .leader_id = NODE_A, .ready = true};
+    }
+    CHECK_OK(codec_encode(rpc_methods[row->method].params, CODEC_NAMES, row->params, &params));
+    const struct rpc_frame frame = {.params = buffer_slice(&params)};
+    struct call *call = call_create(&daemon, &frame, &(struct caller){0}, &fate, on_answer);
+    call->row = &rpc_methods[row->method];
+    bool goes_on = mixed_take_call(call);
+    CHECK(goes_on != call->answered);
+    fate = call->options.stale ? OWN_COPY : fate;
+    call->answered = true;
+    call_release(call);
+    buffer_release(&params);
+    return fate;
+}
+
+static void test_fates(void **state)
+{
+    struct fixture at_level[3]; /* 0: a node that joins and has applied nothing yet. */
+    (void)state;
+    for (size_t level = 0; level < 3; level++) {
+        struct command init = cluster_init_command();
+        init.body.cluster_init.member.level = level;
+        fixture_open(&at_level[level]);
+        CHECK(level == 0 || fixture_apply(&at_level[level], init) == REFUSAL_NONE);
+    }
+    for (const struct row *row = rows; row < rows + sizeof rows / sizeof rows[0]; row++) {
+        check_row(row->name);
+        CHECK_U64(fate_of(row, at_level[0].store, false),
+                  row->fate == GOES_ON ? GOES_ON : RPC_NO_QUORUM);
+        CHECK_U64(fate_of(row, at_level[1].store, false), row->fate);
+        CHECK_U64(fate_of(row, at_level[1].store, true),
+                  row->fate == RPC_BUSY ? RPC_BUSY : GOES_ON);
+        CHECK_U64(fate_of(row, at_level[2].store, false), GOES_ON);
+    }
+    for (size_t level = 0; level < 3; level++) {
+        fixture_close(&at_level[level]);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_fates)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
