@@ -129,6 +129,7 @@ add_room(server
         rpc/handle_session.c
         rpc/handle_show.c
         rpc/message_story.c
+        rpc/mixed.c
         rpc/report.c
         rpc/report_top.c
         rpc/reporter.c
@@ -137,6 +138,7 @@ add_room(server
         rpc/record_page.c
         rpc/reads.c
         rpc/record_puts.c
+        rpc/record_recall.c
         rpc/problems_access.c
         rpc/rpc_caller.c
         rpc/rpc_doors.c
