@@ -124,6 +124,7 @@ void cloud_trigger(struct cloud *cloud, struct cloud_trigger *trigger)
     }
     arena_release(&arena);
     if (failed(status)) {
+        status.message[strcspn(status.message, "\n")] = '\0'; /* The reason, not its remedy. */
         settle(trigger, ACTION_FAILED, status.message);
     }
 }

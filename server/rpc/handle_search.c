@@ -90,7 +90,7 @@ static struct status add_part(struct search *search, struct slice name, struct s
     }
     struct status status = record_question(part->kind, part->text, arena, &part->keys);
     if (!failed(status) && part->keys.count == 0) {
-        return fail(STATUS_INVALID, "this is no %.*s; one looks like this: %s", SLICE_ARG(name),
+        return fail(STATUS_INVALID, "not a valid %.*s; for example: %s", SLICE_ARG(name),
                     example_of(part->kind));
     }
     part->is_vague = !record_key_normalise(part->kind, part->text, room, &normal);

@@ -106,7 +106,7 @@ static void look_at_quorum(struct daemon *daemon, struct problem_list *list,
         int reason_size = (int)strcspn(status.message, "\n");
         bool lost = strncmp(status.message, "no quorum", strlen("no quorum")) == 0;
         add(list, view_text(list->arena, "%.*s", reason_size, status.message),
-            lost ? "Bring the nodes that are down back, or their network; writes are refused until "
+            lost ? "Bring back the nodes that are down, or their network; writes are refused until "
                    "then. If this node has just started, wait a minute: it may learn that it was "
                    "removed. "
                    "If the cluster was restored elsewhere: `muster cluster token create` "

@@ -170,6 +170,7 @@ def main():
         spam = sum(kind == "spam" for kind, _ in within(mail, FROM_MS, FROM_MS + 24 * HOUR_MS))
         check(sum(row["spam"] for row in steps) == spam, steps)
         check("example" in node.muster("report", "top", "domain", "--by", "threats", *words[:4]), "a table")
+        check("THREATS DELIVERED" in node.muster("report", "flow", *words[:4]), "the title says what is counted")
 
 
 if __name__ == "__main__":
