@@ -8,7 +8,7 @@
 #include <string.h>
 
 /* This runs on the loop. Other records that one record is compared with: a supplement for each file, and as many
- * again. And the bytes that one batch reads of the state. */
+ * again. And the bytes that one batch reads of the state, or copies. */
 #define OTHERS_MAX ((size_t)2 * MESSAGE_ATTACHMENTS_MAX)
 #define READ_SIZE_MAX ((size_t)4 << 20U)
 
@@ -95,6 +95,24 @@ static bool enter_before(struct record_recall *recall, size_t index)
     return done;
 }
 
+/* Folding borrows texts, and a batch in flight ends before later ones have read what this one made of it. */
+static struct status copy_texts(struct record_recall *recall, const struct message_record **record)
+{
+    struct buffer bytes = {0};
+    struct message_record *copy = arena_alloc(recall->arena, 1, sizeof *copy);
+    struct status status = codec_encode(&message_record_codec, CODEC_TAGS, *record, &bytes);
+    const struct slice kept = arena_copy(recall->arena, buffer_slice(&bytes));
+    buffer_release(&bytes);
+    if (!failed(status) && (copy == NULL || kept.data == NULL)) {
+        status = fail(STATUS_NO_MEMORY, "put a message together");
+    }
+    recall->read_size += kept.size;
+    *record = copy;
+    return failed(status)
+               ? status
+               : codec_decode(&message_record_codec, CODEC_TAGS, kept, recall->arena, copy);
+}
+
 static struct status join_unapplied(struct record_recall *recall, const struct record_put *put,
                                     const struct message_record **whole)
 {
@@ -156,7 +174,11 @@ struct status record_recall(struct record_recall *recall, size_t index,
         return fail(STATUS_NO_MEMORY, "take records");
     }
     *whole = &recall->batch->records[index];
-    struct status status = join_unapplied(recall, put, whole);
+    struct status status =
+        recall->read_size < READ_SIZE_MAX ? join_unapplied(recall, put, whole) : OK;
+    if (!failed(status) && *whole != &recall->batch->records[index]) {
+        status = copy_texts(recall, whole);
+    }
     status = failed(status) ? status : join_stored(recall, put, whole);
     return status.code == STATUS_NOT_FOUND ? OK : status;
 }

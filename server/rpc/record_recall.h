@@ -26,7 +26,7 @@ struct record_recall {
     const struct record_batch *in_flight; /* The oldest, or NULL. */
     struct recall_entry **buckets;        /* Records that are not applied yet, by their number. */
     size_t entered;                       /* Records of `batch` among them. */
-    size_t read_size;                     /* Bytes that were read from the state. */
+    size_t read_size;                     /* Bytes that were read from the state, or copied. */
 };
 
 /* False for the ordinary record, which tells a message from its start to its final result and costs no look-up. */

@@ -187,12 +187,48 @@ static void test_earlier(void **state)
     fixture_close(&fixture);
 }
 
+/* Three batches of one message. The second is in flight with each of the others, but outlives the first. */
+static void test_batch_gone(void **state)
+{
+    char sender[] = "ann@example.com";
+    struct fixture fixture;
+    struct message_record records[3];
+    struct record_batch batches[3];
+    size_t room = SIZE_MAX;
+    (void)state;
+    fixture_open(&fixture);
+    for (size_t i = 0; i < 3; i++) {
+        struct buffer bodies = {0};
+        struct codec_list puts;
+        const struct record_taking taking = {.store = fixture.store,
+                                             .level = 2,
+                                             .earlier_room = &room,
+                                             .arena = &fixture.arena,
+                                             .bodies = &bodies,
+                                             .in_flight = i == 0 ? NULL : &batches[i - 1],
+                                             .made = &batches[i]};
+        records[i] = sample(4711);
+        records[i].revision = records[i].last_ms += i;
+        records[i].complete = false;
+        records[i].started = i == 0;
+        records[i].sender = slice_of(i == 0 ? sender : "");
+        if (i == 2) {
+            sender[0] = 'x'; /* The first one's memory is used for something else. */
+        }
+        CHECK_OK(record_puts_make(&taking, &(struct codec_list){&records[i], 1}, &puts));
+        CHECK(is_found_by(puts.items, RECORD_KEY_SENDER, "ann@example.com"));
+        buffer_release(&bodies);
+    }
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_levels),
         cmocka_unit_test(test_identities),
         cmocka_unit_test(test_earlier),
+        cmocka_unit_test(test_batch_gone),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
