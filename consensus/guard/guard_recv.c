@@ -127,6 +127,21 @@ static void trim(struct guard *guard, struct raft_append_entries *message)
     }
 }
 
+/* Rule SILENCE. libraft keeps a follower's time-out from one leader to the next, so the short one of
+ * guard_leader_gone() must be taken back. */
+static void note_leader(struct guard *guard, raft_term term)
+{
+    struct raft *raft = guard->raft;
+    if (term < raft->current_term) {
+        return;
+    }
+    guard->leader_heard_ms = guard->below->time(guard->below);
+    if (raft->state == RAFT_FOLLOWER &&
+        raft->follower_state.randomized_election_timeout < raft->election_timeout) {
+        raft->follower_state.randomized_election_timeout += raft->election_timeout;
+    }
+}
+
 static void receive_entries(struct guard *guard, struct raft_message *message)
 {
     struct raft *raft = guard->raft;
@@ -153,7 +168,7 @@ static void receive_entries(struct guard *guard, struct raft_message *message)
          raft_view_term(raft, entries->prev_log_index) == entries->prev_log_term)) {
         guard_conf_before_truncate(guard, conflict);
     }
-    guard->leader_heard_ms = counts ? guard->below->time(guard->below) : guard->leader_heard_ms;
+    note_leader(guard, entries->term);
     raft_term term = entries->term;
     raft_term end_term = entries->n_entries > 0 ? entries->entries[entries->n_entries - 1].term
                                                 : entries->prev_log_term;
@@ -177,9 +192,7 @@ static void receive_snapshot(struct guard *guard, struct raft_message *message)
         raft_view_drop(message);
         return;
     }
-    if (message->install_snapshot.term >= guard->raft->current_term) {
-        guard->leader_heard_ms = guard->below->time(guard->below);
-    }
+    note_leader(guard, message->install_snapshot.term);
     raft_index index = message->install_snapshot.last_index;
     raft_term index_term = message->install_snapshot.last_term;
     struct raft_append_entries covered = {.term = message->install_snapshot.term,

@@ -187,6 +187,11 @@ static void on_close(struct stream *stream, void *context, struct status reason)
     out->stream = NULL;
     frame_reader_release(&out->reader);
     buffer_release(&out->waiting);
+    if (broke_in == OUT_CONNECTING && reason.code == STATUS_UNREACHABLE &&
+        out->backoff_ms > peers->options.ping_ms) {
+        /* Such an attempt costs next to nothing, and a node that starts must hear its leader before it gives it up. */
+        out->backoff_ms = peers->options.ping_ms;
+    }
     pause_attempts(out);
     look_whether_gone(out, broke_in, reason);
     if (failed(reason)) {

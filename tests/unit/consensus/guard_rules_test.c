@@ -529,6 +529,22 @@ static void test_intruder(void **state)
     }
 }
 
+/* A follower hurries to replace a leader that is gone, and has its usual patience with the next one. */
+static void test_patience_returns(void **state)
+{
+    struct raft_message message = conflict();
+    unsigned *timeout_ms = &bench.raft.follower_state.randomized_election_timeout;
+    (void)state;
+    bench_make(0);
+    bench.raft.election_timeout = *timeout_ms = 1000;
+    bench.raft.follower_state.current_leader.id = 3;
+    guard_leader_gone(bench.guard, 3);
+    CHECK(*timeout_ms < 1000);
+    CHECK(hand_in(&message));
+    CHECK(*timeout_ms >= 1000);
+    guard_destroy(bench.guard);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -540,6 +556,7 @@ int main(void)
         cmocka_unit_test(test_election),
         cmocka_unit_test(test_refused_install),
         cmocka_unit_test(test_intruder),
+        cmocka_unit_test(test_patience_returns),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -10,6 +10,8 @@
 
 #include "base/clock.h"
 #include "base/fault.h"
+#include "node.h"
+#include "peer_state.h"
 
 static struct cluster cluster;
 
@@ -93,6 +95,39 @@ static void test_held_up(void **state)
         CHECK_OK(cluster_read(&cluster, 0));
     }
     CHECK_U64(cluster.nodes[0].event.term, term);
+}
+
+struct knocks {
+    const struct peer_out *out;
+    uint64_t retry_at_ms;
+    unsigned count;
+};
+
+static bool has_knocked_often(struct cluster *unused, void *context)
+{
+    struct knocks *knocks = context;
+    (void)unused;
+    knocks->count += knocks->out->retry_at_ms != knocks->retry_at_ms;
+    knocks->retry_at_ms = knocks->out->retry_at_ms;
+    return knocks->count >= 8;
+}
+
+/* However long a member was off, its leader calls again within an election time-out. */
+static void test_long_off(void **state)
+{
+    (void)state;
+    cluster_make(&cluster, 2);
+    cluster_start(&cluster, 1);
+    cluster_open(&cluster, 1, false);
+    CHECK_OK(cluster_add(&cluster, 0, 1));
+    CHECK_OK(cluster_assign(&cluster, 0, 1, MEMBER_STANDBY));
+    CHECK_U64(cluster_propose(&cluster, 0, 1, 64, NULL), 1);
+    cluster_wait_agreed(&cluster);
+    cluster_close(&cluster, 1);
+    const struct consensus *leader = cluster.nodes[0].consensus;
+    struct knocks knocks = {.out = leader->peers->outs};
+    CHECK(cluster_wait(&cluster, has_knocked_often, &knocks));
+    CHECK(knocks.retry_at_ms < uv_now(&cluster.loop) + leader->options.election_timeout_ms);
 }
 
 static void test_refusals(void **state)
@@ -548,6 +583,7 @@ int main(void)
         cmocka_unit_test_teardown(test_restart, remove_cluster),
         cmocka_unit_test_teardown(test_three, remove_cluster),
         cmocka_unit_test_teardown(test_held_up, remove_cluster),
+        cmocka_unit_test_teardown(test_long_off, remove_cluster),
         cmocka_unit_test_teardown(test_refusals, remove_cluster),
         cmocka_unit_test_teardown(test_members, remove_cluster),
         cmocka_unit_test_teardown(test_grow_and_restart, remove_cluster),
