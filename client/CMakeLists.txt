@@ -30,6 +30,7 @@ add_room(client
         ctim/ctim_casebook.c
         ctim/ctim_report.c
         ctim/json_write.c
+        ctim/kept_back.c
         ctim/sighting.c
         connection/connection.c
         connection/json_params.c

@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "base/hex.h"
 #include "client/json_write.h"
+#include "kept_back.h"
 
 /* Bytes; the cloud counts UTF-16 units and allows 5000, so bytes are on the safe side. */
 #define DESCRIPTION_SIZE_MAX 4000
@@ -36,90 +37,6 @@ static const struct reporter {
 
 /* Room for the parts of a key with their sizes: serial, id, cluster id, two numbers. */
 #define KEY_SIZE_MAX 512
-
-/* ---- What is kept back ---- */
-
-static const struct {
-    const char *word;
-    uint64_t omission;
-} omissions[] = {
-    {"subjects", SIGHTING_OMIT_SUBJECTS},
-    {"recipients", SIGHTING_OMIT_RECIPIENTS},
-    {"internal", SIGHTING_OMIT_INTERNAL},
-};
-
-const char *sighting_omitted_words(uint64_t omitted, char out[SIGHTING_OMITTED_SIZE])
-{
-    size_t size = 0;
-
-    (void)snprintf(out, SIGHTING_OMITTED_SIZE, "nothing");
-    for (size_t i = 0; i < sizeof omissions / sizeof omissions[0]; i++) {
-        if ((omitted & omissions[i].omission) != 0) {
-            size += (size_t)snprintf(out + size, SIGHTING_OMITTED_SIZE - size, "%s%s",
-                                     size > 0 ? "," : "", omissions[i].word);
-        }
-    }
-    return out;
-}
-
-static uint64_t omission_of(struct slice word)
-{
-    for (size_t i = 0; i < sizeof omissions / sizeof omissions[0]; i++) {
-        if (slice_equal(word, slice_of(omissions[i].word))) {
-            return omissions[i].omission;
-        }
-    }
-    return 0;
-}
-
-bool sighting_omitted_parse(struct slice words, uint64_t *out)
-{
-    const char *at = words.data;
-    uint64_t omitted = 0;
-    bool known = words.size > 0;
-
-    if (slice_equal(words, slice_of("nothing"))) {
-        *out = 0;
-        return true;
-    }
-    for (size_t size = words.size; size > 0 && known;) {
-        const char *comma = memchr(at, ',', size);
-        size_t word_size = comma != NULL ? (size_t)(comma - at) : size;
-        uint64_t omission = omission_of((struct slice){at, word_size});
-        known = omission != 0 && (comma == NULL || word_size + 1 < size);
-        omitted |= omission;
-        at += comma != NULL ? word_size + 1 : word_size;
-        size -= comma != NULL ? word_size + 1 : word_size;
-    }
-    *out = omitted;
-    return known;
-}
-
-/* An address or a name that means nothing outside: RFC 6762 and 8375, and ICANN's ".internal". */
-static bool is_internal_host(struct slice host)
-{
-    static const char *const endings[] = {".local", ".internal", ".home.arpa"};
-    const char *bytes = host.data;
-
-    if (host.size == 0 || record_ip_is_internal(host)) {
-        return host.size > 0;
-    }
-    for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++) {
-        size_t size = strlen(endings[i]);
-        if (host.size > size && memcmp(bytes + host.size - size, endings[i], size) == 0) {
-            return true;
-        }
-    }
-    return memchr(bytes, '.', host.size) == NULL && memchr(bytes, ':', host.size) == NULL;
-}
-
-static bool is_internal(const struct record_observable *observable)
-{
-    if (slice_equal(observable->type, slice_of("url"))) {
-        return is_internal_host(record_url_host(observable->value));
-    }
-    return slice_equal(observable->type, slice_of("domain")) && is_internal_host(observable->value);
-}
 
 /* ---- The key ---- */
 
@@ -218,6 +135,7 @@ static void put_message_observables(struct json_writer *json, const struct mail 
 {
     const struct record_observable *items = mail->record->observables.items;
     char type[16];
+    char room[RECORD_KEY_SIZE_MAX + 1];
 
     json_key(json, "observables");
     json_open(json, '[');
@@ -233,10 +151,12 @@ static void put_message_observables(struct json_writer *json, const struct mail 
     for (size_t i = 0; i < mail->record->observables.count; i++) {
         /* An address of no meaning outside would match other organisations' machines. */
         bool is_own = mail->is_web && slice_equal(items[i].value, mail->record->sender_ip);
-        bool kept_back = items[i].internal || is_own ||
-                         (is_omitted(mail, SIGHTING_OMIT_INTERNAL) && is_internal(&items[i]));
+        bool is_web_url = mail->is_web && slice_equal(items[i].type, slice_of("url"));
+        struct slice value = kept_back_filter(mail->omitted, &items[i], room);
+        bool kept_back = items[i].internal || is_own || value.size == 0 ||
+                         (is_web_url && is_omitted(mail, SIGHTING_OMIT_WEB_URLS));
         if (!kept_back && slice_to_text(items[i].type, type, sizeof type)) {
-            put_observable(json, (struct observable){type, items[i].value});
+            put_observable(json, (struct observable){type, value});
         }
     }
     json_close(json, ']');
@@ -260,9 +180,10 @@ static void put_content_relations(struct json_writer *json, const struct mail *m
     const struct record_observable *items = mail->record->observables.items;
 
     for (size_t i = 0; i < mail->record->observables.count; i++) {
-        bool kept_back = is_omitted(mail, SIGHTING_OMIT_INTERNAL) && is_internal(&items[i]);
-        if (slice_equal(items[i].type, slice_of("url")) && !kept_back) {
-            put_relation(json, (struct observable){"url", items[i].value}, "Contained_Within",
+        if (slice_equal(items[i].type, slice_of("url"))) {
+            char room[RECORD_KEY_SIZE_MAX + 1];
+            struct slice url = kept_back_filter(mail->omitted, &items[i], room);
+            put_relation(json, (struct observable){"url", url}, "Contained_Within",
                          mail->mid); /* INFERRED */
         }
     }
@@ -295,9 +216,7 @@ static void put_relations(struct json_writer *json, const struct mail *mail)
     put_relation(json, (struct observable){"email", record->sender}, "Sent", mail->mid);
     if (record->sender_ip.size > 0 && !record_ip_is_internal(record->sender_ip)) {
         put_relation(json, mail->mid, "Received_From", ip); /* INFERRED */
-        bool kept_back =
-            is_omitted(mail, SIGHTING_OMIT_INTERNAL) && is_internal_host(record->sender_host);
-        if (record->sender_host_verified && !kept_back) {
+        if (record->sender_host_verified && !kept_back_host(mail->omitted, record->sender_host)) {
             put_relation(json, host, "FQDN_Of", ip); /* INFERRED */
         }
     }
@@ -354,16 +273,28 @@ static const char *resolution_of(struct slice disposition)
 }
 
 /* Appends "; label: text" as long as there is room for all of it. */
-static void describe(struct buffer *out, const char *label, struct slice text)
+static void describe(struct buffer *out, const struct mail *mail, const char *label,
+                     struct slice text)
 {
     if (text.size > 0 && out->size + text.size + 64 < DESCRIPTION_SIZE_MAX) {
-        (void)buffer_print(out, "%s%s: %.*s", out->size > 0 ? "; " : "", label, SLICE_ARG(text));
+        (void)buffer_print(out, "%s%s: ", out->size > 0 ? "; " : "", label);
+        (void)kept_back_append(mail->omitted, text, out);
     }
+}
+
+/* The proxy asked who is there. It decides when the request is repeated with the answer. */
+static bool is_challenge(const struct message_record *record)
+{
+    return (record->request.status == 401 || record->request.status == 407) &&
+           slice_equal(record->disposition, slice_of(message_disposition_name(MESSAGE_REJECTED)));
 }
 
 /* A supplement may reach the cloud after its message was delivered: it must not call that pending. */
 static struct slice state_of(const struct message_record *record)
 {
+    if (is_challenge(record)) {
+        return slice_of("login required");
+    }
     return record->supplement ? slice_of("scanned") : record->disposition;
 }
 
@@ -375,22 +306,22 @@ static bool put_description(struct json_writer *json, const struct mail *mail)
     if (!buffer_reserve(&text, DESCRIPTION_SIZE_MAX)) { /* So that nothing below can fail. */
         return false;
     }
-    describe(&text, "appliance", record->serial);
-    describe(&text, "disposition", state_of(record));
-    describe(&text, "direction", record->direction);
-    describe(&text, "policy", record->policy);
-    describe(&text, "sender group", record->sender_group);
-    describe(&text, "reputation", record->sbrs);
-    describe(&text, "method", record->request.method);
-    describe(&text, "result", record->request.result);
-    describe(&text, "identification profile", record->request.identity);
-    describe(&text, "site reputation", record->request.reputation);
+    describe(&text, mail, "appliance", record->serial);
+    describe(&text, mail, "disposition", state_of(record));
+    describe(&text, mail, "direction", record->direction);
+    describe(&text, mail, "policy", record->policy);
+    describe(&text, mail, "sender group", record->sender_group);
+    describe(&text, mail, "reputation", record->sbrs);
+    describe(&text, mail, "method", record->request.method);
+    describe(&text, mail, "result", record->request.result);
+    describe(&text, mail, "identification profile", record->request.identity);
+    describe(&text, mail, "site reputation", record->request.reputation);
     for (size_t i = 0; i < record->verdicts.count; i++) {
-        describe(&text, "verdict", text_item(&record->verdicts, i));
+        describe(&text, mail, "verdict", text_item(&record->verdicts, i));
     }
     /* The receiving host's words name itself and whom it knows. */
     if ((mail->omitted & (SIGHTING_OMIT_RECIPIENTS | SIGHTING_OMIT_INTERNAL)) == 0) {
-        describe(&text, "response", record->response);
+        describe(&text, mail, "response", record->response);
     }
     json_member(json, "description", buffer_slice(&text));
     buffer_release(&text);
@@ -412,7 +343,7 @@ static bool put_message(struct json_writer *json, const char *external_id, uint6
                         {"cisco_mid", is_connection ? (struct slice){0} : slice_of(number)},
                         omitted,
                         kind == RECORD_WEB};
-    const char *resolution = resolution_of(record->disposition);
+    const char *resolution = is_challenge(record) ? NULL : resolution_of(record->disposition);
 
     json_open(json, '{');
     json_member(json, "type", slice_of("sighting"));

@@ -9,6 +9,7 @@
 
 #include "access_w3c.h"
 #include "observables.h"
+#include "syslog.h"
 #include "text_scan.h"
 
 #define TUNNEL "tunnel://"
@@ -33,6 +34,17 @@ static enum message_disposition disposition_of(const struct access_line *line)
         return MESSAGE_DROPPED;
     }
     return scan_begins(line->result, "TCP_DENIED") ? MESSAGE_REJECTED : MESSAGE_DELIVERED;
+}
+
+/* A malware scanner objected, whether the policy then blocked the request or only monitored it. */
+static bool has_malware(const struct access_line *line)
+{
+    return scan_begins(line->decision, "BLOCK_AMW") || scan_begins(line->decision, "MONITOR_AMW");
+}
+
+static struct slice threat_of(const struct access_line *line)
+{
+    return line->threat.size == 0 && has_malware(line) ? line->malware : line->threat;
 }
 
 static void add_verdict(struct access *access, const char *label, struct slice text)
@@ -100,7 +112,7 @@ static struct proxy_request request_of(const struct access_line *line)
         .identity = slice_cut(line->identity, MESSAGE_TEXT_SIZE_MAX),
         .category = slice_cut(line->category, MESSAGE_TEXT_SIZE_MAX),
         .reputation = slice_cut(line->reputation, has_score ? RECORD_WORD_SIZE_MAX : 0),
-        .threat = slice_cut(line->threat, MESSAGE_TEXT_SIZE_MAX),
+        .threat = slice_cut(threat_of(line), MESSAGE_TEXT_SIZE_MAX),
     };
 }
 
@@ -109,7 +121,8 @@ static struct status on_request(struct line_log *log, struct access *access,
 {
     enum message_disposition disposition = disposition_of(line);
     if ((log->options.skip_refused && disposition == MESSAGE_REJECTED) ||
-        (log->options.skip_allowed && disposition != MESSAGE_DROPPED && line->threat.size == 0)) {
+        (log->options.skip_allowed && disposition != MESSAGE_DROPPED && line->threat.size == 0 &&
+         !has_malware(line))) {
         return OK;
     }
     arena_release(&access->arena);
@@ -128,7 +141,7 @@ static struct status on_request(struct line_log *log, struct access *access,
     };
     add_verdict(access, "decision ", line->decision);
     add_verdict(access, "category ", line->category);
-    add_verdict(access, "AMP: MALICIOUS ", line->threat);
+    add_verdict(access, line->threat.size > 0 ? "AMP: MALICIOUS " : "MALICIOUS ", threat_of(line));
     add_file(access, line);
     if (!add_observables(access, line)) {
         return fail(STATUS_NO_MEMORY, "work out the record of a request");
@@ -157,6 +170,10 @@ static struct slice scan_header(struct slice *line)
     struct slice host = {0};
     struct mail_time time = {0};
     uint64_t priority = 0;
+    struct syslog_header header;
+    if (syslog_scan_new_header(line, &header)) {
+        return header.host;
+    }
     if (scan_literal(&rest, "<") && scan_number(&rest, 191, &priority) &&
         scan_literal(&rest, ">")) {
         scan_blanks(&rest);

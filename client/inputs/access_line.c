@@ -17,6 +17,9 @@
 #define RING_SIZE 8     /* Fields in brackets that are remembered. */
 #define TAG_PARTS_MIN 5 /* Names of policies that a decision has behind it, at least. */
 
+/* Where the malware scanners name what they found, among the fields in brackets. */
+enum { FIELD_WEBROOT = 3, FIELD_MCAFEE = 12, FIELD_SOPHOS = 16 };
+
 /* Takes a word, or a text in quotes, without them. */
 static bool take(struct slice *rest, struct slice *out)
 {
@@ -72,7 +75,7 @@ static bool scan_front(struct slice *rest, struct access_line *out)
             continue;
         }
         out->text = *rest;
-        if (!scan_word(rest, &word)) {
+        if (!scan_word(rest, &word) || scan_is(word, "MID")) { /* A subject may quote a request. */
             return false;
         }
         if (access_take_epoch(word, out)) {
@@ -128,6 +131,12 @@ static bool is_digest(struct slice text)
     return fits;
 }
 
+static bool is_number(struct slice text)
+{
+    uint64_t number = 0;
+    return scan_number(&text, SIZE_MAX_SAID, &number) && text.size == 0;
+}
+
 /* Take a field of the part in brackets; quotes may hold commas and brackets. False if it was the last one. */
 static bool next_field(struct slice *rest, struct slice *out)
 {
@@ -155,6 +164,7 @@ static bool next_field(struct slice *rest, struct slice *out)
 /*
  * The first two fields are the category and the reputation. The file's digest is recognised by its shape. In
  * all releases the file's name is the field before it, and the threat is the fourth field before it.
+ * A file may be named like a digest: then a number stands in the threat's place, or the real digest follows.
  */
 bool access_scan_verdicts(struct slice *rest, struct access_line *out)
 {
@@ -169,11 +179,13 @@ bool access_scan_verdicts(struct slice *rest, struct access_line *out)
         goes_on = next_field(&at, field);
         if (i < 2) {
             *(i == 0 ? &out->category : &out->reputation) = said(scan_trim(*field));
-        } else if (i >= 4 &&
-                   is_digest(*field)) { /* The last counts: a file may be named by its digest. */
+        } else if (i >= 4 && is_digest(*field) && !is_number(fields[(i - 4) % RING_SIZE])) {
             out->sha256 = *field;
             out->file = said(fields[(i - 1) % RING_SIZE]);
             out->threat = said(fields[(i - 4) % RING_SIZE]);
+        } else if ((i == FIELD_WEBROOT || i == FIELD_MCAFEE || i == FIELD_SOPHOS) &&
+                   out->malware.size == 0 && !is_number(*field)) {
+            out->malware = said(*field);
         }
     }
     *rest = at;
@@ -192,7 +204,10 @@ static void take_rest(struct slice rest, struct access_line *out)
         out->user = (struct slice){0}; /* "DIRECT/host" follows a user: this was another field. */
     }
     while (!(has_tag && access_scan_verdicts(&rest, out)) && take(&rest, &word)) {
-        has_tag = has_tag || access_take_tag(word, out);
+        /* The one next to the brackets wins: a site may give a content type that looks like one. */
+        if (!has_tag || scan_begins(rest, "<") || scan_begins(rest, "&lt;")) {
+            has_tag = access_take_tag(word, out) || has_tag;
+        }
     }
 }
 

@@ -36,7 +36,8 @@ struct access_line {
     /* Of the part in angle brackets. */
     struct slice category;
     struct slice reputation;
-    struct slice threat; /* Named by AMP, with its file. */
+    struct slice threat;  /* Named by AMP, with its file. */
+    struct slice malware; /* Named by Webroot, McAfee or Sophos. */
     struct slice file;
     struct slice sha256;
 };

@@ -92,13 +92,13 @@ static void add_origin(struct cef *cef)
                                                                             : direction});
     add(cef, (struct mail_event){.kind = MAIL_READY,
                                  .number = number_of(cef, "ESAMsgSize"),
-                                 .text = cef_value(line, "suser", NULL)});
+                                 .text = plain(cef, cef_value(line, "suser", NULL))});
 }
 
 /* How many there are. */
 static size_t add_recipients(struct cef *cef)
 {
-    struct slice rest = cef_value(&cef->line, "duser", NULL);
+    struct slice rest = plain(cef, cef_value(&cef->line, "duser", NULL));
     size_t count = 0;
     while (rest.size > 0) {
         struct slice address = rest;
@@ -134,7 +134,7 @@ static void add_texts(struct cef *cef)
 
 static void add_files(struct cef *cef)
 {
-    struct slice rest = cef_value(&cef->line, "ESAAttachmentDetails", NULL);
+    struct slice rest = plain(cef, cef_value(&cef->line, "ESAAttachmentDetails", NULL));
     struct cef_entry entry;
     while (cef_entry_next(&rest, &entry)) {
         add(cef, (struct mail_event){.kind = MAIL_ATTACHMENT, .text = entry.name});
@@ -153,7 +153,7 @@ static void add_files(struct cef *cef)
 
 static void add_urls(struct cef *cef)
 {
-    struct slice rest = cef_value(&cef->line, "ESAURLDetails", NULL);
+    struct slice rest = plain(cef, cef_value(&cef->line, "ESAURLDetails", NULL));
     struct cef_entry entry;
     while (cef_entry_next(&rest, &entry)) {
         struct slice urls[] = {entry.name, cef_entry_text(entry.value, "ExpandedUrl'")};
@@ -208,7 +208,7 @@ static void add_outcome(struct cef *cef, size_t recipients)
         {"QUARANTINED", MAIL_QUARANTINED}, {"DQ", MAIL_QUARANTINED},  {"REJECTED", MAIL_ABORTED},
     };
     struct slice act = cef_value(&cef->line, "act", NULL);
-    struct slice why = cef_value(&cef->line, "ESAFinalActionDetails", NULL);
+    struct slice why = plain(cef, cef_value(&cef->line, "ESAFinalActionDetails", NULL));
     char rids[MESSAGE_RECIPIENTS_MAX * 5];
     size_t size = 0;
     for (size_t i = 0; i < recipients && i < MESSAGE_RECIPIENTS_MAX; i++) {

@@ -107,6 +107,64 @@ static size_t slot_of(const struct cef_line *line, struct slice key)
     return slot;
 }
 
+/* Past a quoted text, whose first byte is its quote. */
+static size_t skip_quoted(struct slice text, size_t at)
+{
+    const char *bytes = text.data;
+    char quote = bytes[at];
+    at++;
+    while (at < text.size && bytes[at] != quote) {
+        at += bytes[at] == '\\' ? 2 : 1;
+    }
+    return at < text.size ? at + 1 : text.size;
+}
+
+/* Past a value: to the comma or brace that ends it on its own level. */
+static size_t skip_value(struct slice text, size_t at)
+{
+    const char *bytes = text.data;
+    size_t depth = 0;
+    while (at < text.size) {
+        char c = bytes[at];
+        if (c == '\'' || c == '"') {
+            at = skip_quoted(text, at);
+            continue;
+        }
+        if (depth == 0 && (c == ',' || c == '}')) {
+            return at;
+        }
+        depth += c == '{' || c == '[';
+        depth -= c == '}' || c == ']';
+        at++;
+    }
+    return at;
+}
+
+/*
+ * Where to look for the next key. Not all releases escape equals signs, so a subject or a file's name may hold
+ * what looks like a field. Only the appliance's own quotes and braces count: in other fields a sender could open
+ * one to hide what follows.
+ */
+static size_t skip_enclosed(struct slice text, struct slice key, size_t from)
+{
+    const char *bytes = text.data;
+    struct slice value = {.data = bytes + from, .size = text.size - from};
+    if ((scan_begins(value, "'") || scan_begins(value, "\"")) &&
+        (scan_is(key, "msg") || scan_is(key, "cs4"))) {
+        size_t end = skip_quoted(text, from);
+        return end == text.size || bytes[end] == ' ' ? end : from;
+    }
+    size_t at = from;
+    if (scan_begins(value, "{") &&
+        (scan_is(key, "ESAAttachmentDetails") || scan_is(key, "ESAURLDetails") ||
+         scan_is(key, "ESALogHeaders") || scan_is(key, "ESASPFVerdict"))) {
+        do {
+            at = skip_value(text, at + 1);
+        } while (at < text.size && bytes[at] == ',');
+    }
+    return at < text.size ? at : from; /* Fields may follow a table that was cut. */
+}
+
 bool cef_line_parse(struct slice line, struct cef_line *out)
 {
     struct slice header;
@@ -117,13 +175,16 @@ bool cef_line_parse(struct slice line, struct cef_line *out)
         !scan_until(&line, "|", &header) || !scan_until(&line, "|", &header)) {
         return false;
     }
+    if (scan_contains(out->before, " MID ")) { /* A line of mail_logs, which quotes a sender. */
+        return false;
+    }
     const char *bytes = line.data;
     const char *at = next_key(line, 0, &key);
     while (at != NULL && out->count < CEF_FIELDS_MAX) {
         struct cef_field *field = &out->fields[out->count];
         size_t from = (size_t)(at + 1 - bytes);
         field->key = key;
-        at = next_key(line, from, &key);
+        at = next_key(line, skip_enclosed(line, key, from), &key);
         size_t to = at == NULL ? line.size : (size_t)((const char *)key.data - bytes);
         field->value = scan_trim((struct slice){.data = bytes + from, .size = to - from});
         out->count++;
@@ -158,39 +219,6 @@ struct slice cef_labelled(const struct cef_line *line, const char *label)
 }
 
 /* --------------------------------------------------------------------------------------- tables */
-
-/* Past a quoted text, whose first byte is its quote. */
-static size_t skip_quoted(struct slice text, size_t at)
-{
-    const char *bytes = text.data;
-    char quote = bytes[at];
-    at++;
-    while (at < text.size && bytes[at] != quote) {
-        at += bytes[at] == '\\' ? 2 : 1;
-    }
-    return at < text.size ? at + 1 : text.size;
-}
-
-/* Past a value: to the comma or brace that ends it on its own level. */
-static size_t skip_value(struct slice text, size_t at)
-{
-    const char *bytes = text.data;
-    size_t depth = 0;
-    while (at < text.size) {
-        char c = bytes[at];
-        if (c == '\'' || c == '"') {
-            at = skip_quoted(text, at);
-            continue;
-        }
-        if (depth == 0 && (c == ',' || c == '}')) {
-            return at;
-        }
-        depth += c == '{' || c == '[';
-        depth -= c == '}' || c == ']';
-        at++;
-    }
-    return at;
-}
 
 bool cef_entry_next(struct slice *rest, struct cef_entry *out)
 {

@@ -39,11 +39,17 @@ static void add_verdict(struct mail_draft *draft, struct slice text)
             return; /* The final verdict repeats the interim one. */
         }
     }
-    if (list->count == MESSAGE_VERDICTS_MAX) {
-        draft->record.cut = true;
+    if (list->count < MESSAGE_VERDICTS_MAX) {
+        draft->verdicts[list->count++] = text;
         return;
     }
-    draft->verdicts[list->count++] = text;
+    draft->record.cut = true; /* But many harmless links must not crowd out a finding. */
+    for (size_t i = record_verdict_class(text) != NULL ? list->count : 0; i > 0; i--) {
+        if (record_verdict_class(draft->verdicts[i - 1]) == NULL) {
+            draft->verdicts[i - 1] = text;
+            return;
+        }
+    }
 }
 
 static void add_attachment(struct mail_draft *draft, struct slice name, struct slice sha256)

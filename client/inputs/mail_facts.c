@@ -33,6 +33,15 @@ static bool ends_a_message(enum mail_event_kind kind)
            kind == MAIL_RELEASED || kind == MAIL_DELETED;
 }
 
+/* Findings have room of their own, which a sender cannot fill with links or files. */
+static bool has_room(size_t size, size_t size_max, enum mail_event_kind kind,
+                     const struct slice texts[TEXTS])
+{
+    bool is_verdict = kind == MAIL_VERDICT || kind == MAIL_SUSPECTED || kind == MAIL_FILE;
+    return size <= size_max || (is_verdict && size <= size_max + MAIL_FACTS_END_SIZE_MAX / 2 &&
+                                record_verdict_class(texts[kind == MAIL_FILE ? 2 : 0]) != NULL);
+}
+
 /* The longest text of an event that a record can hold. */
 static size_t text_size_max(enum mail_event_kind kind)
 {
@@ -142,7 +151,7 @@ bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, ui
     if (ends_a_message(event->kind)) {
         size_max += MAIL_FACTS_END_SIZE_MAX;
     }
-    if (facts->bytes.size + total > size_max) {
+    if (!has_room(facts->bytes.size + total, size_max, event->kind, texts)) {
         facts->cut = true;
     } else {
         struct fact_header header = {
@@ -221,9 +230,9 @@ bool mail_facts_inherit(struct mail_facts *facts, const struct mail_facts *origi
             continue;
         }
         /* Half of the room stays for what the message itself meets. */
-        if (facts->bytes.size + total > MAIL_FACTS_SIZE_MAX / 2) {
+        if (!has_room(facts->bytes.size + total, MAIL_FACTS_SIZE_MAX / 2, fact.kind, texts)) {
             facts->cut = true;
-            break;
+            continue;
         }
         struct fact_header header = {
             .mid_or_id = fact.id,

@@ -133,7 +133,7 @@ bool mail_antivirus_parse(struct slice rest, struct mail_event *out)
     } else {
         out->third =
             slice_of(scan_begins(rest, "Result 'VIRAL'") ? "antivirus positive" : "antivirus");
-        out->fourth = rest;
+        out->fourth = scan_until(&rest, " 'body.scan", &part) ? part : rest;
     }
     return true;
 }

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "mail_logs_line.h"
+#include "syslog.h"
 #include "text_scan.h"
 
 #define WORDS_MAX 6 /* Hosts, log names and process ids before the level. */
@@ -96,8 +97,9 @@ static bool scan_zone(struct slice *rest, int64_t *out_ms)
     *out_ms = 0;
     scan_literal(&at, " ");
     if (scan_literal(&at, "Z") || scan_literal(&at, "UTC") || scan_literal(&at, "GMT")) {
-        *rest = at;
-        return true;
+        bool is_word = at.size == 0 || scan_begins(at, " "); /* Not the host "Zeus". */
+        *rest = is_word ? at : *rest;
+        return is_word;
     }
     bool is_west = scan_begins(at, "-");
     if ((!is_west && !scan_begins(at, "+")) || at.size < 5) {
@@ -224,6 +226,11 @@ bool mail_frame_parse(struct slice line, struct mail_frame *out)
 {
     struct slice before = {0};
     *out = (struct mail_frame){0};
+    struct syslog_header header;
+    if (syslog_scan_new_header(&line, &header)) {
+        (void)mail_time_scan(&header.time, &out->time);
+        out->host = header.host;
+    }
     scan_priority(&line);
     for (unsigned words = 0; words <= WORDS_MAX; words++) {
         scan_blanks(&line);

@@ -86,6 +86,11 @@ bool syslog_read(struct syslog_reader *reader, struct slice chunk, void *context
 bool syslog_finish(struct syslog_reader *reader, void *context, syslog_fn on_message)
 {
     struct slice rest = buffer_slice(&reader->bytes);
+    struct slice text = rest;
+    uint64_t count = 0;
+    if (scan_number(&text, COUNT_MAX, &count) && scan_begins(text, " <")) {
+        rest = after(text, 1);
+    }
     bool done = rest.size == 0 || on_message(context, rest);
     syslog_release(reader);
     return done;
@@ -122,12 +127,6 @@ static bool is_host(struct slice word)
     return !is_number || dots == 3;
 }
 
-/* What a header says; the rest of the message is left. */
-struct syslog_header {
-    struct slice time;
-    struct slice host;
-};
-
 /* "[id name="value" ...]", any number of them, or "-": nobody here needs them. */
 static void skip_structured(struct slice *rest)
 {
@@ -146,19 +145,31 @@ static void skip_structured(struct slice *rest)
     (void)scan_literal(rest, "\xEF\xBB\xBF");
 }
 
-/* "1 2026-03-02T10:00:00Z esa1 mail_logs - - - text"; "-" is nothing. */
-static void read_new_header(struct slice *rest, struct syslog_header *out)
+/* "1 2026-03-02T10:00:00Z esa1 mail_logs - - - text"; "-" is nothing. False if a part is missing. */
+static bool read_new_header(struct slice *rest, struct syslog_header *out)
 {
     struct slice words[5] = {{0}};
     for (size_t i = 0; i < 5; i++) {
         (void)scan_word(rest, &words[i]);
     }
+    bool is_whole = scan_begins(*rest, "[") || scan_begins(*rest, "- ");
     skip_structured(rest);
     struct slice at = words[0];
     struct mail_time time;
     out->time = mail_time_scan(&at, &time) && at.size == 0 ? words[0] : (struct slice){0};
     out->host =
         is_host(words[1]) && !slice_equal(words[1], slice_of("-")) ? words[1] : (struct slice){0};
+    return is_whole;
+}
+
+bool syslog_scan_new_header(struct slice *line, struct syslog_header *out)
+{
+    struct slice rest = *line;
+    uint64_t priority = 0;
+    bool found = scan_literal(&rest, "<") && scan_number(&rest, 191, &priority) &&
+                 scan_literal(&rest, ">1 ") && read_new_header(&rest, out);
+    *line = found ? rest : *line;
+    return found;
 }
 
 /* "Mar  2 10:00:00 esa1 mail_logs: text", of which any part may be missing. */
@@ -208,7 +219,7 @@ bool syslog_write_line(struct slice message, const char *peer, uint64_t now_ms, 
         rest = message;
     }
     if (scan_literal(&rest, "1 ")) {
-        read_new_header(&rest, &header);
+        (void)read_new_header(&rest, &header);
     } else {
         read_old_header(&rest, &header);
     }

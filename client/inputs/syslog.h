@@ -39,6 +39,15 @@ bool syslog_finish(struct syslog_reader *reader, void *context, syslog_fn on_mes
 
 void syslog_release(struct syslog_reader *reader);
 
+/* What a header says; empty if it does not. */
+struct syslog_header {
+    struct slice time;
+    struct slice host;
+};
+
+/* Take an RFC 5424 header off a line that a syslog server saved as it came. False if it has none. */
+bool syslog_scan_new_header(struct slice *line, struct syslog_header *out);
+
 /*
  * Append a message as "TIME HOST -: TEXT", with a line end. What it does not say is when it came and from
  * `peer`, the sender's address. False if memory ran out.

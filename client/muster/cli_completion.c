@@ -43,7 +43,7 @@ static const struct {
          "sender recipient subject ip network domain url sha256 mid message_id result verdict"},
     {"report top 0", .words = "domain sender ip recipient url sha256 verdict"},
     {"report web 0", .words = "category user domain ip url"},
-    {"export omit 0", .words = "subjects recipients internal nothing"},
+    {"export omit 0", .words = "subjects recipients internal web-urls nothing"},
     {"export dead-letters @(retry|discard) 0", .words = "all"},
     {"operator @(add|remove|password) 0", .method = RPC_OPERATOR_LIST},
     {"operator add 1", .words = "viewer operator admin"},

@@ -23,8 +23,9 @@ int cmd_export_enable(struct cli *cli)
     if (!cli_confirm(cli, &exit_code,
                      "Of every message that the appliances handle, senders, recipients, subjects, "
                      "addresses, links and the names and hashes of files are sent to your "
-                     "organisation's private intelligence store in the cloud. `muster export omit` "
-                     "leaves some of it out.")) {
+                     "organisation's private intelligence store in the cloud. If access logs are "
+                     "read, now or later, so is the full URL of every web request. "
+                     "`muster export omit` leaves some of it out.")) {
         return exit_code;
     }
     return cli_call(cli, RPC_EXPORT_ENABLE, &empty, NULL);

@@ -210,7 +210,8 @@ int cmd_registration_register(struct cli *cli)
             return register_confirmed(
                 cli,
                 "Investigations in the cloud will see senders, recipients, subjects, links and "
-                "attachment names of matching mail, even while the export is off. "
+                "attachment names of matching mail, and the full URL of every matching web "
+                "request, even while the export is off. "
                 "`muster export omit` leaves some of them out.");
         }
     }

@@ -144,6 +144,14 @@ static int compare_texts(const void *left, const void *right)
     return slice_compare(*(const struct slice *)left, *(const struct slice *)right);
 }
 
+/* Findings first: a list that is too long loses its end. */
+static int compare_verdicts(const void *left, const void *right)
+{
+    int by_finding = (record_verdict_class(*(const struct slice *)left) == NULL) -
+                     (record_verdict_class(*(const struct slice *)right) == NULL);
+    return by_finding != 0 ? by_finding : compare_texts(left, right);
+}
+
 static bool text_says(const void *item, const void *less)
 {
     return compare_texts(item, less) == 0;
@@ -223,7 +231,7 @@ static bool observable_says(const void *item, const void *less)
 static const struct item_rules recipient_rules = {sizeof(struct slice), MESSAGE_RECIPIENTS_MAX,
                                                   compare_texts, text_says};
 static const struct item_rules verdict_rules = {sizeof(struct slice), MESSAGE_VERDICTS_MAX,
-                                                compare_texts, text_says};
+                                                compare_verdicts, text_says};
 static const struct item_rules attachment_rules = {sizeof(struct message_attachment),
                                                    MESSAGE_ATTACHMENTS_MAX, compare_attachments,
                                                    attachment_says};

@@ -260,6 +260,18 @@ static bool scheme_is_known(const char *url, size_t size)
     return false;
 }
 
+/* "user:password@" is a secret, and no part of what a URL points to. Returns the new size. */
+static size_t remove_login(char *url, size_t size, size_t from, size_t host_start)
+{
+    const char *sign = memrchr(url + from, '@', host_start - from);
+    size_t to = sign == NULL ? from : (size_t)(sign + 1 - url);
+    if (memchr(url + from, ':', to - from) == NULL) {
+        return size; /* A name alone may be evidence: "http://bank.example@evil.example". */
+    }
+    memmove(url + from, url + to, size - to);
+    return size - (to - from);
+}
+
 static size_t normalise_url(struct slice text, char *room)
 {
     if (text.size > RECORD_KEY_SIZE_MAX || !is_printable(text)) {
@@ -276,7 +288,9 @@ static size_t normalise_url(struct slice text, char *room)
     const char *mark = memmem(room, text.size, "://", 3);
     copy_lower(part(text, 0, (size_t)(mark - room)), room);
     copy_lower(host, room + host_start);
-    return sound && scheme_is_known(room, text.size) ? text.size : 0;
+    return sound && scheme_is_known(room, text.size)
+               ? remove_login(room, text.size, (size_t)(mark + 3 - room), host_start)
+               : 0;
 }
 
 /* The local part is compared without regard to case too: no mailbox of our time minds. */

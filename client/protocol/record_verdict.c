@@ -1,54 +1,91 @@
 /*
  * What verdicts mean: the words of several engines and releases, in one word each.
  *
+ * Verdicts quote links, addresses and file names, which a sender chooses. So a verdict is matched from its
+ * beginning, and never searched for a word.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <string.h>
 
 #include "client/record.h"
 
+/* The first row that fits counts. */
+static const struct {
+    const char *begins; /* "*" is any one word. */
+    const char *class;
+} rows[] = {
+    {"antivirus positive", "virus"},
+    {"antivirus repaired", "virus"},
+    {"anti-virus: POSITIVE", "virus"},
+    {"anti-spam: POSITIVE", "spam"},
+    {"anti-spam: SUSPECT", "suspect"},
+    {"Brightmail positive", "spam"},
+    {"graymail: POSITIVE", "marketing"},
+    {"GRAYMAIL positive", "marketing"},
+    {"marketing", "marketing"},
+    {"MALICIOUS", "malware"},
+    {"AMP: MALICIOUS", "malware"},
+    {"AMP file reputation verdict : MALICIOUS", "malware"},
+    {"AMP file reputation verdict : MALWARE", "malware"},
+    {"decision BLOCK_AMW", "malware"},
+    {"decision BLOCK_AMP", "malware"},
+    {"decision MONITOR_AMW", "malware"},
+    {"Threat feeds source * detected malicious", "malware"},
+    {"outbreak filter: POSITIVE", "outbreak"},
+    {"Outbreak Filters: verdict positive", "outbreak"},
+    {"SDR: Consolidated Sender Threat Level: * Threat Category: Phishing", "phishing"},
+    {"SDR: Consolidated Sender Reputation: * Threat Category: Phishing", "phishing"},
+    {"SDR: Consolidated Sender Threat Level: Untrusted", "sender"},
+    {"SDR: Consolidated Sender Threat Level: Questionable", "sender"},
+    {"DLP: VIOLATION", "dlp"},
+    {"DLP violation", "dlp"},
+    {"DKIM: fail", "dkim"},
+    {"DKIM: permfail", "dkim"},
+    {"DKIM: hardfail", "dkim"},
+    {"DMARC: fail", "dmarc"},
+    {"DMARC: Verification failed", "dmarc"},
+    {"DMARC: Message from domain * DMARC fail", "dmarc"},
+    {"SPF: * identity * Fail", "spf"},
+    {"SPF: * identity * SoftFail", "spf"},
+    {"URL * has category Phishing", "phishing"},
+    {"URL: * , URL category: Phishing", "phishing"},
+    {"URL", NULL}, /* Not the name of an engine, as the first word is below. */
+    {"* spam positive", "spam"},
+    {"* spam suspect", "suspect"},
+    {"* marketing", "marketing"},
+    {"* VIRAL", "virus"},
+};
+
+/* Blanks in quotes do not end a word. */
+static const char *skip_word(const char *at, const char *end)
+{
+    const char *quote =
+        *at == '\'' || *at == '"' ? memchr(at + 1, *at, (size_t)(end - at - 1)) : NULL;
+    at = quote != NULL ? quote : at;
+    const char *blank = memchr(at, ' ', (size_t)(end - at));
+    return blank != NULL ? blank : end;
+}
+
+static bool fits(struct slice verdict, const char *pattern)
+{
+    const char *at = verdict.data;
+    const char *end = at + verdict.size;
+    for (; *pattern != '\0'; pattern++) {
+        if (at == end || (*pattern != '*' && *pattern != *at)) {
+            return false;
+        }
+        at = *pattern == '*' ? skip_word(at, end) : at + 1;
+    }
+    return true;
+}
+
 const char *record_verdict_class(struct slice verdict)
 {
-    static const struct {
-        const char *has;
-        const char *class;
-    } rows[] = {
-        {"spam positive", "spam"},
-        {"anti-spam: POSITIVE", "spam"},
-        {"anti-spam: SUSPECT", "suspect"},
-        {"anti-virus: POSITIVE", "virus"},
-        {"graymail: POSITIVE", "marketing"},
-        {"outbreak filter: POSITIVE", "outbreak"},
-        {"DLP: VIOLATION", "dlp"},
-        {"DKIM: fail", "dkim"},
-        {"DMARC: fail", "dmarc"},
-        {"Brightmail positive", "spam"},
-        {"spam suspect", "suspect"},
-        {"marketing", "marketing"},
-        {"GRAYMAIL positive", "marketing"},
-        {"antivirus positive", "virus"},
-        {"antivirus repaired", "virus"},
-        {" VIRAL", "virus"},
-        {"MALICIOUS", "malware"},
-        {"decision BLOCK_AMW", "malware"},
-        {"decision BLOCK_AMP", "malware"},
-        {"verdict : MALWARE", "malware"},
-        {"detected malicious", "malware"},
-        {"Phishing", "phishing"},
-        {"Outbreak Filters: verdict positive", "outbreak"},
-        {"DLP violation", "dlp"},
-        {"Threat Level: Untrusted", "sender"},
-        {"Threat Level: Questionable", "sender"},
-        {"DMARC: Verification failed", "dmarc"},
-        {"DMARC: Message from domain", "dmarc"},
-        {"DKIM: permfail", "dkim"},
-        {"DKIM: hardfail", "dkim"},
-    };
     for (size_t i = 0; verdict.size > 0 && i < sizeof(rows) / sizeof(rows[0]); i++) {
-        if (memmem(verdict.data, verdict.size, rows[i].has, strlen(rows[i].has)) != NULL) {
+        if (fits(verdict, rows[i].begins)) {
             return rows[i].class;
         }
     }
-    bool is_spf = verdict.size > 5 && memcmp(verdict.data, "SPF: ", 5) == 0;
-    return is_spf && memmem(verdict.data, verdict.size, "Fail", 4) != NULL ? "spf" : NULL;
+    return NULL;
 }

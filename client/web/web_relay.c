@@ -19,6 +19,7 @@
 #define ANSWER_MS 4000U /* INFERRED: the cloud's time limit is not published. */
 #define OBSERVABLES_MAX 1000
 #define ANSWER_SIZE_MAX ((size_t)4 << 20U) /* Beyond it, no further observable is looked up. */
+#define TOO_MANY "too-many-messages-warning"
 #define SCHEMA_VERSION "1.1.3"
 
 /* A path may begin with anything, since a proxy may leave its own part in. */
@@ -41,6 +42,7 @@ struct inquiry {
     json_t *docs;
     json_t *ids; /* Of the docs, as keys: one message may answer several observables. */
     json_t *warnings;
+    bool warned_of_names;
     size_t size; /* Of what the node gave. */
 };
 
@@ -115,10 +117,9 @@ static bool add_sighting(struct inquiry *inquiry, json_t *sighting)
 }
 
 /* An analyst must not take a part for the whole. Takes the message over. */
-static struct status add_warning(struct inquiry *inquiry, json_t *message)
+static struct status add_warning(struct inquiry *inquiry, const char *code, json_t *message)
 {
-    json_t *warning = json_pack("{ss ss so}", "type", "warning", "code",
-                                "too-many-messages-warning", "message", message);
+    json_t *warning = json_pack("{ss ss so}", "type", "warning", "code", code, "message", message);
     return unless_out_of_memory(json_array_append_new(inquiry->warnings, warning) == 0);
 }
 
@@ -132,6 +133,13 @@ static struct status look_up(struct inquiry *inquiry, struct rpc_relay_question 
 {
     struct arena arena = {0};
     struct rpc_relay_answer answer = {0};
+    /* Sightings show file names, but the index has none: silence would read as "never seen". */
+    if (slice_equal(question.type, slice_of("file_name")) && !inquiry->warned_of_names) {
+        inquiry->warned_of_names = true;
+        return add_warning(
+            inquiry, "unsupported-observable",
+            json_string("muster cannot search by file name. Use the file's SHA-256."));
+    }
     if (question.type.size > RPC_WORD_SIZE_MAX || question.value.size > RECORD_KEY_SIZE_MAX) {
         return OK; /* No record has such a one. */
     }
@@ -148,7 +156,7 @@ static struct status look_up(struct inquiry *inquiry, struct rpc_relay_question 
     }
     if (!failed(status) && answer.more) {
         status = add_warning(
-            inquiry,
+            inquiry, TOO_MANY,
             json_sprintf("Only the newest messages with %.*s are shown. Search in muster for all.",
                          SLICE_ARG(question.value)));
     }
@@ -170,7 +178,7 @@ static struct status look_up_all(struct inquiry *inquiry, const json_t *observab
         return status;
     }
     return add_warning(
-        inquiry,
+        inquiry, TOO_MANY,
         json_sprintf("Only the first %zu of %zu observables were looked up.", done, count));
 }
 

@@ -76,7 +76,7 @@ void handle_export_omit(struct call *call)
     if (!sighting_omitted_parse(params.omitted, &command.body.export_omit.omitted)) {
         call_fail(call,
                   fail(STATUS_INVALID, "what can be left out: subjects, recipients, internal, "
-                                       "several with commas; or nothing"));
+                                       "web-urls, several with commas; or nothing"));
         return;
     }
     call_propose(call, &command, on_omitted);

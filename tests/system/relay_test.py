@@ -178,9 +178,12 @@ class Relay:
         wait_for("the cloud gets the newest hundred, and a warning", cut_short, 60)
         answer = self.ask(OBSERVE, [{"type": "mutex", "value": "m"}] * 1001, self.secret())
         check("of 1001 observables" in answer["errors"][0]["message"], answer)
+        answer = self.ask(OBSERVE, [{"type": "file_name", "value": name} for name in "ab"], self.secret())
+        check_equal("one warning for file names", [one["code"] for one in answer.get("errors", [])],
+                    ["unsupported-observable"])
 
     def omissions(self) -> None:
-        self.a.muster("export", "omit", "subjects,recipients,internal")
+        self.a.muster("export", "omit", "subjects,recipients,internal,web-urls")
         check_equal("found by what is left out", self.observe(*OMISSIBLE), [])
         self.expect("relay still answers", "export", "disable", code=0)
         (one,) = self.observe(ALWAYS[0])

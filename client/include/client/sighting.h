@@ -28,6 +28,7 @@ enum sighting_omission {
     SIGHTING_OMIT_SUBJECTS = 1,
     SIGHTING_OMIT_RECIPIENTS = 2,
     SIGHTING_OMIT_INTERNAL = 4, /* Private addresses and local names, in links too. */
+    SIGHTING_OMIT_WEB_URLS = 8, /* Of a web request, only the host is sent. */
 };
 
 #define SIGHTING_OMITTED_SIZE 40 /* Of the words, with the zero byte. */

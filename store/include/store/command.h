@@ -522,7 +522,7 @@ struct export_consent {
 };
 
 /* What of each record is kept back from the cloud: bits of enum sighting_omission (client/sighting.h). */
-#define EXPORT_OMITTED_MAX 7
+#define EXPORT_OMITTED_MAX 15
 
 struct export_omit {
     uint64_t omitted;

@@ -92,6 +92,18 @@ static void test_framing(void **state)
     }
 }
 
+/* The size is no part of a message, even if the connection ends before the message does. */
+static void test_broken_off(void **state)
+{
+    (void)state;
+    struct syslog_reader reader = {0};
+    struct buffer all = {0};
+    CHECK(syslog_read(&reader, slice_of("99 <1>one"), &all, on_message));
+    CHECK(syslog_finish(&reader, &all, on_message));
+    CHECK_SLICE(buffer_slice(&all), slice_of("<1>one|"));
+    buffer_release(&all);
+}
+
 static void check_long(const char *begin, const char *end)
 {
     static char filler[1000];
@@ -124,6 +136,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_forms),
         cmocka_unit_test(test_framing),
+        cmocka_unit_test(test_broken_off),
         cmocka_unit_test(test_long_messages),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

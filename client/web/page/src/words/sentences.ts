@@ -396,8 +396,8 @@ export const sentences = {
     '{node} の管理画面（ネットワーク > クラウドサービス設定）で登録してから、ここに記録してください。',
   ],
   register_relay: [
-    'Add an API client below first. Once registered, investigations in the cloud see senders, recipients, subjects, links and attachment names of matching mail, even while the export is off.',
-    '先に下で API クライアントを追加してください。登録後は、エクスポートが無効でも、該当するメールの送信者、受信者、件名、リンク、添付ファイル名がクラウドの調査に表示されます。',
+    'Add an API client below first. Once registered, investigations in the cloud see senders, recipients, subjects, links and attachment names of matching mail, and full URLs of web requests, even while the export is off.',
+    '先に下で API クライアントを追加してください。登録後は、エクスポートが無効でも、該当するメールの送信者、受信者、件名、リンク、添付ファイル名と Web リクエストの URL 全体がクラウドの調査に表示されます。',
   ],
   step_way: ['The way to the cloud', 'クラウドへの経路'],
   check_again: ['Check again', 'もう一度確認'],
