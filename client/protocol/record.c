@@ -185,7 +185,9 @@ static bool is_normalised(enum record_key_kind kind, struct slice text)
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice normal;
-    return record_key_normalise(kind, text, room, &normal) && slice_equal(normal, text);
+    /* A URL gets shorter only by losing its password, which feeders of 0.1.0 leave in. */
+    return record_key_normalise(kind, text, room, &normal) &&
+           (slice_equal(normal, text) || (kind == RECORD_KEY_URL && normal.size < text.size));
 }
 
 static bool observable_kind(const struct record_observable *observable, enum record_key_kind *out)

@@ -140,11 +140,13 @@ static void test_stored_password(void **state)
     (void)state;
     struct record_observable url = {.type = slice_of("url"),
                                     .value = slice_of("http://ann:hunter2@a.example/")};
-    check_sighting(&(struct row){.sent = "http://a.example/", .not_sent = "hunter2"},
-                   &(struct message_record){.serial = slice_of("S1"),
-                                            .mid = 1,
-                                            .disposition = slice_of("delivered"),
-                                            .observables = {&url, 1}});
+    struct harness *harness = harness_create();
+    read_log(harness, &(struct row){.format = INPUT_MAIL_LOGS}, slice_of(MID "Subject 'a'"));
+    struct message_record record = *harness_get(harness, 5);
+    record.observables = (struct codec_list){&url, 1};
+    CHECK_OK(message_record_check(&record)); /* As 0.1.0 submits it. */
+    check_sighting(&(struct row){.sent = "http://a.example/", .not_sent = "hunter2"}, &record);
+    harness_destroy(harness);
 }
 
 /* Not in the message, not in one that is made of it, and not when revisions are folded. */
