@@ -70,7 +70,7 @@ static void count_hours(uv_work_t *work)
     round->report.end_at_ms = clock_monotonic_ms() + REPORT_MS_MAX;
     for (uint64_t age = 1; age <= REPORTER_HOURS && age <= now; age++) {
         struct reporter_hour *hour = hour_at(round->reporter, (now - age) * REPORT_HOUR_MS);
-        if (!hour->exported && report_goes_on(&round->report)) {
+        if (!hour->settled && report_goes_on(&round->report)) {
             count_hour(round, hour);
         }
     }
@@ -97,12 +97,55 @@ static void on_sent(void *argument, struct status status)
     char newest[CLOCK_TEXT_SIZE];
     if (!failed(status)) {
         for (size_t i = 0; i < round->due_count; i++) {
-            hour_at(round->reporter, round->due[i].from_ms)->exported = true;
+            hour_at(round->reporter, round->due[i].from_ms)->settled = true;
         }
         log_event(LOG_LEVEL_INFO, "hourly reports exported", log_u64("count", round->due_count),
                   log_text("newest", clock_format(round->due[0].from_ms, newest)));
     }
     end_round(round, status);
+}
+
+/* No deleted record is later than `*out_ms`. Records are deleted in the order of their arrival, and logs arrive in
+ * any order, so the bound is when the oldest kept record was stored, not when it happened. */
+static struct status deleted_until(struct report *report, uint64_t *out_ms)
+{
+    struct export_view view = {0};
+    struct status status = store_flush(report->store);
+    if (!failed(status)) {
+        status = store_export(report->store, &report->arena, &view);
+    }
+    if (failed(status) || view.trimmed == 0) {
+        return status;
+    }
+    const struct record_query query = {.before_sequence = view.trimmed + 2};
+    struct codec_list found = {0};
+    uint64_t next = 0;
+    status = store_find(report->store, &report->arena, &query, 1, &found, &next);
+    if (failed(status)) {
+        return status;
+    }
+    const struct record_view *oldest = found.items;
+    if (found.count == 0 || oldest->sequence <= view.trimmed) {
+        return fail(STATUS_NOT_FOUND, "it is not known which hours still have all their records");
+    }
+    *out_ms = oldest->stored_at_ms;
+    return OK;
+}
+
+/* After the counting, because records are deleted meanwhile, too. */
+static struct status skip_incomplete(struct round *round)
+{
+    uint64_t until_ms = 0;
+    struct status status = deleted_until(&round->report, &until_ms);
+    while (round->due_count > 0 && round->due[round->due_count - 1].from_ms < until_ms) {
+        char hour[CLOCK_TEXT_SIZE];
+        uint64_t from_ms = round->due[--round->due_count].from_ms;
+        hour_at(round->reporter, from_ms)->settled = true;
+        log_event(LOG_LEVEL_NOTICE,
+                  "hourly report skipped: records_max may have deleted some of its records",
+                  log_text("hour", clock_format(from_ms, hour)));
+    }
+    return status;
 }
 
 static void on_counted(uv_work_t *work, int code)
@@ -112,8 +155,12 @@ static void on_counted(uv_work_t *work, int code)
         end_round(round, round->report.status);
         return;
     }
-    struct status status =
-        cloud_send_reports(round->daemon->cloud, round->due, round->due_count, on_sent, round);
+    struct status status = skip_incomplete(round);
+    if (failed(status) || round->due_count == 0) {
+        end_round(round, status);
+        return;
+    }
+    status = cloud_send_reports(round->daemon->cloud, round->due, round->due_count, on_sent, round);
     if (failed(status)) {
         end_round(round, status);
     }

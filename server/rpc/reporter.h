@@ -3,7 +3,7 @@
  *
  * Every `export_reports_s` it counts the finished hours of the last week, on a worker thread. The cloud never
  * updates what it has, so an hour is sent only when two rounds in a row found the same number of messages: a
- * feed that is catching up delays the report.
+ * feed that is catching up delays the report. An hour of which records may have been deleted is skipped.
  *
  * Nothing is written to the state. A new leader sends the whole week again, in one call, and the cloud
  * recognises the reports that it has by their external ids.
@@ -23,7 +23,7 @@ struct daemon;
 struct reporter_hour {
     uint64_t from_ms;
     uint64_t messages; /* In the last round. */
-    bool exported;
+    bool settled;      /* Exported, or skipped for good. */
 };
 
 /* Zero-initialised is ready. */

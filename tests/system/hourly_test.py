@@ -10,6 +10,7 @@ from muster_cluster import Cluster, World
 from muster_wait import check, check_equal, wait_for
 
 HOUR_MS = 3_600_000
+RECORDS_MAX = 1000
 IMPORT = "/ctia/bundle/import"
 BEGUN_MS = round(1000 * time.time()) // HOUR_MS * HOUR_MS  # No record is so near that the end of an hour matters.
 
@@ -70,12 +71,33 @@ def after_failures(cluster: Cluster) -> None:
     check(2 in reports(cluster), "the late hour is reported")
 
 
+def after_retention(cluster: Cluster) -> None:
+    """Two logs, one after the other. The record that is deleted is newer than the oldest that stays."""
+    cluster.add_credentials()
+    node = cluster.nodes[0]
+    records = [record(1, 3), *(record(mid, 200) for mid in range(2, RECORDS_MAX + 50)), record(RECORDS_MAX + 50, 3)]
+    for at in range(0, len(records), 100):
+        cluster.call("records.submit", {"records": records[at:at + 100]})
+    cluster.call("export.enable")
+    wait_for("the first record is deleted",
+             lambda: not cluster.call("records.search", {"key": "mid", "value": "1"}).get("records"), 60)
+    node.stop()
+    node.settings["export_reports_s"] = 1
+    node.start()
+    wait_for("the hour is decided", lambda: times_logged(cluster, "hourly report skipped") or reports(cluster), 60)
+    check_equal("reports of a part of an hour", list(reports(cluster)), [])
+
+
 def main() -> None:
     with World("hourly") as world:
         cluster = Cluster(world, 3, export_reports_s=1)
         cluster.form()
         first_reports(cluster)
         after_failures(cluster)
+    with World("hourly-retention") as world:
+        cluster = Cluster(world, 1, export_reports_s=0, records_max=RECORDS_MAX)
+        cluster.form()
+        after_retention(cluster)
 
 
 if __name__ == "__main__":
