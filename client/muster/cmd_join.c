@@ -16,6 +16,11 @@
     "Mend that, then `muster cluster token create` on a member and `muster cluster join` here."
 #define JOIN_STANDALONE_LOOKS 5U /* Before that, it may still be changing its standing. */
 
+#define JOIN_UNSEEN                                                                                \
+    "muster cannot see whether this appliance, or a connector program on it, is registered with "  \
+    "the cloud on its own. If so, deregister it there"
+#define JOIN_CONFIRM "\n" JOIN_UNSEEN " first: by joining you confirm that neither is."
+
 static int show_joined(struct cli *cli, const struct rpc_joined *joined)
 {
     int exit_code = 0;
@@ -33,6 +38,9 @@ static int show_joined(struct cli *cli, const struct rpc_joined *joined)
         (void)fprintf(
             stderr, "The cloud could not be asked whether it lists this appliance, for want of an "
                     "API client or a way to it; what the appliance says of itself is believed.\n");
+    }
+    if (joined->check || cli_has(cli, CLI_YES)) { /* Nobody was asked. */
+        (void)fprintf(stderr, JOIN_UNSEEN ".\n");
     }
     if (joined->check && joined->undelivered > 0) {
         (void)fprintf(stderr,
@@ -237,7 +245,8 @@ static bool give_up_old_life(struct cli *cli, struct slice token, int *exit_code
                               "then asks the cluster.\n");
         return true;
     }
-    if (!cli_confirm(cli, exit_code, "This node throws that away, and joins the cluster anew.")) {
+    if (!cli_confirm(cli, exit_code,
+                     "This node throws that away, and joins the cluster anew." JOIN_CONFIRM)) {
         return true;
     }
     reset.check = false;
@@ -258,12 +267,13 @@ static int join_or_rejoin(struct cli *cli, struct slice token)
     }
     bool confirmed =
         old || cli_has(cli, CLI_CHECK) ||
-        cli_confirm(cli, &exit_code,
-                    "This node joins the cluster of the token: its own records and "
-                    "credentials are kept aside, and the cluster's take their place.%s",
-                    cli_has(cli, CLI_KEEP_RECORDS)
-                        ? " Records that were not delivered are submitted to the cluster."
-                        : "");
+        cli_confirm(
+            cli, &exit_code,
+            "This node joins the cluster of the token: its own records and "
+            "credentials are kept aside, and the cluster's take their place.%s" JOIN_CONFIRM,
+            cli_has(cli, CLI_KEEP_RECORDS)
+                ? " Records that were not delivered are submitted to the cluster."
+                : "");
     return confirmed ? join_with(cli, token) : exit_code;
 }
 

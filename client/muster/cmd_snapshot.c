@@ -168,13 +168,13 @@ static int save(struct cli *cli, const char *path, bool *quorum)
     char temporary[4096];
     struct rpc_empty empty = {0};
     struct rpc_snapshot_begun begun = {0};
-    int size = snprintf(temporary, sizeof temporary, "%s.tmp", path);
+    int size = snprintf(temporary, sizeof temporary, "%s.XXXXXX.tmp", path);
     if (size < 0 || (size_t)size >= sizeof temporary) {
         return cli_usage(cli, "the name of the file is too long");
     }
-    int fd = open(temporary, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
+    int fd = mkostemps(temporary, sizeof ".tmp" - 1, O_CLOEXEC);
     if (fd < 0 || fchmod(fd, 0600) != 0) {
-        int exit_code = cli_explain_status(cli, fail_errno(errno, "make %s", temporary));
+        int exit_code = cli_explain_status(cli, fail_errno(errno, "make %s", path));
         if (fd >= 0) {
             (void)close(fd);
         }

@@ -45,13 +45,14 @@ bool snapshot_folder_peek(const char *path, struct arena *arena, struct snapshot
     return !failed(snapshot_header_decode(bytes, arena, out, &size));
 }
 
-static bool has_origin(const char *path, const struct snapshot_header *origin)
+static bool has_origin(const char *path, const struct snapshot_header *origin, uint64_t *index)
 {
     struct arena arena = {0};
     struct snapshot_header header;
     bool same = snapshot_folder_peek(path, &arena, &header) &&
                 slice_equal(header.cluster_id, origin->cluster_id) &&
                 header.lineage == origin->lineage && slice_equal(header.node, origin->node);
+    *index = same ? header.index : 0;
     arena_release(&arena);
     return same;
 }
@@ -59,7 +60,7 @@ static bool has_origin(const char *path, const struct snapshot_header *origin)
 static bool is_abandoned(const char *name, const char *path)
 {
     struct stat file;
-    return fnmatch(NAME_PATTERN ".tmp", name, 0) == 0 && lstat(path, &file) == 0 &&
+    return fnmatch(NAME_PATTERN ".??????.tmp", name, 0) == 0 && lstat(path, &file) == 0 &&
            file.st_mtime < time(NULL) - ABANDONED_S;
 }
 
@@ -71,15 +72,21 @@ static struct status prune_names(const char *folder, const char *saved, struct d
     struct status status =
         snapshot_folder_peek(saved, &arena, &origin) ? OK : fail(STATUS_IO, "read %s again", saved);
     uint64_t seen = 1;
+    uint64_t newer_index = origin.index;
     for (int i = count - 1; i >= 0 && !failed(status); i--) {
         char path[PATH_MAX];
         const char *name = names[i]->d_name;
         if (snprintf(path, sizeof path, "%s/%s", folder, name) >= PATH_MAX ||
-            strcmp(path, saved) == 0) {
+            strcmp(path, saved) >= 0) {
             continue;
         }
-        bool old =
-            fnmatch(NAME_PATTERN, name, 0) == 0 && has_origin(path, &origin) && ++seen > keep;
+        uint64_t index = 0;
+        bool ours = fnmatch(NAME_PATTERN, name, 0) == 0 && has_origin(path, &origin, &index);
+        if (ours) {
+            seen += index != newer_index;
+            newer_index = index;
+        }
+        bool old = ours && seen > keep;
         if ((old || is_abandoned(name, path)) && unlink(path) != 0) {
             status = fail_errno(errno, "remove %s", path);
         } else {

@@ -20,6 +20,7 @@ bool snapshot_folder_peek(const char *path, struct arena *arena, struct snapshot
  * Keep `keep` snapshots: the one at the path `saved`, and the newest of the others. Only files count that
  * have such a name and come from the same node, cluster and lineage as `saved`, so a node that was reset
  * never removes the snapshots of its old cluster. Also removes what interrupted runs left a day ago or more.
+ * Snapshots of the same state count once. Those dated after `saved` are neither counted nor removed.
  */
 MUST_USE struct status snapshot_folder_prune(const char *folder, const char *saved, uint64_t keep,
                                              size_t *removed);

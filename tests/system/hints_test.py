@@ -7,6 +7,7 @@ SPDX-License-Identifier: Apache-2.0
 """
 import json
 import os
+import pathlib
 import pty
 import re
 import select
@@ -202,6 +203,30 @@ def snapshots_kept(node: Node, foreign: str, key: str) -> None:
     check_equal("snapshots saved", len(saved), 3)
     check_equal("files kept", set(os.listdir(folder)), {*others, *saved[1:]})
     check("is not a snapshot" in node.muster("snapshot", "save", key, expect=2), "the recovery key is overwritten")
+    snapshot_beside_others(node)
+    for year in (2001, 2999):
+        snapshot_history(node, year)
+
+
+def snapshot_beside_others(node: Node) -> None:
+    folder = pathlib.Path(node.directory, "beside")
+    folder.mkdir()
+    (folder / "b.tmp").write_text("mine")
+    node.muster("snapshot", "save", str(folder / "b"))
+    check_equal("files", sorted(os.listdir(folder)), ["b", "b.tmp"])
+    check_equal("the other file", (folder / "b.tmp").read_text(), "mine")
+
+
+def snapshot_history(node: Node, year: int) -> None:
+    """Snapshots of one state count once, and those from the future not at all."""
+    folder = pathlib.Path(node.directory, f"history-{year}")
+    folder.mkdir()
+    paths = [folder / f"muster-{one}0101T000000.000Z.snapshot" for one in (1999, 2000, year, year + 1)]
+    for path in paths[:3]:
+        node.muster("snapshot", "save", str(path))
+    os.link(paths[2], paths[3])
+    node.muster("snapshot", "save", str(folder), "--keep", "2" if year > time.gmtime().tm_year else "3")
+    check_equal("which are kept", [path.exists() for path in paths], [False, True, True, True])
 
 
 def damaged(cluster):
@@ -221,6 +246,8 @@ def join_undone(world, cluster):
     node.start()
     wait_for("d leads itself", lambda: node.status()["leader"] == "d", 30, PASSING)
     token = re.search(r"muster\d\.\S+", typed(cluster.leader(), "muster cluster token create")).group()
+    text = node.muster("cluster", "join", "--token-file", "-", secret=token, expect=2)
+    check("muster cannot see" in text and "you confirm that neither is" in text, text)
     text = typed(node, "muster cluster join", expect=REFUSED, token=token)
     check("was undone" in text, text)
     node.stop()

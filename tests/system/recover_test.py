@@ -4,6 +4,7 @@ Budget in CI: 90 seconds. Everything waits on conditions.
 
 SPDX-License-Identifier: Apache-2.0
 """
+import glob
 import hashlib
 import json
 import os
@@ -269,7 +270,7 @@ def all_burnt(seed):
         feed.join()
         check_equal("mode of the snapshot", os.stat(path).st_mode & 0o777, 0o600)
         check_equal("mode of the key", os.stat(key).st_mode & 0o777, 0o600)
-        check(not os.path.exists(path + ".tmp"), "the temporary file was left")
+        check(not glob.glob(glob.escape(path) + "*.tmp"), "the temporary file was left")
         check_equal("what status says", json.loads(saver.muster("-o", "json", "snapshot", "status", path)), header)
         check_equal("cluster id in the header", header["cluster_id"], cluster_id)
         check(RECORDS <= header["produced"] <= 6 * RECORDS, f"records in the header: {header}")
