@@ -11,6 +11,7 @@
 
 #define MARK "\xEF\xBB\xBF"
 #define MARK_SIZE 3
+#define UTF8_SIZE_MAX 4U
 #define READ_SIZE 4096
 
 /* With its mark, or, without one, by the zero in the first character, for what we read begins in ASCII. */
@@ -34,6 +35,28 @@ struct status typed_text_tidy(char *text, size_t *size)
     }
     *size = used;
     return OK;
+}
+
+/* Bytes of the character that begins here; 0 if none does. */
+static size_t character_size(const char *text, size_t left)
+{
+    for (size_t size = 1; size <= UTF8_SIZE_MAX && size <= left; size++) {
+        if (slice_is_text((struct slice){text, size})) {
+            return size;
+        }
+    }
+    return 0;
+}
+
+void typed_text_blank(char *text, size_t size)
+{
+    for (size_t at = 0; at < size;) {
+        size_t used = character_size(text + at, size - at);
+        if (used == 0) {
+            text[at] = ' ';
+        }
+        at += used;
+    }
 }
 
 static struct status read_all(FILE *file, size_t size_max, struct buffer *out)

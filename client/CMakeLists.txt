@@ -74,7 +74,7 @@ add_room(client
         inputs/observables.c
         inputs/pasted.c
         inputs/scanner.c
-        inputs/quoted_printable.c
+        inputs/mail_parts.c
         inputs/syslog.c
         inputs/text_scan.c
         inputs/time_zone.c
@@ -175,6 +175,7 @@ add_program(muster-web
         web/web_certificate.c
         web/web_events.c
         web/web_file.c
+        web/web_guests.c
         web/web_hosts.c
         web/web_main.c
         web/web_metrics.c

@@ -15,8 +15,8 @@
 #include <strings.h>
 
 #include "client/pivot.h"
+#include "mail_parts.h"
 #include "observables.h"
-#include "quoted_printable.h"
 
 #define WORD_SIZE_MAX 6144 /* Bytes: a URL of 2,048 with many defanged characters. */
 
@@ -200,19 +200,19 @@ static void take_word(struct finder *finder)
 
 /* ---- The text ---- */
 
-/* What was put for a character so that nobody follows it. Bytes that it has, 0 if none begins here. */
+/* What was put for a character in HTML, or so that nobody follows it. Bytes that it has, 0 if none begins here. */
 static size_t fang_at(const char *text, size_t size, const char **plain)
 {
     static const struct {
         const char *fang;
         const char *plain;
     } rows[] = {
-        {"[.]", "."},   {"(.)", "."},   {"{.}", "."},     {"[dot]", "."},
-        {"(dot)", "."}, {"{dot}", "."}, {"[://]", "://"}, {"[:]", ":"},
-        {"[:/]", ":/"}, {"[/]", "/"},   {"[@]", "@"},     {"[at]", "@"},
-        {"(at)", "@"},  {"(@)", "@"},   {"[.", "."},      {"\\.", "."},
+        {"[.]", "."},   {"(.)", "."},     {"{.}", "."},  {"[dot]", "."}, {"(dot)", "."},
+        {"{dot}", "."}, {"[://]", "://"}, {"[:]", ":"},  {"[:/]", ":/"}, {"[/]", "/"},
+        {"[@]", "@"},   {"[at]", "@"},    {"(at)", "@"}, {"(@)", "@"},   {"[.", "."},
+        {"\\.", "."},   {"&amp;", "&"},
     };
-    for (size_t i = 0; is_one_of(text[0], "[({\\") && i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; is_one_of(text[0], "[({\\&") && i < sizeof rows / sizeof rows[0]; i++) {
         size_t fang_size = strlen(rows[i].fang);
         if (size >= fang_size && strncasecmp(text, rows[i].fang, fang_size) == 0) {
             *plain = rows[i].plain;
@@ -222,17 +222,21 @@ static size_t fang_at(const char *text, size_t size, const char **plain)
     return 0;
 }
 
-/* Quotes and brackets that people and programs put around an address, of Japanese texts too. */
+/* Spaces, quotes and brackets that people and programs put around an address, of Japanese texts too. */
 static size_t separator_at(struct slice text, size_t at)
 {
-    static const char *const wide[] = {"“",  "”",  "‘",  "’",  "«",  "»",  "、", "。", "「",
-                                       "」", "『", "』", "（", "）", "，", "：", "　", "…"};
+    static const char *const wide[] = {
+        "“",      "”",      "‘",      "’",      "«",      "»",      "、",     "。",
+        "「",     "」",     "『",     "』",     "（",     "）",     "，",     "：",
+        "　",     "…",      "\u00A0", "\u2000", "\u2001", "\u2002", "\u2003", "\u2004",
+        "\u2005", "\u2006", "\u2007", "\u2008", "\u2009", "\u200A", "\u2028", "\u2029",
+        "\u202F", "\u205F", "&nbsp;", "&lt;",   "&gt;",   "&quot;"};
     const char *bytes = (const char *)text.data + at;
     unsigned code;
     if ((unsigned char)bytes[0] <= ' ' || is_one_of(bytes[0], "\"<>`|\\")) {
         return 1;
     }
-    if ((unsigned char)bytes[0] < 0x7F) {
+    if ((unsigned char)bytes[0] < 0x7F && bytes[0] != '&') {
         return 0;
     }
     for (size_t i = 0; i < sizeof wide / sizeof wide[0]; i++) {
@@ -325,7 +329,7 @@ struct status pivot_find(struct slice text, struct arena *arena, struct rpc_pivo
     struct finder *finder = arena_alloc(arena, 1, sizeof *finder);
     struct record_observable *items = arena_alloc(arena, PIVOT_FOUND_MAX, sizeof *items);
     struct slice *stood = arena_alloc(arena, PIVOT_FOUND_MAX, sizeof *stood);
-    struct slice copy = quoted_printable_undo(arena, text);
+    struct slice copy = mail_parts_decode(arena, text);
 
     if (finder == NULL || items == NULL || stood == NULL || copy.data == NULL) {
         return fail(STATUS_NO_MEMORY, "find observables");

@@ -37,5 +37,10 @@ struct status cli_pasted_read(const char *path, struct arena *arena, struct slic
     }
     struct status status = typed_text_tidy(text, &size);
     *out = (struct slice){text, size};
+    if (!failed(status) && !slice_is_text(*out)) {
+        (void)fprintf(stderr, "muster: warning: bytes that are not UTF-8 were read as spaces; if "
+                              "an address has accented letters, save the text as UTF-8\n");
+        typed_text_blank(text, size);
+    }
     return status;
 }

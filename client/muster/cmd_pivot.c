@@ -59,9 +59,6 @@ int cmd_pivot_find(struct cli *cli)
     struct rpc_pivot_found found = {0};
     const char *path = cli->argument_count > 0 ? cli->arguments[0] : "-";
     struct status status = cli_pasted_read(path, &cli->arena, &find.text);
-    if (!failed(status) && !slice_is_text(find.text)) {
-        status = fail(STATUS_INVALID, "the text is not in UTF-8");
-    }
     int exit_code = failed(status) ? cli_explain_status(cli, status)
                                    : cli_call(cli, RPC_PIVOT_FIND, &find, &found);
     if (exit_code == 0 && !output_json(cli, &rpc_pivot_found_codec, &found, &exit_code)) {

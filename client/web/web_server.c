@@ -23,6 +23,7 @@
 #include "base/hex.h"
 #include "base/log.h"
 #include "base/secret.h"
+#include "web_guests.h"
 #include "web_hosts.h"
 
 #define COOKIE "__Host-muster"
@@ -37,14 +38,6 @@ static const char policy[] =
     "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
     "require-trusted-types-for 'script'";
 
-/* A connection that is open. */
-struct guest {
-    bool used;
-    int fd;
-    uint8_t source[WEB_SOURCE_SIZE];
-    uint64_t late_at_ms; /* 0: its answer is being made, or has no end. */
-};
-
 struct web_server {
     const struct web_server_options *options;
     struct MHD_Daemon *daemon;
@@ -56,7 +49,7 @@ struct web_server {
     pthread_t watch;
     bool watching;
     bool stopping;
-    struct guest guests[WEB_CONNECTIONS_MAX];
+    struct web_guests guests;
 };
 
 /* One request on its way. */
@@ -67,24 +60,13 @@ struct exchange {
 
 /* ---- Who is late ---- */
 
-static void cut_late(struct web_server *server)
-{
-    uint64_t now_ms = clock_monotonic_ms();
-    for (size_t i = 0; i < WEB_CONNECTIONS_MAX; i++) {
-        const struct guest *guest = &server->guests[i];
-        if (guest->used && guest->late_at_ms != 0 && now_ms > guest->late_at_ms) {
-            (void)shutdown(guest->fd, SHUT_RDWR);
-        }
-    }
-}
-
 static void *watch(void *context)
 {
     struct web_server *server = context;
     (void)pthread_mutex_lock(&server->lock);
     while (!server->stopping) {
         struct timespec until;
-        cut_late(server);
+        web_guests_cut_late(&server->guests, clock_monotonic_ms());
         (void)clock_gettime(CLOCK_REALTIME, &until);
         until.tv_sec++;
         (void)pthread_cond_timedwait(&server->wake, &server->lock, &until);
@@ -98,14 +80,10 @@ static enum MHD_Result admit(void *context, const struct sockaddr *address, sock
 {
     struct web_server *server = context;
     uint8_t source[WEB_SOURCE_SIZE];
-    size_t count = 0;
     (void)size;
     web_host_source(address, source);
     (void)pthread_mutex_lock(&server->lock);
-    for (size_t i = 0; i < WEB_CONNECTIONS_MAX; i++) {
-        const struct guest *guest = &server->guests[i];
-        count += guest->used && memcmp(guest->source, source, sizeof source) == 0;
-    }
+    size_t count = web_guests_count(&server->guests, source);
     (void)pthread_mutex_unlock(&server->lock);
     return count < WEB_CONNECTIONS_PER_ADDRESS_MAX ? MHD_YES : MHD_NO;
 }
@@ -116,42 +94,36 @@ static void on_connection(void *context, struct MHD_Connection *connection, void
     struct web_server *server = context;
     (void)pthread_mutex_lock(&server->lock);
     if (code == MHD_CONNECTION_NOTIFY_CLOSED) {
-        struct guest *guest = *guest_slot;
+        struct web_guest *guest = *guest_slot;
         if (guest != NULL) {
-            *guest = (struct guest){0};
+            *guest = (struct web_guest){0};
         }
     } else {
         const union MHD_ConnectionInfo *info =
             MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD);
         const union MHD_ConnectionInfo *from =
             MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS);
-        size_t i = 0;
-        while (i < WEB_CONNECTIONS_MAX && server->guests[i].used) {
-            i++;
-        }
         *guest_slot = NULL;
-        if (info != NULL && from != NULL && i < WEB_CONNECTIONS_MAX) {
-            server->guests[i] = (struct guest){
-                .used = true,
-                .fd = info->connect_fd,
-                .late_at_ms = clock_monotonic_ms() + WEB_ARRIVE_MS,
-            };
-            web_host_source(from->client_addr, server->guests[i].source);
-            *guest_slot = &server->guests[i];
+        if (info != NULL && from != NULL) {
+            uint8_t source[WEB_SOURCE_SIZE];
+            web_host_source(from->client_addr, source);
+            *guest_slot =
+                web_guests_add(&server->guests, info->connect_fd, source, clock_monotonic_ms());
         }
     }
     (void)pthread_mutex_unlock(&server->lock);
 }
 
 static void set_late(struct web_server *server, struct MHD_Connection *connection,
-                     uint64_t late_at_ms)
+                     uint64_t late_at_ms, bool served)
 {
     const union MHD_ConnectionInfo *info =
         MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT);
-    struct guest *guest = info == NULL ? NULL : info->socket_context;
+    struct web_guest *guest = info == NULL ? NULL : info->socket_context;
     (void)pthread_mutex_lock(&server->lock);
     if (guest != NULL) {
         guest->late_at_ms = late_at_ms;
+        guest->served = served;
     }
     (void)pthread_mutex_unlock(&server->lock);
 }
@@ -341,7 +313,7 @@ static enum MHD_Result handle(struct web_server *server, struct MHD_Connection *
     server->options->handle(server->options->context, &request, &answer);
     secret_wipe_buffer(&session);
     if (answer.stream == NULL) {
-        set_late(server, connection, clock_monotonic_ms() + WEB_TAKE_MS);
+        set_late(server, connection, clock_monotonic_ms() + WEB_TAKE_MS, true);
     }
     return send_answer(connection, &answer);
 }
@@ -375,7 +347,7 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
     if (exchange->too_large) {
         return refuse(connection, MHD_HTTP_CONTENT_TOO_LARGE, "a request has at most 1 MiB");
     }
-    set_late(server, connection, 0);
+    set_late(server, connection, 0, true);
     return handle(server, connection, path, verb, exchange);
 }
 
@@ -384,7 +356,7 @@ static void on_completed(void *context, struct MHD_Connection *connection, void 
 {
     struct exchange *exchange = *slot;
     (void)code;
-    set_late(context, connection, clock_monotonic_ms() + WEB_ARRIVE_MS);
+    set_late(context, connection, clock_monotonic_ms() + WEB_ARRIVE_MS, false);
     if (exchange != NULL) {
         secret_wipe_buffer(&exchange->body);
         free(exchange);

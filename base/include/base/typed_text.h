@@ -16,6 +16,9 @@
  * was, if it is in UTF-16. */
 MUST_USE struct status typed_text_tidy(char *text, size_t *size);
 
+/* In place: zero bytes, and bytes that are not UTF-8, become spaces. */
+void typed_text_blank(char *text, size_t size);
+
 /* Append a file's text, tidied. STATUS_NOT_FOUND, STATUS_INVALID (also above `size_max` bytes), STATUS_IO; the
  * words name the file. */
 MUST_USE struct status typed_text_read(const char *path, size_t size_max, struct buffer *out);

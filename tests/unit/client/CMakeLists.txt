@@ -23,6 +23,7 @@ add_unit_test(client web_server_test
     SOURCES
         ${PROJECT_SOURCE_DIR}/client/web/web_certificate.c
         ${PROJECT_SOURCE_DIR}/client/web/web_hosts.c
+        ${PROJECT_SOURCE_DIR}/client/web/web_guests.c
         ${PROJECT_SOURCE_DIR}/client/web/web_server.c
     NEEDS PkgConfig::MICROHTTPD OpenSSL::Crypto Threads::Threads)
 target_include_directories(web_server_test PRIVATE ${PROJECT_SOURCE_DIR}/client/web)

@@ -7,6 +7,10 @@
 #include "scratch.h"
 
 #define DIGEST "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"
+#define QUOTED "Content-Transfer-Encoding: quoted-printable\n\n"
+#define BASE64 "Content-Transfer-Encoding: base64\n\n"
+#define BROKEN "http://bank.test=\n.evil.example/a\n"
+#define MENDED "url http://bank.test.evil.example/a;domain bank.test.evil.example;"
 
 static const struct row {
     const char *text;
@@ -41,6 +45,19 @@ static const struct row {
     {"Content-Transfer-Encoding: quoted-printable\nX: http://evil.example/?a=41\n\ntext\n"
      "--next\nContent-Type: text/plain\n\nhttp://evil.example/?b=41",
      "url http://evil.example/?a=41;domain evil.example;url http://evil.example/?b=41;"},
+    {QUOTED "go=C2=A0a.example=E2=80=89b.example=E2=80=AFnow",
+     "domain a.example;domain b.example;"},
+    {"&lt;http://evil.example/?a=1&amp;b=2&gt; http://evil.example/c&nbsp;now",
+     "url http://evil.example/?a=1&b=2;domain evil.example;url http://evil.example/c;"},
+    {"Content-Transfer-Encoding:\n quoted-printable\n\n" BROKEN, MENDED},
+    {QUOTED "Content-Type: x\nContent-Transfer-Encoding: 7bit\n-- \n" BROKEN, MENDED},
+    {"MIME-Version: 1.0\n" QUOTED "--b\nContent-Type: x\n\n" BROKEN, MENDED},
+    {"--b\r\n" QUOTED "--bb\nContent-Type: x\n\n" BROKEN "--b--\na.example=41",
+     MENDED "domain a.example;"},
+    {"--b\nContent-Type:\n text/html\n" BASE64 "ZXZpbC\r\n5leGF!tcGxl\n--b\n" BASE64 "YS50ZXN0Lg==",
+     "domain evil.example;domain a.test;"},
+    {BASE64 "ZXZpbC5leGFtcGxl\nother.example", "domain evil.example;domain other.example;"},
+    {"Content-Type: image/png\n" BASE64 "ZXZpbC5leGFtcGxl\n", ""},
     {"://", ""},
     {"http://", ""},
     {"[.][.][.]", ""},

@@ -15,6 +15,7 @@
 #include "base/secret.h"
 #include "scratch.h"
 #include "web_certificate.h"
+#include "web_guests.h"
 #include "web_hosts.h"
 
 static void source_of(const char *text, uint8_t out[WEB_SOURCE_SIZE])
@@ -123,11 +124,36 @@ static void test_connections_of_one_address(void **state)
     buffer_release(&certificate);
 }
 
+/* A few addresses fill the server and go on connecting. */
+static void test_crowd(void **state)
+{
+    enum { ALONE = 0, SERVED = WEB_CONNECTIONS_PER_ADDRESS_MAX };
+    struct web_guests guests = {0};
+    int pairs[WEB_CONNECTIONS_MAX][2];
+    size_t open_count = 0;
+    (void)state;
+    for (size_t i = 0; i < WEB_CONNECTIONS_MAX; i++) {
+        const uint8_t source[WEB_SOURCE_SIZE] = {
+            (uint8_t)(i == ALONE ? 0 : 1 + (i - 1) / WEB_CONNECTIONS_PER_ADDRESS_MAX)};
+        CHECK(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pairs[i]) == 0);
+        web_guests_add(&guests, pairs[i][0], source, i)->served = i == SERVED;
+        CHECK(!is_closed(pairs[i][1], 0));
+    }
+    CHECK(!is_closed(pairs[ALONE][1], 0) && !is_closed(pairs[SERVED][1], 0));
+    for (size_t i = 0; i < WEB_CONNECTIONS_MAX; i++) {
+        open_count += !is_closed(pairs[i][1], 0);
+        (void)close(pairs[i][0]);
+        (void)close(pairs[i][1]);
+    }
+    CHECK_U64(open_count, WEB_GUESTS_CROWDED);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_sources),
         cmocka_unit_test(test_connections_of_one_address),
+        cmocka_unit_test(test_crowd),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

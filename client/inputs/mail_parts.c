@@ -1,0 +1,184 @@
+/*
+ * Decoding the parts of a mail, line by line. What is pasted is seldom a whole mail, so no structure is required:
+ * a body begins at the first empty line after a header that names its encoding. The sender can write anything into
+ * a body, so its end is guessed only if the text does not show how the part began.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "mail_parts.h"
+
+#include <ctype.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/hex.h"
+#include "base/typed_text.h"
+
+static const char base64_digits[] =
+    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+
+enum encoding { ENCODING_NONE, ENCODING_QUOTED, ENCODING_BASE64 };
+
+struct part {
+    struct slice boundary; /* The line before its headers; empty if that was not pasted. */
+    enum encoding encoding;
+    bool whole_mail;
+    bool binary;
+    bool in_body;
+    unsigned bits; /* Of base64: the lowest `bit_count` are not written yet. */
+    unsigned bit_count;
+};
+
+/* If the line begins with the word, in any case: takes it off, with the blanks after it. */
+static bool skip(struct slice *line, const char *word)
+{
+    const char *bytes = line->data;
+    size_t size = strlen(word);
+    if (line->size < size || strncasecmp(bytes, word, size) != 0) {
+        return false;
+    }
+    while (size < line->size && isspace((unsigned char)bytes[size]) != 0) {
+        size++;
+    }
+    *line = (struct slice){bytes + size, line->size - size};
+    return true;
+}
+
+static bool is_only(struct slice line, const char *word)
+{
+    return skip(&line, word) && line.size == 0;
+}
+
+static struct slice trimmed(struct slice line)
+{
+    while (line.size > 0 && isspace(((const uint8_t *)line.data)[line.size - 1]) != 0) {
+        line.size--;
+    }
+    return line;
+}
+
+/* `rest` is the text from this line on, as a header's value may stand in the next line. */
+static void read_header(struct part *part, struct slice line, struct slice rest)
+{
+    if (skip(&rest, "--")) {
+        *part = (struct part){.boundary = trimmed(line)};
+    } else if (skip(&rest, "MIME-Version:")) {
+        part->whole_mail = true;
+    } else if (skip(&rest, "Content-Type:")) {
+        part->binary = !skip(&rest, "text/");
+    } else if (skip(&rest, "Content-Transfer-Encoding:")) {
+        part->encoding = skip(&rest, "quoted-printable") ? ENCODING_QUOTED
+                         : skip(&rest, "base64")         ? ENCODING_BASE64
+                                                         : ENCODING_NONE;
+    } else if (is_only(line, "")) {
+        part->in_body = part->encoding == ENCODING_QUOTED ||
+                        (part->encoding == ENCODING_BASE64 && !part->binary);
+        if (!part->in_body) {
+            *part = (struct part){0};
+        }
+    }
+}
+
+static bool is_base64(struct slice line)
+{
+    const char *bytes = line.data;
+    for (size_t at = 0; at < line.size; at++) {
+        if (bytes[at] != '=' &&
+            memchr(base64_digits, bytes[at], sizeof base64_digits - 1) == NULL) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool is_boundary(struct slice line, struct slice boundary)
+{
+    if (line.size < boundary.size || memcmp(line.data, boundary.data, boundary.size) != 0) {
+        return false;
+    }
+    const struct slice after = {(const char *)line.data + boundary.size, line.size - boundary.size};
+    return is_only(after, "") || is_only(after, "--");
+}
+
+static bool ends_body(const struct part *part, struct slice line, struct slice rest)
+{
+    if (part->boundary.size > 0) {
+        return is_boundary(line, part->boundary);
+    }
+    if (part->encoding == ENCODING_BASE64) {
+        return !is_base64(trimmed(line));
+    }
+    struct slice next = {(const char *)rest.data + line.size, rest.size - line.size};
+    return !part->whole_mail && skip(&line, "--") && skip(&next, "Content-");
+}
+
+/* As mail programs do, and strict decoders do not: other characters are ignored, and the end may be missing. */
+static size_t decode_base64(struct part *part, struct slice line, uint8_t *out)
+{
+    const char *bytes = line.data;
+    size_t size = 0;
+    for (size_t at = 0; at < line.size; at++) {
+        const char *digit = memchr(base64_digits, bytes[at], sizeof base64_digits - 1);
+        if (digit != NULL) {
+            part->bits = (part->bits & 0xFFU) << 6U | (unsigned)(digit - base64_digits);
+            part->bit_count += 6;
+        } else if (bytes[at] == '=') {
+            part->bit_count = 0;
+        }
+        if (part->bit_count >= 8) {
+            part->bit_count -= 8;
+            out[size++] = (uint8_t)(part->bits >> part->bit_count);
+        }
+    }
+    return size;
+}
+
+static size_t decode_quoted(struct slice line, uint8_t *out)
+{
+    const uint8_t *bytes = line.data;
+    size_t size = 0;
+    for (size_t at = 0; at < line.size; size++) {
+        size_t left = line.size - at;
+        if (is_only((struct slice){bytes + at, left}, "=")) { /* The line goes on in the next. */
+            break;
+        }
+        if (bytes[at] == '=' && left >= 3 &&
+            hex_decode((struct slice){bytes + at + 1, 2}, &out[size], 1)) {
+            at += 3;
+        } else {
+            out[size] = bytes[at++];
+        }
+    }
+    return size;
+}
+
+struct slice mail_parts_decode(struct arena *arena, struct slice text)
+{
+    uint8_t *out = arena_alloc(arena, text.size + 1, 2); /* A line grows by one byte at most. */
+    struct part part = {0};
+    size_t size = 0;
+    if (out == NULL) {
+        return (struct slice){0};
+    }
+    for (size_t at = 0; at < text.size;) {
+        const char *begin = (const char *)text.data + at;
+        const char *end = memchr(begin, '\n', text.size - at);
+        const struct slice line = {begin, end != NULL ? (size_t)(end + 1 - begin) : text.size - at};
+        const struct slice rest = {begin, text.size - at};
+        if (part.in_body && ends_body(&part, line, rest)) {
+            part = (struct part){0};
+            out[size++] = '\n';
+        }
+        if (part.in_body) {
+            size += part.encoding == ENCODING_BASE64 ? decode_base64(&part, line, out + size)
+                                                     : decode_quoted(line, out + size);
+        } else {
+            read_header(&part, line, rest);
+            memcpy(out + size, line.data, line.size);
+            size += line.size;
+        }
+        at += line.size;
+    }
+    typed_text_blank((char *)out, size);
+    return (struct slice){out, size};
+}
