@@ -246,7 +246,7 @@ const struct cli_command cli_commands[] = {
     {"export disable", NULL, 0, 0, 0, NULL, "Send nothing to the cloud; records are kept",
      cmd_export_disable},
     {"export omit", "WHAT[,WHAT]", 1, 1, 0, NULL,
-     "Keep subjects, recipients or internal addresses back from the cloud, or nothing",
+     "Keep back from the cloud: subjects, recipients, internal, web-urls, or nothing",
      cmd_export_omit},
     {"export pause", NULL, 0, 0, CLI_TAKES(CLI_REASON), NULL, "Pause the export; records are kept",
      cmd_export_pause},

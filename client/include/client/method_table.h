@@ -195,7 +195,7 @@
     ROW(RPC_EXPORT_OMIT, export_omit, "export.omit",                                               \
         rpc_omit_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE,                                   \
         "Choose what of each message is kept back from the cloud: subjects, recipients, "          \
-        "internal, or nothing.")                                                                   \
+        "internal, web-urls, or nothing.")                                                         \
     ROW(RPC_EXPORT_PAUSE, export_pause, "export.pause",                                            \
         rpc_pause_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE,                              \
         "Pause the export. Records are kept.")                                                     \

@@ -211,7 +211,7 @@ struct rpc_export {
     uint64_t quota_limit;     /* The organisation's calls an hour, as the cloud said; 0: not yet. */
     uint64_t calls_last_hour; /* By this cluster: bundles, and tokens asked for. */
     struct slice enabled;     /* yes, no, or by registration: what allows it to send. */
-    struct slice omitted;     /* subjects, recipients, internal, with commas; nothing */
+    struct slice omitted;     /* subjects, recipients, internal, web-urls, with commas; nothing */
 };
 extern const struct codec rpc_export_codec;
 

@@ -535,7 +535,7 @@ static void test_patience_returns(void **state)
     struct raft_message message = conflict();
     unsigned *timeout_ms = &bench.raft.follower_state.randomized_election_timeout;
     (void)state;
-    bench_make(0);
+    bench_make(GUARD_SILENCE);
     bench.raft.election_timeout = *timeout_ms = 1000;
     bench.raft.follower_state.current_leader.id = 3;
     guard_leader_gone(bench.guard, 3);
