@@ -281,6 +281,28 @@ static bool is_internal(enum record_key_kind kind, struct slice value)
            record_ip_is_internal(host);
 }
 
+struct slice pivot_refang(struct slice text, struct arena *arena)
+{
+    const char *bytes = text.data;
+    char *out = arena_alloc(arena, text.size + 1, 1);
+    size_t used = 0;
+    if (out == NULL) {
+        return text;
+    }
+    for (size_t at = 0; at < text.size;) {
+        const char *plain = bytes + at;
+        size_t size = fang_at(bytes + at, text.size - at, &plain);
+        size_t plain_size = size > 0 ? strlen(plain) : 1;
+        memcpy(out + used, plain, plain_size);
+        used += plain_size;
+        at += size > 0 ? size : 1;
+    }
+    if (strncasecmp(out, "hxxp:", 5) == 0 || strncasecmp(out, "hxxps:", 6) == 0) {
+        out[1] = out[2] = 't';
+    }
+    return (struct slice){out, used};
+}
+
 struct status pivot_normalise(struct slice type, struct slice value, struct arena *arena,
                               struct record_observable *out)
 {
@@ -290,7 +312,7 @@ struct status pivot_normalise(struct slice type, struct slice value, struct aren
         return fail(STATUS_INVALID, "an observable is an ip, ipv6, domain, url or sha256");
     }
     if (!record_key_normalise(kind, value, room, &value)) {
-        return fail(STATUS_INVALID, "the value is no %s", record_key_kind_name(kind));
+        return fail(STATUS_INVALID, "the value is not a valid %s", record_key_kind_name(kind));
     }
     bool is_v6 = kind == RECORD_KEY_IP && memchr(value.data, ':', value.size) != NULL;
     *out = (struct record_observable){

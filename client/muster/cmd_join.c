@@ -35,9 +35,10 @@ static int show_joined(struct cli *cli, const struct rpc_joined *joined)
         return CLI_EXIT_REFUSED;
     }
     if (slice_equal(joined->cloud_check, slice_of("unreachable"))) {
-        (void)fprintf(
-            stderr, "The cloud could not be asked whether it lists this appliance, for want of an "
-                    "API client or a way to it; what the appliance says of itself is believed.\n");
+        (void)fprintf(stderr, "The cloud could not be asked whether it lists this appliance, so "
+                              "the appliance's own statement is used.\n"
+                              "Asking needs a reachable cloud and an API client with the scope "
+                              "Integration; the leader's log has the reason.\n");
     }
     if (joined->check || cli_has(cli, CLI_YES)) { /* Nobody was asked. */
         (void)fprintf(stderr, JOIN_UNSEEN ".\n");
@@ -147,7 +148,7 @@ static void tell_saved(struct cli *cli, bool keep, char last[CMD_PROGRESS_SIZE],
                       "  what helps: muster node saved submit, or muster node saved discard\n",
                       left, folder);
     } else if (folder[0] != '\0') {
-        (void)fprintf(stderr, "What it was before is kept aside in %s.\n", folder);
+        (void)fprintf(stderr, "Its old data is kept in %s.\n", folder);
     }
 }
 

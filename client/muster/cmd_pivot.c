@@ -53,7 +53,7 @@ int cmd_pivot_find(struct cli *cli)
         {"TYPE", "type", COLUMN_TEXT},
         {"VALUE", "value", COLUMN_TEXT},
         {"INTERNAL", "internal", COLUMN_YES_NO},
-        {"STOOD", "stood", COLUMN_TEXT},
+        {"AS WRITTEN", "stood", COLUMN_TEXT},
     };
     struct rpc_pivot_find find = {.cloud = cli_has(cli, CLI_CLOUD)};
     struct rpc_pivot_found found = {0};
@@ -117,8 +117,8 @@ static int show_verdicts(struct cli *cli, const struct codec_list *verdicts)
 {
     static const struct column columns[] = {
         {"VALUE", "value", COLUMN_TEXT},  {"VERDICT", "disposition", COLUMN_TEXT},
-        {"SAY SO", "say", COLUMN_TEXT},   {"ASKED", "at_ms", COLUMN_TIME},
-        {"NONE FOR", "why", COLUMN_TEXT}, {"UNTIL", "until_ms", COLUMN_TIME},
+        {"MODULES", "say", COLUMN_TEXT},  {"ASKED", "at_ms", COLUMN_TIME},
+        {"WHY NONE", "why", COLUMN_TEXT}, {"UNTIL", "until_ms", COLUMN_TIME},
         {"NOTE", "what", COLUMN_TEXT},
     };
     struct shown *rows = arena_alloc(&cli->arena, verdicts->count, sizeof *rows);

@@ -278,7 +278,7 @@ int cmd_snapshot_status(struct cli *cli)
     (void)close(fd);
     exit_code = show_header(cli, &header);
     if (!cli->json) {
-        (void)printf("The checksum fits. Only the recovery key tells whether it is genuine.\n");
+        (void)printf("The checksum matches. Only the recovery key tells whether it is genuine.\n");
     }
     return exit_code;
 }

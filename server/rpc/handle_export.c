@@ -46,7 +46,9 @@ static void on_disabled(struct call *call, struct apply_outcome outcome)
     bool relay = !failed(store_registration(call->daemon->store, &call->arena, &registration)) &&
                  registration.state == REGISTRATION_REGISTERED &&
                  registration_is_through(&registration, REGISTRATION_THROUGH_RELAY);
-    call_done(call, "disabled; nothing more is sent, and records are kept%s",
+    call_done(call,
+              "disabled; records and cases stay in the cluster. An observable is sent only when "
+              "somebody looks it up%s",
               relay ? ". The relay still answers the cloud, until `muster registration deregister`"
                     : "");
 }

@@ -311,7 +311,9 @@ def recovered(cluster):
     for node in lost:
         node.kill()
     cluster.nodes = [alone]
-    follow(alone, trouble_of(alone, "no quorum"), when="lost for good")
+    trouble = trouble_of(alone, "no quorum")
+    check("may learn that it was removed" in str(trouble), f"nothing warns against a hasty recovery: {trouble}")
+    follow(alone, trouble, when="lost for good")
     follow(alone, typed(alone, "muster cluster recover"), when="To do it")
     for node in lost:
         node.start()

@@ -106,6 +106,8 @@ class Relay:
         self.expect("no API client", *REGISTER)
         self.cluster.add_credentials()
         self.expect("lacks the scope integration", *REGISTER)
+        self.expect("Add the scope to the selected client", *REGISTER)
+        self.expect("relay: not available; missing scopes: integration", "credentials", "list", code=0)
         self.cloud.add_client("relay", Cluster.PASSWORD, scopes=f"{SCOPES} integration")
         self.a.muster("credentials", "add", "relay", "--client-id", "relay", "--region", "AMERICAS",
                       "--password-file", "-", secret=Cluster.PASSWORD)

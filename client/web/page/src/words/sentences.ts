@@ -395,6 +395,10 @@ export const sentences = {
     'Register {node} in its own interface (Network > Cloud Service Settings), then record that here.',
     '{node} の管理画面（ネットワーク > クラウドサービス設定）で登録してから、ここに記録してください。',
   ],
+  register_exports: [
+    'This also allows the export of all records, unless it was disabled.',
+    '無効にしていない限り、全レコードのエクスポートも許可されます。',
+  ],
   register_relay: [
     'Add an API client below first. Once registered, investigations in the cloud see senders, recipients, subjects, links and attachment names of matching mail, and full URLs of web requests, even while the export is off.',
     '先に下で API クライアントを追加してください。登録後は、エクスポートが無効でも、該当するメールの送信者、受信者、件名、リンク、添付ファイル名と Web リクエストの URL 全体がクラウドの調査に表示されます。',
