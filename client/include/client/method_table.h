@@ -191,7 +191,7 @@
         "Allow that metadata of mail is sent to the cloud.")                                       \
     ROW(RPC_EXPORT_DISABLE, export_disable, "export.disable",                                      \
         rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE,                                  \
-        "Stop sending records, cases and automatic lookups to the cloud.")                                            \
+        "Stop sending records, cases and automatic lookups to the cloud.")                         \
     ROW(RPC_EXPORT_OMIT, export_omit, "export.omit",                                               \
         rpc_omit_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE,                                   \
         "Choose what of each message is kept back from the cloud: subjects, recipients, "          \
