@@ -149,6 +149,7 @@ add_program(muster-feed
         feed/feed_main.c
         feed/feed_options.c
         feed/feed_summary.c
+        feed/feed_unnamed.c
         feed/syslog_server.c
         feed/syslog_spool.c
         feed/syslog_tls.c

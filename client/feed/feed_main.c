@@ -29,6 +29,7 @@
 #include "feed_link.h"
 #include "feed_options.h"
 #include "feed_summary.h"
+#include "feed_unnamed.h"
 #include "inputs/input.h"
 #include "inputs/log_files.h"
 #include "inputs/log_follow.h"
@@ -52,6 +53,7 @@ struct feed {
     struct input *input;
     struct feed_batch batch;
     struct feed_link link;
+    struct feed_unnamed unnamed;
     int watch; /* inotify, -1: none. */
     uint64_t start_ms;
     uint64_t saved_ms;
@@ -404,7 +406,7 @@ static struct status open_file(struct feed *feed, struct buffer *context, uint64
         log_follow_series(feed->follow);
     }
     choose_files(feed);
-    return OK;
+    return feed_unnamed_open(&feed->unnamed, &feed->options, buffer_slice(context), &feed->link);
 }
 
 static struct status open_log(struct feed *feed)
@@ -481,6 +483,7 @@ int main(int argc, char **argv)
     buffer_release(&feed.text);
     syslog_server_stop(feed.syslog);
     input_destroy(feed.input);
+    feed_unnamed_close(&feed.unnamed);
     log_follow_close(feed.follow);
     if (feed.watch >= 0) {
         close(feed.watch);

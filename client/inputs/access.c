@@ -190,21 +190,52 @@ static struct slice scan_header(struct slice *line)
     return is_header ? host : (struct slice){0};
 }
 
-/* "#System: 192.0.2.1 - wsa1.example.com" says whose file it is, "#Fields: ..." how to read it. */
-static struct status on_directive(struct line_log *log, struct slice text)
+/* "#System: 192.0.2.1 - wsa1.example.com" says whose file it is. */
+static struct status on_system(struct line_log *log, struct slice host, struct slice name)
+{
+    struct slice serial = mail_appliances_given(&log->appliances, name);
+    serial = serial.size > 0 ? serial : slice_cut(name, RECORD_SERIAL_SIZE_MAX);
+    struct status status = line_log_header_from(log, host);
+    return failed(status)
+               ? status
+               : mail_appliances_name(&log->appliances, serial, log->position, &log->appliance);
+}
+
+/* "#Fields: ..." says how to read it. Useless names, such as Squid's "%t %e", end those of the previous file,
+ * but change nothing if anybody may have sent them. */
+static struct status on_fields(struct line_log *log, struct slice host, struct slice names)
+{
+    char columns[MAIL_COLUMNS_MAX + 1] = "";
+    if (scan_contains(names, " %") || !access_w3c_columns(names, columns)) {
+        if (log->options.is_open) {
+            return OK;
+        }
+        columns[0] = '\0';
+    }
+    struct status status = line_log_header_from(log, host);
+    if (failed(status)) {
+        return status;
+    }
+    mail_appliances_note(&log->appliances, log->appliance, log->position);
+    memcpy(log->appliance->context.columns, columns, sizeof(columns));
+    if (log->options.is_open && log->appliance->context.serial[0] == '\0') {
+        mail_logs_unnamed(&log->options, host, log->line); /* Its requests will need it. */
+    }
+    return OK;
+}
+
+static struct status on_directive(struct line_log *log, struct slice host, struct slice text)
 {
     struct slice address;
     if (scan_literal(&text, "#System: ") && scan_until(&text, " - ", &address)) {
-        struct slice serial = mail_appliances_given(&log->appliances, text);
-        serial = serial.size > 0 ? serial : slice_cut(text, RECORD_SERIAL_SIZE_MAX);
-        return mail_appliances_name(&log->appliances, serial, log->position, &log->appliance);
+        return on_system(log, host, text);
     }
-    if (scan_literal(&text, "#Fields:")) {
-        bool is_squid = scan_contains(text, " %"); /* "%t %e %a ...": read by shape. */
-        mail_appliances_note(&log->appliances, log->appliance, log->position);
-        (void)access_w3c_columns(is_squid ? slice_of("") : text, log->appliance->context.columns);
-    }
-    return OK;
+    return scan_literal(&text, "#Fields:") ? on_fields(log, host, text) : OK;
+}
+
+static bool fits(const char *columns, struct slice text, struct access_line *out)
+{
+    return columns[0] != '\0' && access_w3c_parse(columns, text, out);
 }
 
 static struct status read_line(struct line_log *log, void *state, struct slice whole)
@@ -218,22 +249,16 @@ static struct status read_line(struct line_log *log, void *state, struct slice w
         struct slice named = scan_header(&text);
         host = named.size > 0 ? named : host;
     }
-    struct status status = line_log_from(log, host);
-    if (failed(status)) {
-        return status;
-    }
     if (scan_begins(text, "#")) {
-        return on_directive(log, text);
+        return on_directive(log, host, text);
     }
-    const char *columns = log->appliance->context.columns;
-    columns = columns[0] != '\0' ? columns : log->options.columns;
-    if (!(columns[0] != '\0' && access_w3c_parse(columns, text, &line)) &&
-        !access_line_parse(text, &line)) {
+    const struct mail_appliance *known = mail_appliances_known(&log->appliances, host);
+    if (!(known != NULL && fits(known->context.columns, text, &line)) &&
+        !fits(log->options.columns, text, &line) && !access_line_parse(text, &line)) {
         return line_log_other(log, whole);
     }
-    if (line.host.size > 0) { /* In a header of another form. */
-        status = line_log_from(log, line.host);
-    }
+    /* A header of another form may name the host, too. */
+    struct status status = line_log_from(log, line.host.size > 0 ? line.host : host);
     return failed(status) ? status : on_request(log, state, &line);
 }
 

@@ -20,6 +20,9 @@
 /* Where the malware scanners name what they found, among the fields in brackets. */
 enum { FIELD_WEBROOT = 3, FIELD_MCAFEE = 12, FIELD_SOPHOS = 16 };
 
+/* AMP's fields come after this one. Those of other scanners, before it, have a similar shape. */
+enum { FIELD_BEFORE_AMP = 29 };
+
 /* Takes a word, or a text in quotes, without them. */
 static bool take(struct slice *rest, struct slice *out)
 {
@@ -161,6 +164,39 @@ static bool next_field(struct slice *rest, struct slice *out)
     return goes_on;
 }
 
+/* Take "NAME","DIGEST" up to the comma. A site chooses the name, with any quotes, commas and brackets. */
+static bool scan_file(struct slice *rest, struct slice threat, struct access_line *out)
+{
+    const char *name = (const char *)rest->data + 1;
+    struct slice at = {.data = name, .size = rest->size - 1};
+    struct slice part;
+    while (scan_until(&at, "\",", &part) && at.size >= SHA256_DIGITS + 2) {
+        const char *next = at.data;
+        struct slice digest = {.data = next + 1, .size = SHA256_DIGITS};
+        if (next[0] == '"' && next[SHA256_DIGITS + 1] == '"' && is_digest(digest)) {
+            out->file = said((struct slice){.data = name, .size = (size_t)(next - 2 - name)});
+            out->sha256 = digest;
+            out->threat = said(threat);
+            *rest = at;
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool names_malware(size_t field)
+{
+    return field == FIELD_WEBROOT || field == FIELD_MCAFEE || field == FIELD_SOPHOS;
+}
+
+/* Whether field `i` follows AMP's verdict, threat, score and upload flag. */
+static bool follows_amp(const struct slice fields[RING_SIZE], size_t i)
+{
+    return i > FIELD_BEFORE_AMP && is_number(fields[(i - 1) % RING_SIZE]) &&
+           is_number(fields[(i - 2) % RING_SIZE]) && !is_number(fields[(i - 3) % RING_SIZE]) &&
+           is_number(fields[(i - 4) % RING_SIZE]);
+}
+
 /*
  * The first two fields are the category and the reputation. The file's digest is recognised by its shape. In
  * all releases the file's name is the field before it, and the threat is the fourth field before it.
@@ -174,23 +210,38 @@ bool access_scan_verdicts(struct slice *rest, struct access_line *out)
         return false;
     }
     bool goes_on = true;
+    bool has_amp = false;
+    bool has_file = false;
     for (size_t i = 0; goes_on; i++) {
         struct slice *field = &fields[i % RING_SIZE];
+        if (!has_amp && scan_begins(at, "\"") && follows_amp(fields, i)) {
+            has_amp = true;
+            has_file = scan_file(&at, fields[(i - 3) % RING_SIZE], out);
+        }
         goes_on = next_field(&at, field);
         if (i < 2) {
             *(i == 0 ? &out->category : &out->reputation) = said(scan_trim(*field));
-        } else if (i >= 4 && is_digest(*field) && !is_number(fields[(i - 4) % RING_SIZE])) {
+        } else if (i >= 4 && !has_file && is_digest(*field) &&
+                   !is_number(fields[(i - 4) % RING_SIZE])) {
             out->sha256 = *field;
             out->file = said(fields[(i - 1) % RING_SIZE]);
             out->threat = said(fields[(i - 4) % RING_SIZE]);
-        } else if ((i == FIELD_WEBROOT || i == FIELD_MCAFEE || i == FIELD_SOPHOS) &&
-                   out->malware.size == 0 && !is_number(*field)) {
+        } else if (names_malware(i) && out->malware.size == 0 && !is_number(*field)) {
             out->malware = said(*field);
         }
     }
     *rest = at;
     scan_blanks(rest);
     return true;
+}
+
+/* As take(), but a quote that no other closes at the end of a word is a plain character. */
+static bool take_foreign(struct slice *rest, struct slice *out)
+{
+    struct slice at = *rest;
+    bool is_quoted = scan_literal(&at, "\"") && scan_until(&at, "\"", out) &&
+                     (at.size == 0 || scan_begins(at, " "));
+    return is_quoted ? take(rest, out) : scan_word(rest, out);
 }
 
 /* What stands behind the URL: the user, any number of fields, the decision, and after it the brackets. */
@@ -203,7 +254,7 @@ static void take_rest(struct slice rest, struct access_line *out)
     if (scan_word(&next, &word) && next.size > 0 && !scan_contains(word, "/")) {
         out->user = (struct slice){0}; /* "DIRECT/host" follows a user: this was another field. */
     }
-    while (!(has_tag && access_scan_verdicts(&rest, out)) && take(&rest, &word)) {
+    while (!(has_tag && access_scan_verdicts(&rest, out)) && take_foreign(&rest, &word)) {
         /* The one next to the brackets wins: a site may give a content type that looks like one. */
         if (!has_tag || scan_begins(rest, "<") || scan_begins(rest, "&lt;")) {
             has_tag = access_take_tag(word, out) || has_tag;

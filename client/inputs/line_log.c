@@ -8,10 +8,29 @@
 #include <stdlib.h>
 
 #include "base/alloc.h"
+#include "syslog.h"
+
+struct status line_log_header_from(struct line_log *log, struct slice host)
+{
+    log->host = host;
+    return mail_appliances_find(&log->appliances, host, log->position, &log->appliance);
+}
 
 struct status line_log_from(struct line_log *log, struct slice host)
 {
-    return mail_appliances_find(&log->appliances, host, log->position, &log->appliance);
+    if (host.size > 0 && mail_appliances_need_header(&log->appliances) &&
+        mail_appliances_known(&log->appliances, host) == NULL) {
+        log->host = host;
+        return fail(STATUS_INVALID, "the host has no serial number");
+    }
+    return line_log_header_from(log, host);
+}
+
+static struct status pass_over(struct line_log *log)
+{
+    log->counts.lines_no_serial++;
+    mail_logs_unnamed(&log->options, log->host, log->line);
+    return OK;
 }
 
 bool line_log_time(struct line_log *log, const struct mail_time *time, uint64_t *out_ms)
@@ -36,9 +55,12 @@ struct status line_log_give(struct line_log *log, struct message_record *record)
     if (record->serial.size == 0) {
         record->serial = slice_of(log->appliance->context.serial);
     }
+    if (record->serial.size == 0 && log->host.size == 0) { /* CEF reads no hosts. */
+        log->host = syslog_line_host(log->line);
+        record->serial = mail_appliances_given(&log->appliances, log->host);
+    }
     if (record->serial.size == 0 || record->serial.size > RECORD_SERIAL_SIZE_MAX) {
-        log->counts.lines_no_serial++;
-        return OK;
+        return pass_over(log);
     }
     log->counts.records++;
     log->counts.complete += record->complete;
@@ -60,7 +82,7 @@ struct status line_log_other(struct line_log *log, struct slice line)
         mail_samples_add(&log->counts.samples, line);
         return OK;
     }
-    struct status status = line_log_from(log, frame.host);
+    struct status status = line_log_header_from(log, frame.host);
     if (failed(status)) {
         return status;
     }
@@ -79,12 +101,12 @@ static struct status on_line(void *context, struct slice line, uint64_t start, u
     uint64_t records = log->counts.records;
     (void)end;
     log->position = start;
+    log->line = line;
     struct status status = line.size == 0 ? OK : log->format->read(log, log->state, line);
     bool is_stranger = log->counts.records == records &&
                        (status.code == STATUS_INVALID || status.code == STATUS_FULL);
     if (is_stranger && log->options.is_open) {
-        log->counts.lines_no_serial++;
-        return OK;
+        return pass_over(log);
     }
     return status;
 }

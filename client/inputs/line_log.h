@@ -27,6 +27,8 @@ struct line_log {
     void *state;
     struct line_reader reader;
     uint64_t position; /* Of the line being read. */
+    struct slice line;
+    struct slice host; /* Set by line_log_from(). */
     struct mail_logs_options options;
     struct mail_appliances appliances;
     struct mail_appliance *appliance; /* Set by line_log_from(). */
@@ -47,6 +49,9 @@ const struct mail_logs_counts *line_log_counts(struct line_log *log);
 
 /* The line is from this host, which may be empty. Fails as mail_appliances_find(). */
 MUST_USE struct status line_log_from(struct line_log *log, struct slice host);
+
+/* The same for a header line, which may give a new host its serial. */
+MUST_USE struct status line_log_header_from(struct line_log *log, struct slice host);
 
 /* A time of that appliance, in UTC. False if it cannot be told. */
 bool line_log_time(struct line_log *log, const struct mail_time *time, uint64_t *out_ms);

@@ -5,7 +5,6 @@
  */
 #include "mail_appliances.h"
 
-#include <assert.h>
 #include <string.h>
 
 #include "line_reader.h"
@@ -97,12 +96,22 @@ static struct status add(struct mail_appliances *all, struct slice host, uint64_
     return OK;
 }
 
+static bool is_named(const struct mail_appliances *all, struct slice host)
+{
+    for (size_t i = 0; i < all->serial_count; i++) {
+        if (same_host(all->serials[i].host, host)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* One serial for all lines, and a line of a second host. */
 static struct status refuse_second(const struct mail_appliances *all, struct slice host)
 {
     for (size_t i = 0; i < all->count; i++) {
         struct slice known = host_of(&all->items[i]);
-        if (known.size > 0 && !same_host(known, host)) {
+        if (known.size > 0 && !same_host(known, host) && !is_named(all, known)) {
             return fail(STATUS_INVALID,
                         "this log has lines of two appliances, %.*s and %.*s: give a serial number "
                         "for each, as --serial %.*s=NUMBER",
@@ -112,22 +121,34 @@ static struct status refuse_second(const struct mail_appliances *all, struct sli
     return OK;
 }
 
-struct status mail_appliances_find(struct mail_appliances *all, struct slice host,
-                                   uint64_t position, struct mail_appliance **out)
+bool mail_appliances_need_header(const struct mail_appliances *all)
+{
+    return all->is_open && all->serial == NULL;
+}
+
+struct mail_appliance *mail_appliances_known(struct mail_appliances *all, struct slice host)
 {
     host = slice_cut(host, MAIL_HOST_SIZE_MAX);
     for (size_t i = 0; i < all->count; i++) {
         size_t at = (all->last + i) % all->count; /* Most lines are from the same one. */
         if (all->items[at].is_current && same_host(host_of(&all->items[at]), host)) {
             all->last = at;
-            *out = &all->items[at];
-            return OK;
+            return &all->items[at];
         }
     }
-    bool is_known = host.size == 0 || all->serial == NULL;
-    for (size_t i = 0; !is_known && i < all->serial_count; i++) {
-        is_known = same_host(all->serials[i].host, host);
+    return NULL;
+}
+
+struct status mail_appliances_find(struct mail_appliances *all, struct slice host,
+                                   uint64_t position, struct mail_appliance **out)
+{
+    struct mail_appliance *known = mail_appliances_known(all, host);
+    if (known != NULL) {
+        *out = known;
+        return OK;
     }
+    host = slice_cut(host, MAIL_HOST_SIZE_MAX);
+    bool is_known = host.size == 0 || all->serial == NULL || is_named(all, host);
     struct status status = is_known ? OK : refuse_second(all, host);
     if (failed(status)) {
         return status;
@@ -167,6 +188,7 @@ struct status mail_appliances_name(struct mail_appliances *all, struct slice ser
         next->context.year = known->context.year;
         number_appliance(all, next);
     }
+    known->is_current = failed(status);
     return status;
 }
 
@@ -185,6 +207,9 @@ void mail_appliances_at(struct mail_appliances *all, uint64_t position,
     out->items[0] = (struct mail_logs_context){.year = all->year}; /* Before the first line. */
     out->count = 0;
     for (size_t i = 0; i < all->count; i++) {
+        if (all->is_open && i < all->serial_count) {
+            then[i].context.serial[0] = '\0'; /* It lasts only as long as its option. */
+        }
         if (then[i].is_current) {
             out->items[out->count] = then[i].context;
             out->count++;
@@ -193,15 +218,44 @@ void mail_appliances_at(struct mail_appliances *all, uint64_t position,
     out->count = out->count == 0 ? 1 : out->count;
 }
 
+/* Whether a checkpoint knows nothing of a host, or a serial that the options now give to another. */
+static bool is_stale(const struct mail_appliances *all, const struct mail_logs_context *context)
+{
+    bool stale = context->serial[0] == '\0' && context->columns[0] == '\0' && !context->has_offset;
+    for (size_t i = 0; i < all->serial_count; i++) {
+        stale = stale || slice_equal(all->serials[i].serial, slice_of(context->serial));
+    }
+    return stale && context->host[0] != '\0' && !is_named(all, slice_of(context->host));
+}
+
+/* NULL if the host of a checkpoint gets none. */
+static struct mail_appliance *place_for(struct mail_appliances *all,
+                                        const struct mail_logs_context *context)
+{
+    struct mail_appliance *appliance = NULL;
+    struct slice host = slice_of(context->host);
+    if (all->is_open && is_stale(all, context)) {
+        return NULL;
+    }
+    struct status status = all->is_open ? mail_appliances_find(all, host, 0, &appliance)
+                                        : add(all, host, 0, &appliance);
+    return failed(status) ? NULL : appliance;
+}
+
 void mail_appliances_resume(struct mail_appliances *all, const struct mail_logs_contexts *contexts)
 {
-    for (size_t i = 0; i < contexts->count; i++) {
-        struct mail_appliance *appliance = NULL;
-        const struct mail_logs_context *context = &contexts->items[i];
-        if (failed(add(all, slice_of(context->host), 0, &appliance))) {
-            return; /* Not reached: there are not more than were kept. */
+    struct mail_appliance *appliance = NULL;
+    for (size_t i = 0; all->is_open && i < all->serial_count; i++) {
+        if (failed(add(all, slice_cut(all->serials[i].host, MAIL_HOST_SIZE_MAX), 0, &appliance))) {
+            break; /* Not reached: the options have no more than there are places. */
         }
-        assert(appliance != NULL);
+    }
+    for (size_t i = 0; i < contexts->count; i++) {
+        const struct mail_logs_context *context = &contexts->items[i];
+        appliance = place_for(all, context);
+        if (appliance == NULL) {
+            continue;
+        }
         if (!appliance->is_given && context->serial[0] != '\0') {
             memcpy(appliance->context.serial, context->serial, sizeof(context->serial));
         }

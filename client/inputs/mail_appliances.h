@@ -70,8 +70,15 @@ struct mail_appliances {
     const struct mail_serial *serials;
     size_t serial_count;
     bool names_unknown; /* Without a serial, the host's name serves as one. */
+    bool is_open;       /* Anybody may send lines: the hosts of `serials` have the first places. */
     uint64_t year;
 };
+
+/* The one that a host's next line is from; NULL if the host is new. */
+struct mail_appliance *mail_appliances_known(struct mail_appliances *all, struct slice host);
+
+/* Whether a new host gets a place only by a header line, because it would have no serial. */
+bool mail_appliances_need_header(const struct mail_appliances *all);
 
 /* The one that a host's next line is from. STATUS_INVALID, with both names, if there are two
  * appliances and one serial; STATUS_FULL beyond MAIL_APPLIANCES_MAX. */

@@ -24,6 +24,8 @@ struct mail_logs {
     struct line_reader reader;
     struct mail_memory memory;
     struct mail_connections connections;
+    struct slice line; /* The one being read, and its host. */
+    struct slice host;
 };
 
 /* What is known of the connection it came by becomes its own, once. */
@@ -243,14 +245,14 @@ static struct status on_connection_event(struct mail_logs *logs, const struct ma
 }
 
 /* A line of an appliance that is refused: passed over if anybody may send lines, else the end of the reading. */
-static struct status pass_over(struct mail_logs *logs, struct slice line, struct status status)
+static struct status pass_over(struct mail_logs *logs, struct status status)
 {
     if (!logs->memory.options.is_open ||
         (status.code != STATUS_INVALID && status.code != STATUS_FULL)) {
         return status;
     }
     logs->memory.counts.lines_no_serial++;
-    mail_samples_add(&logs->memory.counts.samples, line);
+    mail_logs_unnamed(&logs->memory.options, logs->host, logs->line);
     return OK;
 }
 
@@ -260,9 +262,12 @@ static struct status on_event(struct mail_logs *logs, struct mail_event *event)
         struct status status =
             mail_appliances_name(&logs->memory.appliances, event->text, logs->memory.line_start,
                                  &logs->memory.appliance);
-        return failed(status) ? pass_over(logs, event->text, status) : OK;
+        return failed(status) ? pass_over(logs, status) : OK;
     }
     if (event->kind == MAIL_OFFSET) {
+        if (logs->memory.options.is_open && logs->memory.appliance->context.serial[0] == '\0') {
+            mail_logs_unnamed(&logs->memory.options, logs->host, logs->line);
+        }
         if (!logs->memory.options.has_zone) {
             mail_appliances_set_offset(&logs->memory.appliances, logs->memory.appliance, event,
                                        logs->memory.line_start);
@@ -272,6 +277,7 @@ static struct status on_event(struct mail_logs *logs, struct mail_event *event)
     bool is_aside = !event->has_mid && event->kind < MAIL_ICID_NEW;
     if (!is_aside && logs->memory.appliance->context.serial[0] == '\0') {
         logs->memory.counts.lines_no_serial++;
+        mail_logs_unnamed(&logs->memory.options, logs->host, logs->line);
         return OK;
     }
     if (event->has_mid) {
@@ -320,6 +326,15 @@ static bool is_guess(const struct mail_logs *logs, const struct mail_time *time,
            !logs->memory.appliance->context.has_offset;
 }
 
+static void count_event(struct mail_logs *logs, const struct mail_event *event, struct slice text)
+{
+    logs->memory.counts.kinds[event->kind]++;
+    if (event->kind == MAIL_UNKNOWN) {
+        logs->memory.counts.lines_unknown++;
+        mail_samples_add(&logs->memory.counts.samples, text);
+    }
+}
+
 static struct status on_line(void *context, struct slice line, uint64_t start, uint64_t end)
 {
     struct mail_logs *logs = context;
@@ -335,12 +350,24 @@ static struct status on_line(void *context, struct slice line, uint64_t start, u
         mail_samples_add(&logs->memory.counts.samples, line);
         return OK;
     }
-    struct status status =
-        mail_appliances_find(&logs->memory.appliances, frame.host, start, &logs->memory.appliance);
-    if (failed(status)) {
-        return pass_over(logs, line, status);
-    }
     struct mail_event event = mail_event_parse(frame.text);
+    struct mail_appliances *all = &logs->memory.appliances;
+    logs->line = line;
+    logs->host = frame.host;
+    if (all->is_open && event.kind != MAIL_VERSION && event.kind != MAIL_OFFSET &&
+        mail_appliances_known(all, frame.host) == NULL) {
+        if (!event.has_mid && event.kind < MAIL_ICID_NEW) { /* Any program may have sent it. */
+            count_event(logs, &event, frame.text);
+            return OK;
+        }
+        if (mail_appliances_need_header(all)) {
+            return pass_over(logs, (struct status){.code = STATUS_INVALID});
+        }
+    }
+    struct status status = mail_appliances_find(all, frame.host, start, &logs->memory.appliance);
+    if (failed(status)) {
+        return pass_over(logs, status);
+    }
     bool is_header =
         event.kind == MAIL_LOG_BEGIN || event.kind == MAIL_VERSION || event.kind == MAIL_OFFSET;
     if (logs->memory.options.in_turns && is_header) {
@@ -351,11 +378,7 @@ static struct status on_line(void *context, struct slice line, uint64_t start, u
         mail_samples_add(&logs->memory.counts.samples, line);
         return OK;
     }
-    logs->memory.counts.kinds[event.kind]++;
-    if (event.kind == MAIL_UNKNOWN) {
-        logs->memory.counts.lines_unknown++;
-        mail_samples_add(&logs->memory.counts.samples, frame.text);
-    }
+    count_event(logs, &event, frame.text);
     logs->memory.counts.times_guessed += is_guess(logs, &frame.time, &event);
     status = mail_memory_pass_time(&logs->memory, at_ms);
     if (failed(status)) {
@@ -414,11 +437,10 @@ size_t mail_logs_open(const struct mail_logs *logs)
 
 static struct status check_serial(struct slice serial)
 {
-    bool is_sound =
-        serial.size > 0 && serial.size <= RECORD_SERIAL_SIZE_MAX && text_is_clean(serial);
-    return is_sound ? OK
-                    : fail(STATUS_INVALID, "a serial number is text of 1 to %d bytes",
-                           RECORD_SERIAL_SIZE_MAX);
+    if (serial.size > 0 && serial.size <= RECORD_SERIAL_SIZE_MAX && text_is_clean(serial)) {
+        return OK;
+    }
+    return fail(STATUS_INVALID, "a serial number is text of 1 to %d bytes", RECORD_SERIAL_SIZE_MAX);
 }
 
 struct status mail_logs_configure(const struct mail_logs_options *options,
@@ -432,6 +454,7 @@ struct status mail_logs_configure(const struct mail_logs_options *options,
     appliances->serials = options->serials;
     appliances->serial_count = options->serial_count;
     appliances->names_unknown = options->names_unknown;
+    appliances->is_open = options->is_open;
     appliances->year = options->year;
     mail_appliances_resume(appliances, &options->contexts);
     reader->charset = options->charset;

@@ -69,7 +69,19 @@ struct mail_logs_options {
     bool charset_is_guess;  /* Nobody said it. */
     char columns[MAIL_COLUMNS_MAX + 1]; /* Of a W3C log that does not name them itself. */
     struct mail_logs_contexts contexts; /* To start with; from a checkpoint. */
+
+    /* Gets each line that could be used if its host had a serial. May be NULL. */
+    void (*on_unnamed)(void *context, struct slice host, struct slice line);
+    void *unnamed_context;
 };
+
+static inline void mail_logs_unnamed(const struct mail_logs_options *options, struct slice host,
+                                     struct slice line)
+{
+    if (options->on_unnamed != NULL) {
+        options->on_unnamed(options->unnamed_context, host, line);
+    }
+}
 
 struct mail_logs_counts {
     uint64_t lines;

@@ -80,6 +80,7 @@ static struct status give_out(struct mail_memory *memory, struct message *messag
         record->icid = message->icid;
         record->started = record->sender_ip.size > 0;
         record->complete = record->started && record->finished;
+        record->direction = slice_of("incoming");
         memory->counts.refused++;
     }
     memory->counts.records++;

@@ -204,6 +204,14 @@ static bool append_text(struct buffer *out, struct slice text)
     return true;
 }
 
+struct slice syslog_line_host(struct slice line)
+{
+    struct mail_time time;
+    struct slice host;
+    bool found = mail_time_scan(&line, &time) && scan_word(&line, &host) && scan_begins(line, "-:");
+    return found ? host : (struct slice){0};
+}
+
 bool syslog_write_line(struct slice message, const char *peer, uint64_t now_ms, struct buffer *out)
 {
     struct syslog_header header = {{0}, {0}};
@@ -218,6 +226,7 @@ bool syslog_write_line(struct slice message, const char *peer, uint64_t now_ms, 
         !scan_literal(&rest, ">")) {
         rest = message;
     }
+    scan_blanks(&rest);
     if (scan_literal(&rest, "1 ")) {
         (void)read_new_header(&rest, &header);
     } else {

@@ -54,4 +54,7 @@ bool syslog_scan_new_header(struct slice *line, struct syslog_header *out);
  */
 bool syslog_write_line(struct slice message, const char *peer, uint64_t now_ms, struct buffer *out);
 
+/* The host of such a line; empty for any other line. */
+struct slice syslog_line_host(struct slice line);
+
 #endif

@@ -168,6 +168,31 @@ def requests(cluster: Cluster, node: Node) -> None:
     wait_for("the cloud has every record", lambda: len(set(cluster.cloud.external_ids())) == position + 2)
 
 
+def unnamed(cluster: Cluster, node: Node) -> None:
+    """Lines of a host without a serial number are kept, once each, until it is given one."""
+    spool, port = pathlib.Path(node.world.directory, "unnamed"), node.world.free_port()
+    kept = spool / ".no-serial"
+    lines = [("new", "Start MID 5 ICID 7"), ("old", "Start MID 1 ICID 1"),  # A restart reads again from here.
+             ("new", "MID 5 ICID 7 RID 0 To: <bob@corp.test>"), ("new", "Message finished MID 5 done")]
+    options = ("--listen", f"tcp:127.0.0.1:{port}", "--serial=old=OLD", str(spool))
+    for run in range(2):
+        feed = Feed(node, f"unnamed{run}", *options)
+        with wait_for("syslog is heard", lambda: socket.create_connection(("127.0.0.1", port)),
+                      ignore=(ConnectionError,)) as link:
+            for host, text in ([] if run else lines) + [(f"last{run}", "Start MID 9 ICID 9")]:
+                link.sendall(f"<13>{make_mail_log.stamp(START)} {host} mail_logs: Info: {text}\n".encode())
+        wait_for("the last host is named", lambda: f"--serial last{run}=" in feed.log.read_text())
+        feed.stop()
+        check_equal("warnings", feed.log.read_text().count("--serial new="), 1)
+        check_equal("kept lines", kept.read_text().count(" new "), 3)
+    feed = Feed(node, "named", "--serial=new=NEW", *options)
+    wait_for("its lines are taken", lambda: " new " not in kept.read_text())
+    feed.stop()
+    check_equal("lines of other hosts", len(kept.read_text().splitlines()), 2)
+    applied_everywhere(cluster)
+    check_equal("found", [record["complete"] for record in search(node, "NEW", "recipient", "bob@corp.test")], [True])
+
+
 def main() -> None:
     with World("logs") as world:
         cluster = Cluster(world)
@@ -177,6 +202,7 @@ def main() -> None:
         all_at_once(cluster, pathlib.Path(world.directory))
         joined(cluster, cluster.nodes[0])
         requests(cluster, cluster.nodes[0])
+        unnamed(cluster, cluster.nodes[0])
 
 
 if __name__ == "__main__":

@@ -16,6 +16,10 @@
 #define WEB(result, url) "1583143200.123 9 192.0.2.7 " result " 5 GET " url " - DIRECT/a.example "
 #define GET WEB("TCP_MISS/200", "http://a.example/path")
 #define TAG "-Staff-Office-NONE-NONE-NONE-Group "
+#define TEN "-,-,-,-,-,-,-,-,-,-,"
+#define AMP(name)                                                                                  \
+    "BLOCK_AMP_RESP_12" TAG "<\"IW_x\",ns," TEN TEN TEN "37,\"W32.Test\",33,0,\"" name "\",\"" SHA \
+    "\",-> -"
 #define RFC_5424 "<166>1 2020-03-02T10:00:00Z Zeus log - - [meta a=\"b c\" d=\"e\"] \xEF\xBB\xBF"
 
 static const struct row {
@@ -56,6 +60,11 @@ static const struct row {
      .format = INPUT_ACCESS, .skip_allowed = true},
     {"content type as a decision", GET "BLOCK_AMW" TAG "DEFAULT_CASE_11" TAG "<IW_infr,ns>",
      "clean", "allowed", .format = INPUT_ACCESS},
+    {"quote in a content type", GET "\"text/html " AMP("a"), "threat", SHA, .format = INPUT_ACCESS},
+    {"bracket in a file name", GET "- " AMP("a\"> .exe"), "threat", SHA, .format = INPUT_ACCESS},
+    {"comma in a file name", GET "- " AMP("a\",b.exe"), "threat", SHA, .format = INPUT_ACCESS},
+    {"verdict in a file name", GET "- " AMP("a\",\"-\",0,0,\"b"), "threat", "W32.Test",
+     .format = INPUT_ACCESS},
     {"file named like a digest",
      GET "- DEFAULT_CASE_11" TAG "<IW_x,ns,0,\"-\",0,0,0,0,\"" SHA "\",->", "clean", NULL, SHA,
      .format = INPUT_ACCESS},

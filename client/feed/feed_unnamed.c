@@ -1,0 +1,175 @@
+/*
+ * Naming hosts without a serial number, and keeping their lines.
+ *
+ * Kept lines get a reader of their own, so that their old times do not disturb open messages. What it cannot
+ * use goes to a new file, which replaces the old one when the cluster has the rest.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "feed_unnamed.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "inputs/text_scan.h"
+
+#define FILE_NAME ".no-serial" /* Hidden from the reader of the spool. */
+#define FILE_SIZE_MAX (UINT64_C(128) << 20U)
+#define TELL_EVERY_MS 600000
+#define TELL_HOSTS_MAX 100 /* Within that time. */
+
+struct replay {
+    struct feed_link *link;
+    struct feed_batch batch;
+};
+
+static struct status keep(struct feed_unnamed *unnamed, struct slice line)
+{
+    char end = '\n';
+    const struct iovec parts[] = {{(void *)(uintptr_t)line.data, line.size}, {&end, 1}};
+    uint64_t hash = scan_hash(line);
+    bool is_known = number_map_find(&unnamed->earlier, hash) != NULL;
+    if (is_known && !unnamed->is_starting) {
+        return OK;
+    }
+    if (unnamed->size >= FILE_SIZE_MAX && !unnamed->is_starting) {
+        return fail(STATUS_FULL, "%s is full", unnamed->path);
+    }
+    if (unnamed->is_starting && !is_known && !number_map_add(&unnamed->earlier, hash, unnamed)) {
+        return fail(STATUS_NO_MEMORY, "keep a line");
+    }
+    ssize_t put = pwritev(unnamed->file, parts, 2, (off_t)unnamed->size);
+    if (put != (ssize_t)line.size + 1) {
+        return fail_errno(put < 0 ? errno : ENOSPC, "write to %s", unnamed->path);
+    }
+    unnamed->size += (uint64_t)put;
+    return OK;
+}
+
+static bool is_news(struct feed_unnamed *unnamed, uint64_t hash)
+{
+    uint64_t now_ms = clock_monotonic_ms();
+    if (now_ms - unnamed->told_ms >= TELL_EVERY_MS) {
+        number_map_release(&unnamed->told);
+        unnamed->told_ms = now_ms;
+    }
+    return unnamed->told.count < TELL_HOSTS_MAX && number_map_find(&unnamed->told, hash) == NULL &&
+           number_map_add(&unnamed->told, hash, unnamed);
+}
+
+static void on_line(void *context, struct slice host, struct slice line)
+{
+    struct feed_unnamed *unnamed = context;
+    struct status status = unnamed->keeps ? keep(unnamed, line) : OK;
+    const char *fate = unnamed->keeps ? "kept in " : "skipped";
+    host = slice_cut(host, MAIL_HOST_SIZE_MAX);
+    if (failed(status)) {
+        unnamed->loss = status;
+        fate = "dropped: ";
+    }
+    if (!is_news(unnamed, scan_hash(host) ^ (uint64_t)failed(status))) {
+        return;
+    }
+    struct slice who = host.size > 0 ? host : slice_of("the log");
+    (void)fprintf(stderr,
+                  "muster-feed: %.*s has no serial number: restart with --serial %.*s%sNUMBER. "
+                  "Until then its lines are %s%s\n",
+                  SLICE_ARG(who), (int)host.size, (const char *)who.data, host.size > 0 ? "=" : "",
+                  fate, failed(status) ? status.message : unnamed->path);
+}
+
+static struct status on_record(void *context, const struct message_record *record,
+                               uint64_t position)
+{
+    struct replay *replay = context;
+    struct status status = feed_batch_add(&replay->batch, record, position);
+    if (status.code != STATUS_FULL) {
+        return status;
+    }
+    status = feed_link_submit(replay->link, &replay->batch);
+    feed_batch_clear(&replay->batch);
+    return failed(status) ? status : feed_batch_add(&replay->batch, record, position);
+}
+
+static struct status read_kept(const char *path, struct input *input)
+{
+    char chunk[BUFSIZ];
+    int file = open(path, O_RDONLY | O_CLOEXEC);
+    if (file < 0) {
+        return errno == ENOENT ? OK : fail_errno(errno, "open %s", path);
+    }
+    struct status status = OK;
+    for (ssize_t got = 1; got > 0 && !failed(status);) {
+        got = read(file, chunk, sizeof(chunk));
+        status = got < 0 ? fail_errno(errno, "read %s", path)
+                         : input_read(input, (struct slice){.data = chunk, .size = (size_t)got});
+    }
+    close(file);
+    return failed(status) ? status : input_finish(input);
+}
+
+static struct status submit_kept(const char *path, const struct feed_options *options,
+                                 struct slice saved, struct feed_link *link)
+{
+    const struct input_start start = {.format = options->format, .saved = saved};
+    struct mail_logs_options reading = options->mail_logs;
+    struct replay replay = {.link = link};
+    struct input *input = NULL;
+    reading.serial = NULL; /* The two readers might give it to different hosts. */
+    feed_batch_init(&replay.batch, options->batch);
+    struct status status = input_create(&start, &reading, &replay, on_record, &input);
+    if (!failed(status)) {
+        status = read_kept(path, input);
+    }
+    if (!failed(status)) {
+        status = feed_link_submit(link, &replay.batch);
+    }
+    input_destroy(input);
+    feed_batch_release(&replay.batch);
+    return status;
+}
+
+struct status feed_unnamed_open(struct feed_unnamed *unnamed, struct feed_options *options,
+                                struct slice saved, struct feed_link *link)
+{
+    char next[PATH_MAX];
+    options->mail_logs.on_unnamed = options->follow ? on_line : NULL;
+    options->mail_logs.unnamed_context = unnamed;
+    unnamed->told_ms = clock_monotonic_ms();
+    if (!options->mail_logs.is_open) {
+        return OK;
+    }
+    if (snprintf(next, sizeof(next), "%s/" FILE_NAME ".tmp", options->path) >= (int)sizeof(next)) {
+        return fail(STATUS_INVALID, "the path of the folder is too long");
+    }
+    (void)snprintf(unnamed->path, sizeof(unnamed->path), "%s/" FILE_NAME, options->path);
+    unnamed->file = open(next, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
+    if (unnamed->file < 0) {
+        return fail_errno(errno, "create %s", next);
+    }
+    unnamed->keeps = true;
+    unnamed->is_starting = true;
+    struct status status = submit_kept(unnamed->path, options, saved, link);
+    unnamed->is_starting = false;
+    status = failed(status) ? status : unnamed->loss;
+    if (!failed(status) && (fsync(unnamed->file) != 0 || rename(next, unnamed->path) != 0)) {
+        status = fail_errno(errno, "replace %s", unnamed->path);
+    }
+    if (failed(status)) {
+        (void)unlink(next); /* Else the next start empties it. */
+    }
+    return status;
+}
+
+void feed_unnamed_close(struct feed_unnamed *unnamed)
+{
+    if (unnamed->keeps) {
+        close(unnamed->file);
+    }
+    number_map_release(&unnamed->earlier);
+    number_map_release(&unnamed->told);
+}

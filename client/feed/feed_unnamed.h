@@ -1,0 +1,34 @@
+/*
+ * Lines of hosts that have no serial number. The host is named on standard error. Received syslog exists
+ * nowhere else, so its lines are also kept in a file of the spool, which is read again at every start.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef FEED_UNNAMED_H
+#define FEED_UNNAMED_H
+
+#include "feed_link.h"
+#include "feed_options.h"
+#include "inputs/number_map.h"
+
+/* Zero-initialised keeps nothing. */
+struct feed_unnamed {
+    char path[PATH_MAX];
+    bool keeps; /* `file` is open. */
+    int file;
+    uint64_t size;
+    bool is_starting;
+    struct status loss; /* Why a line could not be kept. */
+    struct number_map
+        earlier;            /* Hashes of the lines kept by earlier runs: the spool repeats some. */
+    struct number_map told; /* Hashes of the hosts named since `told_ms`. */
+    uint64_t told_ms;
+};
+
+/* Make the readers of a followed log report to `unnamed`, and submit the kept lines that have a serial number
+ * now. `saved` is the context of the checkpoint, whose lock must be held. After a failure all are still kept. */
+MUST_USE struct status feed_unnamed_open(struct feed_unnamed *unnamed, struct feed_options *options,
+                                         struct slice saved, struct feed_link *link);
+void feed_unnamed_close(struct feed_unnamed *unnamed);
+
+#endif
