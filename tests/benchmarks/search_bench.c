@@ -5,7 +5,7 @@
  *     search_bench DIRECTORY [RECORDS]
  *
  * Records have a body of 300 bytes and 10 search keys: three of them unique, one that 7 of 10 records share, the
- * others in between. They are applied 100 a command and flushed every 10 ms, as the server does, while another
+ * others in between. They are applied 100 a command and flushed every 50 ms, as the server does, while another
  * thread searches. At each count SQLite, holding the same records, answers the same questions. It has all keys
  * of the first SQLITE_KEYS_MAX records; of the others only the one asked for, which favours it, because its index
  * would take longer to make than all else. The directory must not exist; it is made and left behind.
@@ -29,7 +29,7 @@
 #define KEY_COUNT 10
 #define BATCH 100U
 #define CHUNK 100U /* Commands that are encoded ahead. */
-#define FLUSH_EVERY_S 0.01
+#define FLUSH_EVERY_S 0.05
 #define MAP_SIZE ((size_t)64 << 30U)
 #define SAMPLES_MAX 20000U
 #define SEARCHES 2000U
