@@ -9,7 +9,7 @@ those of its TCP connections, TLS included: to the other members, for the writer
 
 The rate is low (100/s), so that each record is an entry of its own: at higher ones the leader
 puts several into one, more of them the longer it is kept from the processor, and members seem cheaper.
-For the same reason the store is committed once a second (flush_delay_ms): at its usual 10 ms that is half
+For the same reason the store is committed once a second (flush_delay_ms): at 10 ms that would be half
 of what a record costs, and less on a busy machine.
 
 SPDX-License-Identifier: Apache-2.0

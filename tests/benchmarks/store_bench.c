@@ -4,7 +4,7 @@
  *     store_bench DIRECTORY [RECORDS]
  *
  * Records have a body of 256 bytes and 4 search keys, one record a command, as the feed's worst
- * case; entries hold 1, 32 or 256 commands; the store is flushed every 10 ms, as the server does.
+ * case; entries hold 1, 32 or 256 commands; the store is flushed every 50 ms, as the server does.
  * The rate counts the time on this thread, encoding not included. The directory must not exist; it
  * is made and left behind.
  *
@@ -23,7 +23,7 @@
 #define BODY_SIZE 256
 #define KEY_COUNT 4
 #define CHUNK_COUNT 4096U /* Commands that are encoded ahead. */
-#define FLUSH_EVERY_S 0.01
+#define FLUSH_EVERY_S 0.05
 #define SEARCHES 200
 #define MAP_SIZE ((size_t)8 << 30U)
 
