@@ -7,7 +7,7 @@
  *              [--warm S] [--seconds S] [--run NUMBER]
  *
  * `submit` writes message records whose stored body (CODEC_TAGS, what etcd's value is to etcd) is
- * exactly LOAD_BODY_SIZE bytes, with five search keys; no two of one run, nor of runs with
+ * exactly LOAD_BODY_SIZE bytes, beside its search keys; no two of one run, nor of runs with
  * different --run numbers, are the same message. `get` finds the first record of an earlier submit
  * with the same --run by its MID, and checks that it is there. Requests are encoded once; what makes a record
  * unique is then written over in place, so that the load costs little beside what it measures.

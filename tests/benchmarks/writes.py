@@ -2,7 +2,7 @@
 
   tests/bench [writes] [--quick] [--rounds N] [--seconds S] [--cases 1x1,256x1]
 
-What a write is: for muster one records.submit with one message record (256 bytes as stored, five
+What a write is: for muster one records.submit with one message record (a body of 256 bytes, and its
 search keys) over the leader's UNIX socket; for etcd one put of a 256-byte value over plain TCP to
 its leader. muster's members talk TLS with each other, etcd's do not.
 
