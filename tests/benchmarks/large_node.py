@@ -29,7 +29,7 @@ class LoneNode:
         """Seconds until a search is answered."""
         began = time.monotonic()
         self.node.start()
-        wait_for("a search is answered", lambda: self.cluster.ask("a", "records", "search", "--mid", "1"))
+        wait_for("a search is answered", lambda: self.cluster.ask("a", "records", "search", "mid", "1"))
         return time.monotonic() - began
 
     def load(self, seconds: float, *options: str) -> dict:
