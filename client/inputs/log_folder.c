@@ -132,6 +132,17 @@ static bool is_needed(const struct look *look, const struct stat *info)
     return false;
 }
 
+/* If it fails, the next look does it. A new file may get the inode at once, and begin with the same bytes:
+ * nothing of that one has been read. */
+static void remove_read(const struct look *look, int folder, const char *name,
+                        struct log_read_file *known, const struct stat *info)
+{
+    if (look->folder->options.removes && !known->stays && !is_needed(look, info) &&
+        unlinkat(folder, name, 0) == 0) {
+        *known = (struct log_read_file){.identity = known->identity};
+    }
+}
+
 static void consider(struct look *look, int folder, const char *name)
 {
     struct stat info;
@@ -140,7 +151,7 @@ static void consider(struct look *look, int folder, const char *name)
         info.st_size == 0) {
         return;
     }
-    const struct log_read_file *known = find(look->folder, &info);
+    struct log_read_file *known = find(look->folder, &info);
     if (known != NULL) {
         look->seen[known - look->folder->files] = true;
     }
@@ -149,9 +160,7 @@ static void consider(struct look *look, int folder, const char *name)
     }
     if (known != NULL && known->size == (uint64_t)info.st_size &&
         known->mtime_ns == mtime_ns(&info)) {
-        if (look->folder->options.removes && !known->stays && !is_needed(look, &info)) {
-            (void)unlinkat(folder, name, 0); /* Else the next look does it. */
-        }
+        remove_read(look, folder, name, known, &info);
         return;
     }
     uint64_t order_ms = order_of(name, &info);

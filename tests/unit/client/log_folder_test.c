@@ -230,6 +230,31 @@ static void test_other_kinds_and_removal(void **state)
     scratch_remove(place.folder);
 }
 
+/* A new file with the inode and the first bytes of one that was just removed. A second link stands in for the
+ * file system's choice of the inode. */
+static void test_inode_used_again(void **state)
+{
+    (void)state;
+    struct place place;
+    place_make(&place);
+    int folder = open(place.folder, O_RDONLY | O_DIRECTORY);
+    write_file(&place, FIRST, slice_of("one\n"), 100);
+    write_file(&place, SECOND, slice_of("two\n"), 100);
+    CHECK(linkat(folder, FIRST, folder, ".kept", 0) == 0);
+    struct log_follow *follow = open_folder(&place, true);
+    check_reads(follow, "one\ntwo\n");
+    save_all(follow);
+    check_reads(follow, "");
+    CHECK(!exists(&place, FIRST));
+
+    CHECK(renameat(folder, ".kept", folder, THIRD) == 0);
+    write_file(&place, THIRD, slice_of("three\n"), 200);
+    check_reads(follow, "one\nthree\n");
+    log_follow_close(follow);
+    close(folder);
+    scratch_remove(place.folder);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -238,6 +263,7 @@ int main(void)
         cmocka_unit_test(test_compressed),
         cmocka_unit_test(test_bomb),
         cmocka_unit_test(test_other_kinds_and_removal),
+        cmocka_unit_test(test_inode_used_again),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
