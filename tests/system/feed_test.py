@@ -94,6 +94,7 @@ class Node:
         self.bodies_differ = 0
         self.requests = 0
         self.trouble = trouble
+        self.owes_answer = False  # The last request failed, and will come again.
         self.rng = random.Random(7)
         self.lock = threading.Lock()
         self.listener = socket.socket(socket.AF_UNIX)
@@ -124,6 +125,7 @@ class Node:
         with self.lock:
             self.requests += 1
             kind = self.rng.random() if self.trouble else 1
+            self.owes_answer = kind < 0.35
             if kind < 0.15:
                 return [[8, "outbox full"], None]
             if kind < 0.25:
@@ -155,6 +157,18 @@ def wait_until(what, condition, *processes):
             check(process.poll() is None, f"{what}: muster-feed ended with {process.returncode}")
         check(time.monotonic() < deadline, f"{what}: not within {DEADLINE_S} s")
         threading.Event().wait(0.02)
+
+
+def terminate(process: subprocess.Popen, node: Node) -> None:
+    """SIGTERM, once muster-feed catches it and has no failed request to repeat: that would rightly end it with 4."""
+    def catches() -> bool:
+        with open(f"/proc/{process.pid}/status") as file:
+            caught = next(line.split()[1] for line in file if line.startswith("SigCgt:"))
+        return bool(int(caught, 16) >> (signal.SIGTERM - 1) & 1)
+    with node.lock:
+        node.trouble = False
+    wait_until("an answer", lambda: catches() and not node.owes_answer, process)
+    process.send_signal(signal.SIGTERM)
 
 
 class Test:
@@ -235,7 +249,7 @@ class Test:
         if process is None:
             process = subprocess.Popen(self.command("live.log", *args), stdout=subprocess.DEVNULL)
         wait_until("all records", lambda: len(node.records) >= expect["records"], process)
-        process.send_signal(signal.SIGTERM)
+        terminate(process, node)
         check(process.wait(DEADLINE_S) == 0, f"exit {process.returncode} after SIGTERM")
         self.books(node, expect)
         os.unlink(self.path("socket"))
@@ -274,7 +288,7 @@ class Test:
                 process.wait()
         wait_until("all pushed records", lambda: len(node.records) >= expected, process)
         wait_until("the removal", lambda: len(os.listdir(self.path("pushed"))) == 3, process)
-        process.send_signal(signal.SIGTERM)
+        terminate(process, node)
         check(process.wait(DEADLINE_S) == 0, f"exit {process.returncode} after SIGTERM")
         self.books(node, {"records": expected, "complete": complete})
         os.unlink(self.path("socket"))
@@ -328,7 +342,7 @@ class Test:
         node = Node(self.path("socket"), False)
         wait_until("the last record", lambda: any(key[1] == 98 for key in node.records), process)
         sender.join()
-        process.send_signal(signal.SIGTERM)
+        terminate(process, node)
         process.communicate(timeout=DEADLINE_S)
         os.unlink(self.path("socket"))
 
@@ -377,7 +391,7 @@ class Test:
                 datagrams.sendto(f"<166>Jan  2 09:00:00 esa1 mail_logs: Info: {line}".encode(),
                                  ("127.0.0.1", ports["udp"]))
         wait_until("the record over UDP", lambda: any(key[:2] == ("S1", 77) for key in node.records), process)
-        process.send_signal(signal.SIGTERM)
+        terminate(process, node)
         summary = json.loads(process.communicate(timeout=DEADLINE_S)[0])
         check(process.returncode == 0 and summary["syslog_messages"] == 2 * (len(lines) - half) + 3, f"{summary}")
         self.books(node, {"records": 2 * expect["records"] + 1, "complete": 2 * expect["complete"] + 1})
