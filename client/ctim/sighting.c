@@ -282,7 +282,7 @@ static void describe(struct buffer *out, const struct mail *mail, const char *la
     }
 }
 
-/* The proxy asked who is there. It decides when the request is repeated with the answer. */
+/* The proxy asked for a login. It decides when the request is repeated with the answer. */
 static bool is_challenge(const struct message_record *record)
 {
     return (record->request.status == 401 || record->request.status == 407) &&

@@ -139,7 +139,7 @@ static size_t decode_quoted(struct slice line, uint8_t *out)
     size_t size = 0;
     for (size_t at = 0; at < line.size; size++) {
         size_t left = line.size - at;
-        if (is_only((struct slice){bytes + at, left}, "=")) { /* The line goes on in the next. */
+        if (is_only((struct slice){bytes + at, left}, "=")) { /* A soft line break. */
             break;
         }
         if (bytes[at] == '=' && left >= 3 &&

@@ -83,7 +83,7 @@ static struct slice first_word(const char *words)
     return (struct slice){.data = words, .size = strcspn(words, " ")};
 }
 
-/* Empty if it is of no use any more. */
+/* Empty if it is no longer useful. */
 static struct slice name_at(enum rpc_method method, const void *items, size_t i)
 {
     if (method == RPC_CLUSTER_MEMBERS) {

@@ -25,7 +25,7 @@ struct notice {
     uint64_t due_ms;      /* Since when there is something to say; 0: there is nothing. */
     uint64_t reported_ms; /* 0: not yet. */
     bool reported_severe;
-    bool owed; /* This node tried to report it, and goes on trying even if another one leads. */
+    bool owed; /* This node tried to report it, and keeps trying even if another one leads. */
     bool ours; /* This node reported it last, and so reports its end. */
 };
 

@@ -2,7 +2,7 @@
  * muster-web: the web page of a cluster and its relay, served by one of its nodes.
  *
  * It has no rights of its own but to sign people in: each call is made with the session, or the relay's secret,
- * of whoever made it.
+ * of its caller.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

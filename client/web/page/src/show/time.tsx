@@ -11,7 +11,7 @@ import { language } from './settings';
 
 type Style = Intl.DateTimeFormatOptions;
 
-/* Whoever reads this instead of the time is drawn anew once a day, not each second. */
+/* A view that reads this instead of the time is redrawn once a day, not each second. */
 const today = computed(() => new Date(now.value).setHours(0, 0, 0, 0));
 
 const made = new Map<string, Intl.DateTimeFormat>();
