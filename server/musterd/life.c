@@ -45,6 +45,7 @@
 #include "repair/restorer.h"
 #include "repair/snapshotter.h"
 #include "rpc/checkup.h"
+#include "rpc/dispatch.h"
 #include "rpc/forward.h"
 #include "rpc/rpc_server.h"
 
@@ -82,6 +83,7 @@ static void on_check(uv_check_t *check)
     membership_step(daemon->membership);
     joiner_on_applied(daemon->joiner);
     review_callers(life);
+    dispatch_early(daemon);
 }
 
 static void close_parts(struct life *life);
@@ -102,6 +104,7 @@ static void on_tick(uv_timer_t *timer)
     struct daemon *daemon = &life->daemon;
     uint64_t now_ms = clock_monotonic_ms();
     call_sweep(daemon, now_ms);
+    dispatch_early(daemon);
     rpc_server_sweep(daemon->rpc_server, now_ms);
     if (daemon->forwarder != NULL) {
         forwarder_sweep(daemon->forwarder, now_ms);
@@ -214,6 +217,7 @@ static void close_parts(struct life *life)
     struct daemon *daemon = &life->daemon;
     daemon->phase = DAEMON_CLOSING;
     close_handles(life);
+    dispatch_early(daemon);
     membership_stop(daemon->membership);
     joiner_stop(daemon->joiner);
     leaver_stop(daemon->leaver);

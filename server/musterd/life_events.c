@@ -76,11 +76,7 @@ void life_initialise(struct life *life)
 {
     struct daemon *daemon = &life->daemon;
     life->initialise = false;
-    struct arena arena = {0};
-    struct cluster_view cluster;
-    struct status status = store_cluster(daemon->store, &arena, &cluster);
-    arena_release(&arena);
-    if (status.code != STATUS_NOT_FOUND || !daemon->identity.bootstrap) {
+    if (!daemon_is_new(daemon)) {
         return;
     }
     const struct identity *identity = &daemon->identity;
@@ -109,7 +105,7 @@ void life_initialise(struct life *life)
                     },
             },
     };
-    status = daemon_propose(daemon, &command, on_initialised, life);
+    struct status status = daemon_propose(daemon, &command, on_initialised, life);
     if (failed(status)) {
         on_initialised(life, status, (struct apply_outcome){0});
     }

@@ -216,6 +216,7 @@ struct status life_open(struct life *life)
         life->unusable = suspension_suits(status);
     }
     if (!failed(status)) {
+        daemon->founding = daemon_is_new(daemon);
         status = rpc_server_open(daemon, &daemon->rpc_server);
     }
     return status;

@@ -37,8 +37,9 @@ struct call {
     struct daemon *daemon;
     struct call *next; /* In the daemon's list of calls. */
     struct call *previous;
-    struct call *next_lost; /* The forwarder's. */
-    void *connection;       /* The answer's way; NULL once it is gone. */
+    struct call *next_lost;  /* The forwarder's. */
+    struct call *next_early; /* In the daemon's early_calls. */
+    void *connection;        /* The answer's way; NULL once it is gone. */
     call_answer answer;
     uint32_t id;
     const struct rpc_method_row *row;

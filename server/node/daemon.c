@@ -86,6 +86,15 @@ struct status daemon_propose(struct daemon *daemon, const struct command *comman
     return status;
 }
 
+bool daemon_is_new(struct daemon *daemon)
+{
+    struct arena arena = {0};
+    struct cluster_view cluster;
+    struct status status = store_cluster(daemon->store, &arena, &cluster);
+    arena_release(&arena);
+    return status.code == STATUS_NOT_FOUND && daemon->identity.bootstrap;
+}
+
 void daemon_supersede(struct daemon *daemon, struct slice reason)
 {
     if (daemon->superseded) {

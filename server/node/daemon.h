@@ -117,11 +117,13 @@ struct daemon {
 
     struct call *calls; /* All that are not gone. */
     size_t call_count;
-    size_t calls_size;       /* Bytes of their params. */
-    unsigned deep_reads;     /* Under way: see deep_read.h. */
-    struct buffer scratch;   /* For encoding; empty between uses. */
-    uint64_t denied;         /* Calls without the role for them since that was last logged. */
-    uint64_t denied_next_ms; /* Monotonic: when it may be logged again. */
+    bool founding;            /* A new node has not applied its first entry: calls wait for it. */
+    struct call *early_calls; /* Those that do, the newest first. */
+    size_t calls_size;        /* Bytes of their params. */
+    unsigned deep_reads;      /* Under way: see deep_read.h. */
+    struct buffer scratch;    /* For encoding; empty between uses. */
+    uint64_t denied;          /* Calls without the role for them since that was last logged. */
+    uint64_t denied_next_ms;  /* Monotonic: when it may be logged again. */
 
     struct consensus_event event; /* The last one. */
     uint64_t started_at_ms;       /* Monotonic. */
@@ -171,6 +173,9 @@ static inline bool daemon_leads(const struct daemon *daemon)
 {
     return daemon->event.role == CONSENSUS_LEADER && daemon->event.ready && !daemon->superseded;
 }
+
+/* This node begins a cluster of its own, and its state does not say so yet. */
+bool daemon_is_new(struct daemon *daemon);
 
 /* Propose a command of the node's own workers: actor "muster". OK: `done` is called exactly once,
  * later. A failure: never. */

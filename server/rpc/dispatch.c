@@ -29,6 +29,7 @@
 #include "session.h"
 
 #define DENIED_EVERY_MS 1000U
+#define FOUNDING_MS 3000U /* After the start: then a new node says what it can. */
 
 typedef void (*handler)(struct call *call);
 
@@ -200,8 +201,40 @@ static void check_and_route(struct call *call)
     }
     if (daemon_is_suspended(call->daemon)) {
         route_suspended(call);
+    } else if (call->daemon->founding) {
+        call_hold(call);
+        call->next_early = call->daemon->early_calls;
+        call->daemon->early_calls = call;
     } else if (mixed_take_call(call)) {
         route(call);
+    }
+}
+
+void dispatch_early(struct daemon *daemon)
+{
+    if (!daemon->founding || (daemon->phase <= DAEMON_RUNNING && daemon_is_new(daemon) &&
+                              clock_monotonic_ms() < daemon->started_at_ms + FOUNDING_MS)) {
+        return;
+    }
+    struct call *oldest = NULL;
+    daemon->founding = false;
+    while (daemon->early_calls != NULL) {
+        struct call *call = daemon->early_calls;
+        daemon->early_calls = call->next_early;
+        call->next_early = oldest;
+        oldest = call;
+    }
+    while (oldest != NULL) {
+        struct call *call = oldest;
+        oldest = call->next_early;
+        if (call->answered) {
+            /* Its deadline passed meanwhile. */
+        } else if (daemon->phase > DAEMON_RUNNING) {
+            call_fail_unchanged(call, fail(STATUS_BUSY, "musterd stops"));
+        } else if (mixed_take_call(call)) {
+            route(call);
+        }
+        call_release(call);
     }
 }
 

@@ -18,4 +18,8 @@
 bool dispatch(struct daemon *daemon, const struct rpc_frame *frame, const struct caller *caller,
               void *connection, call_answer answer);
 
+/* A new node has nothing true to say before its first entry, so calls wait for that. This lets them go on when it is
+ * applied or overdue, and fails them when the daemon stops. */
+void dispatch_early(struct daemon *daemon);
+
 #endif

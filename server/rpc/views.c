@@ -247,8 +247,9 @@ struct slice view_standing(struct daemon *daemon, struct arena *arena)
     struct cluster_view cluster;
     struct member own;
     if (daemon->store == NULL || failed(store_cluster(daemon->store, arena, &cluster))) {
-        /* Before the first entry arrives, a node that joins knows nothing but that it joins. */
-        return slice_of(daemon->store == NULL ? "" : standing_name(STANDING_JOINING));
+        /* Before the first entry arrives, only the identity tells. */
+        uint64_t standing = daemon->identity.bootstrap ? STANDING_STANDALONE : STANDING_JOINING;
+        return slice_of(daemon->store == NULL ? "" : standing_name(standing));
     }
     if (cluster.name.size == 0 ||
         failed(store_member(daemon->store, arena, daemon->identity.node_id, &own))) {

@@ -212,11 +212,11 @@ class World:
         if kind is None and not problems:
             shutil.rmtree(self.directory)
             return False
-        self.print_logs()
         if kind is not None:
             traceback.print_exception(kind, problem, trace)
         for line in problems:
             print(f"FAILED: {line}", file=sys.stderr)
+        self.print_logs()  # After the cause: what shows this output may keep only its beginning.
         print(f"FAILED: the scratch folder is kept: {self.directory}", file=sys.stderr, flush=True)
         sys.exit(1)
 

@@ -22,7 +22,7 @@ def check_equal(what, left, right):
         raise Failure(f"{what}: {left!r} is not {right!r}")
 
 
-def wait_for(what, condition, deadline_s=30, ignore=()):
+def wait_for(what, condition, deadline_s=30, ignore=(), poll_s=POLL_S):
     """The first true value of condition(). Exceptions of the kinds in `ignore` count as not yet."""
     deadline_s *= PATIENCE
     end = time.monotonic() + deadline_s
@@ -36,4 +36,4 @@ def wait_for(what, condition, deadline_s=30, ignore=()):
             last = problem
         if time.monotonic() > end:
             raise Failure(f"waited {deadline_s} s in vain until {what}; last seen: {str(last)[:2000]}")
-        time.sleep(POLL_S)
+        time.sleep(poll_s)

@@ -13,7 +13,7 @@ import shutil
 
 from muster_cluster import PASSING, SLOWNESS, Cluster, Node, World
 from muster_ledger import Ledger, check_replicas
-from muster_wait import check, check_equal, wait_for
+from muster_wait import Failure, check, check_equal, wait_for
 
 EXIT_USAGE, EXIT_REFUSED = 2, 3
 
@@ -81,7 +81,8 @@ class Refusals:
         before = self.trace(node)
         refused(node, word, "cluster", "join", "--token-file", "-", "--yes", secret=token, expect=expect)
         # The node unlocks itself with an entry of its own, a moment later.
-        wait_for("nothing is left of a refused join", lambda: self.trace(node) == before, 10)
+        wait_for("nothing is left of a refused join", lambda: check_equal("trace", self.trace(node), before) or True, 10,
+                 (Failure,))
 
     def checked(self, node, token, word=None):
         """`join --check` tells the same, and changes nothing at all, on either side. The cluster's own checkpoints may
@@ -97,6 +98,15 @@ class Refusals:
             if after == before:
                 return
         check_equal("the state after join --check", after, before)
+
+    def first_answer(self):
+        """A new node never passes for one that joins, however early it is asked."""
+        for number in range(5):
+            node = Node(self.world, f"new{number}", self.cloud)
+            node.spawn()
+            status = wait_for("it answers", node.status, ignore=PASSING, poll_s=0.0002)
+            check_equal("standing of a new node", status["standing"], "standalone")
+            node.stop()
 
     # ---- A registered appliance does not join ----
 
@@ -342,8 +352,8 @@ class Refusals:
         self.refused_without_trace(late, "has expired", self.short_lived)
         late.stop()
 
-    STEPS = (registered_joiner, joiner_that_the_cloud_lists, tokens, names, join_that_does_not_finish, machine_mode,
-             expired_token, leaving, dead_node, live_node_removed, last_node)
+    STEPS = (first_answer, registered_joiner, joiner_that_the_cloud_lists, tokens, names, join_that_does_not_finish,
+             machine_mode, expired_token, leaving, dead_node, live_node_removed, last_node)
 
 
 def main():
