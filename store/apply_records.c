@@ -12,7 +12,8 @@
 static bool record_is_sound(const struct record_put *put)
 {
     const struct index_key *keys = put->keys.items;
-    if (put->kind == 0 || put->serial.size == 0 || put->id.size == 0) {
+    if (put->kind == 0 || put->serial.size == 0 || put->id.size == 0 ||
+        packed_keys_count(put) > STORE_RECORD_KEYS_MAX - put->keys.count) {
         return false;
     }
     for (size_t i = 0; i < put->keys.count; i++) {

@@ -13,6 +13,8 @@ static const struct codec_field index_key_fields[] = {
 };
 static const struct codec index_key_codec = CODEC(struct index_key, "index_key", index_key_fields);
 
+#define PACKED_KEYS_SIZE_MAX ((size_t)STORE_RECORD_KEYS_MAX * (STORE_KEY_SIZE_MAX + 3))
+
 static const struct codec_field record_put_fields[] = {
     CODEC_FIELD(struct record_put, 1, kind, CODEC_U64, STORE_KEY_KIND_MAX),
     CODEC_FIELD(struct record_put, 2, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
@@ -22,6 +24,7 @@ static const struct codec_field record_put_fields[] = {
     CODEC_OPTIONAL(struct record_put, 6, body, CODEC_BYTES, STORE_RECORD_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct record_put, 7, keys, CODEC_LIST, STORE_RECORD_KEYS_MAX,
                           &index_key_codec),
+    CODEC_OPTIONAL(struct record_put, 8, packed_keys, CODEC_BYTES, PACKED_KEYS_SIZE_MAX),
 };
 static const struct codec record_put_codec =
     CODEC(struct record_put, "record_put", record_put_fields);

@@ -257,6 +257,7 @@ struct status store_count(struct store *store, struct arena *arena,
     struct record_query messages = *query;
     struct finding finding = {
         .txn = &txn,
+        .tail = &store->tail,
         .query = &messages,
         .effort = FINDING_EFFORT,
         .wanted = SIZE_MAX,

@@ -104,6 +104,23 @@ static void read_range(struct finding *finding, uint64_t first, uint64_t last)
     scan_close(&scan);
 }
 
+static void read_tail(struct finding *finding, uint64_t first, uint64_t last)
+{
+    uint64_t sequences[INDEX_STEP];
+    if (finding->tail == NULL || finding->query->key_count == 0 || last - first >= INDEX_STEP) {
+        read_range(finding, first, last);
+        return;
+    }
+    size_t count =
+        search_tail_sift(finding->tail, finding->txn, finding->query, first, last, sequences);
+    for (size_t i = 0; i < count && !has_ended(finding); i++) {
+        struct record_row row;
+        if (record_row_get(finding->txn, sequences[i], &row)) {
+            consider(finding, sequences[i], &row);
+        }
+    }
+}
+
 /* ---- Through blocks of the released format ---- */
 
 /* The first key that is not loose, or NULL: blocks do not list bare records. */
@@ -186,7 +203,7 @@ static void read_unindexed(struct finding *finding, uint64_t first, uint64_t las
         tail_first = first;
     }
     if (last >= tail_first) {
-        read_range(finding, tail_first, last);
+        read_tail(finding, tail_first, last);
         last = tail_first - 1;
     }
     if (last >= first && !has_ended(finding)) {
@@ -271,6 +288,7 @@ struct status store_find(struct store *store, struct arena *arena, const struct 
     struct head head;
     struct finding finding = {
         .txn = &txn,
+        .tail = &store->tail,
         .query = query,
         .effort = FINDING_EFFORT,
         .wanted = page_count(count_max),

@@ -9,7 +9,6 @@
 #include <string.h>
 
 #define HEADER_SIZE 34
-#define KEY_HEADER_SIZE 3
 
 static void write_u64(uint8_t *at, uint64_t value)
 {
@@ -43,19 +42,10 @@ static uint8_t *append(uint8_t *at, struct slice bytes)
     return at + bytes.size;
 }
 
-static size_t packed_size(const struct record_put *put)
-{
-    size_t size = HEADER_SIZE + put->serial.size + put->id.size + put->body.size;
-    const struct index_key *keys = put->keys.items;
-    for (size_t i = 0; i < put->keys.count; i++) {
-        size += KEY_HEADER_SIZE + keys[i].value.size;
-    }
-    return size;
-}
-
 bool record_row_pack(struct buffer *out, const struct record_put *put, uint64_t stored_at_ms)
 {
-    size_t size = packed_size(put);
+    size_t size =
+        HEADER_SIZE + put->serial.size + put->id.size + put->body.size + put->packed_keys.size;
     buffer_clear(out);
     if (!buffer_reserve(out, size)) {
         return false;
@@ -65,7 +55,7 @@ bool record_row_pack(struct buffer *out, const struct record_put *put, uint64_t 
     at[1] = (uint8_t)put->kind;
     at[2] = (uint8_t)put->serial.size;
     at[3] = (uint8_t)put->id.size;
-    write_u16(at + 4, put->keys.count);
+    write_u16(at + 4, put->keys.count + packed_keys_count(put));
     write_u16(at + 6, put->body.size >> 16U);
     write_u16(at + 8, put->body.size & 0xFFFFU);
     write_u64(at + 10, put->revision);
@@ -74,13 +64,14 @@ bool record_row_pack(struct buffer *out, const struct record_put *put, uint64_t 
     at = append(at + HEADER_SIZE, put->serial);
     at = append(at, put->id);
     at = append(at, put->body);
+    (void)append(at, put->packed_keys);
+    out->size = size;
     const struct index_key *keys = put->keys.items;
     for (size_t i = 0; i < put->keys.count; i++) {
-        at[0] = (uint8_t)keys[i].kind;
-        write_u16(at + 1, keys[i].value.size);
-        at = append(at + KEY_HEADER_SIZE, keys[i].value);
+        if (!packed_keys_spell(out, &keys[i])) {
+            return false;
+        }
     }
-    out->size = size;
     return true;
 }
 
@@ -112,40 +103,19 @@ bool record_row_parse(struct slice stored, struct record_row *out)
         .key_count = read_u16(at + 4),
     };
     at += HEADER_SIZE;
+    out->keys.text = (struct slice){.data = at, .size = serial_size + id_size + body_size};
     out->serial = take(&at, serial_size);
     out->id = take(&at, id_size);
     out->body = take(&at, body_size);
-    out->keys = (struct slice){
-        .data = at,
-        .size = stored.size - HEADER_SIZE - serial_size - id_size - body_size,
-    };
-    return true;
-}
-
-bool record_row_key(struct slice *keys, struct index_key *out)
-{
-    const uint8_t *at = keys->data;
-    if (keys->size < KEY_HEADER_SIZE) {
-        return false;
-    }
-    size_t size = read_u16(at + 1);
-    if (size > keys->size - KEY_HEADER_SIZE) {
-        return false;
-    }
-    *out = (struct index_key){
-        .kind = at[0],
-        .value = {.data = at + KEY_HEADER_SIZE, .size = size},
-    };
-    keys->data = at + KEY_HEADER_SIZE + size;
-    keys->size -= KEY_HEADER_SIZE + size;
+    out->keys.left = take(&at, stored.size - HEADER_SIZE - out->keys.text.size);
     return true;
 }
 
 bool record_row_has(const struct record_row *row, const struct index_key *key)
 {
-    struct slice keys = row->keys;
+    struct packed_keys keys = row->keys;
     struct index_key found;
-    while (record_row_key(&keys, &found)) {
+    while (packed_keys_next(&keys, &found)) {
         if (found.kind == key->kind && slice_equal(found.value, key->value)) {
             return true;
         }
@@ -179,9 +149,9 @@ bool record_is_message(struct slice identity, struct slice other)
 
 bool record_row_is_bare(const struct record_row *row)
 {
-    struct slice keys = row->keys;
+    struct packed_keys keys = row->keys;
     struct index_key key;
-    while (record_row_key(&keys, &key)) {
+    while (packed_keys_next(&keys, &key)) {
         if (key.kind > STORE_KEY_KIND_BARE_MAX) {
             return false;
         }
@@ -189,9 +159,8 @@ bool record_row_is_bare(const struct record_row *row)
     return true;
 }
 
-/* The sequences below `below` of this row's message, in the order of revisions. Returns how many. */
-static size_t list_revisions(struct txn *txn, const struct record_row *row, uint64_t below,
-                             uint64_t out[RECORD_REVISIONS_MAX])
+size_t record_revisions(struct txn *txn, const struct record_row *row, uint64_t below,
+                        uint64_t out[RECORD_REVISIONS_MAX])
 {
     uint8_t storage[RECORD_IDENTITY_SIZE_MAX];
     struct slice identity = record_identity(row->kind, row->serial, row->id, 0, storage);
@@ -212,7 +181,7 @@ static size_t list_revisions(struct txn *txn, const struct record_row *row, uint
 uint64_t record_current(struct txn *txn, const struct record_row *row, uint64_t below)
 {
     uint64_t sequences[RECORD_REVISIONS_MAX];
-    size_t count = list_revisions(txn, row, below, sequences);
+    size_t count = record_revisions(txn, row, below, sequences);
     uint64_t current = count == 0 ? 0 : sequences[count - 1];
     for (size_t i = 0; i < count; i++) {
         struct record_row other;
@@ -227,7 +196,7 @@ uint64_t record_current(struct txn *txn, const struct record_row *row, uint64_t 
 bool record_any_moved(struct txn *txn, const struct record_row *row)
 {
     uint64_t sequences[RECORD_REVISIONS_MAX];
-    size_t count = list_revisions(txn, row, UINT64_MAX, sequences);
+    size_t count = record_revisions(txn, row, UINT64_MAX, sequences);
     for (size_t i = 0; i < count; i++) {
         struct record_row other;
         if (record_row_get(txn, sequences[i], &other) && (other.flags & RECORD_FLAG_MOVED) != 0) {

@@ -2,7 +2,7 @@
  * Records as they are stored: packed by hand, for they are most of what is written.
  *
  *   record    flags 1, kind 1, serial size 1, id size 1, keys 2, body size 4, revision 8,
- *             observed 8, stored 8; serial, id, body; then each key: kind 1, size 2, value
+ *             observed 8, stored 8; serial, id, body; then the keys (packed_keys.h)
  *   identity  kind 1, serial size 1, serial, id size 1, id, revision 8
  *
  * All numbers big-endian. Sizes stand before ids so that decimal ids sort as numbers: rows of one
@@ -13,6 +13,7 @@
 #ifndef STORE_RECORD_ROW_H
 #define STORE_RECORD_ROW_H
 
+#include "packed_keys.h"
 #include "store/store.h"
 #include "txn.h"
 
@@ -34,7 +35,7 @@ struct record_row {
     struct slice id;
     struct slice body;
     size_t key_count;
-    struct slice keys; /* Packed; see record_row_key(). */
+    struct packed_keys keys;
 };
 
 /* Replace what `out` holds. False when memory runs out. */
@@ -42,9 +43,6 @@ bool record_row_pack(struct buffer *out, const struct record_put *put, uint64_t 
 
 /* False if the bytes are no record. */
 bool record_row_parse(struct slice stored, struct record_row *out);
-
-/* Take the first key off `*keys`; false at the end. */
-bool record_row_key(struct slice *keys, struct index_key *out);
 
 /* Does the record have this key? */
 bool record_row_has(const struct record_row *row, const struct index_key *key);
@@ -61,6 +59,10 @@ bool record_is_message(struct slice identity, struct slice other);
 
 /* Revisions of one message that are looked at: ten times the hourly retries of four days. */
 #define RECORD_REVISIONS_MAX 1024
+
+/* The sequences below `below` of this row's message, in the order of revisions. Returns how many. */
+size_t record_revisions(struct txn *txn, const struct record_row *row, uint64_t below,
+                        uint64_t out[RECORD_REVISIONS_MAX]);
 
 /* The sequence of the current record (see STORE_KEY_LATE) of this row's message, among those below a sequence;
  * 0 if there is none. */

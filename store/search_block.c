@@ -51,9 +51,9 @@ static bool add_record(struct building *building, const struct record_row *row, 
     if (row->observed_at_ms > building->observed_max_ms) {
         building->observed_max_ms = row->observed_at_ms;
     }
-    struct slice keys = row->keys;
+    struct packed_keys keys = row->keys;
     struct index_key key;
-    while (record_row_key(&keys, &key)) {
+    while (packed_keys_next(&keys, &key)) {
         uint64_t entry = key_hash(&key) | offset;
         if (!buffer_append(&building->entries, &entry, sizeof entry)) {
             return false;

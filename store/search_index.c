@@ -135,9 +135,9 @@ static bool add_cell(const struct search_state *state, uint64_t sequence, enum s
 static bool add_keys(const struct search_state *state, uint64_t sequence,
                      const struct record_row *row, bool replaced, struct buffer *out)
 {
-    struct slice keys = row->keys;
+    struct packed_keys keys = row->keys;
     struct index_key key;
-    while (record_row_key(&keys, &key)) {
+    while (packed_keys_next(&keys, &key)) {
         if (!add_entry(search_hash(state, &key, replaced), sequence, out)) {
             return false;
         }
@@ -379,13 +379,13 @@ static void change_letter(struct txn *txn, uint64_t sequence, const struct recor
                           bool keep)
 {
     struct search_state state;
-    struct slice keys = row->keys;
+    struct packed_keys keys = row->keys;
     struct index_key key = SEARCH_KEY_BARE;
     if (!search_state_get(txn, &state)) {
         return;
     }
-    for (bool more = record_row_is_bare(row) || record_row_key(&keys, &key); more;
-         more = record_row_key(&keys, &key)) {
+    for (bool more = record_row_is_bare(row) || packed_keys_next(&keys, &key); more;
+         more = packed_keys_next(&keys, &key)) {
         uint64_t storage[2];
         uint64_t word = search_row_word(SEARCH_ROW_LETTER, search_hash(&state, &key, false));
         struct slice place = search_row_pair(word, sequence, storage);

@@ -85,6 +85,9 @@ uint64_t search_time_pass(struct search_time *time, uint64_t sequence)
 {
     uint64_t trimmed = time->txn->head->export.trimmed;
     struct time_pair pair;
+    if (time->since_ms == 0 && time->until_ms == 0) {
+        return sequence;
+    }
     while (sequence > trimmed && search_time_span(time, sequence, &pair) &&
            !search_time_touches(time, pair.lowest_ms, pair.highest_ms)) {
         sequence = (sequence - 1) / TIME_SPAN * TIME_SPAN;

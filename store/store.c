@@ -171,6 +171,8 @@ static struct status read_head(struct store *store)
     }
     store->flushed_index = store->head.applied_index;
     store->dirty = false;
+    unflushed_reset(&store->unflushed, store->head.export.last_sequence);
+    search_tail_forget(&store->tail);
     store->divergence = (struct divergence){0};
     store->uncompared = CHECKPOINTS_TO_COMPARE;
     return reader_end(&txn, store, true, "head");
@@ -213,7 +215,8 @@ static bool init_locks(struct store *store)
                 pthread_rwlockattr_setkind_np(&attributes,
                                               PTHREAD_RWLOCK_PREFER_WRITER_NONRECURSIVE_NP) == 0 &&
                 pthread_rwlock_init(&store->read_lock, &attributes) == 0 &&
-                pthread_rwlock_init(&store->long_lock, NULL) == 0;
+                pthread_rwlock_init(&store->long_lock, NULL) == 0 &&
+                pthread_mutex_init(&store->tail.lock, NULL) == 0;
     (void)pthread_rwlockattr_destroy(&attributes);
     return made;
 }
@@ -260,6 +263,7 @@ void store_close(struct store *store)
     arena_release(&store->arena);
     (void)pthread_rwlock_destroy(&store->read_lock);
     (void)pthread_rwlock_destroy(&store->long_lock);
+    (void)pthread_mutex_destroy(&store->tail.lock);
     free(store->directory);
     free(store);
 }
@@ -325,6 +329,7 @@ struct status store_flush(struct store *store)
     fault_step(FAULT_STORE_COMMITTED);
     store->flushed_index = store->head.applied_index;
     store->dirty = false;
+    unflushed_reset(&store->unflushed, store->head.export.last_sequence);
     return OK;
 }
 
@@ -355,6 +360,7 @@ static struct status apply_one(struct store *store, uint64_t index, struct slice
                     (unsigned long long)index);
     }
     if (command.type != COMMAND_CHECKPOINT) {
+        store->unflushed.concerns_all |= command.type != COMMAND_RECORDS_PUT;
         store->uncompared = CHECKPOINTS_TO_COMPARE;
     } else if (store->uncompared > 0) {
         store->uncompared--;

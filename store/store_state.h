@@ -11,8 +11,10 @@
 #include <stdbool.h>
 
 #include "head.h"
+#include "search_tail.h"
 #include "store/store.h"
 #include "txn.h"
+#include "unflushed.h"
 
 #define STORE_FORMAT 2 /* Of the tables; any other is refused. 1 had no checksums. */
 
@@ -41,6 +43,9 @@ struct store {
      * written, a deep digest, the audit's chain. */
     pthread_rwlock_t read_lock;
     pthread_rwlock_t long_lock;
+
+    struct search_tail tail;
+    struct unflushed unflushed;
 };
 
 /* Open the environment in the store's directory and read the head; close it. */

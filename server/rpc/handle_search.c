@@ -273,6 +273,7 @@ void handle_records_search(struct call *call)
         uint64_t now_ms = clock_monotonic_ms();
         uint64_t left_ms = call->deadline_at_ms > now_ms ? call->deadline_at_ms - now_ms : 0;
         search->end_at_ms = now_ms + left_ms / 4 * 3;
+        search->page.job.query = &search->query;
         record_page_begin(&search->page, search_of_params(&params, search), find_messages);
     }
 }

@@ -112,7 +112,7 @@ void reads_begin(struct read_job *job)
     job->work.data = job;
     job->next = NULL;
     call_hold(job->call);
-    job->status = store_flush(daemon->store);
+    job->status = store_flush_for(daemon->store, job->query);
     if (failed(job->status)) {
         finish(job);
         return;

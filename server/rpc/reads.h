@@ -14,6 +14,7 @@
 #include "base/status.h"
 
 struct call;
+struct record_query;
 
 #define READS_AT_ONCE 3
 
@@ -21,6 +22,8 @@ struct call;
  * made of: the call may be answered meanwhile, by its deadline. */
 struct read_job {
     struct call *call;
+    const struct record_query
+        *query; /* If it reads only the messages that this finds; else NULL. */
     void (*run)(struct read_job *job); /* On a worker thread; sets the status. */
     /* On the loop, exactly once, perhaps from within reads_begin(): answer the call unless it is answered, and
      * free the job. What nobody waits for any more is not read at all: that is a failure, too. */

@@ -36,6 +36,24 @@ static struct status index_record(const struct message_record *record, bool is_l
     return OK;
 }
 
+/* The same in the form that takes less room, for a put that has its body. */
+static struct status pack_keys(const struct message_record *record, bool is_late,
+                               struct arena *arena, struct record_put *put)
+{
+    struct arena scratch = {0};
+    struct buffer packed = {0};
+    struct codec_list keys = {0};
+    struct status status = index_record(record, is_late, &scratch, &keys);
+    bool done = true;
+    for (size_t i = 0; done && i < keys.count; i++) {
+        done = record_put_pack_key(put, (const struct index_key *)keys.items + i, &packed);
+    }
+    put->packed_keys = arena_copy(arena, buffer_slice(&packed));
+    buffer_release(&packed);
+    arena_release(&scratch);
+    return done && put->packed_keys.data != NULL ? status : fail(STATUS_NO_MEMORY, "take a record");
+}
+
 /* Take room in the command for what the whole message adds to a record: in the body, and once more in the
  * keys. False if there is none. */
 static bool take_room(const struct record_taking *taking, const struct message_record *record,
@@ -82,17 +100,20 @@ static struct status make_put(const struct record_taking *taking, struct record_
     bool is_late = whole->revision > record->revision;
     out->observed_at_ms = whole->start_ms;
     if (!failed(status)) {
-        status = index_record(whole, is_late, taking->arena, &out->keys);
-    }
-    if (!failed(status)) {
         /* A message's history is read from its bodies in order, so none may tell what came after it. */
         struct message_record body = is_late || record->supplement ? *record : *whole;
         message_record_reduce(&body, taking->level);
         status = codec_encode(&message_record_codec, CODEC_TAGS, &body, taking->bodies);
     }
+    if (failed(status)) {
+        return status;
+    }
     /* The buffer may still move: the caller sets where the body lies when all are written. */
-    out->body = (struct slice){.data = NULL, .size = taking->bodies->size - start};
-    return status;
+    out->body =
+        (struct slice){.data = taking->bodies->data + start, .size = taking->bodies->size - start};
+    return taking->level >= STORE_LEVEL_PACKED_KEYS
+               ? pack_keys(whole, is_late, taking->arena, out)
+               : index_record(whole, is_late, taking->arena, &out->keys);
 }
 
 struct status record_puts_make(const struct record_taking *taking, const struct codec_list *records,

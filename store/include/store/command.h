@@ -468,7 +468,15 @@ struct record_put {
     uint64_t observed_at_ms;
     struct slice body;      /* Opaque to the store. */
     struct codec_list keys; /* Of struct index_key. */
+    struct slice
+        packed_keys; /* More of them, in a fraction of the room; from STORE_LEVEL_PACKED_KEYS on. */
 };
+
+#define STORE_LEVEL_PACKED_KEYS 2
+
+/* Append a key to what becomes the `packed_keys` of a put with this serial, id and body. False when memory runs out. */
+bool record_put_pack_key(const struct record_put *put, const struct index_key *key,
+                         struct buffer *out);
 
 /* Outcome value: how many of them were new; the rest were known already and changed nothing. */
 struct records_put {

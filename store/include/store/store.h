@@ -438,6 +438,10 @@ struct record_query {
  * hold all that was applied follows a store_flush(). None takes longer the more is stored.
  */
 
+/* On the thread that applies: store_flush(), unless the records that this query finds, and their stories, would be the
+ * same after it. NULL: for any query. */
+MUST_USE struct status store_flush_for(struct store *store, const struct record_query *query);
+
 /* Newest first, at most `count_max`: a list of struct record_view. `*next`: where to go on (as
  * before_sequence) when the page is full or enough was looked at, be it empty; 0 when there are no more. */
 MUST_USE struct status store_find(struct store *store, struct arena *arena,

@@ -43,7 +43,12 @@ static bool is_found_by(const struct record_put *put, enum record_key_kind kind,
             return true;
         }
     }
-    return false;
+    struct buffer packed = {0};
+    CHECK(record_put_pack_key(put, &(struct index_key){kind, slice_of(value)}, &packed));
+    bool found = put->packed_keys.size > 0 && memmem(put->packed_keys.data, put->packed_keys.size,
+                                                     packed.data, packed.size) != NULL;
+    buffer_release(&packed);
+    return found;
 }
 
 /* Members of an older release refuse a whole body for one field that they do not know. */
@@ -74,6 +79,7 @@ static void test_levels(void **state)
               rows[i].old_can_read);
         CHECK_OK(codec_decode(&message_record_codec, CODEC_TAGS, last->body, &arena, &stored));
         CHECK_U64(stored.mid, 4712);
+        CHECK((last->packed_keys.size == 0) == rows[i].old_can_read);
         /* Whatever the level, it is found by all that it said. */
         CHECK(is_found_by(last, RECORD_KEY_RECIPIENT, "eve@corp.test"));
         CHECK(is_found_by(last, RECORD_KEY_DISPOSITION, "rejected"));

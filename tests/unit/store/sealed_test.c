@@ -48,6 +48,7 @@ static const char *const plain_fields[] = {
     "action_ask.request_id",
     "records_put.records.body",
     "records_put.records.keys.value",
+    "records_put.records.packed_keys",
     "case_new.request",
     "case_new.key",
     "case_add.request",

@@ -84,6 +84,20 @@ static struct entry make_entry(void)
     return entry;
 }
 
+/* The last key stands in the body, so it becomes a reference; the others are spelled out. */
+static void pack_keys(struct record_put *put, struct arena *arena)
+{
+    const struct index_key *keys = put->keys.items;
+    struct buffer packed = {0};
+    put->body = keys[put->keys.count - 1].value;
+    for (size_t i = 0; i < put->keys.count; i++) {
+        CHECK(record_put_pack_key(put, &keys[i], &packed));
+    }
+    put->keys.count = 0;
+    put->packed_keys = arena_copy(arena, buffer_slice(&packed));
+    buffer_release(&packed);
+}
+
 static void put_some(struct fixture *fixture, size_t count)
 {
     static struct record_put records[STORE_RECORDS_MAX];
@@ -105,6 +119,9 @@ static void put_some(struct fixture *fixture, size_t count)
             .observed_at_ms = entry.time_ms,
             .keys = {.items = keys[i] + 1, .count = KINDS - 1},
         };
+        if (i % 3 == 0) {
+            pack_keys(&records[i], &fixture->arena);
+        }
         fresh += append(&entry);
     }
     const struct command command = {
@@ -431,6 +448,29 @@ static void test_same_rows(void **state)
     }
 }
 
+/* A search misses nothing for the flush that it did not ask for. */
+static void test_model_unflushed(void **state)
+{
+    struct fixture fixture;
+    size_t spared = 0;
+    (void)state;
+    open_store(&fixture);
+    (void)convert(&fixture);
+    for (int i = 0; i < 400; i++) {
+        struct wanted wanted;
+        if (draw(40) == 0) {
+            do_something(&fixture, false, DISTURB_RESTORE);
+        }
+        put_some(&fixture, 1 + (size_t)draw(5));
+        make_query(&wanted);
+        CHECK_OK(store_flush_for(fixture.store, &wanted.query));
+        spared += store_flushed_index(fixture.store) < store_applied_index(fixture.store);
+        check_find(&fixture, &wanted);
+    }
+    CHECK(spared > 100);
+    fixture_close(&fixture);
+}
+
 /* ---- Beside others ---- */
 
 struct reader {
@@ -482,12 +522,13 @@ static void test_readers(void **state)
         CHECK(pthread_create(&threads[i], NULL, read_on, &readers[i]) == 0);
     }
     for (int round = 0; model.last < 20000 || atomic_load(&readers[1].queries) < 100; round++) {
-        put_some(&fixture, 500);
+        if (model.last < MODEL_MAX / 2) { /* However long the readers wait for a processor. */
+            put_some(&fixture, 500);
+        }
         disturb(&fixture, round % 8 == 7 ? DISTURB_RESTORE : DISTURB_FLUSH);
         for (size_t i = 0; i < 2; i++) {
             atomic_store(&readers[i].last, (unsigned)model.last);
         }
-        CHECK(model.last < MODEL_MAX - 1000);
     }
     for (size_t i = 0; i < 2; i++) {
         atomic_store(&readers[i].stop, true);
@@ -657,7 +698,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_model),      cmocka_unit_test(test_same_rows),
         cmocka_unit_test(test_readers),    cmocka_unit_test(test_revised),
-        cmocka_unit_test(test_all_levels),
+        cmocka_unit_test(test_all_levels), cmocka_unit_test(test_model_unflushed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

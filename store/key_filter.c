@@ -1,0 +1,70 @@
+/*
+ * Each key sets three bits of one word.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "key_filter.h"
+
+#include "search_index.h"
+
+static uint64_t hash_of(const struct index_key *key)
+{
+    return mix_hash(key->kind, key->value);
+}
+
+static uint64_t *word_of(struct key_filter filter, uint64_t hash)
+{
+    return &filter.words[hash >> 32U & (filter.count - 1)];
+}
+
+static uint64_t bits_of(uint64_t hash)
+{
+    return UINT64_C(1) << (hash & 63U) | UINT64_C(1) << (hash >> 6U & 63U) |
+           UINT64_C(1) << (hash >> 12U & 63U);
+}
+
+static void add(struct key_filter filter, const struct index_key *key)
+{
+    uint64_t hash = hash_of(key);
+    *word_of(filter, hash) |= bits_of(hash);
+}
+
+static bool has(struct key_filter filter, uint64_t hash)
+{
+    return (*word_of(filter, hash) & bits_of(hash)) == bits_of(hash);
+}
+
+void key_filter_add(struct key_filter filter, const struct record_row *row)
+{
+    struct packed_keys keys = row->keys;
+    struct index_key key;
+    while (packed_keys_next(&keys, &key)) {
+        add(filter, &key);
+    }
+    if (record_row_is_bare(row)) {
+        add(filter, &SEARCH_KEY_BARE);
+    }
+}
+
+void key_probe_make(const struct record_query *query, struct key_probe *out)
+{
+    *out = (struct key_probe){
+        .count = query->key_count, .bare = hash_of(&SEARCH_KEY_BARE), .loose = query->loose};
+    for (size_t i = 0; i < query->key_count; i++) {
+        const struct index_key overflow = {.kind = query->keys[i].kind,
+                                           .value = slice_of(STORE_KEY_OVERFLOW)};
+        out->hashes[i] = hash_of(&query->keys[i]);
+        out->overflows[i] = hash_of(&overflow);
+    }
+}
+
+bool key_filter_passes(struct key_filter filter, const struct key_probe *probe)
+{
+    for (size_t i = 0; i < probe->count; i++) {
+        if (!has(filter, probe->hashes[i]) &&
+            !(probe->loose[i] && (has(filter, probe->overflows[i]) || has(filter, probe->bare)))) {
+            return false;
+        }
+    }
+    return true;
+}

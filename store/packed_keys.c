@@ -1,0 +1,104 @@
+/*
+ * Packing and reading the search keys of a record.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "packed_keys.h"
+
+#include <string.h>
+
+#define SPELLED_SIZE 3 /* Before the value. */
+#define REFERENCE_SIZE 4
+#define REFERENCE 0x80U
+#define SEARCHED_SIZE_MAX 2048 /* Of a body: it is searched once for each key. */
+
+struct packed_key {
+    uint8_t kind;
+    size_t size;
+    const uint8_t *spelled; /* NULL: it stands at `offset`. */
+    size_t offset;
+};
+
+static inline bool take(struct slice *left, size_t text_size, struct packed_key *out)
+{
+    const uint8_t *at = left->data;
+    size_t taken = REFERENCE_SIZE;
+    if (left->size < REFERENCE_SIZE) { /* No value is empty. */
+        return false;
+    }
+    if ((at[1] & REFERENCE) != 0) {
+        *out = (struct packed_key){
+            .kind = at[0], .size = at[1] - REFERENCE, .offset = (size_t)at[2] << 8U | at[3]};
+    } else {
+        *out = (struct packed_key){
+            .kind = at[0], .size = (size_t)at[1] << 8U | at[2], .spelled = at + SPELLED_SIZE};
+        taken = SPELLED_SIZE + out->size;
+    }
+    if (taken > left->size || (out->spelled == NULL && out->offset + out->size > text_size)) {
+        return false;
+    }
+    *left = (struct slice){.data = at + taken, .size = left->size - taken};
+    return true;
+}
+
+bool packed_keys_next(struct packed_keys *keys, struct index_key *out)
+{
+    struct packed_key key;
+    if (!take(&keys->left, keys->text.size, &key)) {
+        return false;
+    }
+    const uint8_t *value =
+        key.spelled != NULL ? key.spelled : (const uint8_t *)keys->text.data + key.offset;
+    *out = (struct index_key){.kind = key.kind, .value = {.data = value, .size = key.size}};
+    return true;
+}
+
+size_t packed_keys_count(const struct record_put *put)
+{
+    size_t text_size = put->serial.size + put->id.size + put->body.size;
+    size_t count = 0;
+    for (struct slice left = put->packed_keys; left.size > 0; count++) {
+        struct packed_key key;
+        if (!take(&left, text_size, &key) || key.kind == 0 || key.size == 0 ||
+            key.size > STORE_KEY_SIZE_MAX) {
+            return SIZE_MAX;
+        }
+    }
+    return count;
+}
+
+bool packed_keys_spell(struct buffer *out, const struct index_key *key)
+{
+    const uint8_t header[SPELLED_SIZE] = {(uint8_t)key->kind, (uint8_t)(key->value.size >> 8U),
+                                          (uint8_t)key->value.size};
+    return buffer_append(out, header, sizeof header) &&
+           buffer_append(out, key->value.data, key->value.size);
+}
+
+/* Where the value stands in the record's text; SIZE_MAX if it was not found. */
+static size_t find(const struct record_put *put, struct slice value)
+{
+    size_t searched = put->body.size < SEARCHED_SIZE_MAX ? put->body.size : SEARCHED_SIZE_MAX;
+    if (slice_equal(value, put->serial)) {
+        return 0;
+    }
+    if (slice_equal(value, put->id)) {
+        return put->serial.size;
+    }
+    const char *body = put->body.data;
+    const char *at = searched == 0 ? NULL : memmem(body, searched, value.data, value.size);
+    return at == NULL ? SIZE_MAX : put->serial.size + put->id.size + (size_t)(at - body);
+}
+
+bool record_put_pack_key(const struct record_put *put, const struct index_key *key,
+                         struct buffer *out)
+{
+    size_t size = key->value.size;
+    size_t offset = size > 2 && size < REFERENCE ? find(put, key->value) : SIZE_MAX;
+    if (offset == SIZE_MAX) {
+        return packed_keys_spell(out, key);
+    }
+    const uint8_t reference[REFERENCE_SIZE] = {(uint8_t)key->kind, (uint8_t)(REFERENCE + size),
+                                               (uint8_t)(offset >> 8U), (uint8_t)offset};
+    return buffer_append(out, reference, sizeof reference);
+}
