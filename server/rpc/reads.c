@@ -58,14 +58,41 @@ static bool has_running(const struct reads *reads, const struct call *call)
 /* Take the next one off the list; NULL if none waits. */
 static struct read_job *take_next(struct reads *reads)
 {
-    struct read_job **at = &reads->first;
-    while (*at != NULL && has_running(reads, (*at)->call)) {
-        at = &(*at)->next;
+    struct read_job **best = NULL;
+    bool best_runs = false;
+    for (struct read_job **at = &reads->first; *at != NULL; at = &(*at)->other) {
+        bool runs = has_running(reads, (*at)->call);
+        if (best == NULL || (runs == best_runs ? (*at)->number < (*best)->number : best_runs)) {
+            best = at;
+            best_runs = runs;
+        }
     }
-    at = *at == NULL ? &reads->first : at;
-    struct read_job *job = *at;
-    *at = job == NULL ? NULL : job->next;
+    if (best == NULL) {
+        return NULL;
+    }
+    struct read_job *job = *best;
+    if (job->next != NULL) {
+        job->next->last = job->last;
+        job->next->other = job->other;
+    }
+    *best = job->next != NULL ? job->next : job->other;
     return job;
+}
+
+static void line_up(struct reads *reads, struct read_job *job)
+{
+    struct read_job **first = &reads->first;
+    while (*first != NULL && strcmp((*first)->call->caller.actor, job->call->caller.actor) != 0) {
+        first = &(*first)->other;
+    }
+    job->number = reads->count++;
+    job->next = job->other = NULL;
+    if (*first == NULL) {
+        *first = job;
+    } else {
+        (*first)->last->next = job;
+    }
+    (*first)->last = job;
 }
 
 static bool is_awaited(const struct call *call)
@@ -108,18 +135,13 @@ static void begin_next(struct reads *reads)
 void reads_begin(struct read_job *job)
 {
     struct daemon *daemon = job->call->daemon;
-    struct read_job **end = &daemon->reads->first;
     job->work.data = job;
-    job->next = NULL;
     call_hold(job->call);
     job->status = store_flush_for(daemon->store, job->query);
     if (failed(job->status)) {
         finish(job);
         return;
     }
-    while (*end != NULL) {
-        end = &(*end)->next;
-    }
-    *end = job;
+    line_up(daemon->reads, job);
     begin_next(daemon->reads);
 }

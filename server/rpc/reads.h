@@ -32,13 +32,17 @@ struct read_job {
 
     /* Its own. */
     uv_work_t work;
-    struct read_job *next;
+    uint64_t number;        /* In the order of arrival. */
+    struct read_job *next;  /* Of the same caller. */
+    struct read_job *last;  /* Of a caller's first: his last, */
+    struct read_job *other; /* and another caller's first. */
 };
 
 /* The reads of one daemon. Begins as zero. */
 struct reads {
     struct read_job *running[READS_AT_ONCE];
-    struct read_job *first; /* That waits. */
+    struct read_job *first; /* That waits, of one of the callers. */
+    uint64_t count;         /* That have arrived. */
 };
 
 void reads_begin(struct read_job *job);
