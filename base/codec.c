@@ -14,7 +14,13 @@
 
 static int append_to_buffer(void *data, const char *bytes, size_t size)
 {
-    return buffer_append(data, bytes, size) ? 0 : -1;
+    struct buffer *buffer = data;
+    if (size == 1 &&
+        buffer->size < buffer->capacity) { /* Most of them: tags, headers, small numbers. */
+        buffer->data[buffer->size++] = *bytes;
+        return 0;
+    }
+    return buffer_append(buffer, bytes, size) ? 0 : -1;
 }
 
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */

@@ -20,8 +20,8 @@
 static uint64_t fold(uint64_t left, uint64_t right)
 {
     __extension__ typedef unsigned __int128 wide;
-    wide product = (wide)left * right;
-    return (uint64_t)product ^ (uint64_t)(product >> 64U);
+    /* Two products: gcc passes one that is kept whole through memory. */
+    return left * right ^ (uint64_t)((wide)left * right >> 64U);
 }
 
 static void mix_pair(struct mix *mix, uint64_t first, uint64_t second)
@@ -38,19 +38,43 @@ static uint64_t read_u64(const uint8_t *at)
     return le64toh(value);
 }
 
-void mix_bytes(struct mix *mix, struct slice bytes)
+/* Up to 8 bytes, as if zeros followed them. */
+static inline uint64_t read_short(const uint8_t *at, size_t size)
+{
+    if (size >= 4) {
+        uint32_t low;
+        uint32_t high;
+        memcpy(&low, at, sizeof low);
+        memcpy(&high, at + size - 4, sizeof high);
+        return le32toh(low) | (uint64_t)le32toh(high) << 8 * (size - 4);
+    }
+    uint64_t value = 0;
+    for (size_t i = 0; i < size; i++) {
+        value |= (uint64_t)at[i] << 8 * i;
+    }
+    return value;
+}
+
+/* By value, so that the lanes stay in registers. */
+static inline struct mix mixed(struct mix mix, struct slice bytes)
 {
     const uint8_t *at = bytes.data;
     size_t left = bytes.size;
     for (; left >= 16; left -= 16, at += 16) {
-        mix_pair(mix, read_u64(at), read_u64(at + 8));
+        mix_pair(&mix, read_u64(at), read_u64(at + 8));
     }
-    uint8_t rest[16] = {0};
-    if (left > 0) {
-        memcpy(rest, at, left);
+    if (left > 8) {
+        mix_pair(&mix, read_u64(at), read_short(at + 8, left - 8));
+    } else {
+        mix_pair(&mix, read_short(at, left), 0);
     }
-    mix_pair(mix, read_u64(rest), read_u64(rest + 8));
-    mix_u64(mix, bytes.size); /* Tells "a" from "a" and a zero byte. */
+    mix_pair(&mix, bytes.size, MIX_E); /* Tells "a" from "a" and a zero byte. */
+    return mix;
+}
+
+void mix_bytes(struct mix *mix, struct slice bytes)
+{
+    *mix = mixed(*mix, bytes);
 }
 
 void mix_u64(struct mix *mix, uint64_t value)
@@ -68,8 +92,7 @@ void mix_write(const struct mix *mix, uint8_t out[16])
 
 uint64_t mix_hash(uint64_t seed, struct slice bytes)
 {
-    struct mix mix = {.lanes = {seed, seed ^ MIX_C}};
-    mix_bytes(&mix, bytes);
+    struct mix mix = mixed((struct mix){.lanes = {seed, seed ^ MIX_C}}, bytes);
     return fold(mix.lanes[0] ^ MIX_D, mix.lanes[1] ^ MIX_A);
 }
 

@@ -81,6 +81,18 @@ static bool has_ended(const struct finding *finding)
 
 /* ---- Record by record ---- */
 
+/* The record that the scan stands at. */
+static void consider_scanned(struct finding *finding, uint64_t sequence, const struct scan *scan)
+{
+    struct record_row row;
+    if (record_row_parse(scan->value, &row)) {
+        consider(finding, sequence, &row);
+    } else {
+        txn_fail(finding->txn,
+                 fail(STATUS_CORRUPT, "record %llu does not parse", (unsigned long long)sequence));
+    }
+}
+
 static void read_range(struct finding *finding, uint64_t first, uint64_t last)
 {
     struct txn *txn = finding->txn;
@@ -90,16 +102,10 @@ static void read_range(struct finding *finding, uint64_t first, uint64_t last)
     bool more = scan_seek(&scan, u64_key(last + 1, &key)) ? scan_previous(&scan) : scan_last(&scan);
     for (; more && !has_ended(finding); more = scan_previous(&scan)) {
         uint64_t sequence = u64_of_key(txn, scan.key);
-        struct record_row row;
         if (sequence < first) {
             break;
         }
-        if (!record_row_parse(scan.value, &row)) {
-            txn_fail(txn, fail(STATUS_CORRUPT, "record %llu does not parse",
-                               (unsigned long long)sequence));
-        } else {
-            consider(finding, sequence, &row);
-        }
+        consider_scanned(finding, sequence, &scan);
     }
     scan_close(&scan);
 }
@@ -227,19 +233,23 @@ static void follow_keys(struct finding *finding, struct search_time *time, uint6
                         const struct search_state *state)
 {
     struct search_walk walk;
+    struct scan records; /* It finds a neighbour of the last one faster than a new search. */
+    scan_open(&records, finding->txn, TABLE_RECORD);
     search_walk_open(&walk, finding->txn, state, finding->query, false);
     while (last > 0 && !has_ended(finding)) {
-        struct record_row row;
+        uint64_t key;
         if (!search_walk_next(&walk, &last, &finding->effort)) {
             finding->next = last == 0 ? 0 : last + 1;
             break;
         }
-        if (search_time_fits(time, last) && record_row_get(finding->txn, last, &row)) {
-            consider(finding, last, &row);
+        if (search_time_fits(time, last) && scan_seek(&records, u64_key(last, &key)) &&
+            u64_of_key(finding->txn, records.key) == last) {
+            consider_scanned(finding, last, &records);
         }
         last = search_time_pass(time, last - 1);
     }
     search_walk_close(&walk);
+    scan_close(&records);
 }
 
 void find_records(struct finding *finding)

@@ -45,14 +45,6 @@ bool numbers_parse(struct slice bytes, struct numbers *out)
     return true;
 }
 
-/* Reads the eight bytes that end with the difference: before the first one stands the header. */
-uint64_t numbers_get(const struct numbers *numbers, size_t i)
-{
-    uint64_t word;
-    memcpy(&word, numbers->differences + (i + 1) * numbers->width - sizeof word, sizeof word);
-    return numbers->lowest + (be64toh(word) & numbers->mask);
-}
-
 size_t numbers_below(const struct numbers *numbers, uint64_t number)
 {
     size_t low = 0;
@@ -77,7 +69,7 @@ bool numbers_append(struct buffer *out, const uint64_t *numbers, size_t count, u
                     size_t width)
 {
     size_t size = NUMBERS_HEADER_SIZE + count * width;
-    if (!buffer_reserve(out, size)) {
+    if (!buffer_reserve(out, size + sizeof(uint64_t))) {
         return false;
     }
     uint64_t word = htobe64(lowest);
@@ -86,8 +78,8 @@ bool numbers_append(struct buffer *out, const uint64_t *numbers, size_t count, u
     memcpy(at + 1, &word, sizeof word);
     at += NUMBERS_HEADER_SIZE;
     for (size_t i = 0; i < count; i++, at += width) {
-        word = htobe64(numbers[i] - lowest);
-        memcpy(at, (const char *)&word + sizeof word - width, width);
+        word = htobe64((numbers[i] - lowest) << 8 * (sizeof word - width));
+        memcpy(at, &word, sizeof word); /* The next one overwrites what is too much. */
     }
     out->size += size;
     return true;

@@ -16,6 +16,9 @@
 #ifndef STORE_SEARCH_ROW_H
 #define STORE_SEARCH_ROW_H
 
+#include <endian.h>
+#include <string.h>
+
 #include "txn.h"
 
 enum search_row {
@@ -56,7 +59,14 @@ struct numbers {
 
 /* False if the bytes are none. */
 bool numbers_parse(struct slice bytes, struct numbers *out);
-uint64_t numbers_get(const struct numbers *numbers, size_t i);
+
+/* Reads the eight bytes that end with the difference: before the first one stands the header. */
+static inline uint64_t numbers_get(const struct numbers *numbers, size_t i)
+{
+    uint64_t word;
+    memcpy(&word, numbers->differences + (i + 1) * numbers->width - sizeof word, sizeof word);
+    return numbers->lowest + (be64toh(word) & numbers->mask);
+}
 
 /* How many of them are below this one; they ascend. */
 size_t numbers_below(const struct numbers *numbers, uint64_t number);

@@ -5,10 +5,20 @@
  */
 #include "search_run.h"
 
+#include <assert.h>
 #include <endian.h>
 #include <string.h>
 
-#define BEFORE_SIZE sizeof(uint32_t)
+#define SECTIONS 16U
+#define SECTION_LINES 4U /* Of a processor's cache. */
+
+/* What stands before a row's entries; big-endian. */
+struct page_header {
+    uint32_t before;
+    uint32_t checksums[SECTIONS];
+};
+
+#define HEADER_SIZE sizeof(struct page_header)
 
 /* With the checksum of 8 bytes and the header of 16 it fills a page of 4,096. */
 #define PAGE_SIZE_MAX ((size_t)4072)
@@ -16,6 +26,14 @@
 #define TAKE_CHUNK 4096U /* Entries that room is made for at once. */
 
 /* ---- Reading ---- */
+
+static bool parse_entries(struct slice row, struct numbers *out)
+{
+    return row.size > HEADER_SIZE && row.size <= PAGE_SIZE_MAX &&
+           numbers_parse((struct slice){.data = (const char *)row.data + HEADER_SIZE,
+                                        .size = row.size - HEADER_SIZE},
+                         out);
+}
 
 static bool read_page(struct scan *scan, uint64_t run, struct run_page *out)
 {
@@ -25,10 +43,7 @@ static bool read_page(struct scan *scan, uint64_t run, struct run_page *out)
         return false;
     }
     const struct slice value = scan->value;
-    if (value.size < BEFORE_SIZE ||
-        !numbers_parse((struct slice){.data = (const char *)value.data + BEFORE_SIZE,
-                                      .size = value.size - BEFORE_SIZE},
-                       &out->entries)) {
+    if (!parse_entries(value, &out->entries)) {
         txn_fail(scan->txn, fail(STATUS_CORRUPT, "a page of the search index does not parse"));
         return false;
     }
@@ -65,6 +80,102 @@ uint64_t run_rank(struct scan *scan, uint64_t run, uint64_t entry)
     return run_last(scan, run, &page) ? page.before + page.entries.count : 0;
 }
 
+/* ---- Sections ---- */
+
+/* Each begins with the last entry of the one before it, so any two neighbours share a section. */
+static struct numbers section_of(const struct numbers *entries, size_t section)
+{
+    struct numbers part = *entries;
+    size_t first = (entries->count - 1) * section / SECTIONS;
+    part.count = (entries->count - 1) * (section + 1) / SECTIONS - first + 1;
+    part.differences += first * part.width;
+    return part;
+}
+
+static uint32_t checksum_of(uint64_t run, const struct numbers *part)
+{
+    struct mix seed = {.lanes = {run, part->width}};
+    mix_u64(&seed, part->lowest);
+    const struct slice bytes = {.data = part->differences, .size = part->count * part->width};
+    return htobe32((uint32_t)mix_page(seed.lanes[0] ^ seed.lanes[1], bytes));
+}
+
+/* A look for the place of an entry, in a page that is not verified. */
+struct peek {
+    struct slice row; /* Empty: this look tells nothing. */
+    uint64_t last;    /* Entry of the page. */
+    struct numbers entries;
+    size_t section;
+};
+
+static void peek_page(struct scan *scan, uint64_t run, uint64_t entry, struct peek *out)
+{
+    uint64_t key[2];
+    *out = (struct peek){0};
+    if (scan_peek(scan, search_row_pair(run, entry, key)) && search_row_words(scan->key, key) &&
+        key[0] == run && key[1] >= entry && scan->value.size > HEADER_SIZE) {
+        *out = (struct peek){.row = scan->value, .last = key[1]};
+        __builtin_prefetch(out->row.data);
+        __builtin_prefetch((const char *)out->row.data + HEADER_SIZE);
+    }
+}
+
+/* Hashes are evenly spread, so this guess is near. */
+static void guess_section(struct peek *peek, uint64_t entry)
+{
+    if (!parse_entries(peek->row, &peek->entries) || peek->entries.lowest >= entry) {
+        peek->row.size = 0;
+        return;
+    }
+    uint64_t lowest = peek->entries.lowest;
+    peek->section = (size_t)((entry - lowest) / ((peek->last - lowest) / SECTIONS + 1));
+    const struct numbers part = section_of(&peek->entries, peek->section);
+    for (size_t i = 0; i <= SECTION_LINES; i++) {
+        __builtin_prefetch(part.differences + part.count * part.width * i / SECTION_LINES);
+    }
+}
+
+/* Do two verified neighbours enclose all entries from `lowest` to `highest`? */
+static bool shows_gap(const struct peek *peek, uint64_t run, uint64_t lowest, uint64_t highest)
+{
+    struct page_header header;
+    size_t section = peek->section;
+    struct numbers part = section_of(&peek->entries, section);
+    while (section > 0 && numbers_get(&part, 0) >= lowest) {
+        part = section_of(&peek->entries, --section);
+    }
+    while (section + 1 < SECTIONS && numbers_get(&part, part.count - 1) < lowest) {
+        part = section_of(&peek->entries, ++section);
+    }
+    memcpy(&header, peek->row.data, sizeof header);
+    if (checksum_of(run, &part) != header.checksums[section]) {
+        return false;
+    }
+    size_t below = numbers_below(&part, lowest);
+    return below > 0 && below < part.count && numbers_get(&part, below) > highest;
+}
+
+unsigned run_sift(struct scan *scan, uint64_t hash, const uint64_t *runs, size_t count)
+{
+    struct peek peeks[RUN_SIFT_MAX];
+    uint64_t lowest = hash << RUN_ENTRY_BITS;
+    unsigned lacking = 0;
+    assert(count <= RUN_SIFT_MAX);
+    for (size_t i = 0; i < count; i++) {
+        peek_page(scan, runs[i], lowest, &peeks[i]);
+    }
+    for (size_t i = 0; i < count; i++) {
+        guess_section(&peeks[i], lowest);
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (peeks[i].row.size > 0 &&
+            shows_gap(&peeks[i], runs[i], lowest, lowest | RUN_ENTRY_MASK)) {
+            lacking |= 1U << i;
+        }
+    }
+    return lacking;
+}
+
 /* ---- Writing ---- */
 
 #define BUCKETS 4096U
@@ -97,7 +208,9 @@ static size_t insert_each(const uint64_t *entries, size_t count, uint64_t *out)
         if (at > 0 && out[at - 1] == entries[i]) {
             continue;
         }
-        memmove(&out[at + 1], &out[at], (kept - at) * sizeof *out);
+        if (at < kept) {
+            memmove(&out[at + 1], &out[at], (kept - at) * sizeof *out);
+        }
         out[at] = entries[i];
         kept++;
     }
@@ -123,7 +236,7 @@ static size_t fill_page(const uint64_t *entries, size_t count, size_t *width)
     *width = 1;
     while (filled < count) {
         size_t needed = numbers_width(entries[filled] - entries[0]);
-        if (BEFORE_SIZE + NUMBERS_HEADER_SIZE + (filled + 1) * needed > PAGE_SIZE_MAX) {
+        if (HEADER_SIZE + NUMBERS_HEADER_SIZE + (filled + 1) * needed > PAGE_SIZE_MAX) {
             break;
         }
         *width = needed;
@@ -138,13 +251,21 @@ void run_append(struct txn *txn, uint64_t run, uint64_t before, const uint64_t *
     while (count > 0 && !failed(txn->status)) {
         size_t width;
         size_t filled = fill_page(entries, count, &width);
-        uint32_t stored = htobe32((uint32_t)before);
+        struct page_header header = {.before = htobe32((uint32_t)before)};
+        struct numbers packed;
         uint64_t key[2];
         buffer_clear(&txn->scratch);
-        if (!buffer_append(&txn->scratch, &stored, sizeof stored) ||
-            !numbers_append(&txn->scratch, entries, filled, entries[0], width)) {
+        if (!buffer_append(&txn->scratch, &header, sizeof header) ||
+            !numbers_append(&txn->scratch, entries, filled, entries[0], width) ||
+            !parse_entries(buffer_slice(&txn->scratch), &packed)) {
             txn_fail(txn, fail(STATUS_NO_MEMORY, "index the records"));
+            return;
         }
+        for (size_t i = 0; i < SECTIONS; i++) {
+            const struct numbers part = section_of(&packed, i);
+            header.checksums[i] = checksum_of(run, &part);
+        }
+        memcpy(txn->scratch.data, &header, sizeof header);
         txn_put(txn, TABLE_SEARCH, search_row_pair(run, entries[filled - 1], key),
                 buffer_slice(&txn->scratch));
         before += filled;

@@ -1,14 +1,15 @@
 /*
  * Runs: what the search index consists of. A run is the sorted entries of a stretch of sequences, in
- * rows that fill one page of LMDB each, so that a look into it verifies 4 KB.
+ * rows that fill one page of LMDB each.
  *
  * An entry is 60 bits, 40 of a key's hash and 20 of (sequence - 1): the same number on every level, so
  * that 16 runs of one level become one of the next by merging plain numbers. Runs of level 0, 1, 2 and 3
  * cover 2^8, 2^12, 2^16 and 2^20 sequences. Hashes may collide: whoever finds a record compares its keys.
  *
- *     row    entries of the run before this row 4, then the row's own, packed (search_row.h)
+ *     row    entries of the run before this row 4, 16 checksums of 4, then the row's own entries, packed (search_row.h)
  *
- * The count before each row makes counting a subtraction.
+ * The count before each row makes counting a subtraction. Each checksum covers a sixteenth of the entries: a
+ * search looks into every run, finds nothing in most, and verifies only the section that says so.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -50,6 +51,12 @@ bool run_seek(struct scan *scan, uint64_t run, uint64_t entry, struct run_page *
 /* The page before the one that was sought, and the run's last one; false if there is none. */
 bool run_previous(struct scan *scan, uint64_t run, struct run_page *out);
 bool run_last(struct scan *scan, uint64_t run, struct run_page *out);
+
+#define RUN_SIFT_MAX 16U
+
+/* Which of these runs certainly have no entry of this hash: bit i for runs[i]. What is damaged is uncertain. Several
+ * are asked at once, because most of the time goes into waiting for memory. */
+unsigned run_sift(struct scan *scan, uint64_t hash, const uint64_t *runs, size_t count);
 
 /* Entries of the run below this one. Only differences mean something: what was merged counts, or not. */
 uint64_t run_rank(struct scan *scan, uint64_t run, uint64_t entry);

@@ -5,6 +5,8 @@
  */
 #include "search_walk.h"
 
+#define STRIDE 16U /* Entries that a trail skips at once within a page. */
+
 /* ---- Runs in use ---- */
 
 /* The numbers of a level's runs that are neither merged away nor trimmed. */
@@ -156,15 +158,24 @@ static bool turn_page(struct trail *trail, uint64_t run, uint64_t entry)
     return trail->at > 0;
 }
 
+/* How many of the first `at` entries are at or below this one; the first is. The answer is mostly near `at`. */
+static size_t step_down(const struct numbers *entries, size_t at, uint64_t entry)
+{
+    while (at > STRIDE && numbers_get(entries, at - STRIDE) > entry) {
+        at -= STRIDE;
+    }
+    while (numbers_get(entries, at - 1) > entry) {
+        at--;
+    }
+    return at;
+}
+
 /* The stretch's highest entry at or below `entry`, which falls from call to call. */
 static bool find_entry(struct trail *trail, uint64_t run, uint64_t entry, uint64_t *out)
 {
     const struct numbers *entries = &trail->page.entries;
     if (trail->at > 0 && numbers_get(entries, 0) <= entry) {
-        if (numbers_get(entries, trail->at - 1) > entry) {
-            bool next = trail->at > 1 && numbers_get(entries, trail->at - 2) <= entry;
-            trail->at = next ? trail->at - 1 : numbers_below(entries, entry + 1);
-        }
+        trail->at = step_down(entries, trail->at, entry);
     } else if (!turn_page(trail, run, entry)) {
         return false;
     }
@@ -185,6 +196,27 @@ static uint64_t find_letter(struct trail *trail, uint64_t sequence)
                : 0;
 }
 
+/* Does the stretch that the trail stands in certainly lack its key? The next ones are asked with it. */
+static bool is_lacking(const struct search_walk *walk, struct trail *trail)
+{
+    if (trail->stretch >= trail->sifted_end) {
+        uint64_t runs[RUN_SIFT_MAX];
+        uint64_t lowest = trail->hash << RUN_ENTRY_BITS;
+        size_t count = 0;
+        for (; count < RUN_SIFT_MAX && trail->stretch + count < walk->stretch_count; count++) {
+            const struct stretch *stretch = &walk->stretches[trail->stretch + count];
+            if (count > 0 && (lowest < stretch->from || lowest >= stretch->end)) {
+                break; /* A merge has the key elsewhere. */
+            }
+            runs[count] = stretch->run;
+        }
+        trail->lacking = run_sift(&trail->scan, trail->hash, runs, count);
+        trail->sifted = trail->stretch;
+        trail->sifted_end = trail->stretch + count;
+    }
+    return (trail->lacking >> (trail->stretch - trail->sifted) & 1U) != 0;
+}
+
 /* The highest sequence at or below this one that has the key; 0: none. */
 static uint64_t follow(struct search_walk *walk, struct trail *trail, uint64_t sequence)
 {
@@ -198,7 +230,7 @@ static uint64_t follow(struct search_walk *walk, struct trail *trail, uint64_t s
         uint64_t last = sequence < stretch->last_sequence ? sequence : stretch->last_sequence;
         uint64_t lowest = run_entry(trail->hash, stretch->first_sequence);
         uint64_t highest = run_entry(trail->hash, last);
-        if (highest < stretch->from || lowest >= stretch->end) {
+        if (highest < stretch->from || lowest >= stretch->end || is_lacking(walk, trail)) {
             continue;
         }
         if (find_entry(trail, stretch->run, highest, &entry) && entry >= lowest &&
@@ -209,7 +241,7 @@ static uint64_t follow(struct search_walk *walk, struct trail *trail, uint64_t s
             return 0;
         }
     }
-    return find_letter(trail, sequence < trimmed ? sequence : trimmed);
+    return trimmed == 0 ? 0 : find_letter(trail, sequence < trimmed ? sequence : trimmed);
 }
 
 /* The same for a loose key: the highest that has it or may have it. */

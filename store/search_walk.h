@@ -29,6 +29,9 @@ struct trail {
     struct run_page page; /* Of that stretch, if `at` is not 0. */
     size_t at;            /* Entries of the page that may still come. */
     uint64_t found;       /* Of a loose key and its stand-ins: the last answer. */
+    size_t sifted; /* From this stretch up to `sifted_end`, `lacking` is what run_sift() said. */
+    size_t sifted_end;
+    unsigned lacking;
 };
 
 struct search_walk {

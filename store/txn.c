@@ -137,8 +137,9 @@ static bool unseal(struct txn *txn, enum table table, struct slice key, struct s
     bool good = value->size >= CHECKSUM_SIZE;
     if (good) {
         value->size -= CHECKSUM_SIZE;
+        uint64_t due = checksum_of(table, key, *value);
         memcpy(&stored, (const char *)value->data + value->size, sizeof stored);
-        good = stored == checksum_of(table, key, *value);
+        good = stored == due;
     }
     if (!good) {
         txn_fail(txn, damaged(table, key));
@@ -324,7 +325,7 @@ void scan_open(struct scan *scan, struct txn *txn, enum table table)
     }
 }
 
-static bool scan_step(struct scan *scan, struct slice seek, MDB_cursor_op op)
+static bool scan_move(struct scan *scan, struct slice seek, MDB_cursor_op op)
 {
     if (failed(scan->txn->status)) {
         return false;
@@ -335,12 +336,26 @@ static bool scan_step(struct scan *scan, struct slice seek, MDB_cursor_op op)
     if (rv == MDB_SUCCESS) {
         scan->key = slice_of_val(key);
         scan->value = slice_of_val(value);
-        return unseal(scan->txn, scan->table, scan->key, &scan->value);
+        return true;
     }
     if (rv != MDB_NOTFOUND) {
         scan->txn->status = status_of_lmdb(rv, "scan");
     }
     return false;
+}
+
+static bool scan_step(struct scan *scan, struct slice seek, MDB_cursor_op op)
+{
+    return scan_move(scan, seek, op) && unseal(scan->txn, scan->table, scan->key, &scan->value);
+}
+
+bool scan_peek(struct scan *scan, struct slice key)
+{
+    if (!scan_move(scan, key, MDB_SET_RANGE) || scan->value.size < CHECKSUM_SIZE) {
+        return false;
+    }
+    scan->value.size -= CHECKSUM_SIZE;
+    return true;
 }
 
 bool scan_first(struct scan *scan)

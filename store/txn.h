@@ -119,4 +119,7 @@ bool scan_next(struct scan *scan);
 bool scan_previous(struct scan *scan);
 void scan_close(struct scan *scan);
 
+/* As scan_seek(), but the row is NOT verified: only for rows whose parts have checksums of their own. */
+bool scan_peek(struct scan *scan, struct slice key);
+
 #endif

@@ -99,12 +99,18 @@ static void make_record(uint64_t number, struct sample_record *out)
                           (scatter(number, 9) % 100 == 0 ? scatter(number, 10) % 3600000 : 0);
 }
 
-static const uint8_t *body_of(uint64_t number)
+/* As in a real record, the values of the keys stand in it. */
+static const uint8_t *body_of(uint64_t number, const struct sample_record *record)
 {
     static uint8_t body[BODY_SIZE];
     for (size_t i = 0; i + 8 <= sizeof body; i += 8) {
         uint64_t word = scatter(number, i);
         memcpy(body + i, &word, sizeof word);
+    }
+    for (size_t key = 0, at = 0; key < KEY_COUNT; key++) {
+        const struct slice value = slice_of(record->values[key]);
+        memcpy(body + at, value.data, value.size);
+        at += value.size + 2;
     }
     return body;
 }
@@ -118,16 +124,12 @@ static void encode(const struct command *command, struct buffer *out)
 static void encode_batch(uint64_t first, struct buffer *out)
 {
     static struct sample_record samples[BATCH];
-    static struct index_key keys[BATCH][KEY_COUNT];
+    static struct buffer keys[BATCH];
     static struct record_put puts[BATCH];
     static uint8_t bodies[BATCH][BODY_SIZE];
     for (size_t i = 0; i < BATCH; i++) {
         make_record(first + i, &samples[i]);
-        memcpy(bodies[i], body_of(first + i), BODY_SIZE);
-        for (size_t key = 0; key < KEY_COUNT; key++) {
-            keys[i][key] =
-                (struct index_key){.kind = key + 1, .value = slice_of(samples[i].values[key])};
-        }
+        memcpy(bodies[i], body_of(first + i, &samples[i]), BODY_SIZE);
         puts[i] = (struct record_put){
             .kind = 1,
             .serial = slice_of(samples[i].serial),
@@ -135,8 +137,16 @@ static void encode_batch(uint64_t first, struct buffer *out)
             .revision = 1 + first + i,
             .observed_at_ms = samples[i].observed_at_ms,
             .body = {.data = bodies[i], .size = BODY_SIZE},
-            .keys = {.items = keys[i], .count = KEY_COUNT},
         };
+        buffer_clear(&keys[i]);
+        for (size_t kind = 1; kind <= KEY_COUNT; kind++) {
+            const struct index_key key = {.kind = kind,
+                                          .value = slice_of(samples[i].values[kind - 1])};
+            must(record_put_pack_key(&puts[i], &key, &keys[i])
+                     ? OK
+                     : fail(STATUS_NO_MEMORY, "pack a key"));
+        }
+        puts[i].packed_keys = buffer_slice(&keys[i]);
     }
     const struct command command = {
         .type = COMMAND_RECORDS_PUT,
@@ -365,7 +375,7 @@ static void tell_rival(struct rival *rival, uint64_t first, uint64_t last)
     for (uint64_t number = first; number < last; number++) {
         struct sample_record record;
         make_record(number, &record);
-        rival_put(rival, number + 1, body_of(number), BODY_SIZE);
+        rival_put(rival, number + 1, body_of(number, &record), BODY_SIZE);
         for (uint64_t key = 0; key < (number < SQLITE_KEYS_MAX ? KEY_COUNT : 1); key++) {
             rival_put_key(rival, key + 1, record.values[key], number + 1);
         }

@@ -65,12 +65,13 @@ void rival_begin(struct rival *rival)
 {
     (void)sqlite3_finalize(rival->find);
     rival->find = NULL;
-    run(rival, "BEGIN; DROP INDEX IF EXISTS found");
+    run(rival, "PRAGMA journal_mode = OFF; BEGIN; DROP INDEX IF EXISTS found");
 }
 
 void rival_commit(struct rival *rival)
 {
-    run(rival, "CREATE INDEX found ON key (kind, value, sequence); COMMIT");
+    run(rival, "CREATE INDEX found ON key (kind, value, sequence); COMMIT;"
+               "PRAGMA journal_mode = WAL");
     prepare(rival,
             "SELECT record.sequence, body FROM key JOIN record USING (sequence)"
             " WHERE kind = ? AND value = ? ORDER BY key.sequence DESC LIMIT 100",

@@ -605,6 +605,44 @@ static void test_revised(void **state)
     fixture_close(&fixture);
 }
 
+/* ---- Damage ---- */
+
+/* Whichever byte of a page is wrong, it never passes for one that lacks a key it has. */
+static void test_damaged_page(void **state)
+{
+    struct fixture fixture;
+    uint64_t key[2];
+    uint8_t row[4096] = {0};
+    uint64_t entries[200];
+    const uint64_t run = run_word(0, 0);
+    (void)state;
+    open_store(&fixture);
+    struct txn *txn = writer(&fixture);
+    for (uint64_t i = 0; i < 200; i++) {
+        entries[i] = run_entry(1000 + 2 * i, 1 + i);
+    }
+    run_append(txn, run, 0, entries, 200);
+    MDB_val place = {.mv_size = search_row_pair(run, entries[199], key).size, .mv_data = key};
+    MDB_val stored;
+    CHECK(mdb_get(txn->mdb, txn->tables[TABLE_SEARCH], &place, &stored) == MDB_SUCCESS);
+    size_t size = stored.mv_size;
+    memcpy(row, stored.mv_data, size);
+    for (size_t at = 0; at <= size; at++) { /* The last time none is. */
+        struct scan scan;
+        row[at] ^= 0x10U;
+        stored = (MDB_val){.mv_size = size, .mv_data = row};
+        CHECK(mdb_put(txn->mdb, txn->tables[TABLE_SEARCH], &place, &stored, 0) == MDB_SUCCESS);
+        row[at] ^= 0x10U;
+        scan_open(&scan, txn, TABLE_SEARCH);
+        for (uint64_t i = 0; i < 199; i++) {
+            CHECK_U64(run_sift(&scan, 1000 + 2 * i, &run, 1), 0);
+            CHECK(at < size || run_sift(&scan, 1001 + 2 * i, &run, 1) == 1);
+        }
+        scan_close(&scan);
+    }
+    fixture_close(&fixture);
+}
+
 /* ---- All levels ---- */
 
 #define SPARSE_STEP 40U
@@ -696,9 +734,10 @@ static void test_all_levels(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_model),      cmocka_unit_test(test_same_rows),
-        cmocka_unit_test(test_readers),    cmocka_unit_test(test_revised),
-        cmocka_unit_test(test_all_levels), cmocka_unit_test(test_model_unflushed),
+        cmocka_unit_test(test_model),           cmocka_unit_test(test_same_rows),
+        cmocka_unit_test(test_readers),         cmocka_unit_test(test_revised),
+        cmocka_unit_test(test_all_levels),      cmocka_unit_test(test_damaged_page),
+        cmocka_unit_test(test_model_unflushed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
