@@ -2,7 +2,7 @@
  * What the commands of `muster` share: the options of one call of the tool, the connection, how
  * errors become words and exit codes, and how a person is asked.
  *
- * A command is one row of cli_commands (cli_commands.c) and one function that returns the exit
+ * A command is one row in the table of its cmd_*.c and one function there that returns the exit
  * code: 0 ok, 1 error, 2 usage, 3 refused by the state, 4 not reachable or no quorum, 5 not
  * authorised, 6 outcome unknown, 7 warnings (doctor), 78 bad configuration. Results go to stdout, everything else to
  * stderr.
@@ -108,8 +108,8 @@ struct cli_command {
     int (*run)(struct cli *cli);
 };
 
-extern const struct cli_command cli_commands[];
-extern const size_t cli_command_count;
+/* All commands in the order of the help, from 0; NULL after the last. */
+const struct cli_command *cli_command_at(size_t index);
 
 struct cli_option_row {
     const char *name;

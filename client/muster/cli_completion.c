@@ -163,9 +163,9 @@ static void offer_options(const struct line *line)
 static void offer_commands(const struct line *line)
 {
     size_t size = strlen(line->words);
-    for (size_t i = 0; i < cli_command_count; i++) {
-        if (strncmp(cli_commands[i].words, line->words, size) == 0) {
-            offer(line, first_word(cli_commands[i].words + size));
+    for (size_t i = 0; cli_command_at(i) != NULL; i++) {
+        if (strncmp(cli_command_at(i)->words, line->words, size) == 0) {
+            offer(line, first_word(cli_command_at(i)->words + size));
         }
     }
 }
@@ -194,10 +194,10 @@ static void take_command_word(struct line *line, const char *word)
     if (used == 0 && strcmp(word, "help") == 0) {
         return;
     }
-    for (size_t i = 0; i < cli_command_count; i++) {
-        const char *words = cli_commands[i].words;
+    for (size_t i = 0; cli_command_at(i) != NULL; i++) {
+        const char *words = cli_command_at(i)->words;
         if (strncmp(words, line->words, used) == 0 && strcmp(words + used, word) == 0) {
-            line->cli->command = &cli_commands[i];
+            line->cli->command = cli_command_at(i);
         }
     }
     (void)snprintf(line->words + used, sizeof line->words - used, "%s ", word);

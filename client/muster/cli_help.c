@@ -61,9 +61,9 @@ void cli_help_groups(FILE *out)
     }
     (void)fprintf(out, "  and:");
     size_t used = 0;
-    for (size_t i = 0; i < cli_command_count; i++) {
-        const char *words = cli_commands[i].words;
-        bool seen = i > 0 && strncmp(cli_commands[i - 1].words, words, word_size(words)) == 0;
+    for (size_t i = 0; cli_command_at(i) != NULL; i++) {
+        const char *words = cli_command_at(i)->words;
+        bool seen = i > 0 && strncmp(cli_command_at(i - 1)->words, words, word_size(words)) == 0;
         if (!is_group(words) && !seen) {
             (void)fprintf(out, "%s %.*s", used++ == 0 ? "" : ",", (int)word_size(words), words);
         }
@@ -91,8 +91,8 @@ static void print_summary(FILE *out, const char *text)
 void cli_help_list(FILE *out, const char *words)
 {
     size_t size = strlen(words);
-    for (size_t i = 0; i < cli_command_count; i++) {
-        const struct cli_command *command = &cli_commands[i];
+    for (size_t i = 0; cli_command_at(i) != NULL; i++) {
+        const struct cli_command *command = cli_command_at(i);
         if (strncmp(command->words, words, size) == 0) {
             (void)fprintf(out, "  muster %s%s%s\n", command->words,
                           command->arguments != NULL ? " " : "",
@@ -127,8 +127,8 @@ void cli_help_guess(const char *words, const char *typed, char out[CLI_HELP_WORD
     size_t size = strlen(words);
     size_t nearest = FAR;
     out[0] = '\0';
-    for (size_t i = 0; i < cli_command_count && strlen(typed) < CLI_HELP_WORD_SIZE; i++) {
-        const char *next = cli_commands[i].words;
+    for (size_t i = 0; cli_command_at(i) != NULL && strlen(typed) < CLI_HELP_WORD_SIZE; i++) {
+        const char *next = cli_command_at(i)->words;
         if (size > 0 && (strncmp(next, words, size) != 0 || next[size] != ' ')) {
             continue;
         }

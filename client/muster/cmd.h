@@ -1,5 +1,5 @@
 /*
- * The commands of `muster`, by noun: each runs one call of the tool and returns its exit code.
+ * The tables of `muster`'s commands, and the helpers that several cmd_*.c share.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -8,102 +8,33 @@
 
 #include "cli.h"
 
-int cmd_cluster_status(struct cli *cli);
-int cmd_cluster_members(struct cli *cli);
-int cmd_cluster_init(struct cli *cli);
-int cmd_cluster_join(struct cli *cli);
-int cmd_cluster_leave(struct cli *cli);
-int cmd_cluster_reset(struct cli *cli);
-int cmd_cluster_rebuild(struct cli *cli);
-int cmd_cluster_remove(struct cli *cli);
-int cmd_cluster_transfer(struct cli *cli);
-int cmd_cluster_settings(struct cli *cli);
-int cmd_cluster_set(struct cli *cli);
-int cmd_cluster_certificates(struct cli *cli);
-int cmd_cluster_recover(struct cli *cli);
-int cmd_recovery_key(struct cli *cli);
-int cmd_cluster_key(struct cli *cli);
-int cmd_cluster_rotate_key(struct cli *cli);
-int cmd_token_create(struct cli *cli);
-int cmd_token_list(struct cli *cli);
-int cmd_token_revoke(struct cli *cli);
-
-int cmd_registration_status(struct cli *cli);
-int cmd_registration_enable(struct cli *cli);
-int cmd_registration_disable(struct cli *cli);
-int cmd_registration_register(struct cli *cli);
-int cmd_registration_deregister(struct cli *cli);
-int cmd_registration_watch(struct cli *cli);
-int cmd_registration_hand_over(struct cli *cli);
-
-int cmd_credentials_list(struct cli *cli);
-int cmd_credentials_add(struct cli *cli);
-int cmd_credentials_verify(struct cli *cli);
-int cmd_credentials_select(struct cli *cli);
-int cmd_credentials_remove(struct cli *cli);
-
-int cmd_records_search(struct cli *cli);
-int cmd_records_show(struct cli *cli);
-
-int cmd_pivot_find(struct cli *cli);
-int cmd_pivot_verdicts(struct cli *cli);
-int cmd_pivot_menu(struct cli *cli);
-int cmd_pivot_observe(struct cli *cli);
-int cmd_pivot_act(struct cli *cli);
-int cmd_pivot_actions(struct cli *cli);
-
-int cmd_case_list(struct cli *cli);
-int cmd_case_show(struct cli *cli);
-int cmd_case_new(struct cli *cli);
-int cmd_case_add(struct cli *cli);
-int cmd_case_drop(struct cli *cli);
-int cmd_case_edit(struct cli *cli);
-int cmd_case_note(struct cli *cli);
-int cmd_case_use(struct cli *cli);
-int cmd_case_export(struct cli *cli);
-int cmd_case_remove(struct cli *cli);
-int cmd_case_find(struct cli *cli);
-int cmd_case_mirror(struct cli *cli);
-int cmd_case_refresh(struct cli *cli);
-
-int cmd_report_flow(struct cli *cli);
-int cmd_report_top(struct cli *cli);
-int cmd_report_web(struct cli *cli);
-
-int cmd_export_status(struct cli *cli);
-int cmd_export_enable(struct cli *cli);
-int cmd_export_disable(struct cli *cli);
-int cmd_export_omit(struct cli *cli);
-int cmd_export_pause(struct cli *cli);
-int cmd_export_resume(struct cli *cli);
-int cmd_dead_letters_list(struct cli *cli);
-int cmd_dead_letters_retry(struct cli *cli);
-int cmd_dead_letters_discard(struct cli *cli);
-int cmd_records_follow(struct cli *cli);
-
-int cmd_snapshot_save(struct cli *cli);
-int cmd_snapshot_status(struct cli *cli);
-int cmd_snapshot_restore(struct cli *cli);
-
-int cmd_operator_add(struct cli *cli);
-int cmd_operator_list(struct cli *cli);
-int cmd_operator_remove(struct cli *cli);
-int cmd_operator_password(struct cli *cli);
-int cmd_audit_list(struct cli *cli);
-int cmd_audit_verify(struct cli *cli);
-int cmd_node_status(struct cli *cli);
-int cmd_node_retry(struct cli *cli);
-int cmd_doctor(struct cli *cli);
-int cmd_notify_watch(struct cli *cli);
-int cmd_notify_once(struct cli *cli);
-int cmd_notify_send(struct cli *cli);
-int cmd_saved_list(struct cli *cli);
-int cmd_saved_submit(struct cli *cli);
-int cmd_saved_discard(struct cli *cli);
-int cmd_version(struct cli *cli);
-int cmd_describe(struct cli *cli);
-int cmd_digest(struct cli *cli);
-int cmd_completion(struct cli *cli);
+/* Each is at the end of the file that has its functions, and ends with an empty row. */
+extern const struct cli_command casebook_commands[];
+extern const struct cli_command certificate_commands[];
+extern const struct cli_command cloudserviceconfig_commands[];
+extern const struct cli_command cluster_commands[];
+extern const struct cli_command credentials_commands[];
+extern const struct cli_command doctor_commands[];
+extern const struct cli_command export_commands[];
+extern const struct cli_command follow_commands[];
+extern const struct cli_command inspect_commands[];
+extern const struct cli_command join_commands[];
+extern const struct cli_command key_commands[];
+extern const struct cli_command node_commands[];
+extern const struct cli_command notify_commands[];
+extern const struct cli_command operator_commands[];
+extern const struct cli_command pivot_commands[];
+extern const struct cli_command records_commands[];
+extern const struct cli_command recover_commands[];
+extern const struct cli_command recovery_key_commands[];
+extern const struct cli_command registration_commands[];
+extern const struct cli_command report_commands[];
+extern const struct cli_command saved_commands[];
+extern const struct cli_command settings_commands[];
+extern const struct cli_command snapshot_commands[];
+extern const struct cli_command status_commands[];
+extern const struct cli_command story_commands[];
+extern const struct cli_command token_commands[];
 
 /* Shows one answer; `compact` is a line for a stream. The exit code. */
 typedef int cmd_show(struct cli *cli, const void *result, bool compact);
@@ -129,9 +60,10 @@ void cmd_await_return(struct cli *cli);
 /* What a reset throws away, on stderr. */
 void cmd_print_discarded(struct cli *cli, const struct rpc_discarded *discarded);
 
-/* Registrations and exports are shown by `cluster status` too. */
-int cmd_show_registration(struct cli *cli, const void *result, bool compact);
-int cmd_show_export(struct cli *cli, const void *result, bool compact);
+/* Parts of `cluster status` that other commands show, too. */
+void cmd_print_registration_line(struct cli *cli, const struct rpc_registration *registration);
+void cmd_print_export_line(struct cli *cli, const struct rpc_export *export, bool page);
+void cmd_print_balance(const struct rpc_export *export);
 size_t cmd_count_members(const struct codec_list *members); /* Without those that were removed. */
 void cmd_print_problems(struct cli *cli, const struct codec_list *problems);
 

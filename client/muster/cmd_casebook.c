@@ -178,7 +178,7 @@ static int fetch_case(struct cli *cli, struct slice id, struct rpc_case *out)
 
 /* ---- Commands ---- */
 
-int cmd_case_list(struct cli *cli)
+static int run_case_list(struct cli *cli)
 {
     static const struct column columns[] = {
         {"CASE", "id", COLUMN_TEXT},           {"TITLE", "title", COLUMN_TEXT},
@@ -207,7 +207,7 @@ int cmd_case_list(struct cli *cli)
     return exit_code;
 }
 
-int cmd_case_show(struct cli *cli)
+static int run_case_show(struct cli *cli)
 {
     struct rpc_case casebook = {0};
     int exit_code = fetch_case(cli, cli_argument(cli, 0), &casebook);
@@ -216,7 +216,7 @@ int cmd_case_show(struct cli *cli)
                : show_case(cli, &casebook);
 }
 
-int cmd_case_new(struct cli *cli)
+static int run_case_new(struct cli *cli)
 {
     const struct rpc_case_new new = {.title = cli_argument(cli, 0), .current = true};
     struct rpc_case_change change = {0};
@@ -247,7 +247,7 @@ static int change_observables(struct cli *cli, enum rpc_method method, struct sl
     return exit_code;
 }
 
-int cmd_case_add(struct cli *cli)
+static int run_case_add(struct cli *cli)
 {
     size_t first;
     struct values values;
@@ -306,7 +306,7 @@ static struct status take_present(struct cli *cli, const struct rpc_case *casebo
     return OK;
 }
 
-int cmd_case_drop(struct cli *cli)
+static int run_case_drop(struct cli *cli)
 {
     size_t first;
     struct values values;
@@ -328,7 +328,7 @@ int cmd_case_drop(struct cli *cli)
     return exit_code != 0 ? exit_code : show_change(cli, &change, "dropped");
 }
 
-int cmd_case_edit(struct cli *cli)
+static int run_case_edit(struct cli *cli)
 {
     struct rpc_case casebook = {0};
     struct rpc_case_change change = {0};
@@ -351,7 +351,7 @@ int cmd_case_edit(struct cli *cli)
     return exit_code != 0 ? exit_code : show_change(cli, &change, "changed");
 }
 
-int cmd_case_note(struct cli *cli)
+static int run_case_note(struct cli *cli)
 {
     size_t first;
     struct rpc_case_change change = {0};
@@ -368,13 +368,13 @@ int cmd_case_note(struct cli *cli)
     return exit_code != 0 ? exit_code : show_change(cli, &change, "noted");
 }
 
-int cmd_case_use(struct cli *cli)
+static int run_case_use(struct cli *cli)
 {
     const struct rpc_case_id params = {.casebook = cli_argument(cli, 0)};
     return cli_call(cli, RPC_CASE_CURRENT, &params, NULL);
 }
 
-int cmd_case_export(struct cli *cli)
+static int run_case_export(struct cli *cli)
 {
     struct rpc_case casebook = {0};
     struct buffer file = {0};
@@ -391,7 +391,7 @@ int cmd_case_export(struct cli *cli)
     return failed(status) ? cli_explain_status(cli, status) : 0;
 }
 
-int cmd_case_remove(struct cli *cli)
+static int run_case_remove(struct cli *cli)
 {
     const struct rpc_case_remove params = {.casebook = cli_argument(cli, 0),
                                            .in_cloud = cli_has(cli, CLI_IN_CLOUD)};
@@ -406,7 +406,7 @@ int cmd_case_remove(struct cli *cli)
 
 /* ---- Casebooks in the cloud ---- */
 
-int cmd_case_find(struct cli *cli)
+static int run_case_find(struct cli *cli)
 {
     static const struct column columns[] = {
         {"CASEBOOK", "cloud_id", COLUMN_TEXT},
@@ -424,7 +424,7 @@ int cmd_case_find(struct cli *cli)
                        sizeof columns / sizeof *columns, "The cloud has no such casebook.");
 }
 
-int cmd_case_mirror(struct cli *cli)
+static int run_case_mirror(struct cli *cli)
 {
     const struct rpc_case_mirror mirror = {.cloud_id = cli_argument(cli, 0)};
     struct rpc_case_change change = {0};
@@ -432,7 +432,7 @@ int cmd_case_mirror(struct cli *cli)
     return exit_code != 0 ? exit_code : show_change(cli, &change, "mirrored");
 }
 
-int cmd_case_refresh(struct cli *cli)
+static int run_case_refresh(struct cli *cli)
 {
     const struct rpc_case_id params = {.casebook = cli_argument(cli, 0)};
     struct rpc_case casebook = {0};
@@ -441,3 +441,31 @@ int cmd_case_refresh(struct cli *cli)
                ? exit_code
                : show_case(cli, &casebook);
 }
+
+const struct cli_command casebook_commands[] = {
+    {"case list", "[TEXT]", 0, 1, CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT), NULL,
+     "List the cases, or those that have TEXT in the title or as an observable", run_case_list},
+    {"case show", "[CASE]", 0, 1, 0, NULL, "Show a case, or the current one", run_case_show},
+    {"case new", "[TITLE]", 0, 1, 0, NULL, "Open a case and make it the current one", run_case_new},
+    {"case add", "[CASE] VALUE|- ...", 1, CLI_ARGUMENTS_MAX, CLI_TAKES(CLI_TYPE), NULL,
+     "Add observables to a case; - finds them in a text on stdin", run_case_add},
+    {"case drop", "[CASE] VALUE ...", 1, CLI_ARGUMENTS_MAX, 0, NULL,
+     "Take observables out of a case", run_case_drop},
+    {"case edit", "[CASE]", 0, 1,
+     CLI_TAKES(CLI_TITLE) | CLI_TAKES(CLI_DESCRIPTION) | CLI_TAKES(CLI_TLP), NULL,
+     "Change title, description or TLP of a case", run_case_edit},
+    {"case note", "[CASE] TEXT", 0, 2, CLI_TAKES(CLI_REMOVE), NULL,
+     "Add a note to a case, or remove one", run_case_note},
+    {"case use", "CASE", 1, 1, 0, NULL, "Make a case your current one", run_case_use},
+    {"case export", "[CASE]", 0, 1, CLI_TAKES(CLI_CSV), NULL,
+     "Print a case as a file for other tools", run_case_export},
+    {"case remove", "CASE", 1, 1, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_IN_CLOUD), NULL,
+     "Remove a case", run_case_remove},
+    {"case find", "TEXT", 1, 1, 0, NULL, "Find casebooks of your organisation in the cloud",
+     run_case_find},
+    {"case mirror", "CASEBOOK", 1, 1, 0, NULL,
+     "Make a casebook of the cloud a case of this cluster", run_case_mirror},
+    {"case refresh", "[CASE]", 0, 1, 0, NULL,
+     "Fetch what others changed in the cloud, and show the case", run_case_refresh},
+    {0},
+};

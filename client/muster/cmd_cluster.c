@@ -1,5 +1,5 @@
 /*
- * `muster cluster`: beginning, joining and leaving a cluster, and join tokens.
+ * `muster cluster`: taking nodes out, rebuilding one, moving the leadership, and join tokens.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -14,12 +14,6 @@
 #define RESET_PATIENCE_MS 30000U /* A node that has no leader asks the members first. */
 #define RETURN_PATIENCE_MS 30000U
 #define RETURN_LOOK_MS 200U
-
-int cmd_cluster_init(struct cli *cli)
-{
-    struct rpc_cluster_init init = {.name = cli_argument(cli, 0)};
-    return cli_call(cli, RPC_CLUSTER_INIT, &init, NULL);
-}
 
 /* Refused, with what to type instead. */
 static int refuse(const struct cli *cli, const char *format, ...) PRINTF_LIKE(2, 3);
@@ -87,7 +81,7 @@ void cmd_await_return(struct cli *cli)
     }
 }
 
-int cmd_cluster_leave(struct cli *cli)
+static int run_cluster_leave(struct cli *cli)
 {
     struct rpc_empty empty = {0};
     int exit_code = 0;
@@ -120,7 +114,7 @@ void cmd_print_discarded(struct cli *cli, const struct rpc_discarded *discarded)
     }
 }
 
-int cmd_cluster_reset(struct cli *cli)
+static int run_cluster_reset(struct cli *cli)
 {
     struct rpc_reset reset = {.check = true};
     struct rpc_discarded discarded = {0};
@@ -146,7 +140,7 @@ int cmd_cluster_reset(struct cli *cli)
     return exit_code;
 }
 
-int cmd_cluster_rebuild(struct cli *cli)
+static int run_cluster_rebuild(struct cli *cli)
 {
     struct rpc_rebuild rebuild = {.check = cli_has(cli, CLI_CHECK)};
     int exit_code = 0;
@@ -159,7 +153,7 @@ int cmd_cluster_rebuild(struct cli *cli)
     return cli_call(cli, RPC_CLUSTER_REBUILD, &rebuild, NULL);
 }
 
-int cmd_cluster_remove(struct cli *cli)
+static int run_cluster_remove(struct cli *cli)
 {
     struct rpc_remove removal = {.name = cli_argument(cli, 0), .force = cli_has(cli, CLI_FORCE)};
     struct rpc_node_status node = {0};
@@ -186,7 +180,7 @@ int cmd_cluster_remove(struct cli *cli)
     return exit_code;
 }
 
-int cmd_cluster_transfer(struct cli *cli)
+static int run_cluster_transfer(struct cli *cli)
 {
     struct rpc_name name = {.name = cli_argument(cli, 0)};
     struct rpc_cluster_status status = {0};
@@ -202,7 +196,7 @@ int cmd_cluster_transfer(struct cli *cli)
 
 /* ---- Join tokens ---- */
 
-int cmd_token_create(struct cli *cli)
+static int run_token_create(struct cli *cli)
 {
     struct rpc_token_create create = {.for_name = cli_value(cli, CLI_FOR)};
     struct rpc_token_created created = {0};
@@ -243,13 +237,13 @@ static int show_tokens(struct cli *cli, const void *result, bool compact)
                        sizeof(columns) / sizeof(columns[0]), "There are no join tokens.");
 }
 
-int cmd_token_list(struct cli *cli)
+static int run_token_list(struct cli *cli)
 {
     struct rpc_tokens tokens = {0};
     return cmd_read(cli, RPC_CLUSTER_TOKEN_LIST, &tokens, show_tokens);
 }
 
-int cmd_token_revoke(struct cli *cli)
+static int run_token_revoke(struct cli *cli)
 {
     struct rpc_token_id token = {.token_id = cli_argument(cli, 0)};
     int exit_code = 0;
@@ -258,3 +252,27 @@ int cmd_token_revoke(struct cli *cli)
     }
     return cli_call(cli, RPC_CLUSTER_TOKEN_REVOKE, &token, NULL);
 }
+
+const struct cli_command cluster_commands[] = {
+    {"cluster leave", NULL, 0, 0, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_HAND_OVER), NULL,
+     "Take this node out of its cluster", run_cluster_leave},
+    {"cluster reset", NULL, 0, 0, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_CHECK), NULL,
+     "Make a node standalone that its cluster has removed", run_cluster_reset},
+    {"cluster rebuild", NULL, 0, 0, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_CHECK), NULL,
+     "Replace this node's damaged data by that of the other members", run_cluster_rebuild},
+    {"cluster remove", "NODE", 1, 1, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_FORCE), NULL,
+     "Remove another node from the cluster", run_cluster_remove},
+    {"cluster transfer", "[NODE]", 0, 1, 0, NULL,
+     "Transfer the leadership to NODE, or to the best voter", run_cluster_transfer},
+    {0},
+};
+
+const struct cli_command token_commands[] = {
+    {"cluster token create", NULL, 0, 0, CLI_TAKES(CLI_FOR) | CLI_TAKES(CLI_TTL), NULL,
+     "Create a token that admits one node, once", run_token_create},
+    {"cluster token list", NULL, 0, 0, 0, NULL, "List the join tokens, without their secrets",
+     run_token_list},
+    {"cluster token revoke", "TOKEN-ID", 1, 1, CLI_TAKES(CLI_YES), "a join token",
+     "Revoke a join token; `cluster token list` shows its id", run_token_revoke},
+    {0},
+};

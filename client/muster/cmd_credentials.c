@@ -79,7 +79,7 @@ static int show_credentials(struct cli *cli, const void *result, bool compact)
     return exit_code;
 }
 
-int cmd_credentials_list(struct cli *cli)
+static int run_credentials_list(struct cli *cli)
 {
     struct rpc_credentials credentials = {0};
     return cmd_read(cli, RPC_CREDENTIALS_LIST, &credentials, show_credentials);
@@ -102,7 +102,7 @@ static int show_tried(struct cli *cli, const struct rpc_credential *stored)
 
 #define REPLACE_PATIENCE_MS 30000U /* The node asks the cloud about the new one first. */
 
-int cmd_credentials_add(struct cli *cli)
+static int run_credentials_add(struct cli *cli)
 {
     struct secret password = {0};
     struct rpc_credential credential = {0};
@@ -127,7 +127,7 @@ int cmd_credentials_add(struct cli *cli)
     return exit_code != 0 ? exit_code : show_tried(cli, &credential);
 }
 
-int cmd_credentials_verify(struct cli *cli)
+static int run_credentials_verify(struct cli *cli)
 {
     struct rpc_name name = {.name = cli_argument(cli, 0)};
     struct rpc_credential credential = {0};
@@ -135,13 +135,13 @@ int cmd_credentials_verify(struct cli *cli)
     return exit_code != 0 ? exit_code : show_credential(cli, &credential);
 }
 
-int cmd_credentials_select(struct cli *cli)
+static int run_credentials_select(struct cli *cli)
 {
     struct rpc_name name = {.name = cli_argument(cli, 0)};
     return cli_call(cli, RPC_CREDENTIALS_SELECT, &name, NULL);
 }
 
-int cmd_credentials_remove(struct cli *cli)
+static int run_credentials_remove(struct cli *cli)
 {
     struct rpc_name name = {.name = cli_argument(cli, 0)};
     int exit_code = 0;
@@ -151,3 +151,18 @@ int cmd_credentials_remove(struct cli *cli)
     }
     return cli_call(cli, RPC_CREDENTIALS_REMOVE, &name, NULL);
 }
+
+const struct cli_command credentials_commands[] = {
+    {"credentials list", NULL, 0, 0, 0, NULL, "List the API clients and what each may do",
+     run_credentials_list},
+    {"credentials add", "NAME", 1, 1,
+     CLI_TAKES(CLI_CLIENT_ID) | CLI_TAKES(CLI_PASSWORD_FILE) | CLI_TAKES(CLI_REGION) |
+         CLI_TAKES(CLI_REPLACE) | CLI_TAKES(CLI_FORCE),
+     "a client password", "Store an API client for all members and test it", run_credentials_add},
+    {"credentials verify", "[NAME]", 0, 1, 0, NULL,
+     "Test an API client, or the selected one, and list what it may do", run_credentials_verify},
+    {"credentials select", "NAME", 1, 1, 0, NULL, "Use another API client", run_credentials_select},
+    {"credentials remove", "NAME", 1, 1, CLI_TAKES(CLI_YES), NULL, "Delete an API client",
+     run_credentials_remove},
+    {0},
+};

@@ -150,7 +150,7 @@ static int look_without_node(struct doctor *doctor, const struct connection_erro
     return show(doctor, rpc_exit_code((enum rpc_error)error->code));
 }
 
-int cmd_doctor(struct cli *cli)
+static int run_doctor(struct cli *cli)
 {
     struct rpc_check params = {.region = cli_value(cli, CLI_REGION)};
     struct rpc_findings own = {0};
@@ -173,3 +173,9 @@ int cmd_doctor(struct cli *cli)
     doctor_look_at_cluster(doctor);
     return show(doctor, 0);
 }
+
+const struct cli_command doctor_commands[] = {
+    {"doctor", NULL, 0, 0, CLI_TAKES(CLI_REGION) | CLI_TAKES(CLI_CONFIG), NULL,
+     "Check this node, its connection to the cloud and its cluster", run_doctor},
+    {0},
+};

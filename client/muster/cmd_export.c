@@ -10,13 +10,46 @@
 #include "cli_output.h"
 #include "cmd.h"
 
-int cmd_export_status(struct cli *cli)
+static int show_export(struct cli *cli, const void *result, bool compact)
 {
-    struct rpc_export export = {0};
-    return cmd_read(cli, RPC_EXPORT_STATUS, &export, cmd_show_export);
+    static const struct column columns[] = {
+        {"state", "state", COLUMN_TEXT},
+        {"enabled", "enabled", COLUMN_TEXT},
+        {"left out", "omitted", COLUMN_TEXT},
+        {"exporter", "exporter", COLUMN_TEXT},
+        {"paused", "paused", COLUMN_YES_NO},
+        {"paused because", "pause_reason", COLUMN_TEXT},
+        {"last delivery", "delivered_at_ms", COLUMN_TIME},
+        {"last error", "last_error", COLUMN_TEXT},
+        {"cloud pause until", "cloud_pause_until_ms", COLUMN_TIME},
+        {"cloud pause because", "cloud_pause_reason", COLUMN_TEXT},
+        {"duplicates", "duplicates", COLUMN_COUNT},
+        {"pending at most", "outbox_max", COLUMN_COUNT},
+        {"bundles sent", "bundles_sent", COLUMN_COUNT},
+        {"calls left", "quota_remaining", COLUMN_COUNT},
+        {"calls in the last hour", "calls_last_hour", COLUMN_COUNT},
+        {"calls an hour at most", "quota_limit", COLUMN_COUNT},
+    };
+    const struct rpc_export *export = result;
+    if (compact) {
+        cmd_print_export_line(cli, export, false);
+        return 0;
+    }
+    cmd_print_balance(export);
+    (void)printf("\n");
+    struct rpc_export shown = *export;
+    shown.quota_limit = export->quota_limit == 0 ? UINT64_MAX : export->quota_limit;
+    return output_facts(cli, &rpc_export_codec, &shown, columns,
+                        sizeof(columns) / sizeof(columns[0]));
 }
 
-int cmd_export_enable(struct cli *cli)
+static int run_export_status(struct cli *cli)
+{
+    struct rpc_export export = {0};
+    return cmd_read(cli, RPC_EXPORT_STATUS, &export, show_export);
+}
+
+static int run_export_enable(struct cli *cli)
 {
     struct rpc_empty empty = {0};
     int exit_code = CLI_EXIT_USAGE;
@@ -31,31 +64,31 @@ int cmd_export_enable(struct cli *cli)
     return cli_call(cli, RPC_EXPORT_ENABLE, &empty, NULL);
 }
 
-int cmd_export_disable(struct cli *cli)
+static int run_export_disable(struct cli *cli)
 {
     struct rpc_empty empty = {0};
     return cli_call(cli, RPC_EXPORT_DISABLE, &empty, NULL);
 }
 
-int cmd_export_omit(struct cli *cli)
+static int run_export_omit(struct cli *cli)
 {
     struct rpc_omit omit = {.omitted = cli_argument(cli, 0)};
     return cli_call(cli, RPC_EXPORT_OMIT, &omit, NULL);
 }
 
-int cmd_export_pause(struct cli *cli)
+static int run_export_pause(struct cli *cli)
 {
     struct rpc_pause pause = {.reason = cli_value(cli, CLI_REASON)};
     return cli_call(cli, RPC_EXPORT_PAUSE, &pause, NULL);
 }
 
-int cmd_export_resume(struct cli *cli)
+static int run_export_resume(struct cli *cli)
 {
     struct rpc_empty empty = {0};
     return cli_call(cli, RPC_EXPORT_RESUME, &empty, NULL);
 }
 
-int cmd_dead_letters_list(struct cli *cli)
+static int run_dead_letters_list(struct cli *cli)
 {
     static const struct column columns[] = {
         {"SEQUENCE", "sequence", COLUMN_TEXT}, {"REFUSED", "at_ms", COLUMN_TIME},
@@ -93,14 +126,14 @@ static bool read_sequence(struct cli *cli, struct rpc_sequence *out)
     return true;
 }
 
-int cmd_dead_letters_retry(struct cli *cli)
+static int run_dead_letters_retry(struct cli *cli)
 {
     struct rpc_sequence sequence;
     return read_sequence(cli, &sequence) ? cli_call(cli, RPC_EXPORT_RETRY, &sequence, NULL)
                                          : CLI_EXIT_USAGE;
 }
 
-int cmd_dead_letters_discard(struct cli *cli)
+static int run_dead_letters_discard(struct cli *cli)
 {
     struct rpc_sequence sequence;
     int exit_code = CLI_EXIT_USAGE;
@@ -111,3 +144,25 @@ int cmd_dead_letters_discard(struct cli *cli)
     }
     return cli_call(cli, RPC_EXPORT_DISCARD, &sequence, NULL);
 }
+
+const struct cli_command export_commands[] = {
+    {"export status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
+     "Show the state and the counts of the export", run_export_status},
+    {"export enable", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
+     "Allow metadata of mail to be sent to the cloud", run_export_enable},
+    {"export disable", NULL, 0, 0, 0, NULL,
+     "Stop sending records, cases and automatic lookups to the cloud", run_export_disable},
+    {"export omit", "WHAT[,WHAT]", 1, 1, 0, NULL,
+     "Keep back from the cloud: subjects, recipients, internal, web-urls, or nothing",
+     run_export_omit},
+    {"export pause", NULL, 0, 0, CLI_TAKES(CLI_REASON), NULL, "Pause the export; records are kept",
+     run_export_pause},
+    {"export resume", NULL, 0, 0, 0, NULL, "Resume the export", run_export_resume},
+    {"export dead-letters list", NULL, 0, 0, CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT), NULL,
+     "List records that the cloud refused for good, with the reason", run_dead_letters_list},
+    {"export dead-letters retry", "SEQUENCE|all", 1, 1, 0, NULL, "Export dead letters again",
+     run_dead_letters_retry},
+    {"export dead-letters discard", "SEQUENCE|all", 1, 1, CLI_TAKES(CLI_YES), NULL,
+     "Discard dead letters", run_dead_letters_discard},
+    {0},
+};

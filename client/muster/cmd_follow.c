@@ -218,7 +218,7 @@ static bool read_position(struct follow *follow)
     return true;
 }
 
-int cmd_records_follow(struct cli *cli)
+static int run_records_follow(struct cli *cli)
 {
     struct follow follow = {
         .cli = cli,
@@ -252,3 +252,12 @@ int cmd_records_follow(struct cli *cli)
         cmd_pause(PAUSE_MS);
     }
 }
+
+const struct cli_command follow_commands[] = {
+    {"records follow", NULL, 0, 0,
+     CLI_TAKES(CLI_FROM) | CLI_TAKES(CLI_POSITION_FILE) | CLI_TAKES(CLI_NO_WAIT), NULL,
+     "Print records as lines of JSON, the oldest first, and then new ones as they come; with "
+     "--no-wait only those that are there",
+     run_records_follow},
+    {0},
+};

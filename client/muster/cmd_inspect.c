@@ -25,7 +25,7 @@ static int show_version(struct cli *cli, const void *result, bool compact)
     return 0;
 }
 
-int cmd_version(struct cli *cli)
+static int run_version(struct cli *cli)
 {
     struct rpc_version version = {0};
     return cmd_read(cli, RPC_NODE_VERSION, &version, show_version);
@@ -62,19 +62,19 @@ static int show_node_status(struct cli *cli, const void *result, bool compact)
     return 0;
 }
 
-int cmd_node_status(struct cli *cli)
+static int run_node_status(struct cli *cli)
 {
     struct rpc_node_status status = {0};
     return cmd_read(cli, RPC_NODE_STATUS, &status, show_node_status);
 }
 
-int cmd_node_retry(struct cli *cli)
+static int run_node_retry(struct cli *cli)
 {
     struct rpc_empty empty = {0};
     return cli_call(cli, RPC_NODE_RETRY, &empty, NULL);
 }
 
-int cmd_digest(struct cli *cli)
+static int run_digest(struct cli *cli)
 {
     struct rpc_digest params = {.deep = cli_has(cli, CLI_DEEP)};
     struct rpc_digest_view view = {0};
@@ -104,7 +104,7 @@ static void print_method(struct cli *cli, const struct rpc_method_view *method)
     print_fields(cli, "result", &method->results);
 }
 
-int cmd_describe(struct cli *cli)
+static int run_describe(struct cli *cli)
 {
     struct rpc_empty empty = {0};
     struct rpc_description description = {0};
@@ -124,9 +124,26 @@ int cmd_describe(struct cli *cli)
     return shown > 0 ? 0 : cli_usage(cli, "the node has no method of this name");
 }
 
-int cmd_completion(struct cli *cli)
+static int run_completion(struct cli *cli)
 {
     return cli_completion_print(stdout, cli->arguments[0])
                ? 0
                : cli_usage(cli, "completions exist for bash, zsh and fish");
 }
+
+const struct cli_command node_commands[] = {
+    {"node status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
+     "Show whether this node takes part; if not, the reason and the next attempt", run_node_status},
+    {"node retry", NULL, 0, 0, 0, NULL, "Let a suspended node check its disk now", run_node_retry},
+    {0},
+};
+
+const struct cli_command inspect_commands[] = {
+    {"version", NULL, 0, 0, 0, NULL, "Show the versions of this tool and of the node", run_version},
+    {"describe", "[METHOD]", 0, 1, 0, NULL, "List the methods of the admin RPC", run_describe},
+    {"digest", NULL, 0, 0, CLI_TAKES(CLI_DEEP), NULL,
+     "Show the digest of the node's state, to compare it with another's", run_digest},
+    {"completion", "bash|zsh|fish", 1, 1, 0, NULL, "Print the completions for a shell",
+     run_completion},
+    {0},
+};

@@ -1,5 +1,5 @@
 /*
- * `muster cluster join`: from the token to a member; and back into a cluster that went on without this node.
+ * `muster cluster init` and `join`: how a node becomes a member, also of a cluster that went on without it.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -278,7 +278,7 @@ static int join_or_rejoin(struct cli *cli, struct slice token)
     return confirmed ? join_with(cli, token) : exit_code;
 }
 
-int cmd_cluster_join(struct cli *cli)
+static int run_cluster_join(struct cli *cli)
 {
     struct secret token = {0};
     struct join_token parsed;
@@ -294,3 +294,19 @@ int cmd_cluster_join(struct cli *cli)
     secret_release(&token);
     return exit_code;
 }
+
+static int run_cluster_init(struct cli *cli)
+{
+    struct rpc_cluster_init init = {.name = cli_argument(cli, 0)};
+    return cli_call(cli, RPC_CLUSTER_INIT, &init, NULL);
+}
+
+const struct cli_command join_commands[] = {
+    {"cluster init", "NAME", 1, 1, 0, NULL, "Form a cluster that begins with this node",
+     run_cluster_init},
+    {"cluster join", NULL, 0, 0,
+     CLI_TAKES(CLI_TOKEN_FILE) | CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_CHECK) |
+         CLI_TAKES(CLI_KEEP_RECORDS),
+     "a join token", "Join the cluster that created the token", run_cluster_join},
+    {0},
+};

@@ -54,7 +54,7 @@ static int show_key(struct cli *cli, const void *result, bool compact)
                        sizeof(columns) / sizeof(columns[0]), "There are no members.");
 }
 
-int cmd_cluster_key(struct cli *cli)
+static int run_cluster_key(struct cli *cli)
 {
     struct rpc_cluster_key key = {0};
     return cmd_read(cli, RPC_CLUSTER_KEY, &key, show_key);
@@ -85,7 +85,7 @@ static struct status follow(struct cli *cli, uint64_t deadline_ms, struct rpc_cl
     return status;
 }
 
-int cmd_cluster_rotate_key(struct cli *cli)
+static int run_cluster_rotate_key(struct cli *cli)
 {
     struct rpc_rotate_key rotate = {.check = cli_has(cli, CLI_CHECK)};
     struct rpc_cluster_key key = {0};
@@ -116,3 +116,12 @@ int cmd_cluster_rotate_key(struct cli *cli)
     }
     return show_key(cli, &key, false);
 }
+
+const struct cli_command key_commands[] = {
+    {"cluster key", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
+     "Show the cluster key in use and the progress of its rotation", run_cluster_key},
+    {"cluster rotate-key", NULL, 0, 0,
+     CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_WAIT) | CLI_TAKES(CLI_NO_WAIT) | CLI_TAKES(CLI_CHECK), NULL,
+     "Replace the key that encrypts the cluster's secrets", run_cluster_rotate_key},
+    {0},
+};

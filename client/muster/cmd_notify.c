@@ -204,7 +204,7 @@ static bool read_options(struct cli *cli, struct notifier *out)
 }
 
 /* No trouble with the state file ends it: a bad disk is just when notices are needed. */
-int cmd_notify_watch(struct cli *cli)
+static int run_notify_watch(struct cli *cli)
 {
     struct notifier notifier;
     if (!read_options(cli, &notifier)) {
@@ -225,7 +225,7 @@ int cmd_notify_watch(struct cli *cli)
     return CLI_EXIT_ERROR;
 }
 
-int cmd_notify_once(struct cli *cli)
+static int run_notify_once(struct cli *cli)
 {
     struct notifier notifier;
     if (!read_options(cli, &notifier)) {
@@ -240,7 +240,7 @@ int cmd_notify_once(struct cli *cli)
     return exit_code;
 }
 
-int cmd_notify_send(struct cli *cli)
+static int run_notify_send(struct cli *cli)
 {
     struct notifier notifier;
     if (!read_options(cli, &notifier)) {
@@ -257,3 +257,16 @@ int cmd_notify_send(struct cli *cli)
     }
     return exit_code;
 }
+
+#define CHANNELS (CLI_TAKES(CLI_MAIL) | CLI_TAKES(CLI_RUN) | CLI_TAKES(CLI_SYSLOG))
+#define NOTIFY (CHANNELS | CLI_TAKES(CLI_DELAY) | CLI_TAKES(CLI_ALONE) | CLI_TAKES(CLI_STATE_FILE))
+
+const struct cli_command notify_commands[] = {
+    {"notify watch", NULL, 0, 0, NOTIFY, NULL,
+     "Keep checking the cluster, and report when a problem begins or ends", run_notify_watch},
+    {"notify once", NULL, 0, 0, NOTIFY, NULL,
+     "Check once, and report what has changed; needs --state-file", run_notify_once},
+    {"notify send", "TEXT", 1, 1, CHANNELS, NULL, "Send TEXT as a notice, for example as a test",
+     run_notify_send},
+    {0},
+};

@@ -81,7 +81,7 @@ static int write_identity(struct cli *cli, const struct rpc_operator_added *adde
     return 0;
 }
 
-int cmd_operator_add(struct cli *cli)
+static int run_operator_add(struct cli *cli)
 {
     struct rpc_operator_add add = {.name = cli_argument(cli, 0),
                                    .role = cli_argument(cli, 1),
@@ -119,13 +119,13 @@ static int show_operators(struct cli *cli, const void *result, bool compact)
                        "There are no operators; root on a node may do everything.");
 }
 
-int cmd_operator_list(struct cli *cli)
+static int run_operator_list(struct cli *cli)
 {
     struct rpc_operators operators = {0};
     return cmd_read(cli, RPC_OPERATOR_LIST, &operators, show_operators);
 }
 
-int cmd_operator_remove(struct cli *cli)
+static int run_operator_remove(struct cli *cli)
 {
     struct rpc_name name = {.name = cli_argument(cli, 0)};
     int exit_code = 0;
@@ -136,7 +136,7 @@ int cmd_operator_remove(struct cli *cli)
     return cli_call(cli, RPC_OPERATOR_REMOVE, &name, NULL);
 }
 
-int cmd_operator_password(struct cli *cli)
+static int run_operator_password(struct cli *cli)
 {
     struct secret password = {0};
     int exit_code = 0;
@@ -167,7 +167,7 @@ static int show_certificates(struct cli *cli, const void *result, bool compact)
                        sizeof(columns) / sizeof(columns[0]), "There are no certificates.");
 }
 
-int cmd_cluster_certificates(struct cli *cli)
+static int run_cluster_certificates(struct cli *cli)
 {
     struct rpc_certificates view = {0};
     return cmd_read(cli, RPC_CLUSTER_CERTIFICATES, &view, show_certificates);
@@ -215,7 +215,7 @@ static bool asks_old_node(struct cli *cli)
            failed(rpc_check_level_2(&node));
 }
 
-int cmd_audit_list(struct cli *cli)
+static int run_audit_list(struct cli *cli)
 {
     static const struct column columns[] = {
         {"SEQUENCE", "sequence", COLUMN_TEXT}, {"TIME", "at_ms", COLUMN_TIME},
@@ -257,7 +257,7 @@ int cmd_audit_list(struct cli *cli)
     return exit_code;
 }
 
-int cmd_audit_verify(struct cli *cli)
+static int run_audit_verify(struct cli *cli)
 {
     struct rpc_empty empty = {0};
     struct rpc_audit_verified verified = {0};
@@ -276,3 +276,31 @@ int cmd_audit_verify(struct cli *cli)
     }
     return exit_code == 0 && !verified.good ? CLI_EXIT_ERROR : exit_code;
 }
+
+const struct cli_command certificate_commands[] = {
+    {"cluster certificates", NULL, 0, 0, 0, NULL, "List all certificates and their expiry",
+     run_cluster_certificates},
+    {0},
+};
+
+const struct cli_command operator_commands[] = {
+    {"operator add", "NAME ROLE", 2, 2,
+     CLI_TAKES(CLI_DAYS) | CLI_TAKES(CLI_DIRECTORY) | CLI_TAKES(CLI_REPLACE), NULL,
+     "Create an operator (viewer, operator or admin) and write NAME.crt and NAME.key",
+     run_operator_add},
+    {"operator list", NULL, 0, 0, 0, NULL, "List the operators", run_operator_list},
+    {"operator remove", "NAME", 1, 1, CLI_TAKES(CLI_YES), NULL,
+     "Remove an operator and close its connections", run_operator_remove},
+    {"operator password", "NAME", 1, 1, CLI_TAKES(CLI_PASSWORD_FILE), "a password",
+     "Set the password with which an operator signs in to the web page", run_operator_password},
+    {"audit list", NULL, 0, 0,
+     CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT) | CLI_TAKES(CLI_BEFORE) | CLI_TAKES(CLI_SINCE) |
+         CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_ACTOR) | CLI_TAKES(CLI_METHOD),
+     NULL,
+     "Show who changed what, when, and with what outcome: the newest first, but with --after and "
+     "in JSON the oldest",
+     run_audit_list},
+    {"audit verify", NULL, 0, 0, 0, NULL, "Check that no line of the audit was changed or removed",
+     run_audit_verify},
+    {0},
+};

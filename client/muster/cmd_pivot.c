@@ -47,7 +47,7 @@ static bool read_value(struct cli *cli, size_t index, struct record_observable *
 
 /* ---- find ---- */
 
-int cmd_pivot_find(struct cli *cli)
+static int run_pivot_find(struct cli *cli)
 {
     static const struct column columns[] = {
         {"TYPE", "type", COLUMN_TEXT},
@@ -132,7 +132,7 @@ static int show_verdicts(struct cli *cli, const struct codec_list *verdicts)
     return output_list(cli, &shown_codec, &list, COLUMNS(columns), "There are no verdicts.");
 }
 
-int cmd_pivot_verdicts(struct cli *cli)
+static int run_pivot_verdicts(struct cli *cli)
 {
     struct record_observable observables[CLI_ARGUMENTS_MAX];
     struct rpc_verdicts verdicts = {0};
@@ -164,7 +164,7 @@ static int show_faults(struct cli *cli, const struct codec_list *faults)
     return 0;
 }
 
-int cmd_pivot_menu(struct cli *cli)
+static int run_pivot_menu(struct cli *cli)
 {
     static const struct column links[] = {
         {"MODULE", "module", COLUMN_TEXT},
@@ -203,7 +203,7 @@ int cmd_pivot_menu(struct cli *cli)
 
 /* ---- observe ---- */
 
-int cmd_pivot_observe(struct cli *cli)
+static int run_pivot_observe(struct cli *cli)
 {
     static const struct column judgements[] = {
         {"MODULE", "module", COLUMN_TEXT},
@@ -288,7 +288,7 @@ static int exit_of_state(struct slice state)
     return slice_equal(state, slice_of("failed")) ? CLI_EXIT_ERROR : CLI_EXIT_UNKNOWN;
 }
 
-int cmd_pivot_act(struct cli *cli)
+static int run_pivot_act(struct cli *cli)
 {
     struct rpc_pivot_act act = {.reason = cli_value(cli, CLI_REASON)};
     struct rpc_pivot_answer answer = {0};
@@ -323,7 +323,7 @@ int cmd_pivot_act(struct cli *cli)
     return exit_code != 0 ? exit_code : exit_of_state(answer.state);
 }
 
-int cmd_pivot_actions(struct cli *cli)
+static int run_pivot_actions(struct cli *cli)
 {
     struct rpc_page page = {0};
     struct rpc_pivot_answers answers = {0};
@@ -344,3 +344,19 @@ int cmd_pivot_actions(struct cli *cli)
     }
     return exit_code;
 }
+
+const struct cli_command pivot_commands[] = {
+    {"pivot find", "[FILE]", 0, 1, CLI_TAKES(CLI_CLOUD), NULL,
+     "List the addresses, domains, URLs and SHA-256 in a text (default: stdin)", run_pivot_find},
+    {"pivot verdicts", "VALUE ...", 1, CLI_ARGUMENTS_MAX, CLI_TAKES(CLI_AGAIN), NULL,
+     "Show what Threat Response says of observables", run_pivot_verdicts},
+    {"pivot menu", "VALUE", 1, 1, 0, NULL, "List links and response actions for an observable",
+     run_pivot_menu},
+    {"pivot observe", "VALUE", 1, 1, 0, NULL,
+     "Show judgements, sightings and indicators of an observable (up to 90 s)", run_pivot_observe},
+    {"pivot act", "VALUE ACTION", 2, 2, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_REASON), NULL,
+     "Carry out a response action that `pivot menu` lists", run_pivot_act},
+    {"pivot actions", NULL, 0, 0, CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT), NULL,
+     "List the response actions and what became of them", run_pivot_actions},
+    {0},
+};

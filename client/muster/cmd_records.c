@@ -307,7 +307,7 @@ static bool read_keys(struct cli *cli, struct rpc_search *search)
     return true;
 }
 
-int cmd_records_search(struct cli *cli)
+static int run_records_search(struct cli *cli)
 {
     struct rpc_search search = {.serial = cli_value(cli, CLI_SERIAL)};
     struct rpc_records records = {0};
@@ -323,3 +323,14 @@ int cmd_records_search(struct cli *cli)
     int exit_code = find_records(cli, &search, &records);
     return exit_code != 0 ? exit_code : show_records(cli, &records);
 }
+
+const struct cli_command records_commands[] = {
+    {"records search", "[KEY VALUE]...", 0, (size_t)2 * RPC_SEARCH_KEYS_MAX,
+     CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_BEFORE) | CLI_TAKES(CLI_LIMIT) |
+         CLI_TAKES(CLI_SERIAL),
+     NULL,
+     "Find messages by sender, recipient, subject, ip, network, domain, url, sha256, mid, "
+     "message_id, result and verdict, or several of them",
+     run_records_search},
+    {0},
+};

@@ -167,7 +167,7 @@ static int carry_out(struct cli *cli, const struct rpc_recovery *plan)
                                          : exit_code;
 }
 
-int cmd_cluster_recover(struct cli *cli)
+static int run_cluster_recover(struct cli *cli)
 {
     struct rpc_recover recover = {0};
     struct rpc_recovery plan = {0};
@@ -193,3 +193,10 @@ int cmd_cluster_recover(struct cli *cli)
     }
     return carry_out(cli, &plan);
 }
+
+const struct cli_command recover_commands[] = {
+    {"cluster recover", NULL, 0, 0, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_DRY_RUN), NULL,
+     "Continue with this node alone after losing the quorum (dry run without --yes)",
+     run_cluster_recover},
+    {0},
+};

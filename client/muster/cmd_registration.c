@@ -25,11 +25,40 @@ static void print_way(const struct way *way)
                  way->gives, way->needs, way->undone, way->tried, way->watched);
 }
 
+static int show_registration(struct cli *cli, const void *result, bool compact)
+{
+    static const struct column columns[] = {
+        {"state", "state", COLUMN_TEXT},
+        {"region", "region", COLUMN_TEXT},
+        {"through", "through", COLUMN_TEXT},
+        {"url", "url", COLUMN_TEXT},
+        {"mode", "mode", COLUMN_TEXT},
+        {"machine", "machine", COLUMN_TEXT},
+        {"serial", "serial", COLUMN_TEXT},
+        {"device", "device_id", COLUMN_TEXT},
+        {"tenant", "tenant", COLUMN_TEXT},
+        {"epoch", "epoch", COLUMN_TEXT},
+        {"since", "since_ms", COLUMN_TIME},
+        {"attempt", "attempt", COLUMN_TEXT},
+        {"next try", "next_try_ms", COLUMN_TIME},
+        {"error code", "error_code", COLUMN_TEXT},
+        {"error", "error", COLUMN_TEXT},
+        {"certificate until", "not_after_ms", COLUMN_TIME},
+        {"not confirmed", "unconfirmed", COLUMN_YES_NO},
+    };
+    if (compact) {
+        cmd_print_registration_line(cli, result);
+        return 0;
+    }
+    return output_facts(cli, &rpc_registration_codec, result, columns,
+                        sizeof(columns) / sizeof(columns[0]));
+}
+
 /* With the way that was chosen, or those that there are. */
 static int show_with_ways(struct cli *cli, const void *result, bool compact)
 {
     const struct rpc_registration *registration = result;
-    int exit_code = cmd_show_registration(cli, result, compact);
+    int exit_code = show_registration(cli, result, compact);
     const struct way *chosen = way_find(registration->through);
     if (compact || exit_code != 0 || chosen == NULL) {
         return exit_code;
@@ -48,13 +77,13 @@ static int show_with_ways(struct cli *cli, const void *result, bool compact)
     return 0;
 }
 
-int cmd_registration_status(struct cli *cli)
+static int run_registration_status(struct cli *cli)
 {
     struct rpc_registration registration = {0};
     return cmd_read(cli, RPC_REGISTRATION_STATUS, &registration, show_with_ways);
 }
 
-int cmd_registration_enable(struct cli *cli)
+static int run_registration_enable(struct cli *cli)
 {
     struct rpc_enable enable = {.region = cli_argument(cli, 0),
                                 .mode = cli_value(cli, CLI_MODE),
@@ -64,7 +93,7 @@ int cmd_registration_enable(struct cli *cli)
     return cli_call(cli, RPC_REGISTRATION_ENABLE, &enable, NULL);
 }
 
-int cmd_registration_disable(struct cli *cli)
+static int run_registration_disable(struct cli *cli)
 {
     struct rpc_disable disable = {.mode = cli_value(cli, CLI_MODE),
                                   .machine = cli_value(cli, CLI_MACHINE)};
@@ -143,7 +172,7 @@ static int conclude(struct cli *cli, const struct rpc_registration *registration
 {
     int exit_code = 0;
     if (!output_json(cli, &rpc_registration_codec, registration, &exit_code)) {
-        exit_code = cmd_show_registration(cli, registration, false);
+        exit_code = show_registration(cli, registration, false);
     }
     return is_state(registration, "failed") ? CLI_EXIT_ERROR : exit_code;
 }
@@ -191,7 +220,7 @@ static int register_confirmed(struct cli *cli, const char *what)
     return run(cli, RPC_REGISTRATION_REGISTER, &params);
 }
 
-int cmd_registration_register(struct cli *cli)
+static int run_registration_register(struct cli *cli)
 {
     struct secret token = {0};
     int exit_code = 0;
@@ -228,7 +257,7 @@ int cmd_registration_register(struct cli *cli)
     return exit_code;
 }
 
-int cmd_registration_deregister(struct cli *cli)
+static int run_registration_deregister(struct cli *cli)
 {
     struct rpc_deregister params = {.mode = cli_value(cli, CLI_MODE),
                                     .machine = cli_value(cli, CLI_MACHINE),
@@ -253,7 +282,7 @@ int cmd_registration_deregister(struct cli *cli)
     return run(cli, RPC_REGISTRATION_DEREGISTER, &params);
 }
 
-int cmd_registration_hand_over(struct cli *cli)
+static int run_registration_hand_over(struct cli *cli)
 {
     struct rpc_name heir = {.name = cli_argument(cli, 0)};
     int exit_code = 0;
@@ -292,7 +321,7 @@ static int show_change(struct cli *cli, struct watched *seen,
     *seen = now;
     if (!output_json_line(cli, &rpc_registration_codec, registration, &exit_code)) {
         (void)printf("%s  ", output_time(clock_now_ms(), at));
-        exit_code = cmd_show_registration(cli, registration, true);
+        exit_code = show_registration(cli, registration, true);
     }
     (void)fflush(stdout);
     return exit_code;
@@ -305,7 +334,7 @@ static int verdict(const struct rpc_registration *registration)
     return held || is_state(registration, "failed") ? CLI_EXIT_REFUSED : 0;
 }
 
-int cmd_registration_watch(struct cli *cli)
+static int run_registration_watch(struct cli *cli)
 {
     struct rpc_empty empty = {0};
     struct rpc_registration registration = {0};
@@ -326,3 +355,55 @@ int cmd_registration_watch(struct cli *cli)
     cmd_progress_end(last);
     return exit_code != 0 ? exit_code : verdict(&registration);
 }
+
+#define MACHINE (CLI_TAKES(CLI_MODE) | CLI_TAKES(CLI_MACHINE))
+#define REGISTER                                                                                   \
+    (CLI_TAKES(CLI_TOKEN_FILE) | CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_WAIT) |                        \
+     CLI_TAKES(CLI_NO_WAIT) | MACHINE)
+#define DEREGISTER                                                                                 \
+    (CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_WAIT) | CLI_TAKES(CLI_NO_WAIT) | MACHINE |                 \
+     CLI_TAKES(CLI_FORGET))
+#define REGISTRATION_TOKEN "a registration token"
+
+static const char enable_summary[] =
+    "Enable the cloud service and choose its region: AMERICAS or EUROPE";
+static const char disable_summary[] = "Disable the cloud service";
+static const char register_summary[] = "Register the cluster as the node that you are connected to";
+static const char deregister_summary[] = "Deregister the cluster";
+static const char registration_status_summary[] = "Show the state of the registration";
+
+const struct cli_command registration_commands[] = {
+    {"registration status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL, registration_status_summary,
+     run_registration_status},
+    {"registration watch", NULL, 0, 0, 0, NULL,
+     "Show each change of the registration until it succeeds (exit 0) or fails (3)",
+     run_registration_watch},
+    {"registration enable", "REGION", 1, 1, MACHINE | CLI_TAKES(CLI_THROUGH) | CLI_TAKES(CLI_URL),
+     NULL, enable_summary, run_registration_enable},
+    {"registration disable", NULL, 0, 0, CLI_TAKES(CLI_YES) | MACHINE, NULL, disable_summary,
+     run_registration_disable},
+    {"registration register", NULL, 0, 0, REGISTER, REGISTRATION_TOKEN, register_summary,
+     run_registration_register},
+    {"registration deregister", NULL, 0, 0, DEREGISTER, NULL, deregister_summary,
+     run_registration_deregister},
+    {"registration hand-over", "NODE", 1, 1, CLI_TAKES(CLI_YES), NULL,
+     "Make NODE the registered machine, so that the current one can leave",
+     run_registration_hand_over},
+    {0},
+};
+
+const struct cli_command cloudserviceconfig_commands[] = {
+    {"cloudserviceconfig status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
+     registration_status_summary, run_registration_status},
+    {"cloudserviceconfig enable", "REGION", 1, 1, MACHINE, NULL, enable_summary,
+     run_registration_enable},
+    {"cloudserviceconfig disable", NULL, 0, 0, CLI_TAKES(CLI_YES) | MACHINE, NULL, disable_summary,
+     run_registration_disable},
+    {"cloudserviceconfig settrs", "REGION", 1, 1, MACHINE, NULL,
+     "Choose the Threat Response server", run_registration_enable},
+    {"cloudserviceconfig register", NULL, 0, 0, REGISTER, REGISTRATION_TOKEN, register_summary,
+     run_registration_register},
+    {"cloudserviceconfig deregister", NULL, 0, 0, DEREGISTER, NULL, deregister_summary,
+     run_registration_deregister},
+    {0},
+};

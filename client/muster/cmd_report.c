@@ -24,7 +24,7 @@ static bool read_window(const struct cli *cli, uint64_t *from_ms, uint64_t *unti
     return true;
 }
 
-int cmd_report_flow(struct cli *cli)
+static int run_report_flow(struct cli *cli)
 {
     static const struct column columns[] = {
         {"FROM", "at_ms", COLUMN_TIME},
@@ -65,7 +65,7 @@ static int show_top(struct cli *cli, struct rpc_top_query query, const struct co
                        "Nothing stands out.");
 }
 
-int cmd_report_top(struct cli *cli)
+static int run_report_top(struct cli *cli)
 {
     static const struct column columns[] = {
         {"VALUE", "value", COLUMN_TEXT},
@@ -79,7 +79,7 @@ int cmd_report_top(struct cli *cli)
     return show_top(cli, query, columns, sizeof columns / sizeof columns[0]);
 }
 
-int cmd_report_web(struct cli *cli)
+static int run_report_web(struct cli *cli)
 {
     static const struct column columns[] = {
         {"VALUE", "value", COLUMN_TEXT},
@@ -92,3 +92,17 @@ int cmd_report_web(struct cli *cli)
                                         .direction = slice_of(RECORD_DIRECTION_WEB)};
     return show_top(cli, query, columns, sizeof columns / sizeof columns[0]);
 }
+
+const struct cli_command report_commands[] = {
+    {"report flow", NULL, 0, 0, CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL), NULL,
+     "Count the messages of each hour or day by class", run_report_flow},
+    {"report top", "KIND", 1, 1,
+     CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_BY) | CLI_TAKES(CLI_LIMIT), NULL,
+     "Show who or what has the most: domain, sender, ip, recipient, url, sha256 or verdict",
+     run_report_top},
+    {"report web", "KIND", 1, 1,
+     CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_BY) | CLI_TAKES(CLI_LIMIT), NULL,
+     "Show who or what has the most web requests: user, domain, category, ip or url",
+     run_report_web},
+    {0},
+};

@@ -22,19 +22,19 @@ static int show_saved(struct cli *cli, const void *result, bool compact)
                        sizeof(columns) / sizeof(columns[0]), "Nothing is kept aside.");
 }
 
-int cmd_saved_list(struct cli *cli)
+static int run_saved_list(struct cli *cli)
 {
     struct rpc_saved saved = {0};
     return cmd_read(cli, RPC_NODE_SAVED_LIST, &saved, show_saved);
 }
 
-int cmd_saved_submit(struct cli *cli)
+static int run_saved_submit(struct cli *cli)
 {
     const struct rpc_lineage params = {.lineage = cli_argument(cli, 0)};
     return cli_call(cli, RPC_NODE_SAVED_SUBMIT, &params, NULL);
 }
 
-int cmd_saved_discard(struct cli *cli)
+static int run_saved_discard(struct cli *cli)
 {
     const struct rpc_lineage params = {.lineage = cli_argument(cli, 0)};
     int exit_code = 0;
@@ -44,3 +44,13 @@ int cmd_saved_discard(struct cli *cli)
     }
     return cli_call(cli, RPC_NODE_SAVED_DISCARD, &params, NULL);
 }
+
+const struct cli_command saved_commands[] = {
+    {"node saved list", NULL, 0, 0, 0, NULL,
+     "List undelivered records from before this node joined", run_saved_list},
+    {"node saved submit", "[LINEAGE]", 0, 1, 0, NULL,
+     "Submit them to the cluster: those of one folder, or all", run_saved_submit},
+    {"node saved discard", "LINEAGE", 1, 1, CLI_TAKES(CLI_YES), NULL,
+     "Delete such a folder and its records", run_saved_discard},
+    {0},
+};

@@ -20,13 +20,13 @@ static int show_settings(struct cli *cli, const void *result, bool compact)
                         sizeof(columns) / sizeof(columns[0]));
 }
 
-int cmd_cluster_settings(struct cli *cli)
+static int run_cluster_settings(struct cli *cli)
 {
     struct rpc_settings settings = {0};
     return cmd_read(cli, RPC_CLUSTER_SETTINGS, &settings, show_settings);
 }
 
-int cmd_cluster_set(struct cli *cli)
+static int run_cluster_set(struct cli *cli)
 {
     const char *text = cli->arguments[1];
     char *end = NULL;
@@ -43,3 +43,11 @@ int cmd_cluster_set(struct cli *cli)
     }
     return cli_call(cli, RPC_CLUSTER_SET, &set, NULL);
 }
+
+const struct cli_command settings_commands[] = {
+    {"cluster settings", NULL, 0, 0, 0, NULL, "Show the settings of the cluster",
+     run_cluster_settings},
+    {"cluster set", "SETTING VALUE", 2, 2, 0, NULL,
+     "Change a setting of the cluster: voters 1, 3, 5 or 7", run_cluster_set},
+    {0},
+};

@@ -216,7 +216,7 @@ static int save_in_folder(struct cli *cli, const char *folder, uint64_t keep)
     return failed(status) ? cli_explain_status(cli, status) : 0;
 }
 
-int cmd_snapshot_save(struct cli *cli)
+static int run_snapshot_save(struct cli *cli)
 {
     const char *path = cli->arguments[0];
     struct stat file;
@@ -267,7 +267,7 @@ static int open_snapshot(struct cli *cli, struct snapshot_header *header, int *f
     return failed(status) ? cli_explain_status(cli, status) : 0;
 }
 
-int cmd_snapshot_status(struct cli *cli)
+static int run_snapshot_status(struct cli *cli)
 {
     struct snapshot_header header;
     int fd = -1;
@@ -364,7 +364,7 @@ static int look_and_proceed(struct cli *cli, int fd, struct slice key)
     return 0;
 }
 
-int cmd_snapshot_restore(struct cli *cli)
+static int run_snapshot_restore(struct cli *cli)
 {
     struct snapshot_header header;
     struct secret key = {0};
@@ -403,7 +403,7 @@ static struct status write_key(const char *path, struct slice key)
     return failed(status) ? status : sync_folder_of(path);
 }
 
-int cmd_recovery_key(struct cli *cli)
+static int run_recovery_key(struct cli *cli)
 {
     struct rpc_empty empty = {0};
     struct rpc_recovery_key answer = {0};
@@ -426,3 +426,22 @@ int cmd_recovery_key(struct cli *cli)
         cli->arguments[0]);
     return 0;
 }
+
+const struct cli_command recovery_key_commands[] = {
+    {"cluster recovery-key", "FILE", 1, 1, 0, NULL,
+     "Write the key that opens this cluster's snapshots to FILE", run_recovery_key},
+    {0},
+};
+
+const struct cli_command snapshot_commands[] = {
+    {"snapshot save", "FILE|FOLDER", 1, 1, CLI_TAKES(CLI_KEEP) | CLI_TAKES(CLI_REPLACE), NULL,
+     "Save the whole state of the cluster, encrypted, to FILE or to a new file in FOLDER",
+     run_snapshot_save},
+    {"snapshot status", "FILE", 1, 1, 0, NULL,
+     "Show the origin of a snapshot, and check that it is intact", run_snapshot_status},
+    {"snapshot restore", "FILE", 1, 1,
+     CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_DRY_RUN) | CLI_TAKES(CLI_RECOVERY_KEY_FILE),
+     "a recovery key", "Continue a snapshot's cluster on this new node (dry run without --yes)",
+     run_snapshot_restore},
+    {0},
+};

@@ -153,7 +153,7 @@ static enum colour registration_colour(struct slice state)
     return moving ? COLOUR_WARN : COLOUR_NONE;
 }
 
-static void print_registration_line(struct cli *cli, const struct rpc_registration *registration)
+void cmd_print_registration_line(struct cli *cli, const struct rpc_registration *registration)
 {
     char room[OUTPUT_TEXT_SIZE];
     print_coloured(cli, registration_colour(registration->state), registration->state);
@@ -181,36 +181,7 @@ static void print_registration_line(struct cli *cli, const struct rpc_registrati
     (void)printf("\n");
 }
 
-int cmd_show_registration(struct cli *cli, const void *result, bool compact)
-{
-    static const struct column columns[] = {
-        {"state", "state", COLUMN_TEXT},
-        {"region", "region", COLUMN_TEXT},
-        {"through", "through", COLUMN_TEXT},
-        {"url", "url", COLUMN_TEXT},
-        {"mode", "mode", COLUMN_TEXT},
-        {"machine", "machine", COLUMN_TEXT},
-        {"serial", "serial", COLUMN_TEXT},
-        {"device", "device_id", COLUMN_TEXT},
-        {"tenant", "tenant", COLUMN_TEXT},
-        {"epoch", "epoch", COLUMN_TEXT},
-        {"since", "since_ms", COLUMN_TIME},
-        {"attempt", "attempt", COLUMN_TEXT},
-        {"next try", "next_try_ms", COLUMN_TIME},
-        {"error code", "error_code", COLUMN_TEXT},
-        {"error", "error", COLUMN_TEXT},
-        {"certificate until", "not_after_ms", COLUMN_TIME},
-        {"not confirmed", "unconfirmed", COLUMN_YES_NO},
-    };
-    if (compact) {
-        print_registration_line(cli, result);
-        return 0;
-    }
-    return output_facts(cli, &rpc_registration_codec, result, columns,
-                        sizeof(columns) / sizeof(columns[0]));
-}
-
-static void print_balance(const struct rpc_export *export)
+void cmd_print_balance(const struct rpc_export *export)
 {
     char produced[OUTPUT_TEXT_SIZE];
     char delivered[OUTPUT_TEXT_SIZE];
@@ -226,7 +197,7 @@ static void print_balance(const struct rpc_export *export)
 }
 
 /* On one line, or on two that fit a page. */
-static void print_export_line(struct cli *cli, const struct rpc_export *export, bool page)
+void cmd_print_export_line(struct cli *cli, const struct rpc_export *export, bool page)
 {
     char room[OUTPUT_TEXT_SIZE];
     enum colour colour = export->paused || export->last_error.size > 0 ? COLOUR_WARN : COLOUR_NONE;
@@ -236,41 +207,8 @@ static void print_export_line(struct cli *cli, const struct rpc_export *export, 
     }
     (void)printf("; last delivery %s", output_ago(export->delivered_at_ms, room));
     (void)printf(page ? "\n%*s" : "; %*s", page ? TITLE_WIDTH : 0, "");
-    print_balance(export);
+    cmd_print_balance(export);
     (void)printf("\n");
-}
-
-int cmd_show_export(struct cli *cli, const void *result, bool compact)
-{
-    static const struct column columns[] = {
-        {"state", "state", COLUMN_TEXT},
-        {"enabled", "enabled", COLUMN_TEXT},
-        {"left out", "omitted", COLUMN_TEXT},
-        {"exporter", "exporter", COLUMN_TEXT},
-        {"paused", "paused", COLUMN_YES_NO},
-        {"paused because", "pause_reason", COLUMN_TEXT},
-        {"last delivery", "delivered_at_ms", COLUMN_TIME},
-        {"last error", "last_error", COLUMN_TEXT},
-        {"cloud pause until", "cloud_pause_until_ms", COLUMN_TIME},
-        {"cloud pause because", "cloud_pause_reason", COLUMN_TEXT},
-        {"duplicates", "duplicates", COLUMN_COUNT},
-        {"pending at most", "outbox_max", COLUMN_COUNT},
-        {"bundles sent", "bundles_sent", COLUMN_COUNT},
-        {"calls left", "quota_remaining", COLUMN_COUNT},
-        {"calls in the last hour", "calls_last_hour", COLUMN_COUNT},
-        {"calls an hour at most", "quota_limit", COLUMN_COUNT},
-    };
-    const struct rpc_export *export = result;
-    if (compact) {
-        print_export_line(cli, export, false);
-        return 0;
-    }
-    print_balance(export);
-    (void)printf("\n");
-    struct rpc_export shown = *export;
-    shown.quota_limit = export->quota_limit == 0 ? UINT64_MAX : export->quota_limit;
-    return output_facts(cli, &rpc_export_codec, &shown, columns,
-                        sizeof(columns) / sizeof(columns[0]));
 }
 
 /* ---- Members ---- */
@@ -408,16 +346,16 @@ static int show_status(struct cli *cli, const void *result, bool compact)
                      (unsigned long long)status->term, status->quorum ? "yes" : "no",
                      status->problems.count, status->problems.count == 1 ? "" : "s",
                      output_safe(&cli->arena, status->registration.state));
-        print_export_line(cli, &status->export, false);
+        cmd_print_export_line(cli, &status->export, false);
         return 0;
     }
     print_cluster(cli, status);
     print_leader(cli, status);
     print_quorum(cli, status);
     print_title(cli, "registration");
-    print_registration_line(cli, &status->registration);
+    cmd_print_registration_line(cli, &status->registration);
     print_title(cli, "export");
-    print_export_line(cli, &status->export, true);
+    cmd_print_export_line(cli, &status->export, true);
     print_title(cli, "storage");
     (void)printf("%s of %s, log %s, %llu entries applied of %llu\n",
                  output_size(status->store_used, used), output_size(status->store_max, most),
@@ -434,7 +372,7 @@ static int show_status(struct cli *cli, const void *result, bool compact)
 }
 
 /* Where no leader answers, the node's own view says why. The exit code is that of the failure. */
-int cmd_cluster_status(struct cli *cli)
+static int run_cluster_status(struct cli *cli)
 {
     struct rpc_cluster_status status = {0};
     struct rpc_empty empty = {0};
@@ -483,8 +421,19 @@ static int show_members(struct cli *cli, const void *result, bool compact)
                        sizeof(columns) / sizeof(columns[0]), "There are no members.");
 }
 
-int cmd_cluster_members(struct cli *cli)
+static int run_cluster_members(struct cli *cli)
 {
     struct rpc_members members = {0};
     return cmd_read(cli, RPC_CLUSTER_MEMBERS, &members, show_members);
 }
+
+static const char status_summary[] =
+    "Show leader, members, registration, export, and problems with their remedies";
+
+const struct cli_command status_commands[] = {
+    {"status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL, status_summary, run_cluster_status},
+    {"cluster status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL, status_summary, run_cluster_status},
+    {"cluster members", NULL, 0, 0, CLI_TAKES(CLI_ALL), NULL,
+     "List the members and their addresses", run_cluster_members},
+    {0},
+};

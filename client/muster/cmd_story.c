@@ -255,7 +255,7 @@ static bool read_name(struct cli *cli, struct rpc_message *out)
     return true;
 }
 
-int cmd_records_show(struct cli *cli)
+static int run_records_show(struct cli *cli)
 {
     struct rpc_message asked;
     struct rpc_records records = {0};
@@ -265,3 +265,11 @@ int cmd_records_show(struct cli *cli)
     int exit_code = cli_call(cli, RPC_RECORDS_SHOW, &asked, &records);
     return exit_code != 0 ? exit_code : show_stories(cli, &asked, &records);
 }
+
+const struct cli_command story_commands[] = {
+    {"records show", "MID", 1, 2, CLI_TAKES(CLI_SERIAL), NULL,
+     "Tell what became of a message for each recipient, what it was made of and what became of "
+     "that",
+     run_records_show},
+    {0},
+};

@@ -131,9 +131,9 @@ struct word_search {
 
 static const struct cli_command *find_command(const char *words)
 {
-    for (size_t i = 0; i < cli_command_count; i++) {
-        if (strcmp(cli_commands[i].words, words) == 0) {
-            return &cli_commands[i];
+    for (size_t i = 0; cli_command_at(i) != NULL; i++) {
+        if (strcmp(cli_command_at(i)->words, words) == 0) {
+            return cli_command_at(i);
         }
     }
     return NULL;
@@ -142,8 +142,8 @@ static const struct cli_command *find_command(const char *words)
 static bool begins_a_command(const char *words)
 {
     size_t size = strlen(words);
-    for (size_t i = 0; i < cli_command_count; i++) {
-        const char *of = cli_commands[i].words;
+    for (size_t i = 0; cli_command_at(i) != NULL; i++) {
+        const char *of = cli_command_at(i)->words;
         if (strncmp(of, words, size) == 0 && (of[size] == ' ' || of[size] == '\0')) {
             return true;
         }
