@@ -10,6 +10,7 @@
 #ifndef STORE_APPLY_H
 #define STORE_APPLY_H
 
+#include "command_fields.h"
 #include "store/command.h"
 #include "store/store.h"
 #include "txn.h"
@@ -31,6 +32,11 @@ void apply_command(struct txn *txn, uint64_t index, uint64_t outbox_max,
     enum refusal apply_##name(struct apply *apply, const struct name *command);
 COMMANDS(ROW)
 #undef ROW
+
+/* In apply_registration.c. They change the view; the caller stores it. */
+void registration_enter(struct apply *apply, struct registration_view *registration,
+                        enum registration_state state);
+void registration_clear_device(struct registration_view *registration);
 
 /* In apply_key.c. */
 

@@ -6,6 +6,17 @@
 #include "action_row.h"
 #include "apply.h"
 
+static const struct codec_field action_ask_fields[] = {
+    CODEC_FIELD(struct action_ask, 1, request_id, CODEC_BYTES, STORE_REQUEST_SIZE),
+    CODEC_FIELD(struct action_ask, 2, type, CODEC_TEXT, STORE_MODE_SIZE_MAX),
+    CODEC_FIELD(struct action_ask, 3, value, CODEC_TEXT, STORE_KEY_SIZE_MAX),
+    CODEC_FIELD(struct action_ask, 4, module, CODEC_TEXT, STORE_ID_SIZE_MAX),
+    CODEC_FIELD(struct action_ask, 5, action, CODEC_TEXT, STORE_ACTION_SIZE_MAX),
+    CODEC_OPTIONAL(struct action_ask, 6, title, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODEC_FIELD(struct action_ask, 7, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+};
+COMMAND_CODEC(action_ask);
+
 enum refusal apply_action_ask(struct apply *apply, const struct action_ask *ask)
 {
     struct action_view oldest;
@@ -36,6 +47,13 @@ enum refusal apply_action_ask(struct apply *apply, const struct action_ask *ask)
     apply->value = (uint32_t)row.number;
     return REFUSAL_NONE;
 }
+
+static const struct codec_field action_settle_fields[] = {
+    CODEC_FIELD(struct action_settle, 1, number, CODEC_U64, UINT32_MAX),
+    CODEC_FIELD(struct action_settle, 2, state, CODEC_U64, ACTION_UNKNOWN),
+    CODEC_OPTIONAL(struct action_settle, 3, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+};
+COMMAND_CODEC(action_settle);
 
 enum refusal apply_action_settle(struct apply *apply, const struct action_settle *settle)
 {

@@ -58,6 +58,18 @@ static void make_current(struct apply *apply, uint64_t id)
     case_person_put(apply->txn, &person);
 }
 
+static const struct codec_field case_new_fields[] = {
+    CODEC_OPTIONAL(struct case_new, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
+    CODEC_FIELD(struct case_new, 2, key, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
+    CODEC_FIELD(struct case_new, 3, title, CODEC_TEXT, STORE_TITLE_SIZE_MAX),
+    CODEC_OPTIONAL(struct case_new, 4, description, CODEC_TEXT, STORE_MARKDOWN_SIZE_MAX),
+    CODEC_FIELD(struct case_new, 5, tlp, CODEC_U64, STORE_ENUM_MAX),
+    CODEC_NESTED_OPTIONAL(struct case_new, 6, observables, CODEC_LIST, STORE_CASE_CHANGE_MAX,
+                          &observable_codec),
+    CODEC_OPTIONAL(struct case_new, 7, current, CODEC_BOOL, 1),
+};
+COMMAND_CODEC(case_new);
+
 enum refusal apply_case_new(struct apply *apply, const struct case_new *new)
 {
     struct case_counters counters;
@@ -98,6 +110,14 @@ enum refusal apply_case_new(struct apply *apply, const struct case_new *new)
     return done(apply, COMMAND_CASE_NEW, new->request, row.id);
 }
 
+static const struct codec_field case_add_fields[] = {
+    CODEC_OPTIONAL(struct case_add, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
+    CODEC_FIELD(struct case_add, 2, casebook, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED(struct case_add, 3, observables, CODEC_LIST, STORE_CASE_CHANGE_MAX,
+                 &observable_codec),
+};
+COMMAND_CODEC(case_add);
+
 enum refusal apply_case_add(struct apply *apply, const struct case_add *add)
 {
     struct case_view before;
@@ -122,6 +142,14 @@ enum refusal apply_case_add(struct apply *apply, const struct case_add *add)
     return done(apply, COMMAND_CASE_ADD, add->request, added);
 }
 
+static const struct codec_field case_drop_fields[] = {
+    CODEC_OPTIONAL(struct case_drop, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
+    CODEC_FIELD(struct case_drop, 2, casebook, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED(struct case_drop, 3, observables, CODEC_LIST, STORE_CASE_CHANGE_MAX,
+                 &observable_codec),
+};
+COMMAND_CODEC(case_drop);
+
 enum refusal apply_case_drop(struct apply *apply, const struct case_drop *drop)
 {
     struct case_view before;
@@ -139,6 +167,16 @@ enum refusal apply_case_drop(struct apply *apply, const struct case_drop *drop)
     }
     return done(apply, COMMAND_CASE_DROP, drop->request, dropped);
 }
+
+static const struct codec_field case_edit_fields[] = {
+    CODEC_OPTIONAL(struct case_edit, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
+    CODEC_FIELD(struct case_edit, 2, casebook, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct case_edit, 3, revision, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct case_edit, 4, title, CODEC_TEXT, STORE_TITLE_SIZE_MAX),
+    CODEC_OPTIONAL(struct case_edit, 5, description, CODEC_TEXT, STORE_MARKDOWN_SIZE_MAX),
+    CODEC_OPTIONAL(struct case_edit, 6, tlp, CODEC_U64, STORE_ENUM_MAX),
+};
+COMMAND_CODEC(case_edit);
 
 enum refusal apply_case_edit(struct apply *apply, const struct case_edit *edit)
 {
@@ -179,6 +217,14 @@ static void drop_note(struct case_view *row, uint64_t id)
     }
 }
 
+static const struct codec_field case_note_fields[] = {
+    CODEC_OPTIONAL(struct case_note, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
+    CODEC_FIELD(struct case_note, 2, casebook, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct case_note, 3, text, CODEC_TEXT, STORE_MARKDOWN_SIZE_MAX),
+    CODEC_OPTIONAL(struct case_note, 4, remove, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(case_note);
+
 enum refusal apply_case_note(struct apply *apply, const struct case_note *note)
 {
     struct case_view before;
@@ -203,6 +249,12 @@ enum refusal apply_case_note(struct apply *apply, const struct case_note *note)
     case_write(apply, &before, &row);
     return done(apply, COMMAND_CASE_NOTE, note->request, 0);
 }
+
+static const struct codec_field case_current_fields[] = {
+    CODEC_OPTIONAL(struct case_current, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
+    CODEC_FIELD(struct case_current, 2, casebook, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(case_current);
 
 enum refusal apply_case_current(struct apply *apply, const struct case_current *current)
 {
@@ -231,6 +283,13 @@ static struct case_view remains_of(const struct case_view *row)
         .removing = true,
     };
 }
+
+static const struct codec_field case_remove_fields[] = {
+    CODEC_OPTIONAL(struct case_remove, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
+    CODEC_FIELD(struct case_remove, 2, casebook, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct case_remove, 3, in_cloud, CODEC_BOOL, 1),
+};
+COMMAND_CODEC(case_remove);
 
 enum refusal apply_case_remove(struct apply *apply, const struct case_remove *remove)
 {

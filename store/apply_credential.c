@@ -16,6 +16,16 @@ static void put_credential(struct apply *apply, const struct credential_view *cr
     row_put(apply->txn, TABLE_CREDENTIAL, credential->name, &credential_row_codec, credential);
 }
 
+static const struct codec_field credential_put_fields[] = {
+    CODEC_FIELD(struct credential_put, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_FIELD(struct credential_put, 2, client_id, CODEC_TEXT, STORE_ID_SIZE_MAX),
+    CODEC_FIELD(struct credential_put, 3, sealed_password, CODEC_BYTES, STORE_SEALED_SIZE_MAX),
+    CODEC_FIELD(struct credential_put, 4, region, CODEC_TEXT, STORE_REGION_SIZE_MAX),
+    CODEC_FIELD(struct credential_put, 5, generation, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct credential_put, 6, key_epoch, CODEC_U64, UINT32_MAX),
+};
+COMMAND_CODEC(credential_put);
+
 enum refusal apply_credential_put(struct apply *apply, const struct credential_put *put)
 {
     struct credential_view old = {0};
@@ -47,6 +57,15 @@ enum refusal apply_credential_put(struct apply *apply, const struct credential_p
     return REFUSAL_NONE;
 }
 
+static const struct codec_field credential_verified_fields[] = {
+    CODEC_FIELD(struct credential_verified, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_FIELD(struct credential_verified, 2, generation, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct credential_verified, 3, valid, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct credential_verified, 4, scopes, CODEC_TEXT, STORE_SCOPES_SIZE_MAX),
+    CODEC_OPTIONAL(struct credential_verified, 5, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+};
+COMMAND_CODEC(credential_verified);
+
 enum refusal apply_credential_verified(struct apply *apply,
                                        const struct credential_verified *verified)
 {
@@ -65,6 +84,11 @@ enum refusal apply_credential_verified(struct apply *apply,
     return REFUSAL_NONE;
 }
 
+static const struct codec_field credential_select_fields[] = {
+    CODEC_FIELD(struct credential_select, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+};
+COMMAND_CODEC(credential_select);
+
 enum refusal apply_credential_select(struct apply *apply, const struct credential_select *select)
 {
     struct credential_view chosen;
@@ -82,6 +106,11 @@ enum refusal apply_credential_select(struct apply *apply, const struct credentia
     }
     return REFUSAL_NONE;
 }
+
+static const struct codec_field credential_remove_fields[] = {
+    CODEC_FIELD(struct credential_remove, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+};
+COMMAND_CODEC(credential_remove);
 
 enum refusal apply_credential_remove(struct apply *apply, const struct credential_remove *remove)
 {
@@ -112,6 +141,14 @@ static enum refusal check_operator(const struct codec_list *all, const struct op
     return !known && all->count >= STORE_OPERATORS_MAX ? REFUSAL_OPERATORS_FULL : REFUSAL_NONE;
 }
 
+static const struct codec_field operator_put_fields[] = {
+    CODEC_FIELD(struct operator_put, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_FIELD(struct operator_put, 2, role, CODEC_U64, STORE_ENUM_MAX),
+    CODEC_FIELD(struct operator_put, 3, fingerprint, CODEC_BYTES, STORE_HASH_SIZE),
+    CODEC_OPTIONAL(struct operator_put, 4, not_after_ms, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(operator_put);
+
 enum refusal apply_operator_put(struct apply *apply, const struct operator_put *put)
 {
     if (put->name.size == 0 || put->role < ROLE_VIEWER || put->role > ROLE_ADMIN ||
@@ -141,6 +178,11 @@ enum refusal apply_operator_put(struct apply *apply, const struct operator_put *
     return REFUSAL_NONE;
 }
 
+static const struct codec_field operator_remove_fields[] = {
+    CODEC_FIELD(struct operator_remove, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+};
+COMMAND_CODEC(operator_remove);
+
 enum refusal apply_operator_remove(struct apply *apply, const struct operator_remove *remove)
 {
     struct operator_view row;
@@ -150,6 +192,12 @@ enum refusal apply_operator_remove(struct apply *apply, const struct operator_re
     txn_delete(apply->txn, TABLE_OPERATOR, remove->name);
     return REFUSAL_NONE;
 }
+
+static const struct codec_field operator_password_fields[] = {
+    CODEC_FIELD(struct operator_password, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_FIELD(struct operator_password, 2, hash, CODEC_BYTES, STORE_PASSWORD_HASH_SIZE_MAX),
+};
+COMMAND_CODEC(operator_password);
 
 enum refusal apply_operator_password(struct apply *apply, const struct operator_password *change)
 {

@@ -27,6 +27,21 @@ static bool rejects_are_sound(const struct export_advance *advance)
     return true;
 }
 
+static const struct codec_field export_reject_fields[] = {
+    CODEC_FIELD(struct export_reject, 1, sequence, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct export_reject, 2, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+};
+static const struct codec export_reject_codec =
+    CODEC(struct export_reject, "export_reject", export_reject_fields);
+
+static const struct codec_field export_advance_fields[] = {
+    CODEC_FIELD(struct export_advance, 1, from, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct export_advance, 2, to, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED_OPTIONAL(struct export_advance, 3, rejects, CODEC_LIST, STORE_REJECTS_MAX,
+                          &export_reject_codec),
+};
+COMMAND_CODEC(export_advance);
+
 enum refusal apply_export_advance(struct apply *apply, const struct export_advance *advance)
 {
     struct export_counters *export = &apply->txn->head->export;
@@ -54,6 +69,12 @@ enum refusal apply_export_advance(struct apply *apply, const struct export_advan
     return REFUSAL_NONE;
 }
 
+static const struct codec_field export_pause_fields[] = {
+    CODEC_OPTIONAL(struct export_pause, 1, paused, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct export_pause, 2, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+};
+COMMAND_CODEC(export_pause);
+
 enum refusal apply_export_pause(struct apply *apply, const struct export_pause *pause)
 {
     struct export_row row;
@@ -63,6 +84,11 @@ enum refusal apply_export_pause(struct apply *apply, const struct export_pause *
     export_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
+
+static const struct codec_field export_consent_fields[] = {
+    CODEC_FIELD(struct export_consent, 1, consent, CODEC_U64, CONSENT_REFUSED),
+};
+COMMAND_CODEC(export_consent);
 
 enum refusal apply_export_consent(struct apply *apply, const struct export_consent *consent)
 {
@@ -76,6 +102,11 @@ enum refusal apply_export_consent(struct apply *apply, const struct export_conse
     return REFUSAL_NONE;
 }
 
+static const struct codec_field export_omit_fields[] = {
+    CODEC_FIELD(struct export_omit, 1, omitted, CODEC_U64, EXPORT_OMITTED_MAX),
+};
+COMMAND_CODEC(export_omit);
+
 enum refusal apply_export_omit(struct apply *apply, const struct export_omit *omit)
 {
     struct export_row row;
@@ -84,6 +115,12 @@ enum refusal apply_export_omit(struct apply *apply, const struct export_omit *om
     export_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
+
+static const struct codec_field cloud_pause_fields[] = {
+    CODEC_OPTIONAL(struct cloud_pause, 1, until_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct cloud_pause, 2, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+};
+COMMAND_CODEC(cloud_pause);
 
 enum refusal apply_cloud_pause(struct apply *apply, const struct cloud_pause *pause)
 {
@@ -94,6 +131,12 @@ enum refusal apply_cloud_pause(struct apply *apply, const struct cloud_pause *pa
     export_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
+
+static const struct codec_field cloud_calls_fields[] = {
+    CODEC_FIELD(struct cloud_calls, 1, count, CODEC_U64, UINT32_MAX),
+    CODEC_OPTIONAL(struct cloud_calls, 2, limit, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(cloud_calls);
 
 /* What is older than an hour is forgotten; so the row stays small. */
 enum refusal apply_cloud_calls(struct apply *apply, const struct cloud_calls *calls)
@@ -176,6 +219,11 @@ static unsigned moved_flags(struct apply *apply, uint64_t sequence, unsigned fla
     return sequence > apply->txn->head->export.trimmed ? RECORD_FLAG_MOVED : 0;
 }
 
+static const struct codec_field dead_letter_retry_fields[] = {
+    CODEC_FIELD(struct dead_letter_retry, 1, sequence, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(dead_letter_retry);
+
 enum refusal apply_dead_letter_retry(struct apply *apply, const struct dead_letter_retry *retry)
 {
     struct txn *txn = apply->txn;
@@ -202,6 +250,11 @@ enum refusal apply_dead_letter_retry(struct apply *apply, const struct dead_lett
     search_index_add(txn, sequence);
     return REFUSAL_NONE;
 }
+
+static const struct codec_field dead_letter_discard_fields[] = {
+    CODEC_FIELD(struct dead_letter_discard, 1, sequence, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(dead_letter_discard);
 
 enum refusal apply_dead_letter_discard(struct apply *apply,
                                        const struct dead_letter_discard *discard)

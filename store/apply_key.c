@@ -60,6 +60,14 @@ static bool is_given_to(const struct codec_list *members, const struct codec_lis
     return members->count == holders->count;
 }
 
+static const struct codec_field key_rotate_fields[] = {
+    CODEC_FIELD(struct key_rotate, 1, epoch, CODEC_U64, UINT32_MAX),
+    CODEC_FIELD(struct key_rotate, 2, check, CODEC_BYTES, STORE_HASH_SIZE),
+    CODEC_OPTIONAL(struct key_rotate, 3, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODEC_NESTED(struct key_rotate, 4, holders, CODEC_LIST, STORE_MEMBERS_MAX, &key_holder_codec),
+};
+COMMAND_CODEC(key_rotate);
+
 enum refusal apply_key_rotate(struct apply *apply, const struct key_rotate *rotate)
 {
     struct cluster_view cluster = {0};
@@ -102,6 +110,14 @@ static bool is_present(struct apply *apply, uint64_t node_id)
     return member_row_get(apply->txn, node_id, &member) && member.standing != STANDING_REMOVED;
 }
 
+static const struct codec_field key_give_fields[] = {
+    CODEC_FIELD(struct key_give, 1, epoch, CODEC_U64, UINT32_MAX),
+    CODEC_FIELD(struct key_give, 2, check, CODEC_BYTES, STORE_HASH_SIZE),
+    CODEC_FIELD(struct key_give, 3, node_id, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct key_give, 4, wrapped, CODEC_BYTES, STORE_WRAPPED_SIZE_MAX),
+};
+COMMAND_CODEC(key_give);
+
 enum refusal apply_key_give(struct apply *apply, const struct key_give *give)
 {
     struct key_rotation_view rotation;
@@ -133,6 +149,13 @@ enum refusal apply_key_give(struct apply *apply, const struct key_give *give)
     key_rotation_row_put(apply->txn, &rotation);
     return REFUSAL_NONE;
 }
+
+static const struct codec_field key_hold_fields[] = {
+    CODEC_FIELD(struct key_hold, 1, epoch, CODEC_U64, UINT32_MAX),
+    CODEC_FIELD(struct key_hold, 2, check, CODEC_BYTES, STORE_HASH_SIZE),
+    CODEC_FIELD(struct key_hold, 3, node_id, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(key_hold);
 
 enum refusal apply_key_hold(struct apply *apply, const struct key_hold *hold)
 {
@@ -177,6 +200,19 @@ static bool are_sealed_by(const struct codec_list *values, uint64_t epoch)
     }
     return true;
 }
+
+static const struct codec_field resealed_fields[] = {
+    CODEC_FIELD(struct resealed, 1, sealed, CODEC_BYTES, STORE_SEALED_SIZE_MAX),
+};
+static const struct codec resealed_codec = CODEC(struct resealed, "resealed", resealed_fields);
+
+static const struct codec_field key_reseal_fields[] = {
+    CODEC_FIELD(struct key_reseal, 1, epoch, CODEC_U64, UINT32_MAX),
+    CODEC_FIELD(struct key_reseal, 2, check, CODEC_BYTES, STORE_HASH_SIZE),
+    CODEC_FIELD(struct key_reseal, 3, before, CODEC_BYTES, STORE_HASH_SIZE),
+    CODEC_NESTED(struct key_reseal, 4, values, CODEC_LIST, STORE_SEALED_MAX, &resealed_codec),
+};
+COMMAND_CODEC(key_reseal);
 
 enum refusal apply_key_reseal(struct apply *apply, const struct key_reseal *reseal)
 {

@@ -112,6 +112,15 @@ static void forget_first_removed(struct apply *apply, const struct codec_list *m
     }
 }
 
+static const struct codec_field member_admit_fields[] = {
+    CODEC_FIELD(struct member_admit, 1, token_id, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_NESTED(struct member_admit, 2, member, CODEC_MESSAGE, 0, &member_codec),
+    CODEC_FIELD(struct member_admit, 3, registration_state, CODEC_U64, STORE_ENUM_MAX),
+    CODEC_OPTIONAL(struct member_admit, 4, statement, CODEC_BYTES, STORE_PEM_SIZE_MAX),
+    CODEC_FIELD(struct member_admit, 5, cloud_check, CODEC_U64, STORE_ENUM_MAX),
+};
+COMMAND_CODEC(member_admit);
+
 enum refusal apply_member_admit(struct apply *apply, const struct member_admit *admit)
 {
     struct join_token_view token;
@@ -212,6 +221,17 @@ static void take_if_given(struct slice *kept, struct slice given)
     }
 }
 
+static const struct codec_field member_set_fields[] = {
+    CODEC_FIELD(struct member_set, 1, node_id, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct member_set, 2, standing, CODEC_U64, STORE_ENUM_MAX),
+    CODEC_OPTIONAL(struct member_set, 3, version, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct member_set, 4, peer_address, CODEC_TEXT, STORE_ADDRESS_SIZE_MAX),
+    CODEC_OPTIONAL(struct member_set, 5, rpc_address, CODEC_TEXT, STORE_ADDRESS_SIZE_MAX),
+    CODEC_OPTIONAL(struct member_set, 6, level, CODEC_U64, STORE_LEVEL_MAX),
+    CODEC_OPTIONAL(struct member_set, 7, certificate, CODEC_TEXT, STORE_PEM_SIZE_MAX),
+};
+COMMAND_CODEC(member_set);
+
 enum refusal apply_member_set(struct apply *apply, const struct member_set *set)
 {
     struct member member;
@@ -237,6 +257,13 @@ enum refusal apply_member_set(struct apply *apply, const struct member_set *set)
     member_row_put(apply->txn, &member);
     return REFUSAL_NONE;
 }
+
+static const struct codec_field member_remove_fields[] = {
+    CODEC_FIELD(struct member_remove, 1, node_id, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct member_remove, 2, force, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct member_remove, 3, rollback, CODEC_BOOL, 1),
+};
+COMMAND_CODEC(member_remove);
 
 enum refusal apply_member_remove(struct apply *apply, const struct member_remove *remove)
 {
@@ -323,6 +350,14 @@ static bool is_taken(const struct member *member, const struct member_quarantine
     }
     return true;
 }
+
+static const struct codec_field member_quarantine_fields[] = {
+    CODEC_FIELD(struct member_quarantine, 1, node_id, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct member_quarantine, 2, step, CODEC_U64, STORE_ENUM_MAX),
+    CODEC_FIELD(struct member_quarantine, 3, life, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct member_quarantine, 4, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+};
+COMMAND_CODEC(member_quarantine);
 
 enum refusal apply_member_quarantine(struct apply *apply,
                                      const struct member_quarantine *quarantine)

@@ -53,6 +53,15 @@ static void take_registration(struct apply *apply, const struct member *member)
     }
 }
 
+static const struct codec_field cluster_recover_fields[] = {
+    CODEC_FIELD(struct cluster_recover, 1, lineage, CODEC_U64, UINT32_MAX),
+    CODEC_NESTED(struct cluster_recover, 2, member, CODEC_MESSAGE, 0, &member_codec),
+    CODEC_FIELD(struct cluster_recover, 3, source, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODEC_FIELD(struct cluster_recover, 4, from_index, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct cluster_recover, 5, from_taken_ms, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(cluster_recover);
+
 enum refusal apply_cluster_recover(struct apply *apply, const struct cluster_recover *recover)
 {
     struct cluster_view cluster = {0};
@@ -82,6 +91,11 @@ enum refusal apply_cluster_recover(struct apply *apply, const struct cluster_rec
     cluster_row_put(apply->txn, &cluster);
     return REFUSAL_NONE;
 }
+
+static const struct codec_field recovery_key_take_fields[] = {
+    CODEC_FIELD(struct recovery_key_take, 1, key_epoch, CODEC_U64, UINT32_MAX),
+};
+COMMAND_CODEC(recovery_key_take);
 
 enum refusal apply_recovery_key_take(struct apply *apply, const struct recovery_key_take *take)
 {

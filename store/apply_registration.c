@@ -26,8 +26,8 @@
 #include "apply.h"
 #include "rows.h"
 
-static void enter(struct apply *apply, struct registration_view *registration,
-                  enum registration_state state)
+void registration_enter(struct apply *apply, struct registration_view *registration,
+                        enum registration_state state)
 {
     registration->state = state;
     registration->since_ms = apply->stamp->at_ms;
@@ -39,7 +39,7 @@ static void enter(struct apply *apply, struct registration_view *registration,
 
 /* Forget everything about the device but the region, the way, the epoch, which only rises, and the id of
  * one that a person gave up. */
-static void clear_device(struct registration_view *registration)
+void registration_clear_device(struct registration_view *registration)
 {
     *registration = (struct registration_view){
         .state = registration->state,
@@ -85,16 +85,28 @@ static enum refusal enable(struct apply *apply, const struct registration_choose
     registration.region = chosen->region;
     registration.through = chosen->through;
     registration.url = chosen->url;
-    enter(apply, &registration, REGISTRATION_ENABLED);
+    registration_enter(apply, &registration, REGISTRATION_ENABLED);
     registration_row_put(apply->txn, &registration);
     return REFUSAL_NONE;
 }
+
+static const struct codec_field registration_enable_fields[] = {
+    CODEC_FIELD(struct registration_enable, 1, region, CODEC_TEXT, STORE_REGION_SIZE_MAX),
+};
+COMMAND_CODEC(registration_enable);
 
 enum refusal apply_registration_enable(struct apply *apply,
                                        const struct registration_enable *enabled)
 {
     return enable(apply, &(struct registration_choose){.region = enabled->region});
 }
+
+static const struct codec_field registration_choose_fields[] = {
+    CODEC_FIELD(struct registration_choose, 1, region, CODEC_TEXT, STORE_REGION_SIZE_MAX),
+    CODEC_FIELD(struct registration_choose, 2, through, CODEC_TEXT, STORE_MODE_SIZE_MAX),
+    CODEC_OPTIONAL(struct registration_choose, 3, url, CODEC_TEXT, STORE_URL_SIZE_MAX),
+};
+COMMAND_CODEC(registration_choose);
 
 enum refusal apply_registration_choose(struct apply *apply,
                                        const struct registration_choose *chosen)
@@ -106,6 +118,11 @@ enum refusal apply_registration_choose(struct apply *apply,
     }
     return relay == (chosen->url.size > 0) ? enable(apply, chosen) : REFUSAL_FIELD;
 }
+
+static const struct codec_field registration_disable_fields[] = {
+    CODEC_OPTIONAL(struct registration_disable, 1, reserved, CODEC_U64, 0),
+};
+COMMAND_CODEC(registration_disable);
 
 enum refusal apply_registration_disable(struct apply *apply,
                                         const struct registration_disable *disable)
@@ -119,7 +136,7 @@ enum refusal apply_registration_disable(struct apply *apply,
     if (registration.state == REGISTRATION_DISABLED) {
         return REFUSAL_DISABLED;
     }
-    enter(apply, &registration, REGISTRATION_DISABLED);
+    registration_enter(apply, &registration, REGISTRATION_DISABLED);
     registration_row_put(apply->txn, &registration);
     return REFUSAL_NONE;
 }
@@ -168,6 +185,18 @@ static enum refusal check_begin(struct apply *apply, const struct registration_v
     return check_machine(apply, begin->node_id, begin->serial);
 }
 
+static const struct codec_field registration_begin_fields[] = {
+    CODEC_FIELD(struct registration_begin, 1, mode, CODEC_TEXT, STORE_MODE_SIZE_MAX),
+    CODEC_FIELD(struct registration_begin, 2, node_id, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct registration_begin, 3, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
+    CODEC_FIELD(struct registration_begin, 4, sealed_token, CODEC_BYTES, STORE_SEALED_SIZE_MAX),
+    CODEC_FIELD(struct registration_begin, 5, sealed_key, CODEC_BYTES, STORE_SEALED_SIZE_MAX),
+    CODEC_FIELD(struct registration_begin, 6, csr, CODEC_TEXT, STORE_PEM_SIZE_MAX),
+    CODEC_FIELD(struct registration_begin, 7, epoch, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct registration_begin, 8, key_epoch, CODEC_U64, UINT32_MAX),
+};
+COMMAND_CODEC(registration_begin);
+
 enum refusal apply_registration_begin(struct apply *apply, const struct registration_begin *begin)
 {
     struct registration_view registration;
@@ -176,8 +205,8 @@ enum refusal apply_registration_begin(struct apply *apply, const struct registra
     if (refusal != REFUSAL_NONE) {
         return refusal;
     }
-    clear_device(&registration);
-    enter(apply, &registration, REGISTRATION_REGISTERING);
+    registration_clear_device(&registration);
+    registration_enter(apply, &registration, REGISTRATION_REGISTERING);
     registration.mode = begin->mode;
     registration.node_id = begin->node_id;
     registration.serial = begin->serial;
@@ -189,6 +218,13 @@ enum refusal apply_registration_begin(struct apply *apply, const struct registra
     registration_row_put(apply->txn, &registration);
     return REFUSAL_NONE;
 }
+
+static const struct codec_field registration_record_fields[] = {
+    CODEC_FIELD(struct registration_record, 1, node_id, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct registration_record, 2, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
+    CODEC_FIELD(struct registration_record, 3, epoch, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(registration_record);
 
 enum refusal apply_registration_record(struct apply *apply,
                                        const struct registration_record *record)
@@ -214,8 +250,8 @@ enum refusal apply_registration_record(struct apply *apply,
     if (refusal != REFUSAL_NONE) {
         return refusal;
     }
-    clear_device(&registration);
-    enter(apply, &registration, REGISTRATION_REGISTERED);
+    registration_clear_device(&registration);
+    registration_enter(apply, &registration, REGISTRATION_REGISTERED);
     registration.mode = slice_of("machine");
     registration.node_id = record->node_id;
     registration.serial = record->serial;
@@ -223,6 +259,16 @@ enum refusal apply_registration_record(struct apply *apply,
     registration_row_put(apply->txn, &registration);
     return REFUSAL_NONE;
 }
+
+static const struct codec_field registration_note_fields[] = {
+    CODEC_FIELD(struct registration_note, 1, epoch, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct registration_note, 2, registration_id, CODEC_TEXT, STORE_ID_SIZE_MAX),
+    CODEC_OPTIONAL(struct registration_note, 3, attempt, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct registration_note, 4, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct registration_note, 5, next_try_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct registration_note, 6, code, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+};
+COMMAND_CODEC(registration_note);
 
 enum refusal apply_registration_note(struct apply *apply, const struct registration_note *note)
 {
@@ -267,6 +313,14 @@ static enum refusal renew(struct apply *apply, struct registration_view *registr
     return REFUSAL_NONE;
 }
 
+static const struct codec_field registration_renew_fields[] = {
+    CODEC_FIELD(struct registration_renew, 1, epoch, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct registration_renew, 2, sealed_key, CODEC_BYTES, STORE_SEALED_SIZE_MAX),
+    CODEC_FIELD(struct registration_renew, 3, csr, CODEC_TEXT, STORE_PEM_SIZE_MAX),
+    CODEC_FIELD(struct registration_renew, 4, key_epoch, CODEC_U64, UINT32_MAX),
+};
+COMMAND_CODEC(registration_renew);
+
 enum refusal apply_registration_renew(struct apply *apply, const struct registration_renew *renewal)
 {
     struct registration_view registration;
@@ -293,6 +347,16 @@ enum refusal apply_registration_renew(struct apply *apply, const struct registra
     return REFUSAL_NONE;
 }
 
+static const struct codec_field registration_complete_fields[] = {
+    CODEC_FIELD(struct registration_complete, 1, epoch, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct registration_complete, 2, device_id, CODEC_TEXT, STORE_ID_SIZE_MAX),
+    CODEC_OPTIONAL(struct registration_complete, 3, tenant, CODEC_TEXT, STORE_ID_SIZE_MAX),
+    CODEC_FIELD(struct registration_complete, 4, certificate, CODEC_TEXT, STORE_PEM_SIZE_MAX),
+    CODEC_OPTIONAL(struct registration_complete, 5, not_after_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct registration_complete, 6, unconfirmed, CODEC_BOOL, 1),
+};
+COMMAND_CODEC(registration_complete);
+
 enum refusal apply_registration_complete(struct apply *apply,
                                          const struct registration_complete *complete)
 {
@@ -310,7 +374,7 @@ enum refusal apply_registration_complete(struct apply *apply,
     if (registration.state != REGISTRATION_REGISTERING) {
         return REFUSAL_NOT_REGISTERED;
     }
-    enter(apply, &registration, REGISTRATION_REGISTERED);
+    registration_enter(apply, &registration, REGISTRATION_REGISTERED);
     registration.device_id = complete->device_id;
     registration.tenant = complete->tenant;
     registration.certificate = complete->certificate;
@@ -322,6 +386,13 @@ enum refusal apply_registration_complete(struct apply *apply,
     return REFUSAL_NONE;
 }
 
+static const struct codec_field registration_fail_fields[] = {
+    CODEC_FIELD(struct registration_fail, 1, epoch, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct registration_fail, 2, code, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct registration_fail, 3, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+};
+COMMAND_CODEC(registration_fail);
+
 enum refusal apply_registration_fail(struct apply *apply, const struct registration_fail *failure)
 {
     struct registration_view registration;
@@ -332,13 +403,20 @@ enum refusal apply_registration_fail(struct apply *apply, const struct registrat
     if (registration.state != REGISTRATION_REGISTERING) {
         return REFUSAL_NOT_REGISTERED;
     }
-    clear_device(&registration);
-    enter(apply, &registration, REGISTRATION_FAILED);
+    registration_clear_device(&registration);
+    registration_enter(apply, &registration, REGISTRATION_FAILED);
     registration.error_code = failure->code;
     registration.error = failure->error;
     registration_row_put(apply->txn, &registration);
     return REFUSAL_NONE;
 }
+
+static const struct codec_field registration_hand_over_fields[] = {
+    CODEC_FIELD(struct registration_hand_over, 1, epoch, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct registration_hand_over, 2, node_id, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct registration_hand_over, 3, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
+};
+COMMAND_CODEC(registration_hand_over);
 
 enum refusal apply_registration_hand_over(struct apply *apply,
                                           const struct registration_hand_over *hand_over)
@@ -359,69 +437,6 @@ enum refusal apply_registration_hand_over(struct apply *apply,
         return refusal;
     }
     registration_move(&registration, hand_over->node_id, hand_over->serial);
-    registration_row_put(apply->txn, &registration);
-    return REFUSAL_NONE;
-}
-
-enum refusal apply_deregistration_begin(struct apply *apply,
-                                        const struct deregistration_begin *begin)
-{
-    struct registration_view registration;
-    registration_row_get(apply->txn, &registration);
-    if (!registration_exists(&registration)) {
-        return REFUSAL_NOT_REGISTERED;
-    }
-    if (begin->epoch != registration.epoch) {
-        return REFUSAL_EPOCH;
-    }
-    if (registration.state != REGISTRATION_REGISTERED) {
-        return REFUSAL_REGISTRATION_IN_DOUBT;
-    }
-    if (registration_is_through(&registration, REGISTRATION_THROUGH_APPLIANCE)) {
-        /* Done there: nobody is asked. */
-        clear_device(&registration);
-        enter(apply, &registration, REGISTRATION_ENABLED);
-        registration_row_put(apply->txn, &registration);
-        return REFUSAL_NONE;
-    }
-    enter(apply, &registration, REGISTRATION_DEREGISTERING);
-    registration_row_put(apply->txn, &registration);
-    return REFUSAL_NONE;
-}
-
-enum refusal apply_deregistration_complete(struct apply *apply,
-                                           const struct deregistration_complete *complete)
-{
-    struct registration_view registration;
-    registration_row_get(apply->txn, &registration);
-    if (complete->epoch != registration.epoch) {
-        return REFUSAL_EPOCH;
-    }
-    if (registration.state != REGISTRATION_DEREGISTERING) {
-        return REFUSAL_NOT_REGISTERED;
-    }
-    clear_device(&registration);
-    enter(apply, &registration, REGISTRATION_ENABLED);
-    registration_row_put(apply->txn, &registration);
-    return REFUSAL_NONE;
-}
-
-enum refusal apply_registration_forget(struct apply *apply,
-                                       const struct registration_forget *forget)
-{
-    struct registration_view registration;
-    registration_row_get(apply->txn, &registration);
-    if (forget->epoch != registration.epoch) {
-        return REFUSAL_EPOCH;
-    }
-    if (!registration_exists(&registration)) {
-        return REFUSAL_NOT_REGISTERED;
-    }
-    if (registration.device_id.size > 0) {
-        registration.former_device_id = registration.device_id;
-    }
-    clear_device(&registration);
-    enter(apply, &registration, REGISTRATION_ENABLED);
     registration_row_put(apply->txn, &registration);
     return REFUSAL_NONE;
 }

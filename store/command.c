@@ -1,14 +1,6 @@
 /*
  * Commands as bytes: [format version][type][stamp][body], the last two as codec CODEC_TAGS.
  *
- * To add a command, NAME:
- *   1. struct NAME in command.h;
- *   2. its fields, NAME_codec, in command_fields_*.c;
- *   3. apply_NAME() in apply_*.c (declared already, by the table);
- *   4. its row in command_table.h, of level STORE_LEVEL and with a free number of its group.
- * And in the tests: a line of command_golden.h, and a step in the life of sealed_test.c; both fail
- * until they have it.
- *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "store/command.h"

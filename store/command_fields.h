@@ -23,7 +23,11 @@ extern const struct codec observable_codec;
 extern const struct codec case_text_codec;
 extern const struct codec case_content_codec;
 
-/* The body of each command; in command_fields_*.c. */
+/* Define NAME_codec, the body of a command, from NAME_fields. Both stand above apply_NAME(), which relies
+ * on their limits. Tags are on disk and on the wire for ever: never renumbered, never reused. */
+#define COMMAND_CODEC(name)                                                                        \
+    const struct codec name##_codec = CODEC(struct name, #name, name##_fields)
+
 #define ROW(type, number, name, level, target, field) extern const struct codec name##_codec;
 COMMANDS(ROW)
 #undef ROW

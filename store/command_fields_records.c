@@ -1,5 +1,5 @@
 /*
- * Fields of the commands on records and their export.
+ * Fields of the commands on records (apply_records.c).
  *
  * Tags are on disk and on the wire for ever: never renumbered, never reused.
  *
@@ -44,61 +44,3 @@ static const struct codec_field index_convert_fields[] = {
 };
 const struct codec index_convert_codec =
     CODEC(struct index_convert, "index_convert", index_convert_fields);
-
-static const struct codec_field export_reject_fields[] = {
-    CODEC_FIELD(struct export_reject, 1, sequence, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct export_reject, 2, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-};
-static const struct codec export_reject_codec =
-    CODEC(struct export_reject, "export_reject", export_reject_fields);
-
-static const struct codec_field export_advance_fields[] = {
-    CODEC_FIELD(struct export_advance, 1, from, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct export_advance, 2, to, CODEC_U64, UINT64_MAX),
-    CODEC_NESTED_OPTIONAL(struct export_advance, 3, rejects, CODEC_LIST, STORE_REJECTS_MAX,
-                          &export_reject_codec),
-};
-const struct codec export_advance_codec =
-    CODEC(struct export_advance, "export_advance", export_advance_fields);
-
-static const struct codec_field export_pause_fields[] = {
-    CODEC_OPTIONAL(struct export_pause, 1, paused, CODEC_BOOL, 1),
-    CODEC_OPTIONAL(struct export_pause, 2, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-};
-const struct codec export_pause_codec =
-    CODEC(struct export_pause, "export_pause", export_pause_fields);
-
-static const struct codec_field export_consent_fields[] = {
-    CODEC_FIELD(struct export_consent, 1, consent, CODEC_U64, CONSENT_REFUSED),
-};
-const struct codec export_consent_codec =
-    CODEC(struct export_consent, "export_consent", export_consent_fields);
-
-static const struct codec_field export_omit_fields[] = {
-    CODEC_FIELD(struct export_omit, 1, omitted, CODEC_U64, EXPORT_OMITTED_MAX),
-};
-const struct codec export_omit_codec = CODEC(struct export_omit, "export_omit", export_omit_fields);
-
-static const struct codec_field dead_letter_retry_fields[] = {
-    CODEC_FIELD(struct dead_letter_retry, 1, sequence, CODEC_U64, UINT64_MAX),
-};
-const struct codec dead_letter_retry_codec =
-    CODEC(struct dead_letter_retry, "dead_letter_retry", dead_letter_retry_fields);
-
-static const struct codec_field dead_letter_discard_fields[] = {
-    CODEC_FIELD(struct dead_letter_discard, 1, sequence, CODEC_U64, UINT64_MAX),
-};
-const struct codec dead_letter_discard_codec =
-    CODEC(struct dead_letter_discard, "dead_letter_discard", dead_letter_discard_fields);
-
-static const struct codec_field cloud_pause_fields[] = {
-    CODEC_OPTIONAL(struct cloud_pause, 1, until_ms, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct cloud_pause, 2, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
-};
-const struct codec cloud_pause_codec = CODEC(struct cloud_pause, "cloud_pause", cloud_pause_fields);
-
-static const struct codec_field cloud_calls_fields[] = {
-    CODEC_FIELD(struct cloud_calls, 1, count, CODEC_U64, UINT32_MAX),
-    CODEC_OPTIONAL(struct cloud_calls, 2, limit, CODEC_U64, UINT64_MAX),
-};
-const struct codec cloud_calls_codec = CODEC(struct cloud_calls, "cloud_calls", cloud_calls_fields);

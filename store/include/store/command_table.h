@@ -4,8 +4,8 @@
  *   type    its constant in enum command_type
  *   number  of the type, on the wire and in the log for ever: from 1 to 255, never renumbered, never
  *           reused. There are gaps: each group of commands below has a range to grow in.
- *   name    of its struct (command.h), its codec NAME_codec (command_fields_*.c) and the function
- *           apply_NAME() that carries it out (apply_*.c); and what the audit calls it
+ *   name    of its struct (command.h), its table NAME_fields and the function apply_NAME() that
+ *           carries it out (both in apply_*.c); and what the audit calls it
  *   level   of the clusters from which on it may be used: of a new command the number that STORE_LEVEL
  *           has now
  *   target  what its line in the audit says it was done to, with the field that tells it:
@@ -17,7 +17,7 @@
  *             OWN, -          what print_NAME() in audit.c says
  *
  * The type, the union of bodies, decoding, apply's dispatch and the audit are made from it; what a row
- * lacks does not compile or link. How to add a command: command.c.
+ * lacks does not compile or link. How to add a command: ARCHITECTURE.md.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
