@@ -1,6 +1,6 @@
 /*
  * The export: the mark moves over what the cloud settled, what it refused becomes a dead letter,
- * and dead letters are sent again or given up. After each command
+ * and dead letters are sent again or given up. Pending records can be given up, too. After each command
  * produced = delivered + pending + dead-lettered + discarded.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -169,24 +169,18 @@ enum refusal apply_cloud_calls(struct apply *apply, const struct cloud_calls *ca
     return REFUSAL_NONE;
 }
 
-/* Copy a dead letter's record to the scratch buffer. False if there is no such dead letter. */
-static bool take_dead_letter(struct apply *apply, uint64_t sequence, struct record_row *out)
+/* Copy a record that must exist to the scratch buffer. False if the transaction has failed. */
+static bool take_record(struct txn *txn, uint64_t sequence, struct record_row *out)
 {
-    struct txn *txn = apply->txn;
-    struct slice found;
     struct slice record;
     uint64_t key;
-    if (!txn_get(txn, TABLE_DEAD_LETTER, u64_key(sequence, &key), &found)) {
-        return false;
-    }
     if (!txn_get(txn, TABLE_RECORD, u64_key(sequence, &key), &record)) {
-        txn_fail(txn, fail(STATUS_CORRUPT, "dead letter %llu has no record",
-                           (unsigned long long)sequence));
+        txn_fail(txn, fail(STATUS_CORRUPT, "record %llu is missing", (unsigned long long)sequence));
         return false;
     }
     buffer_clear(&txn->scratch);
     if (!buffer_append(&txn->scratch, record.data, record.size)) {
-        txn_fail(txn, fail(STATUS_NO_MEMORY, "copy a dead letter"));
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "copy a record"));
         return false;
     }
     if (!record_row_parse(buffer_slice(&txn->scratch), out)) {
@@ -195,6 +189,46 @@ static bool take_dead_letter(struct apply *apply, uint64_t sequence, struct reco
         return false;
     }
     return true;
+}
+
+/* Store what take_record() copied. */
+static void put_back_discarded(struct txn *txn, uint64_t sequence, const struct record_row *row)
+{
+    uint64_t key;
+    record_row_flag(&txn->scratch, row->flags | RECORD_FLAG_DISCARDED);
+    txn_put(txn, TABLE_RECORD, u64_key(sequence, &key), buffer_slice(&txn->scratch));
+}
+
+static const struct codec_field pending_discard_fields[] = {
+    CODEC_FIELD(struct pending_discard, 1, up_to, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(pending_discard);
+
+/* A bundle in flight no longer begins at the mark afterwards, so its export_advance is refused. */
+enum refusal apply_pending_discard(struct apply *apply, const struct pending_discard *discard)
+{
+    struct txn *txn = apply->txn;
+    struct export_counters *export = &txn->head->export;
+    uint64_t last = discard->up_to < export->last_sequence ? discard->up_to : export->last_sequence;
+    struct record_row row;
+    size_t size = 0;
+    while (export->mark < last && apply->value < STORE_DISCARD_MAX &&
+           size < STORE_DISCARD_SIZE_MAX && take_record(txn, export->mark + 1, &row)) {
+        size += txn->scratch.size;
+        put_back_discarded(txn, ++export->mark, &row);
+        export->discarded++;
+        apply->value++;
+    }
+    return REFUSAL_NONE;
+}
+
+/* As take_record(); false also if there is no such dead letter. */
+static bool take_dead_letter(struct apply *apply, uint64_t sequence, struct record_row *out)
+{
+    struct slice found;
+    uint64_t key;
+    return txn_get(apply->txn, TABLE_DEAD_LETTER, u64_key(sequence, &key), &found) &&
+           take_record(apply->txn, sequence, out);
 }
 
 /* The search index lets go of a dead letter's place, where its record is no more. `row` does not lie in the
@@ -270,8 +304,7 @@ enum refusal apply_dead_letter_discard(struct apply *apply,
     export->dead_lettered--;
     export->discarded++;
     if (discard->sequence > export->trimmed) {
-        record_row_flag(&txn->scratch, row.flags | RECORD_FLAG_DISCARDED);
-        txn_put(txn, TABLE_RECORD, u64_key(discard->sequence, &key), buffer_slice(&txn->scratch));
+        put_back_discarded(txn, discard->sequence, &row);
         return REFUSAL_NONE;
     }
     uint8_t identity_storage[RECORD_IDENTITY_SIZE_MAX];

@@ -88,6 +88,25 @@ static int run_export_resume(struct cli *cli)
     return cli_call(cli, RPC_EXPORT_RESUME, &empty, NULL);
 }
 
+static int run_export_discard_pending(struct cli *cli)
+{
+    struct rpc_empty empty = {0};
+    struct rpc_export export = {0};
+    char count[OUTPUT_TEXT_SIZE];
+    int exit_code = cli_call(cli, RPC_EXPORT_STATUS, &empty, &export);
+    if (exit_code != 0 ||
+        !cli_confirm(cli, &exit_code,
+                     "The records that are waiting (now %s) will never be exported. They stay "
+                     "searchable until records_max deletes them. This cannot be undone.",
+                     output_count(export.pending, count))) {
+        return exit_code;
+    }
+    if (cli->timeout_ms == 0) {
+        cli->timeout_ms = RPC_DEADLINE_MAX_MS; /* There may be millions. */
+    }
+    return cli_call(cli, RPC_EXPORT_DISCARD_PENDING, &empty, NULL);
+}
+
 static int run_dead_letters_list(struct cli *cli)
 {
     static const struct column columns[] = {
@@ -158,6 +177,9 @@ const struct cli_command export_commands[] = {
     {"export pause", NULL, 0, 0, CLI_TAKES(CLI_REASON), NULL, "Pause the export; records are kept",
      run_export_pause},
     {"export resume", NULL, 0, 0, 0, NULL, "Resume the export", run_export_resume},
+    {"export discard-pending", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
+     "Never export the records that are waiting now; they stay searchable",
+     run_export_discard_pending},
     {"export dead-letters list", NULL, 0, 0, CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT), NULL,
      "List records that the cloud refused for good, with the reason", run_dead_letters_list},
     {"export dead-letters retry", "SEQUENCE|all", 1, 1, 0, NULL, "Export dead letters again",

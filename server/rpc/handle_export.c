@@ -1,5 +1,5 @@
 /*
- * Handlers of export.*: the balance, pausing, and dead letters.
+ * Handlers of export.*: the balance, pausing, discarding, and dead letters.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -146,6 +146,53 @@ void handle_dead_letters(struct call *call)
         .freshness = daemon_freshness(call->daemon, call->options.stale),
     };
     call_reply(call, &view);
+}
+
+/* ---- Discarding pending records: one bounded command after the other ---- */
+
+struct discard_state {
+    uint64_t up_to; /* The newest record when the call began: busy feeds cannot keep it going. */
+    uint64_t count;
+};
+
+static void discard_next(struct call *call, struct apply_outcome outcome)
+{
+    struct discard_state *state = call->state;
+    struct export_view export;
+    struct status status = store_export(call->daemon->store, &call->arena, &export);
+    state->count += outcome.value;
+    if (failed(status)) {
+        call_fail(call, status);
+    } else if (export.mark < state->up_to && !call->answered) {
+        struct command command = {
+            .type = COMMAND_PENDING_DISCARD,
+            .body.pending_discard = {.up_to = state->up_to},
+        };
+        call_propose(call, &command, discard_next);
+    } else if (state->count == 0) {
+        call_done(call, "no records are waiting");
+    } else {
+        call_done(call, "%llu discarded; they stay searchable until records_max deletes them",
+                  (unsigned long long)state->count);
+    }
+}
+
+void handle_pending_discard(struct call *call)
+{
+    struct export_view export;
+    struct discard_state *state = arena_alloc(&call->arena, 1, sizeof *state);
+    if (state == NULL) {
+        call_fail(call, fail(STATUS_NO_MEMORY, "discard pending records"));
+        return;
+    }
+    struct status status = store_export(call->daemon->store, &call->arena, &export);
+    if (failed(status)) {
+        call_fail(call, status);
+        return;
+    }
+    state->up_to = export.last_sequence;
+    call->state = state;
+    discard_next(call, (struct apply_outcome){0});
 }
 
 /* ---- Settling dead letters: one, or one after the other until none is left ---- */

@@ -202,6 +202,9 @@
     ROW(RPC_EXPORT_RESUME, export_resume, "export.resume",                                         \
         rpc_empty_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE,                              \
         "Resume the export.")                                                                      \
+    ROW(RPC_EXPORT_DISCARD_PENDING, pending_discard, "export.discard_pending",                     \
+        rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE,                                  \
+        "Never export the records that are waiting now. They stay searchable.")                    \
     ROW(RPC_EXPORT_DEAD_LETTERS, dead_letters, "export.dead_letters",                              \
         rpc_page_codec, rpc_dead_letters_codec, VIEWER, READ, WEB, NONE,                           \
         "Records that the cloud refused for good, with the reason.")                               \

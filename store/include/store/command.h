@@ -528,6 +528,16 @@ struct export_omit {
     uint64_t omitted;
 };
 
+/* Give up the pending records up to this sequence, the oldest first: the mark passes them and they count as
+ * discarded. One command stops at either limit below. The outcome's value is how many it discarded. */
+struct pending_discard {
+    uint64_t up_to;
+};
+
+/* Each record is written again, so these keep the work near that of a full log entry of new ones. */
+#define STORE_DISCARD_MAX 4000
+#define STORE_DISCARD_SIZE_MAX ((size_t)4 << 20U)
+
 /* The record goes out again: it is appended to the outbox under a new sequence and keeps its
  * identity. */
 struct dead_letter_retry {

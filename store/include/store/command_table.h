@@ -83,6 +83,7 @@
     ROW(COMMAND_REGISTRATION_CHOOSE,       47, registration_choose,     2, TEXT,   through)        \
     ROW(COMMAND_REGISTRATION_RECORD,       48, registration_record,     2, MEMBER, node_id)        \
     ROW(COMMAND_EXPORT_OMIT,               49, export_omit,             2, NUMBER, omitted)        \
+    ROW(COMMAND_PENDING_DISCARD,           50, pending_discard,         2, NUMBER, up_to)          \
     /* 56 to 59: the search index. */                                                              \
     ROW(COMMAND_INDEX_CONVERT,             56, index_convert,           2, NONE,   -)              \
     /* 60 to 69: members and join tokens. */                                                       \

@@ -116,6 +116,8 @@
     "012e84010102a26d6503a56c6f63616c04a3776879810101"},
 {{.type = COMMAND_EXPORT_OMIT, .body.export_omit = {.omitted = 5}},
     "013184010102a26d6503a56c6f63616c04a3776879810105"},
+{{.type = COMMAND_PENDING_DISCARD, .body.pending_discard = {.up_to = 9}},
+    "013284010102a26d6503a56c6f63616c04a3776879810109"},
 {{.type = COMMAND_REGISTRATION_CHOOSE,
   .body.registration_choose = {.region = TEXT("EUROPE"), .through = TEXT("appliance")}},
     "012f84010102a26d6503a56c6f63616c04a37768798201a64555524f504502a96170706c69616e6365"},

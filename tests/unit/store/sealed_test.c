@@ -484,6 +484,7 @@ static void live_records(struct life *life)
     STEP(life, EXPORT_PAUSE, .export_pause = {true, slice_of("maintenance")});
     STEP(life, EXPORT_CONSENT, .export_consent = {CONSENT_GIVEN});
     STEP(life, EXPORT_OMIT, .export_omit = {EXPORT_OMITTED_MAX});
+    STEP(life, PENDING_DISCARD, .pending_discard = {4});
     STEP(life, CLOUD_PAUSE, .cloud_pause = {8000, slice_of("429")});
     STEP(life, CLOUD_CALLS, .cloud_calls = {3, 8000});
     STEP(life, ACTION_ASK,

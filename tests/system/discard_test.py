@@ -1,0 +1,69 @@
+"""A full export queue is emptied as its refusal advises, and the discarded records never reach the cloud.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+from muster_cluster import Cluster, World
+from muster_rpc import RpcError
+from muster_wait import Failure, check, check_equal, wait_for
+
+OUTBOX_MAX = 4500  # More than one step discards.
+BATCH = 500
+AT_MS = 1_767_225_600_000
+DISCARD = ("export", "discard-pending")
+
+
+def records(first: int, count: int) -> dict[str, object]:
+    return {"deadline_ms": 60_000,
+            "records": [{"serial": "S", "mid": mid, "revision": 1, "start_ms": AT_MS, "last_ms": AT_MS,
+                         "disposition": "delivered", "sender": "ann@a.example"} for mid in range(first, first + count)]}
+
+
+def balance(cluster: Cluster) -> list[int]:
+    export = cluster.call("export.status")
+    return [export["delivered"], export["pending"], export["discarded"]]
+
+
+def full_queue(cluster: Cluster) -> None:
+    node = cluster.nodes[0]
+    for first in range(1, OUTBOX_MAX, BATCH):
+        cluster.call("records.submit", records(first, BATCH))
+    try:
+        node.call("records.submit", records(5000, 1), timeout_s=90)
+        raise Failure("a full queue took a record")
+    except RpcError as refusal:
+        check("muster export discard-pending" in str(refusal), f"the remedy is missing: {refusal}")
+
+    check("4,500" in node.muster(*DISCARD, expect=2), "the question says how many records wait")
+    check_equal("without a yes", balance(cluster), [0, OUTBOX_MAX, 0])
+    check(node.muster(*DISCARD, "--yes").startswith("4500 discarded"), "the answer counts all steps")
+    check_equal("with a yes", balance(cluster), [0, 0, OUTBOX_MAX])
+    check("no records are waiting" in node.muster(*DISCARD, "--yes"), "a repeat finds nothing")
+    check_equal("lines of the audit", node.muster("audit", "list").count("up to 4500"), 2)
+    check('"discarded"' in node.muster("records", "search", "mid", "7", "-o", "json"), "search finds the record")
+
+
+def failing_export(cluster: Cluster) -> None:
+    """The exporter holds a bundle that it would send again."""
+    cluster.call("records.submit", records(5000, 3))
+    cluster.cloud.fault(path="/ctia/bundle/import", count=1000, action="status", status=503)
+    cluster.add_credentials()
+    cluster.call("export.enable")
+    wait_for("the cloud fails", cluster.cloud.fired, 120)
+    cluster.nodes[0].muster(*DISCARD, "--yes")
+    cluster.cloud.clear_faults()
+    cluster.call("records.submit", records(6000, 2))
+    wait_for("new records are exported", lambda: balance(cluster) == [2, 0, OUTBOX_MAX + 3], 120)
+    # The three of a bundle that was on its way may still arrive.
+    check(2 <= len(cluster.cloud.external_ids()) <= 5, "the cloud has none of the first records")
+
+
+def main() -> None:
+    with World("discard") as world:
+        cluster = Cluster(world, 1, outbox_max=OUTBOX_MAX)
+        cluster.form()
+        full_queue(cluster)
+        failing_export(cluster)
+
+
+if __name__ == "__main__":
+    main()
