@@ -111,7 +111,7 @@ static bool print_cluster(struct buffer *out, const struct rpc_cluster_status *c
         {"export_delivered_total", "counter", "Records that the cloud has.", export->delivered},
         {"export_pending", "gauge", "Records that wait for export.", export->pending},
         {"export_dead_letters", "gauge", "Records that the cloud refused.", export->dead_lettered},
-        {"export_discarded_total", "counter", "Dead letters given up.", export->discarded},
+        {"export_discarded_total", "counter", "Records given up.", export->discarded},
         {"export_paused", "gauge", "Export is paused by an operator.", export->paused},
         {"cloud_calls_last_hour", "gauge", "Calls by this cluster.", export->calls_last_hour},
         {"cloud_quota_limit", "gauge", "Calls an hour; 0: not known.", export->quota_limit},
