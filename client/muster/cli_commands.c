@@ -100,11 +100,14 @@ static const struct cli_command *const tables[] = {
 const struct cli_command *cli_command_at(size_t index)
 {
     for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++) {
-        for (const struct cli_command *command = tables[i]; command->words != NULL; command++) {
-            if (index-- == 0) {
-                return command;
-            }
+        size_t count = 0;
+        while (tables[i][count].words != NULL) {
+            count++;
         }
+        if (index < count) {
+            return &tables[i][index];
+        }
+        index -= count;
     }
     return NULL;
 }
