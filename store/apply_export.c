@@ -1,6 +1,6 @@
 /*
  * The export: the mark moves over what the cloud settled, what it refused becomes a dead letter,
- * and dead letters are sent again or given up. After each command
+ * and dead letters are sent again or given up. Pending records can be given up, too. After each command
  * produced = delivered + pending + dead-lettered + discarded.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -26,6 +26,21 @@ static bool rejects_are_sound(const struct export_advance *advance)
     }
     return true;
 }
+
+static const struct codec_field export_reject_fields[] = {
+    CODEC_FIELD(struct export_reject, 1, sequence, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct export_reject, 2, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+};
+static const struct codec export_reject_codec =
+    CODEC(struct export_reject, "export_reject", export_reject_fields);
+
+static const struct codec_field export_advance_fields[] = {
+    CODEC_FIELD(struct export_advance, 1, from, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct export_advance, 2, to, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED_OPTIONAL(struct export_advance, 3, rejects, CODEC_LIST, STORE_REJECTS_MAX,
+                          &export_reject_codec),
+};
+COMMAND_CODEC(export_advance);
 
 enum refusal apply_export_advance(struct apply *apply, const struct export_advance *advance)
 {
@@ -54,6 +69,12 @@ enum refusal apply_export_advance(struct apply *apply, const struct export_advan
     return REFUSAL_NONE;
 }
 
+static const struct codec_field export_pause_fields[] = {
+    CODEC_OPTIONAL(struct export_pause, 1, paused, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct export_pause, 2, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+};
+COMMAND_CODEC(export_pause);
+
 enum refusal apply_export_pause(struct apply *apply, const struct export_pause *pause)
 {
     struct export_row row;
@@ -63,6 +84,11 @@ enum refusal apply_export_pause(struct apply *apply, const struct export_pause *
     export_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
+
+static const struct codec_field export_consent_fields[] = {
+    CODEC_FIELD(struct export_consent, 1, consent, CODEC_U64, CONSENT_REFUSED),
+};
+COMMAND_CODEC(export_consent);
 
 enum refusal apply_export_consent(struct apply *apply, const struct export_consent *consent)
 {
@@ -76,6 +102,11 @@ enum refusal apply_export_consent(struct apply *apply, const struct export_conse
     return REFUSAL_NONE;
 }
 
+static const struct codec_field export_omit_fields[] = {
+    CODEC_FIELD(struct export_omit, 1, omitted, CODEC_U64, EXPORT_OMITTED_MAX),
+};
+COMMAND_CODEC(export_omit);
+
 enum refusal apply_export_omit(struct apply *apply, const struct export_omit *omit)
 {
     struct export_row row;
@@ -84,6 +115,12 @@ enum refusal apply_export_omit(struct apply *apply, const struct export_omit *om
     export_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
+
+static const struct codec_field cloud_pause_fields[] = {
+    CODEC_OPTIONAL(struct cloud_pause, 1, until_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct cloud_pause, 2, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+};
+COMMAND_CODEC(cloud_pause);
 
 enum refusal apply_cloud_pause(struct apply *apply, const struct cloud_pause *pause)
 {
@@ -94,6 +131,12 @@ enum refusal apply_cloud_pause(struct apply *apply, const struct cloud_pause *pa
     export_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
+
+static const struct codec_field cloud_calls_fields[] = {
+    CODEC_FIELD(struct cloud_calls, 1, count, CODEC_U64, UINT32_MAX),
+    CODEC_OPTIONAL(struct cloud_calls, 2, limit, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(cloud_calls);
 
 /* What is older than an hour is forgotten; so the row stays small. */
 enum refusal apply_cloud_calls(struct apply *apply, const struct cloud_calls *calls)
@@ -126,24 +169,18 @@ enum refusal apply_cloud_calls(struct apply *apply, const struct cloud_calls *ca
     return REFUSAL_NONE;
 }
 
-/* Copy a dead letter's record to the scratch buffer. False if there is no such dead letter. */
-static bool take_dead_letter(struct apply *apply, uint64_t sequence, struct record_row *out)
+/* Copy a record that must exist to the scratch buffer. False if the transaction has failed. */
+static bool take_record(struct txn *txn, uint64_t sequence, struct record_row *out)
 {
-    struct txn *txn = apply->txn;
-    struct slice found;
     struct slice record;
     uint64_t key;
-    if (!txn_get(txn, TABLE_DEAD_LETTER, u64_key(sequence, &key), &found)) {
-        return false;
-    }
     if (!txn_get(txn, TABLE_RECORD, u64_key(sequence, &key), &record)) {
-        txn_fail(txn, fail(STATUS_CORRUPT, "dead letter %llu has no record",
-                           (unsigned long long)sequence));
+        txn_fail(txn, fail(STATUS_CORRUPT, "record %llu is missing", (unsigned long long)sequence));
         return false;
     }
     buffer_clear(&txn->scratch);
     if (!buffer_append(&txn->scratch, record.data, record.size)) {
-        txn_fail(txn, fail(STATUS_NO_MEMORY, "copy a dead letter"));
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "copy a record"));
         return false;
     }
     if (!record_row_parse(buffer_slice(&txn->scratch), out)) {
@@ -152,6 +189,46 @@ static bool take_dead_letter(struct apply *apply, uint64_t sequence, struct reco
         return false;
     }
     return true;
+}
+
+/* Store what take_record() copied. */
+static void put_back_discarded(struct txn *txn, uint64_t sequence, const struct record_row *row)
+{
+    uint64_t key;
+    record_row_flag(&txn->scratch, row->flags | RECORD_FLAG_DISCARDED);
+    txn_put(txn, TABLE_RECORD, u64_key(sequence, &key), buffer_slice(&txn->scratch));
+}
+
+static const struct codec_field pending_discard_fields[] = {
+    CODEC_FIELD(struct pending_discard, 1, up_to, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(pending_discard);
+
+/* A bundle in flight no longer begins at the mark afterwards, so its export_advance is refused. */
+enum refusal apply_pending_discard(struct apply *apply, const struct pending_discard *discard)
+{
+    struct txn *txn = apply->txn;
+    struct export_counters *export = &txn->head->export;
+    uint64_t last = discard->up_to < export->last_sequence ? discard->up_to : export->last_sequence;
+    struct record_row row;
+    size_t size = 0;
+    while (export->mark < last && apply->value < STORE_DISCARD_MAX &&
+           size < STORE_DISCARD_SIZE_MAX && take_record(txn, export->mark + 1, &row)) {
+        size += txn->scratch.size;
+        put_back_discarded(txn, ++export->mark, &row);
+        export->discarded++;
+        apply->value++;
+    }
+    return REFUSAL_NONE;
+}
+
+/* As take_record(); false also if there is no such dead letter. */
+static bool take_dead_letter(struct apply *apply, uint64_t sequence, struct record_row *out)
+{
+    struct slice found;
+    uint64_t key;
+    return txn_get(apply->txn, TABLE_DEAD_LETTER, u64_key(sequence, &key), &found) &&
+           take_record(apply->txn, sequence, out);
 }
 
 /* The search index lets go of a dead letter's place, where its record is no more. `row` does not lie in the
@@ -175,6 +252,11 @@ static unsigned moved_flags(struct apply *apply, uint64_t sequence, unsigned fla
     }
     return sequence > apply->txn->head->export.trimmed ? RECORD_FLAG_MOVED : 0;
 }
+
+static const struct codec_field dead_letter_retry_fields[] = {
+    CODEC_FIELD(struct dead_letter_retry, 1, sequence, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(dead_letter_retry);
 
 enum refusal apply_dead_letter_retry(struct apply *apply, const struct dead_letter_retry *retry)
 {
@@ -203,6 +285,11 @@ enum refusal apply_dead_letter_retry(struct apply *apply, const struct dead_lett
     return REFUSAL_NONE;
 }
 
+static const struct codec_field dead_letter_discard_fields[] = {
+    CODEC_FIELD(struct dead_letter_discard, 1, sequence, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(dead_letter_discard);
+
 enum refusal apply_dead_letter_discard(struct apply *apply,
                                        const struct dead_letter_discard *discard)
 {
@@ -217,8 +304,7 @@ enum refusal apply_dead_letter_discard(struct apply *apply,
     export->dead_lettered--;
     export->discarded++;
     if (discard->sequence > export->trimmed) {
-        record_row_flag(&txn->scratch, row.flags | RECORD_FLAG_DISCARDED);
-        txn_put(txn, TABLE_RECORD, u64_key(discard->sequence, &key), buffer_slice(&txn->scratch));
+        put_back_discarded(txn, discard->sequence, &row);
         return REFUSAL_NONE;
     }
     uint8_t identity_storage[RECORD_IDENTITY_SIZE_MAX];
