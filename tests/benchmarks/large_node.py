@@ -20,8 +20,8 @@ FIRST_RUN = 1  # Its first record, the oldest of all, is what is looked up.
 
 
 class LoneNode:
-    def __init__(self, directory: pathlib.Path) -> None:
-        self.cluster = Muster(BUILD, directory, ROOMY)  # Only its first node is ever started.
+    def __init__(self, directory: pathlib.Path, build: pathlib.Path = BUILD) -> None:
+        self.cluster = Muster(build, directory, ROOMY)  # Only its first node is ever started.
         self.node = self.cluster.nodes[0]
         self.runs = itertools.count(FIRST_RUN)
 
@@ -45,10 +45,14 @@ class LoneNode:
     def count(self) -> int:
         return self.cluster.ask("a", "export", "status")["produced"]
 
+    def grow(self, size: int) -> int:
+        while (count := self.count()) < size:
+            self.write(min(10, max(0.2, (size - count) / 300_000)), writers=4, batch=500)
+        return count
+
 
 def measure(node: LoneNode, size: int) -> dict:
-    while (count := node.count()) < size:
-        node.write(min(10, max(0.2, (size - count) / 300_000)), writers=4, batch=500)
+    count = node.grow(size)
     idle = node.look_up(2)
     with concurrent.futures.ThreadPoolExecutor() as pool:
         writing = pool.submit(node.write, 2, writers=32, batch=1)

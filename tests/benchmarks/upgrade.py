@@ -1,0 +1,66 @@
+"""This build beside an earlier release, one node each: what a record costs, and how old data is converted.
+
+  tests/bench upgrade --earlier BUILD [--records N] [--log MAIL_LOG]
+
+BUILD holds server/musterd, client/muster and client/muster-feed of that release.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import argparse
+import contextlib
+import pathlib
+import subprocess
+import tempfile
+import time
+from collections.abc import Iterator
+
+from bench_common import BUILD, table
+from clusters import BenchError, wait_for
+from large_node import LoneNode
+
+CONVERTED = "the search index has its present format"
+
+
+@contextlib.contextmanager
+def node_of(build: pathlib.Path, directory: str) -> Iterator[LoneNode]:
+    node = LoneNode(pathlib.Path(tempfile.mkdtemp(prefix="muster-bench-", dir=directory)), build)
+    try:
+        node.start()
+        yield node
+    finally:
+        node.cluster.stop()
+
+
+def fill(node: LoneNode, arguments: argparse.Namespace) -> list[str]:
+    began = time.monotonic()
+    if arguments.log:
+        subprocess.run([node.cluster.build / "client/muster-feed", "--socket", node.cluster.socket("a"), "-q",
+                        "--serial", "BENCH-a", arguments.log], check=True)
+    else:
+        node.grow(arguments.records)
+    seconds = time.monotonic() - began
+    count = node.count()
+    lookup = node.look_up(2)
+    used = node.cluster.ask("a", "status")["store_used"]
+    return [f"{count:,}", f"{count / seconds:,.0f}", f"{used / count:,.0f}", f"{lookup['p50_ms']:.2f}"]
+
+
+def convert(node: LoneNode) -> list[str]:
+    node.node.stop()
+    node.node.argv[0] = str(BUILD / "server/musterd")
+    began = time.monotonic()
+    node.start()
+    wait_for(CONVERTED, lambda: CONVERTED in (node.cluster.directory / "a/a.log").read_text(), 3600)
+    seconds = time.monotonic() - began
+    return ["", f"{node.count() / seconds:,.0f}", "", f"{node.look_up(2)['p50_ms']:.2f}"]
+
+
+def run(arguments: argparse.Namespace) -> list[list[str]]:
+    if arguments.earlier is None:
+        raise BenchError("upgrade needs --earlier BUILD")
+    with node_of(arguments.earlier, arguments.directory) as node:
+        rows = [["earlier", *fill(node, arguments)], ["its data, converted", *convert(node)]]
+    with node_of(BUILD, arguments.directory) as node:
+        rows.append(["this build", *fill(node, arguments)])
+    print(table(["", "records", "a second", "bytes of state each", "lookup, ms"], rows))
+    return rows
