@@ -34,6 +34,7 @@ def node_of(build: pathlib.Path, directory: str) -> Iterator[LoneNode]:
 def fill(node: LoneNode, arguments: argparse.Namespace) -> list[str]:
     began = time.monotonic()
     if arguments.log:
+        node.write(0.01, writers=1, batch=1)  # What is looked up.
         subprocess.run([node.cluster.build / "client/muster-feed", "--socket", node.cluster.socket("a"), "-q",
                         "--serial", "BENCH-a", arguments.log], check=True)
     else:
