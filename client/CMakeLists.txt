@@ -40,6 +40,7 @@ add_room(client
         connection/reply.c
         connection/rpc_request.c
         connection/transport.c
+        connection/witnesses.c
         inputs/access.c
         inputs/access_line.c
         inputs/access_w3c.c

@@ -97,6 +97,7 @@ static struct connection *make_connection(const struct connection_options *optio
     }
     struct connection_options *copy = &connection->options;
     copy->timeout_ms = options->timeout_ms > 0 ? options->timeout_ms : RPC_DEADLINE_DEFAULT_MS;
+    copy->trusted = options->trusted;
     if (!copy_text(options->socket_path, &copy->socket_path) ||
         !copy_text(options->address, &copy->address) ||
         !copy_text(options->ca_path, &copy->ca_path) ||
@@ -268,30 +269,18 @@ static uint64_t deadline_of(const struct rpc_options *options)
     return clock_monotonic_ms() + patience_ms + CONNECTION_GRACE_MS;
 }
 
-/* A secret goes to a node that the operator's files name: see known_nodes.h. */
-static struct status check_node(const struct connection *connection)
-{
-    const struct connection_options *options = &connection->options;
-    uint8_t key_hash[32];
-    if (options->address == NULL) {
-        return OK; /* On a UNIX socket the kernel has said who listens. */
-    }
-    struct status status = transport_peer_key(connection->transport, key_hash);
-    return failed(status) ? status : known_nodes_check(options, key_hash);
-}
-
-struct status connection_send(struct connection *connection,
-                              const struct connection_request *request, uint32_t *id)
+static struct status may_send(const struct connection *connection,
+                              const struct connection_request *request)
 {
     if (connection->broken) {
         return fail(STATUS_UNREACHABLE, "the connection to the node is closed");
     }
-    if (rpc_methods[request->method].secret_params) {
-        struct status known = check_node(connection);
-        if (failed(known)) {
-            return known;
-        }
-    }
+    return known_nodes_check(&connection->options, connection->transport, request);
+}
+
+static struct status send_request(struct connection *connection,
+                                  const struct connection_request *request, uint32_t *id)
+{
     drop_reply(connection);
     struct slot *slot = find_free_slot(connection);
     if (slot == NULL) {
@@ -316,6 +305,13 @@ struct status connection_send(struct connection *connection,
     }
     buffer_release(&bytes);
     return status;
+}
+
+struct status connection_send(struct connection *connection,
+                              const struct connection_request *request, uint32_t *id)
+{
+    struct status status = may_send(connection, request);
+    return failed(status) ? status : send_request(connection, request, id);
 }
 
 /* ---- Receiving ---- */
@@ -445,9 +441,10 @@ static struct status exchange(struct connection *connection,
                               const struct connection_request *request,
                               struct connection_reply *reply)
 {
+    struct status status = may_send(connection, request); /* May ask other nodes first. */
     uint64_t deadline_ms = deadline_of(&request->options);
     uint32_t id = 0;
-    struct status status = connection_send(connection, request, &id);
+    status = failed(status) ? status : send_request(connection, request, &id);
     if (failed(status)) {
         return status;
     }

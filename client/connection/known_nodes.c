@@ -11,70 +11,109 @@
 
 #include "base/hex.h"
 #include "client/protocol.h"
+#include "witnesses.h"
 
-#define LINE_SIZE (sizeof RPC_NODE_LINE + RPC_ADDRESS_SIZE_MAX + RPC_FINGERPRINT_SIZE_MAX + 4)
+#define LINE_SIZE 512 /* Twice what a node's line needs. */
+#define BLANKS " \t\r\n"
 
-enum verdict {
-    VERDICT_NONE, /* The file names no nodes. */
-    VERDICT_OTHER_ADDRESS,
-    VERDICT_OTHER_KEY,
-    VERDICT_KNOWN,
+/* What the file says about the node that we are connected to. */
+struct listing {
+    bool names_nodes;
+    bool names_address;
+    bool names_key; /* At that address. */
+    struct witnesses others;
 };
 
-/* What one line, without its end, says about the node; others say nothing. */
-static enum verdict judge_line(const char *line, const char *address, const char *key)
+static struct slice next_word(const char **at)
 {
-    size_t prefix_size = sizeof RPC_NODE_LINE - 1;
-    size_t address_size = strlen(address);
-    if (strncmp(line, RPC_NODE_LINE, prefix_size) != 0) {
-        return VERDICT_NONE;
-    }
-    const char *rest = line + prefix_size;
-    if (strncmp(rest, address, address_size) != 0 || rest[address_size] != ' ') {
-        return VERDICT_OTHER_ADDRESS;
-    }
-    return strcmp(rest + address_size + 1, key) == 0 ? VERDICT_KNOWN : VERDICT_OTHER_KEY;
+    const char *begin = *at + strspn(*at, BLANKS);
+    size_t size = strcspn(begin, BLANKS);
+    *at = begin + size;
+    return (struct slice){.data = begin, .size = size};
 }
 
-static enum verdict judge_file(FILE *file, const char *address, const char *key)
+/* False if it is a node's line and damaged: to skip it would lose a witness. */
+static bool take_line(struct listing *listing, const char *line, const char *address,
+                      const uint8_t key[X509_HASH_SIZE])
 {
-    char line[LINE_SIZE];
-    enum verdict best = VERDICT_NONE;
-    while (fgets(line, sizeof line, file) != NULL) {
-        line[strcspn(line, "\r\n")] = '\0'; /* As it may have been saved. */
-        enum verdict verdict = judge_line(line, address, key);
-        best = verdict > best ? verdict : best;
+    const struct slice label = {.data = RPC_NODE_LINE, .size = strcspn(RPC_NODE_LINE, BLANKS)};
+    struct witness node = {0};
+    if (!slice_equal(next_word(&line), label)) {
+        return true;
     }
-    return best;
+    if (!slice_to_text(next_word(&line), node.address, sizeof node.address) ||
+        !hex_decode(next_word(&line), node.key, sizeof node.key)) {
+        return false;
+    }
+    bool same_address = strcmp(node.address, address) == 0;
+    bool same_key = memcmp(node.key, key, sizeof node.key) == 0;
+    listing->names_nodes = true;
+    listing->names_address = listing->names_address || same_address;
+    listing->names_key = listing->names_key || (same_address && same_key);
+    return same_key || witnesses_add(&listing->others, &node);
+}
+
+static struct status read_listing(const struct connection_options *options,
+                                  const uint8_t key[X509_HASH_SIZE], struct listing *out)
+{
+    const char *path = options->certificate_path;
+    char line[LINE_SIZE];
+    struct status status = OK;
+    FILE *file = fopen(path, "re");
+    if (file == NULL) {
+        return fail(STATUS_INVALID, "read %s: %s", path, strerror(errno));
+    }
+    for (unsigned number = 1; !failed(status) && fgets(line, sizeof line, file) != NULL; number++) {
+        if (!take_line(out, line, options->address, key)) {
+            status = fail(STATUS_INVALID,
+                          "line %u of %.100s is damaged\nCopy the file again, or have `muster "
+                          "operator add` make new files.",
+                          number, path);
+        }
+    }
+    if (ferror(file) != 0) {
+        status = fail(STATUS_INVALID, "read %s: %s", path, strerror(errno));
+    }
+    (void)fclose(file);
+    return status;
+}
+
+/* cluster.reset is meant for removed nodes, and its token is optional. */
+static bool has_secret(const struct connection_request *request)
+{
+    if (request->method == RPC_CLUSTER_RESET) {
+        const struct rpc_reset *reset = request->params;
+        return reset->token.size > 0;
+    }
+    return rpc_methods[request->method].secret_params;
 }
 
 struct status known_nodes_check(const struct connection_options *options,
-                                const uint8_t key_hash[32])
+                                const struct transport *transport,
+                                const struct connection_request *request)
 {
-    const char *certificate_path = options->certificate_path;
-    const char *address = options->address;
-    char key[2 * 32 + 1];
-    hex_encode((struct slice){.data = key_hash, .size = 32}, key);
-    FILE *file = fopen(certificate_path, "re");
-    if (file == NULL) {
-        return fail(STATUS_INVALID, "read %s: %s", certificate_path, strerror(errno));
+    if (options->address == NULL || !has_secret(request)) {
+        return OK;
     }
-    enum verdict verdict = judge_file(file, address, key);
-    (void)fclose(file);
-    switch (verdict) {
-    case VERDICT_NONE:
-    case VERDICT_KNOWN: return OK;
-    case VERDICT_OTHER_ADDRESS:
+    uint8_t key[X509_HASH_SIZE];
+    struct listing listing = {0};
+    struct status status = transport_peer_key(transport, key);
+    status = failed(status) ? status : read_listing(options, key, &listing);
+    if (failed(status) || !listing.names_nodes) {
+        return status;
+    }
+    if (!listing.names_address) {
+        return fail(
+            STATUS_UNAUTHORIZED,
+            "your certificate's file does not list %.60s\nUse an address from its " RPC_NODE_LINE
+            "lines, or have `muster operator add` make new files.",
+            options->address);
+    }
+    if (!listing.names_key) {
         return fail(STATUS_UNAUTHORIZED,
-                    "%.60s is no address that your certificate's file names\nGive one that stands "
-                    "there after \"" RPC_NODE_LINE
-                    "\", or have `muster operator add` make new files.",
-                    address);
-    case VERDICT_OTHER_KEY: break;
+                    "the node at %.50s has another key than your certificate's file says\nIf that "
+                    "machine was replaced, have `muster operator add` make new files.",
+                    options->address);
     }
-    return fail(
-        STATUS_UNAUTHORIZED,
-        "the node at %.50s has another key than your certificate's file says\nIf that machine "
-        "was replaced, have `muster operator add` make new files.",
-        address);
+    return witnesses_confirm(&listing.others, options, key);
 }

@@ -9,6 +9,7 @@
 #include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/clock.h"
@@ -172,6 +173,9 @@ int cli_usage(const struct cli *cli, const char *format, ...)
 static struct status connect_once(struct cli *cli)
 {
     if (cli->connection == NULL) {
+        const char *trusted = getenv(CONNECTION_TRUSTED_VARIABLE);
+        const char *address = cli->connect.address;
+        cli->connect.trusted = trusted != NULL && address != NULL && strcmp(trusted, address) == 0;
         cli->connect.timeout_ms = cli->timeout_ms;
         return connection_open(&cli->connect, &cli->connection);
     }

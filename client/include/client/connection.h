@@ -10,8 +10,9 @@
  *     ...
  *     connection_close(connection);
  *
- * Nothing is sent before the other side is verified (transport.h). Everything received is bounded
- * and skimmed before it is decoded. One thread at a time. Programs ignore SIGPIPE.
+ * Nothing is sent before the other side is verified (transport.h), and no secret before it is known
+ * to be a member (known_nodes.h). Everything received is bounded and skimmed before it is decoded.
+ * One thread at a time. Programs ignore SIGPIPE.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -30,6 +31,9 @@
 #define CONNECTION_IN_FLIGHT_MAX 64U /* Requests without an answer. */
 #define CONNECTION_GRACE_MS 2000U    /* Beyond the deadline, so that the node's own answer comes. */
 
+/* `muster` sets `trusted` if this variable of its environment holds the address. */
+#define CONNECTION_TRUSTED_VARIABLE "MUSTER_TRUSTED_ADDRESS"
+
 struct connection_options {
     const char *socket_path;      /* NULL: CONNECTION_SOCKET_DEFAULT, unless there is an address. */
     const char *address;          /* host:port, [v6]:port; mutual TLS with the files below. */
@@ -37,6 +41,7 @@ struct connection_options {
     const char *certificate_path; /* PEM: the operator's. */
     const char *key_path;         /* PEM: of that certificate. */
     uint64_t timeout_ms;          /* For connecting; 0: RPC_DEADLINE_DEFAULT_MS. */
+    bool trusted;                 /* Send secrets even if no other node can confirm this one. */
 };
 
 struct connection;
