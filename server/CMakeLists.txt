@@ -133,6 +133,7 @@ add_room(server
         rpc/report.c
         rpc/report_top.c
         rpc/reporter.c
+        rpc/made_through.c
         rpc/password.c
         rpc/problems.c
         rpc/record_page.c

@@ -12,6 +12,7 @@
 #include "cluster/membership_worker.h"
 #include "cluster/neighbours.h"
 #include "handlers.h"
+#include "made_through.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/names.h"
@@ -154,16 +155,26 @@ void handle_cluster_set(struct call *call)
 static void on_removed(struct call *call, struct apply_outcome outcome)
 {
     (void)outcome;
+    struct store *store = call->daemon->store;
     struct codec_list credentials = {0};
+    struct rpc_remove params;
     fault_step(FAULT_REMOVE_APPLIED);
-    if (failed(store_credentials(call->daemon->store, &call->arena, &credentials)) ||
-        credentials.count == 0) {
-        call_done(call, "removed; the cluster key is being rotated");
+    if (!call_params(call, &params)) {
         return;
     }
-    call_done(call, "removed; the cluster key is being rotated. The node knew the passwords of the "
-                    "API clients: renew them in the cloud's portal, then `muster credentials add "
-                    "NAME --replace`");
+    bool knew =
+        !failed(store_credentials(store, &call->arena, &credentials)) && credentials.count > 0;
+    struct slice made =
+        params.force ? made_through(store, &call->arena, params.name) : slice_of("");
+    const struct rpc_done done = {
+        .message =
+            view_text(&call->arena, "removed; the cluster key is being rotated%s%.*s",
+                      knew ? ". The node knew the passwords of the API clients: renew them in the "
+                             "cloud's portal, then `muster credentials add NAME --replace`"
+                           : "",
+                      SLICE_ARG(made)),
+    };
+    call_reply(call, &done);
 }
 
 struct removal {

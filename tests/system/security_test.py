@@ -2,6 +2,7 @@
 """What a thief gets: the rows of docs/security.md, each played against a real cluster.
 
     disk       a node's data folder without its root secret, and with it after the node was removed
+    address    a removed machine at its own address, asked with an operator's file from before
     operator   certificates of each role, of one that was removed, and of another cluster's operator
     token      a join token that was revoked, or is for another node
     snapshot   a snapshot file without the recovery key
@@ -15,6 +16,7 @@ import contextlib
 import json
 import os
 import pwd
+import re
 import shutil
 import ssl
 import subprocess
@@ -26,7 +28,7 @@ from muster_ledger import check_replicas
 from muster_rpc import UNAUTHORIZED, Lost, RpcClient, RpcError
 from muster_wait import check, check_equal, wait_for
 
-REFUSED, NOT_AUTHORISED = 3, 5
+REFUSED, UNREACHABLE, NOT_AUTHORISED = 3, 4, 5
 
 
 def sealed_search(cluster):
@@ -58,11 +60,67 @@ def disk_without_root_secret(cluster, victim):
     check("root" in thief.tail(), f"it does not say what is missing:\n{thief.tail()}")
 
 
-def disk_after_removal(cluster, victim):
+def make_through(victim: Node, other: Node) -> tuple[list[str], list[str]]:
+    """What a removal by force must name, and what it must not."""
+    def token(node: Node) -> str:
+        return json.loads(node.muster("-o", "json", "cluster", "token", "create"))["token_id"]
+    for node, name in ((victim, "o-planted"), (victim, "o-ended"), (other, "o-honest")):
+        node.muster("operator", "add", name, "admin", "--directory", node.directory)
+    revoked = token(victim)
+    other.muster("cluster", "token", "revoke", revoked, "--yes")
+    other.muster("operator", "remove", "o-ended", "--yes")
+    return (["o-planted", "muster operator remove", token(victim), "muster cluster token revoke"],
+            ["o-ended", "o-honest", revoked, token(other)])
+
+
+def send_password(node: Node, listing: str, key: str, trusted: str = "") -> tuple[int, str]:
+    """With `listing` as the certificate's file. The node's answer shows that the password arrived: the operator
+    is a viewer, who may not add an API client."""
+    path = os.path.join(node.world.directory, "listing.crt")
+    with open(path, "w", encoding="ascii") as file:
+        file.write(listing)
+    done = subprocess.run([node.world.program("muster"), "--address", node.settings["rpc_listen"], "--timeout", "120",
+                           "--certificate", path, "--key", key, "credentials", "add", "far", "--client-id", "far",
+                           "--region", "AMERICAS", "--password-file", "-"],
+                          input="a password", capture_output=True, text=True, check=False,
+                          env={**node.world.environment(), "MUSTER_TRUSTED_ADDRESS": trusted})
+    return done.returncode, done.stderr
+
+
+def address_after_removal(cluster: Cluster, victim: Node, files: tuple[str, str]) -> None:
+    """A password goes only to a node that others confirm."""
+    def posing(node: Node) -> str:
+        """The file, as if this node answered at the addresses of all."""
+        return re.sub(r"muster-node \S+", f"muster-node {node.settings['rpc_listen']}", listing)
+    with open(files[0], encoding="ascii") as file:
+        listing = file.read()
+    member = cluster.nodes[0]
+    address = member.settings["rpc_listen"]
+    arrived = (NOT_AUTHORISED, "credentials.add needs the role admin")
+    denied = (NOT_AUTHORISED, "is no longer a member; no secret was sent")
+    unconfirmed = (UNREACHABLE, "0 of 2 other nodes confirmed")
+    victim.start()
+    for name, node, text, trusted, (code, words) in (
+            ("the removed machine", victim, listing, "", denied),
+            ("blanks and CRLF", victim, re.sub("(muster-node.*)", " \\1 \r", listing), "", denied),
+            ("it poses as the others", victim, posing(victim), "", unconfirmed),
+            ("another address is trusted", victim, posing(victim), address, unconfirmed),
+            ("a file that was cut short", victim, listing[:-9], "", (2, "is damaged")),
+            ("a member", member, listing, "", arrived),
+            ("a member, alone in reach", member, posing(member), "", unconfirmed),
+            ("the same, trusted", member, posing(member), address, arrived),
+            ("a file of 0.1.0", member, listing[:listing.index("muster-node")], "", arrived)):
+        told = send_password(node, text, files[1], trusted)
+        check(told[0] == code and words in told[1], f"{name}: {told}")
+    victim.stop()
+
+
+def disk_after_removal(cluster, victim, made):
     """The whole machine was stolen, root secret and all. Once it is removed it is nobody."""
     thief = steal(victim, "u", root_secret=True)
     cluster.nodes.remove(victim)
-    cluster.leader().muster("cluster", "remove", victim.name, "--force", "--yes")
+    told = cluster.leader().muster("cluster", "remove", victim.name, "--force", "--yes")
+    check_equal(f"what the removal names: {told}", [word for word in made[0] + made[1] if word in told], made[0])
     before = cluster.call("cluster.status")["term"]
     thief.start()
     wait_for("it is told that it was removed",
@@ -222,10 +280,13 @@ def main():
         tokens(cluster, other)
         other.nodes[0].muster("cluster", "init", "elsewhere")
         strangers(cluster, other)
-        victim = cluster.followers()[0]
+        files = operator_files(cluster, "o-early", "viewer")
+        victim, bystander = cluster.followers()
+        made = make_through(victim, bystander)
         victim.kill()
         disk_without_root_secret(cluster, victim)
-        disk_after_removal(cluster, victim)
+        disk_after_removal(cluster, victim, made)
+        address_after_removal(cluster, victim, files)
         check_replicas(cluster)
     print("security_test passed", flush=True)
 
