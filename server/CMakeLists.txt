@@ -145,6 +145,7 @@ add_room(server
         rpc/rpc_doors.c
         rpc/rpc_connection.c
         rpc/rpc_server.c
+        rpc/rpc_turns.c
         rpc/session.c
         rpc/views.c
         musterd/life.c

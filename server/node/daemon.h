@@ -90,6 +90,7 @@ struct daemon {
     struct consensus *consensus; /* While suspended NULL, and so are the workers below. */
     struct cloud *cloud;
     struct rpc_server *rpc_server;
+    struct rpc_turns *turns; /* Of rpc_server, while that is open. */
     struct forwarder *forwarder;
     struct membership *membership;
     struct joiner *joiner;

@@ -26,6 +26,7 @@
 #include "mixed.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
+#include "rpc_turns.h"
 #include "session.h"
 
 #define DENIED_EVERY_MS 1000U
@@ -46,6 +47,36 @@ static void run_handler(struct call *call)
     handle(call);
 }
 
+static void on_turn(void *context)
+{
+    struct call *call = context;
+    if (call->answered) {
+        /* Its deadline passed meanwhile. */
+    } else if (call->daemon->phase == DAEMON_CLOSING) {
+        call_fail_unchanged(call, fail(STATUS_BUSY, "musterd stops"));
+    } else if (call->connection == NULL || !daemon_leads(call->daemon)) {
+        call_fail(call, daemon_no_leader(call->daemon));
+    } else {
+        run_handler(call);
+    }
+    call_release(call);
+}
+
+/* One barrier may release thousands of reads, from all members. An admin's do not wait behind them. */
+static void run_in_turn(struct call *call)
+{
+    struct rpc_turns *turns = call->daemon->turns;
+    bool waits = call->caller.role <= RPC_ROLE_OPERATOR && turns != NULL && rpc_turns_late(turns);
+    struct turn_work *work = waits ? arena_alloc(&call->arena, 1, sizeof *work) : NULL;
+    if (work == NULL) {
+        run_handler(call);
+        return;
+    }
+    *work = (struct turn_work){.run = on_turn, .context = call};
+    call_hold(call);
+    rpc_turns_queue(turns, work, false);
+}
+
 static void on_barrier(struct read_barrier *barrier, struct status status)
 {
     struct call *call = barrier->context;
@@ -54,7 +85,7 @@ static void on_barrier(struct read_barrier *barrier, struct status status)
     } else if (failed(status)) {
         call_fail(call, daemon_no_leader(call->daemon));
     } else {
-        run_handler(call);
+        run_in_turn(call);
     }
     call_release(call);
 }

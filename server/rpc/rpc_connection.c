@@ -12,7 +12,7 @@
  * Fairness: in a turn of the loop a connection brings one question, and the next one waits until it is
  * answered; of changes, which are only taken note of here, it brings TURN_CALLS_MAX. What it sent beyond
  * that rests until the next turn. Members are exempt: they pass on what many callers ask, each of whom was
- * held to this where he asked.
+ * held to this where he asked. When a turn is late, all rest but members and the socket's admins (rpc_turns.h).
  *
  * Listening, and cutting off, is in rpc_server.c. How many there may be is rpc_doors.c's matter.
  *
@@ -32,35 +32,38 @@
 
 #define CONNECTION_CALLS_MAX 1024             /* Requests under way on one connection. */
 #define CONNECTION_CALLS_SIZE_MAX (8U << 20U) /* Bytes of their params. */
+#define CALLS_HIGH 8192U               /* Under way on this node: beyond it, one a connection. */
 #define UNSENT_SIZE_HIGH (1U << 20U)   /* Bytes of answers that wait: nothing more is taken on. */
 #define ANSWERS_SIZE_MAX (64U << 20U)  /* The same, of all connections together. */
 #define TURN_CALLS_MAX 64U             /* Changes of one connection in a turn of the loop. */
 #define STRANGER_SIZE_MAX 65536        /* Bytes of a message without a certificate. */
 #define IDENTITY_AGE_MS UINT64_C(1000) /* A certificate is looked up again after that. */
 
-static void forget_rest(struct connection *connection)
+static bool must_wait(const struct connection *connection)
 {
-    struct connection **at = &connection->server->resting;
-    while (connection->resting && *at != connection) {
-        at = &(*at)->next_resting;
-    }
-    if (connection->resting) {
-        *at = connection->next_resting;
-        connection->resting = false;
-    }
+    return connection->pass.limited && rpc_turns_late(&connection->server->turns);
+}
+
+/* This looks at every call of the node, and thousands of connections may end at once. */
+static void destroy(void *context)
+{
+    struct connection *connection = context;
+    call_detach_all(connection->server->daemon, connection);
+    free(connection);
 }
 
 static void on_close(struct stream *stream, void *context, struct status reason)
 {
     struct connection *connection = context;
     struct rpc_server *server = connection->server;
+    bool put_off = must_wait(connection);
     (void)stream;
     if (failed(reason)) {
         log_event(LOG_LEVEL_DEBUG, "rpc connection ended", log_text("reason", reason.message),
                   log_text("origin", connection->caller.origin));
     }
-    call_detach_all(server->daemon, connection);
-    forget_rest(connection);
+    connection->stream = NULL;
+    rpc_turns_cancel(&server->turns, &connection->rest);
     server->answers_size -= connection->unsent_counted;
     if (connection->previous != NULL) {
         connection->previous->next = connection->next;
@@ -72,7 +75,12 @@ static void on_close(struct stream *stream, void *context, struct status reason)
     }
     rpc_doors_leave(server->doors, &connection->pass);
     secret_wipe_buffer(&connection->input);
-    free(connection);
+    if (put_off) {
+        connection->rest = (struct turn_work){.run = destroy, .context = connection};
+        rpc_turns_queue(&server->turns, &connection->rest, false);
+    } else {
+        destroy(connection);
+    }
     rpc_server_finish_close(server);
 }
 
@@ -144,7 +152,9 @@ static void read_frames(struct connection *connection);
 static bool is_full(const struct connection *connection)
 {
     unsigned part = connection->paused ? 2 : 1;
-    return connection->resting || connection->asking ||
+    bool crowded = connection->pass.limited && connection->calls > 0 &&
+                   connection->server->daemon->call_count >= CALLS_HIGH;
+    return crowded || connection->rest.waiting || connection->asking ||
            connection->calls >= CONNECTION_CALLS_MAX / part ||
            connection->calls_size >= CONNECTION_CALLS_SIZE_MAX / part ||
            stream_unsent_size(connection->stream) >= UNSENT_SIZE_HIGH / part;
@@ -159,34 +169,32 @@ static void go_on(struct connection *connection)
     }
 }
 
-static void on_turn(uv_idle_t *turn)
+static void on_rested(void *context)
 {
-    struct rpc_server *server = turn->data;
-    struct connection *next = server->resting;
-    server->resting = NULL;
-    (void)uv_idle_stop(turn);
-    while (next != NULL) { /* None goes meanwhile: streams close from the loop. */
-        struct connection *connection = next;
-        next = connection->next_resting;
-        connection->resting = false;
-        go_on(connection);
-    }
+    go_on(context);
 }
 
 static void rest(struct connection *connection)
 {
-    struct rpc_server *server = connection->server;
-    if (!connection->resting) {
-        connection->resting = true;
-        connection->next_resting = server->resting;
-        server->resting = connection;
-        (void)uv_idle_start(&server->turn, on_turn);
+    connection->rest.run = on_rested;
+    connection->rest.context = connection;
+    rpc_turns_queue(&connection->server->turns, &connection->rest, !connection->pass.limited);
+}
+
+static void go_on_in_turn(struct connection *connection)
+{
+    if (connection->paused && must_wait(connection)) {
+        rest(connection);
     }
+    go_on(connection);
 }
 
 static void answer(struct call *call, struct slice frame)
 {
     struct connection *connection = call->connection;
+    if (connection->stream == NULL) {
+        return;
+    }
     connection->calls--;
     connection->calls_size -= call->params_counted;
     connection->asking = connection->asking && connection->calls > 0;
@@ -200,7 +208,7 @@ static void answer(struct call *call, struct slice frame)
         stream_shutdown(connection->stream);
         return;
     }
-    go_on(connection);
+    go_on_in_turn(connection);
 }
 
 static void on_drain(struct stream *stream, void *context)
@@ -208,7 +216,7 @@ static void on_drain(struct stream *stream, void *context)
     struct connection *connection = context;
     (void)stream;
     count_unsent(connection);
-    go_on(connection);
+    go_on_in_turn(connection);
 }
 
 static void end_with_error(struct connection *connection, uint32_t id, uint64_t error,
@@ -337,6 +345,20 @@ static void read_frames(struct connection *connection)
     drop_taken(connection, connection->input_used > used_before);
 }
 
+/* Bytes are decrypted before on_read() can put them off, and that alone may fill a turn. */
+static void rest_all(struct rpc_server *server)
+{
+    for (struct connection *connection = server->connections; connection != NULL;
+         connection = connection->next) {
+        if (connection->pass.limited && !connection->pass.shaking && !connection->paused &&
+            !connection->ending) {
+            connection->paused = true;
+            stream_pause(connection->stream);
+            rest(connection);
+        }
+    }
+}
+
 static void on_read(struct stream *stream, void *context, struct slice bytes)
 {
     struct connection *connection = context;
@@ -348,7 +370,13 @@ static void on_read(struct stream *stream, void *context, struct slice bytes)
         stream_close_because(stream, fail(STATUS_NO_MEMORY, "read a request"));
         return;
     }
+    if (must_wait(connection)) {
+        rest(connection);
+    }
     read_frames(connection);
+    if (connection->pass.limited && rpc_turns_overdue(&connection->server->turns)) {
+        rest_all(connection->server);
+    }
 }
 
 static void on_open(struct stream *stream, void *context)

@@ -15,13 +15,14 @@
 #include "base/stream.h"
 #include "node/call.h"
 #include "rpc_doors.h"
+#include "rpc_turns.h"
 
 struct connection {
     struct rpc_server *server;
     struct connection *next;
     struct connection *previous;
-    struct connection *next_resting;
-    struct stream *stream;
+    struct turn_work rest; /* Until a later turn of the loop. */
+    struct stream *stream; /* NULL once it is closed. */
     struct buffer input;
     size_t input_used; /* Bytes of `input` that were taken; the next message begins there. */
     struct skim skim;  /* Of that message. */
@@ -29,7 +30,6 @@ struct connection {
     struct door_pass pass;
     bool local;
     bool paused;
-    bool resting; /* Until the next turn of the loop. */
     bool asking;  /* A question is under way: nothing else is taken on until it is answered. */
     bool ending;  /* Nothing more is read. */
     bool shed;    /* Cut for its unread answers, which go with it. */
@@ -51,11 +51,10 @@ struct rpc_server {
     struct listener *local;
     struct listener *tcp;
     struct connection *connections;
-    struct connection *resting; /* Those that go on in the next turn. */
-    uv_idle_t turn;             /* Runs while some rest, so that the loop does not wait. */
-    size_t answers_size;        /* Bytes that wait on all connections; no less than there are. */
+    struct rpc_turns turns;
+    size_t answers_size; /* Bytes that wait on all connections; no less than there are. */
     bool draining;
-    unsigned handles_open; /* Listeners, and `turn`. */
+    unsigned handles_open; /* Listeners, and `turns`. */
     void (*closed)(void *context);
     void *closed_context;
 };

@@ -156,8 +156,8 @@ struct status rpc_server_open(struct daemon *daemon, struct rpc_server **out)
         listener_close(server->local, ignore_closed, server);
         return wrap(status, "listen on %s", config->rpc_listen);
     }
-    (void)uv_idle_init(daemon->loop, &server->turn);
-    server->turn.data = server;
+    rpc_turns_init(&server->turns, daemon->loop);
+    daemon->turns = &server->turns;
     server->handles_open++;
     *out = server;
     return OK;
@@ -173,7 +173,8 @@ void rpc_server_close(struct rpc_server *server, void (*closed)(void *context), 
     server->draining = true;
     server->closed = closed;
     server->closed_context = context;
-    uv_close((uv_handle_t *)&server->turn, on_turn_closed);
+    server->daemon->turns = NULL;
+    rpc_turns_close(&server->turns, on_turn_closed, server);
     listener_close(server->local, on_listener_closed, server);
     if (server->tcp != NULL) {
         listener_close(server->tcp, on_listener_closed, server);
