@@ -60,6 +60,9 @@ def remove_and_return(world, cluster):
     gone.muster("cluster", "reset", "--yes")
     wait_for(f"{gone.name} stands alone", lambda: gone.status()["standing"] == "standalone", 30, PASSING)
     cluster.join(gone, through=stays)
+    words = f"{gone.name}, which left the cluster and has joined it again, could read the password"
+    wait_for("the warning knows that it is back",
+             lambda: any(words in problem["what"] for problem in stays.status().get("problems", [])), 30, PASSING)
     write_log(log, 3, "AFTER")
     wait_for("the log is submitted again", lambda: count_records(stays, "AFTER") == MESSAGES, 30, PASSING)
     check_equal("the feed runs", feed.poll(), None)
@@ -90,6 +93,7 @@ def main():
     with World("removal") as world:
         cluster = Cluster(world, 3)
         cluster.form()
+        cluster.add_credentials()
         remove_and_return(world, cluster)
         stop_while_starting(cluster.nodes[1])
 

@@ -100,6 +100,7 @@ def address_after_removal(cluster: Cluster, victim: Node, files: tuple[str, str]
     denied = (NOT_AUTHORISED, "is no longer a member; no secret was sent")
     unconfirmed = (UNREACHABLE, "0 of 2 other nodes confirmed")
     victim.start()
+    wait_for("it knows that it was removed", lambda: victim.status()["standing"] == "removed", 60, PASSING)
     for name, node, text, trusted, (code, words) in (
             ("the removed machine", victim, listing, "", denied),
             ("blanks and CRLF", victim, re.sub("(muster-node.*)", " \\1 \r", listing), "", denied),
