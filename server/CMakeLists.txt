@@ -133,6 +133,7 @@ add_room(server
         rpc/report.c
         rpc/report_top.c
         rpc/reporter.c
+        rpc/made_through.c
         rpc/password.c
         rpc/problems.c
         rpc/record_page.c
@@ -144,6 +145,7 @@ add_room(server
         rpc/rpc_doors.c
         rpc/rpc_connection.c
         rpc/rpc_server.c
+        rpc/rpc_turns.c
         rpc/session.c
         rpc/views.c
         musterd/life.c
