@@ -62,8 +62,9 @@ struct stream {
     const struct addrinfo *address; /* The one that is tried. */
 
     /* Receiving. */
-    struct slice input; /* Bytes off the socket not yet consumed; valid within one callback. */
-    struct buffer held; /* The same, kept while paused. */
+    struct slice input;   /* Bytes off the socket not yet consumed; valid within one callback. */
+    struct buffer held;   /* The same, kept while paused. */
+    uint64_t key_updates; /* That the other side has sent. */
     bool paused;
     bool ended; /* The other side's end was seen. */
 

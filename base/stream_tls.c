@@ -21,6 +21,19 @@
 
 #define STREAM_NAME_SIZE 256 /* A name of the DNS has at most 253 characters (RFC 1035). */
 
+/* A key update is cheap to send and costly to take. Honest peers need one after gigabytes (RFC 8446, 5.5). */
+#define KEY_UPDATES_FREE 8U
+#define KEY_UPDATE_EARNED_SIZE (1U << 20U) /* One more for so many bytes, in either direction. */
+
+/* NOLINTNEXTLINE(bugprone-easily-swappable-parameters): OpenSSL's parameters. */
+static void on_tls_step(const SSL *ssl, int where, int result)
+{
+    struct stream *stream = BIO_get_data(SSL_get_rbio(ssl));
+    (void)result;
+    stream->key_updates +=
+        where == SSL_CB_ACCEPT_LOOP && SSL_get_state(ssl) == TLS_ST_SR_KEY_UPDATE;
+}
+
 static int bio_write(BIO *bio, const char *data, int size)
 {
     struct stream *stream = BIO_get_data(bio);
@@ -35,6 +48,10 @@ static int bio_read(BIO *bio, char *out, int size)
 {
     struct stream *stream = BIO_get_data(bio);
     BIO_clear_retry_flags(bio);
+    uint64_t earned = (BIO_number_read(bio) + BIO_number_written(bio)) / KEY_UPDATE_EARNED_SIZE;
+    if (stream->key_updates > KEY_UPDATES_FREE + earned) {
+        return -1;
+    }
     if (stream->input.size == 0) {
         BIO_set_retry_read(bio);
         return -1;
@@ -84,6 +101,7 @@ struct status stream_secure(struct stream *stream, struct tls_context *tls, bool
     BIO_set_init(bio, 1);
     SSL_set_bio(stream->ssl, bio, bio); /* Takes the BIO. */
     if (accepts) {
+        SSL_set_info_callback(stream->ssl, on_tls_step);
         SSL_set_accept_state(stream->ssl);
     } else {
         SSL_set_connect_state(stream->ssl);

@@ -12,6 +12,7 @@
 #include <openssl/evp.h>
 #include <openssl/pem.h>
 #include <openssl/ssl.h>
+#include <signal.h>
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
@@ -205,6 +206,25 @@ static void test_dripping(void **state)
     CHECK(atomic_load(&work->headers) - before <= 2 * message.size);
     close_stranger(&stranger);
     buffer_release(&message);
+}
+
+/* A key update is 27 bytes, costs a key derivation, and never reaches the limits on requests. */
+static void test_key_updates(void **state)
+{
+    static const char message[] = "\x94\x00\x01\xA1x\x91\x80";
+    char answer[512];
+    struct stranger stranger;
+    unsigned answered = 0;
+    (void)state;
+    open_stranger(&stranger);
+    (void)signal(SIGPIPE, SIG_IGN);
+    while (answered < 100 && SSL_key_update(stranger.tls, SSL_KEY_UPDATE_NOT_REQUESTED) == 1 &&
+           SSL_write(stranger.tls, message, sizeof message - 1) > 0 &&
+           SSL_read(stranger.tls, answer, sizeof answer) > 0) {
+        answered++;
+    }
+    CHECK_U64(answered, 8);
+    close_stranger(&stranger);
 }
 
 /* Append a request to join with this key. */
@@ -471,13 +491,10 @@ static int tear_down(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_dripping),
-        cmocka_unit_test(test_key_before_token),
-        cmocka_unit_test(test_strangers_wait),
-        cmocka_unit_test(test_unread_answers),
-        cmocka_unit_test(test_unread_answers_of_all),
-        cmocka_unit_test(test_rows_of_searches),
-        cmocka_unit_test(test_rows_of_a_question),
+        cmocka_unit_test(test_dripping),         cmocka_unit_test(test_key_updates),
+        cmocka_unit_test(test_key_before_token), cmocka_unit_test(test_strangers_wait),
+        cmocka_unit_test(test_unread_answers),   cmocka_unit_test(test_unread_answers_of_all),
+        cmocka_unit_test(test_rows_of_searches), cmocka_unit_test(test_rows_of_a_question),
     };
     return cmocka_run_group_tests(tests, set_up, tear_down);
 }
