@@ -20,7 +20,7 @@
 #define RECORD_IDENTITY_SIZE_MAX (11 + STORE_SERIAL_SIZE_MAX + STORE_RECORD_ID_SIZE_MAX)
 
 enum record_flag {
-    RECORD_FLAG_DISCARDED = 1, /* A dead letter that an operator gave up. */
+    RECORD_FLAG_DISCARDED = 1, /* An operator gave up its export. */
     RECORD_FLAG_MOVED = 2,     /* The search index has it under its earlier sequence, too. */
 };
 

@@ -34,13 +34,15 @@ const struct rpc_method_row rpc_methods[RPC_METHOD_COUNT] = {
             .summary = "Called by a member to forward a call, with the original caller. Returns "
                        "the forwarded method's result.",
         },
-#define ROW(method, handler, name_, params_, result_, role_, routing_, web_, secrets, summary_)    \
+#define ROW(method, handler, name_, params_, result_, role_, routing_, web_, secrets, when,        \
+            summary_)                                                                              \
     [method] = {                                                                                   \
         .name = (name_),                                                                           \
         .params = &(params_),                                                                      \
         .result = &(result_),                                                                      \
         .role = RPC_ROLE_##role_,                                                                  \
         .routing = RPC_##routing_,                                                                 \
+        .suspended = RPC_WHEN_##when,                                                              \
         .web = OFFERED_##web_,                                                                     \
         .summary = (summary_),                                                                     \
         SECRET_##secrets,                                                                          \

@@ -128,15 +128,16 @@ static void route(struct call *call)
 /* What a suspended node still answers: about itself, and, of its state, what may be stale. */
 static bool answers_suspended(const struct call *call)
 {
-    bool stale = call->row->routing == RPC_READ && call->options.stale;
-    enum rpc_method method = (enum rpc_method)(call->row - rpc_methods);
-    return method == RPC_CLUSTER_STATUS || method == RPC_NODE_STATUS || method == RPC_NODE_RETRY ||
-           method == RPC_NODE_CHECK || method == RPC_CLUSTER_REBUILD ||
-           method == RPC_NODE_VERSION || method == RPC_DESCRIBE ||
-           (method == RPC_CLUSTER_RESET && call->daemon->resetter != NULL &&
-            call->daemon->suspension->kind == SUSPENSION_DAMAGED) ||
-           (call->daemon->store != NULL && method != RPC_CLUSTER_STANDING &&
-            (stale || method == RPC_NODE_DIGEST));
+    const struct daemon *daemon = call->daemon;
+    switch (call->row->suspended) {
+    case RPC_WHEN_NEVER: return false;
+    case RPC_WHEN_STALE: return daemon->store != NULL && call->options.stale;
+    case RPC_WHEN_STATE: return daemon->store != NULL;
+    case RPC_WHEN_DAMAGED:
+        return daemon->resetter != NULL && daemon->suspension->kind == SUSPENSION_DAMAGED;
+    case RPC_WHEN_ALWAYS: return true;
+    }
+    return false;
 }
 
 /* An operator who wants this node out of its cluster need not mend it first. */

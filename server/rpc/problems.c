@@ -364,7 +364,7 @@ static void look_at_export(struct problem_list *list, const struct rpc_export *v
             view_text(list->arena, "%llu of at most %llu records wait for export",
                       (unsigned long long)view->pending, (unsigned long long)view->outbox_max),
             "At the limit no new records are stored. `muster export status` says why they wait. If "
-            "nothing is to be exported, raise outbox_max on every node.");
+            "they need not be exported: `muster export discard-pending`.");
     }
 }
 

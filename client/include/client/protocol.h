@@ -973,12 +973,22 @@ enum rpc_routing {
     RPC_LEADER, /* By the leader: it changes the state. */
 };
 
+/* When a suspended node answers a method. */
+enum rpc_when {
+    RPC_WHEN_NEVER,
+    RPC_WHEN_STALE,   /* Its state can be read, and a stale answer was asked for. */
+    RPC_WHEN_STATE,   /* Its state can be read. */
+    RPC_WHEN_DAMAGED, /* Its data is damaged, but not its identity. */
+    RPC_WHEN_ALWAYS,
+};
+
 struct rpc_method_row {
     const char *name; /* "cluster.status" */
     const struct codec *params;
     const struct codec *result;
     enum rpc_role role; /* Least one; deny by default. */
     enum rpc_routing routing;
+    enum rpc_when suspended;
     bool web;            /* The web gateway passes it on. */
     bool secret_params;  /* Never traced; wiped after use. */
     bool secret_result;  /* The same. */

@@ -368,7 +368,7 @@ enum record_fate {
     RECORD_PENDING,
     RECORD_DELIVERED,
     RECORD_DEAD,
-    RECORD_DISCARDED, /* A dead letter that an operator gave up; stays until it is trimmed. */
+    RECORD_DISCARDED, /* An operator gave up its export; stays until it is trimmed. */
 };
 
 struct record_view {
