@@ -44,6 +44,32 @@ static bool must_wait(const struct connection *connection)
     return connection->pass.limited && rpc_turns_late(&connection->server->turns);
 }
 
+static void take_off_list(struct connection *connection)
+{
+    struct rpc_server *server = connection->server;
+    if (connection->previous != NULL) {
+        connection->previous->next = connection->next;
+    } else {
+        server->connections = connection->next;
+    }
+    if (connection->next != NULL) {
+        connection->next->previous = connection->previous;
+    }
+}
+
+/* The list is kept in the order of the last reads, the newest first. */
+static void move_to_front(struct connection *connection)
+{
+    struct rpc_server *server = connection->server;
+    if (connection->previous != NULL) {
+        take_off_list(connection);
+        connection->previous = NULL;
+        connection->next = server->connections;
+        server->connections->previous = connection;
+        server->connections = connection;
+    }
+}
+
 /* This looks at every call of the node, and thousands of connections may end at once. */
 static void destroy(void *context)
 {
@@ -65,14 +91,7 @@ static void on_close(struct stream *stream, void *context, struct status reason)
     connection->stream = NULL;
     rpc_turns_cancel(&server->turns, &connection->rest);
     server->answers_size -= connection->unsent_counted;
-    if (connection->previous != NULL) {
-        connection->previous->next = connection->next;
-    } else {
-        server->connections = connection->next;
-    }
-    if (connection->next != NULL) {
-        connection->next->previous = connection->previous;
-    }
+    take_off_list(connection);
     rpc_doors_leave(server->doors, &connection->pass);
     secret_wipe_buffer(&connection->input);
     if (put_off) {
@@ -345,15 +364,21 @@ static void read_frames(struct connection *connection)
     drop_taken(connection, connection->input_used > used_before);
 }
 
-/* Bytes are decrypted before on_read() can put them off, and that alone may fill a turn. */
-static void rest_all(struct rpc_server *server)
+/* Bytes are decrypted before on_read() can put them off, and that alone may fill a turn. The connection that has
+ * waited longest for a read goes on first. */
+static void rest_all(struct connection *newest)
 {
-    for (struct connection *connection = server->connections; connection != NULL;
-         connection = connection->next) {
-        if (connection->pass.limited && !connection->pass.shaking && !connection->paused &&
-            !connection->ending) {
+    struct connection *connection = newest;
+    while (connection->next != NULL) {
+        connection = connection->next;
+    }
+    for (; connection != NULL; connection = connection->previous) {
+        if (connection->pass.limited && !connection->pass.shaking && !connection->ending &&
+            (!connection->paused || connection->rest.waiting)) {
             connection->paused = true;
+            connection->begun_at_ms = 0; /* This silence is not the caller's. */
             stream_pause(connection->stream);
+            rpc_turns_cancel(&connection->server->turns, &connection->rest);
             rest(connection);
         }
     }
@@ -366,6 +391,7 @@ static void on_read(struct stream *stream, void *context, struct slice bytes)
         return;
     }
     connection->active_at_ms = clock_monotonic_ms();
+    move_to_front(connection);
     if (!buffer_append(&connection->input, bytes.data, bytes.size)) {
         stream_close_because(stream, fail(STATUS_NO_MEMORY, "read a request"));
         return;
@@ -375,7 +401,7 @@ static void on_read(struct stream *stream, void *context, struct slice bytes)
     }
     read_frames(connection);
     if (connection->pass.limited && rpc_turns_overdue(&connection->server->turns)) {
-        rest_all(connection->server);
+        rest_all(connection);
     }
 }
 

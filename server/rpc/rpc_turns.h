@@ -1,7 +1,7 @@
 /*
  * Work for callers that waits for a later turn of the loop.
  *
- * One request costs a few milliseconds at most, but thousands may be ready at once, and a loop that serves
+ * The work for one request is bounded, but thousands may be ready at once, and a loop that serves
  * them all sends no heartbeat meanwhile. So when a turn is late, further work waits here. Each turn runs
  * some of it, oldest first, and at least one piece.
  *
