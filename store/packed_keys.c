@@ -10,7 +10,8 @@
 #define SPELLED_SIZE 3 /* Before the value. */
 #define REFERENCE_SIZE 4
 #define REFERENCE 0x80U
-#define SEARCHED_SIZE_MAX 2048 /* Of a body: it is searched once for each key. */
+#define SEARCHED_SIZE_MAX 2048 /* Of a body: it is searched once for each key, */
+#define PACKED_SIZE_HIGH 512   /* until so many bytes of keys are packed. */
 
 struct packed_key {
     uint8_t kind;
@@ -94,7 +95,8 @@ bool record_put_pack_key(const struct record_put *put, const struct index_key *k
                          struct buffer *out)
 {
     size_t size = key->value.size;
-    size_t offset = size > 2 && size < REFERENCE ? find(put, key->value) : SIZE_MAX;
+    bool is_worth = size > 2 && size < REFERENCE && out->size < PACKED_SIZE_HIGH;
+    size_t offset = is_worth ? find(put, key->value) : SIZE_MAX;
     if (offset == SIZE_MAX) {
         return packed_keys_spell(out, key);
     }

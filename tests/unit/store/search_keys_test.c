@@ -130,6 +130,14 @@ static void test_who_needs_a_flush(void **state)
     put_with_key(&fixture, "4", 1, 1, "x");
     CHECK(!flushes(&fixture, "old", false) && flushes(&fixture, "old", true));
 
+    check_row("more revisions than the loop should read");
+    for (uint64_t revision = 1; revision <= 200; revision++) {
+        put_with_key(&fixture, "5", revision, DERIVED, "long");
+    }
+    CHECK_OK(store_flush(fixture.store));
+    put_with_key(&fixture, "5", 201, DERIVED, "long");
+    CHECK(flushes(&fixture, "old", false));
+
     check_row("it was exported");
     CHECK_U64(fixture_apply(&fixture, advance_command(0, 1)), REFUSAL_NONE);
     CHECK(flushes(&fixture, "old", false));
