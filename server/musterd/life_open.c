@@ -216,7 +216,7 @@ struct status life_open(struct life *life)
         life->unusable = suspension_suits(status);
     }
     if (!failed(status)) {
-        daemon->founding = daemon_is_new(daemon);
+        daemon->founding_since_ms = daemon_is_new(daemon) ? clock_monotonic_ms() : 0;
         status = rpc_server_open(daemon, &daemon->rpc_server);
     }
     return status;

@@ -118,7 +118,8 @@ struct daemon {
 
     struct call *calls; /* All that are not gone. */
     size_t call_count;
-    bool founding;            /* A new node has not applied its first entry: calls wait for it. */
+    uint64_t
+        founding_since_ms;    /* Monotonic; not 0 while calls wait for a new node's first entry. */
     struct call *early_calls; /* Those that do, the newest first. */
     size_t calls_size;        /* Bytes of their params. */
     unsigned deep_reads;      /* Under way: see deep_read.h. */

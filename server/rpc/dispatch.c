@@ -30,7 +30,7 @@
 #include "session.h"
 
 #define DENIED_EVERY_MS 1000U
-#define FOUNDING_MS 3000U /* After the start: then a new node says what it can. */
+#define FOUNDING_MS 3000U /* After the doors opened: then a new node says what it can. */
 
 typedef void (*handler)(struct call *call);
 
@@ -233,7 +233,7 @@ static void check_and_route(struct call *call)
     }
     if (daemon_is_suspended(call->daemon)) {
         route_suspended(call);
-    } else if (call->daemon->founding) {
+    } else if (call->daemon->founding_since_ms != 0) {
         call_hold(call);
         call->next_early = call->daemon->early_calls;
         call->daemon->early_calls = call;
@@ -244,12 +244,13 @@ static void check_and_route(struct call *call)
 
 void dispatch_early(struct daemon *daemon)
 {
-    if (!daemon->founding || (daemon->phase <= DAEMON_RUNNING && daemon_is_new(daemon) &&
-                              clock_monotonic_ms() < daemon->started_at_ms + FOUNDING_MS)) {
+    if (daemon->founding_since_ms == 0 ||
+        (daemon->phase <= DAEMON_RUNNING && daemon_is_new(daemon) &&
+         clock_monotonic_ms() < daemon->founding_since_ms + FOUNDING_MS)) {
         return;
     }
     struct call *oldest = NULL;
-    daemon->founding = false;
+    daemon->founding_since_ms = 0;
     while (daemon->early_calls != NULL) {
         struct call *call = daemon->early_calls;
         daemon->early_calls = call->next_early;
