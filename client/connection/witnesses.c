@@ -138,10 +138,11 @@ static struct status ask_round(struct hearing *hearing, const struct witnesses *
                 ask(&witnesses->all[i], *options, key, clock_monotonic_ms() + hearing->patience_ms);
         }
         if (hearing->said[i] == TESTIMONY_GONE) {
-            return fail(STATUS_UNAUTHORIZED,
-                        "%.45s says that %.45s is no longer a member; no secret was sent\nAsk "
-                        "another node, and make new files on a member: `muster operator add`.",
-                        witnesses->all[i].address, options->address);
+            return fail(
+                STATUS_UNAUTHORIZED,
+                "%.45s says that %.45s is no longer a member; no secret was sent\nAsk "
+                "another node. If the first was removed, delete its line in your .crt file.",
+                witnesses->all[i].address, options->address);
         }
         hearing->counts[hearing->said[i]]++;
     }

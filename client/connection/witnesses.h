@@ -4,7 +4,7 @@
  * Each witness must have the key that is listed for it. It is asked `cluster.standing`, which every version
  * answers, through the leader. At least half of the witnesses must confirm, so that they and the node are a
  * majority of the list. All are asked, and one denial is final: two stolen machines cannot vouch for each
- * other while a member answers. With no witnesses there is nobody to ask, and the node is believed.
+ * other while a member answers in time. With no witnesses there is nobody to ask, and the node is believed.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -64,7 +64,8 @@ static void add_name(struct arena *arena, struct name_list *list, struct slice n
 static struct slice sentence(struct arena *arena, const char *what, struct name_list list,
                              const char *command)
 {
-    struct slice more = list.more > 0 ? view_text(arena, " and %zu more", list.more) : slice_of("");
+    struct slice more =
+        list.more > 0 ? view_text(arena, " and %zu more in the audit", list.more) : slice_of("");
     return list.text.size == 0 ? slice_of("")
                                : view_text(arena, ". %s made on it: %.*s%.*s (`muster %s`)", what,
                                            SLICE_ARG(list.text), SLICE_ARG(more), command);
@@ -113,5 +114,5 @@ struct slice made_through(struct store *store, struct arena *arena, struct slice
     struct slice first = name_operators(&inquiry, operators);
     struct slice second = name_tokens(&inquiry, tokens);
     return view_text(arena, "%.*s%.*s%s", SLICE_ARG(first), SLICE_ARG(second),
-                     older != 0 ? ". Older audit lines were not searched" : "");
+                     older != 0 ? ". Older ones may exist" : "");
 }
