@@ -460,7 +460,9 @@ static struct status check_version(struct connection *connection,
                                    const struct connection_request *request, struct arena *arena)
 {
     if (connection->options.address == NULL || connection->knows_level_2 ||
-        request->params == NULL || !rpc_needs_level_2(request->method, request->params)) {
+        request->params == NULL ||
+        !(rpc_needs_level_2(request->method, request->params) ||
+          rpc_needs_new_leader(request->method, request->params))) {
         return OK;
     }
     const struct connection_request ask = {

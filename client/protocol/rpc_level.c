@@ -19,6 +19,21 @@ static bool is_new_submit(const struct rpc_submit *submit)
     return false;
 }
 
+bool rpc_needs_new_leader(enum rpc_method method, const void *params)
+{
+    if (method != RPC_RECORDS_SUBMIT) {
+        return false;
+    }
+    const struct rpc_submit *submit = params;
+    const struct message_record *records = submit->records.items;
+    for (size_t i = 0; i < submit->records.count; i++) {
+        if (records[i].mid == 0 && slice_equal(records[i].disposition, slice_of("rejected"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A part of an address is looked up under another kind of key, which 0.1.0 does not have. */
 static bool is_new_key(struct slice name, struct slice value)
 {

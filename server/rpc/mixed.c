@@ -2,7 +2,8 @@
  * Calls in a cluster that may still have members of release 0.1.0. What such a leader would misunderstand is
  * not passed on: reads are answered from this node's copy, records wait, and other changes are refused.
  *
- * The cluster's level decides, not the leader's version: another node may lead by the time the call is sent.
+ * The cluster's level decides, not the leader's version: another node may lead by the time the call is sent. Only
+ * refused connections go by the leader, because nearly every mail log has some.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -57,6 +58,15 @@ static bool knows_level(struct call *call)
         store_member(call->daemon->store, &call->arena, call->daemon->identity.node_id, &self));
 }
 
+static bool has_old_leader(struct call *call)
+{
+    struct daemon *daemon = call->daemon;
+    struct member leader;
+    return daemon->event.leader_id != 0 && daemon->event.leader_id != daemon->identity.node_id &&
+           (failed(store_member(daemon->store, &call->arena, daemon->event.leader_id, &leader)) ||
+            leader.level < UNMIXED_LEVEL);
+}
+
 bool mixed_take_call(struct call *call)
 {
     struct daemon *daemon = call->daemon;
@@ -76,6 +86,15 @@ bool mixed_take_call(struct call *call)
     }
     if (!call_params(call, &params)) {
         return false;
+    }
+    if (rpc_needs_new_leader(method, &params)) {
+        call->retried = true; /* To this leader or none. */
+        if (has_old_leader(call)) {
+            call_fail(call,
+                      fail(STATUS_BUSY, "refused connections can be stored once an upgraded node "
+                                        "leads: `muster cluster transfer NODE`"));
+            return false;
+        }
     }
     if (!is_misunderstood(call, method, &params)) {
         return true;

@@ -12,6 +12,9 @@
 /* `params` is the struct of the method's codec. False for new methods: an old node refuses them itself. */
 bool rpc_needs_level_2(enum rpc_method method, const void *params);
 
+/* Members of 0.1.0 can keep these, but their leader would take all refused connections for one message, MID 0. */
+bool rpc_needs_new_leader(enum rpc_method method, const void *params);
+
 /* STATUS_REFUSED if the node would misunderstand such requests. */
 MUST_USE struct status rpc_check_level_2(const struct rpc_version *node);
 

@@ -111,6 +111,13 @@ static void test_fates(void **state)
                   row->fate == RPC_BUSY ? RPC_BUSY : GOES_ON);
         CHECK_U64(fate_of(row, at_level[2].store, false), GOES_ON);
     }
+    struct message_record connection = {.icid = 7, .disposition = TEXT("rejected")};
+    const struct row refused = {.method = RPC_RECORDS_SUBMIT,
+                                .params = &(struct rpc_submit){.records = {&connection, 1}}};
+    check_row("a refused connection");
+    CHECK_U64(fate_of(&refused, at_level[1].store, false), RPC_BUSY);
+    CHECK_U64(fate_of(&refused, at_level[1].store, true), GOES_ON);
+    CHECK_U64(fate_of(&refused, at_level[2].store, false), GOES_ON);
     for (size_t level = 0; level < 3; level++) {
         fixture_close(&at_level[level]);
     }
