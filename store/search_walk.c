@@ -186,6 +186,9 @@ static bool find_entry(struct trail *trail, uint64_t run, uint64_t entry, uint64
 /* The highest sequence at or below this one under which a dead letter is kept. */
 static uint64_t find_letter(struct trail *trail, uint64_t sequence)
 {
+    if (sequence == 0) {
+        return 0;
+    }
     uint64_t word = search_row_word(SEARCH_ROW_LETTER, trail->hash);
     uint64_t key[2];
     struct scan *scan = &trail->scan;
@@ -196,23 +199,29 @@ static uint64_t find_letter(struct trail *trail, uint64_t sequence)
                : 0;
 }
 
-/* Does the stretch that the trail stands in certainly lack its key? The next ones are asked with it. */
+/* Ask the stretch that the trail stands in, and the next ones. */
+static void sift(const struct search_walk *walk, struct trail *trail)
+{
+    uint64_t runs[RUN_SIFT_MAX];
+    uint64_t lowest = trail->hash << RUN_ENTRY_BITS;
+    size_t count = 0;
+    for (; count < RUN_SIFT_MAX && trail->stretch + count < walk->stretch_count; count++) {
+        const struct stretch *stretch = &walk->stretches[trail->stretch + count];
+        if (count > 0 && (lowest < stretch->from || lowest >= stretch->end)) {
+            break; /* A merge has the key elsewhere. */
+        }
+        runs[count] = stretch->run;
+    }
+    trail->lacking = run_sift(&trail->scan, trail->hash, runs, count);
+    trail->sifted = trail->stretch;
+    trail->sifted_end = trail->stretch + count;
+}
+
+/* Does the stretch that the trail stands in certainly lack its key? */
 static bool is_lacking(const struct search_walk *walk, struct trail *trail)
 {
     if (trail->stretch >= trail->sifted_end) {
-        uint64_t runs[RUN_SIFT_MAX];
-        uint64_t lowest = trail->hash << RUN_ENTRY_BITS;
-        size_t count = 0;
-        for (; count < RUN_SIFT_MAX && trail->stretch + count < walk->stretch_count; count++) {
-            const struct stretch *stretch = &walk->stretches[trail->stretch + count];
-            if (count > 0 && (lowest < stretch->from || lowest >= stretch->end)) {
-                break; /* A merge has the key elsewhere. */
-            }
-            runs[count] = stretch->run;
-        }
-        trail->lacking = run_sift(&trail->scan, trail->hash, runs, count);
-        trail->sifted = trail->stretch;
-        trail->sifted_end = trail->stretch + count;
+        sift(walk, trail);
     }
     return (trail->lacking >> (trail->stretch - trail->sifted) & 1U) != 0;
 }
@@ -241,7 +250,7 @@ static uint64_t follow(struct search_walk *walk, struct trail *trail, uint64_t s
             return 0;
         }
     }
-    return trimmed == 0 ? 0 : find_letter(trail, sequence < trimmed ? sequence : trimmed);
+    return find_letter(trail, sequence < trimmed ? sequence : trimmed);
 }
 
 /* The same for a loose key: the highest that has it or may have it. */

@@ -58,13 +58,21 @@ static bool knows_level(struct call *call)
         store_member(call->daemon->store, &call->arena, call->daemon->identity.node_id, &self));
 }
 
-static bool has_old_leader(struct call *call)
+/* Let the call go to the present leader or to none. False, and answered, if that one is old. */
+static bool bind_to_leader(struct call *call)
 {
     struct daemon *daemon = call->daemon;
+    uint64_t leader_id = daemon->event.leader_id;
     struct member leader;
-    return daemon->event.leader_id != 0 && daemon->event.leader_id != daemon->identity.node_id &&
-           (failed(store_member(daemon->store, &call->arena, daemon->event.leader_id, &leader)) ||
-            leader.level < UNMIXED_LEVEL);
+    call->retried = true;
+    if (leader_id == 0 || leader_id == daemon->identity.node_id ||
+        (!failed(store_member(daemon->store, &call->arena, leader_id, &leader)) &&
+         leader.level >= UNMIXED_LEVEL)) {
+        return true;
+    }
+    call_fail(call, fail(STATUS_BUSY, "refused connections can be stored once an upgraded node "
+                                      "leads: `muster cluster transfer NODE`"));
+    return false;
 }
 
 bool mixed_take_call(struct call *call)
@@ -87,14 +95,8 @@ bool mixed_take_call(struct call *call)
     if (!call_params(call, &params)) {
         return false;
     }
-    if (rpc_needs_new_leader(method, &params)) {
-        call->retried = true; /* To this leader or none. */
-        if (has_old_leader(call)) {
-            call_fail(call,
-                      fail(STATUS_BUSY, "refused connections can be stored once an upgraded node "
-                                        "leads: `muster cluster transfer NODE`"));
-            return false;
-        }
+    if (rpc_needs_new_leader(method, &params) && !bind_to_leader(call)) {
+        return false;
     }
     if (!is_misunderstood(call, method, &params)) {
         return true;
