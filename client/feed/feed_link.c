@@ -6,6 +6,7 @@
 #include "feed_link.h"
 
 #include <poll.h>
+#include <stdio.h>
 
 #include "base/clock.h"
 
@@ -40,6 +41,10 @@ static struct status try_once(struct feed_link *link, const struct feed_batch *b
         status = connection_call(link->connection, &request, &arena, &submitted, NULL);
     }
     if (!failed(status)) {
+        if (link->stalled) {
+            link->stalled = false;
+            (void)fprintf(stderr, "muster-feed: the cluster accepts records again\n");
+        }
         link->accepted += submitted.accepted;
         link->duplicates += submitted.duplicates;
     }
@@ -78,6 +83,15 @@ static void pause_ms(int ms)
     (void)poll(NULL, 0, ms);
 }
 
+/* Once for each stall, and not for one as short as an election. */
+static void tell_stall(struct feed_link *link, int wait_ms)
+{
+    if (!link->stalled && wait_ms >= FEED_PAUSE_TOLD_MS) {
+        link->stalled = true;
+        (void)fprintf(stderr, "muster-feed: waiting: %s\n", link->last_problem.message);
+    }
+}
+
 static struct status try_until_safe(struct feed_link *link, const struct feed_batch *batch,
                                     size_t from, size_t to)
 {
@@ -98,6 +112,7 @@ static struct status try_until_safe(struct feed_link *link, const struct feed_ba
             return wrap(status, "gave up after %llu s",
                         (unsigned long long)(link->give_up_after_ms / 1000));
         }
+        tell_stall(link, wait_ms);
         pause_ms(wait_ms);
         wait_ms = wait_ms * 2 > FEED_PAUSE_MAX_MS ? FEED_PAUSE_MAX_MS : wait_ms * 2;
     }

@@ -19,6 +19,7 @@
 
 #define FEED_PAUSE_MIN_MS 100
 #define FEED_PAUSE_MAX_MS 5000
+#define FEED_PAUSE_TOLD_MS 3000 /* Before such a pause the reason goes to standard error. */
 
 struct feed_link {
     const struct connection_options *options;
@@ -32,6 +33,7 @@ struct feed_link {
     uint64_t rejected; /* Invalid in the eyes of the node. */
     uint64_t retries;
     struct status last_problem; /* Of the last try that failed. */
+    bool stalled;               /* It was told, and nothing has been accepted since. */
 };
 
 void feed_link_close(struct feed_link *link);

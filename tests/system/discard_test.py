@@ -2,6 +2,8 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import pathlib
+
 from muster_cluster import Cluster, World
 from muster_rpc import RpcError
 from muster_wait import Failure, check, check_equal, wait_for
@@ -23,6 +25,19 @@ def balance(cluster: Cluster) -> list[int]:
     return [export["delivered"], export["pending"], export["discarded"]]
 
 
+def stall_feed(cluster: Cluster) -> None:
+    """A feed that has to wait says why."""
+    world = cluster.world
+    mail, told = pathlib.Path(world.directory, "mail"), pathlib.Path(world.directory, "feed.log")
+    mail.write_text("Mon Mar 10 09:46:40 2025 Info: Start MID 5 ICID 7\n"
+                    "Mon Mar 10 09:46:41 2025 Info: Message finished MID 5 done\n")
+    feed = world.spawn([world.program("muster-feed"), "--socket", cluster.nodes[0].socket, "--serial", "F",
+                        "--give-up-after", "0", mail], told)
+    wait_for("the feed names the remedy", lambda: "discard-pending" in told.read_text())
+    feed.terminate()  # It ends after the answer to a request under way.
+    feed.wait()
+
+
 def full_queue(cluster: Cluster) -> None:
     node = cluster.nodes[0]
     for first in range(1, OUTBOX_MAX, BATCH):
@@ -32,6 +47,7 @@ def full_queue(cluster: Cluster) -> None:
         raise Failure("a full queue took a record")
     except RpcError as refusal:
         check("muster export discard-pending" in str(refusal), f"the remedy is missing: {refusal}")
+    stall_feed(cluster)
 
     check("4,500" in node.muster(*DISCARD, expect=2), "the question says how many records wait")
     check_equal("without a yes", balance(cluster), [0, OUTBOX_MAX, 0])
