@@ -336,7 +336,7 @@ static struct membership_action decide_voters(const struct membership_view *view
     return nothing;
 }
 
-struct membership_action membership_decide(const struct membership_view *view)
+static struct membership_action decide_next(const struct membership_view *view)
 {
     if (view->stopping) {
         return others_suffice(view) ? nothing : decide_voters(view);
@@ -352,6 +352,14 @@ struct membership_action membership_decide(const struct membership_view *view)
         action = view->giving_way ? decide_heir(view) : decide_voters(view);
     }
     return action;
+}
+
+/* A voter that is being removed looks like a fit standby for a moment. If it got its vote back, the others would
+ * wait for a node that is gone. */
+struct membership_action membership_decide(const struct membership_view *view)
+{
+    struct membership_action action = decide_next(view);
+    return view->removing && action.step == MEMBERSHIP_VOTER ? nothing : action;
 }
 
 bool membership_may_stop(const struct membership_view *view)

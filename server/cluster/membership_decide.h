@@ -63,6 +63,7 @@ struct membership_view {
     uint64_t dead_after_ms;   /* A voter not heard for so long is replaced. */
     bool giving_way; /* This node is about to hand over: another voter must be able to lead. */
     bool stopping;   /* This node is about to stop: the others must be a quorum without it. */
+    bool removing;   /* A removal is under way that the state does not show yet. */
 };
 
 enum membership_step {

@@ -163,6 +163,16 @@ static struct status start(struct membership *membership, struct membership_acti
     return OK;
 }
 
+static bool is_removing(const struct daemon *daemon)
+{
+    for (const struct call *call = daemon->calls; call != NULL; call = call->next) {
+        if (call->changing && call->row == &rpc_methods[RPC_CLUSTER_REMOVE]) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* What there is to be seen now, in the arena; false if it cannot be told. */
 static bool look(struct membership *membership, struct arena *arena, struct membership_view *out)
 {
@@ -191,6 +201,7 @@ static bool look(struct membership *membership, struct arena *arena, struct memb
         .dead_after_ms = DEAD_AFTER_TIMEOUTS * config->election_timeout_ms,
         .giving_way = now_ms < membership->giving_way_until_ms,
         .stopping = daemon->stopping,
+        .removing = is_removing(daemon),
     };
     return true;
 }
@@ -282,7 +293,7 @@ bool membership_make_heir(struct membership *membership)
     uint64_t now_ms = clock_monotonic_ms();
     bool first = now_ms > membership->giving_way_until_ms;
     membership->giving_way_until_ms = now_ms + GIVING_WAY_MS;
-    if (now_ms < membership->not_before_ms) {
+    if (now_ms < membership->not_before_ms || is_removing(membership->daemon)) {
         return true; /* It will look in a moment. */
     }
     membership_step(membership);

@@ -321,6 +321,21 @@ static void test_may_go(void **state)
     }
 }
 
+static void test_no_promotion_during_removal(void **state)
+{
+    static const char *const rows[] = {"mva msa msa", "mva msa mva", "rva msa"};
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct world world;
+        make_world(&world, rows[i]);
+        struct membership_view view = view_of(&world, 3, NOW_MS, false, false);
+        check_row(rows[i]);
+        CHECK_U64(membership_decide(&view).step, MEMBERSHIP_VOTER);
+        view.removing = true;
+        CHECK_U64(membership_decide(&view).step, MEMBERSHIP_NOTHING);
+    }
+}
+
 static void test_never_came(void **state)
 {
     static const struct {
@@ -361,10 +376,15 @@ static void test_voter_counts(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_rows),       cmocka_unit_test(test_other_counts),
-        cmocka_unit_test(test_damaged),    cmocka_unit_test(test_may_go),
-        cmocka_unit_test(test_never_came), cmocka_unit_test(test_voter_counts),
-        cmocka_unit_test(test_new_leader), cmocka_unit_test(test_stopping),
+        cmocka_unit_test(test_rows),
+        cmocka_unit_test(test_other_counts),
+        cmocka_unit_test(test_damaged),
+        cmocka_unit_test(test_may_go),
+        cmocka_unit_test(test_never_came),
+        cmocka_unit_test(test_voter_counts),
+        cmocka_unit_test(test_new_leader),
+        cmocka_unit_test(test_stopping),
+        cmocka_unit_test(test_no_promotion_during_removal),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
