@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Fuzz one target for a while: fuzz_for.sh SECONDS TARGET FINDINGS [CORPUS]
 # Begins with the target's seeds (seeds/NAME) and words (seeds/NAME.dict), and what is in the folder CORPUS,
-# which gets what is new; without one it is forgotten. Fails when the target does; the input that made it
-# fail is then in the folder FINDINGS.
+# which gets what is new; without one, every run starts from the same random seed, so that it can be repeated.
+# Fails when the target does; the input that made it fail is then in the folder FINDINGS.
 #
 # SPDX-License-Identifier: Apache-2.0
 set -euo pipefail
@@ -18,6 +18,7 @@ corpus=${4:-$work/corpus}
 mkdir -p "$corpus" "$findings"
 
 arguments=("$corpus")
+[ -n "${4:-}" ] || arguments+=(-seed=1 -reload=0)
 [ -d "$seeds" ] && arguments+=("$seeds")
 [ -f "$seeds.dict" ] && arguments+=("-dict=$seeds.dict")
 # Targets that need a folder make it under TMPDIR, and end without a chance to remove it.
