@@ -322,6 +322,7 @@ static void on_deadline(uv_timer_t *timer)
 {
     struct world *world = timer->data;
     world->late = true;
+    uv_stop(&world->loop); /* Otherwise this turn may still wait for the next event. */
 }
 
 static void on_closed(void *context)
@@ -562,6 +563,7 @@ void world_until(struct world *world, world_condition holds, const char *what)
 void world_run_ms(struct world *world, unsigned ms)
 {
     world->late = false;
+    uv_update_time(&world->loop);
     (void)uv_timer_start(&world->deadline, on_deadline, ms, 0);
     while (!world->late) {
         (void)uv_run(&world->loop, UV_RUN_ONCE);

@@ -257,6 +257,8 @@ test('a case: paste text, add what was found, note, rename', async () => {
     await atRest(page);
     await page.getByRole('textbox', { name: 'Edit the title' }).fill('Invoices');
     await page.keyboard.press('Enter');
+    /* The field is inside the heading, which therefore has the new name before it is saved. */
+    await page.getByRole('textbox', { name: 'Edit the title' }).waitFor({ state: 'detached' });
     await page.getByRole('heading', { name: 'Invoices' }).waitFor();
     assert.equal(stage.mock.world.cases[0]?.title, 'Invoices');
   });

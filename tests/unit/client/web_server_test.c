@@ -61,18 +61,6 @@ static void handle(void *context, const struct web_request *request, struct web_
     answer->status = 500;
 }
 
-/* A port that was free a moment ago. */
-static in_port_t free_port(void)
-{
-    struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
-    socklen_t size = sizeof address;
-    int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    CHECK(bind(fd, (struct sockaddr *)&address, size) == 0);
-    CHECK(getsockname(fd, (struct sockaddr *)&address, &size) == 0);
-    (void)close(fd);
-    return address.sin_port;
-}
-
 static int connect_from(const char *source, in_port_t port)
 {
     struct sockaddr_in from = {.sin_family = AF_INET};
@@ -100,7 +88,7 @@ static void test_connections_of_one_address(void **state)
     struct secret key = {0};
     struct web_server *server = NULL;
     int fds[COUNT];
-    in_port_t port = free_port();
+    in_port_t port = htons(scratch_port());
     (void)state;
     CHECK_OK(web_certificate_make(&certificate, &key));
     (void)snprintf(listen, sizeof listen, "127.0.0.1:%u", ntohs(port));

@@ -88,9 +88,7 @@ static void test_held_up(void **state)
     cluster_start(&cluster, 3);
     uint64_t term = cluster.nodes[0].event.term;
     for (int i = 0; i < 5; i++) {
-        uint64_t until_ms = clock_monotonic_ms() + 700; /* More than any election time-out here. */
-        while (clock_monotonic_ms() < until_ms) {
-        }
+        uv_sleep(700); /* The hold-up: longer than any election time-out here. */
         CHECK_U64(cluster_propose(&cluster, 0, 10, 64, NULL), 10);
         CHECK_OK(cluster_read(&cluster, 0));
     }
@@ -542,18 +540,20 @@ static void test_standby_without_leader(void **state)
     cluster_wait_agreed(&cluster);
 }
 
-/* Whose process ends is followed by another long before the time-out, which here is longer than this
- * test would wait. */
+/* A leader whose process ends is replaced before the time-out, by the clock that elections use. */
 static void test_leader_gone(void **state)
 {
     (void)state;
     cluster_make(&cluster, 3);
-    cluster.options.election_timeout_ms = 2 * PATIENCE_MS;
+    cluster.options.election_timeout_ms = 20000;
     cluster_start(&cluster, 3);
+    const struct consensus *witness = cluster.nodes[1].consensus;
+    uint64_t began_ms = node_listened_ms(witness);
     CHECK_U64(cluster_propose(&cluster, 0, 10, 64, NULL), 10);
     cluster_close(&cluster, 0);
     int leader = cluster_wait_leader(&cluster, 0);
     CHECK(leader > 0);
+    CHECK(node_listened_ms(witness) - began_ms < cluster.options.election_timeout_ms / 2);
     CHECK_U64(cluster_propose(&cluster, leader, 10, 64, NULL), 10);
     cluster_wait_agreed(&cluster);
     CHECK_U64(cluster.nodes[leader].state.count, 20);

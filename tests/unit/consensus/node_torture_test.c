@@ -38,10 +38,18 @@ static void revive(void)
     }
 }
 
+/* A failure may stop a node during the election that needs its vote. */
+static bool is_led(struct cluster *whole, void *context)
+{
+    (void)context;
+    revive();
+    return cluster_leader(whole) >= 0;
+}
+
 static int leader(void)
 {
-    revive();
-    return cluster_wait_leader(&cluster, -1);
+    CHECK(cluster_wait(&cluster, is_led, NULL));
+    return cluster_leader(&cluster);
 }
 
 /* Returns how many were answered well. */

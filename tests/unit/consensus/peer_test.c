@@ -14,6 +14,7 @@
 #include "base/stream.h"
 #include "peer_frame.h"
 #include "peer_harness.h"
+#include "peer_state.h"
 
 static char bytes[] = "0123456789abcdef";
 static struct raft_entry entry = {.term = 1, .type = RAFT_COMMAND, .buf = {bytes, 16}};
@@ -441,10 +442,13 @@ static void test_half_open(void **state)
         struct buffer hello = {0};
         check_row(names[i]);
         world_open(&world, 2);
-        world.options.handshake_timeout_ms = 300;
-        world.options.dead_ms = i == 1 ? 100 : 5000;
+        world.options.handshake_timeout_ms = 2 * PATIENCE_MS;
+        world.options.dead_ms = i == 1 ? 100 : 2 * PATIENCE_MS;
         node_open(&world.nodes[1]);
         rogue_connect(&rogue, &world.nodes[0], &world.nodes[1]);
+        if (i == 0) { /* Only now: on a busy machine TLS alone takes longer. */
+            world.nodes[1].peers->options.handshake_timeout_ms = 300;
+        }
         CHECK(frame_put_hello(&hello, FRAME_HELLO_VERSION, PURPOSE_MESSAGES, ""));
         if (i > 0) {
             struct slice piece = buffer_slice(&hello);

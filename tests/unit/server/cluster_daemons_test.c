@@ -8,6 +8,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/wait.h>
 
 #include "base/clock.h"
 #include "base/x509.h"
@@ -24,7 +25,8 @@ static size_t left = 3; /* Who left in the last test but one. */
 static uint64_t ask(size_t node, enum rpc_method method, const void *params, struct arena *arena,
                     void *result, struct connection_error *error)
 {
-    const struct connection_request request = {.method = method, .params = params};
+    const struct connection_request request = {
+        .method = method, .params = params, .options.deadline_ms = PATIENCE_MS};
     return daemon_harness_ask(&nodes[node], &request, arena, result, error);
 }
 
@@ -69,7 +71,8 @@ static size_t index_of(struct slice name)
     return 3;
 }
 
-static size_t leader_by(size_t node)
+/* The leader as the node remembers it, which may be out of date. */
+static size_t leader_known_to(size_t node)
 {
     size_t leader = 3;
     uint64_t deadline_ms = daemon_harness_now_ms() + PATIENCE_MS;
@@ -82,6 +85,17 @@ static size_t leader_by(size_t node)
     }
     CHECK(leader < 3);
     return leader;
+}
+
+/* The leader, once it has answered through this node. */
+static size_t leader_by(size_t node)
+{
+    uint64_t deadline_ms = daemon_harness_now_ms() + PATIENCE_MS;
+    while (ask(node, RPC_CLUSTER_MEMBERS, &(struct rpc_empty){0}, NULL, NULL, NULL) != 0) {
+        CHECK(daemon_harness_now_ms() < deadline_ms);
+        (void)poll(NULL, 0, 20);
+    }
+    return leader_known_to(node);
 }
 
 /* 0 if the node does not say. */
@@ -203,7 +217,7 @@ static void test_forward(void **state)
     struct connection_error error = {0};
     struct rpc_done done = {0};
     size_t follower = (leader_by(0) + 1) % 3;
-    size_t other = (leader_by(0) + 2) % 3;
+    size_t other = (follower + 1) % 3;
     (void)state;
     CHECK_U64(ask(follower, RPC_EXPORT_RESUME, &(struct rpc_empty){0}, &arena, &done, &error), 0);
     const struct rpc_register elsewhere = {
@@ -233,8 +247,9 @@ static void test_forward_to_silent_leader(void **state)
     const struct connection_request change = {
         .method = RPC_EXPORT_RESUME, .params = &(struct rpc_empty){0}, .options.deadline_ms = 300};
     (void)state;
-    CHECK_U64(daemon_harness_ask(&nodes[follower], &change, NULL, NULL, &error), 0);
+    CHECK_U64(ask(follower, change.method, change.params, NULL, NULL, &error), 0);
     (void)kill(nodes[leader].pid, SIGSTOP);
+    CHECK(waitpid(nodes[leader].pid, NULL, WUNTRACED) == nodes[leader].pid);
     uint64_t start_ms = daemon_harness_now_ms();
     CHECK_U64(daemon_harness_ask(&nodes[follower], &change, NULL, NULL, &error),
               RPC_OUTCOME_UNKNOWN);
@@ -251,7 +266,7 @@ static void test_stop_hands_over(void **state)
     (void)state;
     (void)kill(nodes[leader].pid, SIGTERM);
     uint64_t start_ms = daemon_harness_now_ms();
-    while (leader_by(follower) == leader) {
+    while (leader_known_to(follower) == leader) {
         CHECK(daemon_harness_now_ms() - start_ms < 2000);
         (void)poll(NULL, 0, 5);
     }
@@ -431,6 +446,7 @@ static size_t remove_while_down(void)
     struct arena arena = {0};
     struct rpc_done done = {0};
     struct connection_error error = {0};
+    await_voters(0, 3); /* After a join there are two for a moment, and neither may stop. */
     size_t gone = leader_by(0) == 1 ? 2 : 1; /* Node 0 lets it in again. */
     size_t stays = (gone + 1) % 3;
     size_t third = 3 - gone - stays;

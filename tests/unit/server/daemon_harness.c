@@ -5,7 +5,6 @@
  */
 #include "daemon_harness.h"
 
-#include <arpa/inet.h>
 #include <curl/curl.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -14,7 +13,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
-#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -28,19 +26,6 @@
 uint64_t daemon_harness_now_ms(void)
 {
     return clock_monotonic_ms();
-}
-
-/* A port that was free a moment ago. */
-static unsigned free_port(void)
-{
-    struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
-    socklen_t size = sizeof address;
-    int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    CHECK(fd >= 0);
-    CHECK(bind(fd, (struct sockaddr *)&address, sizeof address) == 0);
-    CHECK(getsockname(fd, (struct sockaddr *)&address, &size) == 0);
-    (void)close(fd);
-    return ntohs(address.sin_port);
 }
 
 static void set(struct config *config, const char *name, const char *format, ...) PRINTF_LIKE(3, 4);
@@ -65,14 +50,14 @@ void daemon_harness_make(struct daemon_harness *harness, const char *name)
     set(config, "serial", "SERIAL-%s", name);
     set(config, "data_directory", "%s/data", harness->folder);
     set(config, "socket", "%s/rpc.sock", harness->folder);
-    set(config, "rpc_listen", "127.0.0.1:%u", free_port());
-    set(config, "peer_listen", "127.0.0.1:%u", free_port());
+    set(config, "rpc_listen", "127.0.0.1:%u", scratch_port());
+    set(config, "peer_listen", "127.0.0.1:%u", scratch_port());
     set(config, "election_timeout_ms", "500");
     set(config, "heartbeat_ms", "50");
     set(config, "store_size_max_mib", "256");
     set(config, "log_level", "info");
     /* Nobody answers there: the tests' cloud is one that takes connections and says nothing. */
-    set(config, "visibility_url", "https://127.0.0.1:%u", free_port());
+    set(config, "visibility_url", "https://127.0.0.1:%u", scratch_port());
     CHECK_OK(config_finish(config));
 }
 
@@ -227,7 +212,7 @@ struct connection *daemon_harness_connect_tls(const struct daemon_harness *harne
                                                .ca_path = paths[0],
                                                .certificate_path = paths[1],
                                                .key_path = paths[2],
-                                               .timeout_ms = 5000};
+                                               .timeout_ms = PATIENCE_MS};
     struct status status = connection_open(&options, &connection);
     if (failed(status)) {
         (void)fprintf(stderr, "connect: %s\n", status.message);

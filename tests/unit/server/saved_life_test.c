@@ -232,7 +232,7 @@ static void test_killed_before_it_was_flushed(void **state)
     size_t count = 0;
     (void)state;
     daemon_harness_make(&node, "s");
-    CHECK_OK(config_set(&node.config, "flush_delay_ms", "1000"));
+    node.config.flush_delay_ms = PATIENCE_MS; /* Longer than the setting allows. */
     daemon_harness_start(&node);
     submit(&node);
     daemon_harness_kill(&node);

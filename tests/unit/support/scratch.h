@@ -31,6 +31,10 @@ void scratch_make(char path[SCRATCH_PATH_SIZE]);
 /* Remove a folder and all that is in it. */
 void scratch_remove(const char *path);
 
+/* A TCP port on 127.0.0.1 that the kernel gives to nobody else until this process ends. A server that sets
+ * SO_REUSEADDR can listen on it. Aborts if there is none. */
+uint16_t scratch_port(void);
+
 /* Name the row of a table that runs; printed with every failure below until the next call. */
 void check_row(const char *name);
 
