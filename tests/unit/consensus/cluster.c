@@ -168,7 +168,7 @@ void cluster_make(struct cluster *cluster, int count)
         node->cluster = cluster;
         node->number = i;
         node->closed = true;
-        scratch_make(node->directory);
+        scratch_make_in_memory(node->directory);
         pki_issue_valid(&cluster->ca, name, &node->identity);
         CHECK_OK(node_id_of_certificate(buffer_slice(&node->identity.certificate), &node->id));
         CHECK(pthread_mutex_init(&node->lock, NULL) == 0);

@@ -44,7 +44,7 @@ void daemon_harness_make(struct daemon_harness *harness, const char *name)
 {
     struct config *config = &harness->config;
     *harness = (struct daemon_harness){0};
-    scratch_make(harness->folder);
+    scratch_make_in_memory(harness->folder);
     config_init(config);
     set(config, "name", "%s", name);
     set(config, "serial", "SERIAL-%s", name);

@@ -9,8 +9,14 @@
 #include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
+
+#define MEMORY "/dev/shm"
+#define MEMORY_PREFIX MEMORY "/muster-test-"
+#define MEMORY_FREE_MIN (UINT64_C(4) << 30U)
 
 static const char *row = "";
 static bool has_failed;
@@ -25,6 +31,20 @@ void scratch_make(char path[SCRATCH_PATH_SIZE])
     }
 }
 
+void scratch_make_in_memory(char path[SCRATCH_PATH_SIZE])
+{
+    char target[] = MEMORY_PREFIX "XXXXXX";
+    struct statvfs room;
+    scratch_make(path);
+    if (statvfs(MEMORY, &room) != 0 || (uint64_t)room.f_bavail * room.f_frsize < MEMORY_FREE_MIN ||
+        mkdtemp(target) == NULL) {
+        return;
+    }
+    if (rmdir(path) != 0 || symlink(target, path) != 0) {
+        abort();
+    }
+}
+
 static int remove_one(const char *path, const struct stat *info, int kind, struct FTW *walk)
 {
     (void)info;
@@ -35,6 +55,10 @@ static int remove_one(const char *path, const struct stat *info, int kind, struc
 
 void scratch_remove(const char *path)
 {
+    char target[SCRATCH_PATH_SIZE] = "";
+    if (readlink(path, target, sizeof target - 1) > 0 && strstr(target, MEMORY_PREFIX) == target) {
+        (void)nftw(target, remove_one, 16, FTW_DEPTH | FTW_PHYS);
+    }
     (void)nftw(path, remove_one, 16, FTW_DEPTH | FTW_PHYS);
 }
 

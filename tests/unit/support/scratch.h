@@ -28,6 +28,10 @@
 /* Make a fresh empty folder under $TMPDIR or /tmp; aborts if it cannot. */
 void scratch_make(char path[SCRATCH_PATH_SIZE]);
 
+/* The same, as a link to a folder in memory if there is room. For clusters with short election time-outs: one
+ * slow sync on a shared disk would change their leader. */
+void scratch_make_in_memory(char path[SCRATCH_PATH_SIZE]);
+
 /* Remove a folder and all that is in it. */
 void scratch_remove(const char *path);
 
