@@ -56,6 +56,10 @@ export class Mock {
     this.calls = [];
     this.given.clear();
     this.sessions.clear();
+    for (const stream of this.streams) {
+      stream.destroy();
+    }
+    this.streams.clear();
     this.counters = {};
     this.held = undefined;
     return this.world;
