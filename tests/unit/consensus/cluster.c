@@ -207,7 +207,8 @@ struct status cluster_try_open(struct cluster *cluster, int number, bool bootstr
     options.context = node;
     options.election_timeout_ms =
         options.election_timeout_ms != 0 ? options.election_timeout_ms : 300;
-    options.heartbeat_ms = options.heartbeat_ms != 0 ? options.heartbeat_ms : 30;
+    /* A slow turn of the loop counts as two heartbeats, and new connections take several turns. */
+    options.heartbeat_ms = options.heartbeat_ms != 0 ? options.heartbeat_ms : 15;
     options.segment_size = options.segment_size != 0 ? options.segment_size : 1U << 20U;
     struct status status = consensus_open(&options, &node->consensus);
     if (!failed(status)) {

@@ -23,6 +23,13 @@ static int remove_cluster(void **state)
     return 0;
 }
 
+/* For tests that need no time-out: the leader changes only when they say so. */
+static void make_patient(int count)
+{
+    cluster_make(&cluster, count);
+    cluster.options.election_timeout_ms = PATIENCE_MS;
+}
+
 static void test_alone(void **state)
 {
     (void)state;
@@ -131,7 +138,7 @@ static void test_long_off(void **state)
 static void test_refusals(void **state)
 {
     (void)state;
-    cluster_make(&cluster, 2);
+    make_patient(2);
     cluster_start(&cluster, 2);
     struct proposal proposal;
     struct read_barrier barrier;
@@ -149,7 +156,7 @@ static void test_refusals(void **state)
 static void test_members(void **state)
 {
     (void)state;
-    cluster_make(&cluster, 4);
+    make_patient(4);
     cluster_start(&cluster, 3);
     CHECK_U64(cluster_propose(&cluster, 0, 100, 64, NULL), 100);
     cluster_open(&cluster, 3, false);
@@ -395,7 +402,7 @@ static void test_machine_fails(void **state)
 static void test_full_leader(void **state)
 {
     (void)state;
-    cluster_make(&cluster, 3);
+    make_patient(3);
     cluster_start(&cluster, 3);
     struct proposal proposal;
     cluster.nodes[0].full = true;
