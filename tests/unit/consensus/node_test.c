@@ -23,6 +23,13 @@ static int remove_cluster(void **state)
     return 0;
 }
 
+/* For tests that need no time-out: the leader changes only when they say so. */
+static void make_patient(int count)
+{
+    cluster_make(&cluster, count);
+    cluster.options.election_timeout_ms = PATIENCE_MS;
+}
+
 static void test_alone(void **state)
 {
     (void)state;
@@ -88,9 +95,7 @@ static void test_held_up(void **state)
     cluster_start(&cluster, 3);
     uint64_t term = cluster.nodes[0].event.term;
     for (int i = 0; i < 5; i++) {
-        uint64_t until_ms = clock_monotonic_ms() + 700; /* More than any election time-out here. */
-        while (clock_monotonic_ms() < until_ms) {
-        }
+        uv_sleep(700); /* The hold-up: longer than any election time-out here. */
         CHECK_U64(cluster_propose(&cluster, 0, 10, 64, NULL), 10);
         CHECK_OK(cluster_read(&cluster, 0));
     }
@@ -133,7 +138,7 @@ static void test_long_off(void **state)
 static void test_refusals(void **state)
 {
     (void)state;
-    cluster_make(&cluster, 2);
+    make_patient(2);
     cluster_start(&cluster, 2);
     struct proposal proposal;
     struct read_barrier barrier;
@@ -151,7 +156,7 @@ static void test_refusals(void **state)
 static void test_members(void **state)
 {
     (void)state;
-    cluster_make(&cluster, 4);
+    make_patient(4);
     cluster_start(&cluster, 3);
     CHECK_U64(cluster_propose(&cluster, 0, 100, 64, NULL), 100);
     cluster_open(&cluster, 3, false);
@@ -397,7 +402,7 @@ static void test_machine_fails(void **state)
 static void test_full_leader(void **state)
 {
     (void)state;
-    cluster_make(&cluster, 3);
+    make_patient(3);
     cluster_start(&cluster, 3);
     struct proposal proposal;
     cluster.nodes[0].full = true;
@@ -542,18 +547,20 @@ static void test_standby_without_leader(void **state)
     cluster_wait_agreed(&cluster);
 }
 
-/* Whose process ends is followed by another long before the time-out, which here is longer than this
- * test would wait. */
+/* A leader whose process ends is replaced before the time-out, by the clock that elections use. */
 static void test_leader_gone(void **state)
 {
     (void)state;
     cluster_make(&cluster, 3);
-    cluster.options.election_timeout_ms = 2 * PATIENCE_MS;
+    cluster.options.election_timeout_ms = 20000;
     cluster_start(&cluster, 3);
+    const struct consensus *witness = cluster.nodes[1].consensus;
+    uint64_t began_ms = node_listened_ms(witness);
     CHECK_U64(cluster_propose(&cluster, 0, 10, 64, NULL), 10);
     cluster_close(&cluster, 0);
     int leader = cluster_wait_leader(&cluster, 0);
     CHECK(leader > 0);
+    CHECK(node_listened_ms(witness) - began_ms < cluster.options.election_timeout_ms / 2);
     CHECK_U64(cluster_propose(&cluster, leader, 10, 64, NULL), 10);
     cluster_wait_agreed(&cluster);
     CHECK_U64(cluster.nodes[leader].state.count, 20);

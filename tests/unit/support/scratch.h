@@ -28,8 +28,16 @@
 /* Make a fresh empty folder under $TMPDIR or /tmp; aborts if it cannot. */
 void scratch_make(char path[SCRATCH_PATH_SIZE]);
 
+/* The same, as a link to a folder in memory if there is room. For clusters with short election time-outs: one
+ * slow sync on a shared disk would change their leader. */
+void scratch_make_in_memory(char path[SCRATCH_PATH_SIZE]);
+
 /* Remove a folder and all that is in it. */
 void scratch_remove(const char *path);
+
+/* A TCP port on 127.0.0.1 that the kernel gives to nobody else until this process ends. A server that sets
+ * SO_REUSEADDR can listen on it. Aborts if there is none. */
+uint16_t scratch_port(void);
 
 /* Name the row of a table that runs; printed with every failure below until the next call. */
 void check_row(const char *name);
