@@ -8,6 +8,7 @@
  *
  *     IDLE ──cluster.join --check──► CHECKING ──► answered, IDLE; nothing is changed
  *
+ * A join that fails is answered after UNLOCKING, so that the caller's next command finds the node as it was.
  * After joiner_stop() whatever comes back changes the state and nothing else.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -62,6 +63,8 @@ struct joiner {
     bool keep_records;
     struct tls_context *tls;
     struct ask *ask;
+    uint64_t error; /* UNLOCKING: what the call will be answered. */
+    char message[RPC_ERROR_SIZE_MAX + 1];
     bool stopped;
 };
 
@@ -136,6 +139,11 @@ static void on_unlocked(void *argument, struct status status, struct apply_outco
                   log_text("error", status.message));
     }
     become(joiner, JOINER_IDLE);
+    struct call *call = take_call(joiner);
+    if (call != NULL) {
+        call_error(call, joiner->error, slice_of(joiner->message));
+        call_release(call);
+    }
 }
 
 static void unlock(struct joiner *joiner)
@@ -151,6 +159,21 @@ static void unlock(struct joiner *joiner)
     if (failed(status)) {
         on_unlocked(joiner, status, (struct apply_outcome){0});
     }
+}
+
+/* `error` and `message` are the cluster's answer; without one, `error` is 0. */
+static void give_up(struct joiner *joiner, struct status status, uint64_t error,
+                    struct slice message)
+{
+    log_event(LOG_LEVEL_NOTICE, "join failed", log_text("reason", status.message));
+    if (error == 0) {
+        error = rpc_error_of_status(status.code);
+        message = slice_of(status.message);
+    }
+    joiner->error = error;
+    (void)snprintf(joiner->message, sizeof joiner->message, "%.*s", SLICE_ARG(message));
+    drop_connection(joiner);
+    unlock(joiner);
 }
 
 /* ---- What the cluster answered ---- */
@@ -249,17 +272,7 @@ static void on_admitted(void *context, struct status status, uint64_t error, str
         drop_connection(joiner);
         daemon_stop(joiner->daemon, true, "this node joined a cluster");
     } else {
-        struct call *call = take_call(joiner);
-        if (call != NULL && error != 0) {
-            call_error(call, error, result);
-            call_release(call);
-        } else if (call != NULL) {
-            call_fail(call, status);
-            call_release(call);
-        }
-        log_event(LOG_LEVEL_NOTICE, "join failed", log_text("reason", status.message));
-        drop_connection(joiner);
-        unlock(joiner);
+        give_up(joiner, status, error, result);
     }
     arena_wipe(&arena);
 }
@@ -365,9 +378,7 @@ static void on_locked(void *argument, struct status status, struct apply_outcome
         status = ask_cluster(joiner, false);
     }
     if (failed(status)) {
-        answer_failure(joiner, status);
-        drop_connection(joiner);
-        unlock(joiner);
+        give_up(joiner, status, 0, slice_of(""));
     }
 }
 

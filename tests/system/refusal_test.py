@@ -80,7 +80,7 @@ class Refusals:
     def refused_without_trace(self, node, word, token, expect=EXIT_REFUSED):
         before = self.trace(node)
         refused(node, word, "cluster", "join", "--token-file", "-", "--yes", secret=token, expect=expect)
-        # The node unlocks itself with an entry of its own, a moment later.
+        check_equal("the standing right after a refused join", node.status()["standing"], before["standing"])
         wait_for("nothing is left of a refused join", lambda: check_equal("trace", self.trace(node), before) or True, 10,
                  (Failure,))
 
@@ -182,8 +182,7 @@ class Refusals:
         stranger.stop()
         code, out, err = self.world.muster(z, "cluster", "join", "--token-file", "-", "--yes", secret=foreign)
         check_equal(f"joining a cluster that does not answer: {out}{err}", code, 4)
-        # It unlocks itself with an entry of its own, a moment after its answer.
-        wait_for("z is standalone", lambda: z.status()["standing"] == "standalone", 10)
+        check_equal("the standing of z", z.status()["standing"], "standalone")
         join(z, token)
         self.cluster.wait_member(z)
         self.cluster.nodes.append(z)
