@@ -17,6 +17,8 @@
 /* The function that a program would have called without this library. */
 #define REAL(name) ((__typeof__(&(name)))dlsym(RTLD_NEXT, #name))
 
+#define STALL_EVERY_MS 7000
+
 struct delay {
     uint32_t short_one_in;
     uint32_t short_us;
@@ -27,6 +29,7 @@ struct delay {
 
 static struct delay disk = {1, 30000, 100, 400000, 0};
 static struct delay loop = {20, 20000, 1000, 300000, 0};
+static long stall_ms;
 
 static uint32_t random_below(uint32_t limit)
 {
@@ -41,8 +44,25 @@ __attribute__((constructor)) static void choose_strengths(void)
     const char *text = getenv("JITTER");
     double strength = text == NULL ? 1 : strtod(text, NULL);
 
+    text = getenv("JITTER_STALL_MS");
+    stall_ms = text == NULL ? 0 : strtol(text, NULL, 10);
     disk.strength = strength * shares[random_below(sizeof shares / sizeof *shares)];
     loop.strength = strength * shares[random_below(sizeof shares / sizeof *shares)];
+}
+
+static void sleep_us(long us)
+{
+    if (us > 0) {
+        (void)nanosleep(&(struct timespec){us / 1000000, us % 1000000 * 1000}, NULL);
+    }
+}
+
+/* By the clock, so that it hits all processes at once, as a shared disk does. */
+static void stall(void)
+{
+    struct timespec now;
+    (void)clock_gettime(CLOCK_MONOTONIC, &now);
+    sleep_us(1000 * (stall_ms - (now.tv_sec * 1000 + now.tv_nsec / 1000000) % STALL_EVERY_MS));
 }
 
 static int delayed(const struct delay *delay, int result)
@@ -55,10 +75,7 @@ static int delayed(const struct delay *delay, int result)
     } else if (random_below(delay->short_one_in) == 0) {
         drawn_us = random_below(delay->short_us);
     }
-    long us = (long)(drawn_us * delay->strength);
-    if (us > 0) {
-        (void)nanosleep(&(struct timespec){us / 1000000, us % 1000000 * 1000}, NULL);
-    }
+    sleep_us((long)(drawn_us * delay->strength));
     errno = error;
     return result;
 }
@@ -70,11 +87,13 @@ static int woken(int ready)
 
 int fsync(int fd)
 {
+    stall();
     return delayed(&disk, REAL(fsync)(fd));
 }
 
 int fdatasync(int fildes)
 {
+    stall();
     return delayed(&disk, REAL(fdatasync)(fildes));
 }
 
