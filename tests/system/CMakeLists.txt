@@ -1,7 +1,7 @@
 # Programs of this folder.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME system.feed
-    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/feed_test.py
+    COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/feed_test.py
         $<TARGET_FILE:muster-feed> ${CMAKE_CURRENT_SOURCE_DIR}/make_mail_log.py)
 set_tests_properties(system.feed PROPERTIES TIMEOUT 1200)
 

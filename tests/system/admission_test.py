@@ -354,7 +354,11 @@ class Admission:
         self.own_records(self.d, "OWN-D", 30)
         code, out, err = self.world.muster(self.d, "cluster", "join", "--yes", "--token-file", "-", secret=self.token())
         check(code == 0, f"join: {code} {out}{err}")
-        life = self.d.call("node.saved.list")["lives"][-1]
+
+        def lives():
+            found = self.d.call("node.saved.list").get("lives", [])
+            return found if all(life["state"] != "looking" for life in found) else None
+        life = wait_for("its life is looked at", lives, 30, PASSING)[-1]
         check(life["folder"] in err and "30 of its own records" in err, f"the path is not said: {err}")
         check_equal("what is kept", (life["state"], life["undelivered"]), ("kept", 30))
         check_equal("in the cluster", self.found("OWN-D", 7), [])
@@ -365,10 +369,6 @@ class Admission:
         self.own_records(self.d, "OWN-D", 5, 101)
         self.join(self.d, self.token())
         self.settle(self.d)
-
-        def lives():
-            found = self.d.call("node.saved.list").get("lives", [])
-            return found if all(life["state"] != "looking" for life in found) else None
         found = wait_for("the lives are looked at", lives, 30, PASSING)
         check_equal("what is kept of two lives", [entry["undelivered"] for entry in found], [30, 5])
         self.d.muster("node", "saved", "discard", found[1]["lineage"], "--yes")
@@ -376,8 +376,8 @@ class Admission:
         wait_for("the older one is submitted", lambda: [e["state"] for e in self.d.call("node.saved.list")["lives"]]
                  == ["submitted"], 30, PASSING)
         check(self.found("OWN-D", 7) and not self.found("OWN-D", 101), "the wrong records were submitted")
-        folders = [name for name in os.listdir(self.d.data) if name.startswith("lineage-")]
-        check_equal("folders", len(folders), 2)
+        wait_for("two folders are left",  # Another thread removes them.
+                 lambda: sum(name.startswith("lineage-") for name in os.listdir(self.d.data)) == 2)
 
     # ---- Reset ----
 

@@ -82,6 +82,7 @@ def trimming(cluster):
     wait_for("the oldest lines were let go", trimmed, 60, PASSING)
     wait_for("the tenth has gone", lambda: verified(leader)["lines"] <= AUDIT_MAX, 60, PASSING)
     for node in cluster.nodes:
+        wait_for(f"{node.name} has trimmed, too", lambda: node.call("audit.verify", {"stale": True}).get("trimmed"))
         found = json.loads(node.muster("-o", "json", "--stale", "audit", "verify"))
         check(found["good"] and found["trimmed"] > 0 and len(found["anchor"]) == 64, f"{node.name}: {found}")
         check(not found["error"], f"{node.name}: {found}")

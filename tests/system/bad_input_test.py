@@ -15,7 +15,7 @@ import ssl
 import struct
 import subprocess
 
-from muster_cluster import Cluster, World
+from muster_cluster import STEADY, Cluster, World
 from muster_ledger import Ledger, check_replicas, wait_delivered, wait_quiet
 from muster_rpc import INVALID, UNAUTHORIZED, Lost, RpcClient, RpcError, Unpacker, pack
 from muster_wait import check, check_equal
@@ -312,7 +312,7 @@ def main():
     seed = parser.parse_args().seed
     rng = random.Random(seed)
     with World("bad-input") as world:
-        cluster = Cluster(world, 3)
+        cluster = Cluster(world, 3, **STEADY)
         cluster.form()
         cluster.register()
         cluster.add_credentials()

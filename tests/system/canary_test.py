@@ -12,6 +12,7 @@ purpose.
 SPDX-License-Identifier: Apache-2.0
 """
 import base64
+import contextlib
 import os
 import resource
 import signal
@@ -61,7 +62,8 @@ class Search:
             for name in names:
                 path = os.path.join(folder, name)
                 if os.path.isfile(path):
-                    found += [f"{what} in {path}" for what in self.of_file(path)]
+                    with contextlib.suppress(FileNotFoundError):  # A running node renames and removes files.
+                        found += [f"{what} in {path}" for what in self.of_file(path)]
         return found
 
 
@@ -177,7 +179,7 @@ def test_watcher(world):
     """The watcher sees the arguments of a process that lives only a moment."""
     watcher = Watcher()
     process = world.spawn(["/bin/sleep", "30", "0.0"], os.path.join(world.directory, "sleep.log"))
-    wait_for("the watcher sees a process", lambda: any(b"sleep" in data for data in watcher.seen), 5)
+    wait_for("the watcher sees a process", lambda: any(b"sleep" in data for data in list(watcher.seen)), 5)
     process.terminate()
     process.wait()
     watcher.stop()

@@ -107,6 +107,7 @@ class Chaos:
     def member_leaves_and_leader_stops(self) -> None:
         """Roles are being changed while it happens."""
         leaver = self.rng.choice([*self.of_role("voter"), *self.of_role("standby")])
+        self.cluster.nodes.remove(leaver)  # What it is fed while it stands alone is not the cluster's.
         leaver.muster("cluster", "leave", "--yes")
         self.story.append(f"{leaver.name} left")
         self.stop(self.cluster.leader())
@@ -114,6 +115,7 @@ class Chaos:
         self.bring_back()
         self.cluster.wait_standalone(leaver)
         self.cluster.join(leaver)
+        self.cluster.nodes.append(leaver)
 
     FAULTS = (leader_stops_while_a_voter_hangs, leader_stops, leader_is_killed_with_a_standby, leader_hangs,
               voter_and_standbys_go, leader_moves_and_stops, member_leaves_and_leader_stops)

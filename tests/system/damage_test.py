@@ -198,6 +198,8 @@ class Damage:
         node.start()
         self.wait_role(node)
         path = os.path.join(lineage(node), "store", "data.mdb")
+        node.process.send_signal(signal.SIGSTOP)  # Or it may use a page for something else in between.
+        os.waitpid(node.process.pid, os.WUNTRACED)
         with open(path, "r+b") as file:
             data = file.read()
             at = data.find(b"host")
@@ -206,6 +208,7 @@ class Damage:
                 file.seek(at)
                 file.write(b"HOST")
                 at = data.find(b"host", at + 4)
+        node.process.send_signal(signal.SIGCONT)
         self.quarantined(node)
         self.wait_whole(node)
         print("overwritten while running: found and mended", flush=True)

@@ -199,7 +199,7 @@ class Disks:
         def refused():
             mids = self.ledger.reserve(5)
             try:
-                node.call("records.submit", self.ledger.params(mids))
+                node.call_once("records.submit", self.ledger.params(mids))
             except RpcError as problem:
                 if problem.code in codes:
                     self.ledger.refused.update(mids)

@@ -8,7 +8,7 @@ import socket
 import threading
 
 from muster_cloud import Cloud
-from muster_cluster import PASSING, Node, World
+from muster_cluster import PASSING, STEADY, Node, World
 from muster_wait import check, wait_for
 
 OK, FAILURE, WARNING, NO_ANSWER, NO_SUCH = 0, 1, 7, 4, 3
@@ -72,7 +72,7 @@ def restart(node, **settings):
         node.stop()
     node.settings.update(settings)
     node.start()
-    wait_for("it leads itself", lambda: node.status()["leader"] == node.name, 30, PASSING)
+    wait_for("it leads itself", lambda: node.status(stale=False)["leader"] == node.name, 30, PASSING)
 
 
 def all_well(node, cloud):
@@ -194,7 +194,7 @@ def from_outside(node):
 def main():
     with World("doctor") as world:
         cloud = Cloud(world)
-        node = Node(world, "a", cloud)
+        node = Node(world, "a", cloud, **STEADY)  # A sync that takes an election time-out is a failure.
         os.chmod(node.data, 0o700)
         restart(node)
         all_well(node, cloud)

@@ -24,6 +24,8 @@ import tempfile
 import threading
 import time
 
+from muster_cluster import Share
+
 DEADLINE_S = 90
 
 
@@ -176,6 +178,7 @@ class Test:
         self.feed = feed
         self.maker = maker
         self.folder = folder
+        self.share = Share()
 
     def path(self, name):
         return os.path.join(self.folder, name)
@@ -307,14 +310,8 @@ class Test:
         wait_until("a syslog server", is_open, process)
         return process
 
-    @staticmethod
-    def free_ports():
-        ports = {}
-        for kind in ("udp", "tcp", "tls"):
-            with socket.socket() as free:
-                free.bind(("127.0.0.1", 0))
-                ports[kind] = free.getsockname()[1]
-        return ports
+    def free_ports(self):
+        return {kind: self.share.free_port() for kind in ("udp", "tcp", "tls")}
 
     def held_up(self):
         """While the node is away more is sent than there is room for: over TCP it waits, over UDP it is dropped."""
@@ -340,7 +337,7 @@ class Test:
         check(sender.is_alive(), "50 MB fit into 16")
         threading.Thread(target=process.stderr.read, daemon=True).start()
         node = Node(self.path("socket"), False)
-        wait_until("the last record", lambda: any(key[1] == 98 for key in node.records), process)
+        wait_until("the last record", lambda: any(key[1] == 98 for key in list(node.records)), process)
         sender.join()
         terminate(process, node)
         process.communicate(timeout=DEADLINE_S)
@@ -390,7 +387,7 @@ class Test:
             for line in ("Start MID 77 ICID 0", "MID 77 ICID 0 From: <a@example.com>", "Message finished MID 77 done"):
                 datagrams.sendto(f"<166>Jan  2 09:00:00 esa1 mail_logs: Info: {line}".encode(),
                                  ("127.0.0.1", ports["udp"]))
-        wait_until("the record over UDP", lambda: any(key[:2] == ("S1", 77) for key in node.records), process)
+        wait_until("the record over UDP", lambda: any(key[:2] == ("S1", 77) for key in list(node.records)), process)
         terminate(process, node)
         summary = json.loads(process.communicate(timeout=DEADLINE_S)[0])
         check(process.returncode == 0 and summary["syslog_messages"] == 2 * (len(lines) - half) + 3, f"{summary}")

@@ -19,7 +19,7 @@ from muster_wait import check, check_equal, wait_for
 FOLDER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "foreign")
 CLIENTS = {"ruby": ["ruby", os.path.join(FOLDER, "client.rb")],
            "python": ["/usr/bin/python3", os.path.join(FOLDER, "client.py")]}
-CHANGING = {"uptime_ms", "freshness"}  # From one moment to the next.
+CHANGING = {"uptime_ms", "freshness", "lag"}  # From one moment to the next.
 
 
 def ask(name, node, calls):

@@ -117,7 +117,7 @@ GREEDY = ("import sys; sys.stdin.readline(); held = b'x' * (%d << 20); "
 
 def memory_of_one_that_takes(size_mib):
     """What the watch saw of a process, first and at most."""
-    with subprocess.Popen([sys.executable, "-c", GREEDY % size_mib],
+    with subprocess.Popen([sys.executable, "-c", GREEDY % (size_mib + 1)],  # The kernel's count is not exact.
                           stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
         watch = MemoryWatch({"greedy": process.pid})
         process.stdin.write(b"\n")
@@ -189,6 +189,7 @@ def test_world():
     def hang(_world):
         os.environ["MUSTER_TIMEOUT_S"] = "1"
         fail_in_time()
+        del os.environ["MUSTER_TIMEOUT_S"]
         wait_for("pigs fly", lambda: False, 60, (Failure,))
 
     strangers = []

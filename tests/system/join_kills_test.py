@@ -142,6 +142,7 @@ class Pair:
 
     def check_back(self, point, token):
         """It died before the switch."""
+        self.token()  # A write: when it is answered, so is an admission that the host was still writing down.
         state = self.token_state(token)
         if point in UNTOUCHED or state == "usable":
             check(point not in ADMITTED, f"{point}: admitted, and the token is {state}")

@@ -331,7 +331,7 @@ class Killing:
 
         def act():
             found = self.cluster.registration()
-            if found["state"] == "registered":
+            if found["state"] == "registered" and found["epoch"] == epoch:  # Not the new one, finished just now.
                 self.attempt(self.machine, "registration", "deregister", "--no-wait", "--yes")
             elif found["state"] in ("enabled", "failed"):
                 check(found["state"] == "enabled", f"the registration failed: {found}")

@@ -89,10 +89,8 @@ class Killing:
 
     def all_killed(self, feed):
         self.wait_moment(feed)
-        for node in self.cluster.running():
-            node.process.kill()
-        for node in self.cluster.running():
-            self.kill(node, "node")
+        self.cluster.kill_together(self.cluster.running())
+        self.tell("kill -9 of all nodes")
 
     def leaders_killed_in_succession(self, feed):
         self.wait_moment(feed)

@@ -24,8 +24,8 @@ import time
 import traceback
 
 from muster_cloud import Cloud
-from muster_rpc import Lost, RpcClient, RpcError
-from muster_wait import PATIENCE, Failure, check, wait_for
+from muster_rpc import NO_QUORUM, UNREACHABLE, Lost, RpcClient, RpcError
+from muster_wait import PATIENCE, POLL_S, Failure, check, wait_for
 
 STOP_S = 30 * PATIENCE  # For a process to drain and end after SIGTERM.
 SANITIZER_WORDS = (b"ERROR: AddressSanitizer", b"ERROR: LeakSanitizer", b"runtime error:",
@@ -43,7 +43,9 @@ PORTS_FIRST, PORTS_EACH = 15000, 500  # Below the kernel's own choices, so that 
 # roughly. Nodes must be as patient with each other, or there are elections without end, and joins are undone.
 SLOWNESS = min(max(1, os.getloadavg()[0] / os.cpu_count() - 3), 10)
 PATIENT = ("election_timeout_ms", "join_timeout_s")  # Settings, told for a quiet machine.
-PATIENTLY = ["--timeout", "120"] if SLOWNESS > 1 else []  # How the tool is asked, unless a test says otherwise.
+# For tests that need their leader to stay: a disk that stalls for a second or two causes no election.
+STEADY = {"election_timeout_ms": max(500, 3000 / SLOWNESS)}
+PATIENTLY = ["--timeout", "120"]  # How the tool is asked, unless a test says otherwise.
 
 # What the tool says while an election is under way: nothing was changed, and the same may be asked again.
 ELECTING = ("muster: no quorum:", "muster: not reachable: the node asked is no longer the leader")
@@ -77,6 +79,26 @@ def claim_share():
     raise Failure(f"{SHARES} tests run at once")
 
 
+class Share:
+    """Ports that neither another test nor the kernel gives to anybody else."""
+
+    def __init__(self) -> None:
+        self.ports: set[int] = set()  # Given away.
+        self.share, self.claim = claim_share()
+
+    def free_port(self, address="127.0.0.1"):
+        while True:
+            port = PORTS_FIRST + self.share * PORTS_EACH + random.SystemRandom().randrange(PORTS_EACH)
+            with socket.socket() as trial:
+                try:
+                    trial.bind((address if address.startswith("127.") else "", port))
+                except OSError:
+                    continue
+            if port not in self.ports:
+                self.ports.add(port)
+                return port
+
+
 class Late(Exception):
     """No Failure: nothing that waits may take it for one that passes."""
 
@@ -91,8 +113,9 @@ def fail_in_time():
         signal.alarm(max(1, round(BEGUN_S + limit_s - time.monotonic())))
 
 
-class World:
+class World(Share):
     def __init__(self, name):
+        super().__init__()
         fail_in_time()
         self.directory = tempfile.mkdtemp(prefix=f"muster-{name}-")
         self.build = build_directory()
@@ -100,8 +123,6 @@ class World:
         self.nodes = []
         self.cleanups = []  # Called, last first, when everything is stopped.
         self.cli_outputs = []  # (arguments, stdout, stderr)
-        self.ports = set()  # Given away.
-        self.share, self.claim = claim_share()
         self.allowed_words = []  # Sanitizer words that a test provokes on purpose: none so far.
 
     def program(self, name):
@@ -109,18 +130,6 @@ class World:
         path = os.path.join(self.build, folder, name)
         check(os.path.exists(path), f"{path} is not built")
         return path
-
-    def free_port(self, address="127.0.0.1"):
-        while True:
-            port = PORTS_FIRST + self.share * PORTS_EACH + random.SystemRandom().randrange(PORTS_EACH)
-            with socket.socket() as trial:
-                try:
-                    trial.bind((address if address.startswith("127.") else "", port))
-                except OSError:
-                    continue
-            if port not in self.ports:
-                self.ports.add(port)
-                return port
 
     def environment(self):
         kept = {key: value for key, value in os.environ.items() if not key.startswith("MUSTER_")}
@@ -323,10 +332,22 @@ class Node:
         for problem in self.reap():
             raise Failure(problem)
 
-    def call(self, method, params=None, timeout_s=15):
+    def call_once(self, method, params=None, timeout_s=15):
         timeout_s *= SLOWNESS
         with RpcClient(self.socket, timeout_s) as client:
             return client.call(method, params, timeout_s)
+
+    def call(self, method: str, params: dict | None = None, timeout_s: float = 15) -> dict:
+        """Again while the node says that nothing was changed and a leader is about to be ready."""
+        end = time.monotonic() + timeout_s * SLOWNESS
+        while True:
+            try:
+                return self.call_once(method, params, timeout_s)
+            except RpcError as problem:
+                electing = problem.code in (NO_QUORUM, UNREACHABLE) and problem.message.endswith("\nAsk again.")
+                if not electing or time.monotonic() > end:
+                    raise
+            time.sleep(POLL_S)
 
     def status(self, stale=True):
         return self.call("cluster.status", {"stale": stale})
@@ -362,6 +383,14 @@ class Cluster:
         for node in self.nodes:
             node.wait_ready()
 
+    @staticmethod
+    def kill_together(nodes: list[Node]) -> None:
+        """So that those who die last have no time to elect a leader."""
+        for node in nodes:
+            node.process.send_signal(signal.SIGSTOP)
+        for node in nodes:
+            node.kill()
+
     def restart_dead(self):
         dead = [node for node in self.nodes if not node.is_running()]
         for node in dead:
@@ -377,11 +406,19 @@ class Cluster:
             node.check_alive()
 
     def leader_now(self):
-        """The node that leads and can prove it, or None."""
-        for node in self.running():
+        """The node that leads and can prove it, or None. It may be a member that the test has not put in `nodes`."""
+        guests = [node for node in self.world.nodes if node not in self.nodes and node.is_running()]
+        followed = set()
+        for node in self.running() + guests:
+            name = node.settings["name"]
+            if node in guests and name not in {leader for _, leader in followed}:
+                continue
             try:
                 status = node.status()
-                if status["leader"] == node.name and node.call("export.status", timeout_s=3):
+                if node not in guests and (status["name"] or len(self.nodes) == 1):  # Else it has yet to join.
+                    followed.add((status["cluster_id"], status["leader"]))
+                if (status["leader"] == name and (status["cluster_id"], name) in followed
+                        and node.call_once("export.status", timeout_s=3)):
                     return node
             except PASSING:
                 continue
@@ -449,7 +486,7 @@ class Cluster:
             self.check_alive()
             for node in self.running():
                 try:
-                    return [node.call(method, params)]
+                    return [node.call_once(method, params)]
                 except RpcError as problem:
                     if problem.code >= 1000:
                         raise Failure(f"{method}: {problem}") from problem

@@ -87,7 +87,7 @@ class Ledger:
 
         def taken():
             nonlocal first
-            nodes = self.cluster.nodes
+            nodes = list(self.cluster.nodes)  # The test's own thread changes it.
             outcome = self.try_submit(rng.choice(nodes), mids)
             if outcome == "acknowledged":
                 with self.lock:

@@ -87,7 +87,7 @@ class Network:
 def refusal_of(node, method, params):
     """The error of a call that must not succeed; None while it still may."""
     try:
-        node.call(method, params)
+        node.call_once(method, params)
     except RpcError as problem:
         return problem
     return None
@@ -182,8 +182,7 @@ def cut_leader(cluster, network, ledger, rounds):
     asked = requests_of(cluster.cloud, leader)
     check_stale(leader)
     feed.join()
-    mine = [node for node in others if node.status()["leader"] == node.name]
-    check(mine, "nobody leads the others")
+    mine = wait_for("one of the others leads", lambda: [one for one in others if one.status()["leader"] == one.name])
     wait_for("the others export", lambda: mine[0].call("export.status")["pending"] == 0, 60, PASSING)
     check_equal("bundles that the deposed leader sent", bundles_of(cluster.cloud, leader), sent)
     check_equal("requests of the deposed leader", requests_of(cluster.cloud, leader), asked)

@@ -104,8 +104,7 @@ def two_of_three(seed):
         check_replicas(cluster)
         survivor = rng.choice(cluster.followers())
         old = [node for node in cluster.nodes if node is not survivor]
-        for node in old:
-            node.kill()
+        cluster.kill_together(old)
         wait_leaderless(survivor)
         plan = plan_of(survivor)
         check_equal("problems", problems_of(plan), "")
@@ -162,8 +161,7 @@ def three_of_five(seed):
         behind.kill()
         ledger.feed(RECORDS, seed + 1).join()
         check_replicas(cluster)
-        for node in away:
-            node.kill()
+        cluster.kill_together(away)
         behind.start()
         wait_leaderless(ahead)
         wait_leaderless(behind)

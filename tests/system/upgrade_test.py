@@ -123,7 +123,8 @@ def main():
         feed = ledger.feed(3000, "upgrade")
         check_equal("the level of this version", level_of(cluster), LEVEL)
         join_and_leave(cluster, world, new)
-        order = [*cluster.followers(), cluster.leader()]
+        leader = cluster.leader()
+        order = [*(node for node in cluster.nodes if node is not leader), leader]
         upgrade(order[0], new)
         upgrade(order[1], new)
         check_mixed(cluster, order[0], order[2])
@@ -131,8 +132,8 @@ def main():
         lead(cluster, order[1])
         joiner.start()
         wait_for("d leads itself", lambda: joiner.status()["leader"] == "d", 30, PASSING)
-        cluster.nodes.append(joiner)
         cluster.join(joiner, through=order[1])
+        cluster.nodes.append(joiner)  # Not sooner: what it is fed while it stands alone is not the cluster's.
         upgrade(order[2], new)
         upgrade(joiner, new)
         wait_for("the level is raised when the last one is upgraded",

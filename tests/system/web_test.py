@@ -250,7 +250,7 @@ def events(browser, node):
     while first["export"] == 0:
         first = next_data()
     node.muster("export", "resume")
-    check(next_data()["export"] > first["export"], "the export's counter has moved")
+    wait_for("the export's counter has moved", lambda: next_data()["export"] > first["export"])
     link.close()
 
 
