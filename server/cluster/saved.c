@@ -477,7 +477,7 @@ struct status saved_discard(struct saved *saved, struct slice lineage)
         return not_found(lineage);
     }
     if (saved->state == SAVED_OPENING) {
-        return fail(STATUS_BUSY, "a saved life is being opened; ask again in a moment");
+        return fail(STATUS_BUSY, "a saved life is being opened\nAsk again.");
     }
     if (saved->state == SAVED_GIVING) { /* Of whichever life: its place in the list may change. */
         ask_cancel(saved->ask);

@@ -151,6 +151,13 @@ void handle_cluster_set(struct call *call)
 
 /* ---- Removing ---- */
 
+/* The leader makes one change of the members at a time, and its own take a moment: `muster` waits for that. */
+static struct status again_if_busy(struct status status)
+{
+    return status.code == STATUS_BUSY ? fail(STATUS_BUSY, "%s\nAsk again.", status.message)
+                                      : status;
+}
+
 static void on_removed(struct call *call, struct apply_outcome outcome)
 {
     (void)outcome;
@@ -315,7 +322,7 @@ static void remove_other(struct call *call, uint64_t node_id, bool force)
             consensus_assign(daemon->consensus, node_id, MEMBER_STANDBY, &call->change, on_demoted);
     }
     if (failed(status)) {
-        call_fail_unchanged(call, status);
+        call_fail_unchanged(call, again_if_busy(status));
         return;
     }
     call->changing = true;
@@ -359,10 +366,10 @@ static void give_way(struct call *call)
                                               &call->change, on_handed_over);
     if (status.code == STATUS_NOT_FOUND && membership_make_heir(daemon->membership)) {
         status = fail(STATUS_BUSY, "this node leads, and another is being made ready to; nothing "
-                                   "else was changed, ask again");
+                                   "else was changed");
     }
     if (failed(status)) {
-        call_fail(call, wrap(status, "let another node lead first"));
+        call_fail(call, again_if_busy(wrap(status, "let another node lead first")));
         return;
     }
     call_hold(call);
@@ -446,8 +453,9 @@ void handle_cluster_transfer(struct call *call)
     }
     if (!failed(status)) {
         call->change.context = call;
-        status = consensus_transfer(call->daemon->consensus, member.node_id, call_patience_ms(call),
-                                    &call->change, on_transferred);
+        status = again_if_busy(consensus_transfer(call->daemon->consensus, member.node_id,
+                                                  call_patience_ms(call), &call->change,
+                                                  on_transferred));
     }
     if (failed(status)) {
         call_fail_unchanged(call, status);

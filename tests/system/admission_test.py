@@ -17,10 +17,10 @@ import threading
 import time
 
 from forged_join_test import openssl
-from muster_cluster import PASSING, Cluster, Node, World
+from muster_cluster import ASK_AGAIN, PASSING, Cluster, Node, World
 from muster_fault import Mortal
 from muster_ledger import check_replicas, external_id, record
-from muster_rpc import RpcError
+from muster_rpc import BUSY, RpcClient, RpcError, Unpacker, pack
 from muster_wait import Failure, check, check_equal, wait_for
 
 OWN_RECORDS = 1200
@@ -303,6 +303,16 @@ class Admission:
             if self.settle(self.d):
                 self.leave(self.d)
 
+    def two_changes(self) -> None:
+        """A change that meets another one is told to ask again, which the tool then does."""
+        def busy() -> list[str]:
+            with RpcClient(self.cluster.leader().socket, 60) as client:
+                client.stream.sendall(b"".join(pack([0, i, "cluster.transfer", [{"name": ""}]]) for i in (1, 2)))
+                errors = [Unpacker(client.take).value()[2] for _ in range(2)]
+            return [error[1] for error in errors if error and error[0] == BUSY]
+        message = wait_for("one change meets another", busy)[0]
+        check(message.endswith(ASK_AGAIN), message)
+
     # ---- Own records ----
 
     def own_records(self, node, serial, count, first=1):
@@ -400,7 +410,7 @@ class Admission:
         check_equal("who joined after a reset", self.settle(self.f), [self.f])
 
     STEPS = (ready_command, imposters, one_token_twice, one_name_twice, one_serial_twice, register_and_join,
-             leader_changes, keep_records, saved_aside, reset)
+             leader_changes, two_changes, keep_records, saved_aside, reset)
 
 
 def main():

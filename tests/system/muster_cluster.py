@@ -24,7 +24,7 @@ import time
 import traceback
 
 from muster_cloud import Cloud
-from muster_rpc import NO_QUORUM, UNREACHABLE, Lost, RpcClient, RpcError
+from muster_rpc import Lost, RpcClient, RpcError
 from muster_wait import PATIENCE, POLL_S, Failure, check, wait_for
 
 STOP_S = 30 * PATIENCE  # For a process to drain and end after SIGTERM.
@@ -49,6 +49,7 @@ PATIENTLY = ["--timeout", "120"]  # How the tool is asked, unless a test says ot
 
 # What the tool says while an election is under way: nothing was changed, and the same may be asked again.
 ELECTING = ("muster: no quorum:", "muster: not reachable: the node asked is no longer the leader")
+ASK_AGAIN = "\nAsk again."  # How a node ends an error that passes in a moment and has changed nothing.
 
 # What a call to a node that is starting, stopping or electing may meet.
 PASSING = (OSError, Lost, RpcError)
@@ -338,14 +339,13 @@ class Node:
             return client.call(method, params, timeout_s)
 
     def call(self, method: str, params: dict | None = None, timeout_s: float = 15) -> dict:
-        """Again while the node says that nothing was changed and a leader is about to be ready."""
+        """Again while the node says to, as the tool does."""
         end = time.monotonic() + timeout_s * SLOWNESS
         while True:
             try:
                 return self.call_once(method, params, timeout_s)
             except RpcError as problem:
-                electing = problem.code in (NO_QUORUM, UNREACHABLE) and problem.message.endswith("\nAsk again.")
-                if not electing or time.monotonic() > end:
+                if not problem.message.endswith(ASK_AGAIN) or time.monotonic() > end:
                     raise
             time.sleep(POLL_S)
 
@@ -476,8 +476,9 @@ class Cluster:
     def wait_voters(self, count, deadline_s=30):
         def settled():
             self.check_alive()
-            members = self.leader().status(stale=False)["members"]
-            return sum(member["role"] == "voter" for member in members) == count
+            status = self.leader().status(stale=False)
+            return (sum(member["role"] == "voter" for member in status["members"]) == count
+                    and status["commit_index"] == status["last_index"])  # A role is shown before it is committed.
         wait_for(f"{count} nodes vote", settled, deadline_s, PASSING)
 
     def call(self, method, params=None, deadline_s=30):

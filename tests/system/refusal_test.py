@@ -81,8 +81,8 @@ class Refusals:
         before = self.trace(node)
         refused(node, word, "cluster", "join", "--token-file", "-", "--yes", secret=token, expect=expect)
         check_equal("the standing right after a refused join", node.status()["standing"], before["standing"])
-        wait_for("nothing is left of a refused join", lambda: check_equal("trace", self.trace(node), before) or True, 10,
-                 (Failure,))
+        wait_for("nothing is left of a refused join", lambda: check_equal("trace", self.trace(node), before) or True,
+                 10, (Failure,))
 
     def checked(self, node, token, word=None):
         """`join --check` tells the same, and changes nothing at all, on either side. The cluster's own checkpoints may

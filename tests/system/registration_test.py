@@ -151,12 +151,13 @@ class Registration:
         self.cloud.post("/registration", {"certificate_s": 9})
         self.machine.muster(*REGISTER, secret=self.cloud.registration_token())
         self.cloud.post("/registration", {"certificate_s": 0})  # The next one is long.
+        self.short_lived = self.cluster.registration()
         wait_delivered(self.cluster)
         check_equal("devices", len(self.live()), 1)
 
     def renewed(self):
         """Six of nine seconds are over."""
-        before = self.cluster.registration()
+        before = self.short_lived
         wait_for("the certificate is renewed",
                  lambda: self.cluster.registration()["not_after_ms"] > before["not_after_ms"], 30)
         after = self.cluster.registration()
