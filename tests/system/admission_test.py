@@ -17,10 +17,10 @@ import threading
 import time
 
 from forged_join_test import openssl
-from muster_cluster import PASSING, Cluster, Node, World
+from muster_cluster import ASK_AGAIN, PASSING, Cluster, Node, World
 from muster_fault import Mortal
 from muster_ledger import check_replicas, external_id, record
-from muster_rpc import RpcError
+from muster_rpc import BUSY, RpcClient, RpcError, Unpacker, pack
 from muster_wait import Failure, check, check_equal, wait_for
 
 OWN_RECORDS = 1200
@@ -303,6 +303,16 @@ class Admission:
             if self.settle(self.d):
                 self.leave(self.d)
 
+    def two_changes(self) -> None:
+        """A change that meets another one is told to ask again, which the tool then does."""
+        def busy() -> list[str]:
+            with RpcClient(self.cluster.leader().socket, 60) as client:
+                client.stream.sendall(b"".join(pack([0, i, "cluster.transfer", [{"name": ""}]]) for i in (1, 2)))
+                errors = [Unpacker(client.take).value()[2] for _ in range(2)]
+            return [error[1] for error in errors if error and error[0] == BUSY]
+        message = wait_for("one change meets another", busy)[0]
+        check(message.endswith(ASK_AGAIN), message)
+
     # ---- Own records ----
 
     def own_records(self, node, serial, count, first=1):
@@ -354,7 +364,11 @@ class Admission:
         self.own_records(self.d, "OWN-D", 30)
         code, out, err = self.world.muster(self.d, "cluster", "join", "--yes", "--token-file", "-", secret=self.token())
         check(code == 0, f"join: {code} {out}{err}")
-        life = self.d.call("node.saved.list")["lives"][-1]
+
+        def lives():
+            found = self.d.call("node.saved.list").get("lives", [])
+            return found if all(life["state"] != "looking" for life in found) else None
+        life = wait_for("its life is looked at", lives, 30, PASSING)[-1]
         check(life["folder"] in err and "30 of its own records" in err, f"the path is not said: {err}")
         check_equal("what is kept", (life["state"], life["undelivered"]), ("kept", 30))
         check_equal("in the cluster", self.found("OWN-D", 7), [])
@@ -365,10 +379,6 @@ class Admission:
         self.own_records(self.d, "OWN-D", 5, 101)
         self.join(self.d, self.token())
         self.settle(self.d)
-
-        def lives():
-            found = self.d.call("node.saved.list").get("lives", [])
-            return found if all(life["state"] != "looking" for life in found) else None
         found = wait_for("the lives are looked at", lives, 30, PASSING)
         check_equal("what is kept of two lives", [entry["undelivered"] for entry in found], [30, 5])
         self.d.muster("node", "saved", "discard", found[1]["lineage"], "--yes")
@@ -376,8 +386,8 @@ class Admission:
         wait_for("the older one is submitted", lambda: [e["state"] for e in self.d.call("node.saved.list")["lives"]]
                  == ["submitted"], 30, PASSING)
         check(self.found("OWN-D", 7) and not self.found("OWN-D", 101), "the wrong records were submitted")
-        folders = [name for name in os.listdir(self.d.data) if name.startswith("lineage-")]
-        check_equal("folders", len(folders), 2)
+        wait_for("two folders are left",  # Another thread removes them.
+                 lambda: sum(name.startswith("lineage-") for name in os.listdir(self.d.data)) == 2)
 
     # ---- Reset ----
 
@@ -400,7 +410,7 @@ class Admission:
         check_equal("who joined after a reset", self.settle(self.f), [self.f])
 
     STEPS = (ready_command, imposters, one_token_twice, one_name_twice, one_serial_twice, register_and_join,
-             leader_changes, keep_records, saved_aside, reset)
+             leader_changes, two_changes, keep_records, saved_aside, reset)
 
 
 def main():

@@ -25,7 +25,7 @@ import traceback
 
 from muster_cloud import Cloud
 from muster_rpc import Lost, RpcClient, RpcError
-from muster_wait import PATIENCE, Failure, check, wait_for
+from muster_wait import PATIENCE, POLL_S, Failure, check, wait_for
 
 STOP_S = 30 * PATIENCE  # For a process to drain and end after SIGTERM.
 SANITIZER_WORDS = (b"ERROR: AddressSanitizer", b"ERROR: LeakSanitizer", b"runtime error:",
@@ -43,10 +43,13 @@ PORTS_FIRST, PORTS_EACH = 15000, 500  # Below the kernel's own choices, so that 
 # roughly. Nodes must be as patient with each other, or there are elections without end, and joins are undone.
 SLOWNESS = min(max(1, os.getloadavg()[0] / os.cpu_count() - 3), 10)
 PATIENT = ("election_timeout_ms", "join_timeout_s")  # Settings, told for a quiet machine.
-PATIENTLY = ["--timeout", "120"] if SLOWNESS > 1 else []  # How the tool is asked, unless a test says otherwise.
+# For tests that need their leader to stay: a disk that stalls for a second or two causes no election.
+STEADY = {"election_timeout_ms": max(500, 3000 / SLOWNESS)}
+PATIENTLY = ["--timeout", "120"]  # How the tool is asked, unless a test says otherwise.
 
 # What the tool says while an election is under way: nothing was changed, and the same may be asked again.
 ELECTING = ("muster: no quorum:", "muster: not reachable: the node asked is no longer the leader")
+ASK_AGAIN = "\nAsk again."  # How a node ends an error that passes in a moment and has changed nothing.
 
 # What a call to a node that is starting, stopping or electing may meet.
 PASSING = (OSError, Lost, RpcError)
@@ -77,6 +80,26 @@ def claim_share():
     raise Failure(f"{SHARES} tests run at once")
 
 
+class Share:
+    """Ports that neither another test nor the kernel gives to anybody else."""
+
+    def __init__(self) -> None:
+        self.ports: set[int] = set()  # Given away.
+        self.share, self.claim = claim_share()
+
+    def free_port(self, address="127.0.0.1"):
+        while True:
+            port = PORTS_FIRST + self.share * PORTS_EACH + random.SystemRandom().randrange(PORTS_EACH)
+            with socket.socket() as trial:
+                try:
+                    trial.bind((address if address.startswith("127.") else "", port))
+                except OSError:
+                    continue
+            if port not in self.ports:
+                self.ports.add(port)
+                return port
+
+
 class Late(Exception):
     """No Failure: nothing that waits may take it for one that passes."""
 
@@ -91,8 +114,9 @@ def fail_in_time():
         signal.alarm(max(1, round(BEGUN_S + limit_s - time.monotonic())))
 
 
-class World:
+class World(Share):
     def __init__(self, name):
+        super().__init__()
         fail_in_time()
         self.directory = tempfile.mkdtemp(prefix=f"muster-{name}-")
         self.build = build_directory()
@@ -100,8 +124,6 @@ class World:
         self.nodes = []
         self.cleanups = []  # Called, last first, when everything is stopped.
         self.cli_outputs = []  # (arguments, stdout, stderr)
-        self.ports = set()  # Given away.
-        self.share, self.claim = claim_share()
         self.allowed_words = []  # Sanitizer words that a test provokes on purpose: none so far.
 
     def program(self, name):
@@ -109,18 +131,6 @@ class World:
         path = os.path.join(self.build, folder, name)
         check(os.path.exists(path), f"{path} is not built")
         return path
-
-    def free_port(self, address="127.0.0.1"):
-        while True:
-            port = PORTS_FIRST + self.share * PORTS_EACH + random.SystemRandom().randrange(PORTS_EACH)
-            with socket.socket() as trial:
-                try:
-                    trial.bind((address if address.startswith("127.") else "", port))
-                except OSError:
-                    continue
-            if port not in self.ports:
-                self.ports.add(port)
-                return port
 
     def environment(self):
         kept = {key: value for key, value in os.environ.items() if not key.startswith("MUSTER_")}
@@ -323,10 +333,21 @@ class Node:
         for problem in self.reap():
             raise Failure(problem)
 
-    def call(self, method, params=None, timeout_s=15):
+    def call_once(self, method, params=None, timeout_s=15):
         timeout_s *= SLOWNESS
         with RpcClient(self.socket, timeout_s) as client:
             return client.call(method, params, timeout_s)
+
+    def call(self, method: str, params: dict | None = None, timeout_s: float = 15) -> dict:
+        """Again while the node says to, as the tool does."""
+        end = time.monotonic() + timeout_s * SLOWNESS
+        while True:
+            try:
+                return self.call_once(method, params, timeout_s)
+            except RpcError as problem:
+                if not problem.message.endswith(ASK_AGAIN) or time.monotonic() > end:
+                    raise
+            time.sleep(POLL_S)
 
     def status(self, stale=True):
         return self.call("cluster.status", {"stale": stale})
@@ -362,6 +383,14 @@ class Cluster:
         for node in self.nodes:
             node.wait_ready()
 
+    @staticmethod
+    def kill_together(nodes: list[Node]) -> None:
+        """So that those who die last have no time to elect a leader."""
+        for node in nodes:
+            node.process.send_signal(signal.SIGSTOP)
+        for node in nodes:
+            node.kill()
+
     def restart_dead(self):
         dead = [node for node in self.nodes if not node.is_running()]
         for node in dead:
@@ -377,11 +406,19 @@ class Cluster:
             node.check_alive()
 
     def leader_now(self):
-        """The node that leads and can prove it, or None."""
-        for node in self.running():
+        """The node that leads and can prove it, or None. It may be a member that the test has not put in `nodes`."""
+        guests = [node for node in self.world.nodes if node not in self.nodes and node.is_running()]
+        followed = set()
+        for node in self.running() + guests:
+            name = node.settings["name"]
+            if node in guests and name not in {leader for _, leader in followed}:
+                continue
             try:
                 status = node.status()
-                if status["leader"] == node.name and node.call("export.status", timeout_s=3):
+                if node not in guests and (status["name"] or len(self.nodes) == 1):  # Else it has yet to join.
+                    followed.add((status["cluster_id"], status["leader"]))
+                if (status["leader"] == name and (status["cluster_id"], name) in followed
+                        and node.call_once("export.status", timeout_s=3)):
                     return node
             except PASSING:
                 continue
@@ -439,8 +476,9 @@ class Cluster:
     def wait_voters(self, count, deadline_s=30):
         def settled():
             self.check_alive()
-            members = self.leader().status(stale=False)["members"]
-            return sum(member["role"] == "voter" for member in members) == count
+            status = self.leader().status(stale=False)
+            return (sum(member["role"] == "voter" for member in status["members"]) == count
+                    and status["commit_index"] == status["last_index"])  # A role is shown before it is committed.
         wait_for(f"{count} nodes vote", settled, deadline_s, PASSING)
 
     def call(self, method, params=None, deadline_s=30):
@@ -449,7 +487,7 @@ class Cluster:
             self.check_alive()
             for node in self.running():
                 try:
-                    return [node.call(method, params)]
+                    return [node.call_once(method, params)]
                 except RpcError as problem:
                     if problem.code >= 1000:
                         raise Failure(f"{method}: {problem}") from problem
