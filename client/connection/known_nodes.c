@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "base/typed_text.h"
 #include "client/protocol.h"
 #include "witnesses.h"
 
@@ -64,7 +65,10 @@ static struct status read_listing(const struct connection_options *options,
         return fail(STATUS_INVALID, "read %s: %s", path, strerror(errno));
     }
     for (unsigned number = 1; !failed(status) && fgets(line, sizeof line, file) != NULL; number++) {
-        if (!take_line(out, line, options->address, key)) {
+        size_t size = strlen(line);
+        bool is_text = !failed(typed_text_tidy(line, &size));
+        line[size] = '\0';
+        if (!is_text || !take_line(out, line, options->address, key)) {
             status = fail(STATUS_INVALID,
                           "line %u of %.100s is damaged\nCopy the file again, or have `muster "
                           "operator add` make new files.",

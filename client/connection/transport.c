@@ -257,20 +257,16 @@ static struct status open_unix(const char *path, uint64_t deadline_ms, struct tr
 
 /* ---- TLS ---- */
 
-/* OpenSSL reads the files by itself, and has no words for what editors put in front of them. */
+/* OpenSSL reads the files by itself. It skips the byte-order mark of UTF-8, but has no words for UTF-16. */
 static struct status check_text(const char *path)
 {
     char head[3];
     FILE *file = fopen(path, "re");
     size_t size = file == NULL ? 0 : fread(head, 1, sizeof(head), file);
-    size_t kept = size;
     if (file != NULL) {
         (void)fclose(file);
     }
-    struct status status = typed_text_tidy(head, &kept);
-    if (!failed(status) && kept < size) {
-        status = fail(STATUS_INVALID, "it begins with a byte-order mark: save it without one");
-    }
+    struct status status = typed_text_tidy(head, &size);
     return failed(status) ? wrap(status, "%s", path) : OK;
 }
 

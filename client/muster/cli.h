@@ -36,6 +36,7 @@
 enum cli_option {
     CLI_CHECK,
     CLI_FORCE,
+    CLI_FORCE_UNTESTED,
     CLI_TOKEN_FILE,
     CLI_PASSWORD_FILE,
     CLI_FOR,

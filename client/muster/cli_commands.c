@@ -9,8 +9,8 @@
 
 const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
     [CLI_CHECK] = {"check", NULL, "Show what would happen; change nothing"},
-    [CLI_FORCE] = {"force", NULL,
-                   "Do not ask first: the node, which is lost, or the cloud about an API client"},
+    [CLI_FORCE] = {"force", NULL, "The node is lost: remove it without contacting it"},
+    [CLI_FORCE_UNTESTED] = {"force", NULL, "With --replace: do not test the new API client first"},
     [CLI_TOKEN_FILE] = {"token-file", "FILE", "Read the token from FILE, or from stdin if it is -"},
     [CLI_PASSWORD_FILE] = {"password-file", "FILE",
                            "Read the password from FILE, or from stdin if it is -"},

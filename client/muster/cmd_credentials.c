@@ -120,7 +120,7 @@ static int run_credentials_add(struct cli *cli)
         .password = secret_slice(&password),
         .region = cli_value(cli, CLI_REGION),
         .replace = cli_has(cli, CLI_REPLACE),
-        .force = cli_has(cli, CLI_FORCE),
+        .force = cli_has(cli, CLI_FORCE_UNTESTED),
     };
     exit_code = cli_call(cli, RPC_CREDENTIALS_ADD, &params, &credential);
     secret_release(&password);
@@ -157,7 +157,7 @@ const struct cli_command credentials_commands[] = {
      run_credentials_list},
     {"credentials add", "NAME", 1, 1,
      CLI_TAKES(CLI_CLIENT_ID) | CLI_TAKES(CLI_PASSWORD_FILE) | CLI_TAKES(CLI_REGION) |
-         CLI_TAKES(CLI_REPLACE) | CLI_TAKES(CLI_FORCE),
+         CLI_TAKES(CLI_REPLACE) | CLI_TAKES(CLI_FORCE_UNTESTED),
      "a client password", "Store an API client for all members and test it", run_credentials_add},
     {"credentials verify", "[NAME]", 0, 1, 0, NULL,
      "Test an API client, or the selected one, and list what it may do", run_credentials_verify},

@@ -54,21 +54,46 @@ static bool make_path(const struct cli *cli, const char *end, char out[PATH_SIZE
     return size > 0 && size < PATH_SIZE;
 }
 
+/* Leaves nothing behind, so that a command that is interrupted later can be repeated. */
+static struct status try_new_file(const char *path)
+{
+    struct status status = write_new_file(path, slice_of("\n"));
+    return failed(status) || unlink(path) == 0 ? status : fail_errno(errno, "remove %s", path);
+}
+
+static void warn_of_no_nodes(struct slice certificate, const char *path)
+{
+    if (certificate.size > 0 &&
+        memmem(certificate.data, certificate.size, RPC_NODE_LINE, strlen(RPC_NODE_LINE)) == NULL) {
+        (void)fprintf(stderr,
+                      "muster: %s lists no nodes: with it, secrets are sent without checking that "
+                      "the node is still a member\n"
+                      "  what helps: Make new files once the cluster is formed and no member runs "
+                      "version 0.1.0.\n",
+                      path);
+    }
+}
+
 static int write_identity(struct cli *cli, const struct rpc_operator_added *added,
                           const char *certificate_path, const char *key_path)
 {
     struct status status = write_new_file(key_path, added->key);
     if (!failed(status)) {
         status = write_new_file(certificate_path, added->certificate);
+        if (failed(status)) {
+            (void)unlink(key_path);
+        }
     }
     if (failed(status)) {
-        int exit_code = cli_explain_status(cli, status);
         (void)fprintf(stderr,
-                      "  the key is given only once: muster operator remove %s, then add "
-                      "it again\n",
-                      cli->arguments[0]);
-        return exit_code;
+                      "muster: %s\n  The operator was stored, but the new key is lost.%s\n"
+                      "  what helps: Repeat the command; if the certificate was your own, as root "
+                      "on a member.\n",
+                      status.message,
+                      added->replaced ? " The previous certificate is now refused." : "");
+        return CLI_EXIT_ERROR;
     }
+    warn_of_no_nodes(added->certificate, certificate_path);
     char until[OUTPUT_TEXT_SIZE];
     (void)printf("Wrote %s and %s, good until %s. With them, from anywhere:\n"
                  "muster --address HOST:PORT --certificate %s --key %s status\n",
@@ -96,9 +121,16 @@ static int run_operator_add(struct cli *cli)
         !make_path(cli, ".crt", certificate_path) || !make_path(cli, ".key", key_path)) {
         return cli_usage(cli, "NAME is used for files: it has no / and is not too long");
     }
-    /* Found out before the key exists, which is given only once. */
-    if (access(key_path, F_OK) == 0 || access(certificate_path, F_OK) == 0) {
-        return cli_usage(cli, "%s or %s exists already", certificate_path, key_path);
+    /* Before the call: it ends the previous certificate, and gives the new key only once. */
+    struct status status = try_new_file(key_path);
+    status = failed(status) ? status : try_new_file(certificate_path);
+    if (failed(status)) {
+        (void)fprintf(stderr,
+                      "muster: %s; nothing was changed\n"
+                      "  what helps: With --directory, name an existing folder that you can write "
+                      "to and that has no files of this operator.\n",
+                      status.message);
+        return CLI_EXIT_USAGE;
     }
     int exit_code = cli_call(cli, RPC_OPERATOR_ADD, &add, &added);
     return exit_code != 0 ? exit_code : write_identity(cli, &added, certificate_path, key_path);

@@ -3,6 +3,9 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <string.h>
+#include <time.h>
+
 #include "base/clock.h"
 #include "cli_output.h"
 #include "client/mail_report.h"
@@ -12,16 +15,129 @@
 #define DAY_MS (24 * HOUR_MS)
 #define HOURLY_MAX_MS (3 * DAY_MS) /* A longer time is counted by days. */
 
-/* --since and --until, in whole hours; the last day if they are not given. */
+/* By the local clock, which in some zones is a part of an hour off UTC. */
+static uint64_t start_of_hour(uint64_t at_ms)
+{
+    time_t at_s = (time_t)(at_ms / 1000);
+    struct tm local = {0};
+    (void)localtime_r(&at_s, &local);
+    at_s -= local.tm_min * 60 + local.tm_sec;
+    return at_s < 0 ? 0 : (uint64_t)at_s * 1000;
+}
+
+/* The next local midnight, or `until_ms` if that is earlier. */
+static uint64_t end_of_day(uint64_t at_ms, uint64_t until_ms)
+{
+    time_t at_s = (time_t)(at_ms / 1000);
+    struct tm day = {0};
+    (void)localtime_r(&at_s, &day);
+    time_t end_s = mktime(&(struct tm){
+        .tm_year = day.tm_year, .tm_mon = day.tm_mon, .tm_mday = day.tm_mday + 1, .tm_isdst = -1});
+    uint64_t end_ms = end_s > at_s ? (uint64_t)end_s * 1000 : at_ms + DAY_MS;
+    return end_ms < until_ms ? end_ms : until_ms;
+}
+
+static bool names_date(const struct cli *cli, enum cli_option option)
+{
+    return cli_has(cli, option) && strchr(cli->values[option], '-') != NULL;
+}
+
+/* --since and --until; the last day if they are not given. What depends on the present moment is widened to
+ * whole hours. */
 static bool read_window(const struct cli *cli, uint64_t *from_ms, uint64_t *until_ms)
 {
     if (!cli_time_ms(cli, CLI_SINCE, from_ms) || !cli_time_ms(cli, CLI_UNTIL, until_ms)) {
         return false;
     }
     *until_ms = *until_ms == 0 ? clock_now_ms() : *until_ms;
-    *until_ms = (*until_ms + HOUR_MS - 1) / HOUR_MS * HOUR_MS;
-    *from_ms = *from_ms == 0 ? *until_ms - DAY_MS : *from_ms / HOUR_MS * HOUR_MS;
+    /* A day is read as its last millisecond, and the window ends before `until_ms`. */
+    *until_ms = names_date(cli, CLI_UNTIL) ? (*until_ms + 999) / 1000 * 1000
+                                           : start_of_hour(*until_ms + HOUR_MS - 1);
+    if (*from_ms == 0) {
+        *from_ms = *until_ms - DAY_MS;
+    } else if (!names_date(cli, CLI_SINCE)) {
+        *from_ms = start_of_hour(*from_ms);
+    }
     return true;
+}
+
+/* Each step counts for the day in which it begins. */
+static void add_to_days(struct codec_list *days, const struct codec_list *steps)
+{
+    struct rpc_flow_step *day = days->items;
+    const struct rpc_flow_step *last = day + days->count - 1;
+    const struct rpc_flow_step *step = steps->items;
+    for (size_t i = 0; i < steps->count; i++) {
+        while (day < last && day[1].at_ms <= step[i].at_ms) {
+            day++;
+        }
+        day->clean += step[i].clean;
+        day->graymail += step[i].graymail;
+        day->spam += step[i].spam;
+        day->refused += step[i].refused;
+        day->threat += step[i].threat;
+        day->threat_delivered += step[i].threat_delivered;
+    }
+}
+
+/* The shares are left out unless every part has those of the same appliances. */
+static void add_to_shares(struct codec_list *sums, const struct codec_list *shares)
+{
+    struct rpc_flow_appliance *sum = sums->items;
+    const struct rpc_flow_appliance *share = shares->items;
+    bool same = sums->count == shares->count;
+    for (size_t i = 0; same && i < sums->count; i++) {
+        same = slice_equal(sum[i].serial, share[i].serial);
+        sum[i].messages += share[i].messages;
+    }
+    sums->count = same ? sums->count : 0;
+}
+
+/* A node knows no time zones and counts in steps of 24 hours, so a new call begins after each day of another
+ * length. `out` has the days already. */
+static int count_days(struct cli *cli, uint64_t until_ms, struct rpc_flow *out)
+{
+    const struct rpc_flow_step *days = out->steps.items;
+    size_t first = 0;
+    for (size_t next = 1; next <= out->steps.count; next++) {
+        bool more = next < out->steps.count;
+        if (more && days[next].at_ms - days[next - 1].at_ms == DAY_MS) {
+            continue;
+        }
+        const struct rpc_flow_query query = {.from_ms = days[first].at_ms,
+                                             .until_ms = more ? days[next].at_ms : until_ms,
+                                             .step = slice_of("day")};
+        struct rpc_flow part = {0};
+        int exit_code = cli_call(cli, RPC_REPORT_FLOW, &query, &part);
+        if (exit_code != 0) {
+            return exit_code;
+        }
+        add_to_days(&out->steps, &part.steps);
+        if (first == 0) {
+            part.steps = out->steps;
+            *out = part;
+        } else {
+            add_to_shares(&out->appliances, &part.appliances);
+        }
+        first = next;
+    }
+    return 0;
+}
+
+static int read_days(struct cli *cli, uint64_t from_ms, uint64_t until_ms, struct rpc_flow *out)
+{
+    struct rpc_flow_step *days = arena_alloc(&cli->arena, RPC_FLOW_STEPS_MAX, sizeof *days);
+    if (days == NULL) {
+        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "make a report"));
+    }
+    out->steps = (struct codec_list){.items = days};
+    for (uint64_t at_ms = from_ms; at_ms < until_ms; at_ms = end_of_day(at_ms, until_ms)) {
+        if (out->steps.count == RPC_FLOW_STEPS_MAX) {
+            return cli_usage(cli, "a report covers at most %d days", RPC_FLOW_STEPS_MAX);
+        }
+        days[out->steps.count++] = (struct rpc_flow_step){.at_ms = at_ms};
+    }
+    return count_days(cli, until_ms, out);
 }
 
 static int run_report_flow(struct cli *cli)
@@ -35,13 +151,14 @@ static int run_report_flow(struct cli *cli)
         {"THREATS", "threat", COLUMN_COUNT},
         {"THREATS DELIVERED", "threat_delivered", COLUMN_COUNT},
     };
-    struct rpc_flow_query query = {0};
-    struct rpc_flow flow;
+    struct rpc_flow_query query = {.step = slice_of("hour")};
+    struct rpc_flow flow = {0};
     if (!read_window(cli, &query.from_ms, &query.until_ms)) {
         return CLI_EXIT_USAGE;
     }
-    query.step = slice_of(query.until_ms > query.from_ms + HOURLY_MAX_MS ? "day" : "hour");
-    int exit_code = cli_call(cli, RPC_REPORT_FLOW, &query, &flow);
+    bool daily = query.until_ms > query.from_ms && query.until_ms - query.from_ms > HOURLY_MAX_MS;
+    int exit_code = daily ? read_days(cli, query.from_ms, query.until_ms, &flow)
+                          : cli_call(cli, RPC_REPORT_FLOW, &query, &flow);
     if (exit_code != 0 || output_json(cli, &rpc_flow_codec, &flow, &exit_code)) {
         return exit_code;
     }

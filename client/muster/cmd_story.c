@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/clock.h"
 #include "cli_output.h"
@@ -89,6 +90,37 @@ static void add_outcomes(struct steps *steps, const struct message_record *recor
     }
 }
 
+static bool has_outcome(const struct message_record *record, struct slice recipient)
+{
+    const struct message_outcome *outcomes = record->outcomes.items;
+    for (size_t i = 0; i < record->outcomes.count && recipient.size > 0; i++) {
+        if (outcomes[i].recipient.size == recipient.size &&
+            strncasecmp(outcomes[i].recipient.data, recipient.data, recipient.size) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Those that no outcome names: version 0.1.0 recorded one outcome for the whole message. */
+static void add_recipients(struct steps *steps, const struct message_record *record)
+{
+    const struct slice *recipients = record->recipients.items;
+    struct step step = {.what = slice_of("addressed"),
+                        .why = slice_of("individual outcome not recorded")};
+    for (size_t i = 0; i < record->recipients.count; i++) {
+        if (!has_outcome(record, recipients[i])) {
+            step.who = recipients[i];
+            add_step(steps, record, record->start_ms, step);
+        }
+    }
+    if (record->outcomes.count == 0 && record->recipient_count > record->recipients.count) {
+        unsigned long long more = record->recipient_count - record->recipients.count;
+        step.who = record_text(steps->cli, "%llu more", more);
+        add_step(steps, record, record->start_ms, step);
+    }
+}
+
 static void add_steps(struct steps *steps, const struct rpc_record *row)
 {
     const struct message_record *record = &row->record;
@@ -102,6 +134,7 @@ static void add_steps(struct steps *steps, const struct rpc_record *row)
                  (struct step){.what = relation_of(steps->cli, &relations[i]),
                                .why = relations[i].reason});
     }
+    add_recipients(steps, record);
     add_outcomes(steps, record, &row->history);
     add_outcomes(steps, record, &record->outcomes);
     if (record->outcomes.count == 0) { /* A record of 0.1.0, or nobody was to have it. */
@@ -131,7 +164,8 @@ static int show_steps(struct cli *cli, const struct rpc_record *rows, size_t cou
     size_t most = 0;
     for (size_t i = 0; i < count; i++) {
         const struct message_record *record = &rows[i].record;
-        most += 2 + record->relations.count + record->outcomes.count + rows[i].history.count;
+        most += 3 + record->recipients.count + record->relations.count + record->outcomes.count +
+                rows[i].history.count;
     }
     steps.items = arena_alloc(&cli->arena, most, sizeof(*steps.items));
     if (steps.items == NULL) {

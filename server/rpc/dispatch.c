@@ -213,10 +213,12 @@ static void refuse_role(struct call *call)
     if (call->caller.reason[0] != '\0') {
         call_fail(call, fail(STATUS_UNAUTHORIZED, "%s", call->caller.reason));
     } else {
-        call_fail(call, fail(STATUS_UNAUTHORIZED, "%s needs the role %s, and %s has %s",
-                             call->row->name, rpc_role_name(call->row->role),
-                             call->caller.actor[0] == '\0' ? "the caller" : call->caller.actor,
-                             rpc_role_name(call->caller.role)));
+        call_fail(call,
+                  fail(STATUS_UNAUTHORIZED, "%s needs the role %s, and %s has %s", call->row->name,
+                       rpc_role_name(call->row->role),
+                       call->caller.actor[0] == '\0' ? "the caller" : call->caller.actor,
+                       call->caller.role == RPC_ROLE_ANYONE ? "no role"
+                                                            : rpc_role_name(call->caller.role)));
     }
 }
 

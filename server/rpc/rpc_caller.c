@@ -132,6 +132,13 @@ static void identify_operator(struct daemon *daemon, struct slice pem, struct ca
     if (failed(status)) {
         caller->role = RPC_ROLE_ANYONE;
         (void)snprintf(caller->actor, sizeof caller->actor, "unknown certificate");
+        (void)snprintf(
+            caller->reason, sizeof caller->reason, "%s",
+            daemon->store != NULL && status.code == STATUS_NOT_FOUND
+                ? "this node does not know the certificate: it was replaced or removed, or is very "
+                  "new\n"
+                  "If it is new, try again. Otherwise ask for another: `muster operator add`."
+                : "this node cannot look up the certificate now\nAsk another member.");
     } else if (clock_now_ms() >= found.not_after_ms) {
         refuse_expired(&found, caller);
     } else {

@@ -23,6 +23,7 @@ import tempfile
 import termios
 import threading
 import time
+from datetime import datetime
 
 import msgpack
 
@@ -70,7 +71,7 @@ CREDENTIAL = {"name": "main", "client_id": "client-1", "region": "AMERICAS", "se
 
 
 class Node:
-    """Answers requests by method: a result, an error (a list), or CLOSE."""
+    """Answers requests by method: a result, an error (a list), CLOSE, or a function of the params."""
 
     CLOSE = object()
 
@@ -107,6 +108,7 @@ class Node:
                 assert kind == 0 and len(params) == 1
                 self.seen.append((method, params[0]))
                 answer = self.answer_of(method)
+                answer = answer(params[0]) if callable(answer) else answer
                 if answer is Node.CLOSE:
                     connection.close()
                     return
@@ -170,6 +172,8 @@ def check_usage(c):
     for arguments in (["--help"], ["cluster", "--help"], ["cluster", "join", "--help"],
                       ["--version"]):
         c.run("help: " + " ".join(arguments), arguments, out=["muster"])
+    c.run("--force for a node", ["cluster", "remove", "--help"], out=["lost"], not_out=["cloud"])
+    c.run("--force for an API client", ["credentials", "add", "--help"], out=["--force"], not_out=["lost"])
 
 
 def check_completion(c: Checker) -> None:
@@ -221,12 +225,12 @@ def check_secrets(c):
 
 
 def check_certificate_files(c, folder):
-    """A mark that an editor put in front of a certificate is named."""
+    """An encoding that OpenSSL cannot read is named."""
     path = os.path.join(folder, "anna.crt")
-    with open(path, "w", encoding="utf-8-sig") as file:
+    with open(path, "w", encoding="utf-16") as file:
         file.write("-----BEGIN CERTIFICATE-----\n")
-    c.run("a certificate with a mark", ["status", "--address", c.node.path, "--certificate", path, "--key", path],
-          code=2, err=["byte-order mark", "anna.crt"])
+    c.run("a certificate in UTF-16", ["status", "--address", c.node.path, "--certificate", path, "--key", path],
+          code=2, err=["UTF-16", "anna.crt"])
 
 
 def check_errors(c):
@@ -335,6 +339,53 @@ def check_records(c):
     c.equal("in order of time", sorted(steps, key=" ".join(text.split()).index), steps)
     c.run("a connection", ["records", "show", "icid", "7", "--serial", "S"], answers={"records.show": story})
     c.equal("by its ICID", (c.node.seen[0][1].get("icid"), c.node.seen[0][1]["serial"]), (7, "S"))
+
+
+def check_old_message(c: Checker) -> None:
+    """Version 0.1.0 recorded recipients, but only one outcome for the whole message."""
+    bounce = {"recipient": "Eve@x.test", "disposition": "bounced"}
+    for outcomes, count, unknown in (([], 2, ["bob@x.test", "eve@x.test"]), ([bounce], 2, ["bob@x.test"]),
+                                     ([], 5, ["bob@x.test", "eve@x.test", "3 more"])):
+        row = stored(7, recipients=["bob@x.test", "eve@x.test"], recipient_count=count, outcomes=outcomes)
+        text = c.run("an old message", ["records", "show", "1", "-o", "csv"],
+                     answers={"records.show": {"records": [row], "more": False, "next": 0, "freshness": FRESH}}).stdout
+        c.equal("recipients without an outcome",
+                [step["WHO"] for step in csv.DictReader(io.StringIO(text)) if "not recorded" in step["WHY"]], unknown)
+
+
+def a_message_a_minute(asked: dict) -> dict:
+    """The answer to report.flow."""
+    begin, end, span = asked["from_ms"], asked["until_ms"], {"hour": 3600000, "day": 86400000}[asked["step"]]
+    classes = ("clean", "graymail", "spam", "threat", "refused", "threat_delivered")
+    steps = [{"at_ms": at, **dict.fromkeys(classes, min(span, end - at) // 60000)} for at in range(begin, end, span)]
+    return {"steps": steps, "appliances": [{"serial": "S", "name": "esa1", "messages": (end - begin) // 60000}],
+            "begins_ms": 1, "freshness": FRESH}
+
+
+def check_reports(c: Checker) -> None:
+    """Hours and days are those of the local clock."""
+    berlin, india, chile = "CET-1CEST,M3.5.0,M10.5.0/3", "IST-5:30", "CLT4CLST,M9.1.6/24,M4.1.6/24"
+    answers = {"report.flow": a_message_a_minute}
+    for zone, since, until, hours in ((berlin, "2026-10-23", "2026-10-28", [24, 24, 25, 24, 24, 24]),
+                                      (berlin, "2026-03-28", "2026-03-31", [24, 23, 24, 24]),
+                                      (berlin, "2026-10-25 01:00", "2026-10-28 06:00", [24, 24, 24, 6]),
+                                      (chile, "2026-09-05", "2026-09-08", [24, 23, 24, 24]),
+                                      (india, "2026-10-23 18:15", "2026-10-26", [5.75, 24, 24, 24]),
+                                      (india, "2026-10-23", "2026-10-23", [1] * 24)):
+        name, arguments = f"{since} to {until} in {zone}", ["report", "flow", "--since", since, "--until", until, "-o"]
+        text = c.run(name, [*arguments, "json"], answers=answers, environment={"TZ": zone}).stdout
+        flow = json.loads(text)
+        c.equal(name, [{count for key, count in step.items() if key != "at"} for step in flow["steps"]],
+                [{60 * length} for length in hours])
+        c.equal(f"the appliance's share, {name}", flow["appliances"][0]["messages"], 60 * sum(hours))
+        c.run(name, [*arguments, "wide"], answers=answers, environment={"TZ": zone}, out=[since, until[:10] + " 00:00"])
+    c.run("a top list", ["report", "top", "ip", "--since", "2026-10-23"], environment={"TZ": india},
+          answers={"report.top": {"values": [], "freshness": FRESH}})
+    c.equal("its start", c.node.seen[0][1]["from_ms"] / 1000,
+            datetime.fromisoformat("2026-10-23T00:00+05:30").timestamp())
+    c.run("a span", ["report", "flow", "--since", "2h"], answers=answers, environment={"TZ": india})
+    c.equal("whole local hours", [c.node.seen[0][1][end] % 3600000 for end in ("from_ms", "until_ms")], [1800000] * 2)
+    c.run("too many days", ["report", "flow", "--since", "402d"], code=2, answers=answers, err=["400 days"])
 
 
 def check_doctor(c):
@@ -541,6 +592,30 @@ def check_operator(c, folder):
     c.equal("nothing was sent", c.node.seen, [])
 
 
+def check_operator_files(c: Checker, folder: str) -> None:
+    """A certificate is not replaced unless the new one can be saved."""
+    added = {"certificate": "CERT\n", "key": "KEY\n", "not_after_ms": 1800000000000, "replaced": True}
+
+    def add(name: str, answer: object, **expected: object) -> None:
+        c.run(f"operator {name}", ["operator", "add", name, "admin", "--directory", folder],
+              answers={"operator.add": answer}, **expected)
+
+    def take_the_name(asked: dict) -> dict:
+        os.mkdir(os.path.join(folder, asked["name"] + ".crt"))
+        return added
+
+    add("no-folder", added, code=2, err=["No such file", "--directory"])
+    c.equal("nothing was sent without a folder", c.node.seen, [])
+    os.mkdir(folder)
+    os.symlink("nowhere", os.path.join(folder, "link.crt"))
+    add("link", added, code=2, err=["link.crt", "--directory"])
+    c.equal("nothing was sent for a dangling link", c.node.seen, [])
+    add("late", take_the_name, code=1, err=["previous certificate is now refused", "on a member"])
+    c.equal("no file is left", sorted(os.listdir(folder)), ["late.crt", "link.crt"])
+    add("unlisted", added, err=["unlisted.crt lists no nodes"])
+    add("listed", {**added, "certificate": f"CERT\nmuster-node 192.0.2.1:7670 {'0' * 64}\n"}, not_out=["no nodes"])
+
+
 def check_terminal(c):
     """On a terminal: colours, and a secret that is asked for without echo."""
     c.node.answers = {"cluster.status": STATUS, "registration.register": REGISTRATION}
@@ -588,10 +663,13 @@ def main():
         check_certificate_files(checker, folder)
         check_views(checker)
         check_records(checker)
+        check_old_message(checker)
+        check_reports(checker)
         check_doctor(checker)
         check_changes(checker)
         check_waiting(checker, folder)
         check_operator(checker, folder)
+        check_operator_files(checker, os.path.join(folder, "files"))
         check_people(checker)
         check_terminal(checker)
         # A checker nobody has seen fail is decoration: these must fail.

@@ -77,7 +77,7 @@ def send_password(node: Node, listing: str, key: str, trusted: str = "") -> tupl
     """With `listing` as the certificate's file. The node's answer shows that the password arrived: the operator
     is a viewer, who may not add an API client."""
     path = os.path.join(node.world.directory, "listing.crt")
-    with open(path, "w", encoding="ascii") as file:
+    with open(path, "w", encoding="utf-8") as file:
         file.write(listing)
     done = subprocess.run([node.world.program("muster"), "--address", node.settings["rpc_listen"], "--timeout", "120",
                            "--certificate", path, "--key", key, "credentials", "add", "far", "--client-id", "far",
@@ -104,6 +104,8 @@ def address_after_removal(cluster: Cluster, victim: Node, files: tuple[str, str]
     for name, node, text, trusted, (code, words) in (
             ("the removed machine", victim, listing, "", denied),
             ("blanks and CRLF", victim, re.sub("(muster-node.*)", " \\1 \r", listing), "", denied),
+            ("a byte-order mark", victim, "\ufeff" + listing, "", denied),
+            ("a node's line after the mark", victim, "\ufeffmuster-node cut\n" + listing, "", (2, "is damaged")),
             ("it poses as the others", victim, posing(victim), "", unconfirmed),
             ("another address is trusted", victim, posing(victim), address, unconfirmed),
             ("a file that was cut short", victim, listing[:-9], "", (2, "is damaged")),
@@ -142,7 +144,15 @@ def operator_files(cluster, name, role):
     directory = os.path.join(cluster.world.directory, f"of-{name}")
     os.makedirs(directory, exist_ok=True)
     cluster.leader().muster("operator", "add", name, role, "--directory", directory)
-    return os.path.join(directory, f"{name}.crt"), os.path.join(directory, f"{name}.key")
+    files = os.path.join(directory, f"{name}.crt"), os.path.join(directory, f"{name}.key")
+    for node in cluster.running():
+        wait_for(f"{node.name} knows {name}", lambda node=node: ask_from_afar(node, *files)[0] == 0, 60)
+    return files
+
+
+def ask_from_afar(node: Node, certificate: str, key: str) -> tuple[int, str, str]:
+    return node.world.muster(node, "--address", node.settings["rpc_listen"], "--certificate", certificate,
+                             "--key", key, "operator", "list")
 
 
 def answer_to(stream, method, params=None):
@@ -200,6 +210,12 @@ def from_elsewhere(cluster):
     code, _, err = cluster.world.muster(node, *far, "/nowhere.key", "cluster", "members")
     check(code == 2 and "/nowhere.key: No such file" in err, f"a file that is not there: {code} {err}")
     cluster.leader().muster("operator", "remove", "o-far", "--yes")
+    wait_for("the removal arrives", lambda: ask_from_afar(node, certificate, key)[0] == NOT_AUTHORISED, 60)
+    with open(key, "rb") as plain, open(key + ".marked", "wb") as marked:
+        marked.write(b"\xef\xbb\xbf" + plain.read())
+    told = [ask_from_afar(node, certificate, path) for path in (key, key + ".marked")]
+    check(all(code == NOT_AUTHORISED and "does not know the certificate" in err for code, _, err in told),
+          f"a removed operator, also with a byte-order mark before the key: {told}")
 
 
 def strangers(cluster, other):
