@@ -267,7 +267,8 @@ def search_memory(cluster, search):
     found = []
     for node in cluster.nodes:
         memory = dumped_memory(node.process.pid)
-        check(node.serial.encode() in memory and b"office" in memory, f"the memory of {node.name} was not read")
+        held = (node.serial, node.status()["cluster_id"])  # On its heap for as long as it runs.
+        check(all(text.encode() in memory for text in held), f"the memory of {node.name} was not read")
         found += [f"{name} in the memory of {node.name}" for name in search.of(memory)]
     if found:
         raise Failure("secrets in memory that a core would hold:\n" + "\n".join(found))
