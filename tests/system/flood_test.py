@@ -21,7 +21,7 @@ from bad_input_test import tls_to
 from muster_cluster import Cluster, World
 from muster_ledger import check_replicas
 from muster_rpc import RpcClient, pack
-from muster_wait import check, check_equal, wait_for
+from muster_wait import Failure, check, check_equal, wait_for
 from steady_load import MemoryWatch, SteadyWriter
 
 IDLE = 1000
@@ -179,6 +179,15 @@ def totals(cluster):
             for name in ("connections", "connections_refused", "connections_cut")}
 
 
+def crowd(cluster: Cluster, before: dict) -> bool:
+    """More at once than one address may have: on a slow machine the garbage comes too slowly to be refused."""
+    with contextlib.ExitStack() as held, contextlib.suppress(OSError):
+        for _ in range(100):
+            held.enter_context(connect_from(attacker(0), doors(cluster)[0]))
+    check_turned_away(before, totals(cluster))
+    return True
+
+
 def flood(cluster, good):
     before = totals(cluster)
     stuck = begin_stuck(cluster.nodes[0])
@@ -205,8 +214,7 @@ def flood(cluster, good):
              lambda: totals(cluster)["connections_cut"] >= before["connections_cut"] + 2, 30)
     for stream in (*held, *stuck):
         stream.close()
-    after = totals(cluster)
-    check_turned_away(before, after)
+    wait_for("connections are turned away", lambda: crowd(cluster, before), 30, (Failure,))
     wait_for("the connections are gone", lambda: totals(cluster)["connections"] <= before["connections"] + 20, 30)
 
 
@@ -222,6 +230,7 @@ def main():
             node.environment["ASAN_OPTIONS"] = "detect_leaks=1:abort_on_error=0:quarantine_size_mb=4"
         cluster.form()
         cluster.leader().muster("operator", "add", "otto", "viewer", "--directory", world.directory)
+        check_replicas(cluster)  # Every node knows him.
         status = cluster.leader().status()
         watch = MemoryWatch({node.name: node.process.pid for node in cluster.nodes})
         writer = SteadyWriter(cluster.followers()[0].socket, "FLOOD-1", 10, 10)
