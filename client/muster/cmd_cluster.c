@@ -96,6 +96,9 @@ static int run_cluster_leave(struct cli *cli)
             return exit_code;
         }
     }
+    if (cli->timeout_ms == 0) {
+        cli->timeout_ms = RPC_DEADLINE_MAX_MS; /* The node gives up sooner, and says why. */
+    }
     exit_code = cli_call(cli, RPC_CLUSTER_LEAVE, &empty, NULL);
     if (exit_code == 0) {
         cmd_await_return(cli);
