@@ -13,6 +13,7 @@
 #define REST_MS 1000     /* After a chore found nothing to do, or failed. */
 #define TRIM_BATCH 2000  /* Records that one command drops: a few ms of apply. */
 #define CONVERT_STEPS 16 /* 4,096 records: a few ms of apply. */
+#define RECORDS_OF_STEP 256
 
 /* ---- What is due ---- */
 
@@ -81,14 +82,21 @@ static bool higher_level(struct daemon *daemon, struct arena *arena, struct comm
     return command->body.level_raise.level > cluster.level;
 }
 
-static bool old_index(struct daemon *daemon, struct command *command)
+/* Records that arrive meanwhile have to be converted, too: without steps for them it might never end. */
+static bool old_index(struct upkeep *upkeep, struct daemon *daemon, struct arena *arena,
+                      struct command *command)
 {
-    if (!store_convert_due(daemon->store)) {
+    struct export_view view;
+    if (!store_convert_due(daemon->store) || failed(store_export(daemon->store, arena, &view))) {
         return false;
     }
+    uint64_t arrived = upkeep->converted_at == 0 ? 0 : view.last_sequence - upkeep->converted_at;
+    uint64_t steps = CONVERT_STEPS + arrived / RECORDS_OF_STEP;
+    upkeep->converted_at = view.last_sequence;
     *command = (struct command){
         .type = COMMAND_INDEX_CONVERT,
-        .body.index_convert = {.seed = random_u64(), .steps = CONVERT_STEPS},
+        .body.index_convert = {.seed = random_u64(),
+                               .steps = steps < STORE_CONVERT_MAX ? steps : STORE_CONVERT_MAX},
     };
     return true;
 }
@@ -145,7 +153,7 @@ void upkeep_step(struct upkeep *upkeep, struct daemon *daemon)
             !failed(daemon_propose(daemon, &command, on_done, &upkeep->level));
     }
     if (store_takes(daemon->store, COMMAND_INDEX_CONVERT) &&
-        take_turn(&upkeep->convert, "convert") && old_index(daemon, &command)) {
+        take_turn(&upkeep->convert, "convert") && old_index(upkeep, daemon, &arena, &command)) {
         upkeep->convert.proposing =
             !failed(daemon_propose(daemon, &command, on_converted, &upkeep->convert));
     }

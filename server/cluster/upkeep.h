@@ -28,7 +28,8 @@ struct upkeep {
     struct chore trim;
     struct chore level;
     struct chore convert;
-    bool trimming_audit; /* A tenth of the audit is to go, and has not gone yet. */
+    uint64_t converted_at; /* The last sequence when the index was last converted. */
+    bool trimming_audit;   /* A tenth of the audit is to go, and has not gone yet. */
 };
 
 /* With every tick. */

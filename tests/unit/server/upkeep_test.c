@@ -80,8 +80,37 @@ static void test_trim(void **state)
     }
 }
 
+/* More records arrive between two steps than a step converts on an idle node. */
+static void test_conversion_catches_up(void **state)
+{
+    struct command init = cluster_init_command();
+    struct upkeep upkeep = {0};
+    uint64_t number = 0;
+    (void)state;
+    fixture_open(&fixture);
+    fixture.options.outbox_max = UINT64_MAX;
+    fixture_reopen(&fixture);
+    init.body.cluster_init.member.level = STORE_LEVEL;
+    CHECK_U64(fixture_apply(&fixture, init), REFUSAL_NONE);
+    struct daemon daemon = {
+        .store = fixture.store,
+        .event = {.role = CONSENSUS_LEADER, .ready = true},
+        .config = {.records_max = UINT64_MAX, .audit_max = UINT64_MAX},
+    };
+    for (uint64_t step = 1; step <= 2; step++) {
+        while (number < step * 5000) {
+            CHECK_U64(fixture_apply(&fixture, record_command(++number)), REFUSAL_NONE);
+        }
+        upkeep.convert = (struct chore){0};
+        upkeep_step(&upkeep, &daemon);
+        CHECK(store_convert_due(fixture.store) == (step == 1));
+    }
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_trim)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_trim),
+                                       cmocka_unit_test(test_conversion_catches_up)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
