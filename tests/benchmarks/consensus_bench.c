@@ -33,6 +33,7 @@
 struct node {
     uint64_t id;
     struct pki_identity identity;
+    struct buffer key; /* A copy: secrets are wiped in a child. */
     char address[64];
     char directory[256];
     uint64_t applied;
@@ -138,7 +139,7 @@ static void open_node(struct node *node, uv_loop_t *loop, bool bootstrap)
         .address = node->address,
         .ca_pem = buffer_slice(&ca.certificate),
         .certificate_pem = buffer_slice(&node->identity.certificate),
-        .key_pem = secret_slice(&node->identity.key),
+        .key_pem = buffer_slice(&node->key),
         .bootstrap = bootstrap,
         .machine = {.context = node,
                     .apply = apply,
@@ -178,6 +179,10 @@ static void make_nodes(const char *folder)
         char name[16];
         (void)snprintf(name, sizeof name, "node-%d", i);
         pki_issue_valid(&ca, name, &nodes[i].identity);
+        const struct slice key = secret_slice(&nodes[i].identity.key);
+        if (!buffer_append(&nodes[i].key, key.data, key.size)) {
+            exit(1);
+        }
         require(node_id_of_certificate(buffer_slice(&nodes[i].identity.certificate), &nodes[i].id));
         (void)snprintf(nodes[i].directory, sizeof nodes[i].directory, "%s/%s", folder, name);
         choose_address(&nodes[i]);
