@@ -58,10 +58,10 @@ static void check_record(struct slice stored)
         return;
     }
     const char *end = (const char *)stored.data + stored.size;
-    fuzz_must(row.serial.size + row.id.size + row.body.size + row.keys.size <= stored.size &&
-                  (const char *)row.keys.data + row.keys.size == end,
+    fuzz_must(row.serial.size + row.id.size + row.body.size + row.keys.left.size <= stored.size &&
+                  (const char *)row.keys.left.data + row.keys.left.size == end,
               "a record's parts lie in it");
-    while (record_row_key(&row.keys, &key)) {
+    while (packed_keys_next(&row.keys, &key)) {
         fuzz_must((const char *)key.value.data + key.value.size <= end, "a key lies in its record");
     }
 }
