@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -134,6 +135,7 @@ static void start_simulator(struct world *world)
     if (world->sim == 0) {
         int null = open("/dev/null", O_WRONLY | O_CLOEXEC);
         (void)dup2(null, STDOUT_FILENO);
+        (void)prctl(PR_SET_PDEATHSIG, SIGKILL); /* Or ctest waits for it after a crash. */
         (void)execl(SIM_PATH, SIM_PATH, "--directory", world->directory, (char *)NULL);
         _exit(127);
     }
@@ -342,6 +344,25 @@ static void close_node(struct world *world)
     store_close(world->store);
 }
 
+static void on_tick(uv_timer_t *timer)
+{
+    (void)timer;
+}
+
+/* False if it does not hold in time. */
+static bool run_until(struct world *world, world_condition holds)
+{
+    world->late = false;
+    (void)uv_timer_start(&world->ticker, on_tick, TICK_MS, TICK_MS);
+    (void)uv_timer_start(&world->deadline, on_deadline, PATIENCE_MS, 0);
+    while (!holds(world) && !world->late) {
+        (void)uv_run(&world->loop, UV_RUN_ONCE);
+    }
+    (void)uv_timer_stop(&world->deadline);
+    (void)uv_timer_stop(&world->ticker);
+    return holds(world);
+}
+
 /* The life of a process that dies at a fault point, or, if it does not come by, ends well. */
 static _Noreturn void live(struct world *world, const char *fault, world_condition holds)
 {
@@ -352,12 +373,7 @@ static _Noreturn void live(struct world *world, const char *fault, world_conditi
         _exit(1);
     }
     world_lead(world);
-    world->late = false;
-    (void)uv_timer_start(&world->deadline, on_deadline, PATIENCE_MS, 0);
-    while (!holds(world) && !world->late) {
-        (void)uv_run(&world->loop, UV_RUN_ONCE);
-    }
-    _exit(world->late ? 1 : 0);
+    _exit(run_until(world, holds) ? 0 : 1);
 }
 
 bool world_dies_at(struct world *world, const char *fault, world_condition holds)
@@ -372,9 +388,9 @@ bool world_dies_at(struct world *world, const char *fault, world_condition holds
     }
     assert_int_equal(waitpid(child, &status, 0), child);
     bool died = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
-    CHECK(died || (WIFEXITED(status) && WEXITSTATUS(status) == 0));
     open_store(world);
     open_cloud(world);
+    CHECK_U64(died ? 0 : (unsigned)status, 0); /* Only now: closing the world needs a node. */
     return died;
 }
 
@@ -537,22 +553,9 @@ void world_put_records(struct world *world, size_t count)
 
 /* ---- Waiting ---- */
 
-static void on_tick(uv_timer_t *timer)
-{
-    (void)timer;
-}
-
 void world_until(struct world *world, world_condition holds, const char *what)
 {
-    world->late = false;
-    (void)uv_timer_start(&world->ticker, on_tick, TICK_MS, TICK_MS);
-    (void)uv_timer_start(&world->deadline, on_deadline, PATIENCE_MS, 0);
-    while (!holds(world) && !world->late) {
-        (void)uv_run(&world->loop, UV_RUN_ONCE);
-    }
-    (void)uv_timer_stop(&world->deadline);
-    (void)uv_timer_stop(&world->ticker);
-    if (!holds(world)) {
+    if (!run_until(world, holds)) {
         struct cloud_export_state state;
         cloud_export_state(world->cloud, &state);
         print_error("not in time: %s (export: %s; %s)\n", what, state.state, state.last_error);
