@@ -27,7 +27,7 @@
 #include "daemon_harness.h"
 #include "store/store.h"
 
-#define LOOP_ROWS_MAX 80 /* For one search or report; each reads more than that on its worker. */
+#define LOOP_ROWS_MAX 80 /* For one search or report; most read more than that on their worker. */
 
 static struct work {
     atomic_ullong headers;     /* Of MessagePack values, skimmed on the way in. */
@@ -411,7 +411,9 @@ static void test_rows_of_searches(void **state)
         check_row(rpc_methods[requests[i].method].name);
         requests[i].options.deadline_ms = PATIENCE_MS;
         CHECK(rows_on_loop(&requests[i]) <= LOOP_ROWS_MAX);
-        CHECK(atomic_load(&work->worker_rows) - before > LOOP_ROWS_MAX);
+        /* One message takes only a few rows, once the index is converted. */
+        uint64_t least = requests[i].method == RPC_RECORDS_SHOW ? 0 : LOOP_ROWS_MAX;
+        CHECK(atomic_load(&work->worker_rows) - before > least);
     }
 }
 
