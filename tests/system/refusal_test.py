@@ -10,12 +10,14 @@ SPDX-License-Identifier: Apache-2.0
 import os
 import random
 import shutil
+import time
 
 from muster_cluster import PASSING, SLOWNESS, Cluster, Node, World
 from muster_ledger import Ledger, check_replicas
 from muster_wait import Failure, check, check_equal, wait_for
 
 EXIT_USAGE, EXIT_REFUSED = 2, 3
+FOUNDING_S = 3  # Calls wait at most this long for a new node's first entry.
 
 
 def refused(node, word, *arguments, secret=None, expect=EXIT_REFUSED):
@@ -103,9 +105,11 @@ class Refusals:
         """A new node never passes for one that joins, however early it is asked."""
         for number in range(5):
             node = Node(self.world, f"new{number}", self.cloud)
+            began = time.monotonic()
             node.spawn()
             status = wait_for("it answers", node.status, ignore=PASSING, poll_s=0.0002)
             check_equal("standing of a new node", status["standing"], "standalone")
+            check(status.get("members") or time.monotonic() > began + FOUNDING_S, f"answered too early: {status}")
             node.stop()
 
     # ---- A registered appliance does not join ----
