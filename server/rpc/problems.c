@@ -268,7 +268,7 @@ static void look_at_machine(struct daemon *daemon, struct problem_list *list)
     topic(list, "machine");
     add_told(list,
              view_text(list->arena,
-                       "the cluster is registered as %.*s, which is no member any more",
+                       "the cluster is registered as %.*s, which is no longer a member",
                        SLICE_ARG(machine.name)),
              !registration_is_movable(&registration)
                  ? slice_of("Delete the device in the cloud's portal, then `muster registration "

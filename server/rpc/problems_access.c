@@ -102,7 +102,7 @@ static void add_exposed(struct daemon *daemon, struct problem_list *list,
         list,
         view_text(list->arena, "%.*s, which %s, could read the password of %.*s",
                   SLICE_ARG(credential->exposed_to),
-                  is_back ? "left the cluster and has joined it again" : "is no member any more",
+                  is_back ? "left the cluster and has joined it again" : "is no longer a member",
                   SLICE_ARG(credential->name)),
         view_text(list->arena,
                   "Renew the API client in the cloud's portal, then `muster credentials add "

@@ -133,7 +133,7 @@ def machine_removed_by_force(cluster):
     cluster.nodes.remove(dead)
     here = cluster.leader()
     typed(here, f"muster cluster remove {machine} --force")
-    follow(here, trouble_of(here, f"is registered as {machine}, which is no member any more"))
+    follow(here, trouble_of(here, f"is registered as {machine}, which is no longer a member"))
     wait_healthy(cluster, [node.name for node in cluster.nodes])
     check(cluster.registration()["machine"] in members_of(here), "the registered machine is no member")
     return dead

@@ -140,7 +140,7 @@ def when_members_go(cluster):
     check("A stolen machine" in told, f"no pointer to the steps after a theft: {told}")
     cluster.nodes.remove(gone)
     wait_epoch(cluster, 7)
-    check(f"{gone.name}, which is no member any more, could read the password of main" in problems_of(cluster),
+    check(f"{gone.name}, which is no longer a member, could read the password of main" in problems_of(cluster),
           f"no advice in the status: {problems_of(cluster)}")
     cluster.leader().muster("credentials", "add", "main", "--client-id", cluster.CLIENT_ID, "--region", "AMERICAS",
                             "--replace", "--password-file", "-", secret=cluster.PASSWORD)
