@@ -12,7 +12,7 @@
 #include <stdbool.h>
 #include <string.h>
 
-static int append_to_buffer(void *data, const char *bytes, size_t size)
+static inline int append_to_buffer(void *data, const char *bytes, size_t size)
 {
     struct buffer *buffer = data;
     if (size == 1 &&
@@ -23,8 +23,10 @@ static int append_to_buffer(void *data, const char *bytes, size_t size)
     return buffer_append(buffer, bytes, size) ? 0 : -1;
 }
 
+static bool has_values(const struct codec *codec, const void *value);
+
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
-static bool is_zero(const struct codec_field *field, const void *member)
+static inline bool is_zero(const struct codec_field *field, const void *member)
 {
     switch (field->kind) {
     case CODEC_U64: return *(const uint64_t *)member == 0;
@@ -35,13 +37,18 @@ static bool is_zero(const struct codec_field *field, const void *member)
     case CODEC_TEXTS: return ((const struct codec_list *)member)->count == 0;
     case CODEC_MESSAGE: break;
     }
-    for (size_t i = 0; i < field->of->field_count; i++) {
-        const struct codec_field *inner = &field->of->fields[i];
-        if (!is_zero(inner, (const char *)member + inner->offset)) {
-            return false;
+    return !has_values(field->of, member);
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
+static bool has_values(const struct codec *codec, const void *value)
+{
+    for (size_t i = 0; i < codec->field_count; i++) {
+        if (!is_zero(&codec->fields[i], (const char *)value + codec->fields[i].offset)) {
+            return true;
         }
     }
-    return true;
+    return false;
 }
 
 static bool text_is_valid(struct slice text, uint64_t size_max)
@@ -163,16 +170,17 @@ static int pack_key(struct encoder *encoder, const struct codec_field *field)
     return pack_text(&encoder->packer, slice_of(field->name));
 }
 
-static size_t present_fields(const struct codec *codec, const void *value)
+/* A bit for each field that is written. */
+static uint64_t present_fields(const struct codec *codec, const void *value)
 {
-    size_t count = 0;
+    uint64_t present = 0;
     for (size_t i = 0; i < codec->field_count; i++) {
         const struct codec_field *field = &codec->fields[i];
         if (!field->optional || !is_zero(field, (const char *)value + field->offset)) {
-            count++;
+            present |= UINT64_C(1) << i;
         }
     }
-    return count;
+    return present;
 }
 
 /* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
@@ -181,13 +189,11 @@ static void encode_message(struct encoder *encoder, const struct codec *codec, c
     if (failed(encoder->status)) {
         return;
     }
-    int rv = msgpack_pack_map(&encoder->packer, present_fields(codec, value));
-    for (size_t i = 0; rv == 0 && i < codec->field_count; i++) {
-        const struct codec_field *field = &codec->fields[i];
+    uint64_t left = present_fields(codec, value);
+    int rv = msgpack_pack_map(&encoder->packer, (size_t)__builtin_popcountll(left));
+    for (; rv == 0 && left != 0; left &= left - 1) {
+        const struct codec_field *field = &codec->fields[__builtin_ctzll(left)];
         const void *member = (const char *)value + field->offset;
-        if (field->optional && is_zero(field, member)) {
-            continue;
-        }
         if (!within_limits(field, member)) {
             encoder->status = codec_bad_field(codec, field);
             return;

@@ -131,7 +131,7 @@ static struct value next_typed(struct decoder *decoder, uint8_t first)
 }
 
 /* Pass the next value, or the header of a container; what is in it comes next. */
-static struct value next_value(struct decoder *decoder)
+static inline struct value next_value(struct decoder *decoder)
 {
     if (decoder->at == decoder->end) {
         return (struct value){.kind = VALUE_END};

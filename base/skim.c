@@ -167,6 +167,27 @@ static enum skim_result step(struct skim *skim, struct slice bytes,
     return close_value(skim) ? SKIM_COMPLETE : SKIM_PARTIAL;
 }
 
+/* Most values are small numbers and short texts in the middle of a container. This passes them as step() would. */
+static void pass_short_values(struct skim *skim, struct slice bytes, size_t size_max)
+{
+    const uint8_t *start = bytes.data;
+    const size_t end = bytes.size < size_max ? bytes.size : size_max;
+    size_t *expected = &skim->expected[skim->depth - 1];
+    size_t at = skim->at;
+    size_t count = 0;
+    for (; count + 1 < *expected && at < end; count++) {
+        bool is_text = (start[at] & 0xE0U) == 0xA0U;
+        size_t size = is_text ? 1U + (start[at] & 0x1FU) : 1U;
+        if ((!is_text && start[at] > 0x7F) || size > end - at) {
+            break;
+        }
+        at += size;
+    }
+    *expected -= count;
+    skim->steps += count;
+    skim->at = at;
+}
+
 enum skim_result skim_continue(struct skim *skim, struct slice bytes,
                                const struct skim_limits *limits, size_t *size)
 {
@@ -175,6 +196,9 @@ enum skim_result skim_continue(struct skim *skim, struct slice bytes,
     bool starved = false;
     enum skim_result result = SKIM_PARTIAL;
     while (result == SKIM_PARTIAL && !starved) {
+        if (skim->depth > 0) {
+            pass_short_values(skim, bytes, limits->size_max);
+        }
         result = step(skim, bytes, limits, &starved);
     }
     if (result == SKIM_COMPLETE) {

@@ -16,17 +16,6 @@
 
 #define BUFFER_CAPACITY_MIN 256
 
-struct slice slice_of(const char *text)
-{
-    return (struct slice){.data = text, .size = text == NULL ? 0 : strlen(text)};
-}
-
-bool slice_equal(struct slice left, struct slice right)
-{
-    return left.size == right.size &&
-           (left.size == 0 || memcmp(left.data, right.data, left.size) == 0);
-}
-
 int slice_compare(struct slice left, struct slice right)
 {
     size_t common = left.size < right.size ? left.size : right.size;
@@ -166,6 +155,19 @@ bool slice_to_text(struct slice text, char *out, size_t out_size)
     }
     out[text.size] = '\0';
     return true;
+}
+
+char *decimal_write(uint64_t number, char *out)
+{
+    char *end = out + 1;
+    for (uint64_t rest = number; rest >= 10; rest /= 10) {
+        end++;
+    }
+    *end = '\0';
+    for (char *at = end; at > out; number /= 10) {
+        *--at = (char)('0' + number % 10);
+    }
+    return end;
 }
 
 bool buffer_reserve(struct buffer *buffer, size_t size)

@@ -45,6 +45,7 @@ target_compile_options(room_flags INTERFACE
     -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wstrict-prototypes -Wmissing-prototypes
     -Wvla -Wwrite-strings -Wpointer-arith -Wcast-qual -Wformat=2 -Wundef
     -Wswitch-enum -Wimplicit-fallthrough -fno-common -fstack-protector-strong
+    -fno-semantic-interposition
     -ffile-prefix-map=${PROJECT_SOURCE_DIR}/= -ffile-prefix-map=${PROJECT_BINARY_DIR}/=)
 
 # Assertions stay on in releases: a replica that knows it is wrong must stop, not diverge.

@@ -76,6 +76,41 @@ bool packed_keys_spell(struct buffer *out, const struct index_key *key)
            buffer_append(out, key->value.data, key->value.size);
 }
 
+typedef uint8_t lanes __attribute__((vector_size(16)));
+
+/* Do the value's first and last byte fit at one of the 16 places from `at` on? */
+static bool may_begin(const uint8_t *at, struct slice value)
+{
+    const uint8_t *bytes = value.data;
+    lanes first;
+    lanes last;
+    uint64_t halves[2];
+    memcpy(&first, at, sizeof first);
+    memcpy(&last, at + value.size - 1, sizeof last);
+    first = (lanes)(first == bytes[0]) & (lanes)(last == bytes[value.size - 1]);
+    memcpy(halves, &first, sizeof halves);
+    return (halves[0] | halves[1]) != 0;
+}
+
+/* As memmem(), which takes longer to prepare than this takes to search so short a text. */
+static size_t search(const uint8_t *text, size_t size, struct slice value)
+{
+    size_t places = size < value.size ? 0 : size - value.size + 1;
+    for (size_t at = 0; at < places;) {
+        size_t end = at + sizeof(lanes);
+        if (end <= places && !may_begin(text + at, value)) {
+            at = end;
+        }
+        for (; at < end && at < places; at++) {
+            if (text[at] == *(const uint8_t *)value.data &&
+                memcmp(text + at, value.data, value.size) == 0) {
+                return at;
+            }
+        }
+    }
+    return SIZE_MAX;
+}
+
 /* Where the value stands in the record's text; SIZE_MAX if it was not found. */
 static size_t find(const struct record_put *put, struct slice value)
 {
@@ -86,9 +121,8 @@ static size_t find(const struct record_put *put, struct slice value)
     if (slice_equal(value, put->id)) {
         return put->serial.size;
     }
-    const char *body = put->body.data;
-    const char *at = searched == 0 ? NULL : memmem(body, searched, value.data, value.size);
-    return at == NULL ? SIZE_MAX : put->serial.size + put->id.size + (size_t)(at - body);
+    size_t at = search(put->body.data, searched, value);
+    return at == SIZE_MAX ? SIZE_MAX : put->serial.size + put->id.size + at;
 }
 
 bool record_put_pack_key(const struct record_put *put, const struct index_key *key,

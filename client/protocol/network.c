@@ -38,6 +38,17 @@ bool network_parse(struct slice text, struct network *out)
     return inet_pton(out->family, copy, out->address) == 1;
 }
 
+/* Each record has two of these; printf() would take a twentieth of the time to store it. */
+static struct slice name_v4(const uint8_t address[4], unsigned bits, char out[NETWORK_TEXT_SIZE])
+{
+    char *at = out;
+    for (size_t i = 0; i < 4; i++) {
+        at = decimal_write(address[i], at);
+        *at++ = i < 3 ? '.' : '/';
+    }
+    return (struct slice){.data = out, .size = (size_t)(decimal_write(bits, at) - out)};
+}
+
 /* The network of an address, as text; empty if what is known of the address is less. */
 struct slice network_name(const struct network *of, unsigned bits, char out[NETWORK_TEXT_SIZE])
 {
@@ -46,8 +57,11 @@ struct slice network_name(const struct network *of, unsigned bits, char out[NETW
     if (bits > of->bits) {
         return (struct slice){0};
     }
-    for (unsigned bit = bits; bit < sizeof(cut.address) * 8; bit++) {
-        cut.address[bit / 8] &= (uint8_t) ~(0x80U >> (bit % 8));
+    for (unsigned byte = bits / 8; byte < sizeof(cut.address); byte++) {
+        cut.address[byte] &= (uint8_t)(byte == bits / 8 ? 0xFF00U >> bits % 8 : 0);
+    }
+    if (cut.family == AF_INET) {
+        return name_v4(cut.address, bits, out);
     }
     if (inet_ntop(cut.family, cut.address, text, sizeof(text)) == NULL) {
         return (struct slice){0};

@@ -5,7 +5,6 @@
  */
 #include "client/record.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "record_derived.h"
@@ -158,9 +157,8 @@ bool message_disposition_parse(struct slice name, enum message_disposition *out)
 const char *message_record_id(const struct message_record *record, char out[RECORD_ID_SIZE])
 {
     bool is_connection = record->mid == 0;
-    (void)snprintf(out, RECORD_ID_SIZE, "%s%llu",
-                   is_connection ? record_form_of(record)->id_prefix : "",
-                   (unsigned long long)(is_connection ? record->icid : record->mid));
+    char *digits = stpcpy(out, is_connection ? record_form_of(record)->id_prefix : "");
+    (void)decimal_write(is_connection ? record->icid : record->mid, digits);
     return out;
 }
 
@@ -314,71 +312,59 @@ static bool has_key(const struct record_key_list *list, enum record_key_kind kin
     return false;
 }
 
-/* A text that is not of its kind, such as an address without a domain, is no key. */
-static struct status add_key(struct record_key_list *list, struct arena *arena,
-                             enum record_key_kind kind, struct slice text)
+/* A text that is not of its kind, such as an address without a domain, is no key. False when memory runs out. */
+static bool add_key(struct record_key_list *list, struct arena *arena, enum record_key_kind kind,
+                    struct slice text)
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice normal;
     if (!record_key_normalise(kind, text, room, &normal) || has_key(list, kind, normal)) {
-        return OK;
+        return true;
     }
     struct slice kept = arena_copy(arena, normal);
     if (kept.data == NULL) {
-        return fail(STATUS_NO_MEMORY, "list the keys of a record");
+        return false;
     }
-    list->items[list->count] = (struct record_key){.kind = kind, .value = kept};
-    list->count++;
-    return OK;
+    list->items[list->count++] = (struct record_key){.kind = kind, .value = kept};
+    return true;
 }
 
-static struct status add_observables(const struct message_record *record, struct arena *arena,
-                                     struct record_key_list *list)
+static bool add_keys(const struct message_record *record, struct arena *arena,
+                     struct record_key_list *list)
 {
     const struct record_observable *observables = record->observables.items;
-    for (size_t i = 0; i < record->observables.count; i++) {
+    const struct slice *recipients = record->recipients.items;
+    const struct message_outcome *outcomes = record->outcomes.items;
+    char mid[RECORD_ID_SIZE]; /* "icid N" is no MID, and gives no key. */
+    bool added = true;
+    for (size_t i = 0; added && i < record->observables.count; i++) {
         enum record_key_kind kind;
-        if (!observable_kind(&observables[i], &kind)) {
-            continue;
-        }
-        struct status status = add_key(list, arena, kind, observables[i].value);
-        if (failed(status)) {
-            return status;
-        }
+        added = !observable_kind(&observables[i], &kind) ||
+                add_key(list, arena, kind, observables[i].value);
     }
-    return OK;
+    added = added && add_key(list, arena, RECORD_KEY_SENDER, record->sender);
+    for (size_t i = 0; added && i < record->recipients.count; i++) {
+        added = add_key(list, arena, RECORD_KEY_RECIPIENT, recipients[i]);
+    }
+    /* Who was rejected is no recipient of the message, but is asked for. */
+    for (size_t i = 0; added && i < record->outcomes.count; i++) {
+        added = list->count >= RECORD_OBSERVABLES_MAX + MESSAGE_RECIPIENTS_MAX ||
+                add_key(list, arena, RECORD_KEY_RECIPIENT, outcomes[i].recipient);
+    }
+    return added &&
+           add_key(list, arena, RECORD_KEY_MID, slice_of(message_record_id(record, mid))) &&
+           add_key(list, arena, RECORD_KEY_MESSAGE_ID, record->message_id);
 }
 
 struct status record_keys(const struct message_record *record, struct arena *arena,
                           struct record_key_list *out)
 {
-    *out = (struct record_key_list){0};
-    out->items = arena_alloc(arena, RECORD_KEYS_MAX, sizeof(*out->items));
-    if (out->items == NULL) {
+    const size_t single = 3; /* Sender, MID and Message-ID. */
+    size_t count_max = record->observables.count + record->recipients.count +
+                       record->outcomes.count + single + RECORD_DERIVED_KEYS_MAX;
+    *out = (struct record_key_list){.items = arena_alloc(arena, count_max, sizeof(*out->items))};
+    if (out->items == NULL || !add_keys(record, arena, out)) {
         return fail(STATUS_NO_MEMORY, "list the keys of a record");
     }
-    char mid[RECORD_ID_SIZE]; /* "icid N" is no MID, and gives no key. */
-    (void)message_record_id(record, mid);
-    struct status status = add_observables(record, arena, out);
-    if (!failed(status)) {
-        status = add_key(out, arena, RECORD_KEY_SENDER, record->sender);
-    }
-    const struct slice *recipients = record->recipients.items;
-    for (size_t i = 0; !failed(status) && i < record->recipients.count; i++) {
-        status = add_key(out, arena, RECORD_KEY_RECIPIENT, recipients[i]);
-    }
-    /* Who was rejected is no recipient of the message, but is asked for. */
-    const struct message_outcome *outcomes = record->outcomes.items;
-    for (size_t i = 0; !failed(status) && i < record->outcomes.count; i++) {
-        status = out->count < RECORD_OBSERVABLES_MAX + MESSAGE_RECIPIENTS_MAX
-                     ? add_key(out, arena, RECORD_KEY_RECIPIENT, outcomes[i].recipient)
-                     : OK;
-    }
-    if (!failed(status)) {
-        status = add_key(out, arena, RECORD_KEY_MID, slice_of(mid));
-    }
-    if (!failed(status)) {
-        status = add_key(out, arena, RECORD_KEY_MESSAGE_ID, record->message_id);
-    }
-    return failed(status) ? status : record_derived_keys(record, arena, out);
+    return record_derived_keys(record, arena, out);
 }

@@ -175,28 +175,13 @@ static void collect_pairs(struct collector *to, struct slice run)
     }
 }
 
-/* Take the characters of one class off the front. */
-static struct slice next_run(struct slice *rest, enum unicode_class *class)
-{
-    struct slice whole = *rest;
-    struct slice at = *rest;
-    uint32_t letter = 0;
-    bool more = unicode_next(&at, &letter);
-    *class = unicode_class_of(letter);
-    while (more) {
-        *rest = at;
-        more = unicode_next(&at, &letter) && unicode_class_of(letter) == *class;
-    }
-    return part(whole, 0, whole.size - rest->size);
-}
-
 static void collect_words(struct collector *to, struct slice text)
 {
     char room[MESSAGE_SUBJECT_SIZE_MAX * 2];
     struct slice rest = unicode_fold(text, room, sizeof(room));
     while (rest.size > 0) {
         enum unicode_class class = UNICODE_BREAK;
-        struct slice run = next_run(&rest, &class);
+        struct slice run = unicode_next_run(&rest, &class);
         if (class == UNICODE_LETTER) {
             collect_word(to, run);
         } else if (class == UNICODE_DENSE) {
@@ -289,8 +274,9 @@ static void collect_class(struct collector *to, const struct message_record *rec
         collect(to, RECORD_KEY_CLASS, class);
     }
     if (record->direction.size > 0 && record->direction.size <= RECORD_WORD_SIZE_MAX) {
-        (void)snprintf(both, sizeof both, "%.*s %.*s", SLICE_ARG(record->direction),
-                       SLICE_ARG(class));
+        char *blank = mempcpy(both, record->direction.data, record->direction.size);
+        *blank = ' ';
+        memcpy(blank + 1, class.data, class.size + 1);
         collect(to, RECORD_KEY_CLASS, record->direction);
         collect(to, RECORD_KEY_CLASS, slice_of(both));
     }

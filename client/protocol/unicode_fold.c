@@ -60,7 +60,12 @@ bool unicode_next(struct slice *rest, uint32_t *out)
     if (rest->size == 0) {
         return false;
     }
-    size_t size = bytes[0] < 0x80 ? 1 : bytes[0] < 0xE0 ? 2 : bytes[0] < 0xF0 ? 3 : 4;
+    if (bytes[0] < 0x80) {
+        *out = bytes[0];
+        *rest = (struct slice){.data = bytes + 1, .size = rest->size - 1};
+        return true;
+    }
+    size_t size = bytes[0] < 0xE0 ? 2 : bytes[0] < 0xF0 ? 3 : 4;
     size = size < rest->size ? size : rest->size; /* Sound text never needs this. */
     uint32_t letter = size == 1 ? bytes[0] : bytes[0] & (0x7FU >> size);
     for (size_t i = 1; i < size; i++) {
@@ -69,6 +74,22 @@ bool unicode_next(struct slice *rest, uint32_t *out)
     *out = letter;
     *rest = (struct slice){.data = bytes + size, .size = rest->size - size};
     return true;
+}
+
+struct slice unicode_next_run(struct slice *rest, enum unicode_class *class)
+{
+    const struct slice whole = *rest;
+    struct slice at = whole;
+    size_t size = 0;
+    uint32_t letter = 0;
+    bool more = unicode_next(&at, &letter);
+    *class = unicode_class_of(letter);
+    while (more) {
+        size = whole.size - at.size;
+        more = unicode_next(&at, &letter) && unicode_class_of(letter) == *class;
+    }
+    *rest = (struct slice){.data = (const char *)whole.data + size, .size = whole.size - size};
+    return (struct slice){.data = whole.data, .size = size};
 }
 
 /* Small and capital letters take turns, the capital one at an even or at an odd number. */
@@ -141,6 +162,11 @@ struct slice unicode_fold(struct slice text, char *room, size_t room_size)
     size_t size = 0;
     uint32_t letter = 0;
     char bytes[4];
+    for (const uint8_t *at = text.data; text.size > 0 && *at < 0x80 && size < room_size; at++) {
+        room[size++] =
+            (char)(*at >= 'A' && *at <= 'Z' ? *at | 0x20U : *at); /* Most text is ASCII. */
+        text = (struct slice){.data = at + 1, .size = text.size - 1};
+    }
     while (unicode_next(&text, &letter)) {
         size_t more = encode(fold(letter), bytes);
         if (size + more > room_size) {

@@ -236,7 +236,7 @@ static struct status probe_file(int directory, const char *folder, enum suspensi
 
 static struct status probe_space(const char *folder, uint64_t needed, enum suspension_kind *kind)
 {
-    struct disk_space space;
+    struct disk_space space = {0};
     *kind = SUSPENSION_DISK_ERROR;
     struct status status = disk_space_of(folder, &space);
     if (failed(status)) {
@@ -276,7 +276,7 @@ struct status suspension_probe(const char *folder, uint64_t needed, enum suspens
 
 enum suspension_kind suspension_kind_of(struct status reason, const char *folder)
 {
-    struct disk_space space;
+    struct disk_space space = {0};
     if (reason.code == STATUS_CORRUPT || reason.code == STATUS_UNKNOWN) {
         return SUSPENSION_DAMAGED;
     }

@@ -9,6 +9,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include "base/status.h"
 
@@ -21,8 +22,18 @@ struct slice {
 /* Print a slice of text with "%.*s". */
 #define SLICE_ARG(slice) (int)(slice).size, (const char *)(slice).data
 
-struct slice slice_of(const char *text); /* NULL gives the empty slice. */
-bool slice_equal(struct slice left, struct slice right);
+/* NULL gives the empty slice. */
+static inline struct slice slice_of(const char *text)
+{
+    return (struct slice){.data = text, .size = text == NULL ? 0 : strlen(text)};
+}
+
+static inline bool slice_equal(struct slice left, struct slice right)
+{
+    return left.size == right.size &&
+           (left.size == 0 || memcmp(left.data, right.data, left.size) == 0);
+}
+
 int slice_compare(struct slice left, struct slice right); /* As memcmp, the shorter first. */
 bool slice_is_text(struct slice bytes); /* Well-formed UTF-8 (RFC 3629) without NUL. */
 
@@ -37,6 +48,9 @@ struct slice slice_cut(struct slice text, size_t size_max);
 /* Copy text into an array as a C string; false, with `out` empty, when it does not fit or has a
  * NUL byte in it. */
 bool slice_to_text(struct slice text, char *out, size_t out_size);
+
+/* Write a number's digits, at most 20, and a terminating zero. Returns the place of that zero. */
+char *decimal_write(uint64_t number, char *out);
 
 /* Bytes we own. Zero-initialised is empty; buffer_release() makes it empty again. */
 struct buffer {
