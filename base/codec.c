@@ -1,5 +1,5 @@
 /*
- * Encoding by field tables. The only file that includes msgpack.h; decoding is codec_decode.c.
+ * Encoding and copying by field tables. The only file that includes msgpack.h; decoding is codec_decode.c.
  *
  * Messages nest, so encoding recurses; the depth is bounded by CODEC_DEPTH_MAX, which the tables
  * cannot exceed.
@@ -108,25 +108,73 @@ struct status codec_bad_field(const struct codec *codec, const struct codec_fiel
                 (unsigned long long)field->limit, after);
 }
 
+#define REPEAT_SIZE_MIN 5 /* A reference takes up to 3 bytes. */
+#define REPEATS_MAX 64
+
+/* CODEC_SHORT: where the values stand that a later one may refer to. */
+struct repeats {
+    size_t places[REPEATS_MAX];
+    size_t sizes[REPEATS_MAX];
+    size_t count;
+    size_t gain; /* Bytes of the values that were replaced. */
+};
+
 struct encoder {
     msgpack_packer packer;
+    struct buffer *out;
+    struct repeats *repeats;
     enum codec_dialect dialect;
     struct status status; /* The first failure; nothing is packed after it. */
 };
 
 static void encode_message(struct encoder *encoder, const struct codec *codec, const void *value);
 
-static int pack_text(msgpack_packer *packer, struct slice text)
+/* Replace the value that was just packed at `place` by a reference, if it occurred before. */
+static int shorten(struct encoder *encoder, size_t place)
 {
-    return msgpack_pack_str_with_body(packer, text.data, text.size);
+    struct repeats *repeats = encoder->repeats;
+    const char *bytes = encoder->out->data;
+    const size_t size = encoder->out->size - place;
+    if (encoder->dialect != CODEC_SHORT || size < REPEAT_SIZE_MIN ||
+        repeats->gain + size > CODEC_SHORT_GAIN_MAX) {
+        return 0;
+    }
+    for (size_t i = 0; i < repeats->count; i++) {
+        size_t distance = place - repeats->places[i];
+        if (repeats->sizes[i] == size && distance <= INT16_MAX &&
+            memcmp(bytes + repeats->places[i], bytes + place, size) == 0) {
+            repeats->gain += size;
+            encoder->out->size = place;
+            return msgpack_pack_int(&encoder->packer, -(int)distance);
+        }
+    }
+    if (repeats->count < REPEATS_MAX) {
+        repeats->places[repeats->count] = place;
+        repeats->sizes[repeats->count++] = size;
+    }
+    return 0;
 }
 
-static int pack_texts(msgpack_packer *packer, const struct codec_list *list)
+static int pack_number(struct encoder *encoder, uint64_t number)
+{
+    size_t place = encoder->out->size;
+    return msgpack_pack_uint64(&encoder->packer, number) == 0 ? shorten(encoder, place) : -1;
+}
+
+static int pack_text(struct encoder *encoder, struct slice text)
+{
+    size_t place = encoder->out->size;
+    return msgpack_pack_str_with_body(&encoder->packer, text.data, text.size) == 0
+               ? shorten(encoder, place)
+               : -1;
+}
+
+static int pack_texts(struct encoder *encoder, const struct codec_list *list)
 {
     const struct slice *items = list->items;
-    int rv = msgpack_pack_array(packer, list->count);
+    int rv = msgpack_pack_array(&encoder->packer, list->count);
     for (size_t i = 0; rv == 0 && i < list->count; i++) {
-        rv = pack_text(packer, items[i]);
+        rv = pack_text(encoder, items[i]);
     }
     return rv;
 }
@@ -147,27 +195,27 @@ static int pack_member(struct encoder *encoder, const struct codec_field *field,
 {
     msgpack_packer *packer = &encoder->packer;
     switch (field->kind) {
-    case CODEC_U64: return msgpack_pack_uint64(packer, *(const uint64_t *)member);
+    case CODEC_U64: return pack_number(encoder, *(const uint64_t *)member);
     case CODEC_BOOL:
         return *(const bool *)member ? msgpack_pack_true(packer) : msgpack_pack_false(packer);
-    case CODEC_TEXT: return pack_text(packer, *(const struct slice *)member);
+    case CODEC_TEXT: return pack_text(encoder, *(const struct slice *)member);
     case CODEC_BYTES: {
         const struct slice *bytes = member;
         return msgpack_pack_bin_with_body(packer, bytes->data, bytes->size);
     }
     case CODEC_MESSAGE: encode_message(encoder, field->of, member); return 0;
     case CODEC_LIST: return pack_list(encoder, field, member);
-    case CODEC_TEXTS: return pack_texts(packer, member);
+    case CODEC_TEXTS: return pack_texts(encoder, member);
     }
     return -1;
 }
 
 static int pack_key(struct encoder *encoder, const struct codec_field *field)
 {
-    if (encoder->dialect == CODEC_TAGS) {
+    if (encoder->dialect != CODEC_NAMES) {
         return msgpack_pack_uint8(&encoder->packer, field->tag);
     }
-    return pack_text(&encoder->packer, slice_of(field->name));
+    return pack_text(encoder, slice_of(field->name));
 }
 
 /* A bit for each field that is written. */
@@ -214,7 +262,9 @@ static void encode_message(struct encoder *encoder, const struct codec *codec, c
 struct status codec_encode(const struct codec *codec, enum codec_dialect dialect, const void *value,
                            struct buffer *out)
 {
-    struct encoder encoder = {.dialect = dialect, .status = OK};
+    struct repeats repeats; /* Its tables need no zeros. */
+    repeats.count = repeats.gain = 0;
+    struct encoder encoder = {.out = out, .repeats = &repeats, .dialect = dialect, .status = OK};
     size_t size_before = out->size;
     msgpack_packer_init(&encoder.packer, out, append_to_buffer);
     encode_message(&encoder, codec, value);
@@ -222,4 +272,73 @@ struct status codec_encode(const struct codec *codec, enum codec_dialect dialect
         out->size = size_before;
     }
     return encoder.status;
+}
+
+/* ---- Copying ---- */
+
+#define HEADER_SIZE_MAX                                                                            \
+    ((size_t)9) /* Of any value in msgpack: a number, or what precedes a text. */
+
+struct keeper {
+    struct arena *arena;
+    size_t size;
+    struct status status; /* STATUS_INVALID; any other failure is want of memory. */
+};
+
+static bool keep_message(struct keeper *keeper, const struct codec *codec, void *value);
+
+static bool keep_bytes(struct keeper *keeper, struct slice *bytes)
+{
+    keeper->size += bytes->size;
+    *bytes = arena_copy(keeper->arena, *bytes);
+    return bytes->data != NULL;
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
+static bool keep_list(struct keeper *keeper, const struct codec *of, struct codec_list *list)
+{
+    size_t item_size = of == NULL ? sizeof(struct slice) : of->size;
+    const char *items = list->items;
+    list->items = arena_alloc(keeper->arena, list->count, item_size);
+    bool kept = list->items != NULL;
+    for (size_t at = 0; kept && at < list->count * item_size; at += item_size) {
+        void *item = memcpy((char *)list->items + at, items + at, item_size);
+        keeper->size += HEADER_SIZE_MAX;
+        kept = of == NULL ? keep_bytes(keeper, item) : keep_message(keeper, of, item);
+    }
+    return kept;
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
+static bool keep_message(struct keeper *keeper, const struct codec *codec, void *value)
+{
+    bool kept = true;
+    for (uint64_t left = present_fields(codec, value); kept && left != 0; left &= left - 1) {
+        const struct codec_field *field = &codec->fields[__builtin_ctzll(left)];
+        void *member = (char *)value + field->offset;
+        if (!within_limits(field, member)) {
+            keeper->status = codec_bad_field(codec, field);
+            return false;
+        }
+        keeper->size += 2 + strlen(field->name) + HEADER_SIZE_MAX;
+        switch (field->kind) {
+        case CODEC_U64:
+        case CODEC_BOOL: break;
+        case CODEC_TEXT:
+        case CODEC_BYTES: kept = keep_bytes(keeper, member); break;
+        case CODEC_MESSAGE: kept = keep_message(keeper, field->of, member); break;
+        case CODEC_LIST:
+        case CODEC_TEXTS: kept = keep_list(keeper, field->of, member); break;
+        }
+    }
+    return kept;
+}
+
+struct status codec_keep(const struct codec *codec, void *value, struct arena *arena, size_t *size)
+{
+    struct keeper keeper = {.arena = arena, .size = HEADER_SIZE_MAX};
+    bool kept = keep_message(&keeper, codec, value);
+    *size = keeper.size;
+    return kept || failed(keeper.status) ? keeper.status
+                                         : fail(STATUS_NO_MEMORY, "copy %s", codec->name);
 }

@@ -20,8 +20,9 @@
 #define CODEC_VALUES_MAX ((size_t)4 << 20U) /* Each takes at least one byte of the input. */
 
 enum value_kind {
-    VALUE_END,   /* Nothing is left, or it is not MessagePack. */
-    VALUE_OTHER, /* Nil, floats, negative numbers: nothing of ours. */
+    VALUE_END,      /* Nothing is left, or it is not MessagePack. */
+    VALUE_OTHER,    /* Nil, floats: nothing of ours. */
+    VALUE_NEGATIVE, /* `number` is its magnitude. */
     VALUE_NUMBER,
     VALUE_BOOL,
     VALUE_TEXT,
@@ -39,6 +40,7 @@ struct value {
 struct decoder {
     enum codec_dialect dialect;
     struct arena *arena;
+    const uint8_t *start;
     const uint8_t *at;
     const uint8_t *end;
     struct status *failure;
@@ -80,7 +82,8 @@ static struct value value_of_number(struct decoder *decoder, uint8_t first)
     }
     bool has_sign = first >= 0xD0;
     if (has_sign && value.number >> (8 * size - 1) != 0) {
-        value.kind = VALUE_OTHER;
+        value.kind = VALUE_NEGATIVE;
+        value.number = (0 - value.number) & UINT64_MAX >> (64 - 8 * size);
     }
     return value;
 }
@@ -150,9 +153,29 @@ static inline struct value next_value(struct decoder *decoder)
         return value_of_bytes(decoder, VALUE_TEXT, first & 0x1FU);
     }
     if (first >= 0xE0) {
-        return (struct value){.kind = VALUE_OTHER};
+        return (struct value){.kind = VALUE_NEGATIVE, .number = 0x100U - first};
     }
     return next_typed(decoder, first);
+}
+
+/* The text or number that begins so many bytes before `place`, and ends there at the latest. */
+static struct value earlier_value(const uint8_t *place, uint64_t distance)
+{
+    struct decoder earlier = {.at = place - distance, .end = place};
+    struct value value = next_value(&earlier);
+    return value.kind == VALUE_TEXT || value.kind == VALUE_NUMBER
+               ? value
+               : (struct value){.kind = VALUE_OTHER};
+}
+
+/* The same as next_value(), but a reference of CODEC_SHORT is followed. */
+static inline struct value next_member(struct decoder *decoder)
+{
+    const uint8_t *place = decoder->at;
+    struct value value = next_value(decoder);
+    bool refers = value.kind == VALUE_NEGATIVE && decoder->dialect == CODEC_SHORT &&
+                  value.number <= (uint64_t)(place - decoder->start);
+    return refers ? earlier_value(place, value.number) : value;
 }
 
 /* Pass what is left of a value whose header was passed. */
@@ -197,7 +220,7 @@ static bool text_of(const struct value *value, uint64_t size_max, struct slice *
 static bool decode_item(struct decoder *decoder, const struct codec *codec,
                         const struct codec_field *field, void *slot)
 {
-    struct value item = next_value(decoder);
+    struct value item = next_member(decoder);
     if (field->kind == CODEC_TEXTS) {
         return text_of(&item, CODEC_TEXTS_SIZE_MAX, slot) ||
                refuse(decoder, codec_bad_field(codec, field));
@@ -265,7 +288,7 @@ static bool decode_field(struct decoder *decoder, const struct codec *codec,
 static bool key_names(const struct decoder *decoder, const struct codec_field *field,
                       const struct value *key)
 {
-    if (decoder->dialect == CODEC_TAGS) {
+    if (decoder->dialect != CODEC_NAMES) {
         return key->kind == VALUE_NUMBER && key->number == field->tag;
     }
     return key->kind == VALUE_TEXT && key->bytes.size > 0 &&
@@ -303,7 +326,7 @@ static bool check_complete(struct decoder *decoder, const struct codec *codec, u
 static bool pass_unknown(struct decoder *decoder, const struct codec *codec,
                          const struct value *key)
 {
-    if (decoder->dialect == CODEC_TAGS) {
+    if (decoder->dialect != CODEC_NAMES) {
         return refuse(decoder, fail(STATUS_INVALID, "%s has an unknown field", codec->name));
     }
     if (key->kind == VALUE_END) {
@@ -337,7 +360,7 @@ static bool decode_pair(struct decoder *decoder, const struct codec *codec,
                       fail(STATUS_INVALID, "%s.%s is given twice", codec->name, field->name));
     }
     progress->seen |= bit;
-    struct value value = next_value(decoder);
+    struct value value = next_member(decoder);
     return decode_field(decoder, codec, field, &value, (char *)out + field->offset);
 }
 
@@ -375,8 +398,11 @@ struct status codec_decode_next(const struct codec *codec, enum codec_dialect di
     }
 
     struct status status = OK;
-    struct decoder decoder = {
-        .dialect = dialect, .arena = arena, .at = input->data, .failure = &status};
+    struct decoder decoder = {.dialect = dialect,
+                              .arena = arena,
+                              .start = input->data,
+                              .at = input->data,
+                              .failure = &status};
     decoder.end = decoder.at + size;
     struct value value = next_value(&decoder);
     if (decode_message(&decoder, codec, &value, out)) {

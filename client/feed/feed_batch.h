@@ -1,5 +1,5 @@
 /*
- * Records on their way: kept as bytes until there are enough of them for one request.
+ * Records on their way: kept until there are enough of them for one request.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -13,8 +13,8 @@
 #define FEED_BATCH_VALUES_MAX ((size_t)(RPC_VALUES_MAX)-1024)
 
 struct feed_batch {
-    struct buffer bodies; /* CODEC_TAGS, one after the other. */
-    size_t ends[RPC_RECORDS_MAX];
+    struct arena arena;
+    struct message_record *records; /* In the arena, with all that they refer to. */
     size_t count;
     size_t count_max;  /* Up to RPC_RECORDS_MAX. */
     size_t size;       /* Of the records in a request, at most. */
@@ -30,9 +30,5 @@ void feed_batch_clear(struct feed_batch *batch);
  * empty one. STATUS_NO_MEMORY; STATUS_INVALID if the record breaks a limit of its table. */
 MUST_USE struct status feed_batch_add(struct feed_batch *batch, const struct message_record *record,
                                       uint64_t position);
-
-/* The records `from` to `to` as structs, which live as long as `arena` and the batch. */
-MUST_USE struct status feed_batch_records(const struct feed_batch *batch, size_t from, size_t to,
-                                          struct arena *arena, struct codec_list *out);
 
 #endif

@@ -30,13 +30,11 @@ static struct status try_once(struct feed_link *link, const struct feed_batch *b
                               size_t to)
 {
     struct arena arena = {0};
-    struct rpc_submit submit = {.feed = link->feed};
+    struct rpc_submit submit = {.feed = link->feed,
+                                .records = {.items = batch->records + from, .count = to - from}};
     struct rpc_submitted submitted = {0};
     struct connection_request request = {.method = RPC_RECORDS_SUBMIT, .params = &submit};
-    struct status status = feed_batch_records(batch, from, to, &arena, &submit.records);
-    if (!failed(status)) {
-        status = connect_again(link);
-    }
+    struct status status = connect_again(link);
     if (!failed(status)) {
         status = connection_call(link->connection, &request, &arena, &submitted, NULL);
     }

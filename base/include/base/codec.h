@@ -4,10 +4,12 @@
  * A message is described once, by a table of its fields; encoding, decoding, limits, the
  * round-trip test, the fuzz dictionary and the protocol page all read that table.
  *
- * One table serves two dialects:
+ * One table serves three dialects:
  *   CODEC_TAGS   log entries and stored values. Keys are the fields' numbers. Decoding is strict:
  *                a field that is not in the table is refused, for a replica that skipped it would
  *                diverge in silence.
+ *   CODEC_SHORT  stored records. As CODEC_TAGS, but a text or number that occurs again may be written
+ *                as -N: the value that begins N bytes before this one. It decodes CODEC_TAGS, too.
  *   CODEC_NAMES  RPC. Keys are the fields' names, so that any MessagePack client can read an
  *                answer without our tables. Unknown fields are ignored, so that old and new speak.
  *
@@ -44,7 +46,10 @@ enum codec_kind {
 enum codec_dialect {
     CODEC_TAGS,
     CODEC_NAMES,
+    CODEC_SHORT,
 };
+
+#define CODEC_SHORT_GAIN_MAX 4096 /* Bytes that it saves of one message, at most. */
 
 struct codec_list {
     void *items; /* Array of `count` structs, or of struct slice. NULL if there are none. */
@@ -110,6 +115,11 @@ struct codec {
  */
 MUST_USE struct status codec_encode(const struct codec *codec, enum codec_dialect dialect,
                                     const void *value, struct buffer *out);
+
+/* Make `value` borrow from nothing but `arena`, by copying its texts and lists there. `*size` gets an upper
+ * bound of its size in CODEC_NAMES. Fails as codec_encode() does. */
+MUST_USE struct status codec_keep(const struct codec *codec, void *value, struct arena *arena,
+                                  size_t *size);
 
 /*
  * Decode `input`, one complete msgpack map and nothing after it, into `*out`. Every field that is
