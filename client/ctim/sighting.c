@@ -397,7 +397,7 @@ struct status sighting_write(const struct sighting_key *key, uint64_t omitted, s
         return fail(STATUS_INVALID, "records of kind %" PRIu64 " have no form in the cloud",
                     key->kind);
     }
-    struct status status = codec_decode(&message_record_codec, CODEC_TAGS, body, &arena, &record);
+    struct status status = codec_decode(&message_record_codec, CODEC_SHORT, body, &arena, &record);
     if (failed(status)) {
         status = wrap(status, "stored record not readable");
     } else {

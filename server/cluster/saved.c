@@ -252,7 +252,7 @@ static struct status read_batch(struct saved *saved, struct arena *arena, struct
         const struct record_view *view =
             dead ? &((const struct dead_letter_view *)found.items)[i].record
                  : &((const struct record_view *)found.items)[i];
-        status = codec_decode(&message_record_codec, CODEC_TAGS, view->body, arena, &records[i]);
+        status = codec_decode(&message_record_codec, CODEC_SHORT, view->body, arena, &records[i]);
         saved->batch_last = view->sequence;
     }
     saved->batch_count = found.count;

@@ -48,7 +48,7 @@ static struct status add_revision(const struct record_view *view, struct arena *
     struct message_story *story = (struct message_story *)stories->items + stories->count;
     struct message_record record;
     struct status status =
-        codec_decode(&message_record_codec, CODEC_TAGS, view->body, arena, &record);
+        codec_decode(&message_record_codec, CODEC_SHORT, view->body, arena, &record);
     if (failed(status)) {
         return wrap(status, "record %llu", (unsigned long long)view->sequence);
     }

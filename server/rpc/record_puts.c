@@ -71,6 +71,21 @@ static bool take_room(const struct record_taking *taking, const struct message_r
     return fits;
 }
 
+static struct status write_body(const struct record_taking *taking, struct message_record body)
+{
+    size_t start = taking->bodies->size;
+    message_record_reduce(&body, taking->level);
+    if (taking->level >= MESSAGE_RECORD_LEVEL) {
+        struct status status =
+            codec_encode(&message_record_codec, CODEC_SHORT, &body, taking->bodies);
+        if (taking->bodies->size - start <= STORE_RECORD_SIZE_MAX - CODEC_SHORT_GAIN_MAX) {
+            return status;
+        }
+        taking->bodies->size = start; /* The limit holds for a record that is spelled out. */
+    }
+    return codec_encode(&message_record_codec, CODEC_TAGS, &body, taking->bodies);
+}
+
 static struct status make_put(const struct record_taking *taking, struct record_recall *recall,
                               size_t index, struct record_put *out)
 {
@@ -101,9 +116,7 @@ static struct status make_put(const struct record_taking *taking, struct record_
     out->observed_at_ms = whole->start_ms;
     if (!failed(status)) {
         /* A message's history is read from its bodies in order, so none may tell what came after it. */
-        struct message_record body = is_late || record->supplement ? *record : *whole;
-        message_record_reduce(&body, taking->level);
-        status = codec_encode(&message_record_codec, CODEC_TAGS, &body, taking->bodies);
+        status = write_body(taking, is_late || record->supplement ? *record : *whole);
     }
     if (failed(status)) {
         return status;

@@ -150,7 +150,7 @@ static struct status join_stored(struct record_recall *recall, const struct reco
         if (failed(status)) {
             return status;
         }
-        status = codec_decode(&message_record_codec, CODEC_TAGS, view.body, recall->arena, &other);
+        status = codec_decode(&message_record_codec, CODEC_SHORT, view.body, recall->arena, &other);
         status = failed(status) ? status : join(recall->arena, put, &other, whole);
         if (failed(status)) {
             return status;

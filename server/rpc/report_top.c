@@ -36,7 +36,7 @@ static struct status take_record(struct sample *sample, const struct record_view
     struct message_record record;
     struct record_key_list keys = {0};
     struct status status =
-        codec_decode(&message_record_codec, CODEC_TAGS, view->body, arena, &record);
+        codec_decode(&message_record_codec, CODEC_SHORT, view->body, arena, &record);
     if (!failed(status)) {
         status = record_keys(&record, arena, &keys);
     }
@@ -129,7 +129,7 @@ static struct slice name_of_file(struct report *report, struct slice body, struc
     struct arena arena = {0};
     struct message_record record;
     struct slice name = {0};
-    if (!failed(codec_decode(&message_record_codec, CODEC_TAGS, body, &arena, &record))) {
+    if (!failed(codec_decode(&message_record_codec, CODEC_SHORT, body, &arena, &record))) {
         const struct message_attachment *attachments = record.attachments.items;
         for (size_t i = 0; i < record.attachments.count && name.size == 0; i++) {
             name = slice_equal(attachments[i].sha256, sha256) ? attachments[i].name : name;

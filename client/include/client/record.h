@@ -9,7 +9,7 @@
  * What is known of a message may be spread over several revisions: the reader of a log forgets, the
  * message goes on. message_record_fold() puts them together again.
  *
- * One table serves both dialects of base/codec.h: CODEC_TAGS for the stored body, CODEC_NAMES on
+ * One table serves the dialects of base/codec.h: CODEC_SHORT for the stored body, CODEC_NAMES on
  * the RPC.
  *
  * SPDX-License-Identifier: Apache-2.0
