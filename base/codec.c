@@ -12,15 +12,12 @@
 #include <stdbool.h>
 #include <string.h>
 
-static inline int append_to_buffer(void *data, const char *bytes, size_t size)
+static int append_to_buffer(void *data, const char *bytes, size_t size)
 {
-    struct buffer *buffer = data;
-    if (size == 1 &&
-        buffer->size < buffer->capacity) { /* Most of them: tags, headers, small numbers. */
-        buffer->data[buffer->size++] = *bytes;
-        return 0;
+    if (size == 1) { /* Most are: tags, headers, small numbers. These need no memcpy(). */
+        return buffer_append(data, bytes, 1) ? 0 : -1;
     }
-    return buffer_append(buffer, bytes, size) ? 0 : -1;
+    return buffer_append(data, bytes, size) ? 0 : -1;
 }
 
 static bool has_values(const struct codec *codec, const void *value);

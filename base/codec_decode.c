@@ -2,8 +2,8 @@
  * Decoding by field tables, straight from the bytes: no tree of values is built between them and
  * the struct, which is where a leader with hundreds of producers spends its time.
  *
- * The bytes are skimmed first, so what is read here is one complete value within limits; every read
- * is bounded all the same. Messages nest, so decoding recurses, as deep as the skim lets pass.
+ * Every read is bounded. Messages nest, so decoding recurses, as deep as the tables do. What the tables
+ * do not know is passed by the skim, which also explains bytes that are not MessagePack.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -18,6 +18,12 @@
 
 #define CODEC_SIZE_MAX ((size_t)64 << 20U)  /* Bytes; far above any frame or entry limit. */
 #define CODEC_VALUES_MAX ((size_t)4 << 20U) /* Each takes at least one byte of the input. */
+
+static const struct skim_limits limits = {
+    .size_max = CODEC_SIZE_MAX,
+    .depth_max = 2 * CODEC_DEPTH_MAX,
+    .values_max = CODEC_VALUES_MAX,
+};
 
 enum value_kind {
     VALUE_END,      /* Nothing is left, or it is not MessagePack. */
@@ -129,7 +135,7 @@ static struct value next_typed(struct decoder *decoder, uint8_t first)
     case 0xDE:
     case 0xDF: return value_of_length(decoder, VALUE_MAP, first == 0xDE ? 2 : 4);
     case 0xC0: return (struct value){.kind = VALUE_OTHER};
-    default: return (struct value){.kind = VALUE_END}; /* The skim lets no extension pass. */
+    default: return (struct value){.kind = VALUE_END}; /* Extensions. */
     }
 }
 
@@ -178,23 +184,14 @@ static inline struct value next_member(struct decoder *decoder)
     return refers ? earlier_value(place, value.number) : value;
 }
 
-/* Pass what is left of a value whose header was passed. */
-static void pass(struct decoder *decoder, const struct value *value)
+/* Pass the next value with all that is in it; false if it is none. */
+static bool pass(struct decoder *decoder)
 {
-    const struct value *current = value;
-    struct value inner;
-    /* No overflow: counts are of 32 bits, and the skim bounds how many there are. */
-    uint64_t left = 0;
-    do {
-        left += current->kind == VALUE_ARRAY ? current->number : 0;
-        left += current->kind == VALUE_MAP ? 2 * current->number : 0;
-        if (left == 0) {
-            return;
-        }
-        inner = next_value(decoder);
-        current = &inner;
-        left--;
-    } while (inner.kind != VALUE_END);
+    const struct slice rest = {.data = decoder->at, .size = (size_t)(decoder->end - decoder->at)};
+    size_t size = 0;
+    bool is_value = skim_value(rest, &limits, &size) == SKIM_COMPLETE;
+    decoder->at += size;
+    return is_value;
 }
 
 /* ---- Messages ---- */
@@ -216,7 +213,7 @@ static bool text_of(const struct value *value, uint64_t size_max, struct slice *
     return value->kind == VALUE_TEXT && out->size <= size_max && slice_is_text(*out);
 }
 
-/* NOLINTNEXTLINE(misc-no-recursion): bounded by the skim. */
+/* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
 static bool decode_item(struct decoder *decoder, const struct codec *codec,
                         const struct codec_field *field, void *slot)
 {
@@ -229,13 +226,14 @@ static bool decode_item(struct decoder *decoder, const struct codec *codec,
            refuse(decoder, wrap(*decoder->failure, "%s.%s", codec->name, field->name));
 }
 
-/* NOLINTNEXTLINE(misc-no-recursion): bounded by the skim. */
+/* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
 static bool decode_list(struct decoder *decoder, const struct codec *codec,
                         const struct codec_field *field, const struct value *value,
                         struct codec_list *out)
 {
     bool texts = field->kind == CODEC_TEXTS;
     if (value->kind != VALUE_ARRAY || value->number > field->limit ||
+        value->number > (uint64_t)(decoder->end - decoder->at) ||
         (!texts && !field->optional && value->number == 0)) {
         return refuse(decoder, codec_bad_field(codec, field));
     }
@@ -253,7 +251,7 @@ static bool decode_list(struct decoder *decoder, const struct codec *codec,
     return true;
 }
 
-/* NOLINTNEXTLINE(misc-no-recursion): bounded by the skim. */
+/* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
 static bool decode_field(struct decoder *decoder, const struct codec *codec,
                          const struct codec_field *field, const struct value *value, void *member)
 {
@@ -323,19 +321,14 @@ static bool check_complete(struct decoder *decoder, const struct codec *codec, u
 }
 
 /* Pass a key that the table does not know, and what stands under it. */
-static bool pass_unknown(struct decoder *decoder, const struct codec *codec,
-                         const struct value *key)
+static bool pass_unknown(struct decoder *decoder, const struct codec *codec)
 {
     if (decoder->dialect != CODEC_NAMES) {
         return refuse(decoder, fail(STATUS_INVALID, "%s has an unknown field", codec->name));
     }
-    if (key->kind == VALUE_END) {
-        return refuse(decoder, fail(STATUS_INVALID, "%s is cut short", codec->name));
-    }
-    pass(decoder, key);
-    struct value unknown = next_value(decoder);
-    pass(decoder, &unknown);
-    return true;
+    bool has_key = pass(decoder);
+    return (has_key && pass(decoder)) ||
+           refuse(decoder, fail(STATUS_INVALID, "%s is cut short", codec->name));
 }
 
 /* What was seen of one message. */
@@ -344,14 +337,16 @@ struct progress {
     size_t hint;
 };
 
-/* NOLINTNEXTLINE(misc-no-recursion): bounded by the skim. */
+/* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
 static bool decode_pair(struct decoder *decoder, const struct codec *codec,
                         struct progress *progress, void *out)
 {
+    const uint8_t *place = decoder->at;
     struct value key = next_value(decoder);
     const struct codec_field *field = find_field(decoder, codec, &key, progress->hint);
     if (field == NULL) {
-        return pass_unknown(decoder, codec, &key);
+        decoder->at = place;
+        return pass_unknown(decoder, codec);
     }
     progress->hint = (size_t)(field - codec->fields) + 1;
     uint64_t bit = UINT64_C(1) << (progress->hint - 1);
@@ -364,7 +359,7 @@ static bool decode_pair(struct decoder *decoder, const struct codec *codec,
     return decode_field(decoder, codec, field, &value, (char *)out + field->offset);
 }
 
-/* NOLINTNEXTLINE(misc-no-recursion): bounded by the skim. */
+/* NOLINTNEXTLINE(misc-no-recursion): bounded by the tables. */
 static bool decode_message(struct decoder *decoder, const struct codec *codec,
                            const struct value *value, void *out)
 {
@@ -383,31 +378,33 @@ static bool decode_message(struct decoder *decoder, const struct codec *codec,
     return check_complete(decoder, codec, progress.seen);
 }
 
+static bool check_form(struct decoder *decoder, const struct codec *codec, struct slice input)
+{
+    size_t size = 0;
+    enum skim_result skimmed = skim_value(input, &limits, &size);
+    return skimmed == SKIM_COMPLETE ||
+           refuse(decoder, fail(STATUS_INVALID, "%s is %s", codec->name, skim_explain(skimmed)));
+}
+
 struct status codec_decode_next(const struct codec *codec, enum codec_dialect dialect,
                                 struct slice *input, struct arena *arena, void *out)
 {
-    static const struct skim_limits limits = {
-        .size_max = CODEC_SIZE_MAX,
-        .depth_max = 2 * CODEC_DEPTH_MAX,
-        .values_max = CODEC_VALUES_MAX,
-    };
-    size_t size = 0;
-    enum skim_result skimmed = skim_value(*input, &limits, &size);
-    if (skimmed != SKIM_COMPLETE) {
-        return fail(STATUS_INVALID, "%s is %s", codec->name, skim_explain(skimmed));
-    }
-
     struct status status = OK;
     struct decoder decoder = {.dialect = dialect,
                               .arena = arena,
                               .start = input->data,
                               .at = input->data,
                               .failure = &status};
-    decoder.end = decoder.at + size;
+    bool within_limits = input->size > 0 && input->size <= CODEC_VALUES_MAX;
+    if (!within_limits && !check_form(&decoder, codec, *input)) {
+        return status;
+    }
+    decoder.end = decoder.at + input->size;
     struct value value = next_value(&decoder);
     if (decode_message(&decoder, codec, &value, out)) {
-        input->data = (const char *)input->data + size;
-        input->size -= size;
+        *input = (struct slice){.data = decoder.at, .size = (size_t)(decoder.end - decoder.at)};
+    } else {
+        (void)check_form(&decoder, codec, *input); /* If it fails, too, it has the better reason. */
     }
     return status;
 }

@@ -198,19 +198,6 @@ bool buffer_reserve(struct buffer *buffer, size_t size)
     return true;
 }
 
-bool buffer_append(struct buffer *buffer, const void *data, size_t size)
-{
-    if (size == 0) {
-        return true;
-    }
-    if (size > buffer->capacity - buffer->size && !buffer_reserve(buffer, size)) {
-        return false;
-    }
-    memcpy(buffer->data + buffer->size, data, size);
-    buffer->size += size;
-    return true;
-}
-
 bool buffer_print(struct buffer *buffer, const char *format, ...)
 {
     va_list arguments;

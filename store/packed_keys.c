@@ -78,37 +78,38 @@ bool packed_keys_spell(struct buffer *out, const struct index_key *key)
 
 typedef uint8_t lanes __attribute__((vector_size(16)));
 
-/* Do the value's first and last byte fit at one of the 16 places from `at` on? */
-static bool may_begin(const uint8_t *at, struct slice value)
+/* A bit for each of the 16 places from `at` on where the value's first and last byte fit. */
+static unsigned likely_places(const uint8_t *at, struct slice value)
 {
+    const lanes weights = {1, 2, 4, 8, 16, 32, 64, 128, 1, 2, 4, 8, 16, 32, 64, 128};
+    const uint64_t sum = UINT64_C(0x0101010101010101); /* Adds all bytes up in the highest. */
     const uint8_t *bytes = value.data;
     lanes first;
     lanes last;
     uint64_t halves[2];
     memcpy(&first, at, sizeof first);
     memcpy(&last, at + value.size - 1, sizeof last);
-    first = (lanes)(first == bytes[0]) & (lanes)(last == bytes[value.size - 1]);
+    first = (lanes)(first == bytes[0]) & (lanes)(last == bytes[value.size - 1]) & weights;
     memcpy(halves, &first, sizeof halves);
-    return (halves[0] | halves[1]) != 0;
+    return (unsigned)(halves[0] * sum >> 56U | halves[1] * sum >> 56U << 8U);
 }
 
-/* As memmem(), which takes longer to prepare than this takes to search so short a text. */
-static size_t search(const uint8_t *text, size_t size, struct slice value)
+/* As memmem(), which takes longer to prepare than this takes to search the body of a record. */
+static const uint8_t *search(const uint8_t *text, size_t size, struct slice value)
 {
-    size_t places = size < value.size ? 0 : size - value.size + 1;
-    for (size_t at = 0; at < places;) {
-        size_t end = at + sizeof(lanes);
-        if (end <= places && !may_begin(text + at, value)) {
-            at = end;
-        }
-        for (; at < end && at < places; at++) {
-            if (text[at] == *(const uint8_t *)value.data &&
-                memcmp(text + at, value.data, value.size) == 0) {
-                return at;
+    if (size < value.size + sizeof(lanes)) {
+        return size == 0 ? NULL : memmem(text, size, value.data, value.size);
+    }
+    const size_t last = size - value.size + 1 - sizeof(lanes);
+    for (size_t from = 0; from < last + sizeof(lanes); from += sizeof(lanes)) {
+        const uint8_t *at = text + (from < last ? from : last);
+        for (unsigned left = likely_places(at, value); left != 0; left &= left - 1) {
+            if (memcmp(at + __builtin_ctz(left), value.data, value.size) == 0) {
+                return at + __builtin_ctz(left);
             }
         }
     }
-    return SIZE_MAX;
+    return NULL;
 }
 
 /* Where the value stands in the record's text; SIZE_MAX if it was not found. */
@@ -121,8 +122,9 @@ static size_t find(const struct record_put *put, struct slice value)
     if (slice_equal(value, put->id)) {
         return put->serial.size;
     }
-    size_t at = search(put->body.data, searched, value);
-    return at == SIZE_MAX ? SIZE_MAX : put->serial.size + put->id.size + at;
+    const uint8_t *body = put->body.data;
+    const uint8_t *at = search(body, searched, value);
+    return at == NULL ? SIZE_MAX : put->serial.size + put->id.size + (size_t)(at - body);
 }
 
 bool record_put_pack_key(const struct record_put *put, const struct index_key *key,

@@ -59,14 +59,26 @@ struct buffer {
     size_t capacity;
 };
 
-/* Append bytes. Returns false, with the buffer unchanged, when memory runs out. */
-bool buffer_append(struct buffer *buffer, const void *data, size_t size);
+/* Make room for `size` more bytes, which the caller writes at data + size. Returns false, with the buffer
+ * unchanged, when memory runs out. */
+bool buffer_reserve(struct buffer *buffer, size_t size);
+
+/* Append bytes. False as above. */
+static inline bool buffer_append(struct buffer *buffer, const void *data, size_t size)
+{
+    if (size == 0) {
+        return true;
+    }
+    if (size > buffer->capacity - buffer->size && !buffer_reserve(buffer, size)) {
+        return false;
+    }
+    memcpy(buffer->data + buffer->size, data, size);
+    buffer->size += size;
+    return true;
+}
 
 /* Append formatted text, without the terminating zero. False as above. */
 bool buffer_print(struct buffer *buffer, const char *format, ...) PRINTF_LIKE(2, 3);
-
-/* Make room for `size` more bytes, which the caller writes at data + size. False as above. */
-bool buffer_reserve(struct buffer *buffer, size_t size);
 
 /* Remove `size` bytes from the front; `size` is at most buffer->size. */
 void buffer_consume(struct buffer *buffer, size_t size);
