@@ -193,6 +193,24 @@ static void io_on_tick(struct raft_io *below)
     guard_poll(guard);
 }
 
+/* How many voters stand for election before this one. Followers with the same log must agree on the
+ * order, or two stand at once and split the votes; so a change that is still being written counts. */
+static unsigned count_voters_before(const struct raft *raft, raft_id gone)
+{
+    struct raft_configuration unstored;
+    bool changing = raft_view_unstored_change(raft, &unstored);
+    const struct raft_configuration *members = changing ? &unstored : &raft->configuration;
+    unsigned count = 0;
+    for (unsigned i = 0; i < members->n; i++) {
+        const struct raft_server *server = &members->servers[i];
+        count += server->role == RAFT_VOTER && server->id < raft->id && server->id != gone;
+    }
+    if (changing) {
+        raft_configuration_close(&unstored);
+    }
+    return count;
+}
+
 void guard_leader_gone(struct guard *guard, raft_id id)
 {
     struct raft *raft = guard->raft;
@@ -200,11 +218,7 @@ void guard_leader_gone(struct guard *guard, raft_id id)
         raft->follower_state.current_leader.id != id || !guard_has(guard, GUARD_SILENCE)) {
         return;
     }
-    unsigned voters_before = 0;
-    for (unsigned i = 0; i < raft->configuration.n; i++) {
-        const struct raft_server *server = &raft->configuration.servers[i];
-        voters_before += server->role == RAFT_VOTER && server->id < raft->id && server->id != id;
-    }
+    unsigned voters_before = count_voters_before(raft, id);
     unsigned delay_ms = raft->election_timeout / 10 + voters_before * (raft->election_timeout / 5);
     raft_time silence_ms = guard->below->time(guard->below) - raft->election_timer_start;
     raft_time due_ms = silence_ms + delay_ms;

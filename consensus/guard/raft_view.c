@@ -176,6 +176,20 @@ int raft_view_copy(const struct raft_configuration *from, struct raft_configurat
     return 0;
 }
 
+bool raft_view_unstored_change(const struct raft *raft, struct raft_configuration *out)
+{
+    for (raft_index index = raft_view_last(raft); index > raft->last_stored; index--) {
+        const struct raft_entry *entry = raft_view_entry(raft, index);
+        if (entry == NULL) {
+            break; /* A snapshot is being installed. */
+        }
+        if (entry->type == RAFT_CHANGE) {
+            return raft_view_decode(entry->buf.base, entry->buf.len, out) == 0;
+        }
+    }
+    return false;
+}
+
 void raft_view_drop(struct raft_message *message)
 {
     if (message->type == RAFT_IO_APPEND_ENTRIES && message->append_entries.n_entries > 0) {

@@ -45,6 +45,10 @@ int raft_view_decode(const void *data, size_t size, struct raft_configuration *o
 /* Copy a configuration. As above. */
 int raft_view_copy(const struct raft_configuration *from, struct raft_configuration *out);
 
+/* The newest configuration that is in the log but not yet on disk: a follower has not adopted it.
+ * False if there is none or it cannot be decoded; otherwise the caller closes `*out`. */
+bool raft_view_unstored_change(const struct raft *raft, struct raft_configuration *out);
+
 /* Free what a received message owns, when it is not handed on. */
 void raft_view_drop(struct raft_message *message);
 

@@ -545,6 +545,48 @@ static void test_patience_returns(void **state)
     guard_destroy(bench.guard);
 }
 
+/* How long a follower waits once leader 3 is gone. The last entry but one gives node 1 a new role, which
+ * libraft adopts only when that entry is `stored`. */
+static unsigned wait_after_change_ms(raft_id follower, uint8_t role, bool stored)
+{
+    enum { HEAD_SIZE = 9, SERVER_SIZE = 11 }; /* See raft_view_decode(). */
+    uint8_t change[48] = {1, 3};
+    for (size_t i = 0; i < 3; i++) {
+        uint8_t *server = &change[HEAD_SIZE + i * SERVER_SIZE];
+        server[0] = (uint8_t)(i + 1);
+        server[8] = (uint8_t)('a' + i);
+        server[10] = i == 0 ? role : RAFT_VOTER;
+    }
+    int old_role = role == RAFT_VOTER ? RAFT_STANDBY : RAFT_VOTER;
+    bench_make(GUARD_SILENCE);
+    bench.log[LOG_END - LOG_OFFSET - 2] = (struct raft_entry){
+        .term = TERM, .type = RAFT_CHANGE, .buf = {.base = change, .len = sizeof change}};
+    bench.servers[0].role = stored ? role : old_role;
+    bench.raft.last_stored = stored ? LOG_END : LOG_END - 2;
+    bench.raft.id = follower;
+    bench.raft.election_timer_start = below_time(&bench.below);
+    bench.raft.election_timeout = bench.raft.follower_state.randomized_election_timeout = 1000;
+    bench.raft.follower_state.current_leader.id = 3;
+    guard_leader_gone(bench.guard, 3);
+    unsigned wait_ms = bench.raft.follower_state.randomized_election_timeout;
+    guard_destroy(bench.guard);
+    memset(&bench, 0, sizeof bench); /* It points to `change`. */
+    return wait_ms;
+}
+
+/* Followers with the same log agree on who stands first, however far their disks are. */
+static void test_order_of_candidates(void **state)
+{
+    (void)state;
+    for (unsigned i = 0; i < 2; i++) {
+        bool stored = i == 0;
+        check_row(stored ? "the change is on disk" : "the change is being written");
+        CHECK_U64(wait_after_change_ms(1, RAFT_VOTER, stored), 100);
+        CHECK_U64(wait_after_change_ms(2, RAFT_VOTER, stored), 300);
+        CHECK_U64(wait_after_change_ms(2, RAFT_STANDBY, stored), 100);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -557,6 +599,7 @@ int main(void)
         cmocka_unit_test(test_refused_install),
         cmocka_unit_test(test_intruder),
         cmocka_unit_test(test_patience_returns),
+        cmocka_unit_test(test_order_of_candidates),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

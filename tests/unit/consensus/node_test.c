@@ -557,7 +557,6 @@ static void test_leader_gone(void **state)
     const struct consensus *witness = cluster.nodes[1].consensus;
     uint64_t began_ms = node_listened_ms(witness);
     CHECK_U64(cluster_propose(&cluster, 0, 10, 64, NULL), 10);
-    cluster_wait_agreed(&cluster); /* With entries still on their way it may take the time-out. */
     cluster_close(&cluster, 0);
     int leader = cluster_wait_leader(&cluster, 0);
     CHECK(leader > 0);
