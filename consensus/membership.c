@@ -25,6 +25,11 @@
 /* Entries that an heir may lack: it gets them while it is asked, and writes wait that long. */
 #define HEIR_LAG_MAX 64U
 
+/* Catching up before a promotion: rounds, and the longest of one. */
+#define CATCH_UP_ROUNDS 10U
+#define CATCH_UP_ROUND_MS 30000U
+#define CATCH_UP_SILENT_TIMEOUTS 5U /* Election time-outs of silence; enough to connect again. */
+
 struct change {
     struct consensus *node;
     struct membership_change *owner; /* NULL once it was answered. */
@@ -164,6 +169,24 @@ struct status consensus_add(struct consensus *consensus, uint64_t node_id, const
     return node_status_of(code, "add a node");
 }
 
+/* Since it answered this leader last, or UINT64_MAX. */
+static uint64_t silent_for_ms(const struct consensus *node, raft_id id)
+{
+    const struct node_peer *peer = node_peer_find(node, id);
+    return peer != NULL && peer->heard ? node_listened_ms(node) - peer->heard_ms : UINT64_MAX;
+}
+
+/* No other change is possible while a node catches up for its promotion, and libraft waits as long for a
+ * dead node as for a slow one. A silent node gets a shorter round, which libraft then ends by itself. */
+static void limit_catch_up(struct consensus *node, raft_id id)
+{
+    uint64_t short_ms = (uint64_t)CATCH_UP_SILENT_TIMEOUTS * node->options.election_timeout_ms;
+    bool shorten = short_ms < CATCH_UP_ROUND_MS && silent_for_ms(node, id) >= short_ms;
+    raft_set_max_catch_up_rounds(&node->raft, CATCH_UP_ROUNDS);
+    raft_set_max_catch_up_round_duration(&node->raft,
+                                         shorten ? (unsigned)short_ms : CATCH_UP_ROUND_MS);
+}
+
 static int raft_role_of(enum member_role role)
 {
     switch (role) {
@@ -196,6 +219,7 @@ struct status consensus_assign(struct consensus *consensus, uint64_t node_id, en
     if (change == NULL) {
         return fail(STATUS_NO_MEMORY, "assign a role");
     }
+    limit_catch_up(consensus, node_id);
     int code = raft_assign(&consensus->raft, &change->request, node_id, raft_role_of(role),
                            change_on_done);
     if (code != 0) {
@@ -232,13 +256,6 @@ struct status consensus_remove(struct consensus *consensus, uint64_t node_id,
 }
 
 /* ---- Handing over ---- */
-
-/* Since it answered this leader last, or UINT64_MAX. */
-static uint64_t silent_for_ms(const struct consensus *node, raft_id id)
-{
-    const struct node_peer *peer = node_peer_find(node, id);
-    return peer != NULL && peer->heard ? node_listened_ms(node) - peer->heard_ms : UINT64_MAX;
-}
 
 static bool is_heard(const struct consensus *node, raft_id id)
 {
@@ -387,6 +404,9 @@ static struct status outcome_of(const struct change *change)
 
 void membership_turn(struct consensus *node)
 {
+    if (node_is_leader(node) && node->raft.leader_state.promotee_id != 0) {
+        limit_catch_up(node, node->raft.leader_state.promotee_id);
+    }
     struct change **at = &node->changes;
     while (*at != NULL) {
         struct change *change = *at;

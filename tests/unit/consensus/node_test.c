@@ -183,6 +183,50 @@ static void test_members(void **state)
     CHECK(cluster_wait_leader(&cluster, 3) == 2);
 }
 
+static void promotion_on_done(struct membership_change *change, struct status status)
+{
+    *(struct status *)change->context = status;
+}
+
+static bool has_listened_until(struct cluster *whole, void *context)
+{
+    return node_listened_ms(whole->nodes[0].consensus) >= *(uint64_t *)context;
+}
+
+/* By the first node's own clock, which a busy machine slows down with everything else. */
+static void pass_timeouts(uint64_t count)
+{
+    const struct consensus *node = cluster.nodes[0].consensus;
+    uint64_t until_ms = node_listened_ms(node) + count * node->options.election_timeout_ms;
+    CHECK(cluster_wait(&cluster, has_listened_until, &until_ms));
+}
+
+/* A promotion waits for a standby that lags, but not for one that has died. */
+static void test_standby_dies_in_promotion(void **state)
+{
+    static struct status outcome; /* If a check fails, the teardown still answers. */
+    static struct membership_change change = {.context = &outcome};
+    (void)state;
+    cluster_make(&cluster, 2);
+    cluster.options.election_timeout_ms = 200;
+    cluster_start(&cluster, 1);
+    cluster_open(&cluster, 1, false);
+    CHECK_OK(cluster_add(&cluster, 0, 1));
+    CHECK_OK(cluster_assign(&cluster, 0, 1, MEMBER_STANDBY));
+    CHECK_U64(cluster_propose(&cluster, 0, 1, 64, NULL), 1);
+    cluster_wait_agreed(&cluster);
+    cluster.nodes[1].follower_full = true;
+    CHECK_U64(cluster_propose(&cluster, 0, 10, 64, NULL), 10);
+    CHECK_OK(consensus_assign(cluster.nodes[0].consensus, cluster.nodes[1].id, MEMBER_VOTER,
+                              &change, promotion_on_done));
+    pass_timeouts(7);
+    CHECK_CODE(cluster_take_out(&cluster, 0, 1), STATUS_BUSY);
+    cluster_close(&cluster, 1);
+    pass_timeouts(7);
+    CHECK_CODE(outcome, STATUS_TIMEOUT);
+    CHECK_OK(cluster_take_out(&cluster, 0, 1));
+}
+
 /* One voter becomes two, and both restart. */
 static void test_grow_and_restart(void **state)
 {
@@ -593,6 +637,7 @@ int main(void)
         cmocka_unit_test_teardown(test_long_off, remove_cluster),
         cmocka_unit_test_teardown(test_refusals, remove_cluster),
         cmocka_unit_test_teardown(test_members, remove_cluster),
+        cmocka_unit_test_teardown(test_standby_dies_in_promotion, remove_cluster),
         cmocka_unit_test_teardown(test_grow_and_restart, remove_cluster),
         cmocka_unit_test_teardown(test_pending_limit, remove_cluster),
         cmocka_unit_test_teardown(test_image, remove_cluster),
