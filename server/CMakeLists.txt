@@ -58,6 +58,7 @@ add_room(server
         node/identity_make.c
         node/identity_remove.c
         node/inspector.c
+        node/filter_maker.c
         node/issue.c
         node/machine.c
         node/names.c

@@ -17,21 +17,15 @@ static uint64_t *word_of(struct key_filter filter, uint64_t hash)
     return &filter.words[hash >> 32U & (filter.count - 1)];
 }
 
-static uint64_t bits_of(uint64_t hash)
-{
-    return UINT64_C(1) << (hash & 63U) | UINT64_C(1) << (hash >> 6U & 63U) |
-           UINT64_C(1) << (hash >> 12U & 63U);
-}
-
 static void add(struct key_filter filter, const struct index_key *key)
 {
     uint64_t hash = hash_of(key);
-    *word_of(filter, hash) |= bits_of(hash);
+    *word_of(filter, hash) |= key_filter_bits(hash);
 }
 
 static bool has(struct key_filter filter, uint64_t hash)
 {
-    return (*word_of(filter, hash) & bits_of(hash)) == bits_of(hash);
+    return (*word_of(filter, hash) & key_filter_bits(hash)) == key_filter_bits(hash);
 }
 
 void key_filter_add(struct key_filter filter, const struct record_row *row)

@@ -23,6 +23,13 @@ struct key_probe {
     const bool *loose;
 };
 
+/* The three bits that a hash sets in its word; they depend on its lowest 18 bits. */
+static inline uint64_t key_filter_bits(uint64_t hash)
+{
+    return UINT64_C(1) << (hash & 63U) | UINT64_C(1) << (hash >> 6U & 63U) |
+           UINT64_C(1) << (hash >> 12U & 63U);
+}
+
 void key_filter_add(struct key_filter filter, const struct record_row *row);
 
 /* The probe borrows from the query. */

@@ -165,7 +165,8 @@ static void correct_cell(struct counting *counting, const struct search_state *s
     struct search_walk walk;
     uint64_t effort = UINT64_MAX;
     uint64_t sequence = state->unindexed - 1;
-    search_walk_open(&walk, counting->finding->txn, state, counting->finding->query, true);
+    search_walk_open(&walk, counting->finding->txn, counting->finding->filters, state,
+                     counting->finding->query, true);
     search_walk_narrow(&walk, cell);
     while (sequence > counting->trimmed && search_walk_next(&walk, &sequence, &effort)) {
         correct_record(counting, axis, sequence--);
@@ -203,8 +204,8 @@ static void count_all(struct finding *finding, const struct search_state *state,
         .time = {.txn = txn, .since_ms = query->since_ms, .until_ms = query->until_ms},
         .trimmed = txn->head->export.trimmed,
     };
-    search_walk_open(&counting.having, txn, state, query, false);
-    search_walk_open(&counting.replaced, txn, state, query, true);
+    search_walk_open(&counting.having, txn, finding->filters, state, query, false);
+    search_walk_open(&counting.replaced, txn, finding->filters, state, query, true);
     if (last >= state->unindexed) {
         count_newest(&counting, state->unindexed, last);
         last = state->unindexed - 1;
@@ -258,6 +259,7 @@ struct status store_count(struct store *store, struct arena *arena,
     struct finding finding = {
         .txn = &txn,
         .tail = &store->tail,
+        .filters = &store->filters,
         .query = &messages,
         .effort = FINDING_EFFORT,
         .wanted = SIZE_MAX,

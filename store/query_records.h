@@ -7,6 +7,7 @@
 #define STORE_QUERY_RECORDS_H
 
 #include "record_row.h"
+#include "run_filter.h"
 #include "search_tail.h"
 #include "store/store.h"
 #include "txn.h"
@@ -26,7 +27,8 @@ size_t page_count(size_t count_max);
 /* A search under way: over the records that fit a query, from the newest down. */
 struct finding {
     struct txn *txn;
-    struct search_tail *tail; /* NULL: the newest records are all read. */
+    struct search_tail *tail;    /* NULL: the newest records are all read. */
+    struct run_filters *filters; /* NULL: all runs are. */
     const struct record_query *query;
     uint64_t effort; /* Left: as many entries of the index may be passed. */
     size_t wanted;

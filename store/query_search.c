@@ -235,7 +235,7 @@ static void follow_keys(struct finding *finding, struct search_time *time, uint6
     struct search_walk walk;
     struct scan records; /* It finds a neighbour of the last one faster than a new search. */
     scan_open(&records, finding->txn, TABLE_RECORD);
-    search_walk_open(&walk, finding->txn, state, finding->query, false);
+    search_walk_open(&walk, finding->txn, finding->filters, state, finding->query, false);
     while (last > 0 && !has_ended(finding)) {
         uint64_t key;
         if (!search_walk_next(&walk, &last, &finding->effort)) {
@@ -291,6 +291,22 @@ bool store_convert_due(struct store *store)
     return !failed(reader_end(&txn, store, true, "index")) && due;
 }
 
+bool store_needs_filters(const struct store *store)
+{
+    return store->head.export.last_sequence >= INDEX_STEP;
+}
+
+struct status store_filter_step(struct store *store, bool *more)
+{
+    struct txn txn;
+    struct head head;
+    struct arena arena = {0};
+    flushed_begin(&txn, store, &arena, &head);
+    *more = run_filters_step(&store->filters, &txn, RUN_FILTERS_SIZE_MAX);
+    arena_release(&arena);
+    return flushed_end(&txn, store);
+}
+
 struct status store_find(struct store *store, struct arena *arena, const struct record_query *query,
                          size_t count_max, struct codec_list *out, uint64_t *next)
 {
@@ -299,6 +315,7 @@ struct status store_find(struct store *store, struct arena *arena, const struct 
     struct finding finding = {
         .txn = &txn,
         .tail = &store->tail,
+        .filters = &store->filters,
         .query = query,
         .effort = FINDING_EFFORT,
         .wanted = page_count(count_max),

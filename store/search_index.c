@@ -15,7 +15,7 @@
 /* Rows that trimming 4,096 sequences deletes of the index: more than records with the most keys fill. */
 #define TRIM_ROWS_MAX 4096
 
-#define HASH_SHIFT 24U
+#define HASH_SHIFT (64U - RUN_HASH_BITS)
 #define HASH_REPLACED ((uint64_t)STORE_KEY_KIND_MAX + 1)
 
 /* Level 0 is made of records. */

@@ -5,7 +5,6 @@
  */
 #include "search_run.h"
 
-#include <assert.h>
 #include <endian.h>
 #include <string.h>
 
@@ -106,6 +105,7 @@ struct peek {
     uint64_t last;    /* Entry of the page. */
     struct numbers entries;
     size_t section;
+    unsigned place; /* Among the runs that are sifted. */
 };
 
 static void peek_page(struct scan *scan, uint64_t run, uint64_t entry, struct peek *out)
@@ -155,25 +155,26 @@ static bool shows_gap(const struct peek *peek, uint64_t run, uint64_t lowest, ui
     return below > 0 && below < part.count && numbers_get(&part, below) > highest;
 }
 
-unsigned run_sift(struct scan *scan, uint64_t hash, const uint64_t *runs, size_t count)
+void run_sift(struct scan *scan, struct run_sifting *sifting)
 {
     struct peek peeks[RUN_SIFT_MAX];
-    uint64_t lowest = hash << RUN_ENTRY_BITS;
-    unsigned lacking = 0;
-    assert(count <= RUN_SIFT_MAX);
-    for (size_t i = 0; i < count; i++) {
-        peek_page(scan, runs[i], lowest, &peeks[i]);
+    uint64_t lowest = sifting->hash << RUN_ENTRY_BITS;
+    size_t count = 0;
+    for (unsigned i = 0; i < RUN_SIFT_MAX; i++) {
+        if ((sifting->possible >> i & 1U) != 0) {
+            peek_page(scan, sifting->runs[i], lowest, &peeks[count]);
+            peeks[count++].place = i;
+        }
     }
     for (size_t i = 0; i < count; i++) {
         guess_section(&peeks[i], lowest);
     }
     for (size_t i = 0; i < count; i++) {
         if (peeks[i].row.size > 0 &&
-            shows_gap(&peeks[i], runs[i], lowest, lowest | RUN_ENTRY_MASK)) {
-            lacking |= 1U << i;
+            shows_gap(&peeks[i], sifting->runs[peeks[i].place], lowest, lowest | RUN_ENTRY_MASK)) {
+            sifting->possible &= ~(1U << peeks[i].place);
         }
     }
-    return lacking;
 }
 
 /* ---- Writing ---- */

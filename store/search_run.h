@@ -9,7 +9,7 @@
  *     row    entries of the run before this row 4, 16 checksums of 4, then the row's own entries, packed (search_row.h)
  *
  * The count before each row makes counting a subtraction. Each checksum covers a sixteenth of the entries: a
- * search looks into every run, finds nothing in most, and verifies only the section that says so.
+ * search that finds nothing in a run verifies only the section that says so.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -20,6 +20,7 @@
 
 #define RUN_LEVELS 4U
 #define RUN_FAN 16U /* Runs of one level that make one of the next. */
+#define RUN_HASH_BITS 40U
 #define RUN_ENTRY_BITS 20U
 #define RUN_ENTRY_MASK ((UINT64_C(1) << RUN_ENTRY_BITS) - 1)
 
@@ -54,9 +55,16 @@ bool run_last(struct scan *scan, uint64_t run, struct run_page *out);
 
 #define RUN_SIFT_MAX 16U
 
-/* Which of these runs certainly have no entry of this hash: bit i for runs[i]. What is damaged is uncertain. Several
- * are asked at once, because most of the time goes into waiting for memory. */
-unsigned run_sift(struct scan *scan, uint64_t hash, const uint64_t *runs, size_t count);
+/* Which runs may have an entry of a hash. Several are asked at once, because most of the time goes into waiting
+ * for memory. */
+struct run_sifting {
+    uint64_t hash;
+    uint64_t runs[RUN_SIFT_MAX];
+    unsigned possible; /* Bit i for runs[i]. */
+};
+
+/* Rule out the runs whose pages certainly lack the hash. What is damaged is uncertain. */
+void run_sift(struct scan *scan, struct run_sifting *sifting);
 
 /* Entries of the run below this one. Only differences mean something: what was merged counts, or not. */
 uint64_t run_rank(struct scan *scan, uint64_t run, uint64_t entry);

@@ -1,5 +1,5 @@
 /*
- * Finding the runs that are in use, and following keys through them.
+ * Following keys through the runs.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -7,109 +7,20 @@
 
 #define STRIDE 16U /* Entries that a trail skips at once within a page. */
 
-/* ---- Runs in use ---- */
-
-/* The numbers of a level's runs that are neither merged away nor trimmed. */
-struct numbering {
-    uint64_t first;
-    uint64_t end;
-};
-
-static struct numbering runs_in_use(const struct search_walk *walk, unsigned level)
-{
-    uint64_t indexed = walk->state.unindexed - 1;
-    struct numbering runs = {
-        .first = walk->txn->head->export.trimmed >> run_bits(level),
-        .end = search_extent(level, indexed).begun,
-    };
-    if (level + 1 < RUN_LEVELS) {
-        uint64_t merged = search_extent(level + 1, indexed).whole * RUN_FAN;
-        runs.first = merged > runs.first ? merged : runs.first;
-    }
-    runs.end = runs.end < runs.first ? runs.first : runs.end;
-    return runs;
-}
-
-/* Of the run of the next level that is being made: its number, and the lowest entry that is not in it. */
-struct making {
-    uint64_t number;
-    uint64_t from;
-};
-
-static struct making find_making(const struct search_walk *walk, unsigned level)
-{
-    struct making making = {.number = UINT64_MAX};
-    struct run_page page;
-    if (level + 1 == RUN_LEVELS) {
-        return making;
-    }
-    struct run_extent extent = search_extent(level + 1, walk->state.unindexed - 1);
-    if (extent.begun > extent.whole) {
-        struct scan scan;
-        making.number = extent.begun - 1;
-        scan_open(&scan, walk->txn, TABLE_SEARCH);
-        if (run_last(&scan, run_word(level + 1, making.number), &page)) {
-            making.from = numbers_get(&page.entries, page.entries.count - 1) + 1;
-        }
-        scan_close(&scan);
-    }
-    return making;
-}
-
-/* `made` is the run of this level that is being made of those below it. */
-static void add_level(struct search_walk *walk, unsigned level, struct making made,
-                      struct making making)
-{
-    uint64_t trimmed = walk->txn->head->export.trimmed;
-    struct numbering runs = runs_in_use(walk, level);
-    for (uint64_t number = runs.end; number-- > runs.first;) {
-        uint64_t first = (number << run_bits(level)) + 1;
-        walk->stretches[walk->stretch_count++] = (struct stretch){
-            .run = run_word(level, number),
-            .first_sequence = first > trimmed ? first : trimmed + 1,
-            .last_sequence = (number + 1) << run_bits(level),
-            .from = number / RUN_FAN == making.number ? making.from : 0,
-            .end = number == made.number ? made.from : UINT64_MAX,
-        };
-    }
-}
-
-static void find_stretches(struct search_walk *walk)
-{
-    struct txn *txn = walk->txn;
-    uint64_t count = 0;
-    if (walk->state.unindexed > txn->head->export.last_sequence + 1) {
-        txn_fail(txn, fail(STATUS_CORRUPT, "the search index is further than the records"));
-        return;
-    }
-    for (unsigned level = 0; level < RUN_LEVELS; level++) {
-        struct numbering runs = runs_in_use(walk, level);
-        count += runs.end - runs.first;
-    }
-    walk->stretches = arena_alloc(txn->arena, count, sizeof *walk->stretches);
-    if (walk->stretches == NULL) {
-        txn_fail(txn, fail(STATUS_NO_MEMORY, "search"));
-        return;
-    }
-    struct making made = {.number = UINT64_MAX};
-    for (unsigned level = 0; level < RUN_LEVELS; level++) {
-        struct making making = find_making(walk, level);
-        add_level(walk, level, made, making);
-        made = making;
-    }
-}
-
 static void open_trail(struct search_walk *walk, struct trail *trail, uint64_t hash)
 {
     *trail = (struct trail){.hash = hash, .found = UINT64_MAX};
     scan_open(&trail->scan, walk->txn, TABLE_SEARCH);
 }
 
-void search_walk_open(struct search_walk *walk, struct txn *txn, const struct search_state *state,
-                      const struct record_query *query, bool replaced)
+void search_walk_open(struct search_walk *walk, struct txn *txn, struct run_filters *filters,
+                      const struct search_state *state, const struct record_query *query,
+                      bool replaced)
 {
-    *walk = (struct search_walk){.txn = txn, .state = *state, .trail_count = query->key_count};
-    find_stretches(walk);
+    *walk = (struct search_walk){.txn = txn,
+                                 .filters = filters,
+                                 .stretches = stretches_find(txn, state),
+                                 .trail_count = query->key_count};
     for (size_t i = 0; i < query->key_count; i++) {
         open_trail(walk, &walk->trails[i], search_hash(state, &query->keys[i], replaced));
         walk->loose[i] = query->loose[i];
@@ -199,20 +110,25 @@ static uint64_t find_letter(struct trail *trail, uint64_t sequence)
                : 0;
 }
 
-/* Ask the stretch that the trail stands in, and the next ones. */
+/* Ask the stretch that the trail stands in, and the next ones: first their filters, then their pages. */
 static void sift(const struct search_walk *walk, struct trail *trail)
 {
-    uint64_t runs[RUN_SIFT_MAX];
-    uint64_t lowest = trail->hash << RUN_ENTRY_BITS;
-    size_t count = 0;
-    for (; count < RUN_SIFT_MAX && trail->stretch + count < walk->stretch_count; count++) {
-        const struct stretch *stretch = &walk->stretches[trail->stretch + count];
-        if (count > 0 && (lowest < stretch->from || lowest >= stretch->end)) {
-            break; /* A merge has the key elsewhere. */
-        }
-        runs[count] = stretch->run;
+    const struct stretch *stretches = &walk->stretches.items[trail->stretch];
+    const size_t left = walk->stretches.count - trail->stretch;
+    const size_t count = left < RUN_SIFT_MAX ? left : RUN_SIFT_MAX;
+    const uint64_t lowest = trail->hash << RUN_ENTRY_BITS;
+    struct run_sifting sifting = {.hash = trail->hash};
+    for (size_t i = 0; i < count; i++) {
+        bool elsewhere = /* A merge has the key in another run. */
+            (lowest | RUN_ENTRY_MASK) < stretches[i].from || lowest >= stretches[i].end;
+        sifting.runs[i] = stretches[i].run;
+        sifting.possible |= elsewhere ? 0 : 1U << i;
     }
-    trail->lacking = run_sift(&trail->scan, trail->hash, runs, count);
+    if (walk->filters != NULL) {
+        run_filters_sift(walk->filters, &sifting);
+    }
+    run_sift(&trail->scan, &sifting);
+    trail->lacking = ~sifting.possible;
     trail->sifted = trail->stretch;
     trail->sifted_end = trail->stretch + count;
 }
@@ -230,8 +146,8 @@ static bool is_lacking(const struct search_walk *walk, struct trail *trail)
 static uint64_t follow(struct search_walk *walk, struct trail *trail, uint64_t sequence)
 {
     uint64_t trimmed = walk->txn->head->export.trimmed;
-    for (; trail->stretch < walk->stretch_count; trail->stretch++, trail->at = 0) {
-        const struct stretch *stretch = &walk->stretches[trail->stretch];
+    for (; trail->stretch < walk->stretches.count; trail->stretch++, trail->at = 0) {
+        const struct stretch *stretch = &walk->stretches.items[trail->stretch];
         uint64_t entry;
         if (stretch->first_sequence > sequence) {
             continue;
@@ -294,8 +210,8 @@ uint64_t search_walk_count(struct search_walk *walk, uint64_t first, uint64_t la
 {
     struct trail *trail = &walk->trails[0];
     uint64_t count = 0;
-    for (size_t i = 0; i < walk->stretch_count && !failed(walk->txn->status); i++) {
-        const struct stretch *stretch = &walk->stretches[i];
+    for (size_t i = 0; i < walk->stretches.count && !failed(walk->txn->status); i++) {
+        const struct stretch *stretch = &walk->stretches.items[i];
         uint64_t from = first > stretch->first_sequence ? first : stretch->first_sequence;
         uint64_t to = last < stretch->last_sequence ? last : stretch->last_sequence;
         if (from > to) {

@@ -9,17 +9,8 @@
 #ifndef STORE_SEARCH_WALK_H
 #define STORE_SEARCH_WALK_H
 
-#include "search_index.h"
+#include "run_filter.h"
 #include "store/store.h"
-
-/* A run that is in use, and which of its entries: a merge under way moves them, the lowest first. */
-struct stretch {
-    uint64_t run;
-    uint64_t first_sequence;
-    uint64_t last_sequence;
-    uint64_t from; /* Those below are in the run that it is merged into. */
-    uint64_t end;  /* Those from this one on are still in the runs that are merged into it. */
-};
 
 /* One key's way down. */
 struct trail {
@@ -29,16 +20,15 @@ struct trail {
     struct run_page page; /* Of that stretch, if `at` is not 0. */
     size_t at;            /* Entries of the page that may still come. */
     uint64_t found;       /* Of a loose key and its stand-ins: the last answer. */
-    size_t sifted; /* From this stretch up to `sifted_end`, `lacking` is what run_sift() said. */
+    size_t sifted; /* From this stretch up to `sifted_end`, `lacking` is what sifting said. */
     size_t sifted_end;
     unsigned lacking;
 };
 
 struct search_walk {
     struct txn *txn;
-    struct search_state state;
-    struct stretch *stretches; /* The newest first. */
-    size_t stretch_count;
+    struct run_filters *filters; /* May be NULL. */
+    struct stretches stretches;
     struct trail trails[STORE_QUERY_KEYS_MAX + 1];
     size_t trail_count;
     bool loose[STORE_QUERY_KEYS_MAX + 1]; /* Then the two below stand in for the trail. */
@@ -48,8 +38,9 @@ struct search_walk {
 
 /* Begin to walk; with `replaced`, over the records that replaced one that had these keys. The walk holds
  * cursors until it is closed. */
-void search_walk_open(struct search_walk *walk, struct txn *txn, const struct search_state *state,
-                      const struct record_query *query, bool replaced);
+void search_walk_open(struct search_walk *walk, struct txn *txn, struct run_filters *filters,
+                      const struct search_state *state, const struct record_query *query,
+                      bool replaced);
 void search_walk_close(struct search_walk *walk);
 
 /* Once, before the first step: only sequences that are listed under this hash, too. No key may be loose. */

@@ -201,6 +201,7 @@ struct status store_attach(struct store *store)
 void store_detach(struct store *store)
 {
     txn_abort(&store->writer);
+    run_filters_forget(&store->filters);
     if (store->env != NULL) {
         mdb_env_close(store->env);
         store->env = NULL;
@@ -216,7 +217,8 @@ static bool init_locks(struct store *store)
                                               PTHREAD_RWLOCK_PREFER_WRITER_NONRECURSIVE_NP) == 0 &&
                 pthread_rwlock_init(&store->read_lock, &attributes) == 0 &&
                 pthread_rwlock_init(&store->long_lock, NULL) == 0 &&
-                pthread_mutex_init(&store->tail.lock, NULL) == 0;
+                pthread_mutex_init(&store->tail.lock, NULL) == 0 &&
+                pthread_mutex_init(&store->filters.lock, NULL) == 0;
     (void)pthread_rwlockattr_destroy(&attributes);
     return made;
 }
@@ -264,6 +266,7 @@ void store_close(struct store *store)
     (void)pthread_rwlock_destroy(&store->read_lock);
     (void)pthread_rwlock_destroy(&store->long_lock);
     (void)pthread_mutex_destroy(&store->tail.lock);
+    (void)pthread_mutex_destroy(&store->filters.lock);
     free(store->directory);
     free(store);
 }

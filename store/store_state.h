@@ -11,6 +11,7 @@
 #include <stdbool.h>
 
 #include "head.h"
+#include "run_filter.h"
 #include "search_tail.h"
 #include "store/store.h"
 #include "txn.h"
@@ -45,6 +46,7 @@ struct store {
     pthread_rwlock_t long_lock;
 
     struct search_tail tail;
+    struct run_filters filters;
     struct unflushed unflushed;
 };
 

@@ -129,6 +129,7 @@ static void on_tick(uv_timer_t *timer)
         rebuild_on_tick(daemon->rebuild, now_ms);
         comparer_on_tick(daemon->comparer, now_ms);
         scrubber_step(&life->scrubber, daemon, now_ms);
+        filter_maker_step(&life->filter_maker, daemon);
         inspector_step(&life->inspector, daemon);
         look_for_damage(daemon);
     } else if (daemon->phase == DAEMON_SUSPENDED) {

@@ -12,6 +12,7 @@
 #include "cluster/renewal.h"
 #include "cluster/upkeep.h"
 #include "node/daemon.h"
+#include "node/filter_maker.h"
 #include "node/inspector.h"
 #include "repair/damage.h"
 #include "repair/scrubber.h"
@@ -31,6 +32,7 @@ struct life {
     struct renewal renewal;
     struct reporter reporter;
     struct scrubber scrubber;
+    struct filter_maker filter_maker;
     struct inspector inspector;
     struct key_worker key;        /* The daemon points to this one, */
     struct damage damage;         /* this one */

@@ -236,6 +236,14 @@ struct searcher {
     struct times times;
 };
 
+/* The server does this on a worker thread; here it counts as the writer's time. */
+static void make_filters(struct store *store)
+{
+    for (bool more = true; more;) {
+        must(store_filter_step(store, &more));
+    }
+}
+
 static void *search_on(void *argument)
 {
     struct searcher *searcher = argument;
@@ -299,6 +307,7 @@ static void apply_chunk(struct run *run, struct searcher *searcher)
         run->done += outcome.value;
         if (now - flushed_at > FLUSH_EVERY_S) {
             must(store_flush(run->store));
+            make_filters(run->store);
             atomic_store(&searcher->there, run->done);
             flushed_at = seconds(CLOCK_MONOTONIC);
         }
@@ -326,6 +335,7 @@ static void apply_to(struct run *run, uint64_t last)
         apply_chunk(run, &searcher);
     }
     must(store_flush(run->store));
+    make_filters(run->store);
     atomic_store(&searcher.stop, true);
     (void)pthread_join(thread, NULL);
     struct store_size size;

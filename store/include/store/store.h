@@ -405,6 +405,13 @@ MUST_USE struct status store_search(struct store *store, struct arena *arena,
 /* Has index_convert anything to do? */
 bool store_convert_due(struct store *store);
 
+/* False while there are too few records for an index. */
+bool store_needs_filters(const struct store *store);
+
+/* Bring the filters that speed up searches a step nearer to what was flushed; it reads some hundred pages.
+ * `*more` is false when they are complete. From any thread, but only one at a time. */
+MUST_USE struct status store_filter_step(struct store *store, bool *more);
+
 #define STORE_QUERY_KEYS_MAX 8
 #define STORE_LOOKS_MAX 10000 /* Records that one query reads: some milliseconds. */
 

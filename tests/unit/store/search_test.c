@@ -313,6 +313,17 @@ static void check_count(struct fixture *fixture, const struct wanted *wanted)
     CHECK(counted <= expected && counted + cut >= expected);
 }
 
+/* At most so many steps. Returns how many there were. */
+static uint64_t make_filters(struct fixture *fixture, uint64_t steps_max)
+{
+    uint64_t steps = 0;
+    for (bool more = true; more && steps < steps_max; steps += more) {
+        CHECK_OK(store_filter_step(fixture->store, &more));
+    }
+    return steps;
+}
+
+/* First with the filters of an earlier state, then with more and more of the present one. */
 static void check_all(struct fixture *fixture, int count)
 {
     CHECK_OK(store_flush(fixture->store));
@@ -321,6 +332,7 @@ static void check_all(struct fixture *fixture, int count)
         make_query(&wanted);
         check_find(fixture, &wanted);
         check_count(fixture, &wanted);
+        (void)make_filters(fixture, 6);
     }
 }
 
@@ -526,6 +538,7 @@ static void test_readers(void **state)
             put_some(&fixture, 500);
         }
         disturb(&fixture, round % 8 == 7 ? DISTURB_RESTORE : DISTURB_FLUSH);
+        (void)make_filters(&fixture, 5);
         for (size_t i = 0; i < 2; i++) {
             atomic_store(&readers[i].last, (unsigned)model.last);
         }
@@ -607,6 +620,13 @@ static void test_revised(void **state)
 
 /* ---- Damage ---- */
 
+static bool page_may_have(struct scan *scan, uint64_t run, uint64_t hash)
+{
+    struct run_sifting sifting = {.hash = hash, .runs = {run}, .possible = 1};
+    run_sift(scan, &sifting);
+    return sifting.possible != 0;
+}
+
 /* Whichever byte of a page is wrong, it never passes for one that lacks a key it has. */
 static void test_damaged_page(void **state)
 {
@@ -635,11 +655,111 @@ static void test_damaged_page(void **state)
         row[at] ^= 0x10U;
         scan_open(&scan, txn, TABLE_SEARCH);
         for (uint64_t i = 0; i < 199; i++) {
-            CHECK_U64(run_sift(&scan, 1000 + 2 * i, &run, 1), 0);
-            CHECK(at < size || run_sift(&scan, 1001 + 2 * i, &run, 1) == 1);
+            CHECK(page_may_have(&scan, run, 1000 + 2 * i));
+            CHECK(at < size || !page_may_have(&scan, run, 1001 + 2 * i));
         }
         scan_close(&scan);
     }
+    fixture_close(&fixture);
+}
+
+/* ---- Filters ---- */
+
+static bool filter_may_have(struct fixture *fixture, uint64_t run, uint64_t hash)
+{
+    struct run_sifting sifting = {.hash = hash, .runs = {run}, .possible = 1};
+    run_filters_sift(&fixture->store->filters, &sifting);
+    return sifting.possible != 0;
+}
+
+/* Of 1,000 keys that the run does not have. */
+static unsigned count_passing(struct fixture *fixture, uint64_t run)
+{
+    unsigned count = 0;
+    for (uint64_t i = 0; i < 1000; i++) {
+        count += filter_may_have(fixture, run, mix_hash(i, slice_of("")) >> (64 - RUN_HASH_BITS));
+    }
+    return count;
+}
+
+/* No filter denies an entry that the transaction sees. */
+static void check_filters(struct fixture *fixture, struct txn *txn)
+{
+    struct search_state index;
+    struct run_page page;
+    struct scan scan;
+    CHECK(search_state_get(txn, &index));
+    const struct stretches stretches = stretches_find(txn, &index);
+    size_t denied = 0;
+    scan_open(&scan, txn, TABLE_SEARCH);
+    for (size_t i = 0; i < stretches.count; i++) {
+        uint64_t run = stretches.items[i].run;
+        for (uint64_t entry = 0; run_seek(&scan, run, entry, &page); entry++) {
+            for (size_t at = 0; at < page.entries.count; at++) {
+                entry = numbers_get(&page.entries, at);
+                denied += !filter_may_have(fixture, run, entry >> RUN_ENTRY_BITS);
+            }
+        }
+    }
+    scan_close(&scan);
+    CHECK_U64(denied, 0);
+}
+
+static void put_up_to(struct fixture *fixture, uint64_t last)
+{
+    while (model.last < last) {
+        put_some(fixture, 200);
+    }
+    CHECK_OK(store_flush(fixture->store));
+}
+
+/* They are made in the middle of a merge, and hold for a search that began before it, and for a later one. */
+static void test_filters_and_merges(void **state)
+{
+    struct fixture fixture;
+    struct txn txn;
+    struct head head;
+    struct arena arena = {0};
+    (void)state;
+    open_store(&fixture);
+    (void)convert(&fixture);
+    put_up_to(&fixture, 65536);
+    for (uint64_t last = 76000; last <= 84000; last += 8000) {
+        flushed_begin(&txn, fixture.store, &arena, &head);
+        put_up_to(&fixture, last);
+        CHECK(make_filters(&fixture, UINT64_MAX) > 0);
+        check_filters(&fixture, &txn);
+        CHECK_OK(flushed_end(&txn, fixture.store));
+        check_filters(&fixture, writer(&fixture));
+    }
+    CHECK(count_passing(&fixture, run_word(2, 0)) < 1000);
+    arena_release(&arena);
+    fixture_close(&fixture);
+}
+
+static void test_filters_come_and_go(void **state)
+{
+    struct fixture fixture;
+    (void)state;
+    open_store(&fixture);
+    (void)convert(&fixture);
+    put_up_to(&fixture, 256);
+    CHECK_U64(count_passing(&fixture, run_word(0, 0)), 1000);
+    CHECK_U64(make_filters(&fixture, UINT64_MAX), 1);
+    CHECK(count_passing(&fixture, run_word(0, 0)) < 70);
+
+    put_up_to(&fixture, 8192); /* It is merged away. */
+    CHECK_U64(make_filters(&fixture, UINT64_MAX), 2);
+    CHECK_U64(count_passing(&fixture, run_word(0, 0)), 1000);
+    CHECK(count_passing(&fixture, run_word(1, 0)) < 70);
+
+    CHECK(!run_filters_step(&fixture.store->filters, writer(&fixture),
+                            1)); /* The oldest gives way. */
+    CHECK_U64(count_passing(&fixture, run_word(1, 0)), 1000);
+    CHECK(count_passing(&fixture, run_word(1, 1)) < 70);
+
+    disturb(&fixture, DISTURB_RESTORE);
+    CHECK_U64(count_passing(&fixture, run_word(1, 1)), 1000);
     fixture_close(&fixture);
 }
 
@@ -685,6 +805,7 @@ static void check_sparse(struct fixture *fixture, uint64_t last)
         .key_count = 2,
     };
     CHECK_OK(store_flush(fixture->store));
+    (void)make_filters(fixture, 100);
     CHECK_OK(store_find(fixture->store, &arena, &query, 1000, &list, &next));
     uint64_t multiples = last / SPARSE_STEP;
     CHECK_U64(next, 0);
@@ -728,16 +849,24 @@ static void test_all_levels(void **state)
         }
     }
     check_sparse(&fixture, SPARSE_LAST);
+    (void)make_filters(&fixture, UINT64_MAX);
+    check_filters(&fixture, writer(&fixture));
+    CHECK(count_passing(&fixture, run_word(3, 0)) < 70);
     fixture_close(&fixture);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_model),           cmocka_unit_test(test_same_rows),
-        cmocka_unit_test(test_readers),         cmocka_unit_test(test_revised),
-        cmocka_unit_test(test_all_levels),      cmocka_unit_test(test_damaged_page),
+        cmocka_unit_test(test_model),
+        cmocka_unit_test(test_same_rows),
+        cmocka_unit_test(test_readers),
+        cmocka_unit_test(test_revised),
+        cmocka_unit_test(test_all_levels),
+        cmocka_unit_test(test_damaged_page),
         cmocka_unit_test(test_model_unflushed),
+        cmocka_unit_test(test_filters_and_merges),
+        cmocka_unit_test(test_filters_come_and_go),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,97 @@
+/*
+ * Which runs are in use follows from how far the index is; only a merge under way is looked up.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "search_stretch.h"
+
+/* The numbers of a level's runs that are neither merged away nor trimmed. */
+struct numbering {
+    uint64_t first;
+    uint64_t end;
+};
+
+static struct numbering runs_in_use(const struct txn *txn, uint64_t indexed, unsigned level)
+{
+    struct numbering runs = {
+        .first = txn->head->export.trimmed >> run_bits(level),
+        .end = search_extent(level, indexed).begun,
+    };
+    if (level + 1 < RUN_LEVELS) {
+        uint64_t merged = search_extent(level + 1, indexed).whole * RUN_FAN;
+        runs.first = merged > runs.first ? merged : runs.first;
+    }
+    runs.end = runs.end < runs.first ? runs.first : runs.end;
+    return runs;
+}
+
+/* Of the run of the next level that is being made: its number, and the lowest entry that is not in it. */
+struct making {
+    uint64_t number;
+    uint64_t from;
+};
+
+static struct making find_making(struct txn *txn, uint64_t indexed, unsigned level)
+{
+    struct making making = {.number = UINT64_MAX};
+    struct run_page page;
+    if (level + 1 == RUN_LEVELS) {
+        return making;
+    }
+    struct run_extent extent = search_extent(level + 1, indexed);
+    if (extent.begun > extent.whole) {
+        struct scan scan;
+        making.number = extent.begun - 1;
+        scan_open(&scan, txn, TABLE_SEARCH);
+        if (run_last(&scan, run_word(level + 1, making.number), &page)) {
+            making.from = numbers_get(&page.entries, page.entries.count - 1) + 1;
+        }
+        scan_close(&scan);
+    }
+    return making;
+}
+
+/* `made` is the run of this level that is being made of those below it. */
+static void add_level(const struct txn *txn, uint64_t indexed, unsigned level, struct making made,
+                      struct making making, struct stretches *out)
+{
+    uint64_t trimmed = txn->head->export.trimmed;
+    struct numbering runs = runs_in_use(txn, indexed, level);
+    for (uint64_t number = runs.end; number-- > runs.first;) {
+        uint64_t first = (number << run_bits(level)) + 1;
+        out->items[out->count++] = (struct stretch){
+            .run = run_word(level, number),
+            .first_sequence = first > trimmed ? first : trimmed + 1,
+            .last_sequence = (number + 1) << run_bits(level),
+            .from = number / RUN_FAN == making.number ? making.from : 0,
+            .end = number == made.number ? made.from : UINT64_MAX,
+        };
+    }
+}
+
+struct stretches stretches_find(struct txn *txn, const struct search_state *state)
+{
+    const uint64_t indexed = state->unindexed - 1;
+    struct stretches found = {0};
+    uint64_t count = 0;
+    if (indexed > txn->head->export.last_sequence) {
+        txn_fail(txn, fail(STATUS_CORRUPT, "the search index is further than the records"));
+        return found;
+    }
+    for (unsigned level = 0; level < RUN_LEVELS; level++) {
+        struct numbering runs = runs_in_use(txn, indexed, level);
+        count += runs.end - runs.first;
+    }
+    found.items = arena_alloc(txn->arena, count, sizeof *found.items);
+    if (found.items == NULL) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "search"));
+        return found;
+    }
+    struct making made = {.number = UINT64_MAX};
+    for (unsigned level = 0; level < RUN_LEVELS; level++) {
+        struct making making = find_making(txn, indexed, level);
+        add_level(txn, indexed, level, made, making, &found);
+        made = making;
+    }
+    return found;
+}
