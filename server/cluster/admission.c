@@ -1,5 +1,5 @@
 /*
- * Reasons that keep a node out.
+ * The checks that refuse a join. admission.h lists every refusal, and where it is decided and worded.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -38,8 +38,8 @@ struct status admission_of_self(struct store *store, struct admission *out)
         status = store_registration(store, &arena, &registration);
     }
     if (!failed(status)) {
-        if (cluster.name.size >
-            0) { /* A registration is its cluster's, then, and nobody should end it. */
+        if (cluster.name.size > 0) {
+            /* Any registration belongs to its cluster, so do not advise ending it. */
             admission_add(out, REFUSAL_ALREADY_MEMBER);
         } else {
             admission_add(out, cluster.standing == STANDING_JOINING ? REFUSAL_STANDING_JOINING
@@ -69,7 +69,7 @@ static bool is_secret(struct slice secret, struct slice kept)
            (derived && secret_equal((struct slice){.data = key, .size = sizeof key}, kept));
 }
 
-/* By a proof, or by the secret itself: that is for the joiner to choose, who knows whom he talks to. */
+/* By a proof, or by the secret itself: the joining node chooses, because it knows whom it is talking to. */
 static bool has_token(const struct rpc_admit *admit, struct slice binding, struct slice kept)
 {
     if (admit->proof.size == 0) {

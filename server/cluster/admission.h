@@ -1,7 +1,25 @@
 /*
- * Admission: what keeps a node out, all reasons at once. The same questions are asked by the joiner
- * of itself, by the cluster before it answers a check, and again by the state when the command is
- * applied; the state's word is the last.
+ * Why a join is refused. The checks run in this order; the names are those that an error shows in brackets.
+ *
+ * On the joining node, called by joiner_begin() in join.c:
+ *   admission_of_self()     already_member, standing_joining, registered, registration_in_doubt
+ *   saved_is_full()         saved_full
+ * On the leader, called by handle_cluster_admit() in server/rpc/handle_admit.c:
+ *   admission_of_token()    token_unknown, token_revoked, token_used, token_expired
+ *   admission_of_joiner()   not_in_cluster, old_version, token_for_other, registered, registration_in_doubt,
+ *                           node_exists, name_exists, serial_exists, members_full
+ *   admission_of_cloud()    cloud_lists_serial
+ * On every member, in store/apply_member.c:
+ *   apply_member_admit()    the leader's reasons again, because the state may have changed. This answer is final.
+ *
+ * The sentence and the remedy for each name are in store/refusal.c. The joining node and the leader each report all
+ * their reasons at once, except that a caller without a valid token learns nothing else.
+ *
+ * Errors without a name in brackets are worded where they are found:
+ *   client/protocol/join_token.c   the token cannot be read
+ *   join.c                         a join is under way, the cluster does not answer, or an impostor does
+ *   server/rpc/handle_admit.c      the node's signed statement is not valid
+ *   join_request.c                 the cluster's answer does not match the token
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -1,6 +1,8 @@
 /*
  * Joining, on the side of the node that joins.
  *
+ * Why was a join refused? admission.h lists every refusal and where it is decided; store/refusal.c has the wording.
+ *
  * Order matters: the node's own registration is looked at before anything is asked, the
  * node is locked (standing JOINING: it cannot be registered meanwhile), and only then is a cluster
  * asked to admit it, with a statement about that registration signed by its key. When it is
@@ -33,7 +35,7 @@ void joiner_begin(struct joiner *joiner, struct call *call);
 void joiner_on_applied(struct joiner *joiner);
 
 /*
- * This node is no member any more: begin a fresh standalone lineage, wipe the secrets of the
+ * This node is no longer a member: begin a fresh standalone lineage, wipe the secrets of the
  * cluster, and start again in it.
  */
 MUST_USE struct status joiner_become_standalone(struct daemon *daemon);
