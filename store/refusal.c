@@ -127,8 +127,7 @@ static const struct refusal_row {
                        "Correct the value and repeat the command."},
     [REFUSAL_LAST_REPLICA] = {"last_replica", "No other member is known to have intact data.",
                               "Bring another member back first, or restore a snapshot."},
-    [REFUSAL_OTHER_REBUILD] = {"other_rebuild",
-                               "This step belongs to another rebuild than the current one.",
+    [REFUSAL_OTHER_REBUILD] = {"other_rebuild", "This step does not belong to the current rebuild.",
                                "Check its progress (muster cluster status), then start it again: "
                                "muster cluster rebuild."},
     [REFUSAL_VOTERS] = {"voters", "The number of voters must be 1, 3, 5 or 7.",
@@ -145,7 +144,7 @@ static const struct refusal_row {
         {"still_member",
          "The cluster has not removed this node, or no member can be reached to ask.",
          "If the cluster was restored or recovered elsewhere, join it: muster cluster join, with a "
-         "token from there. Otherwise leave in good order: muster cluster leave. Only if all other "
+         "token from there. Otherwise leave normally: muster cluster leave. Only if all other "
          "members are lost and nothing was restored: muster cluster recover."},
     [REFUSAL_SAVED_FULL] =
         {"saved_full", "The node keeps undelivered records from too many earlier clusters.",
@@ -173,7 +172,8 @@ static const struct refusal_row {
                               "See all of them: muster case list."},
     [REFUSAL_CASE_CHANGED] = {"case_changed", "Somebody else has edited the case in the meantime.",
                               "Look at it again (muster case show), then repeat the change."},
-    [REFUSAL_CASE_FULL] = {"case_full", "The case has the maximum of observables, notes or text.",
+    [REFUSAL_CASE_FULL] = {"case_full",
+                           "The case has reached its limit of observables, notes or text.",
                            "Drop what it no longer needs (muster case drop), or open another case: "
                            "muster case new."},
     [REFUSAL_CASES_FULL] = {"cases_full", "The cluster has the maximum number of cases.",

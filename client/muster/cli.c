@@ -31,14 +31,15 @@ static const struct explanation explanations[] = {
     {RPC_UNKNOWN_METHOD, "not known to this node", "update musterd on the node you are asking"},
     {RPC_NOT_FOUND, "not found", NULL},
     {RPC_UNAUTHORIZED, "not authorised",
-     "call as root on the node (the group muster may look), or with an operator's certificate of "
-     "the needed role"},
+     "run it as root on the node (the group muster may read), or with an operator's certificate "
+     "that has the required role"},
     {RPC_NO_QUORUM, "no quorum",
      "bring voters back (`muster cluster status --stale` shows which are missing)"},
     {RPC_UNREACHABLE, "not reachable",
-     "see that musterd runs (systemctl status musterd), or name it with --socket or --address"},
+     "check that musterd is running (systemctl status musterd), or name it with --socket or "
+     "--address"},
     {RPC_OUTCOME_UNKNOWN, "outcome unknown",
-     "look whether it took effect (`muster status`, `muster audit list`) before you repeat it"},
+     "check whether it took effect (`muster status`, `muster audit list`) before you repeat it"},
     {RPC_BUSY, "busy", "try again in a moment"},
     {RPC_TIMEOUT, "no answer in time", "try again, with a longer --timeout if it is slow"},
     {RPC_FULL, "no space left", "free space on the node's disk"},
@@ -221,7 +222,7 @@ static void say_age(const struct codec *codec, const void *result)
         const struct rpc_freshness *freshness =
             (const void *)((const char *)result + field->offset);
         if (freshness->stale && freshness->age_ms == UINT64_MAX) {
-            (void)fprintf(stderr, "stale: no leader was heard since the node started\n");
+            (void)fprintf(stderr, "stale: no contact with a leader since the node started\n");
         } else if (freshness->stale) {
             (void)fprintf(stderr, "stale: as of %s ago\n", output_span(freshness->age_ms, room));
         }

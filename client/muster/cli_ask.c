@@ -96,7 +96,7 @@ bool cli_span_s(const struct cli *cli, enum cli_option option, uint64_t otherwis
     if (text == NULL || read_span_s(text, out)) {
         return true;
     }
-    (void)cli_usage(cli, "--%s wants a span of time: 90s, 15m, 2h or 7d", cli_options[option].name);
+    (void)cli_usage(cli, "--%s takes a span of time: 90s, 15m, 2h or 7d", cli_options[option].name);
     return false;
 }
 
@@ -140,10 +140,9 @@ bool cli_time_ms(const struct cli *cli, enum cli_option option, uint64_t *out)
         *out = now_ms > span_s * 1000 ? now_ms - span_s * 1000 : 0;
         return true;
     }
-    (void)cli_usage(cli,
-                    "--%s wants a day, 2026-01-31, a time, 2026-01-31T08:00:00Z, or a span before "
-                    "now, 2h",
-                    cli_options[option].name);
+    (void)cli_usage(
+        cli, "--%s takes a day, 2026-01-31, a time, 2026-01-31T08:00:00Z, or a span before now, 2h",
+        cli_options[option].name);
     return false;
 }
 

@@ -21,20 +21,20 @@ static const struct {
     const char *summary;
 } groups[] = {
     {"status", "Leader, members, registration, export, and what is wrong"},
-    {"doctor", "Check this node, its way to the cloud, and its cluster"},
+    {"doctor", "Check this node, its path to the cloud, and its cluster"},
     {"notify", "Report problems by mail, syslog or a command"},
     {"cluster", "Form, join and leave a cluster; members, tokens and keys"},
     {"registration", "Register the cluster with the cloud"},
     {"credentials", "API clients for the cloud"},
     {"export", "What is sent to the cloud, and what it refused"},
     {"records", "Search the records of messages"},
-    {"report", "How much mail there was, and whose"},
+    {"report", "Mail volume, top senders and web requests"},
     {"case", "Observables that belong together"},
     {"pivot", "Verdicts on an observable, and response actions"},
     {"snapshot", "Save the cluster's state, and restore it"},
     {"operator", "Who may manage the cluster"},
     {"audit", "Who changed what"},
-    {"node", "This node: its disk, and its records of before it joined"},
+    {"node", "This node: its disk, and records from before it joined"},
 };
 
 static size_t word_size(const char *words)

@@ -32,7 +32,7 @@ struct status cli_pasted_read(const char *path, struct arena *arena, struct slic
         return fail(STATUS_IO, "%s cannot be read", is_stdin ? "stdin" : path);
     }
     if (size > PIVOT_TEXT_SIZE_MAX) {
-        return fail(STATUS_INVALID, "the text is longer than %zu KiB\nGive it in parts.",
+        return fail(STATUS_INVALID, "the text is longer than %zu KiB\nSplit it into parts.",
                     PIVOT_TEXT_SIZE_MAX >> 10U);
     }
     struct status status = typed_text_tidy(text, &size);

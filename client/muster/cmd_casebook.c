@@ -67,8 +67,8 @@ static struct status add_argument(struct cli *cli, struct slice text, struct val
     return failed(status) || values->count > before
                ? status
                : fail(STATUS_INVALID,
-                      "this is not an address, domain, URL or SHA-256: %.*s\nFor another kind say "
-                      "which: --type email",
+                      "this is not an address, domain, URL or SHA-256: %.*s\nFor another kind, "
+                      "name its type: --type email",
                       SLICE_ARG(text));
 }
 
@@ -92,7 +92,7 @@ static struct status take_values(struct cli *cli, size_t first, struct values *o
     }
     if (!failed(status) && out->cut) {
         status = fail(STATUS_INVALID,
-                      "there are more than %u observables; none was added\nGive them in parts.",
+                      "there are more than %u observables; none was added\nAdd them in batches.",
                       (unsigned)RPC_CASE_OBSERVABLES_MAX);
     }
     if (!failed(status) && out->count == 0) {
@@ -359,7 +359,7 @@ static int run_case_note(struct cli *cli)
                                  .remove = cli_value(cli, CLI_REMOVE)};
     note.text = cli_argument(cli, first);
     if (first + 1 < cli->argument_count) {
-        return cli_usage(cli, "TEXT is one argument: put it into quotes");
+        return cli_usage(cli, "TEXT is one argument: put it in quotes");
     }
     if (note.text.size == 0 && note.remove.size == 0) {
         return cli_usage(cli, "TEXT is missing");
@@ -461,10 +461,10 @@ const struct cli_command casebook_commands[] = {
      "Print a case as a file for other tools", run_case_export},
     {"case remove", "CASE", 1, 1, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_IN_CLOUD), NULL,
      "Remove a case", run_case_remove},
-    {"case find", "TEXT", 1, 1, 0, NULL, "Find casebooks of your organisation in the cloud",
+    {"case find", "TEXT", 1, 1, 0, NULL, "Find your organisation's casebooks in the cloud",
      run_case_find},
     {"case mirror", "CASEBOOK", 1, 1, 0, NULL,
-     "Make a casebook of the cloud a case of this cluster", run_case_mirror},
+     "Mirror a casebook from the cloud as a case in this cluster", run_case_mirror},
     {"case refresh", "[CASE]", 0, 1, 0, NULL,
      "Fetch what others changed in the cloud, and show the case", run_case_refresh},
     {0},

@@ -86,7 +86,7 @@ static int run_cluster_leave(struct cli *cli)
     struct rpc_empty empty = {0};
     int exit_code = 0;
     if (!cli_confirm(cli, &exit_code,
-                     "This node leaves its cluster: it stands alone afterwards, without the "
+                     "This node will leave its cluster and become standalone, without the "
                      "cluster's registration, credentials and records.")) {
         return exit_code;
     }
@@ -109,7 +109,7 @@ static int run_cluster_leave(struct cli *cli)
 void cmd_print_discarded(struct cli *cli, const struct rpc_discarded *discarded)
 {
     const struct slice *items = discarded->items.items;
-    (void)fprintf(stderr, "%s\nA reset throws away, of the cluster %s:\n",
+    (void)fprintf(stderr, "%s\nA reset deletes this node's data from the cluster %s:\n",
                   output_safe(&cli->arena, discarded->reason),
                   output_safe(&cli->arena, discarded->cluster));
     for (size_t i = 0; i < discarded->items.count; i++) {
@@ -129,7 +129,7 @@ static int run_cluster_reset(struct cli *cli)
     cmd_print_discarded(cli, &discarded);
     reset.check = cli_has(cli, CLI_CHECK);
     if (!reset.check) {
-        if (!cli_confirm(cli, &exit_code, "This node becomes standalone.")) {
+        if (!cli_confirm(cli, &exit_code, "This node will become standalone.")) {
             return exit_code;
         }
         exit_code = cli_call(cli, RPC_CLUSTER_RESET, &reset, &discarded);
@@ -149,8 +149,8 @@ static int run_cluster_rebuild(struct cli *cli)
     int exit_code = 0;
     if (!rebuild.check &&
         !cli_confirm(cli, &exit_code,
-                     "This node's log and state are moved aside and fetched anew from the other "
-                     "members; until then it takes no part.")) {
+                     "This node's log and state will be moved aside and fetched again from the "
+                     "other members; until then it takes no part.")) {
         return exit_code;
     }
     return cli_call(cli, RPC_CLUSTER_REBUILD, &rebuild, NULL);
@@ -164,8 +164,9 @@ static int run_cluster_remove(struct cli *cli)
     struct connection_error error;
     int exit_code = 0;
     if (!cli_confirm(
-            cli, &exit_code, "Node %.64s is taken out of the cluster.%s", cli->arguments[0],
-            removal.force ? " By force: it is not asked, and what only it had is lost." : "")) {
+            cli, &exit_code, "Node %.64s will be removed from the cluster.%s", cli->arguments[0],
+            removal.force ? " It will not be contacted, and data that only it has will be lost."
+                          : "")) {
         return exit_code;
     }
     if (!failed(cli_try(cli, RPC_NODE_STATUS, &empty, &node, &error)) &&
@@ -208,7 +209,7 @@ static int run_token_create(struct cli *cli)
         return CLI_EXIT_USAGE;
     }
     if (create.ttl_s == 0) { /* To the node that is none, and the default. */
-        return cli_usage(cli, "--ttl is a minute at least");
+        return cli_usage(cli, "--ttl must be at least a minute");
     }
     int exit_code = cli_call(cli, RPC_CLUSTER_TOKEN_CREATE, &create, &created);
     if (exit_code != 0 || output_json(cli, &rpc_token_created_codec, &created, &exit_code)) {
@@ -250,7 +251,7 @@ static int run_token_revoke(struct cli *cli)
 {
     struct rpc_token_id token = {.token_id = cli_argument(cli, 0)};
     int exit_code = 0;
-    if (!cli_confirm(cli, &exit_code, "Join token %.16s becomes worthless.", cli->arguments[0])) {
+    if (!cli_confirm(cli, &exit_code, "Join token %.16s will be revoked.", cli->arguments[0])) {
         return exit_code;
     }
     return cli_call(cli, RPC_CLUSTER_TOKEN_REVOKE, &token, NULL);
@@ -260,9 +261,9 @@ const struct cli_command cluster_commands[] = {
     {"cluster leave", NULL, 0, 0, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_HAND_OVER), NULL,
      "Take this node out of its cluster", run_cluster_leave},
     {"cluster reset", NULL, 0, 0, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_CHECK), NULL,
-     "Make a node standalone that its cluster has removed", run_cluster_reset},
+     "Make this node standalone after its cluster has removed it", run_cluster_reset},
     {"cluster rebuild", NULL, 0, 0, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_CHECK), NULL,
-     "Replace this node's damaged data by that of the other members", run_cluster_rebuild},
+     "Replace this node's damaged data with a copy from the other members", run_cluster_rebuild},
     {"cluster remove", "NODE", 1, 1, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_FORCE), NULL,
      "Remove another node from the cluster", run_cluster_remove},
     {"cluster transfer", "[NODE]", 0, 1, 0, NULL,

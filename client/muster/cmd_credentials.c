@@ -95,7 +95,7 @@ static int show_tried(struct cli *cli, const struct rpc_credential *stored)
     if (!failed(cli_try(cli, RPC_CREDENTIALS_VERIFY, &name, &tried, &error))) {
         return show_credential(cli, &tried);
     }
-    (void)fprintf(stderr, "muster: stored, but not verified yet, which is tried again: %s\n",
+    (void)fprintf(stderr, "muster: stored, but not verified yet (the cluster will retry): %s\n",
                   output_safe(&cli->arena, slice_of(error.message)));
     return show_credential(cli, stored);
 }
@@ -145,7 +145,7 @@ static int run_credentials_remove(struct cli *cli)
 {
     struct rpc_name name = {.name = cli_argument(cli, 0)};
     int exit_code = 0;
-    if (!cli_confirm(cli, &exit_code, "API client %.64s is forgotten by all members.",
+    if (!cli_confirm(cli, &exit_code, "API client %.64s will be deleted on all members.",
                      cli->arguments[0])) {
         return exit_code;
     }

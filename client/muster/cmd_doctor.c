@@ -113,7 +113,7 @@ static void print_tree(const struct doctor *doctor)
         print_finding(doctor, finding, (int)width);
     }
     if (failures + warnings == 0) {
-        (void)printf("\nEverything is well.\n");
+        (void)printf("\nNo problems found.\n");
         return;
     }
     (void)printf("\n%zu failure%s, %zu warning%s.\n", failures, failures == 1 ? "" : "s", warnings,

@@ -139,7 +139,8 @@ static bool read_sequence(struct cli *cli, struct rpc_sequence *out)
     }
     out->sequence = strtoull(text, &end, 10);
     if (end == text || *end != '\0' || out->sequence == 0 || text[0] == '-') {
-        (void)cli_usage(cli, "SEQUENCE is a number of `muster export dead-letters list`, or all");
+        (void)cli_usage(cli,
+                        "SEQUENCE must be a number from `muster export dead-letters list`, or all");
         return false;
     }
     return true;
@@ -157,8 +158,8 @@ static int run_dead_letters_discard(struct cli *cli)
     struct rpc_sequence sequence;
     int exit_code = CLI_EXIT_USAGE;
     if (!read_sequence(cli, &sequence) ||
-        !cli_confirm(cli, &exit_code, "%s given up for good.",
-                     sequence.sequence == 0 ? "All dead letters are" : "This dead letter is")) {
+        !cli_confirm(cli, &exit_code, "%s will be discarded permanently.",
+                     sequence.sequence == 0 ? "All dead letters" : "This dead letter")) {
         return exit_code;
     }
     return cli_call(cli, RPC_EXPORT_DISCARD, &sequence, NULL);
@@ -168,11 +169,11 @@ const struct cli_command export_commands[] = {
     {"export status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
      "Show the state and the counts of the export", run_export_status},
     {"export enable", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
-     "Allow metadata of mail to be sent to the cloud", run_export_enable},
+     "Allow mail metadata to be sent to the cloud", run_export_enable},
     {"export disable", NULL, 0, 0, 0, NULL,
      "Stop sending records, cases and automatic lookups to the cloud", run_export_disable},
     {"export omit", "WHAT[,WHAT]", 1, 1, 0, NULL,
-     "Keep back from the cloud: subjects, recipients, internal, web-urls, or nothing",
+     "Withhold from the cloud: subjects, recipients, internal, web-urls, or nothing",
      run_export_omit},
     {"export pause", NULL, 0, 0, CLI_TAKES(CLI_REASON), NULL, "Pause the export; records are kept",
      run_export_pause},

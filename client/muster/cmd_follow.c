@@ -227,7 +227,7 @@ static int run_records_follow(struct cli *cli)
         .waits = !cli_has(cli, CLI_NO_WAIT),
     };
     if (cli_has(cli, CLI_FROM) && follow.position_path != NULL) {
-        return cli_usage(cli, "either --from or --position-file says where to begin");
+        return cli_usage(cli, "give either --from or --position-file, not both");
     }
     if (!cli_number(cli, CLI_FROM, 0, &follow.position) ||
         (follow.position_path != NULL && !read_position(&follow))) {
@@ -239,8 +239,7 @@ static int run_records_follow(struct cli *cli)
         if (exit_code == 0 && newest > 0 && newest < follow.position) {
             (void)fprintf(stderr,
                           "muster: the newest record is %llu, before the position %llu: the "
-                          "cluster was restored or is "
-                          "another one. Begin anew from 0.\n",
+                          "cluster was restored or is a different one. Start again from 0.\n",
                           (unsigned long long)newest, (unsigned long long)follow.position);
             return CLI_EXIT_REFUSED;
         }

@@ -36,7 +36,7 @@ static int show_node_status(struct cli *cli, const void *result, bool compact)
     const struct rpc_node_status *status = result;
     char free_size[OUTPUT_TEXT_SIZE];
     char size[OUTPUT_TEXT_SIZE];
-    char next[OUTPUT_TEXT_SIZE] = "not by itself";
+    char next[OUTPUT_TEXT_SIZE] = "not scheduled";
     char since[CLOCK_TEXT_SIZE];
     if (status->next_try_in_ms != UINT64_MAX) {
         (void)output_span(status->next_try_in_ms, next);
@@ -134,7 +134,7 @@ static int run_completion(struct cli *cli)
 const struct cli_command node_commands[] = {
     {"node status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
      "Show whether this node takes part; if not, the reason and the next attempt", run_node_status},
-    {"node retry", NULL, 0, 0, 0, NULL, "Let a suspended node check its disk now", run_node_retry},
+    {"node retry", NULL, 0, 0, 0, NULL, "Make a suspended node check its disk now", run_node_retry},
     {0},
 };
 

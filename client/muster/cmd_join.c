@@ -13,7 +13,7 @@
 #define JOIN_PATIENCE_MS 120000U /* A node that restarts its consensus and catches up. */
 #define JOIN_LOOK_MS 1000U
 #define JOIN_AGAIN                                                                                 \
-    "Mend that, then `muster cluster token create` on a member and `muster cluster join` here."
+    "Fix that, then run `muster cluster token create` on a member and `muster cluster join` here."
 #define JOIN_STANDALONE_LOOKS 5U /* Before that, it may still be changing its standing. */
 
 #define JOIN_UNSEEN                                                                                \
@@ -96,7 +96,7 @@ static bool judge_join(struct cli *cli, const struct rpc_cluster_status *status,
     }
     *exit_code = cli_explain_status(
         cli, fail(STATUS_REFUSED,
-                  "the node went away before it had joined, and is standalone\n" JOIN_AGAIN));
+                  "the node stopped before it had joined, and is standalone\n" JOIN_AGAIN));
     return true;
 }
 
@@ -138,8 +138,8 @@ static void tell_saved(struct cli *cli, bool keep, char last[CMD_PROGRESS_SIZE],
                       (unsigned long long)life.undelivered);
     } else if (slice_equal(life.state, slice_of("submitting"))) {
         (void)fprintf(stderr,
-                      "%llu of its own records are still to be submitted; the node goes on "
-                      "by itself: muster node saved list\n",
+                      "%llu of its own records are still to be submitted; the node continues in "
+                      "the background: muster node saved list\n",
                       left);
     } else if (left > 0) {
         (void)fprintf(stderr,
@@ -203,7 +203,7 @@ static int join_with(struct cli *cli, struct slice token)
     }
     uint64_t deadline_ms = clock_monotonic_ms() + cli->timeout_ms;
     if (!join.check) {
-        cmd_progress(last, "Joining; this takes some seconds ...");
+        cmd_progress(last, "Joining; this takes a few seconds ...");
     }
     struct status status = cli_try(cli, RPC_CLUSTER_JOIN, &join, &joined, &error);
     if (!join.check && (status.code == STATUS_UNKNOWN || !failed(status))) {
@@ -247,7 +247,7 @@ static bool give_up_old_life(struct cli *cli, struct slice token, int *exit_code
         return true;
     }
     if (!cli_confirm(cli, exit_code,
-                     "This node throws that away, and joins the cluster anew." JOIN_CONFIRM)) {
+                     "This node will delete that data and join the cluster again." JOIN_CONFIRM)) {
         return true;
     }
     reset.check = false;
@@ -270,7 +270,7 @@ static int join_or_rejoin(struct cli *cli, struct slice token)
         old || cli_has(cli, CLI_CHECK) ||
         cli_confirm(
             cli, &exit_code,
-            "This node joins the cluster of the token: its own records and "
+            "This node will join the cluster that created the token: its own records and "
             "credentials are kept aside, and the cluster's take their place.%s" JOIN_CONFIRM,
             cli_has(cli, CLI_KEEP_RECORDS)
                 ? " Records that were not delivered are submitted to the cluster."

@@ -68,7 +68,7 @@ static struct status follow(struct cli *cli, uint64_t deadline_ms, struct rpc_cl
     while (key->next_epoch != 0) {
         cmd_progress(last, "%.150s", output_safe(&cli->arena, key->message));
         if (clock_monotonic_ms() >= deadline_ms) {
-            status = fail(STATUS_UNKNOWN, "the rotation is not over and goes on by itself; `muster "
+            status = fail(STATUS_UNKNOWN, "the rotation continues in the background; `muster "
                                           "cluster key` says which members it waits for");
             break;
         }
@@ -92,10 +92,9 @@ static int run_cluster_rotate_key(struct cli *cli)
     int exit_code = 0;
     uint64_t patience_ms = cli->timeout_ms > 0 ? cli->timeout_ms : WAIT_DEFAULT_MS;
     uint64_t deadline_ms = clock_monotonic_ms() + patience_ms;
-    if (!rotate.check &&
-        !cli_confirm(cli, &exit_code,
-                     "The cluster key is replaced. Snapshots made from now on need a new recovery "
-                     "key.")) {
+    if (!rotate.check && !cli_confirm(cli, &exit_code,
+                                      "The cluster key will be replaced. Snapshots made from now "
+                                      "on need a new recovery key.")) {
         return exit_code;
     }
     if (cli->timeout_ms == 0 || cli->timeout_ms > CALL_DEADLINE_MS) {

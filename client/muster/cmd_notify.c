@@ -194,7 +194,7 @@ static bool read_options(struct cli *cli, struct notifier *out)
         return false;
     }
     if (delay_s > DELAY_MAX_S) {
-        (void)cli_usage(cli, "--delay wants at most 1d");
+        (void)cli_usage(cli, "--delay must be at most 1d");
         return false;
     }
     *out = (struct notifier){
@@ -212,7 +212,7 @@ static int run_notify_watch(struct cli *cli)
     }
     struct status status = load_state(&notifier);
     if (failed(status)) {
-        (void)cli_explain_status(cli, wrap(status, "going on without a state file"));
+        (void)cli_explain_status(cli, wrap(status, "continuing without a state file"));
         notifier.path = NULL;
         buffer_clear(&notifier.text);
     }

@@ -119,7 +119,7 @@ static int run_operator_add(struct cli *cli)
     }
     if (memchr(add.name.data, '/', add.name.size) != NULL ||
         !make_path(cli, ".crt", certificate_path) || !make_path(cli, ".key", key_path)) {
-        return cli_usage(cli, "NAME is used for files: it has no / and is not too long");
+        return cli_usage(cli, "NAME is used in file names: it must not contain / or be too long");
     }
     /* Before the call: it ends the previous certificate, and gives the new key only once. */
     struct status status = try_new_file(key_path);
@@ -161,8 +161,7 @@ static int run_operator_remove(struct cli *cli)
 {
     struct rpc_name name = {.name = cli_argument(cli, 0)};
     int exit_code = 0;
-    if (!cli_confirm(cli, &exit_code, "Operator %.64s is refused from now on.",
-                     cli->arguments[0])) {
+    if (!cli_confirm(cli, &exit_code, "Operator %.64s will lose all access.", cli->arguments[0])) {
         return exit_code;
     }
     return cli_call(cli, RPC_OPERATOR_REMOVE, &name, NULL);
@@ -270,7 +269,7 @@ static int run_audit_list(struct cli *cli)
         return CLI_EXIT_USAGE;
     }
     if (query.limit == 0 || query.limit > RPC_LIST_MAX) {
-        return cli_usage(cli, "--limit is 1 to %d", RPC_LIST_MAX);
+        return cli_usage(cli, "--limit must be 1 to %d", RPC_LIST_MAX);
     }
     if (query.newest_first && !cli_has(cli, CLI_BEFORE) && asks_old_node(cli)) {
         (void)fprintf(stderr, "the node runs version 0.1.0: the oldest lines come first\n");
@@ -297,12 +296,12 @@ static int run_audit_verify(struct cli *cli)
     int exit_code = cli_call(cli, RPC_AUDIT_VERIFY, &empty, &verified);
     if (exit_code == 0 && !output_json(cli, &rpc_audit_verified_codec, &verified, &exit_code)) {
         (void)printf("%s lines, %s%s%s\n", output_count(verified.lines, lines),
-                     verified.good ? "the chain is whole" : "THE CHAIN IS BROKEN: ",
+                     verified.good ? "the chain is intact" : "THE CHAIN IS BROKEN: ",
                      verified.good ? "" : output_safe(&cli->arena, verified.error),
                      verified.good ? "" : "; somebody changed the audit, or the disk did");
         if (verified.trimmed > 0) {
             (void)printf(
-                "%s lines before them were let go (audit_trim); the chain goes on from %s\n",
+                "%s earlier lines were deleted (audit_trim); the chain continues from %s\n",
                 output_count(verified.trimmed, lines), output_safe(&cli->arena, verified.anchor));
         }
     }

@@ -66,7 +66,7 @@ static int run_pivot_find(struct cli *cli)
                                 "No address, domain, URL or SHA-256 is in this text.");
     }
     if (found.more) {
-        (void)fprintf(stderr, "The text has more observables than these: give it in parts.\n");
+        (void)fprintf(stderr, "The text has more observables than these: split it into parts.\n");
     }
     return exit_code;
 }
@@ -302,11 +302,10 @@ static int run_pivot_act(struct cli *cli)
     }
     be_patient(cli, MENU_PATIENCE_MS);
     const struct rpc_pivot_action *action = find_action(cli, &act.observable, &exit_code);
-    if (action == NULL ||
-        !cli_confirm(cli, &exit_code, "%s: \"%s\" for %s. muster cannot take it back.",
-                     output_safe(&cli->arena, action->module),
-                     output_safe(&cli->arena, action->title),
-                     output_safe(&cli->arena, act.observable.value))) {
+    if (action == NULL || !cli_confirm(cli, &exit_code, "%s: \"%s\" for %s. muster cannot undo it.",
+                                       output_safe(&cli->arena, action->module),
+                                       output_safe(&cli->arena, action->title),
+                                       output_safe(&cli->arena, act.observable.value))) {
         return exit_code;
     }
     random_bytes(request_id, sizeof request_id);
@@ -349,7 +348,7 @@ const struct cli_command pivot_commands[] = {
     {"pivot find", "[FILE]", 0, 1, CLI_TAKES(CLI_CLOUD), NULL,
      "List the addresses, domains, URLs and SHA-256 in a text (default: stdin)", run_pivot_find},
     {"pivot verdicts", "VALUE ...", 1, CLI_ARGUMENTS_MAX, CLI_TAKES(CLI_AGAIN), NULL,
-     "Show what Threat Response says of observables", run_pivot_verdicts},
+     "Show what Threat Response says about observables", run_pivot_verdicts},
     {"pivot menu", "VALUE", 1, 1, 0, NULL, "List links and response actions for an observable",
      run_pivot_menu},
     {"pivot observe", "VALUE", 1, 1, 0, NULL,

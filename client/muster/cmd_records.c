@@ -318,7 +318,7 @@ static int run_records_search(struct cli *cli)
         return CLI_EXIT_USAGE;
     }
     if (search.limit == 0 || search.limit > SEARCH_ROWS_MAX) {
-        return cli_usage(cli, "--limit wants 1 to %d", SEARCH_ROWS_MAX);
+        return cli_usage(cli, "--limit must be 1 to %d", SEARCH_ROWS_MAX);
     }
     int exit_code = find_records(cli, &search, &records);
     return exit_code != 0 ? exit_code : show_records(cli, &records);

@@ -88,14 +88,14 @@ bool recovery_confirm(struct slice name, int *exit_code)
     if (isatty(STDIN_FILENO) == 0) {
         return true; /* --yes was given, by a program. */
     }
-    (void)fprintf(stderr, "\nThis cannot be undone. Type the cluster's name to go on: ");
+    (void)fprintf(stderr, "\nThis cannot be undone. Type the cluster's name to continue: ");
     if (fgets(typed, sizeof typed, stdin) != NULL) {
         typed[strcspn(typed, "\n")] = '\0';
         if (slice_equal(slice_of(typed), name)) {
             return true;
         }
     }
-    (void)fprintf(stderr, "muster: that is another name; nothing was changed\n");
+    (void)fprintf(stderr, "muster: the name does not match; nothing was changed\n");
     *exit_code = CLI_EXIT_ERROR;
     return false;
 }
@@ -107,7 +107,7 @@ static int tell_outcome(struct cli *cli, const struct rpc_cluster_status *status
     const struct rpc_problem *problems = status->problems.items;
     if (status->lineage >= lineage) {
         if (!cli->json) {
-            (void)printf("%s goes on as the only member of %s, lineage %llu.\n",
+            (void)printf("%s continues as the only member of %s, lineage %llu.\n",
                          output_safe(&cli->arena, status->node_name),
                          output_safe(&cli->arena, status->name),
                          (unsigned long long)status->lineage);

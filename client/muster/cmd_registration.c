@@ -98,7 +98,8 @@ static int run_registration_disable(struct cli *cli)
     struct rpc_disable disable = {.mode = cli_value(cli, CLI_MODE),
                                   .machine = cli_value(cli, CLI_MACHINE)};
     int exit_code = 0;
-    if (!cli_confirm(cli, &exit_code, "The cloud service is disabled for the whole cluster.")) {
+    if (!cli_confirm(cli, &exit_code,
+                     "The cloud service will be disabled for the whole cluster.")) {
         return exit_code;
     }
     return cli_call(cli, RPC_REGISTRATION_DISABLE, &disable, NULL);
@@ -156,7 +157,7 @@ static struct status follow(struct cli *cli, uint64_t deadline_ms,
     while (is_under_way(registration)) {
         show_progress(cli, last, registration);
         if (clock_monotonic_ms() >= deadline_ms) {
-            status = fail(STATUS_UNKNOWN, "it is still under way and goes on without us");
+            status = fail(STATUS_UNKNOWN, "it is still under way and continues in the background");
             break;
         }
         cmd_pause(LOOK_MS);
@@ -272,10 +273,10 @@ static int run_registration_deregister(struct cli *cli)
             ? "The machine was deregistered in its own interface, and the cluster forgets its "
               "registration."
         : params.forget
-            ? "The registration is forgotten here, and the cloud is NOT asked to delete the "
-              "device: "
-              "only right when the portal does not list it any more, or never will take it again."
-            : "The registered machine is deregistered in the cloud, for the whole cluster.";
+            ? "The cluster will forget the registration and NOT ask the cloud to delete the "
+              "device. Do this only if the portal no longer lists it, or will never accept it "
+              "again."
+            : "The registered machine will be deregistered in the cloud, for the whole cluster.";
     if (!cli_confirm(cli, &exit_code, "%s", what)) {
         return exit_code;
     }
@@ -286,7 +287,8 @@ static int run_registration_hand_over(struct cli *cli)
 {
     struct rpc_name heir = {.name = cli_argument(cli, 0)};
     int exit_code = 0;
-    if (!cli_confirm(cli, &exit_code, "%.64s becomes the registered machine.", cli->arguments[0])) {
+    if (!cli_confirm(cli, &exit_code, "%.64s will become the registered machine.",
+                     cli->arguments[0])) {
         return exit_code;
     }
     return cli_call(cli, RPC_REGISTRATION_HAND_OVER, &heir, NULL);

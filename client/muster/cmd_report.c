@@ -215,11 +215,10 @@ const struct cli_command report_commands[] = {
      "Count the messages of each hour or day by class", run_report_flow},
     {"report top", "KIND", 1, 1,
      CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_BY) | CLI_TAKES(CLI_LIMIT), NULL,
-     "Show who or what has the most: domain, sender, ip, recipient, url, sha256 or verdict",
+     "List the top values in mail: domain, sender, ip, recipient, url, sha256 or verdict",
      run_report_top},
     {"report web", "KIND", 1, 1,
      CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_BY) | CLI_TAKES(CLI_LIMIT), NULL,
-     "Show who or what has the most web requests: user, domain, category, ip or url",
-     run_report_web},
+     "List the top values in web requests: user, domain, category, ip or url", run_report_web},
     {0},
 };

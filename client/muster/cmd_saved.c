@@ -38,7 +38,8 @@ static int run_saved_discard(struct cli *cli)
 {
     const struct rpc_lineage params = {.lineage = cli_argument(cli, 0)};
     int exit_code = 0;
-    if (!cli_confirm(cli, &exit_code, "%.32s is removed, with records that exist nowhere else.",
+    if (!cli_confirm(cli, &exit_code,
+                     "%.32s will be deleted, including records that exist nowhere else.",
                      cli->arguments[0])) {
         return exit_code;
     }

@@ -31,15 +31,15 @@ static int run_cluster_set(struct cli *cli)
     const char *text = cli->arguments[1];
     char *end = NULL;
     if (strcmp(cli->arguments[0], "voters") != 0) {
-        return cli_explain_status(
-            cli,
-            fail(STATUS_INVALID, "there is no setting %.64s; there is: voters", cli->arguments[0]));
+        return cli_explain_status(cli, fail(STATUS_INVALID,
+                                            "there is no setting %.64s; the only one is voters",
+                                            cli->arguments[0]));
     }
     struct rpc_settings_set set = {.voters = strtoull(text, &end, 10)};
     if (text[0] < '0' || text[0] > '9' || *end != '\0' || set.voters == 0 ||
         set.voters > RPC_MEMBERS_MAX) {
-        return cli_explain_status(cli,
-                                  fail(STATUS_INVALID, "voters is 1, 3, 5 or 7, not %.64s", text));
+        return cli_explain_status(
+            cli, fail(STATUS_INVALID, "voters must be 1, 3, 5 or 7, not %.64s", text));
     }
     return cli_call(cli, RPC_CLUSTER_SET, &set, NULL);
 }

@@ -225,7 +225,7 @@ static int run_snapshot_save(struct cli *cli)
         return CLI_EXIT_USAGE;
     }
     if (keep == 0) {
-        return cli_usage(cli, "--keep wants 1 or more");
+        return cli_usage(cli, "--keep must be 1 or more");
     }
     bool exists = stat(path, &file) == 0;
     if (exists && S_ISDIR(file.st_mode)) {
@@ -408,8 +408,8 @@ static int run_recovery_key(struct cli *cli)
     struct rpc_empty empty = {0};
     struct rpc_recovery_key answer = {0};
     if (access(cli->arguments[0], F_OK) == 0) {
-        return cli_explain_status(
-            cli, fail(STATUS_INVALID, "%.80s is there already", cli->arguments[0]));
+        return cli_explain_status(cli,
+                                  fail(STATUS_INVALID, "%.80s already exists", cli->arguments[0]));
     }
     int exit_code = cli_call(cli, RPC_CLUSTER_RECOVERY_KEY, &empty, &answer);
     if (exit_code != 0) {
@@ -419,11 +419,11 @@ static int run_recovery_key(struct cli *cli)
     if (failed(status)) {
         return cli_explain_status(cli, status);
     }
-    (void)fprintf(
-        stderr,
-        "The recovery key is in %s. Whoever has it and a snapshot has the cluster: keep it "
-        "away from both, where it is found when every member is lost.\n",
-        cli->arguments[0]);
+    (void)fprintf(stderr,
+                  "The recovery key is in %s. Together with a snapshot it opens all of the "
+                  "cluster's secrets. Store it away from the cluster and the snapshots, where you "
+                  "can find it if every member is lost.\n",
+                  cli->arguments[0]);
     return 0;
 }
 

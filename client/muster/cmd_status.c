@@ -79,7 +79,7 @@ static void print_cluster(struct cli *cli, const struct rpc_cluster_status *stat
     if (status->freshness.stale) {
         bool heard = status->freshness.age_ms != UINT64_MAX;
         (void)printf("; %s%s%s%s%s", output_colour(cli, COLOUR_WARN),
-                     heard ? "as of " : "no leader was heard",
+                     heard ? "as of " : "no contact with a leader",
                      heard ? output_span(status->freshness.age_ms, room) : "", heard ? " ago" : "",
                      output_plain(cli));
     }

@@ -302,8 +302,7 @@ static int run_records_show(struct cli *cli)
 
 const struct cli_command story_commands[] = {
     {"records show", "MID", 1, 2, CLI_TAKES(CLI_SERIAL), NULL,
-     "Tell what became of a message for each recipient, what it was made of and what became of "
-     "that",
+     "Show what happened to a message for each recipient, and to related messages",
      run_records_show},
     {0},
 };

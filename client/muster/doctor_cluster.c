@@ -17,7 +17,7 @@
 #define FEED_SILENCE_WARNING_MS 86400000U
 
 #define QUOTA_REMEDY                                                                               \
-    "At none the export pauses and goes on by itself; see which of the organisation's products "   \
+    "At zero the export pauses and resumes later; see which of the organisation's products "       \
     "uses so many."
 
 static bool is(struct slice text, const char *word)
@@ -60,7 +60,7 @@ static void look_at_members(struct doctor *doctor, const struct rpc_cluster_stat
     }
     if (!add_problems(doctor, status, "members")) {
         add_ok(doctor, "members",
-               doctor_text(doctor, "%zu, all in reach and of one version",
+               doctor_text(doctor, "%zu, all reachable and on the same version",
                            cmd_count_members(&status->members)));
     }
     if (!is(status->version, MUSTER_VERSION)) {
@@ -94,11 +94,11 @@ static void look_at_quota(struct doctor *doctor, const struct rpc_export *export
     char until[CLOCK_TEXT_SIZE];
     if (export->cloud_pause_until_ms > clock_now_ms()) {
         doctor_add(doctor, "quota", DOCTOR_WARNING, "paused",
-                   doctor_text(doctor, "the cloud is left alone until %s: %.*s",
+                   doctor_text(doctor, "calls to the cloud are paused until %s: %.*s",
                                clock_format(export->cloud_pause_until_ms, until),
                                SLICE_ARG(export->cloud_pause_reason)),
-                   slice_of("It goes on by itself. The organisation's calls are shared with its "
-                            "other products: see which of them uses so many."));
+                   slice_of("They resume automatically. The organisation's calls are shared with "
+                            "its other products: see which of them uses so many."));
     } else if (export->quota_remaining == UINT64_MAX) {
         estimate_quota(doctor, export);
     } else {
@@ -168,10 +168,10 @@ static void look_at_feed(struct doctor *doctor)
     bool behind = lag_ms >= FEED_LAG_WARNING_MS;
     bool silent = newest->stored_at_ms + FEED_SILENCE_WARNING_MS < clock_now_ms();
     const char *remedy = behind
-                             ? "See whether a muster-feed is slow, was away, or waits for a full "
-                               "outbox; and whether the appliance's clock is right."
-                         : silent ? "See whether muster-feed runs on the members, and reads logs "
-                                    "that are written."
+                             ? "See whether a muster-feed is slow, was stopped, or is blocked by a "
+                               "full export queue, and whether the appliance's clock is right."
+                         : silent ? "See whether muster-feed runs on the members, and whether its "
+                                    "logs are still being written."
                                   : "";
     doctor_add(doctor, "feed", behind || silent ? DOCTOR_WARNING : DOCTOR_OK,
                behind   ? "feed-lag"

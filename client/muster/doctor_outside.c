@@ -49,14 +49,14 @@ static const struct socket_words socket_words[] = {
      "Start musterd (`systemctl start musterd`); if its option `socket` names another path, give "
      "it "
      "with --socket."},
-    {ECONNREFUSED, "not-listening", "nobody listens any more at",
-     "musterd has ended: `systemctl status musterd` and `journalctl -u musterd` say why."},
+    {ECONNREFUSED, "not-listening", "nothing is listening at",
+     "musterd has stopped: `systemctl status musterd` and `journalctl -u musterd` say why."},
     {EACCES, "not-allowed", "you may not open",
-     "Call as root, or become a member of the group that may open it (muster)."},
-    {ENOTDIR, "no-socket", "a part of the path is no folder:", "Correct --socket."},
+     "Run it as root, or become a member of the group that may open it (muster)."},
+    {ENOTDIR, "no-socket", "part of the path is not a folder:", "Correct --socket."},
     {EAGAIN, "no-room", "musterd is alive but takes no connections at",
      "It hangs or is very busy: `journalctl -u musterd` and the load of this machine say more."},
-    {0, "no-answer", "somebody listens, but is not musterd or does not answer, at",
+    {0, "no-answer", "a process is listening, but is not musterd or does not answer, at",
      "See which process has it: `ss -xlp`."},
 };
 
@@ -76,7 +76,7 @@ static void look_at_socket(struct doctor *doctor)
     }
     doctor_add(doctor, "socket", DOCTOR_FAILURE, "not-connected",
                doctor_text(doctor, "connect to %.200s: %s", path, strerror(error)),
-               slice_of("See what stands at that path, and whether musterd runs."));
+               slice_of("Check what is at that path, and whether musterd is running."));
 }
 
 /* ---- The configuration ---- */
@@ -130,7 +130,7 @@ static void look_at_config(struct doctor *doctor)
                code == 0 ? "ok" : "configuration", doctor_text(doctor, "%s", said),
                slice_of(code == 0 ? ""
                                   : "Correct it; `musterd --print-example` shows every option, and "
-                                    "`musterd --check-config` whether it is good."));
+                                    "`musterd --check-config` checks the result."));
 }
 
 void doctor_look_from_outside(struct doctor *doctor)

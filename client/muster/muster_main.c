@@ -66,13 +66,12 @@ static const struct argp_option global_options[] = {
 
 static _Noreturn void refuse_secret(const char *what)
 {
-    (void)fprintf(
-        stderr,
-        "muster: %s is not taken from the command line: every user of this machine could "
-        "read it in the list of processes, and the shell keeps it in its history\n"
-        "  what helps: run the command without it and you are asked, or give it in a file "
-        "(--token-file or --password-file FILE, - for standard input)\n",
-        what);
+    (void)fprintf(stderr,
+                  "muster: %s is not taken from the command line: every user of this machine could "
+                  "read it in the list of processes, and the shell keeps it in its history\n  what "
+                  "helps: run the command without it to be prompted, or give it in a file "
+                  "(--token-file or --password-file FILE, - for standard input)\n",
+                  what);
     exit(CLI_EXIT_USAGE);
 }
 
@@ -82,7 +81,7 @@ static error_t parse_timeout(struct cli *cli, const char *text, struct argp_stat
     errno = 0;
     unsigned long long seconds = strtoull(text, &end, 10);
     if (errno != 0 || end == text || *end != '\0' || seconds == 0 || seconds > TIMEOUT_MAX_S) {
-        argp_error(state, "--timeout wants seconds, 1 to %llu", TIMEOUT_MAX_S);
+        argp_error(state, "--timeout must be 1 to %llu seconds", TIMEOUT_MAX_S);
     }
     cli->timeout_ms = seconds * 1000;
     return 0;
@@ -94,7 +93,7 @@ static error_t parse_output(struct cli *cli, const char *text, struct argp_state
     cli->csv = strcmp(text, "csv") == 0;
     cli->wide = strcmp(text, "wide") == 0;
     if (!cli->json && !cli->csv && !cli->wide && strcmp(text, "table") != 0) {
-        argp_error(state, "--output wants table, wide, json or csv");
+        argp_error(state, "--output must be table, wide, json or csv");
     }
     return 0;
 }

@@ -190,7 +190,7 @@ bool notice_channel_check(const struct cli *cli)
         good = slice_control_at(addresses, at, &code) == 0;
     }
     if (!good) {
-        (void)cli_usage(cli, "--mail wants one line of addresses, up to %d bytes",
+        (void)cli_usage(cli, "--mail takes one line of addresses, up to %d bytes",
                         ADDRESSES_SIZE_MAX);
     }
     return good;

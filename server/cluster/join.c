@@ -11,6 +11,8 @@
  * A join that fails is answered after UNLOCKING, so that the caller's next command finds the node as it was.
  * After joiner_stop() whatever comes back changes the state and nothing else.
  *
+ * Why was a join refused? admission.h lists every refusal and where it is decided; store/refusal.c has the wording.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "join.h"
@@ -118,8 +120,8 @@ void joiner_stop(struct joiner *joiner)
     }
     joiner->stopped = true;
     ask_cancel(joiner->ask);
-    answer_failure(joiner,
-                   fail(STATUS_UNKNOWN, "musterd stops; look at cluster status, then try again"));
+    answer_failure(joiner, fail(STATUS_UNKNOWN,
+                                "musterd is stopping; check the cluster status, then try again"));
     drop_connection(joiner);
 }
 
@@ -244,8 +246,8 @@ static struct status explain_impostor(struct status status)
     return status.code != STATUS_UNAUTHORIZED
                ? status
                : fail(STATUS_UNREACHABLE,
-                      "%s; nothing secret was sent\nCheck that address, and who may stand in "
-                      "between. Then join with a new token.",
+                      "%s; nothing secret was sent\nCheck that address, and what may be "
+                      "intercepting it. Then join with a new token.",
                       status.message);
 }
 
@@ -262,8 +264,8 @@ static void on_admitted(void *context, struct status status, uint64_t error, str
         fault_step(FAULT_JOIN_ADMITTED);
         status = follow(joiner, &admitted);
     } else if (status.code == STATUS_UNKNOWN) {
-        status = wrap(status, "the cluster did not answer; if it lists this node as joining, it "
-                              "forgets it by itself: try again then, with a new token");
+        status = wrap(status, "the cluster did not answer; wait until it no longer lists this node "
+                              "as joining, then try again with a new token");
     }
     if (!failed(status)) {
         answer_admitted(joiner, &admitted);

@@ -40,7 +40,7 @@ static struct status wrap_to(const struct key_context *context, const struct mem
     };
     struct status status = node_id_of_certificate(member->certificate, &key_id);
     if (!failed(status) && key_id != member->node_id) {
-        status = fail(STATUS_CORRUPT, "its certificate is of another key");
+        status = fail(STATUS_CORRUPT, "its certificate is for another key");
     }
     if (!failed(status)) {
         status = key_wrap(member->certificate, &purpose, key, &wrapped);
@@ -331,7 +331,7 @@ static struct status lead(struct key_worker *worker, struct arena *arena,
     if (rotation->epoch != 0) {
         status = next_step(context, arena, rotation, &command, &any);
     } else if (cluster->key_due.size > 0) {
-        (void)snprintf(reason, sizeof reason, "%.*s is no member any more",
+        (void)snprintf(reason, sizeof reason, "%.*s is no longer a member",
                        SLICE_ARG(cluster->key_due));
         command.type = COMMAND_KEY_ROTATE;
         status = key_rotate_make(context, arena, slice_of(reason), &command.body.key_rotate);

@@ -120,7 +120,8 @@ void leaver_stop(struct leaver *leaver)
     if (leaver->call != NULL) {
         struct call *call = leaver->call;
         leaver->call = NULL;
-        call_fail(call, fail(STATUS_UNKNOWN, "musterd stops; look at cluster status, then again"));
+        call_fail(call, fail(STATUS_UNKNOWN,
+                             "musterd is stopping; check the cluster status, then try again"));
         call_release(call);
     }
 }
@@ -342,7 +343,7 @@ static bool take_call(struct leaver *leaver, struct call *call, size_t *others)
     bool in_cluster = false;
     struct status status = count_others(leaver->daemon, &in_cluster, others);
     if (!failed(status) && leaver->state != LEAVER_IDLE) {
-        status = fail(STATUS_BUSY, "this node is leaving already");
+        status = fail(STATUS_BUSY, "this node is already leaving");
     }
     if (failed(status)) {
         call_fail(call, status);

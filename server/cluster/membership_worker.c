@@ -327,8 +327,8 @@ struct slice membership_why_not_out(struct membership *membership, uint64_t node
 {
     return membership_lets_go(membership, node_id)
                ? (struct slice){0}
-               : slice_of("the other voters that answer are too few to go on without this node: "
-                          "bring them back first");
+               : slice_of("too few other voters answer to continue without this node: bring them "
+                          "back first");
 }
 
 struct status membership_create(struct daemon *daemon, struct membership **out)

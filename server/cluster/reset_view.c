@@ -81,9 +81,8 @@ struct status reset_view(struct daemon *daemon, struct arena *arena, bool check,
         return status;
     }
     if (daemon->superseded) {
-        add(&list,
-            slice_of("whatever only this side took in since it was cut off: `muster snapshot "
-                     "save FILE` first keeps that"));
+        add(&list, slice_of("anything that only this side accepted since it was cut off; to keep "
+                            "it, first run `muster snapshot save FILE`"));
     }
     add(&list, view_text(arena, "the folder %s", daemon->identity.path));
     *out = (struct rpc_discarded){

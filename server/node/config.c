@@ -52,7 +52,7 @@ const struct config_row config_rows[] = {
     TEXT(web_user, CONFIG_NAME, CONFIG_WEB_USER,
          "UNIX user that muster-web runs as. It may sign operators in, and act for those who are."),
     TEXT(log_level, CONFIG_TEXT, "info",
-         "Least level that is logged: error, warning, notice, info or debug."),
+         "Lowest level that is logged: error, warning, notice, info or debug."),
     TEXT(rpc_listen, CONFIG_ADDRESS, "127.0.0.1:7670",
          "Address on which the admin RPC listens with TLS, for members, joining nodes and "
          "operators."),
@@ -79,7 +79,7 @@ const struct config_row config_rows[] = {
          "Observables for which the leader asks Threat Response for verdicts: screen (those that "
          "somebody sees), click (those that somebody asks about) or off."),
     TEXT(respond_role, CONFIG_TEXT, "operator",
-         "Least role for response actions: operator or admin. Set it alike on all members."),
+         "Lowest role for response actions: operator or admin. Use the same value on all members."),
     TEXT(connector_url, CONFIG_LOCAL, "http://127.0.0.1:8080",
          "Local interface of the vendor's connector program, asked only when the cluster registers "
          "through it: http://127.0.0.1:port or http://[::1]:port."),
@@ -104,8 +104,8 @@ const struct config_row config_rows[] = {
            "Longest time before applied entries are committed to LMDB. They are durable in the log "
            "before."),
     NUMBER(outbox_max, "2000000", 1000, 100000000, "records",
-           "Maximum number of records that wait for export. Beyond it feeds must wait. Set it "
-           "alike on all nodes."),
+           "Maximum number of records that wait for export. Beyond it feeds must wait. Use the "
+           "same value on all nodes."),
     NUMBER(records_max, "5000000", 1000, 1000000000, "records",
            "Maximum number of records kept for search. Beyond it the oldest delivered ones are "
            "deleted."),

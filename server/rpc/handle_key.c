@@ -77,7 +77,7 @@ static struct slice words_of(struct call *call, const struct rpc_cluster_key *vi
                          (unsigned long long)view->next_epoch, SLICE_ARG(names));
     }
     if (view->next_epoch != 0) {
-        return view_text(&call->arena, "all members hold key %llu; the secrets are sealed anew",
+        return view_text(&call->arena, "all members hold key %llu; the secrets are being resealed",
                          (unsigned long long)view->next_epoch);
     }
     if (view->reason.size > 0) {
@@ -116,7 +116,7 @@ static struct status look(struct call *call, struct rpc_cluster_key *out)
     out->reason = rotation.reason;
     if (rotation.epoch == 0 && cluster.key_due.size > 0) {
         out->reason =
-            view_text(&call->arena, "%.*s is no member any more", SLICE_ARG(cluster.key_due));
+            view_text(&call->arena, "%.*s is no longer a member", SLICE_ARG(cluster.key_due));
     }
     out->began_at_ms = rotation.began_at_ms;
     out->sealed = sealed.count;

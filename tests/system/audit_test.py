@@ -89,7 +89,7 @@ def trimming(cluster):
     lines = listed(leader, "--method", "audit_trim")["lines"]
     check(lines and lines[-1]["actor"] == "muster", f"the trimming itself: {lines}")
     text = leader.muster("audit", "verify")
-    check("the chain is whole" in text and "were let go" in text, f"in words: {text}")
+    check("the chain is intact" in text and "earlier lines were deleted" in text, f"in words: {text}")
 
 
 def journal(cluster):

@@ -51,7 +51,7 @@ def typed(node, line, expect=DONE, **secrets):
     program = node.world.program("muster")
     environment = {**node.world.environment(), "MUSTER_SOCKET": node.socket, "TERM": "dumb", "LC_ALL": "C.UTF-8"}
     answers = {"[yes/no] ": "yes", "Join token: ": secrets.get("token", ""),
-               "Client password: ": secrets.get("password", ""), "name to go on: ": "office"}
+               "Client password: ": secrets.get("password", ""), "name to continue: ": "office"}
     pid, terminal = pty.fork()
     if pid == 0:
         os.execve(program, ["muster", *words[1:]], environment)

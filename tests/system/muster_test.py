@@ -410,7 +410,7 @@ def check_doctor(c):
             c.equal(f"{name}: {subject} in {found}", len(seen), 1)
         c.equal(f"{name}: remedies", [f for f in found if (f["verdict"] == "ok") != (f["remedy"] == "")], [])
 
-    run("all is well", 0, [("quorum", "ok", "ok", "esa2 leads"), ("members", "ok", "ok", "of one version"),
+    run("all is well", 0, [("quorum", "ok", "ok", "esa2 leads"), ("members", "ok", "ok", "the same version"),
                            ("feed", "ok", "ok", "after its message"),
                            ("quota", "ok", "ok", "the cloud does not say how many are left")])
     run("calls left", 0, [("quota", "ok", "ok", "800 calls are left")], {"quota_remaining": 800})
@@ -419,7 +419,7 @@ def check_doctor(c):
         {"calls_last_hour": 7199, "quota_limit": 8000})
     run("many calls made", 7, [("quota", "warning", "quota-low", "7200 calls")],
         {"calls_last_hour": 7200, "quota_limit": 8000})
-    run("a pause", 7, [("quota", "warning", "paused", "the cloud is left alone until")],
+    run("a pause", 7, [("quota", "warning", "paused", "the cloud are paused until")],
         {"cloud_pause_until_ms": now_ms + hour_ms})
     run("a pause that is over", 0, [("quota", "ok", "ok", "")], {"cloud_pause_until_ms": now_ms - hour_ms})
     run("no record", 7, [("feed", "warning", "no-records", "")], lag_ms=None)

@@ -154,8 +154,8 @@ def when_members_go(cluster):
     lines = cluster.call("audit.list", {"limit": 1000})["lines"]
     targets = [line["target"] for line in lines if line["command"] == "key_rotate" and line["outcome"] == "done"]
     check_equal("rotations in the audit", len(targets), 7)
-    check(f"key epoch 7: {gone.name} is no member any more" in targets and
-          f"key epoch 8: {leaver.name} is no member any more" in targets, f"reasons: {targets}")
+    check(f"key epoch 7: {gone.name} is no longer a member" in targets and
+          f"key epoch 8: {leaver.name} is no longer a member" in targets, f"reasons: {targets}")
 
 
 def main():
