@@ -3,7 +3,7 @@
  * opinion, and the codec, with a message that has a field of every kind.
  *
  * What the skim calls complete msgpack-c reads, with the same size; of a value cut short it says that
- * more is needed. What is decoded encodes, and decodes to the same again, in both dialects.
+ * more is needed. What is decoded encodes, and decodes to the same again, in all dialects.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -75,6 +75,7 @@ static void check_outer(const struct outer *outer)
 static void try_codec(struct slice bytes, enum codec_dialect dialect)
 {
     static const enum status_code codes[] = {STATUS_INVALID, STATUS_OK};
+    static const struct skim_limits any = {SIZE_MAX, SKIM_DEPTH_MAX, SIZE_MAX};
     struct arena arena = {0};
     struct buffer first = {0};
     struct buffer second = {0};
@@ -83,8 +84,13 @@ static void try_codec(struct slice bytes, enum codec_dialect dialect)
     if (failed(status)) {
         fuzz_fails_as(status, codes);
     } else {
+        size_t size = 0;
+        fuzz_must(skim_value(bytes, &any, &size) == SKIM_COMPLETE && size == bytes.size,
+                  "only MessagePack is decoded");
         check_outer(&outer);
+        fuzz_ok(codec_keep(&outer_codec, &outer, &arena, &size));
         fuzz_ok(codec_encode(&outer_codec, dialect, &outer, &first));
+        fuzz_must(first.size <= size, "a copy knows its size");
         fuzz_ok(codec_decode(&outer_codec, dialect, buffer_slice(&first), &arena, &outer));
         fuzz_ok(codec_encode(&outer_codec, dialect, &outer, &second));
         fuzz_must(slice_equal(buffer_slice(&first), buffer_slice(&second)),
@@ -128,7 +134,7 @@ static void try_made(struct fuzz_input *input)
     struct arena arena = {0};
     struct buffer bytes = {0};
     struct outer outer = {0};
-    enum codec_dialect dialect = fuzz_u8(input) % 2U == 0 ? CODEC_TAGS : CODEC_NAMES;
+    enum codec_dialect dialect = (enum codec_dialect)(fuzz_u8(input) % (CODEC_SHORT + 1U));
     fuzz_value(input, &outer_codec, &arena, &outer);
     if (!failed(codec_encode(&outer_codec, dialect, &outer, &bytes)) &&
         buffer_reserve(&bytes, 256)) {
@@ -151,5 +157,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     try_skim(bytes);
     try_codec(bytes, CODEC_TAGS);
     try_codec(bytes, CODEC_NAMES);
+    try_codec(bytes, CODEC_SHORT);
     return 0;
 }

@@ -168,18 +168,21 @@ static void find(struct store *store, struct arena *arena, const struct record_q
     struct codec_list list;
     struct finding finding = {
         .txn = &txn,
+        .filters = &store->filters,
         .query = query,
         .effort = FINDING_EFFORT,
         .wanted = count ? SIZE_MAX : PAGE,
         .out = count ? NULL : &list,
     };
     reader_begin(&txn, store, arena);
+    (void)run_filters_step(&store->filters, &txn, RUN_FILTERS_SIZE_MAX);
     if (count) {
         count_records(&finding);
     } else if (page_begin(&txn, PAGE, sizeof(struct record_view), &list)) {
         find_records(&finding);
         fuzz_must(list.count <= PAGE, "a page is limited");
     }
+    run_filters_forget(&store->filters); /* The rows will change. */
     uint64_t newest = store->head.export.last_sequence;
     fuzz_must(finding.next <= newest + 1, "a search goes on below the newest record");
     check(reader_end(&txn, store, true, "record"));

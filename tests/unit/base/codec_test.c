@@ -1,5 +1,5 @@
 /*
- * The codec: round trips in both dialects, limits on both sides, and strictness.
+ * The codec: round trips in all dialects, limits on both sides, and strictness.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -92,6 +92,8 @@ static void test_round_trip(void **state)
     check_round_trip(CODEC_TAGS);
     check_row("names");
     check_round_trip(CODEC_NAMES);
+    check_row("short");
+    check_round_trip(CODEC_SHORT);
 }
 
 static void test_encode_limits(void **state)
@@ -136,6 +138,12 @@ static void test_decode_rows(void **state)
         {"missing", CODEC_TAGS, BYTES("\x81\x02\x05"), STATUS_INVALID},
         {"over its limit", CODEC_TAGS, BYTES("\x81\x01\xcc\xc8"), STATUS_INVALID},
         {"negative", CODEC_TAGS, BYTES("\x81\x01\xff"), STATUS_INVALID},
+        {"a reference", CODEC_SHORT, BYTES("\x82\x01\x05\x02\xfe"), STATUS_OK},
+        {"a reference in a command", CODEC_TAGS, BYTES("\x82\x01\x05\x02\xfe"), STATUS_INVALID},
+        {"to the map", CODEC_SHORT, BYTES("\x82\x01\x05\x02\xfc"), STATUS_INVALID},
+        {"to before the start", CODEC_SHORT, BYTES("\x82\x01\x05\x02\xfb"), STATUS_INVALID},
+        {"to a reference", CODEC_SHORT, BYTES("\x82\x01\xff\x02\xfe"), STATUS_INVALID},
+        {"far back", CODEC_SHORT, BYTES("\x81\x01\xd3\x80\0\0\0\0\0\0\0"), STATUS_INVALID},
         {"not a map", CODEC_TAGS, BYTES("\x91\x01"), STATUS_INVALID},
         {"a float", CODEC_TAGS, BYTES("\x81\x01\xca\x40\xa0\x00\x00"), STATUS_INVALID},
         {"nil", CODEC_TAGS, BYTES("\x81\x01\xc0"), STATUS_INVALID},
@@ -204,6 +212,81 @@ static void test_decode_numbers(void **state)
     }
 }
 
+/* These bytes are stored, so they never change. */
+static void test_repeated_text(void **state)
+{
+    static const struct slice stored = BYTES("\x83\x01\xa6square\x04\x81\x01\x00\x06\x92\xf3\xf2");
+    struct slice labels[] = {slice_of("square"), slice_of("square")};
+    struct shape shape = {.name = labels[0], .labels = {labels, 2}};
+    struct buffer bytes = {0};
+    struct arena arena = {0};
+    (void)state;
+    for (size_t at = 0; at <= stored.size;
+         at += stored.size) { /* None refers to another message. */
+        CHECK_OK(codec_encode(&shape_codec, CODEC_SHORT, &shape, &bytes));
+        CHECK_SLICE(((struct slice){bytes.data + at, bytes.size - at}), stored);
+    }
+    CHECK_OK(codec_decode(&shape_codec, CODEC_SHORT, stored, &arena, &shape));
+    CHECK_SLICE(((struct slice *)shape.labels.items)[1], labels[1]);
+    arena_release(&arena);
+    buffer_release(&bytes);
+}
+
+/* Every width of a reference; too many values, too far apart, too much gained. */
+static void test_many_repeats(void **state)
+{
+    static const struct codec_field fields[] = {
+        CODEC_FIELD(struct shape, 1, labels, CODEC_TEXTS, 300)};
+    static const struct codec codec = CODEC(struct shape, "labels", fields);
+    static char letters[1000];
+    struct slice labels[300];
+    (void)state;
+    memset(letters, 'a', sizeof letters);
+    for (size_t different = 1; different < 150; different += 4) {
+        struct shape shape = {.labels = {labels, 300}};
+        struct buffer plain = {0};
+        struct buffer bytes = {0};
+        struct arena arena = {0};
+        for (size_t i = 0; i < 300; i++) {
+            labels[i] = (struct slice){letters, 4 + i % different * 6};
+        }
+        CHECK_OK(codec_encode(&codec, CODEC_TAGS, &shape, &plain));
+        CHECK_OK(codec_encode(&codec, CODEC_SHORT, &shape, &bytes));
+        CHECK(bytes.size <= plain.size && bytes.size + CODEC_SHORT_GAIN_MAX >= plain.size);
+        CHECK_OK(codec_decode(&codec, CODEC_SHORT, buffer_slice(&bytes), &arena, &shape));
+        for (size_t i = 0; i < 300; i++) {
+            CHECK_SLICE(((struct slice *)shape.labels.items)[i], labels[i]);
+        }
+        arena_release(&arena);
+        buffer_release(&bytes);
+        buffer_release(&plain);
+    }
+}
+
+static void test_keep(void **state)
+{
+    struct shape shape = sample();
+    struct buffer before = {0};
+    struct buffer after = {0};
+    struct arena borrowed = {0};
+    struct arena arena = {0};
+    size_t size;
+    (void)state;
+    CHECK_OK(codec_encode(&shape_codec, CODEC_NAMES, &shape, &before));
+    CHECK_OK(codec_decode(&shape_codec, CODEC_NAMES, arena_copy(&borrowed, buffer_slice(&before)),
+                          &borrowed, &shape));
+    CHECK_OK(codec_keep(&shape_codec, &shape, &arena, &size));
+    arena_wipe(&borrowed);
+    CHECK_OK(codec_encode(&shape_codec, CODEC_NAMES, &shape, &after));
+    CHECK_SLICE(buffer_slice(&after), buffer_slice(&before));
+    CHECK(size >= after.size);
+    shape.origin.x = 101;
+    CHECK_CODE(codec_keep(&shape_codec, &shape, &arena, &size), STATUS_INVALID);
+    arena_release(&arena);
+    buffer_release(&before);
+    buffer_release(&after);
+}
+
 static void test_out_of_memory(void **state)
 {
     (void)state;
@@ -230,7 +313,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_round_trip),    cmocka_unit_test(test_encode_limits),
         cmocka_unit_test(test_decode_rows),   cmocka_unit_test(test_decode_numbers),
-        cmocka_unit_test(test_out_of_memory),
+        cmocka_unit_test(test_out_of_memory), cmocka_unit_test(test_repeated_text),
+        cmocka_unit_test(test_many_repeats),  cmocka_unit_test(test_keep),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -166,12 +166,33 @@ static void test_other_state(void **state)
     fixture_close(&fixtures[1]);
 }
 
+/* Wherever a key stands in a body of whatever size, it becomes a reference to that place. */
+static void test_key_at_every_place(void **state)
+{
+    const struct index_key key = {.kind = 1, .value = slice_of("aba")};
+    struct buffer packed = {0};
+    char bytes[70];
+    (void)state;
+    for (size_t size = key.value.size; size <= sizeof bytes; size++) {
+        char *body = bytes + sizeof bytes - size; /* Nothing may be read behind it. */
+        const struct record_put put = {.body = {body, size}};
+        for (size_t at = 0; at + key.value.size <= size; at++) {
+            const uint8_t reference[] = {1, 0x83, 0, (uint8_t)at};
+            memset(body, 'a', size);
+            body[at + 1] = 'b';
+            buffer_clear(&packed);
+            CHECK(record_put_pack_key(&put, &key, &packed));
+            CHECK_SLICE(buffer_slice(&packed), ((struct slice){reference, sizeof reference}));
+        }
+    }
+    buffer_release(&packed);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_packed),
-        cmocka_unit_test(test_badly_packed),
-        cmocka_unit_test(test_who_needs_a_flush),
+        cmocka_unit_test(test_key_at_every_place), cmocka_unit_test(test_packed),
+        cmocka_unit_test(test_badly_packed),       cmocka_unit_test(test_who_needs_a_flush),
         cmocka_unit_test(test_other_state),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
