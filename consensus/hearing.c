@@ -17,18 +17,18 @@ void hearing_turn(struct hearing *hearing, uint64_t term, uint64_t now_ms, uint6
 
 struct node_peer *hearing_of(struct hearing *hearing, uint64_t id)
 {
-    struct node_peer *free_row = NULL;
+    struct node_peer *stalest = &hearing->peers[0];
     for (unsigned i = 0; i < CONSENSUS_NODES_MAX; i++) {
         struct node_peer *row = &hearing->peers[i];
         if (row->id == id) {
             return row;
         }
-        free_row = free_row == NULL && row->id == 0 ? row : free_row;
+        if (stalest->id != 0 && (row->id == 0 || row->heard_ms < stalest->heard_ms)) {
+            stalest = row;
+        }
     }
-    if (free_row != NULL) {
-        free_row->id = id;
-    }
-    return free_row;
+    *stalest = (struct node_peer){.id = id};
+    return stalest;
 }
 
 const struct node_peer *hearing_find(const struct hearing *hearing, uint64_t term, uint64_t id)

@@ -36,7 +36,8 @@ struct hearing {
  * a break. */
 void hearing_turn(struct hearing *hearing, uint64_t term, uint64_t now_ms, uint64_t pause_max_ms);
 
-/* The row of a node, made if need be; NULL if there are too many. */
+/* The row of a node, made if need be. Members come and go within a term, so when no row is free the node that
+ * was heard longest ago gives way. */
 struct node_peer *hearing_of(struct hearing *hearing, uint64_t id);
 
 /* NULL: never heard in this term. */

@@ -152,7 +152,7 @@ bool node_is_ready(const struct consensus *node);
 /* Leader: a quorum of voters was heard within an election time-out. */
 bool node_has_quorum(const struct consensus *node);
 
-/* The row of a node, made if need be; NULL if there are too many. */
+/* The row of a node, made if need be. */
 struct node_peer *node_peer_of(struct consensus *node, uint64_t id);
 const struct node_peer *node_peer_find(const struct consensus *node, uint64_t id);
 

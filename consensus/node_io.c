@@ -335,11 +335,9 @@ static void note_result(struct consensus *node, const struct raft_wire_message *
         return;
     }
     struct node_peer *peer = node_peer_of(node, message->raft.server_id);
-    if (peer != NULL) {
-        peer->heard = true;
-        peer->heard_ms = node_listened_ms(node);
-        peer->round = message->round > peer->round ? message->round : peer->round;
-    }
+    peer->heard = true;
+    peer->heard_ms = node_listened_ms(node);
+    peer->round = message->round > peer->round ? message->round : peer->round;
 }
 
 /* Without room for a message's entries it is taken without them, like a heartbeat: the leader learns

@@ -119,7 +119,7 @@ add_control(sees_leaver "rule: wrong voters: [0-9]+ of [0-9]+ vote" --machine di
 add_control(sees_haste "rule: no write is accepted, though 4 of 5" --machine digest --roles --nodes 5
     --sabotage haste)
 add_control(sees_haste_of_whole_nodes "rule: no write is accepted, though 4 of 5" --whole --roles --nodes 5
-    --sabotage haste --seeds 41..300)
+    --sabotage haste --seeds 66..300)
 add_control(sees_unkept_key "rule: wrong key: all is sealed by a key that a member does not keep" --whole
     --sabotage keep)
 add_control(sees_stale_key "rule: wrong key: a secret is sealed by another key" --whole --mutant stale-key

@@ -51,10 +51,8 @@ void roles_heard(struct sim_node *to, const struct flight *flight)
     hearing_turn(&to->hearing, to->raft->current_term, to->world->now_ms,
                  node_election_ms(to->world));
     struct node_peer *peer = hearing_of(&to->hearing, flight->from_id);
-    if (peer != NULL) {
-        peer->heard = true;
-        peer->heard_ms = to->world->now_ms;
-    }
+    peer->heard = true;
+    peer->heard_ms = to->world->now_ms;
 }
 
 static uint64_t heard_ms_ago(const struct sim_node *leader, raft_id id)

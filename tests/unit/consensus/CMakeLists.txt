@@ -32,3 +32,4 @@ if(FAULTS)
         SOURCES cluster.c
         NEEDS PkgConfig::RAFT PkgConfig::UV Threads::Threads)
 endif()
+add_unit_test(consensus hearing_test)
