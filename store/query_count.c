@@ -54,6 +54,7 @@ static void count_newest(struct counting *counting, uint64_t first, uint64_t las
 static void count_letters(struct counting *counting, uint64_t last)
 {
     struct finding *finding = counting->finding;
+    counting->having.floor = 0;
     while (last > 0) {
         struct record_row row;
         if (!search_walk_next(&counting->having, &last, &finding->effort)) {
@@ -76,11 +77,12 @@ static uint64_t count_each(struct counting *counting, struct search_walk *walk, 
 {
     uint64_t unlimited = UINT64_MAX;
     uint64_t *effort = walk == &counting->having ? &counting->finding->effort : &unlimited;
+    walk->floor = first - 1;
     while (last >= first) {
         if (!search_walk_next(walk, &last, effort)) {
             return last < first ? first : last + 1;
         }
-        *count += last >= first && search_time_fits(&counting->time, last);
+        *count += search_time_fits(&counting->time, last);
         last--;
     }
     return first;
@@ -206,6 +208,9 @@ static void count_all(struct finding *finding, const struct search_state *state,
     };
     search_walk_open(&counting.having, txn, finding->filters, state, query, false);
     search_walk_open(&counting.replaced, txn, finding->filters, state, query, true);
+    if (query->memo != NULL && query->key_count > 1) {
+        search_walk_remember(&counting.having, state, query);
+    }
     if (last >= state->unindexed) {
         count_newest(&counting, state->unindexed, last);
         last = state->unindexed - 1;
@@ -216,8 +221,8 @@ static void count_all(struct finding *finding, const struct search_state *state,
     }
     search_walk_close(&counting.having);
     search_walk_close(&counting.replaced);
-    finding->found =
-        counting.added > counting.taken ? (size_t)(counting.added - counting.taken) : 0;
+    finding->found = (size_t)counting.added;
+    finding->replaced = (size_t)counting.taken;
 }
 
 /* ---- Which way ---- */
@@ -251,7 +256,7 @@ void count_records(struct finding *finding)
 }
 
 struct status store_count(struct store *store, struct arena *arena,
-                          const struct record_query *query, uint64_t *count, uint64_t *next)
+                          const struct record_query *query, int64_t *count, uint64_t *next)
 {
     struct txn txn;
     struct head head;
@@ -267,7 +272,7 @@ struct status store_count(struct store *store, struct arena *arena,
     messages.newest_only = true;
     flushed_begin(&txn, store, arena, &head);
     count_records(&finding);
-    *count = finding.found;
+    *count = (int64_t)finding.found - (int64_t)finding.replaced;
     *next = finding.next;
     return flushed_end(&txn, store);
 }

@@ -33,6 +33,7 @@ struct finding {
     uint64_t effort; /* Left: as many entries of the index may be passed. */
     size_t wanted;
     size_t found;
+    size_t replaced; /* Of a count: records to subtract, found in this call or in a later one. */
     struct codec_list *out; /* NULL: they are counted only. */
     uint64_t next;          /* As store_find() gives it. */
     bool ended;             /* The page is full, or enough was looked at. */

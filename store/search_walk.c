@@ -5,6 +5,8 @@
  */
 #include "search_walk.h"
 
+#include "key_memo.h"
+
 #define STRIDE 16U /* Entries that a trail skips at once within a page. */
 
 static void open_trail(struct search_walk *walk, struct trail *trail, uint64_t hash)
@@ -29,6 +31,18 @@ void search_walk_open(struct search_walk *walk, struct txn *txn, struct run_filt
                                                .value = slice_of(STORE_KEY_OVERFLOW)};
             open_trail(walk, &walk->overflows[i], search_hash(state, &overflow, replaced));
             open_trail(walk, &walk->bare[i], search_hash(state, &SEARCH_KEY_BARE, replaced));
+        }
+    }
+}
+
+void search_walk_remember(struct search_walk *walk, const struct search_state *state,
+                          const struct record_query *query)
+{
+    for (size_t i = 0; i < query->key_count; i++) {
+        if (query->keys[i].kind < 64 && (query->memo->kinds >> query->keys[i].kind & 1U) != 0) {
+            walk->trails[i].memo =
+                key_memo_of(query->memo, walk->trails[i].hash, walk->txn->head->export.trimmed,
+                            state->unindexed - 1);
         }
     }
 }
@@ -183,21 +197,58 @@ static uint64_t follow_loosely(struct search_walk *walk, size_t key, uint64_t se
     return highest;
 }
 
+/* The span's sequences are those above `below`. A trail of its own reads them, for none can go back. */
+static void fill_span(struct search_walk *walk, uint64_t hash, struct memo_span *span,
+                      uint64_t below, uint64_t *effort)
+{
+    struct trail trail;
+    open_trail(walk, &trail, hash);
+    for (uint64_t at = follow(walk, &trail, below + MEMO_SPAN); at > below;
+         at = follow(walk, &trail, at - 1)) {
+        memo_span_add(span, at);
+        *effort -= *effort > 0;
+    }
+    scan_close(&trail.scan);
+    span->is_filled = !failed(walk->txn->status);
+}
+
+/* The same as follow(), by the trail's memo where it has one. */
+static uint64_t recall(struct search_walk *walk, struct trail *trail, uint64_t sequence,
+                       uint64_t *effort)
+{
+    while (trail->memo != NULL && sequence > 0) {
+        struct memo_span *span = key_memo_span(trail->memo, walk->txn, sequence);
+        uint64_t below = (sequence - 1) / MEMO_SPAN * MEMO_SPAN;
+        if (span == NULL) {
+            break;
+        }
+        if (!span->is_filled) {
+            fill_span(walk, trail->hash, span, below, effort);
+        }
+        uint64_t found = memo_span_find(span, sequence);
+        if (found != 0) {
+            return found;
+        }
+        sequence = below;
+    }
+    return follow(walk, trail, sequence);
+}
+
 /* ---- All of them ---- */
 
 bool search_walk_next(struct search_walk *walk, uint64_t *sequence, uint64_t *effort)
 {
     size_t agreed = 0; /* The trails that stand at `*sequence`, one after another. */
-    for (size_t i = 0; agreed < walk->trail_count; i = (i + 1) % walk->trail_count) {
+    for (size_t i = 0; agreed < walk->trail_count; i = i + 1 < walk->trail_count ? i + 1 : 0) {
         if (*effort == 0) {
             return false;
         }
         (*effort)--;
         uint64_t found = walk->loose[i] ? follow_loosely(walk, i, *sequence)
-                                        : follow(walk, &walk->trails[i], *sequence);
+                                        : recall(walk, &walk->trails[i], *sequence, effort);
         agreed = found == *sequence ? agreed + 1 : 1;
         *sequence = found;
-        if (found == 0) {
+        if (found <= walk->floor) {
             return false;
         }
     }

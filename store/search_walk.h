@@ -23,6 +23,7 @@ struct trail {
     size_t sifted; /* From this stretch up to `sifted_end`, `lacking` is what sifting said. */
     size_t sifted_end;
     unsigned lacking;
+    struct key_memo *memo; /* May be NULL. */
 };
 
 struct search_walk {
@@ -31,6 +32,7 @@ struct search_walk {
     struct stretches stretches;
     struct trail trails[STORE_QUERY_KEYS_MAX + 1];
     size_t trail_count;
+    uint64_t floor; /* Sequences up to this one are not looked for now. It may be lowered. */
     bool loose[STORE_QUERY_KEYS_MAX + 1]; /* Then the two below stand in for the trail. */
     struct trail overflows[STORE_QUERY_KEYS_MAX];
     struct trail bare[STORE_QUERY_KEYS_MAX];
@@ -43,12 +45,16 @@ void search_walk_open(struct search_walk *walk, struct txn *txn, struct run_filt
                       bool replaced);
 void search_walk_close(struct search_walk *walk);
 
+/* Before the first step: use and fill the query's memo. Not with search_walk_narrow(), and no key may be loose. */
+void search_walk_remember(struct search_walk *walk, const struct search_state *state,
+                          const struct record_query *query);
+
 /* Once, before the first step: only sequences that are listed under this hash, too. No key may be loose. */
 void search_walk_narrow(struct search_walk *walk, uint64_t hash);
 
 /* Go down to the highest sequence at or below `*sequence` that has all keys; it falls from call to call.
  * Each move of a trail takes 1 from `*effort`. False, with `*sequence` where to go on, when that is used up;
- * false, with 0, when there is none. */
+ * false, with at most the floor, when there is none. */
 bool search_walk_next(struct search_walk *walk, uint64_t *sequence, uint64_t *effort);
 
 /* How many sequences from `first` to `last` have the only key; none of them is trimmed. */

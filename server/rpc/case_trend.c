@@ -30,13 +30,14 @@ struct trend {
 static bool count_messages(struct trend *trend, struct record_query query, uint64_t *out)
 {
     struct arena arena = {0};
-    *out = 0;
+    int64_t sum = 0;
     do {
-        uint64_t count = 0;
+        int64_t count = 0;
         trend->job.status =
             store_count(trend->store, &arena, &query, &count, &query.before_sequence);
         arena_release(&arena);
-        *out += count;
+        sum += count;
+        *out = sum < 0 ? 0 : (uint64_t)sum;
         if (failed(trend->job.status) || clock_monotonic_ms() > trend->end_at_ms) {
             return false;
         }

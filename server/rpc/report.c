@@ -61,17 +61,17 @@ bool report_goes_on(struct report *report)
 uint64_t report_count(struct report *report, const struct record_query *query)
 {
     struct record_query rest = *query;
-    uint64_t sum = 0;
+    int64_t sum = 0;
     bool more = true;
     while (more && report_goes_on(report)) {
         struct arena arena = {0};
-        uint64_t count = 0;
+        int64_t count = 0;
         report->status = store_count(report->store, &arena, &rest, &count, &rest.before_sequence);
         arena_release(&arena);
         sum += count;
         more = !failed(report->status) && rest.before_sequence != 0;
     }
-    return failed(report->status) ? 0 : sum;
+    return failed(report->status) || sum < 0 ? 0 : (uint64_t)sum;
 }
 
 static uint64_t count_class(struct report *report, const struct report_scope *scope,

@@ -173,6 +173,7 @@ struct ranking {
     struct report_scope scope;
     enum record_key_kind kind;
     enum tally by;
+    struct search_memo *memo; /* Of the keys that all values are counted with. */
 };
 
 /* Without a value: of all values. */
@@ -182,6 +183,7 @@ static struct record_query query_of(const struct ranking *ranking, enum tally ta
     bool threats = tally == TALLY_THREATS || tally == TALLY_DELIVERED;
     struct record_query query =
         report_query(ranking->report, &ranking->scope, threats ? "threat" : NULL);
+    query.memo = ranking->memo;
     if (value.size > 0) {
         report_add_key(&query, ranking->kind, value);
     }
@@ -250,7 +252,11 @@ static int compare_rows(const void *left, const void *right, void *context)
 
 void report_top(struct report *report, const struct rpc_top_query *asked, struct rpc_top *out)
 {
+    struct search_memo memo = {.arena = &report->arena,
+                               .kinds = 1U << RECORD_KEY_CLASS | 1U << RECORD_KEY_SERIAL |
+                                        1U << RECORD_KEY_DISPOSITION};
     struct ranking ranking = {
+        .memo = &memo,
         .report = report,
         .scope = {.serial = asked->serial,
                   .direction = asked->direction,

@@ -262,7 +262,7 @@ static void count_one(struct store *store, uint64_t kind, const char *value, uin
 {
     for (uint64_t i = 0; i < COUNTS; i++) {
         struct arena arena = {0};
-        uint64_t count;
+        int64_t count;
         uint64_t span = (uint64_t)((double)there / (double)total * MONTH_MS);
         struct record_query query = {
             .keys = {{.kind = kind, .value = slice_of(value)}},

@@ -425,6 +425,14 @@ MUST_USE struct status store_filter_step(struct store *store, bool *more);
  * it is the last of those. The key says that the record has the keys of all that arrived before it. */
 #define STORE_KEY_LATE ((struct index_key){.kind = STORE_KEY_KIND_MAX, .value = {"late", 4}})
 
+/* For a series of counts on one thread that have frequent keys in common. Which records have those is read once,
+ * and kept as a bit for each record. */
+struct search_memo {
+    struct arena *arena;   /* Holds the bits. */
+    uint64_t kinds;        /* Of the common keys: bit N for kind N. */
+    struct key_memo *keys; /* NULL at first. */
+};
+
 /* Which records: those that fit all of it. Zero is every record. */
 struct record_query {
     struct index_key keys[STORE_QUERY_KEYS_MAX];
@@ -438,6 +446,7 @@ struct record_query {
     bool newest_only;    /* Only the current record of each message, see STORE_KEY_LATE. */
     /* For each key: bare records and those with an overflow of its kind fit, too. Not for counts. */
     bool loose[STORE_QUERY_KEYS_MAX];
+    struct search_memo *memo; /* For counts; may be NULL. */
 };
 
 /*
@@ -455,11 +464,12 @@ MUST_USE struct status store_find(struct store *store, struct arena *arena,
                                   const struct record_query *query, size_t count_max,
                                   struct codec_list *out, uint64_t *next);
 
-/* How many there are. `*next` as above: what the calls count adds up. Records that have one key, in a window
+/* How many there are. `*next` as above: what the calls count adds up; a part is negative if it takes back
+ * older revisions that a later call counts. Records that have one key, in a window
  * of time or not, are counted without being read, however many they are. A message may then be
  * missing if it was partly trimmed after a retry, or after a lower revision came late without STORE_KEY_LATE. */
 MUST_USE struct status store_count(struct store *store, struct arena *arena,
-                                   const struct record_query *query, uint64_t *count,
+                                   const struct record_query *query, int64_t *count,
                                    uint64_t *next);
 
 /* A message, and which of its revisions. */

@@ -44,6 +44,8 @@ static struct {
     uint64_t trimmed;
     uint64_t messages;
     uint64_t random;
+    struct arena arena;
+    struct search_memo memo; /* One for all counts, whatever happens between them. */
 } model;
 
 static uint64_t draw(uint64_t below)
@@ -291,25 +293,33 @@ static void check_find(struct fixture *fixture, const struct wanted *wanted)
     CHECK_U64(next_of_model(wanted, expected, query.newest_only), 0);
 }
 
+static uint64_t count_all(struct fixture *fixture, struct record_query query)
+{
+    int64_t sum = 0;
+    do {
+        struct arena arena = {0};
+        int64_t count;
+        CHECK_OK(store_count(fixture->store, &arena, &query, &count, &query.before_sequence));
+        sum += count;
+        arena_release(&arena);
+    } while (query.before_sequence != 0);
+    return sum < 0 ? 0 : (uint64_t)sum;
+}
+
 /* Messages some of whose revisions were trimmed may be missing, see store_count(). */
 static void check_count(struct fixture *fixture, const struct wanted *wanted)
 {
     struct record_query query = wanted->query;
     uint64_t expected = 0;
     uint64_t cut = 0;
-    uint64_t counted = 0;
     query.before_sequence = 0;
     for (uint64_t at = model.last + 1; (at = next_of_model(wanted, at, true)) != 0;) {
         expected++;
         cut += model.is_cut[model.entries[at].message];
     }
-    do {
-        struct arena arena = {0};
-        uint64_t count;
-        CHECK_OK(store_count(fixture->store, &arena, &query, &count, &query.before_sequence));
-        counted += count;
-        arena_release(&arena);
-    } while (query.before_sequence != 0);
+    uint64_t counted = count_all(fixture, query);
+    query.memo = &model.memo;
+    CHECK_U64(count_all(fixture, query), counted);
     CHECK(counted <= expected && counted + cut >= expected);
 }
 
@@ -345,7 +355,9 @@ static void open_store(struct fixture *fixture)
     struct command init = cluster_init_command();
     init.body.cluster_init.member.level = 2;
     CHECK_U64(fixture_apply(fixture, init), REFUSAL_NONE);
+    arena_release(&model.arena);
     memset(&model, 0, sizeof model);
+    model.memo = (struct search_memo){.arena = &model.arena, .kinds = 1U << 1U | 1U << 2U};
 }
 
 /* The open transaction, as the first command after a flush opens it. */
@@ -430,7 +442,9 @@ static void run_model(uint64_t seed)
     }
     while (convert(&fixture) > 0) {
     }
-    check_all(&fixture, 50);
+    check_all(&fixture, 25);
+    model.memo.keys = NULL; /* A new one covers all that is indexed now. */
+    check_all(&fixture, 25);
     fixture_close(&fixture);
 }
 
@@ -503,11 +517,11 @@ static void *read_on(void *argument)
         struct arena arena = {0};
         struct codec_list list;
         uint64_t next;
-        uint64_t count = 0;
+        int64_t count = 0;
         unsigned there = atomic_load(&reader->last);
         reader->failed = failed(store_find(reader->store, &arena, &query, 50, &list, &next)) ||
                          failed(store_count(reader->store, &arena, &query, &count, &next)) ||
-                         count < list.count || (there > 5000 && list.count < 50);
+                         count < (int64_t)list.count || (there > 5000 && list.count < 50);
         const struct record_view *view = list.items;
         for (size_t i = 1; i < list.count; i++) {
             reader->failed = reader->failed || view[i].sequence >= view[i - 1].sequence;
@@ -608,13 +622,48 @@ static void test_revised(void **state)
         CHECK_U64(fixture_apply(&fixture, trim), REFUSAL_NONE);
         CHECK_U64(find_bare(&fixture), 2 * REVISED - trimmed);
         for (uint64_t first = 0; first < 2 * REVISED; first += REVISED / 2) {
-            uint64_t count;
+            int64_t count;
             uint64_t next;
             query.since_ms = 1000 * first;
             CHECK_OK(store_count(fixture.store, &fixture.arena, &query, &count, &next));
-            CHECK_U64(count, first < REVISED ? REVISED : 2 * REVISED - first);
+            CHECK_U64((uint64_t)count, first < REVISED ? REVISED : 2 * REVISED - first);
         }
     }
+    fixture_close(&fixture);
+}
+
+/* The first messages have two keys, and 30 of them lose one at the end. Those in between have one or the other, so a
+ * count of both takes several calls, of which the first sees nothing but revisions. */
+static void test_count_in_parts(void **state)
+{
+    enum { BOTH = 100, REVISED_AT = 90000, COUNT = REVISED_AT + 30 };
+    struct record_query query = {.keys = {{1, {"a", 1}}, {2, {"b", 1}}}, .key_count = 2};
+    static struct record_put records[10];
+    static char ids[10][24];
+    struct fixture fixture;
+    (void)state;
+    open_store(&fixture);
+    (void)convert(&fixture);
+    for (uint64_t i = 0; i < COUNT; i++) {
+        (void)decimal_write(i % REVISED_AT, ids[i % 10]);
+        records[i % 10] =
+            (struct record_put){.kind = 1,
+                                .serial = slice_of("S"),
+                                .id = slice_of(ids[i % 10]),
+                                .revision = i,
+                                .keys = {query.keys + (i < BOTH ? 0 : i % 2), i < BOTH ? 2 : 1}};
+        const struct command command = {.type = COMMAND_RECORDS_PUT,
+                                        .body.records_put.records = {records, 10}};
+        CHECK(i % 10 < 9 || fixture_apply(&fixture, command) == REFUSAL_NONE);
+    }
+    CHECK_OK(store_flush(fixture.store));
+    int64_t first;
+    uint64_t next;
+    CHECK_OK(store_count(fixture.store, &fixture.arena, &query, &first, &next));
+    CHECK(first == -30 && next != 0);
+    CHECK_U64(count_all(&fixture, query), BOTH - 30);
+    query.memo = &model.memo;
+    CHECK_U64(count_all(&fixture, query), BOTH - 30);
     fixture_close(&fixture);
 }
 
@@ -796,7 +845,7 @@ static void check_sparse(struct fixture *fixture, uint64_t last)
     struct arena arena = {0};
     struct codec_list list;
     uint64_t next;
-    uint64_t count;
+    int64_t count;
     char text[24];
     uint64_t value = draw(1000);
     (void)snprintf(text, sizeof text, "%llu", (unsigned long long)value);
@@ -815,15 +864,18 @@ static void check_sparse(struct fixture *fixture, uint64_t last)
         CHECK_U64(view[i].sequence / SPARSE_STEP % 1000, value);
         CHECK(i == 0 || view[i].sequence == view[i - 1].sequence - UINT64_C(1000) * SPARSE_STEP);
     }
+    query.memo = &model.memo;
+    model.memo = (struct search_memo){.arena = &arena, .kinds = 1U << 2U};
+    CHECK_U64(count_all(fixture, query), list.count);
     query.keys[0] = query.keys[1];
     query.key_count = 1;
     CHECK_OK(store_count(fixture->store, &arena, &query, &count, &next));
-    CHECK_U64(count, multiples);
+    CHECK_U64((uint64_t)count, multiples);
     query.since_ms = draw(last);
     query.until_ms = query.since_ms + draw(last);
     uint64_t end = query.until_ms < last ? query.until_ms : last;
     CHECK_OK(store_count(fixture->store, &arena, &query, &count, &next));
-    CHECK_U64(count,
+    CHECK_U64((uint64_t)count,
               end / SPARSE_STEP - (query.since_ms == 0 ? 0 : (query.since_ms - 1) / SPARSE_STEP));
     arena_release(&arena);
 }
@@ -865,6 +917,7 @@ int main(void)
         cmocka_unit_test(test_all_levels),
         cmocka_unit_test(test_damaged_page),
         cmocka_unit_test(test_model_unflushed),
+        cmocka_unit_test(test_count_in_parts),
         cmocka_unit_test(test_filters_and_merges),
         cmocka_unit_test(test_filters_come_and_go),
     };

@@ -158,7 +158,7 @@ static struct status run_query(struct store *store, struct arena *arena, int que
     const struct story_query later = {
         .kind = 1, .serial = slice_of("SA"), .id = slice_of("1"), .below = 2};
     struct record_view record;
-    uint64_t count;
+    int64_t count;
     uint64_t next;
     bool more;
     union {
