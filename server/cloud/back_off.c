@@ -1,5 +1,5 @@
 /*
- * Doubling pauses, spread by chance.
+ * Exponential back-off with jitter.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -321,7 +321,7 @@ static enum bundle_progress note_unanswered(struct bundle *bundle, struct bundle
         if (!entity->settled && !entity->put_off && others_taken &&
             ++entity->left_out >= BUNDLE_LEFT_OUT_MAX) {
             settle_rejected(bundle, entity,
-                            "the cloud took others and did not say what became of this record");
+                            "the cloud accepted other records but reported no result for this one");
         }
         entity->put_off = false;
     }

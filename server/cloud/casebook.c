@@ -188,8 +188,7 @@ static void go_on(struct casebook *casebook, const struct case_work *work)
     } else if (work->step.kind != CASE_STEP_NONE) {
         look_again_later(casebook, OK);
     } else if (++casebook->steps > CASEBOOK_STEPS_MAX) {
-        settle(casebook, CASE_FAULT_REFUSED,
-               "the cloud keeps it in another form than it was given");
+        settle(casebook, CASE_FAULT_REFUSED, "the cloud's copy keeps differing from what was sent");
     } else {
         begin_step(casebook);
     }
@@ -356,7 +355,7 @@ static void on_taken(struct casebook *casebook, struct slice body)
         merge(casebook, looked ? casebook_first(root) : root);
     } else {
         become(casebook, CASEBOOK_IDLE);
-        pause_after(casebook, "the cloud's answer is not whole", 0);
+        pause_after(casebook, "the cloud's answer is incomplete", 0);
     }
     json_decref(root);
 }
@@ -387,7 +386,7 @@ static void on_missing(struct casebook *casebook, const struct ctia_answer *answ
 static void on_forbidden(struct casebook *casebook, const struct ctia_answer *answer)
 {
     if (!casebook_lacks_scope(answer->body) && is_about_it(casebook, answer->body)) {
-        settle(casebook, CASE_FAULT_FOREIGN, "it belongs to somebody else, who lets nobody write");
+        settle(casebook, CASE_FAULT_FOREIGN, "it belongs to somebody else and is read-only");
         return;
     }
     become(casebook, CASEBOOK_IDLE);
@@ -426,7 +425,7 @@ void casebook_on_proposed(struct casebook *casebook, bool applied)
     bool matters = casebook->id != 0; /* Not if the leadership has ended since it was proposed. */
     if (matters && !applied) {
         become(casebook, CASEBOOK_IDLE);
-        pause_after(casebook, "the cluster could not keep what came of it", 0);
+        pause_after(casebook, "the cluster could not store the result", 0);
     } else if (matters && casebook->state == CASEBOOK_BEGINNING) {
         work_case(casebook);
     } else {
@@ -482,7 +481,7 @@ void casebook_on_follower(struct casebook *casebook)
 void casebook_click(struct casebook *casebook, uint64_t id, case_clicked done, void *argument)
 {
     if (!case_clicks_add(&casebook->clicks, id, done, argument)) {
-        done(argument, fail(STATUS_BUSY, "too many cases are looked at at once; ask again"));
+        done(argument, fail(STATUS_BUSY, "too many cases are being refreshed at once; try again"));
         return;
     }
     casebook->waiting = false; /* A person does not wait for a pause of ours. */

@@ -121,7 +121,7 @@ static struct status read_content(const json_t *object, struct arena *arena,
         !read_texts(json_object_get(object, "texts"), arena, &out->texts) ||
         out->title.size > STORE_TITLE_SIZE_MAX || out->description.size > STORE_MARKDOWN_SIZE_MAX ||
         size_of(out) > STORE_CASE_SIZE_MAX) {
-        return fail(STATUS_INVALID, "the casebook in the cloud is larger than a case may be here");
+        return fail(STATUS_INVALID, "the casebook in the cloud exceeds the size limit for a case");
     }
     return OK;
 }
@@ -130,7 +130,7 @@ struct status casebook_read(const json_t *object, struct arena *arena, struct ca
 {
     struct slice id;
     if (!json_is_object(object) || !read_id(json_text(object, "id"), &id)) {
-        return fail(STATUS_INVALID, "the cloud answered with something else than a casebook");
+        return fail(STATUS_INVALID, "the cloud answered with something other than a casebook");
     }
     struct status status = read_content(object, arena, out);
     out->cloud_id = arena_copy(arena, id);

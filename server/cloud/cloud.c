@@ -1,5 +1,5 @@
 /*
- * The cloud's workers, together: creation, events, proposals, the end. What is the loop's is in
+ * The cloud's workers, together: creation, events, proposals, shutdown. The event loop's part is in
  * cloud_loop.c.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -85,7 +85,7 @@ struct status cloud_open_to_us(struct cloud *cloud)
     char until[CLOCK_TEXT_SIZE];
     struct status status = store_export(cloud->context.store, &arena, &export);
     if (!failed(status) && export.cloud_pause_until_ms > cloud_now_ms(cloud)) {
-        status = fail(STATUS_BUSY, "the cloud is left alone until %s: %.*s",
+        status = fail(STATUS_BUSY, "calls to the cloud are paused until %s: %.*s",
                       clock_format(export.cloud_pause_until_ms, until),
                       SLICE_ARG(export.cloud_pause_reason));
     }

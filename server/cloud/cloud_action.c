@@ -47,7 +47,7 @@ static void read_answer(struct cloud_trigger *trigger, const json_t *body)
         settle(trigger, ACTION_FAILED, error[0] != '\0' ? error : "the module says that it failed");
     } else {
         settle(trigger, ACTION_UNKNOWN,
-               error[0] != '\0' ? error : "the answer does not say what became of it");
+               error[0] != '\0' ? error : "the answer does not say whether the action succeeded");
     }
 }
 
@@ -203,7 +203,8 @@ static void settle_inherited(struct cloud *cloud)
     cloud->pivot.inherited = found;
     if (found != 0) {
         propose(cloud, found, ACTION_UNKNOWN,
-                "the leader changed while it was under way: look in the module's own product");
+                "the leader changed while it was under way: check the result in the module's own "
+                "product");
     }
 }
 

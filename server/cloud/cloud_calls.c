@@ -1,7 +1,7 @@
 /*
- * The count of calls of the organisation's quota. A leader counts its own and writes down what came
- * together every CLOUD_CALLS_TOLD_MS and before it hands over; so a new leader goes on from it, and what a
- * leader that dies made within its last seconds is all that is missing.
+ * Counts calls against the organisation's quota. A leader counts its own and records the total
+ * every CLOUD_CALLS_TOLD_MS and before it hands over; so a new leader continues from it, and a
+ * crash loses only the last few seconds' count.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

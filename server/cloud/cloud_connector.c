@@ -121,7 +121,7 @@ static void begin_step(struct cloud *cloud)
     enum connector_step step = plans[connector->state].steps[connector->at];
     struct arena arena = {0};
     struct registration_view intent;
-    struct status status = fail(STATUS_REFUSED, "the registration was given up meanwhile");
+    struct status status = fail(STATUS_REFUSED, "the registration was abandoned in the meantime");
 
     connector->call.context = cloud;
     if (read_intent(cloud, &arena, connector->epoch, connector->state, &intent)) {

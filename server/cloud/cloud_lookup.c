@@ -248,7 +248,7 @@ static struct status ask(struct cloud *cloud, struct slice serial, cloud_lookup_
         i++;
     }
     if (i == CLOUD_LOOKUPS_MAX) {
-        return fail(STATUS_BUSY, "too many questions to the cloud at once");
+        return fail(STATUS_BUSY, "too many concurrent requests to the cloud");
     }
     struct cloud_lookup *lookup = &cloud->lookups[i];
     if (!slice_to_text(serial, lookup->serial, sizeof lookup->serial)) {

@@ -151,9 +151,10 @@ struct status cloud_open_to_viewers(const struct cloud *cloud)
 {
     char until[CLOCK_TEXT_SIZE];
 
-    return is_below(cloud, 4) ? fail(STATUS_BUSY, SCARCE ": the quota is for operators until %s",
-                                     clock_format(cloud->pivot.remaining_until_ms, until))
-                              : OK;
+    return is_below(cloud, 4)
+               ? fail(STATUS_BUSY, SCARCE ": the quota is reserved for operators until %s",
+                      clock_format(cloud->pivot.remaining_until_ms, until))
+               : OK;
 }
 
 /* ---- Verdicts ---- */
@@ -185,7 +186,7 @@ static void check_rows(struct cloud *cloud, struct verdicts_gate *out)
 
     if (cloud->context.verdicts != VERDICTS_SCREEN) {
         out->why = "off";
-        reason_say(out->what, "verdicts are asked for only when somebody wants one");
+        reason_say(out->what, "verdicts are fetched only on request");
     } else if (is_sending_forbidden(cloud)) {
         out->why = "off";
         reason_say(out->what,
@@ -310,7 +311,7 @@ static struct status read_kept(const struct cloud_kept *kept, struct cloud_ask *
     struct slice bytes = arena_copy(ask->arena, buffer_slice(&kept->bytes));
 
     return bytes.data == NULL
-               ? fail(STATUS_NO_MEMORY, "read a kept answer")
+               ? fail(STATUS_NO_MEMORY, "read a cached answer")
                : codec_decode(topics[ask->topic].codec, CODEC_TAGS, bytes, ask->arena, ask->result);
 }
 

@@ -41,8 +41,7 @@ static void check_certificate(struct cloud *cloud, struct exchange_answer *answe
     if (failed(status)) {
         answer->result = EXCHANGE_FAILED;
         reason_say(answer->reason,
-                   "the cloud issued a certificate that does not fit the device "
-                   "key: %s",
+                   "the cloud issued a certificate that does not match the device key: %s",
                    status.message);
     }
 }

@@ -69,7 +69,7 @@ static struct status read_round(struct cloud *cloud, struct round *out)
     }
     if (out->intent.epoch != cloud->registrar.epoch ||
         out->intent.state != cloud->registrar.intent) {
-        return fail(STATUS_REFUSED, "the registration was given up meanwhile");
+        return fail(STATUS_REFUSED, "the registration was abandoned in the meantime");
     }
     status = store_cluster(cloud->context.store, &out->arena, &out->cluster);
     return failed(status) ? status : cloud_may_relay(cloud, out->intent.region);

@@ -39,7 +39,7 @@ struct status cloud_try(struct cloud *cloud, const struct credential_view *crede
         i++;
     }
     if (i == CLOUD_TRIALS_MAX) {
-        return fail(STATUS_BUSY, "too many API clients are tried at once");
+        return fail(STATUS_BUSY, "too many API clients are being tested at once");
     }
     struct cloud_trial *trial = &cloud->trials[i];
     struct status status = cloud_grant(cloud, &trial->grant, credential, on_granted);

@@ -84,7 +84,7 @@ static void read_refusal(enum connector_step step, const struct http_response *r
     const char *colon = words[0] != '\0' ? ": " : "";
     if (step == CONNECTOR_LOOK || may_pass(response->code)) {
         reason_say(out->reason,
-                   "what answers at `connector_url` is not the connector, or not ready (%u)%s%s",
+                   "the service at `connector_url` is not the connector, or is not ready (%u)%s%s",
                    response->code, colon, words);
         return;
     }
@@ -93,8 +93,8 @@ static void read_refusal(enum connector_step step, const struct http_response *r
     (void)snprintf(out->code, sizeof out->code, "%s",
                    token_refused ? "connector_token" : "connector_context");
     reason_say(out->reason, "the connector refused %s (%u)%s%s",
-               token_refused ? "the registration token" : "what muster asked", response->code,
-               colon, words);
+               token_refused ? "the registration token" : "the request", response->code, colon,
+               words);
 }
 
 void connector_answer_read(enum connector_step step, const struct http_response *response,

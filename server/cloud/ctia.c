@@ -59,7 +59,7 @@ static void read_code(const struct http_response *response, const char *url,
         (void)snprintf(words, sizeof words, "the cloud refused it (%u)", response->code);
         explain(out, CTIA_REFUSED, words, detail);
         break;
-    case 401: explain(out, CTIA_UNAUTHORIZED, "the cloud does not take the token", detail); break;
+    case 401: explain(out, CTIA_UNAUTHORIZED, "the cloud does not accept the token", detail); break;
     case 403:
         explain(out, CTIA_FORBIDDEN,
                 "the API client may not do this: give it the scope private-intel", detail);
@@ -182,7 +182,7 @@ static struct status send_with_token(struct ctia_import *import)
 {
     import->token = oauth_take(import->oauth);
     if (import->token == NULL) {
-        return fail(STATUS_BUSY, "the token ended before it could be used");
+        return fail(STATUS_BUSY, "the token expired before it could be used");
     }
     import->call = (struct http_call){
         .method = import->method,

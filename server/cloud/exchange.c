@@ -102,7 +102,7 @@ static void read_registered(const json_t *value, struct exchange_answer *out)
         return;
     }
     if (out->tenant.size > STORE_ID_SIZE_MAX || out->certificate.size > STORE_PEM_SIZE_MAX) {
-        misunderstood(out, "tenant or certificate is too long to be kept");
+        misunderstood(out, "tenant or certificate is too long to store");
         return;
     }
     out->result = EXCHANGE_REGISTERED;
@@ -150,7 +150,7 @@ static void read_success(enum exchange_kind kind, const json_t *value, struct ex
     case EXCHANGE_DELETE:
         out->result = EXCHANGE_DONE;
         if (!json_is_object(value)) {
-            misunderstood(out, "no word about the deletion");
+            misunderstood(out, "no confirmation of the deletion");
         }
         break;
     case EXCHANGE_HEARTBEAT: out->result = EXCHANGE_DONE; break;
@@ -317,7 +317,7 @@ static struct status address(struct exchange_call *call, const struct exchange_t
     char escaped[3 * ID_SIZE_MAX + 4];
 
     if (id.size > ID_SIZE_MAX || (call->kind != EXCHANGE_LIST && !is_id(id))) {
-        return fail(STATUS_INVALID, "an id that the cloud cannot have given");
+        return fail(STATUS_INVALID, "not a valid cloud id");
     }
     escape(id, escaped, sizeof escaped);
     (void)snprintf(call->url, sizeof call->url, "%s%s%s%s",

@@ -17,24 +17,24 @@ struct error_row {
 #define ANEW "`muster registration deregister --forget`, then register with a new token"
 
 static const struct error_row rows[] = {
-    {"token_malformed", "the registration token is not 32 hexadecimal digits: copy it again from "
-                        "the portal, all of it"},
+    {"token_malformed", "the registration token is not 32 hexadecimal digits: copy the whole token "
+                        "from the portal again"},
     {"token_invalid", "the cloud does not know this registration token: generate a new one in the "
                       "portal and register again"},
     {"wrong_region", "the registration token was issued in another region: set the region the "
                      "portal shows, or generate a token in this one"},
-    {"token_used", "the registration token was used already: generate a new one in the portal and "
-                   "register again"},
+    {"token_used", "the registration token has already been used: generate a new one in the portal "
+                   "and register again"},
     {"token_expired", "the registration token has expired: generate a new one in the portal and "
                       "register again"},
     {"tenant_disabled", "the organisation is disabled in the cloud: have its administrator enable "
                         "it, then register again with a new token"},
-    {"csr_invalid", "the cloud does not accept the certificate request: register again; if it "
-                    "stays, report it"},
+    {"csr_invalid", "the cloud does not accept the certificate request: register again; if the "
+                    "problem persists, report it"},
     {"key_in_use", "another device holds this key: register again, which makes a new one"},
-    {"device_registered", "the cloud lists this appliance as another device already: delete that "
+    {"device_registered", "the cloud already lists this appliance as another device: delete that "
                           "device in the portal, then register again with a new token"},
-    {"certificate_required", "the cloud asks for the device certificate and saw none"},
+    {"certificate_required", "the cloud requires the device certificate but did not receive it"},
     {"certificate_unknown", "the cloud does not know the device certificate: " ANEW},
     {"certificate_expired", "the device certificate has expired: " ANEW},
     {"certificate_revoked", "the device certificate was revoked in the portal: " ANEW},

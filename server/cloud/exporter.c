@@ -9,9 +9,9 @@
  *       │ └──────────────────────────── the mark moved ────────────────────── ADVANCING
  *       └── no leader any more, or the mark is not where we thought: from READY, SENDING, SETTLED
  *
- * What starts things is run(), called after every event: it reads the gate, proposes the oldest
- * bundle if it is settled, sends what is ready, loads what is pending. So no event needs to know
- * what may happen next.
+ * All work starts in run(), called after every event: it reads the gate, proposes the oldest bundle
+ * if it is settled, sends what is ready, loads what is pending. So no event needs to know what may
+ * happen next.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -375,12 +375,12 @@ static void on_progress(struct exporter *exporter, struct exporter_slot *slot,
     switch (progress) {
     case BUNDLE_GOES_ON: exporter->failures = 0; break;
     case BUNDLE_UNANSWERED:
-        back_off(exporter, 0, "the cloud did not say what became of all records of a bundle");
+        back_off(exporter, 0, "the cloud did not report a result for every record of a bundle");
         break;
     case BUNDLE_UNNAMED:
         /* Begin again at the mark: with the records that came meanwhile one that is at fault itself
          * can be told from a cloud that takes none. */
-        back_off(exporter, 0, "the cloud took a bundle and named none of its records");
+        back_off(exporter, 0, "the cloud accepted a bundle but listed none of its records");
         abandon(exporter);
         if (exporter->count > 0) {
             exporter->cursor = slot_at(exporter, 0)->bundle.to;

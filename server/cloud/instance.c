@@ -192,7 +192,7 @@ struct status instance_search_read(struct instance_search *search,
 {
     if (!json_is_array(page) || ++search->page_count > INSTANCE_PAGES_MAX) {
         return fail(STATUS_CORRUPT, "the cloud's list of modules %s",
-                    json_is_array(page) ? "has no end" : "cannot be read");
+                    json_is_array(page) ? "has too many pages" : "cannot be read");
     }
     for (size_t i = 0; i < json_array_size(page); i++) {
         consider(search, filter, json_array_get(page, i));

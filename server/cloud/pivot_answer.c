@@ -237,7 +237,7 @@ struct status pivot_read_links(const json_t *answer, struct arena *arena, void *
         struct slice module = module_of(arena, item);
         if (!is_plain_link(url)) {
             add_fault(&menu->faults, module,
-                      slice_of("one of its links is no plain https address"));
+                      slice_of("one of its links is not a plain https address"));
             continue;
         }
         struct rpc_pivot_link *row = add_row(&menu->links, sizeof *row);
@@ -332,7 +332,7 @@ struct status pivot_read_actions(const json_t *answer, struct arena *arena, void
         status = name_action(item, arena, &name);
         if (!failed(status) && name.size == 0) {
             add_fault(&menu->faults, module_of(arena, item),
-                      slice_of("one of its actions cannot be named"));
+                      slice_of("one of its actions has no usable identifier"));
             continue;
         }
         struct rpc_pivot_action *row = failed(status) ? NULL : add_row(&menu->actions, sizeof *row);

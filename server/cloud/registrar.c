@@ -157,7 +157,7 @@ static void on_in_progress(struct registrar *registrar, const struct registratio
     if (stuck) {
         reason_say(said.reason,
                    "the cloud has been working on the registration for more than two minutes; this "
-                   "node goes on asking. Delete the device in the portal to end it");
+                   "node keeps polling. Delete the device in the portal to cancel it");
     }
     registrar->failures = 0;
     registrar->asked_anew = false;
@@ -301,8 +301,8 @@ static void on_list(struct registrar *registrar, const struct registration_view 
         return;
     }
     if (answer->result == EXCHANGE_DONE) {
-        reason_say(listed.reason, "the cloud does not take the device certificate any more: delete "
-                                  "the device in the portal, and this node will notice");
+        reason_say(listed.reason, "the cloud no longer accepts the device certificate: delete the "
+                                  "device in the portal, and this node will notice");
     }
     on_pending(registrar, view, &listed);
 }

@@ -1,5 +1,5 @@
 /*
- * The kept verdicts.
+ * The cache of verdicts.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -1,5 +1,5 @@
 /*
- * Verdicts, kept and asked for. What starts things is run(), from the timer.
+ * Fetching and caching verdicts. All work starts in run(), called from the timer.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -106,7 +106,7 @@ static void propose(struct verifier *verifier, bool valid, struct slice scopes, 
     become(verifier, VERIFIER_PROPOSING);
     struct status status = verifier->ops->propose(verifier->context, &command);
     if (failed(status)) {
-        fail_for_now(verifier, 0, wrap(status, "write the verification down"));
+        fail_for_now(verifier, 0, wrap(status, "record the verification"));
     }
 }
 
@@ -214,14 +214,14 @@ struct status verifier_request(struct verifier *verifier, struct slice name, ver
                                          "credentials list` shows them.");
     }
     if (found != NULL && !slice_to_text(found->name, request.name, sizeof request.name)) {
-        status = fail(STATUS_INVALID, "a name of credentials that is too long");
+        status = fail(STATUS_INVALID, "the API client's name is too long");
     }
     arena_release(&arena);
     while (i < VERIFIER_REQUESTS_MAX && verifier->requests[i].taken) {
         i++;
     }
     if (!failed(status) && i == VERIFIER_REQUESTS_MAX) {
-        status = fail(STATUS_BUSY, "too many verifications are asked for at once");
+        status = fail(STATUS_BUSY, "too many verifications were requested at once");
     }
     if (!failed(status)) {
         verifier->requests[i] = request;
@@ -300,8 +300,8 @@ void verifier_on_proposed(struct verifier *verifier, bool applied)
     } else {
         back_off(verifier, 0);
         tell(verifier, verifier->name,
-             fail(STATUS_UNKNOWN, "whether the verification was written down is not known; or the "
-                                  "credentials were replaced meanwhile: ask again"));
+             fail(STATUS_UNKNOWN, "the verification may not have been recorded, or the credentials "
+                                  "were replaced in the meantime: try again"));
     }
     run(verifier);
 }

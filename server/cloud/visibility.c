@@ -63,7 +63,7 @@ static void explain_code(const struct http_response *response, bool once,
 
     json_error_text(response->body, detail);
     if (response->code == 401) {
-        explain(out, VISIBILITY_CREDENTIALS, "the cloud does not take the token", detail);
+        explain(out, VISIBILITY_CREDENTIALS, "the cloud does not accept the token", detail);
     } else if (response->code == 403) {
         explain_scope(response->body, out);
     } else if (response->code == 429) {
@@ -209,7 +209,7 @@ static struct status send_with_token(struct visibility_call *call)
 {
     call->token = oauth_take(call->oauth);
     if (call->token == NULL) {
-        return fail(STATUS_BUSY, "the token ended before it could be used");
+        return fail(STATUS_BUSY, "the token expired before it could be used");
     }
     call->call = (struct http_call){
         .method = call->method,
@@ -236,7 +236,7 @@ static struct status prepare(struct visibility_call *call, const struct visibili
                  region_url(target->region, FAMILY_VISIBILITY, target->endpoints), request->path);
 
     if (size < 0 || (size_t)size >= sizeof call->url) {
-        return fail(STATUS_INVALID, "the address of this question is too long");
+        return fail(STATUS_INVALID, "the URL of this request is too long");
     }
     return buffer_append(&call->body, request->body.data, request->body.size)
                ? OK

@@ -143,7 +143,7 @@ static void reply(struct call *call)
     if (tell(call->daemon, &call->arena, &answer)) {
         call_reply(call, &answer);
     } else {
-        call_fail(call, fail(STATUS_NO_MEMORY, "tell where the members are"));
+        call_fail(call, fail(STATUS_NO_MEMORY, "announce the members' addresses"));
     }
 }
 
@@ -173,7 +173,7 @@ void handle_announce(struct call *call)
     }
     const struct rpc_address_news *own = said.news.items;
     if (said.news.count == 0 || own->node_id != call->caller.peer_id) {
-        call_fail(call, fail(STATUS_INVALID, "a member announces itself first"));
+        call_fail(call, fail(STATUS_INVALID, "a member must list its own address first"));
         return;
     }
     take_news(call->daemon, &said);

@@ -225,7 +225,7 @@ static void answer_admitted(struct joiner *joiner, const struct rpc_admitted *ad
     struct call *call = take_call(joiner);
     char message[STATUS_MESSAGE_SIZE];
     (void)snprintf(message, sizeof message,
-                   "admitted to the cluster %.*s; this node starts again as its member",
+                   "admitted to the cluster %.*s; this node is restarting as a member",
                    SLICE_ARG(admitted->cluster_name));
     const struct rpc_joined joined = {
         .cluster = admitted->cluster_name,
@@ -428,7 +428,8 @@ void joiner_begin(struct joiner *joiner, struct call *call)
         return;
     }
     if (joiner->state != JOINER_IDLE) {
-        status = fail(STATUS_BUSY, "a join is under way on this node; ask again when it is over");
+        status =
+            fail(STATUS_BUSY, "a join is under way on this node; ask again when it has finished");
     } else if (!failed(status) && !daemon_leads(joiner->daemon)) {
         status = daemon_no_leader(joiner->daemon);
     }

@@ -115,7 +115,8 @@ static struct status reseal_one(const struct keyring *keys, const struct sealed_
     }
     secret_release(&plain);
     *out = copy_wrapped(arena, &sealed);
-    return !failed(status) && out->data == NULL ? fail(STATUS_NO_MEMORY, "seal anew") : status;
+    return !failed(status) && out->data == NULL ? fail(STATUS_NO_MEMORY, "reseal a secret")
+                                                : status;
 }
 
 /* Everything that is sealed in the state, sealed by the next key instead. The state must be the one that
@@ -132,7 +133,7 @@ static struct status make_reseal(const struct key_context *context,
     struct resealed *values =
         failed(status) ? NULL : arena_alloc(arena, sealed.count, sizeof *values);
     if (!failed(status) && values == NULL) {
-        status = fail(STATUS_NO_MEMORY, "seal anew");
+        status = fail(STATUS_NO_MEMORY, "reseal a secret");
     }
     for (size_t i = 0; !failed(status) && i < sealed.count; i++) {
         status = reseal_one(keys, &views[i], arena, &values[i].sealed);
@@ -143,7 +144,7 @@ static struct status make_reseal(const struct key_context *context,
         .before = arena_copy(arena, (struct slice){.data = before, .size = sizeof before}),
         .values = {.items = values, .count = sealed.count},
     };
-    return failed(status) ? wrap(status, "seal the secrets anew") : OK;
+    return failed(status) ? wrap(status, "reseal the secrets") : OK;
 }
 
 /* ---- What this node holds ---- */
@@ -192,7 +193,7 @@ static struct status take(struct key_worker *worker, const struct key_rotation_v
     keys->next_epoch = rotation->epoch;
     struct status status = key_unwrap(context->node_key, &purpose, wrapped, &keys->next);
     if (!failed(status) && !holds(keys, rotation)) {
-        status = fail(STATUS_CORRUPT, "the cluster key that was given is not the one agreed on");
+        status = fail(STATUS_CORRUPT, "the cluster key received is not the agreed one");
     }
     fault_step(FAULT_KEY_UNWRAPPED);
     if (!failed(status)) {

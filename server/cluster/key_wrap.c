@@ -57,7 +57,7 @@ static struct status derive(EVP_PKEY *own, EVP_PKEY *peer, const uint8_t points[
     if (context == NULL || EVP_PKEY_derive_init(context) != 1 ||
         EVP_PKEY_derive_set_peer(context, peer) != 1 ||
         EVP_PKEY_derive(context, shared.pages, &size) != 1 || size != SHARED_SIZE) {
-        status = fail(STATUS_INVALID, "agree on a key: not a key of P-256");
+        status = fail(STATUS_INVALID, "agree on a key: not a P-256 key");
     } else {
         const struct slice salt = {.data = points, .size = (size_t)2 * POINT_SIZE};
         status = seal_derive(secret_slice(&shared), salt, WRAP_LABEL, out);
@@ -106,7 +106,7 @@ static struct status wrap_with(EVP_PKEY *ephemeral, EVP_PKEY *member,
     struct secret wrapping = {0};
     const struct seal_purpose bound = wrap_purpose(purpose);
     if (!point_of(ephemeral, points) || !point_of(member, points + POINT_SIZE)) {
-        return fail(STATUS_INVALID, "the certificate has no key of P-256");
+        return fail(STATUS_INVALID, "the certificate has no P-256 key");
     }
     random_bytes(nonce, sizeof nonce);
     struct status status = derive(ephemeral, member, points, &wrapping);
@@ -145,7 +145,7 @@ static struct status unwrap_with(EVP_PKEY *own, EVP_PKEY *ephemeral,
                                  .size = wrapped.size - POINT_SIZE};
     memcpy(points, wrapped.data, POINT_SIZE);
     if (!point_of(own, points + POINT_SIZE)) {
-        return fail(STATUS_INVALID, "the node's key is not of P-256");
+        return fail(STATUS_INVALID, "the node's key is not a P-256 key");
     }
     struct status status = derive(own, ephemeral, points, &wrapping);
     if (!failed(status)) {
@@ -154,7 +154,7 @@ static struct status unwrap_with(EVP_PKEY *own, EVP_PKEY *ephemeral,
     secret_release(&wrapping);
     if (!failed(status) && out->size != SEAL_KEY_SIZE) {
         secret_release(out);
-        status = fail(STATUS_CORRUPT, "it has another size");
+        status = fail(STATUS_CORRUPT, "it has the wrong size");
     }
     return status;
 }
@@ -163,7 +163,7 @@ struct status key_unwrap(struct slice private_key, const struct key_wrap_purpose
                          struct slice wrapped, struct secret *out)
 {
     if (wrapped.size <= POINT_SIZE) {
-        return fail(STATUS_CORRUPT, "unwrap the cluster key: it is cut short");
+        return fail(STATUS_CORRUPT, "unwrap the cluster key: it is truncated");
     }
     EVP_PKEY *own = read_private_key(private_key);
     EVP_PKEY *ephemeral = own == NULL ? NULL : read_point(own, wrapped.data);

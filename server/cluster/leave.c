@@ -12,8 +12,9 @@
  *      └─────────────────┘
  *
  * A leader that does not know us may have removed us, or lag behind: what it says of our standing,
- * which is linearizable, decides. Who was removed has no leader to wait for, and finds that out while it
- * waits (doubt.h): then it is gone. After leaver_stop() whatever comes back changes nothing.
+ * which is linearizable, decides. A removed node has no leader to wait for, and finds that out
+ * while it waits (doubt.h): then it is gone. After leaver_stop() whatever comes back changes
+ * nothing.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -141,12 +142,12 @@ static void go(struct leaver *leaver)
     leaver->call = NULL;
     become(leaver, LEAVER_IDLE);
     if (failed(status)) {
-        call_fail(call, wrap(status, "the cluster has let this node go, but"));
-    } else {
-        call_done(
+        call_fail(
             call,
-            "left; this node starts again as a standalone one. The cluster rotates its key; it "
-            "names the API clients to be renewed in its status");
+            wrap(status, "the cluster has removed this node, but it could not become standalone"));
+    } else {
+        call_done(call, "left; this node is restarting as a standalone node. The cluster will "
+                        "rotate its key, and its status lists the API clients to renew");
     }
     call_release(call);
 }
@@ -260,7 +261,7 @@ static void on_handed_over(struct membership_change *change, struct status statu
         return;
     }
     if (failed(status)) {
-        give_up_status(leaver, wrap(status, "let another node lead first"));
+        give_up_status(leaver, wrap(status, "transfer the leadership first"));
         return;
     }
     fault_step(FAULT_LEAVE_HANDED_OVER);
@@ -278,7 +279,7 @@ static void hand_over(struct leaver *leaver)
         (status.code == STATUS_NOT_FOUND && membership_make_heir(leaver->daemon->membership))) {
         become(leaver, LEAVER_WAITING); /* Another change is under way: again at the next tick. */
     } else if (failed(status)) {
-        give_up_status(leaver, wrap(status, "let another node lead first"));
+        give_up_status(leaver, wrap(status, "transfer the leadership first"));
     }
 }
 

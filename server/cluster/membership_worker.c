@@ -145,7 +145,7 @@ static struct status start(struct membership *membership, struct membership_acti
     struct membership_change *change = &membership->change;
     change->context = membership;
     if (fault_fires(FAULT_MEMBERSHIP_START)) {
-        return fail(STATUS_NO_MEMORY, "start a change of the members");
+        return fail(STATUS_NO_MEMORY, "start a membership change");
     }
     switch (action.step) {
     case MEMBERSHIP_NOTHING: return OK;
@@ -248,7 +248,7 @@ void membership_stop(struct membership *membership)
     if (membership != NULL && membership->waiting != NULL) {
         struct call *call = membership->waiting;
         membership->waiting = NULL;
-        call_fail_unchanged(call, fail(STATUS_BUSY, "musterd stops"));
+        call_fail_unchanged(call, fail(STATUS_BUSY, "musterd is stopping"));
         call_release(call);
     }
 }

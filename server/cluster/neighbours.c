@@ -38,7 +38,7 @@ struct status neighbours_create(struct daemon *daemon, struct neighbours **out)
 {
     struct neighbours *neighbours = alloc_zeroed(1, sizeof *neighbours);
     if (neighbours == NULL) {
-        return fail(STATUS_NO_MEMORY, "know the other members");
+        return fail(STATUS_NO_MEMORY, "track the other members");
     }
     neighbours->daemon = daemon;
     *out = neighbours;
@@ -114,7 +114,7 @@ static void ask_row(struct row *row, struct slice address)
     }
     struct status status = rpc_frame_begin_request(&request, 1, rpc_methods[RPC_NODE_STATUS].name)
                                ? codec_encode(&rpc_empty_codec, CODEC_NAMES, &nothing, &request)
-                               : fail(STATUS_NO_MEMORY, "ask how a member is");
+                               : fail(STATUS_NO_MEMORY, "ask for a member's status");
     if (!failed(status)) {
         question.request = buffer_slice(&request);
         status = ask_start(daemon->loop, daemon->tls_client, &question, &row->ask);

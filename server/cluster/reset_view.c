@@ -1,6 +1,6 @@
 /*
  * What a reset throws away: this node's copy of the cluster's state, its log, its keys of the
- * cluster. All of it is the cluster's, but for what a side that was left behind took in by itself.
+ * cluster. The cluster still has all of it, except for what a cut-off side accepted on its own.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -25,12 +25,11 @@ static void add(struct discarded *list, struct slice text)
 static void list_records(const struct export_view *export, uint64_t index, struct discarded *list)
 {
     uint64_t undelivered = export->pending + export->dead_lettered;
-    add(list,
-        view_text(list->arena,
-                  "its copy of %llu records, as of entry %llu; of them %llu were not delivered "
-                  "as far as it knows, and are the cluster's to deliver",
-                  (unsigned long long)export->retained, (unsigned long long)index,
-                  (unsigned long long)undelivered));
+    add(list, view_text(list->arena,
+                        "its copy of %llu records, as of entry %llu; as far as it knows, %llu of "
+                        "them are undelivered, and the cluster will deliver those",
+                        (unsigned long long)export->retained, (unsigned long long)index,
+                        (unsigned long long)undelivered));
 }
 
 static struct status list_shared(struct daemon *daemon, struct discarded *list)
@@ -91,7 +90,7 @@ struct status reset_view(struct daemon *daemon, struct arena *arena, bool check,
                                                     : slice_of(daemon->removed_reason),
         .items = {.items = list.items, .count = list.count},
         .message = slice_of(check ? "nothing was changed"
-                                  : "reset; this node starts again as a standalone one"),
+                                  : "reset; this node is restarting as a standalone node"),
     };
     return OK;
 }

@@ -5,8 +5,8 @@
  *      ▲                                           │ to be given
  *      └──── all given, or discarded ─── GIVING ◄──┘
  *
- * GIVING asks the leader to take a batch, notes how far it came, and asks again. What a crash leaves
- * unnoted is asked once more, and the cluster knows each record by its key.
+ * GIVING asks the leader to take a batch, records its progress, and repeats. After a crash the last
+ * batch may be sent again; the cluster recognises duplicates by their keys.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -1,5 +1,5 @@
 /*
- * Why there is no leader, in a sentence for whoever asked for one.
+ * The error message that explains why there is no leader.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

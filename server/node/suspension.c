@@ -1,5 +1,5 @@
 /*
- * Suspension: its times and words, and the probe of the data folder.
+ * Suspension: its retry times and messages, and the probe of the data folder.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -40,26 +40,25 @@ const char *suspension_remedy(enum suspension_kind kind)
 {
     switch (kind) {
     case SUSPENSION_DISK_FULL:
-        return "Free space on the data folder's disk, or raise the quota; then it goes on by "
-               "itself.";
+        return "Free space on the data folder's disk, or raise the quota; the node then resumes "
+               "automatically.";
     case SUSPENSION_NO_INODES:
-        return "Remove files from the data folder's disk: it has no inode left; then it goes on by "
-               "itself.";
+        return "Remove files from the data folder's disk, which has no inodes left; the node then "
+               "resumes automatically.";
     case SUSPENSION_QUOTA:
-        return "Raise the disk quota of musterd's user; then it goes on by itself.";
+        return "Raise the disk quota of musterd's user; the node then resumes automatically.";
     case SUSPENSION_READ_ONLY:
-        return "See in the system log why the data folder's disk is read-only, and mount it "
-               "read-write; then it goes on by itself.";
+        return "Check the system log for why the data folder's disk is read-only, and mount it "
+               "read-write; the node then resumes automatically.";
     case SUSPENSION_STORE_FULL:
-        return "Raise store_size_max_mib on every node and restart musterd, one node after the "
-               "other.";
+        return "Raise store_size_max_mib on every node and restart musterd, one node at a time.";
     case SUSPENSION_DISK_ERROR:
-        return "Look at the disk and the system log; when it works again the node goes on by "
-               "itself. Replace a disk that fails again.";
+        return "Check the disk and the system log; the node resumes automatically once the disk "
+               "works. Replace the disk if it fails again.";
     case SUSPENSION_DAMAGED:
-        return "`muster cluster rebuild` on it fetches its data anew from the other members; look "
-               "at the disk first. Where a file was put right by hand, `muster node retry`; where "
-               "the cluster has removed it, `muster cluster reset`.";
+        return "Check the disk, then run `muster cluster rebuild` on the node to fetch its data "
+               "from the other members. If you repaired a file by hand: `muster node retry`. If "
+               "the cluster has removed the node: `muster cluster reset`.";
     }
     return "";
 }
@@ -68,7 +67,7 @@ void suspension_explain(const struct suspension *suspension, uint64_t monotonic_
                         char out[SUSPENSION_WORDS_SIZE])
 {
     char since[CLOCK_TEXT_SIZE];
-    char next[64] = "it is not tried again by itself";
+    char next[64] = "no automatic retry";
     if (suspension->next_try_ms != 0) {
         uint64_t wait_ms =
             suspension->next_try_ms > monotonic_ms ? suspension->next_try_ms - monotonic_ms : 0;
@@ -76,7 +75,7 @@ void suspension_explain(const struct suspension *suspension, uint64_t monotonic_
                        (unsigned long long)(wait_ms + 999) / 1000);
     }
     (void)snprintf(out, SUSPENSION_WORDS_SIZE,
-                   "[%s] this node takes no part since %s: %s; nothing was changed, %s\n%s",
+                   "[%s] this node has been suspended since %s: %s; nothing was changed, %s\n%s",
                    suspension_kind_name(suspension->kind),
                    clock_format(suspension->since_ms, since), suspension->reason.message, next,
                    suspension_remedy(suspension->kind));
@@ -168,7 +167,7 @@ struct status disk_space_of(const char *folder, struct disk_space *out)
 {
     struct statvfs info;
     if (statvfs(folder, &info) != 0) {
-        return fail_errno(errno, "look at the disk of %s", folder);
+        return fail_errno(errno, "check the disk of %s", folder);
     }
     *out = (struct disk_space){
         .free = (uint64_t)info.f_bavail * info.f_frsize,
@@ -248,7 +247,7 @@ static struct status probe_space(const char *folder, uint64_t needed, enum suspe
     }
     if (space.free_inodes == 0) {
         *kind = SUSPENSION_NO_INODES;
-        return fail(STATUS_FULL, "the disk of %s has no inode left", folder);
+        return fail(STATUS_FULL, "the disk of %s has no inodes left", folder);
     }
     if (space.free < needed) {
         *kind = SUSPENSION_DISK_FULL;

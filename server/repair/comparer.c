@@ -5,9 +5,9 @@
  *                                                                                  WRONG: quarantined
  *                                                                                  OPEN: asked again
  *
- * Each judges itself alone: the one that is in the majority does nothing, the other stops taking part.
- * So the leader that differs stops, and nobody is stopped by a leader that is wrong. Who is asked learns
- * our digest by the question, and judges itself if it has another.
+ * Each judges itself alone: the one that is in the majority does nothing, the other stops taking
+ * part. So the leader that differs stops, and nobody is stopped by a leader that is wrong. The
+ * request carries our digest, so a member whose own differs judges itself too.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -153,10 +153,10 @@ struct status damage_load(const char *path, struct damage *out)
         status = codec_decode(&mark_codec, CODEC_TAGS, buffer_slice(&bytes), &arena, &mark);
     }
     if (!failed(status) && (mark.state == DAMAGE_NONE || !is_folder(mark.folder))) {
-        status = fail(STATUS_CORRUPT, "the mark is none");
+        status = fail(STATUS_CORRUPT, "the damage marker is invalid");
     }
     if (status.code == STATUS_CORRUPT || status.code == STATUS_INVALID) {
-        damage_begin(out, path, "the mark of damaged data is damaged itself", 0, false, 0);
+        damage_begin(out, path, "the damage marker is itself damaged", 0, false, 0);
         status = OK;
     } else if (!failed(status)) {
         out->state = (enum damage_state)mark.state;

@@ -1,6 +1,6 @@
 /*
- * Succession, from a snapshot's state: unpacked beside everything, verified, and put in the place of
- * the lineage that succeeds. The new lineage is of the snapshot's cluster, with this node's key.
+ * Succession, from a snapshot's state: unpacked separately, verified, and moved into the successor
+ * lineage. The new lineage belongs to the snapshot's cluster, with this node's key.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

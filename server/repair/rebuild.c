@@ -7,7 +7,8 @@
  *     RETURNING  the leader is asked to let it in again
  *     FILLING    a normal run: raft adds it as it adds a node that joins, and it fetches an image
  *
- * A crash goes on from the mark. Every question may be asked twice: the state knows the life it is of.
+ * After a crash the rebuild resumes from the mark. Every request is safe to repeat: the state knows
+ * which life it belongs to.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -96,7 +97,8 @@ static void on_answer(struct rebuild *rebuild, enum quarantine step, struct slic
 {
     struct daemon *daemon = rebuild->daemon;
     struct status status = OK;
-    char words[RPC_TEXT_SIZE_MAX] = "waiting until the cluster has let this node out";
+    char words[RPC_TEXT_SIZE_MAX] =
+        "waiting for the cluster to take this node out of its configuration";
     if (why.size > 0) {
         (void)snprintf(words, sizeof words, "%.*s", SLICE_ARG(why));
     }
@@ -137,14 +139,14 @@ static void on_asked(void *context, struct status status, uint64_t error, struct
         status = codec_decode(&rpc_quarantined_codec, CODEC_NAMES, result, &arena, &answer);
     }
     if (!failed(status) && !quarantine_parse(answer.step, &step)) {
-        status = fail(STATUS_INVALID, "the leader speaks of an unknown step");
+        status = fail(STATUS_INVALID, "the leader reported an unknown step");
     }
     if (failed(status)) {
         char words[RPC_TEXT_SIZE_MAX];
         rebuild->next_ms = clock_monotonic_ms() + ASK_AGAIN_MS;
         (void)snprintf(words, sizeof words, "the cluster cannot be asked yet: %s%s", status.message,
                        error == RPC_UNAUTHORIZED
-                           ? "; if it does not know this node any more, `muster cluster reset`"
+                           ? "; if it no longer knows this node, run `muster cluster reset`"
                            : "");
         say(rebuild, words);
     } else {
@@ -293,7 +295,7 @@ static void take_back(struct rebuild *rebuild, const struct member *self)
         damage_load_contacts(daemon->identity.path, &daemon->identity);
         ask(rebuild, QUARANTINE_NONE, self->quarantine_life);
     } else if (failed(daemon_propose(daemon, &command, on_taken_back, NULL))) {
-        say(rebuild, "what was told of damage is not taken back yet");
+        say(rebuild, "the damage report has not been withdrawn yet");
     }
 }
 
@@ -408,7 +410,7 @@ static struct status look_at_files(struct daemon *daemon)
         status = damage_begin_anew(path);
     }
     if (!failed(status) && damage_has_begun(path) && !filling && !damage_has_log(path)) {
-        return fail(STATUS_CORRUPT, "the log is gone, and this node had one");
+        return fail(STATUS_CORRUPT, "this node's log is missing");
     }
     return status;
 }
@@ -439,14 +441,13 @@ static struct status may_begin(struct daemon *daemon)
 {
     struct identity *identity = &daemon->identity;
     if (identity->path[0] == '\0') {
-        return fail(STATUS_REFUSED,
-                    "its identity is damaged, and no peer has it: remove the node, empty its data "
-                    "folder, join it again");
+        return fail(STATUS_REFUSED, "its identity is damaged, and no peer has a copy: remove the "
+                                    "node, empty its data folder, then join it again");
     }
     if (daemon_is_suspended(daemon) && daemon->damage->state == DAMAGE_NONE) {
-        return fail(STATUS_REFUSED,
-                    "its data is not known to be damaged; `muster node status` says "
-                    "why it takes no part");
+        return fail(
+            STATUS_REFUSED,
+            "its data is not known to be damaged; `muster node status` says why it is suspended");
     }
     if (!daemon_is_suspended(daemon)) {
         save_contacts(daemon);
@@ -471,7 +472,7 @@ struct status rebuild_begin(struct daemon *daemon, bool check)
     if (damage->state != DAMAGE_NONE) {
         return OK; /* It is at it. */
     }
-    damage_begin(damage, daemon->identity.path, "its operator wants it rebuilt", 0, true,
+    damage_begin(damage, daemon->identity.path, "an operator requested a rebuild", 0, true,
                  clock_now_ms());
     damage->state = DAMAGE_LEAVING;
     status = damage_save(daemon->identity.path, damage);

@@ -74,7 +74,7 @@ void recoverer_stop(struct recoverer *recoverer)
 {
     struct call *call = recoverer == NULL ? NULL : take_call(recoverer);
     if (call != NULL) {
-        call_fail(call, fail(STATUS_UNREACHABLE, "musterd stops; nothing was changed"));
+        call_fail(call, fail(STATUS_UNREACHABLE, "musterd is stopping; nothing was changed"));
         call_release(call);
     }
 }
@@ -115,12 +115,12 @@ static void answer(struct recoverer *recoverer)
     if (begins) {
         order(daemon, call);
         view.begun = true;
-        view.message = slice_of("this node starts again as its cluster's only member");
+        view.message = slice_of("this node is restarting as its cluster's only member");
     }
     call_reply(call, &view);
     call_release(call);
     if (begins) {
-        daemon_stop(daemon, true, "it goes on without the other members");
+        daemon_stop(daemon, true, "recovering without the other members");
     }
 }
 
@@ -202,7 +202,7 @@ void recoverer_begin(struct recoverer *recoverer, struct call *call)
         return;
     }
     if (recoverer->call != NULL) {
-        call_fail(call, fail(STATUS_BUSY, "a recovery is being looked at already; ask again"));
+        call_fail(call, fail(STATUS_BUSY, "a recovery is already being evaluated; try again"));
         return;
     }
     struct status status = plan_begin(&recoverer->plan, recoverer->daemon, &call->arena);

@@ -1,5 +1,5 @@
 /*
- * Judging whether a node may go on without the others.
+ * Decides whether a node may recover the cluster without the other members.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -83,8 +83,8 @@ static void judge_own_standing(struct plan *plan)
     if (plan->cluster.name.size == 0) {
         objections_problem(
             &plan->objections,
-            slice_of("this node is in no cluster, or has received nothing of it yet"),
-            "Only a full member can go on with the cluster's state.");
+            slice_of("this node is not in a cluster, or has not received any data from it yet"),
+            "Only a full member can recover the cluster.");
     } else if (!slice_equal(plan->own.standing, slice_of("member"))) {
         objections_problem(&plan->objections,
                            view_text(plan->arena, "this node is %.*s, not a member",
@@ -113,8 +113,8 @@ static void judge_quorum(struct plan *plan)
     } else if (voters > 0 && present > voters / 2) {
         objections_problem(
             &plan->objections,
-            view_text(plan->arena, "%zu of %zu voters answer: they are a quorum", present, voters),
-            "Wait for their election, or mend the network between their peer addresses; "
+            view_text(plan->arena, "%zu of %zu voters answer: they form a quorum", present, voters),
+            "Wait for them to elect a leader, or repair the network between their peer addresses; "
             "nothing is lost.");
     }
 }
@@ -123,28 +123,30 @@ static void judge_survivor(struct plan *plan, const struct plan_member *member)
 {
     const struct rpc_position *position = &member->position;
     if (position->lineage > plan->own.lineage) {
-        objections_problem(
-            &plan->objections,
-            view_text(plan->arena,
-                      "%.*s is of lineage %llu: the cluster was recovered "
-                      "already, without this node",
-                      SLICE_ARG(member->name), (unsigned long long)position->lineage),
-            "Join that one: `muster cluster token create` there, then `muster cluster join` "
-            "here.");
+        objections_problem(&plan->objections,
+                           view_text(plan->arena,
+                                     "%.*s belongs to lineage %llu: the cluster has already been "
+                                     "recovered without this node",
+                                     SLICE_ARG(member->name),
+                                     (unsigned long long)position->lineage),
+                           "Join that cluster: `muster cluster token create` there, then `muster "
+                           "cluster join` here.");
     } else if (position->leader.size > 0 && plan->own.leader.size == 0) {
         objections_problem(&plan->objections,
                            view_text(plan->arena, "%.*s has a quorum: %.*s leads",
                                      SLICE_ARG(member->name), SLICE_ARG(position->leader)),
-                           "Mend the network of this node; nothing is lost.");
+                           "Repair this node's network connection; nothing is lost.");
     } else if (position_is_ahead(position, &plan->own)) {
-        objections_problem(
-            &plan->objections,
-            view_text(
-                plan->arena, "%.*s has more: entry %llu of term %llu, this node %llu of term %llu",
-                SLICE_ARG(member->name), (unsigned long long)position->last_index,
-                (unsigned long long)position->last_term, (unsigned long long)plan->own.last_index,
-                (unsigned long long)plan->own.last_term),
-            "Recover on that node; this one joins it afterwards.");
+        objections_problem(&plan->objections,
+                           view_text(plan->arena,
+                                     "%.*s has a newer log: entry %llu of term %llu, while this "
+                                     "node has entry %llu of term %llu",
+                                     SLICE_ARG(member->name),
+                                     (unsigned long long)position->last_index,
+                                     (unsigned long long)position->last_term,
+                                     (unsigned long long)plan->own.last_index,
+                                     (unsigned long long)plan->own.last_term),
+                           "Recover on that node; this one can join it afterwards.");
     }
 }
 
@@ -163,7 +165,7 @@ static void judge_space(struct plan *plan)
                       "the state needs %llu",
                       (unsigned long long)((uint64_t)disk.f_bavail * disk.f_frsize >> 20U),
                       (unsigned long long)(needed >> 20U)),
-            "Free space on it. The present lineage is kept aside, so nothing is replaced.");
+            "Free space on that disk. The current lineage is kept, so its space cannot be reused.");
     }
 }
 
@@ -173,48 +175,44 @@ static struct slice heard_words(const struct plan *plan)
 {
     uint64_t heard_ms = plan->own.leader_heard_ms_ago;
     if (heard_ms == UINT64_MAX) {
-        return view_text(plan->arena, "it has heard no leader since it was started");
+        return view_text(plan->arena, "it has not heard from a leader since it started");
     }
     char at[CLOCK_TEXT_SIZE];
-    return view_text(plan->arena, "it heard its last leader at %s",
+    return view_text(plan->arena, "it last heard from a leader at %s",
                      clock_format(clock_now_ms() - heard_ms, at));
 }
 
 static void judge_losses(struct plan *plan)
 {
     const struct rpc_position *own = &plan->own;
-    objections_loss(
-        &plan->objections,
-        view_text(plan->arena,
-                  "what the lost majority acknowledged after entry %llu of term %llu and "
-                  "this node never received is lost; how much cannot be known here; %.*s",
-                  (unsigned long long)own->last_index, (unsigned long long)own->last_term,
-                  SLICE_ARG(heard_words(plan))));
+    objections_loss(&plan->objections,
+                    view_text(plan->arena,
+                              "anything that the lost majority acknowledged after entry %llu of "
+                              "term %llu is lost; this node cannot tell how much that is; %.*s",
+                              (unsigned long long)own->last_index,
+                              (unsigned long long)own->last_term, SLICE_ARG(heard_words(plan))));
     if (own->last_index > own->commit_index) {
         objections_loss(&plan->objections,
                         view_text(plan->arena,
-                                  "entries %llu to %llu, which this node holds and never heard the "
-                                  "outcome of, are kept and count",
+                                  "entries %llu to %llu, which this node holds but never saw "
+                                  "committed, are kept and take effect",
                                   (unsigned long long)own->commit_index + 1,
                                   (unsigned long long)own->last_index));
     }
     objections_loss(&plan->objections,
                     slice_of("records that the feeds submitted and this node never received are "
                              "exported only if the feeds submit them again"));
-    objections_loss(
-        &plan->objections,
-        slice_of("records whose delivery this node never heard of are sent again; their "
-                 "names are the same, so the cloud keeps one of each"));
-    objections_loss(
-        &plan->objections,
-        slice_of("all other members are removed and told so when they come back: they then "
-                 "join again, with `muster cluster join`"));
-    objections_loss(
-        &plan->objections,
-        slice_of("if the lost members are only cut off, or the cluster was restored from "
-                 "a snapshot elsewhere, two clusters act as one device: make sure that "
-                 "they are down and stay down; a restored cluster is joined instead, with "
-                 "`muster cluster join`"));
+    objections_loss(&plan->objections,
+                    slice_of("records that this node does not know were delivered are sent again; "
+                             "their ids are the same, so the cloud keeps one of each"));
+    objections_loss(&plan->objections,
+                    slice_of("all other members are removed and told so when they come back: they "
+                             "must then join again, with `muster cluster join`"));
+    objections_loss(&plan->objections,
+                    slice_of("if the lost members are only cut off, or the cluster was restored "
+                             "from a snapshot elsewhere, two clusters will act as one device: make "
+                             "sure that those members are down and stay down; if there is a "
+                             "restored cluster, join it instead with `muster cluster join`"));
     objections_loss(&plan->objections, slice_of("open join tokens are revoked"));
 }
 
@@ -235,9 +233,10 @@ void plan_check_name(struct plan *plan, struct slice name)
 {
     if (!slice_equal(name, plan->cluster.name)) {
         objections_problem(&plan->objections,
-                           view_text(plan->arena, "the order is for %.*s, and this node is of %.*s",
+                           view_text(plan->arena,
+                                     "the request is for %.*s, but this node belongs to %.*s",
                                      SLICE_ARG(name), SLICE_ARG(plan->cluster.name)),
-                           "Ask the node of the cluster that is meant.");
+                           "Run the command on a node of the intended cluster.");
     }
 }
 
@@ -277,8 +276,8 @@ void plan_view(const struct plan *plan, struct rpc_recovery *out)
         .produced = plan->export.produced,
         .pending = plan->export.pending,
         .members = {.items = rows, .count = rows == NULL ? 0 : plan->count},
-        .message = slice_of(good ? "this node can go on as the only member; nothing was changed"
-                                 : "this node must not go on alone; nothing was changed"),
+        .message = slice_of(good ? "this node can continue as the only member; nothing was changed"
+                                 : "this node must not continue alone; nothing was changed"),
     };
     objections_view(&plan->objections, out);
 }

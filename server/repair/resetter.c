@@ -40,7 +40,8 @@ void resetter_destroy(struct resetter *resetter)
     }
     ask_cancel(resetter->ask);
     if (resetter->call != NULL) {
-        call_fail(resetter->call, fail(STATUS_UNREACHABLE, "musterd stops; nothing was changed"));
+        call_fail(resetter->call,
+                  fail(STATUS_UNREACHABLE, "musterd is stopping; nothing was changed"));
         call_release(resetter->call);
     }
     free(resetter);
@@ -62,8 +63,9 @@ static struct status write_view(const struct resetter *resetter, struct slice re
         .cluster = slice_of(identity->cluster_id),
         .reason = reason.size > 0 ? reason : slice_of("the cluster has removed this node"),
         .items = {.items = items, .count = 3},
-        .message = slice_of(resetter->check ? "nothing was changed"
-                                            : "reset; this node starts again as a standalone one"),
+        .message =
+            slice_of(resetter->check ? "nothing was changed"
+                                     : "reset; this node is restarting as a standalone node"),
     };
     return OK;
 }
@@ -96,15 +98,15 @@ static void on_standing(void *context, struct status status, uint64_t error, str
     resetter->ask = NULL;
     if (failed(status)) {
         status.code = STATUS_UNREACHABLE;
-        call_fail(resetter->call, wrap(status, "nobody could be asked whether this node is still "
-                                               "a member; nothing was changed"));
+        call_fail(resetter->call, wrap(status, "no other node could confirm whether this node is "
+                                               "still a member; nothing was changed"));
     } else if (found == STANDING_GONE) {
         reset(resetter, answer.reason);
     } else {
         call_error(resetter->call, RPC_REFUSED + REFUSAL_STILL_MEMBER,
                    view_text(&resetter->call->arena,
                              "[still_member] This node is a member of its cluster.\n"
-                             "`muster cluster rebuild` fetches its data anew. Or remove it, with "
+                             "`muster cluster rebuild` fetches its data again. Or remove it, with "
                              "`muster cluster remove %s` on another member, then reset it.",
                              resetter->daemon->config.name));
     }
@@ -145,10 +147,11 @@ void resetter_begin(struct resetter *resetter, struct call *call)
     }
     struct status status = OK;
     if (resetter->call != NULL) {
-        status = fail(STATUS_BUSY, "this node is being reset already");
+        status = fail(STATUS_BUSY, "this node is already being reset");
     } else if (resetter->daemon->identity.contacts.count == 0) {
-        status = fail(STATUS_REFUSED, "this node knows of no other member that could say whether "
-                                      "it is one\nPut a backup of its data folder back.");
+        status = fail(STATUS_REFUSED,
+                      "this node knows of no other member that could confirm its membership\n"
+                      "Restore its data folder from a backup.");
     } else {
         status = ask(resetter);
     }

@@ -1,5 +1,5 @@
 /*
- * Judging whether a node may go on with a snapshot.
+ * Decides whether a snapshot may be restored on this node.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -32,12 +32,13 @@ static void judge_cluster(struct restore_plan *plan, const struct cluster_view *
                            view_text(plan->arena,
                                      "this node is a member of the snapshot's own cluster, %.*s",
                                      SLICE_ARG(cluster->name)),
-                           "What it has is at least as new. If the quorum is lost: `muster cluster "
-                           "recover`.");
+                           "Its data is at least as recent as the snapshot. If the quorum is lost: "
+                           "`muster cluster recover`.");
     } else if (member) {
         objections_problem(
             &plan->objections,
-            view_text(plan->arena, "the snapshot is of %.*s (%.*s), this node is in %.*s (%s)",
+            view_text(plan->arena,
+                      "the snapshot is from %.*s (%.*s), but this node is in %.*s (%s)",
                       SLICE_ARG(name_or_alone(header->cluster)), SLICE_ARG(header->cluster_id),
                       SLICE_ARG(cluster->name), identity->cluster_id),
             "Restore it on a fresh node; or take this one out of its cluster: `muster "
@@ -45,7 +46,7 @@ static void judge_cluster(struct restore_plan *plan, const struct cluster_view *
     }
     if (cluster->standing == STANDING_JOINING) {
         objections_problem(&plan->objections, slice_of("this node is joining a cluster"),
-                           "Wait until that has ended.");
+                           "Wait for the join to finish.");
     }
 }
 
@@ -80,12 +81,11 @@ static struct status judge_own(struct restore_plan *plan)
     if (export.produced > 0) {
         objections_problem(
             &plan->objections,
-            view_text(plan->arena,
-                      "this node has taken %llu records of its own, %llu of "
-                      "them are not delivered",
-                      (unsigned long long)export.produced, (unsigned long long)export.pending),
-            "Restore it on a fresh node: what a node has taken is not mixed with another "
-            "state.");
+            view_text(
+                plan->arena,
+                "this node has stored %llu records of its own, %llu of them not yet delivered",
+                (unsigned long long)export.produced, (unsigned long long)export.pending),
+            "Restore it on a fresh node: a snapshot cannot be merged with existing records.");
     }
     return OK;
 }
@@ -99,14 +99,14 @@ static void judge_key(struct restore_plan *plan, struct slice text, struct secre
         status = snapshot_open_key(&plan->header, secret_slice(&recovery_key), cluster_key);
     }
     if (failed(status)) {
-        objections_problem(
-            &plan->objections,
-            view_text(plan->arena, "%s; it is of %.*s (%.*s), under cluster key %llu",
-                      status.message, SLICE_ARG(name_or_alone(plan->header.cluster)),
-                      SLICE_ARG(plan->header.cluster_id),
-                      (unsigned long long)plan->header.key_epoch),
-            "The one needed was written by `muster cluster recovery-key` on a member of that "
-            "cluster, after the rotation that brought this cluster key and before the next.");
+        objections_problem(&plan->objections,
+                           view_text(plan->arena,
+                                     "%s; the snapshot is from %.*s (%.*s), under cluster key %llu",
+                                     status.message, SLICE_ARG(name_or_alone(plan->header.cluster)),
+                                     SLICE_ARG(plan->header.cluster_id),
+                                     (unsigned long long)plan->header.key_epoch),
+                           "Use the key that `muster cluster recovery-key` wrote on a member of "
+                           "that cluster while that cluster key was current.");
     }
     secret_release(&recovery_key);
 }
@@ -117,12 +117,13 @@ static void judge_room(struct restore_plan *plan)
     uint64_t image_size = plan->header.image_size;
     struct disk_space space;
     if (image_size > config->store_size_max_mib << 20U) {
-        objections_problem(&plan->objections,
-                           view_text(plan->arena,
-                                     "the state has %llu MiB, this node's store may have %llu",
-                                     (unsigned long long)(image_size >> 20U),
-                                     (unsigned long long)config->store_size_max_mib),
-                           "Raise store_size_max_mib.");
+        objections_problem(
+            &plan->objections,
+            view_text(plan->arena,
+                      "the state needs %llu MiB, but this node's store is limited to %llu",
+                      (unsigned long long)(image_size >> 20U),
+                      (unsigned long long)config->store_size_max_mib),
+            "Raise store_size_max_mib.");
     }
     uint64_t needed = 2 * image_size + LOG_ROOM;
     if (!failed(disk_space_of(config->data_directory, &space)) && space.free < needed) {
@@ -132,7 +133,7 @@ static void judge_room(struct restore_plan *plan)
                                      "needed",
                                      (unsigned long long)(space.free >> 20U),
                                      (unsigned long long)(needed >> 20U)),
-                           "Free space on it.");
+                           "Free space on that disk.");
     }
 }
 
@@ -148,24 +149,21 @@ static void judge_losses(struct restore_plan *plan)
                   "everything after entry %llu, taken at %s, is lost: changes, members, "
                   "credentials, operators, records",
                   (unsigned long long)header->index, clock_format(header->taken_at_ms, at)));
-    objections_loss(
-        &plan->objections,
-        slice_of("records that were delivered since are sent again; their names are the "
-                 "same, so the cloud keeps one of each"));
-    objections_loss(
-        &plan->objections,
-        slice_of("records that were submitted since are exported only if the feeds submit "
-                 "them again"));
+    objections_loss(&plan->objections,
+                    slice_of("records that were delivered since then are sent again; their ids are "
+                             "the same, so the cloud keeps one of each"));
+    objections_loss(&plan->objections, slice_of("records that were submitted since then are "
+                                                "exported only if the feeds submit them again"));
     objections_loss(
         &plan->objections,
         view_text(plan->arena,
-                  "its %llu members are removed and refused: make sure that they are "
-                  "down and stay down, for with a quorum they would go on beside this node",
+                  "its %llu members are removed and refused: make sure that they are down and stay "
+                  "down, because with a quorum they would keep running as a second cluster",
                   (unsigned long long)header->members));
     objections_loss(
         &plan->objections,
-        slice_of("the registration is the snapshot's: its device key and certificate are "
-                 "used from here; if the cluster was registered anew since, register again"));
+        slice_of("this node takes over the snapshot's registration, with its device key and "
+                 "certificate; if the cluster has been re-registered since then, register again"));
     objections_loss(
         &plan->objections,
         slice_of("open join tokens are revoked; this node's own settings and credentials "
@@ -194,10 +192,11 @@ struct status restore_plan_make(struct restore_plan *plan, struct daemon *daemon
     judge_room(plan);
     if (params->proceed && !slice_equal(params->cluster, plan->header.cluster)) {
         objections_problem(&plan->objections,
-                           view_text(arena, "the order is for %.*s, the snapshot is of %.*s",
+                           view_text(arena,
+                                     "the request is for %.*s, but the snapshot is from %.*s",
                                      SLICE_ARG(name_or_alone(params->cluster)),
                                      SLICE_ARG(name_or_alone(plan->header.cluster))),
-                           "Take the snapshot of the cluster that is meant.");
+                           "Use a snapshot of the intended cluster.");
     }
     judge_losses(plan);
     return OK;
@@ -217,9 +216,9 @@ void restore_plan_view(const struct restore_plan *plan, struct rpc_recovery *out
         .taken_at_ms = plan->header.taken_at_ms,
         .produced = plan->header.produced,
         .pending = plan->header.pending,
-        .message = slice_of(good ? "this node can go on with the snapshot; nothing was changed"
-                                 : "this node must not go on with the snapshot; nothing was "
-                                   "changed"),
+        .message =
+            slice_of(good ? "the snapshot can be restored on this node; nothing was changed"
+                          : "the snapshot cannot be restored on this node; nothing was changed"),
     };
     objections_view(&plan->objections, out);
 }

@@ -59,7 +59,7 @@ void restorer_stop(struct restorer *restorer)
     if (restorer != NULL && restorer->call != NULL) {
         struct call *call = restorer->call;
         restorer->call = NULL;
-        call_fail(call, fail(STATUS_UNREACHABLE, "musterd stops; nothing was changed"));
+        call_fail(call, fail(STATUS_UNREACHABLE, "musterd is stopping; nothing was changed"));
         call_release(call);
     }
 }
@@ -91,11 +91,11 @@ static struct status store_part(struct restorer *restorer, const struct rpc_snap
 {
     uint64_t most = (restorer->daemon->config.store_size_max_mib << 20U) * 2;
     if (part->offset != restorer->size || restorer->file < 0) {
-        return fail(STATUS_INVALID, "%llu bytes are there, this part begins at %llu",
+        return fail(STATUS_INVALID, "%llu bytes have been uploaded, but this part begins at %llu",
                     (unsigned long long)restorer->size, (unsigned long long)part->offset);
     }
     if (restorer->size + part->bytes.size > most) {
-        return fail(STATUS_FULL, "the snapshot is larger than this node's store may become");
+        return fail(STATUS_FULL, "the snapshot is larger than this node's store size limit");
     }
     for (size_t done = 0; done < part->bytes.size;) {
         ssize_t count = pwrite(restorer->file, (const char *)part->bytes.data + done,
@@ -119,7 +119,7 @@ void restorer_upload(struct restorer *restorer, struct call *call)
         return;
     }
     struct status status =
-        restorer->checking ? fail(STATUS_BUSY, "a snapshot is being restored already") : OK;
+        restorer->checking ? fail(STATUS_BUSY, "a snapshot is already being restored") : OK;
     if (!failed(status)) { /* Only where it could be of use: nobody fills a member's disk. */
         status = restore_plan_fresh(restorer->daemon);
     }
@@ -144,7 +144,7 @@ static struct status check_header(int file, struct slice lead)
     uint8_t bytes[SNAPSHOT_LEAD_SIZE + SNAPSHOT_HEADER_SIZE_MAX];
     if (lead.size > sizeof bytes || pread(file, bytes, lead.size, 0) != (ssize_t)lead.size ||
         memcmp(bytes, lead.data, lead.size) != 0) {
-        return fail(STATUS_INVALID, "what was uploaded is another snapshot than was looked at");
+        return fail(STATUS_INVALID, "the uploaded snapshot is not the one that was checked");
     }
     return OK;
 }
@@ -192,7 +192,7 @@ static void answer_checked(struct restorer *restorer, struct call *call)
     if (begins) {
         restore_plan_view(&restorer->plan, &view);
         view.begun = true;
-        view.message = slice_of("this node starts again as the cluster's only member");
+        view.message = slice_of("this node is restarting as the cluster's only member");
         call_reply(call, &view);
     } else if (!call->answered) {
         restorer->daemon->succession->kind = SUCCESSION_NONE;
@@ -200,7 +200,7 @@ static void answer_checked(struct restorer *restorer, struct call *call)
     }
     call_release(call);
     if (begins) {
-        daemon_stop(restorer->daemon, true, "it goes on with a snapshot");
+        daemon_stop(restorer->daemon, true, "restoring a snapshot");
     }
 }
 
@@ -211,7 +211,7 @@ static void on_checked(uv_work_t *work, int code)
     restorer->call = NULL;
     restorer->checking = false;
     if (code != 0) {
-        restorer->result = fail(STATUS_UNREACHABLE, "musterd stops; nothing was changed");
+        restorer->result = fail(STATUS_UNREACHABLE, "musterd is stopping; nothing was changed");
     }
     if (call != NULL) {
         answer_checked(restorer, call);
@@ -223,7 +223,7 @@ static struct status start_check(struct restorer *restorer, struct call *call)
 {
     if (restorer->file < 0 ||
         restorer->size != snapshot_file_size(&restorer->plan.header, restorer->plan.lead.size)) {
-        return fail(STATUS_INVALID, "%llu bytes were uploaded, the snapshot has %llu",
+        return fail(STATUS_INVALID, "%llu bytes were uploaded, but the snapshot has %llu",
                     (unsigned long long)restorer->size,
                     (unsigned long long)snapshot_file_size(&restorer->plan.header,
                                                            restorer->plan.lead.size));
@@ -247,7 +247,7 @@ void restorer_begin(struct restorer *restorer, struct call *call)
         return;
     }
     if (restorer->checking) {
-        call_fail(call, fail(STATUS_BUSY, "a snapshot is being restored already"));
+        call_fail(call, fail(STATUS_BUSY, "a snapshot is already being restored"));
         return;
     }
     struct status status = restore_plan_make(&restorer->plan, restorer->daemon, &call->arena,

@@ -47,7 +47,7 @@ static struct status read_all(int fd, void *out, size_t size, uint64_t offset)
         }
         if (count <= 0) {
             return count < 0 ? fail_errno(errno, "read it")
-                             : fail(STATUS_CORRUPT, "it ended at %llu",
+                             : fail(STATUS_CORRUPT, "unexpected end of file at byte %llu",
                                     (unsigned long long)offset + done);
         }
         done += (size_t)count;
@@ -190,7 +190,7 @@ struct status snapshot_pack(int image, struct slice cluster_key, struct arena *a
     struct pack pack = {.out = out, .hash = EVP_MD_CTX_new()};
     if (pack.hash == NULL || fstat(image, &file) != 0 || file.st_size <= 0) {
         EVP_MD_CTX_free(pack.hash);
-        return fail(STATUS_IO, "look at the image");
+        return fail(STATUS_IO, "inspect the image");
     }
     header->format = SNAPSHOT_FORMAT;
     header->image_size = (uint64_t)file.st_size;
@@ -215,7 +215,7 @@ struct status snapshot_open_key(const struct snapshot_header *header, struct sli
     struct status status = seal_open(recovery_key, &purpose, header->sealed_key, cluster_key);
     if (status.code == STATUS_CORRUPT || (!failed(status) && cluster_key->size != SEAL_KEY_SIZE)) {
         secret_release(cluster_key);
-        return fail(STATUS_INVALID, "the recovery key is not the one of this snapshot");
+        return fail(STATUS_INVALID, "the recovery key does not match this snapshot");
     }
     return status;
 }
@@ -264,7 +264,7 @@ static struct status read_lead(struct unpack *unpack)
     struct arena arena = {0};
     struct snapshot_header header;
     if (fstat(unpack->file, &file) != 0) {
-        return fail_errno(errno, "look at the snapshot");
+        return fail_errno(errno, "inspect the snapshot");
     }
     size_t size = (size_t)file.st_size < sizeof bytes ? (size_t)file.st_size : sizeof bytes;
     struct status status = read_all(unpack->file, bytes, size, 0);

@@ -170,8 +170,10 @@ static struct status pack(struct snapshotter *snapshotter, int image, struct are
                           struct snapshot_header *header)
 {
     struct slice key = keyring_find(&snapshotter->keys, header->key_epoch);
-    return key.size == 0 ? fail(STATUS_BUSY, "the cluster key was rotated meanwhile; save it again")
-                         : snapshot_pack(image, key, arena, header, snapshotter->file);
+    return key.size == 0
+               ? fail(STATUS_BUSY,
+                      "the cluster key was rotated in the meantime; save the snapshot again")
+               : snapshot_pack(image, key, arena, header, snapshotter->file);
 }
 
 static struct status seal_image(struct snapshotter *snapshotter, int image)
@@ -224,7 +226,8 @@ static void make(uv_work_t *work)
 static void on_made(uv_work_t *work, int code)
 {
     struct snapshotter *snapshotter = work->data;
-    struct status status = code != 0 ? fail(STATUS_UNKNOWN, "musterd stops") : snapshotter->result;
+    struct status status =
+        code != 0 ? fail(STATUS_UNKNOWN, "musterd is stopping") : snapshotter->result;
     keyring_release(&snapshotter->keys);
     snapshotter->used_at_ms = clock_monotonic_ms();
     snapshotter->failure = status;
@@ -285,7 +288,7 @@ static struct status go_on(struct snapshotter *snapshotter, uint64_t now_ms)
     }
     return now_ms < snapshotter->give_up_at_ms
                ? OK
-               : fail(STATUS_UNREACHABLE, "this node is behind the leader and does not catch up\n"
+               : fail(STATUS_UNREACHABLE, "this node is behind the leader and is not catching up\n"
                                           "Save the snapshot on another member.");
 }
 
@@ -365,7 +368,7 @@ void snapshotter_read(struct snapshotter *snapshotter, struct call *call)
         return;
     }
     if (snapshotter->state == SNAPSHOTTER_IDLE || params.id != snapshotter->id) {
-        status = fail(STATUS_NOT_FOUND, "there is no such snapshot any more; begin anew");
+        status = fail(STATUS_NOT_FOUND, "that snapshot no longer exists; start again");
     } else if (snapshotter->state == SNAPSHOTTER_FAILED) {
         status = snapshotter->failure;
     } else if (snapshotter->state == SNAPSHOTTER_READY) {

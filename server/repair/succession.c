@@ -1,5 +1,5 @@
 /*
- * Making the lineage that succeeds:
+ * Creating the successor lineage:
  *
  *     stage identity -> copy the state -> the rest of the log -> cluster_recover -> sync
  *         -> begin its log -> CURRENT names it
@@ -250,12 +250,12 @@ static struct status finish(struct heir *heir)
 static const struct step recover_steps[] = {
     {"stage the identity", stage},         {"copy the state", copy_state},
     {"read the log to its end", read_log}, {"take the cluster over", take_over},
-    {"begin its log", begin_log},          {"make it the one in use", finish},
+    {"begin its log", begin_log},          {"activate the new lineage", finish},
 };
 static const struct step restore_steps[] = {
     {"unpack the snapshot", heir_unpack},   {"stage the identity", heir_stage_restored},
     {"put the state in place", heir_place}, {"take the cluster over", take_over},
-    {"begin its log", begin_log},           {"make it the one in use", finish},
+    {"begin its log", begin_log},           {"activate the new lineage", finish},
 };
 #define STEP_COUNT (sizeof recover_steps / sizeof recover_steps[0])
 _Static_assert(sizeof recover_steps == sizeof restore_steps, "as many steps either way");

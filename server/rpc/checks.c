@@ -25,7 +25,7 @@ struct status findings_init(struct findings *findings, struct arena *arena)
         .arena = arena,
         .items = arena_alloc(arena, RPC_FINDINGS_MAX, sizeof *findings->items),
     };
-    return findings->items != NULL ? OK : fail(STATUS_NO_MEMORY, "look at this node");
+    return findings->items != NULL ? OK : fail(STATUS_NO_MEMORY, "check this node");
 }
 
 static struct slice verdict_name(enum verdict verdict)
@@ -76,42 +76,44 @@ struct host_words {
 
 static const struct host_words host_words[] = {
     [HTTP_BREAK_NONE] = {"ok", "%s", ""},
-    [HTTP_BREAK_PROXY_NAME] = {"proxy-name", "the proxy's name is not resolved: %s",
+    [HTTP_BREAK_PROXY_NAME] = {"proxy-name", "the proxy's name cannot be resolved: %s",
                                "Correct cloud_proxy, or the DNS servers in /etc/resolv.conf."},
-    [HTTP_BREAK_PROXY_CONNECTION] = {"proxy-connection", "the proxy is not reached: %s",
-                                     "Correct cloud_proxy, or see that the proxy runs and that no "
-                                     "firewall stands before it."},
-    [HTTP_BREAK_PROXY_REFUSAL] = {"proxy-refusal", "the proxy refuses to connect: %s",
-                                  "Let the proxy pass CONNECT to %s from this node, without asking "
-                                  "it for a password."},
-    [HTTP_BREAK_NAME] = {"name", "its name is not resolved: %s",
-                         "See that a DNS server in /etc/resolv.conf answers this node and knows "
-                         "%s: `getent hosts` with the name, as root."},
+    [HTTP_BREAK_PROXY_CONNECTION] =
+        {"proxy-connection", "the proxy is unreachable: %s",
+         "Correct cloud_proxy, or check that the proxy is running and that no firewall blocks it."},
+    [HTTP_BREAK_PROXY_REFUSAL] =
+        {"proxy-refusal", "the proxy refuses to connect: %s",
+         "Configure the proxy to allow CONNECT to %s from this node without a password."},
+    [HTTP_BREAK_NAME] = {"name", "its name cannot be resolved: %s",
+                         "Check that a DNS server in /etc/resolv.conf answers this node and can "
+                         "resolve %s: run `getent hosts` with that name, as root."},
     [HTTP_BREAK_CONNECTION] = {"connection", "no TCP connection: %s",
                                "Open HTTPS (TCP 443) from this node to %s in every firewall on the "
-                               "way, or set cloud_proxy if only a proxy may go out."},
-    [HTTP_BREAK_TLS] = {"tls", "connected, but the TLS handshake is broken off: %s",
-                        "Something on the way ends TLS: let firewall, proxy and inspection pass %s "
-                        "unchanged."},
-    [HTTP_BREAK_CERTIFICATE_NAME] =
-        {"certificate-name", "it shows the certificate of another name: %s",
-         "Something else answers in its place: look at DNS, proxy and inspection for %s."},
-    [HTTP_BREAK_CERTIFICATE_TIME] =
-        {"certificate-time", "its certificate is not good at this time: %s",
-         "Set this node's clock (chrony or systemd-timesyncd); if it is right, the certificate of "
-         "%s is really over."},
+                               "path, or set cloud_proxy if outbound traffic must use a proxy."},
+    [HTTP_BREAK_TLS] = {"tls", "connected, but the TLS handshake was interrupted: %s",
+                        "Something on the network path is interrupting TLS: have firewalls, "
+                        "proxies and TLS inspection pass traffic to %s unchanged."},
+    [HTTP_BREAK_CERTIFICATE_NAME] = {"certificate-name",
+                                     "its certificate is for a different name: %s",
+                                     "Another server is answering in its place: check DNS, the "
+                                     "proxy and TLS inspection for %s."},
+    [HTTP_BREAK_CERTIFICATE_TIME] = {"certificate-time",
+                                     "its certificate has expired or is not yet valid: %s",
+                                     "Set this node's clock (chrony or systemd-timesyncd); if the "
+                                     "clock is correct, the certificate of %s really is invalid."},
     [HTTP_BREAK_CERTIFICATE_ISSUER] =
-        {"certificate-issuer", "its certificate is of no CA that is trusted here: %s",
-         "If TLS is inspected on the way, exempt %s or name the inspecting CA in cloud_ca_file; "
+        {"certificate-issuer", "its certificate was not issued by a trusted CA: %s",
+         "If your network inspects TLS, exempt %s or name the inspecting CA in cloud_ca_file; "
          "otherwise update ca-certificates."},
-    [HTTP_BREAK_ANSWER] = {"answer", "TLS is good, but no answer comes: %s",
-                           "Try again; if it stays, something on the way to %s holds HTTPS up."},
+    [HTTP_BREAK_ANSWER] =
+        {"answer", "the TLS handshake succeeded, but there was no response: %s",
+         "Try again; if the problem persists, something on the path to %s is stalling HTTPS."},
 };
 
 static const char *connection_detail(const struct http_trace *trace)
 {
     if (trace->timed_out) {
-        return "no answer: a firewall drops it, it seems";
+        return "no answer: a firewall is probably dropping the packets";
     }
     return trace->refused ? "refused: the port is closed" : trace->words;
 }
@@ -123,8 +125,7 @@ static struct slice host_detail(struct findings *findings, const struct http_tra
         trace->at == HTTP_BREAK_CONNECTION || trace->at == HTTP_BREAK_PROXY_CONNECTION;
     bool name = trace->at == HTTP_BREAK_NAME || trace->at == HTTP_BREAK_PROXY_NAME;
     if (trace->at == HTTP_BREAK_NONE) {
-        return view_text(findings->arena,
-                         "name, TCP and TLS are good: %s%.200s answered in %llu ms",
+        return view_text(findings->arena, "DNS, TCP and TLS work: %s%.200s answered in %llu ms",
                          proxy != NULL ? "through " : "", proxy != NULL ? proxy : trace->address,
                          (unsigned long long)trace->took_ms);
     }
@@ -165,9 +166,9 @@ void checks_no_region(struct findings *findings)
 {
     findings->group = "cloud";
     add(findings, "region", VERDICT_WARNING, "no-region",
-        slice_of("no region is chosen, so no host of the cloud was looked at"),
-        slice_of("`muster registration enable AMERICAS` or EUROPE; to look before that, `muster "
-                 "doctor --region`."));
+        slice_of("no region is set, so no cloud hosts were checked"),
+        slice_of("Run `muster registration enable AMERICAS` (or EUROPE); to check a region first, "
+                 "use `muster doctor --region`."));
 }
 
 void checks_clock(struct findings *findings, bool known, int64_t skew_ms)
@@ -180,16 +181,17 @@ void checks_clock(struct findings *findings, bool known, int64_t skew_ms)
     findings->group = "cloud";
     if (!known) {
         add(findings, "clock", VERDICT_WARNING, "clock-unknown",
-            slice_of("not compared with the cloud's: no host told its time"),
-            slice_of("Mend what is wrong with the hosts above, then look again."));
+            slice_of("not compared with the cloud's: no host reported its time"),
+            slice_of("Fix the problems with the hosts above, then run the check again."));
         return;
     }
     add(findings, "clock", verdict, verdict == VERDICT_OK ? "ok" : "clock",
         view_text(findings->arena, "%llu s %s the cloud's", (unsigned long long)(off_ms / 1000),
                   direction),
-        slice_of(verdict == VERDICT_OK
-                     ? ""
-                     : "Set this node's clock and keep it set (chrony or systemd-timesyncd)."));
+        slice_of(
+            verdict == VERDICT_OK
+                ? ""
+                : "Set this node's clock and keep it synchronised (chrony or systemd-timesyncd)."));
 }
 
 /* ---- The disk ---- */
@@ -201,7 +203,7 @@ void checks_space(struct findings *findings, const char *folder, struct status s
     if (failed(status)) {
         add(findings, "space", VERDICT_FAILURE, "space-unknown",
             view_text(findings->arena, "%s", status.message),
-            view_text(findings->arena, "Look at the disk of %.200s.", folder));
+            view_text(findings->arena, "Check the disk of %.200s.", folder));
         return;
     }
     struct slice what = view_text(findings->arena, "%llu of %llu MiB free at %.200s",
@@ -209,15 +211,16 @@ void checks_space(struct findings *findings, const char *folder, struct status s
                                   (unsigned long long)(space->size >> 20U), folder);
     if (space->read_only) {
         add(findings, "space", VERDICT_FAILURE, "read-only",
-            view_text(findings->arena, "the disk of %.200s is mounted read only", folder),
-            slice_of("Look at the kernel's log for errors of the disk, then mount it writable."));
+            view_text(findings->arena, "the disk of %.200s is mounted read-only", folder),
+            slice_of("Check the kernel log for disk errors, then remount the disk read-write."));
     } else if (space->free_inodes < DISK_WATCH_INODES_MIN) {
         add(findings, "space", VERDICT_FAILURE, "no-inodes",
             view_text(findings->arena, "no inodes are left at %.200s", folder),
             slice_of("Remove small files from the data folder's disk."));
     } else if (state == DISK_FULL) {
         add(findings, "space", VERDICT_FAILURE, "full", what,
-            slice_of("Free space: with less than disk_reserve_mib the node takes no new entries."));
+            slice_of("Free space on the disk: below disk_reserve_mib, the node accepts no new "
+                     "entries."));
     } else if (state == DISK_LOW) {
         add(findings, "space", VERDICT_WARNING, "low", what,
             slice_of("Free space on the data folder's disk before it is full."));
@@ -232,14 +235,15 @@ void checks_sync(struct findings *findings, const char *folder, const struct syn
     findings->group = "disk";
     if (seen->status.code == STATUS_TIMEOUT) {
         add(findings, "fsync", VERDICT_FAILURE, "sync-stuck",
-            view_text(findings->arena, "a file written at %.200s is still not on the disk", folder),
-            slice_of("The disk hangs: look at it, its controller and the kernel's log."));
+            view_text(findings->arena, "a file written at %.200s has still not reached the disk",
+                      folder),
+            slice_of("The disk is not responding: check it, its controller and the kernel log."));
         return;
     }
     if (failed(seen->status)) {
         add(findings, "fsync", VERDICT_FAILURE, "sync-failed",
             view_text(findings->arena, "%s", seen->status.message),
-            view_text(findings->arena, "Look at the disk of %.200s and its free space.", folder));
+            view_text(findings->arena, "Check the disk of %.200s and its free space.", folder));
         return;
     }
     bool too_slow = seen->worst_us / 1000 >= election_timeout_ms;
@@ -251,10 +255,9 @@ void checks_sync(struct findings *findings, const char *folder, const struct syn
         too_slow || slow ? "sync-slow" : "ok",
         view_text(findings->arena, "%.1f ms, the slowest %.1f ms", (double)seen->median_us / 1000,
                   (double)seen->worst_us / 1000),
-        slice_of(too_slow || slow
-                     ? "Every change waits for this on most voters: give the data folder a faster "
-                       "disk, or one that nobody else keeps busy."
-                     : ""));
+        slice_of(too_slow || slow ? "Every change waits for a majority of the voters to sync: move "
+                                    "the data folder to a faster or less busy disk."
+                                  : ""));
 }
 
 /* ---- Files ---- */
@@ -266,7 +269,7 @@ void checks_path(struct findings *findings, const struct path_seen *seen)
     if (seen->error != 0) {
         add(findings, seen->subject, VERDICT_FAILURE, "unreadable",
             view_text(findings->arena, "%.200s: %s", seen->path, strerror(seen->error)),
-            slice_of("Put it back, readable for the user that musterd runs as."));
+            slice_of("Restore it, and make it readable by the user that musterd runs as."));
     } else if (seen->is_folder != seen->folder) {
         add(findings, seen->subject, VERDICT_FAILURE, "wrong-kind",
             view_text(findings->arena, "%.200s is %s folder", seen->path,
@@ -307,14 +310,14 @@ void checks_certificate(struct findings *findings, const struct certificate_seen
     bool over = now_ms >= seen->not_after_ms;
     bool soon = now_ms + CHECKS_CERTIFICATE_WARNING_MS >= seen->not_after_ms;
     struct slice what =
-        view_text(findings->arena, "good %s %s", early ? "only from" : "until",
+        view_text(findings->arena, "valid %s %s", early ? "only from" : "until",
                   clock_format(early ? seen->not_before_ms : seen->not_after_ms, until));
     if (early) {
         add(findings, seen->subject, VERDICT_FAILURE, "early", what,
             slice_of("Set this node's clock: it seems to be behind."));
     } else if (over) {
         add(findings, seen->subject, VERDICT_FAILURE, "over",
-            view_text(findings->arena, "over since %s", until), slice_of(seen->remedy));
+            view_text(findings->arena, "expired at %s", until), slice_of(seen->remedy));
     } else {
         add(findings, seen->subject, soon ? VERDICT_WARNING : VERDICT_OK, soon ? "soon" : "ok",
             what, slice_of(soon ? seen->remedy : ""));
@@ -329,7 +332,7 @@ void checks_library(struct findings *findings, const char *name, const char *ver
     add(findings, name, older ? VERDICT_WARNING : VERDICT_OK, older ? "older" : "ok",
         view_text(findings->arena, "%.100s%s", version,
                   older ? ", older than the one that musterd was built with" : ""),
-        slice_of(older ? "Install the library of the release that this package is for, and "
+        slice_of(older ? "Install the library version that this package was built for, then "
                          "restart musterd."
                        : ""));
 }
@@ -344,7 +347,7 @@ void checks_suspension(struct findings *findings, const struct suspension *suspe
         return;
     }
     add(findings, "part", VERDICT_FAILURE, suspension_kind_name(suspension->kind),
-        view_text(findings->arena, "this node takes no part since %s: %s",
+        view_text(findings->arena, "this node has been suspended since %s: %s",
                   clock_format(suspension->since_ms, since), suspension->reason.message),
         slice_of(suspension_remedy(suspension->kind)));
 }

@@ -167,11 +167,11 @@ static void on_time_up(uv_timer_t *timer)
         struct host *host = &checkup->hosts[i];
         if (host->under_way) {
             host->trace = (struct http_trace){
-                .at = HTTP_BREAK_ANSWER, .timed_out = true, .words = "nothing came in time"};
+                .at = HTTP_BREAK_ANSWER, .timed_out = true, .words = "timed out"};
         }
     }
     if (checkup->sync_under_way) {
-        checkup->sync_seen.status = fail(STATUS_TIMEOUT, "the disk does not answer");
+        checkup->sync_seen.status = fail(STATUS_TIMEOUT, "the disk is not responding");
     }
     answer(checkup);
 }
@@ -292,7 +292,7 @@ static struct status look_at_disk(struct checkup *checkup)
 {
     struct sync_job *job = alloc_zeroed(1, sizeof *job);
     if (job == NULL) {
-        return fail(STATUS_NO_MEMORY, "look at the disk");
+        return fail(STATUS_NO_MEMORY, "check the disk");
     }
     job->work.data = job;
     job->checkup = checkup;
@@ -300,7 +300,7 @@ static struct status look_at_disk(struct checkup *checkup)
     int rv = uv_queue_work(checkup->daemon->loop, &job->work, sync_run, on_synced);
     if (rv != 0) {
         free(job);
-        return fail(STATUS_IO, "look at the disk: %s", uv_strerror(rv));
+        return fail(STATUS_IO, "check the disk: %s", uv_strerror(rv));
     }
     checkup->sync_under_way = true;
     checkup->open++;
@@ -342,9 +342,10 @@ void checkup_begin(struct call *call)
     }
     struct checkup *checkup = daemon->checkup == NULL ? alloc_zeroed(1, sizeof *checkup) : NULL;
     if (checkup == NULL) {
-        call_fail(call, daemon->checkup != NULL
-                            ? fail(STATUS_BUSY, "this node is being looked at already; ask again")
-                            : fail(STATUS_NO_MEMORY, "look at this node"));
+        call_fail(call,
+                  daemon->checkup != NULL
+                      ? fail(STATUS_BUSY, "a check of this node is already running; try again")
+                      : fail(STATUS_NO_MEMORY, "check this node"));
         return;
     }
     *checkup = (struct checkup){

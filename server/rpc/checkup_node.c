@@ -67,11 +67,11 @@ static void look_at_certificate(struct findings *findings, const char *subject, 
 static void look_at_certificates(struct findings *findings, struct daemon *daemon)
 {
     struct registration_view registration;
-    look_at_certificate(
-        findings, "node certificate", buffer_slice(&daemon->identity.certificate),
-        "The leader renews it after two thirds of its time: look at its log and clock.");
+    look_at_certificate(findings, "node certificate", buffer_slice(&daemon->identity.certificate),
+                        "The leader should renew it two thirds of the way through its lifetime: "
+                        "check the leader's log and clock.");
     look_at_certificate(findings, "cluster CA", buffer_slice(&daemon->identity.ca_certificate),
-                        "Plan a new cluster: all certificates end with this one.");
+                        "Plan a new cluster: all certificates expire with this one.");
     if (daemon->store != NULL &&
         !failed(store_registration(daemon->store, findings->arena, &registration)) &&
         registration.state == REGISTRATION_REGISTERED && registration.not_after_ms != 0) {
@@ -79,7 +79,8 @@ static void look_at_certificates(struct findings *findings, struct daemon *daemo
             .subject = "device certificate",
             .status = OK,
             .not_after_ms = registration.not_after_ms,
-            .remedy = "It is renewed by itself: `muster registration status` says why not.",
+            .remedy = "It should be renewed automatically: `muster registration status` shows why "
+                      "it has not been.",
         };
         checks_certificate(findings, &seen, clock_now_ms());
     }

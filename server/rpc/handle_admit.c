@@ -144,8 +144,8 @@ void handle_token_create(struct call *call)
     }
     uint64_t ttl_s = params.ttl_s == 0 ? TOKEN_TTL_DEFAULT_S : params.ttl_s;
     if (ttl_s < TOKEN_TTL_MIN_S) {
-        call_fail(call,
-                  fail(STATUS_INVALID, "a join token lives for %d s at least", TOKEN_TTL_MIN_S));
+        call_fail(call, fail(STATUS_INVALID, "a join token must be valid for at least %d s",
+                             TOKEN_TTL_MIN_S));
         return;
     }
     struct status status =
@@ -390,7 +390,7 @@ static void on_looked_up(void *argument, enum cloud_check answer, const char *re
     /* The cloud is not unreachable then: it is for another leader to ask. */
     if (!daemon_leads(call->daemon) || call->daemon->stopping) {
         call_fail_unchanged(
-            call, fail(STATUS_UNREACHABLE, "this node does not lead any more\nAsk again."));
+            call, fail(STATUS_UNREACHABLE, "this node is no longer the leader\nAsk again."));
         call_release(call);
         return;
     }

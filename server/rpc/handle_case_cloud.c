@@ -98,8 +98,9 @@ static void on_found(void *argument, struct status status, struct slice body)
     struct rpc_cloud_cases view = {0};
     json_t *found = failed(status) ? NULL : json_read(body);
     if (!failed(status)) {
-        status = json_is_array(found) ? view_found(call, found, &view)
-                                      : fail(STATUS_UNREACHABLE, "the cloud's answer is not whole");
+        status = json_is_array(found)
+                     ? view_found(call, found, &view)
+                     : fail(STATUS_UNREACHABLE, "the cloud's answer is incomplete");
     }
     if (failed(status)) {
         call_fail(call, status);
@@ -118,7 +119,7 @@ void handle_case_find(struct call *call)
         return;
     }
     if (params.text.size == 0 || params.text.size > FIND_TEXT_MAX) {
-        call_fail(call, fail(STATUS_INVALID, "text: 1 to %u bytes are wanted", FIND_TEXT_MAX));
+        call_fail(call, fail(STATUS_INVALID, "text: expected 1 to %u bytes", FIND_TEXT_MAX));
         return;
     }
     size_t size = strlen(path);
@@ -189,7 +190,7 @@ void handle_case_mirror(struct call *call)
         is_id = isalnum((unsigned char)*at) != 0 || *at == '-';
     }
     if (!is_id) {
-        call_fail(call, fail(STATUS_INVALID, "cloud_id: an id that case.find gave is wanted"));
+        call_fail(call, fail(STATUS_INVALID, "cloud_id: expected an id returned by case.find"));
         return;
     }
     (void)snprintf(path, sizeof path, "/ctia/casebook/%s", id);

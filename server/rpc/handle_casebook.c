@@ -1,5 +1,5 @@
 /*
- * Handlers of case.*: cases of observables. What people give is brought into its one form and measured
+ * Handlers of case.*: cases of observables. Input is normalised and checked against the limits
  * here; the state keeps it (store/apply_casebook.c).
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -45,10 +45,10 @@ static size_t utf16_units(struct slice text)
 static struct status check_text(const char *what, struct slice text, size_t units_max)
 {
     size_t units = utf16_units(text);
-    return units <= units_max
-               ? OK
-               : fail(STATUS_INVALID, "%s has %zu characters, %zu are allowed\nMake it shorter.",
-                      what, units, units_max);
+    return units <= units_max ? OK
+                              : fail(STATUS_INVALID,
+                                     "%s has %zu characters, but only %zu are allowed\nShorten it.",
+                                     what, units, units_max);
 }
 
 /* The words of the cloud's data model that observables are of; those that mail is found by have one form. */
@@ -89,8 +89,8 @@ static struct status take_observable(struct arena *arena, const struct record_ob
     struct slice value = given->value;
     if (kind == NULL) {
         return fail(STATUS_INVALID,
-                    "%.*s is no type of observable\nip, domain, url, sha256 and "
-                    "email are.",
+                    "%.*s is not an observable type\n"
+                    "Types include ip, domain, url, sha256 and email.",
                     SLICE_ARG(given->type));
     }
     if (value.size == 0 ||
@@ -319,7 +319,7 @@ static void change_observables(struct call *call, enum command_type type)
     struct status status = case_find(call, params.casebook, &id);
     if (!failed(status)) {
         status = params.observables.count == 0
-                     ? fail(STATUS_INVALID, "observables: at least one is wanted")
+                     ? fail(STATUS_INVALID, "observables: at least one is required")
                      : take_observables(call, &params.observables, &observables);
     }
     struct command command = {.type = type};
@@ -363,7 +363,7 @@ void handle_case_edit(struct call *call)
         status = check_text("the description", params.description, MARKDOWN_UNITS_MAX);
     }
     if (!failed(status) && params.tlp.size > 0 && !case_view_tlp_parse(params.tlp, &edit->tlp)) {
-        status = fail(STATUS_INVALID, "the TLP is white, green, amber or red");
+        status = fail(STATUS_INVALID, "the TLP must be white, green, amber or red");
     }
     propose_change(call, status, &command, edit->casebook, 0);
 }
@@ -383,7 +383,7 @@ void handle_case_note(struct call *call)
     }
     if (!failed(status) && params.remove.size > 0 &&
         failed(case_parse_id(params.remove, &note->remove))) {
-        status = fail(STATUS_INVALID, "remove: the id of a note is a number");
+        status = fail(STATUS_INVALID, "remove: the id of a note must be a number");
     }
     if (!failed(status) && params.text.size == 0 && note->remove == 0) {
         status = fail(STATUS_INVALID, "the note is empty");
@@ -394,7 +394,7 @@ void handle_case_note(struct call *call)
 static void on_current(struct call *call, struct apply_outcome outcome)
 {
     (void)outcome;
-    call_done(call, "it is the current case");
+    call_done(call, "it is now the current case");
 }
 
 void handle_case_current(struct call *call)

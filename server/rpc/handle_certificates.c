@@ -1,5 +1,5 @@
 /*
- * cluster.certificates: whose certificates there are, and until when.
+ * cluster.certificates: lists the certificates and when they expire.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

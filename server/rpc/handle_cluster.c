@@ -1,6 +1,6 @@
 /*
- * Handlers of cluster.*: status, members, forming, settings, leaving, removing, handing over. Tokens
- * and admission stand in handle_admit.c.
+ * Handlers of cluster.*: status, members, forming, settings, leaving, removing, handing over.
+ * Tokens and admission are in handle_admit.c.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -134,7 +134,8 @@ void handle_cluster_settings(struct call *call)
 static void on_set(struct call *call, struct apply_outcome outcome)
 {
     (void)outcome;
-    call_done(call, "set; the members follow step by step, `muster cluster status` shows how far");
+    call_done(call, "set; the change is applied one member at a time, and `muster cluster status` "
+                    "shows the progress");
 }
 
 void handle_cluster_set(struct call *call)
@@ -266,8 +267,8 @@ static bool refuse_machine(struct call *call, const struct member *machine)
     if (!registration_is_movable(&view)) {
         (void)snprintf(
             way, sizeof way,
-            "Deregister it in its own interface, or delete the device in the cloud's "
-            "portal; then type `muster registration deregister`, and this command again.");
+            "Deregister it in its own interface, or delete the device in the cloud's portal; then "
+            "run `muster registration deregister`, and this command again.");
     } else if (call->caller.node_id == machine->node_id) {
         (void)snprintf(
             way, sizeof way,
@@ -304,7 +305,8 @@ static void remove_again(struct call *call)
     if (daemon_leads(call->daemon)) {
         handle_cluster_remove(call);
     } else {
-        call_fail_unchanged(call, fail(STATUS_UNREACHABLE, "another node leads now\nAsk again."));
+        call_fail_unchanged(call,
+                            fail(STATUS_UNREACHABLE, "another node is now the leader\nAsk again."));
     }
 }
 
@@ -345,11 +347,13 @@ static void on_handed_over(struct membership_change *change, struct status statu
 {
     struct call *call = change->context;
     if (failed(status)) {
-        call_fail(call, wrap(status, "let another node lead first"));
+        call_fail(call, wrap(status, "transfer the leadership first"));
     } else {
-        call_fail(call, fail(STATUS_UNREACHABLE,
-                             "this node led, and another leads now; nothing else was changed\n"
-                             "Ask again."));
+        call_fail(
+            call,
+            fail(STATUS_UNREACHABLE,
+                 "this node has transferred the leadership to another; nothing else was changed\n"
+                 "Ask again."));
     }
     call_release(call);
 }
@@ -376,11 +380,12 @@ static void give_way(struct call *call)
     struct status status = consensus_transfer(daemon->consensus, 0, call_patience_ms(call),
                                               &call->change, on_handed_over);
     if (status.code == STATUS_NOT_FOUND && membership_make_heir(daemon->membership)) {
-        status = fail(STATUS_BUSY, "this node leads, and another is being made ready to; nothing "
-                                   "else was changed");
+        status =
+            fail(STATUS_BUSY,
+                 "this node is the leader and is preparing a successor; nothing else was changed");
     }
     if (failed(status)) {
-        call_fail(call, again_if_busy(wrap(status, "let another node lead first")));
+        call_fail(call, again_if_busy(wrap(status, "transfer the leadership first")));
         return;
     }
     call_hold(call);
@@ -418,7 +423,7 @@ static void on_transferred(struct membership_change *change, struct status statu
     if (failed(status)) {
         call_fail_unchanged(call, wrap(status, "hand over"));
     } else {
-        call_done(call, "another node leads now");
+        call_done(call, "another node is now the leader");
     }
     call_release(call);
 }
@@ -429,17 +434,18 @@ static struct status may_lead(const struct call *call, const struct member *memb
     const struct neighbour *told = neighbours_find(call->daemon->neighbours, member->node_id);
     if (!is_voter(call, member->node_id)) {
         return fail(STATUS_REFUSED,
-                    "%.*s has no vote, and only voters lead\n`muster cluster members` shows who "
-                    "votes.",
+                    "%.*s has no vote, and only voters can lead\n"
+                    "`muster cluster members` shows who votes.",
                     SLICE_ARG(member->name));
     }
     if (member->quarantine != QUARANTINE_NONE) {
         return fail(STATUS_REFUSED,
-                    "the data of %.*s is damaged\n`muster cluster status` says how it is mended.",
+                    "the data of %.*s is damaged\n"
+                    "`muster cluster status` shows how to repair it.",
                     SLICE_ARG(member->name));
     }
     if (told != NULL && told->suspended && !is_heard(call, member->node_id)) {
-        return fail(STATUS_REFUSED, "%.*s takes no part for now: %s\n%s", SLICE_ARG(member->name),
+        return fail(STATUS_REFUSED, "%.*s is suspended: %s\n%s", SLICE_ARG(member->name),
                     told->reason, told->remedy);
     }
     return OK;

@@ -134,9 +134,8 @@ static struct status choose_region(struct call *call, struct addition *addition)
         wanted = registration.region;
     }
     if (!failed(status) && wanted.size == 0) {
-        status =
-            fail(STATUS_INVALID, "no region is given, and none is set: name one, or enable the "
-                                 "registration in one first");
+        status = fail(STATUS_INVALID, "no region was given and none is set: specify one, or enable "
+                                      "the registration in a region first");
     }
     if (!failed(status)) {
         status = region_parse(wanted, &region);
@@ -158,8 +157,8 @@ static struct status find_present(struct call *call, struct addition *addition)
     }
     if (!failed(status) && !params->replace) {
         return fail(STATUS_REFUSED,
-                    "an API client called %.*s exists\nTo replace it: `muster credentials add %.*s "
-                    "--replace`. Or give another name.",
+                    "an API client called %.*s already exists\n"
+                    "To replace it: `muster credentials add %.*s --replace`. Or give another name.",
                     SLICE_ARG(params->name), SLICE_ARG(params->name));
     }
     return status;

@@ -65,7 +65,7 @@ void handle_export_disable(struct call *call)
 static void on_omitted(struct call *call, struct apply_outcome outcome)
 {
     (void)outcome;
-    call_done(call, "from now on; what the cloud has already stays there");
+    call_done(call, "applies from now on; data already sent stays in the cloud");
 }
 
 void handle_export_omit(struct call *call)
@@ -76,9 +76,9 @@ void handle_export_omit(struct call *call)
         return;
     }
     if (!sighting_omitted_parse(params.omitted, &command.body.export_omit.omitted)) {
-        call_fail(call,
-                  fail(STATUS_INVALID, "what can be left out: subjects, recipients, internal, "
-                                       "web-urls, several with commas; or nothing"));
+        call_fail(call, fail(STATUS_INVALID,
+                             "specify what to leave out: a comma-separated list of subjects, "
+                             "recipients, internal and web-urls, or the word nothing"));
         return;
     }
     call_propose(call, &command, on_omitted);
@@ -87,7 +87,7 @@ void handle_export_omit(struct call *call)
 static void on_paused(struct call *call, struct apply_outcome outcome)
 {
     (void)outcome;
-    call_done(call, "paused; what is produced waits, `muster export resume` lets it go on");
+    call_done(call, "paused; new records are queued until you run `muster export resume`");
 }
 
 void handle_export_pause(struct call *call)
@@ -222,7 +222,8 @@ static void on_settled(struct call *call, struct apply_outcome outcome)
         settle_next(call, next->record.sequence);
     } else {
         call_done(call, "%llu %s", (unsigned long long)state->count,
-                  call->row == &rpc_methods[RPC_EXPORT_RETRY] ? "to go out again" : "discarded");
+                  call->row == &rpc_methods[RPC_EXPORT_RETRY] ? "queued to be sent again"
+                                                              : "discarded");
     }
     arena_release(&arena);
 }

@@ -1,6 +1,6 @@
 /*
- * Handlers of cluster.key and cluster.rotate_key. The work is the worker's (key_rotation.h): rotating
- * begins it, and the answer says how far it is.
+ * Handlers of cluster.key and cluster.rotate_key. A worker does the rotation (key_rotation.h);
+ * these start it and report its progress.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -33,7 +33,7 @@ static struct status list_holders(struct call *call, const struct key_rotation_v
     struct rpc_key_holder *rows =
         failed(status) ? NULL : arena_alloc(&call->arena, members.count, sizeof *rows);
     if (failed(status) || raft == NULL || rows == NULL) {
-        return failed(status) ? status : fail(STATUS_NO_MEMORY, "look at the cluster key");
+        return failed(status) ? status : fail(STATUS_NO_MEMORY, "check the cluster key");
     }
     consensus_status(daemon->consensus, raft);
     size_t count = 0;
@@ -81,7 +81,7 @@ static struct slice words_of(struct call *call, const struct rpc_cluster_key *vi
                          (unsigned long long)view->next_epoch);
     }
     if (view->reason.size > 0) {
-        return view_text(&call->arena, "a rotation begins in a moment");
+        return view_text(&call->arena, "a rotation is about to begin");
     }
     if (names.size > 0) {
         return view_text(&call->arena, "a rotation would wait for %.*s", SLICE_ARG(names));

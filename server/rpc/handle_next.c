@@ -1,5 +1,6 @@
 /*
- * What only a program has that pretends to be the next version: tests/system/upgrade_test.py.
+ * Handlers that exist only in the build that poses as the next version, for
+ * tests/system/upgrade_test.py.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -83,10 +83,10 @@ void handle_node_status(struct call *call)
 void handle_node_retry(struct call *call)
 {
     if (!daemon_is_suspended(call->daemon)) {
-        call_done(call, "this node takes part; there is nothing to try again");
+        call_done(call, "this node is not suspended; there is nothing to retry");
         return;
     }
-    call_done(call, "the disk is being looked at; `muster node status` says what comes of it");
+    call_done(call, "the disk is being checked; `muster node status` will show the result");
     daemon_retry(call->daemon);
 }
 

@@ -58,8 +58,8 @@ static struct status check_replaced(struct call *call, const struct rpc_operator
         *replaced = true;
         if (all[i].role != role && !params->replace) {
             status = fail(STATUS_REFUSED,
-                          "%.*s is an operator already, with the role %s\nTake another name, or "
-                          "replace that one: --replace.",
+                          "%.*s is already an operator, with the role %s\n"
+                          "Choose another name, or use --replace.",
                           SLICE_ARG(params->name), rpc_role_name((enum rpc_role)all[i].role));
         }
     }
@@ -138,7 +138,7 @@ void handle_operator_add(struct call *call)
     }
     struct status status = added == NULL ? fail(STATUS_NO_MEMORY, "add operator") : OK;
     if (!failed(status) && !role_parse(params.role, &role)) {
-        status = fail(STATUS_INVALID, "a role is viewer, operator or admin");
+        status = fail(STATUS_INVALID, "the role must be viewer, operator or admin");
     }
     if (!failed(status)) {
         status = check_replaced(call, &params, role, &added->replaced);

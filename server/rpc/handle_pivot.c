@@ -1,6 +1,6 @@
 /*
- * Handlers of pivot.*: what stands beside an observable. Texts are searched on the node that is asked; the cloud is
- * asked by the leader alone, and never about internal addresses.
+ * Handlers of pivot.*: the verdicts and menu of an observable. Texts are searched on the node that
+ * is asked; the cloud is asked by the leader alone, and never about internal addresses.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -15,7 +15,7 @@
 #include "node/daemon.h"
 
 #define SPARE_MS 500U /* Before the call's deadline, so that a partial answer still arrives. */
-#define INTERNAL "this address has no meaning outside: the cloud is never asked about it"
+#define INTERNAL "this is an internal address: the cloud is never asked about it"
 
 /* ---- pivot.find ---- */
 

@@ -114,7 +114,7 @@ static bool reply_known(struct call *call)
 static void reply_now(struct call *call)
 {
     if (!reply_known(call)) {
-        call_fail(call, fail(STATUS_UNKNOWN, "the state has nothing of this action any more"));
+        call_fail(call, fail(STATUS_UNKNOWN, "the cluster no longer has a record of this action"));
     }
 }
 
@@ -196,10 +196,10 @@ static struct status check_act(struct call *call, struct act_state *state)
         return fail(STATUS_INVALID, "a response action needs a reason, for the audit");
     }
     if (state->observable.internal) {
-        return fail(STATUS_INVALID, "this address has no meaning outside");
+        return fail(STATUS_INVALID, "this is an internal address");
     }
     if (params->request_id.size != 0 && params->request_id.size != PIVOT_REQUEST_SIZE) {
-        return fail(STATUS_INVALID, "request_id has %d bytes", PIVOT_REQUEST_SIZE);
+        return fail(STATUS_INVALID, "request_id must be %d bytes long", PIVOT_REQUEST_SIZE);
     }
     return OK;
 }
@@ -217,8 +217,10 @@ void handle_pivot_act(struct call *call)
     }
     if (strcmp(call->daemon->config.respond_role, "admin") == 0 &&
         call->caller.role < RPC_ROLE_ADMIN) {
-        call_fail(call, fail(STATUS_UNAUTHORIZED, "response actions need the role admin here: the "
-                                                  "option `respond_role` says so"));
+        call_fail(
+            call,
+            fail(STATUS_UNAUTHORIZED,
+                 "response actions need the role admin here, as set by the option `respond_role`"));
         return;
     }
     struct status status = check_act(call, state);

@@ -78,7 +78,7 @@ void handle_recovery_key(struct call *call)
 static void on_noted(struct call *call, struct apply_outcome outcome)
 {
     const struct rpc_noted noted = {
-        .message = slice_of("it is written down"),
+        .message = slice_of("recorded in the audit"),
         .index = store_applied_index(call->daemon->store),
     };
     (void)outcome;

@@ -36,11 +36,12 @@ static int shown(struct slice text, size_t size_max)
 static void refuse_mode(struct call *call, const struct scope *scope, const struct member *machine)
 {
     char message[RPC_ERROR_SIZE_MAX];
-    (void)snprintf(message, sizeof message,
-                   "in machine mode only, not in %.*s mode, and you are connected to %.*s\nRun on "
-                   "%.*s: muster registration %s --mode machine",
-                   shown(scope->mode, RPC_WORD_SIZE_MAX), (const char *)scope->mode.data,
-                   SLICE_ARG(machine->name), SLICE_ARG(machine->name), scope->verb);
+    (void)snprintf(
+        message, sizeof message,
+        "this command works in machine mode only, not in %.*s mode, and you are connected to %.*s\n"
+        "Run on %.*s: muster registration %s --mode machine",
+        shown(scope->mode, RPC_WORD_SIZE_MAX), (const char *)scope->mode.data,
+        SLICE_ARG(machine->name), SLICE_ARG(machine->name), scope->verb);
     call_error(call, RPC_REFUSED, slice_of(message));
 }
 
@@ -51,8 +52,9 @@ static void refuse_machine(struct call *call, const struct scope *scope,
     int size = shown(scope->machine, RPC_NAME_SIZE_MAX);
     const char *wanted = scope->machine.data;
     (void)snprintf(message, sizeof message,
-                   "you are connected to %.*s, and in machine mode only that machine can be meant, "
-                   "not %.*s\nLog in to %.*s and run there: muster registration %s",
+                   "you are connected to %.*s, and in machine mode the command applies only to "
+                   "that machine, not to %.*s\n"
+                   "Log in to %.*s and run: muster registration %s",
                    SLICE_ARG(machine->name), size, wanted, size, wanted, scope->verb);
     call_error(call, RPC_REFUSED, slice_of(message));
 }
@@ -64,7 +66,7 @@ static bool check_scope(struct call *call, const struct scope *scope, struct mem
         store_member(call->daemon->store, &call->arena, call->caller.node_id, machine);
     if (status.code == STATUS_NOT_FOUND && call->caller.node_id == call->daemon->identity.node_id) {
         /* Its first entry says who it is, and is not applied yet. */
-        call_fail(call, fail(STATUS_NO_QUORUM, "this node has just begun\nAsk again."));
+        call_fail(call, fail(STATUS_NO_QUORUM, "this node has just started\nAsk again."));
         return false;
     }
     if (failed(status)) {
@@ -256,11 +258,10 @@ static bool check_register(struct call *call, struct rpc_register *params, struc
     }
     params->token = params->token.size > 0 ? trimmed(params->token) : params->token;
     if (!is_registration_token(params->token)) {
-        call_fail(call,
-                  fail(STATUS_INVALID,
-                       "a registration token has up to %d printable characters and no blanks; "
-                       "fetch one from the portal and paste it whole",
-                       REGISTRATION_TOKEN_SIZE_MAX));
+        call_fail(call, fail(STATUS_INVALID,
+                             "a registration token has up to %d printable characters and no "
+                             "spaces; get one from the portal and paste all of it",
+                             REGISTRATION_TOKEN_SIZE_MAX));
         return false;
     }
     return true;
@@ -388,10 +389,11 @@ static bool check_registered_machine(struct call *call, const struct scope *scop
         return false;
     }
     if (scope->machine.size > 0 && present->node_id != 0 && present->node_id != machine.node_id) {
-        call_fail(call, fail(STATUS_REFUSED,
-                             "the cluster is registered in machine mode as another machine than "
-                             "%.*s\nLeave the machine out: muster registration %s",
-                             SLICE_ARG(machine.name), scope->verb));
+        call_fail(call,
+                  fail(STATUS_REFUSED,
+                       "the cluster is registered in machine mode as a machine other than %.*s\n"
+                       "Leave the machine out: muster registration %s",
+                       SLICE_ARG(machine.name), scope->verb));
         return false;
     }
     return true;
@@ -438,8 +440,9 @@ void handle_registration_deregister(struct call *call)
 static void on_handed_over(struct call *call, struct apply_outcome outcome)
 {
     (void)outcome;
-    call_done(call, "handed over; the registration goes on as it is, and the machine that had it "
-                    "may leave");
+    call_done(
+        call,
+        "handed over; the registration is unchanged, and the machine that held it may now leave");
 }
 
 void handle_registration_hand_over(struct call *call)
@@ -457,7 +460,7 @@ void handle_registration_hand_over(struct call *call)
     if (failed(status)) {
         call_fail(call, status);
     } else if (present.state == REGISTRATION_REGISTERED && present.node_id == heir.node_id) {
-        call_done(call, "%.*s is the registered machine already", SLICE_ARG(heir.name));
+        call_done(call, "%.*s is already the registered machine", SLICE_ARG(heir.name));
     } else {
         struct command command = {
             .type = COMMAND_REGISTRATION_HAND_OVER,
@@ -481,7 +484,7 @@ void handle_connector(struct call *call)
         return;
     }
     if (!registration_state_parse(question.state, &state)) {
-        call_fail(call, fail(STATUS_INVALID, "there is no such state of a registration"));
+        call_fail(call, fail(STATUS_INVALID, "unknown registration state"));
         return;
     }
     cloud_ask_connector(call->daemon->cloud, question.epoch, state, &answer, guid);

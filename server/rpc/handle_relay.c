@@ -97,7 +97,7 @@ static struct status append(struct observation *observation, struct slice sighti
     struct buffer *out = &observation->sightings;
     if (observation->count++ == RELAY_SIGHTINGS_MAX ||
         out->size + sighting.size + sizeof ",]" > RELAY_ANSWER_SIZE_MAX) {
-        return fail(STATUS_BUSY, "the answer is full");
+        return fail(STATUS_BUSY, "the answer has reached its size limit");
     }
     return buffer_print(out, "%c%.*s", out->size == 0 ? '[' : ',', SLICE_ARG(sighting))
                ? OK
@@ -128,8 +128,9 @@ static struct status add_message(struct observation *observation, const struct m
 
 static struct status check_time(const struct observation *observation)
 {
-    return clock_monotonic_ms() < observation->end_at_ms ? OK
-                                                         : fail(STATUS_BUSY, "the time is over");
+    return clock_monotonic_ms() < observation->end_at_ms
+               ? OK
+               : fail(STATUS_BUSY, "the time limit was reached");
 }
 
 /* As in a search, a message stands where its oldest revision that fits is found. */
@@ -269,7 +270,7 @@ static struct status check_caller(struct call *call, struct slice authorization)
     }
     if (!failed(status) &&
         (secret.size == 0 || !secret_equal(secret_slice(&secret), authorization))) {
-        status = fail(STATUS_REFUSED, "this is not the secret of a relay of this cluster");
+        status = fail(STATUS_REFUSED, "the secret does not match this cluster's relay");
     }
     secret_release(&secret);
     if (!failed(status) && daemon_freshness(daemon, true).age_ms > CUT_OFF_MS) {

@@ -56,7 +56,8 @@ void handle_saved_submit(struct call *call)
     if (failed(status)) {
         call_fail(call, status);
     } else {
-        call_done(call, "the records are being submitted; `muster node saved list` says how far");
+        call_done(call,
+                  "the records are being submitted; `muster node saved list` shows the progress");
     }
 }
 

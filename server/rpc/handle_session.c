@@ -76,9 +76,7 @@ static bool may_try(struct call *call, struct slice name, struct slice origin)
 {
     uint64_t wait_ms = session_try(call->daemon->sessions, name, origin, clock_monotonic_ms());
     if (wait_ms > 0) {
-        call_fail(call, fail(STATUS_BUSY,
-                             "after wrong passwords the next one has to wait: try again in "
-                             "%llu s",
+        call_fail(call, fail(STATUS_BUSY, "too many wrong passwords: try again in %llu s",
                              (unsigned long long)(wait_ms + 999) / 1000));
     }
     return wait_ms == 0;
@@ -96,7 +94,7 @@ void handle_session_open(struct call *call)
         return;
     }
     if (params->name.size == 0 || params->password.size == 0) {
-        call_fail(call, fail(STATUS_INVALID, "a name and a password are wanted"));
+        call_fail(call, fail(STATUS_INVALID, "a name and a password are required"));
         return;
     }
     if (!may_try(call, params->name, params->origin)) {
@@ -207,7 +205,7 @@ void handle_session_list(struct call *call)
 static void on_set(struct call *call, struct apply_outcome outcome)
 {
     (void)outcome;
-    call_done(call, "the password is set; whoever is signed in with the old one signs in again");
+    call_done(call, "the password is set; anyone signed in with the old one must sign in again");
 }
 
 static void on_hashed(struct call *call, struct status status, struct slice hash)
@@ -305,7 +303,7 @@ void add_web_operator(struct call *call, const struct rpc_operator_add *params, 
     struct web_operator *added = arena_alloc(&call->arena, 1, sizeof *added);
     struct status status = password_judge(params->web, params->name);
     if (!failed(status) && exists) {
-        status = fail(STATUS_REFUSED, "%.*s is an operator already\nSet the password instead.",
+        status = fail(STATUS_REFUSED, "%.*s is already an operator\nSet the password instead.",
                       SLICE_ARG(params->name));
     }
     if (!failed(status) && added == NULL) {

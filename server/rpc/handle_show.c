@@ -1,6 +1,6 @@
 /*
- * Handler of records.show: the whole story of a message. Beside the message itself, it is what that was made
- * of (a message that was split, rewritten, or bounced) and what was made of it.
+ * Handler of records.show: the whole story of a message. That includes the messages it came from
+ * (by a split, rewrite or bounce) and those derived from it.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -167,7 +167,7 @@ void handle_records_show(struct call *call)
     show->asked = asked;
     show->asked.serial = arena_copy(&show->page.arena, asked.serial);
     if (asked.mid == 0 && (asked.icid == 0 || asked.serial.size == 0)) {
-        status = fail(STATUS_INVALID, "a MID is wanted, or an ICID and the appliance's serial");
+        status = fail(STATUS_INVALID, "specify a MID, or an ICID and the appliance's serial");
     } else if (show->asked.serial.data == NULL) {
         status = fail(STATUS_NO_MEMORY, "show a message");
     }

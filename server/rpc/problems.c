@@ -28,7 +28,7 @@ static void look_at_suspension(struct daemon *daemon, struct problem_list *list)
     topic_of(list, "suspended", slice_of(daemon->config.name));
     if (daemon_is_suspended(daemon)) {
         add(list,
-            view_text(list->arena, "this node takes no part since %s (%s): %s",
+            view_text(list->arena, "this node has been suspended since %s (%s): %s",
                       clock_format(suspension->since_ms, since),
                       suspension_kind_name(suspension->kind), suspension->reason.message),
             suspension_remedy(suspension->kind));
@@ -47,18 +47,19 @@ static void look_at_data(struct daemon *daemon, struct problem_list *list)
                       damage_state_name(daemon->damage->state), daemon->damage->reason,
                       words[0] == '\0' ? "" : "; ", words),
             daemon->damage->state == DAMAGE_WAITING
-                ? "Look at the disk; then `muster cluster rebuild` on this node."
+                ? "Check the disk, then run `muster cluster rebuild` on this node."
                 : "It is being rebuilt from the other members.");
         severe(list);
     }
     topic(list, "replicas");
     if (open_index != 0) {
         add(list,
-            view_text(list->arena,
-                      "replicas differ at index %llu, and no majority says which is wrong",
-                      (unsigned long long)open_index),
-            "Bring all members up: the majority decides. With two members compare their data, then "
-            "`muster cluster rebuild` on the one that is wrong.");
+            view_text(
+                list->arena,
+                "replicas differ at index %llu, and there is no majority to decide which is wrong",
+                (unsigned long long)open_index),
+            "Bring all members up so that a majority can decide. If there are only two, compare "
+            "their data, then run `muster cluster rebuild` on the one that is wrong.");
         severe(list);
     }
 }
@@ -73,9 +74,9 @@ static void look_at_disk(struct daemon *daemon, const struct consensus_status *r
     if (state == DISK_FULL) {
         add(list,
             view_text(list->arena,
-                      "the disk of %s has %llu MiB and %llu inodes free: it takes no new entries",
+                      "the disk of %s has %llu MiB and %llu inodes free: it accepts no new entries",
                       daemon->config.name, free_mib, (unsigned long long)watch->space.free_inodes),
-            "Free space on the data folder's disk; it then goes on by itself.");
+            "Free space on the data folder's disk; the node then resumes automatically.");
         severe(list);
     } else if (state == DISK_LOW) {
         add(list,
@@ -86,7 +87,7 @@ static void look_at_disk(struct daemon *daemon, const struct consensus_status *r
     topic_of(list, "log", slice_of(daemon->config.name));
     if (raft->log_low && state != DISK_FULL) {
         add(list, slice_of("the log's reserve could not be allocated"),
-            "Free space on the data folder's disk; it is tried again every second.");
+            "Free space on the data folder's disk; the node retries every second.");
     }
 }
 
@@ -106,12 +107,11 @@ static void look_at_quorum(struct daemon *daemon, struct problem_list *list,
         int reason_size = (int)strcspn(status.message, "\n");
         bool lost = strncmp(status.message, "no quorum", strlen("no quorum")) == 0;
         add(list, view_text(list->arena, "%.*s", reason_size, status.message),
-            lost ? "Bring back the nodes that are down, or their network; writes are refused until "
-                   "then. If this node has just started, wait a minute: it may learn that it was "
-                   "removed. "
-                   "If the cluster was restored elsewhere: `muster cluster token create` "
-                   "there, then `muster cluster join` here. If they are lost for good, and nothing "
-                   "was restored: `muster cluster recover`."
+            lost ? "Bring back the nodes that are down, or restore their network; writes are "
+                   "refused until then. If this node has just started, wait a minute: it may learn "
+                   "that it was removed. If the cluster was restored elsewhere: `muster cluster "
+                   "token create` there, then `muster cluster join` here. If the nodes are lost "
+                   "for good and nothing was restored: `muster cluster recover`."
                  : "It is usually over in a second.");
         severe(list);
     }
@@ -130,18 +130,19 @@ static void look_at_recovery(struct daemon *daemon, struct problem_list *list,
     }
     topic(list, "setback");
     if (daemon->setback[0] != '\0') {
-        add(list, view_text(list->arena, "what was ordered did not happen: %s", daemon->setback),
-            "Nothing was changed. Mend the cause, and give the order again.");
+        add(list, view_text(list->arena, "the requested operation failed: %s", daemon->setback),
+            "Nothing was changed. Fix the cause, then run the command again.");
     }
     topic(list, "recovered");
     if (view->lineage > 1 && view->name.size > 0 && count < MEMBERS_WANTED && !daemon->removed) {
         char at[CLOCK_TEXT_SIZE];
         add(list,
-            view_text(list->arena, "lineage %llu, recovered at %s, has %zu of at least %d members",
+            view_text(list->arena,
+                      "lineage %llu, recovered at %s, has only %zu of the recommended %d members",
                       (unsigned long long)view->lineage, clock_format(view->recovered_at_ms, at),
                       count, MEMBERS_WANTED),
-            "Let others join, old members, too: `muster cluster token create` here, then `muster "
-            "cluster join` there.");
+            "Add new or former members: run `muster cluster token create` here, then `muster "
+            "cluster join` on each of them.");
     }
 }
 
@@ -153,15 +154,15 @@ static void look_at_neighbour(struct problem_list *list, const struct rpc_member
     topic_of(list, told != NULL && told->suspended ? "suspended" : "disk", member->name);
     if (told != NULL && told->suspended) {
         add_told(list,
-                 view_text(list->arena, "%.*s takes no part (%s): %s", SLICE_ARG(member->name),
+                 view_text(list->arena, "%.*s is suspended (%s): %s", SLICE_ARG(member->name),
                            told->kind, told->reason),
                  view_text(list->arena, "On %.*s: %s", SLICE_ARG(member->name), told->remedy));
         severe(list);
     } else if (told != NULL && is(slice_of(told->disk), disk_state_name(DISK_FULL))) {
         add(list,
-            view_text(list->arena, "the disk of %.*s has %llu MiB free: it takes no new entries",
+            view_text(list->arena, "the disk of %.*s has %llu MiB free: it accepts no new entries",
                       SLICE_ARG(member->name), free_mib),
-            "Free space on its data folder's disk; it then goes on by itself.");
+            "Free space on its data folder's disk; the node then resumes automatically.");
         severe(list);
     } else if (told != NULL && is(slice_of(told->disk), disk_state_name(DISK_LOW))) {
         add(list,
@@ -185,8 +186,8 @@ static void look_at_saved(struct daemon *daemon, struct problem_list *list,
                       "%llu records from before %.*s joined are not in the cluster, but kept aside "
                       "on that node",
                       (unsigned long long)records, SLICE_ARG(member->name)),
-            "On it: `muster node saved list` shows where and whether they are being submitted, "
-            "`submit` gives them to the cluster, `discard` throws them away.");
+            "On that node, `muster node saved list` shows where they are and whether they are "
+            "being submitted; `submit` adds them to the cluster, and `discard` deletes them.");
     }
 }
 
@@ -206,7 +207,7 @@ static void look_at_member(struct daemon *daemon, struct problem_list *list,
             view_text(list->arena, "the data of %.*s is damaged: %.*s", SLICE_ARG(member->name),
                       SLICE_ARG(member->damage)),
             is(member->quarantine, "told")
-                ? "Look at its disk; then `muster cluster rebuild` on that node."
+                ? "Check its disk, then run `muster cluster rebuild` on that node."
                 : "It is being rebuilt from the other members.");
     } else if (told != NULL && told->suspended) {
         /* It answers, and has said why it is silent otherwise. */
@@ -214,7 +215,7 @@ static void look_at_member(struct daemon *daemon, struct problem_list *list,
                member->heard_ms_ago > 3 * daemon->config.election_timeout_ms) {
         add_told(list, view_text(list->arena, "%.*s does not answer", SLICE_ARG(member->name)),
                  view_text(list->arena,
-                           "Look at that node and its network. If it will not come back: `muster "
+                           "Check that node and its network. If it will not come back: `muster "
                            "cluster remove %.*s --force`.",
                            SLICE_ARG(member->name)));
         severe(list);
@@ -222,11 +223,11 @@ static void look_at_member(struct daemon *daemon, struct problem_list *list,
         add(list,
             view_text(list->arena, "%.*s is %llu entries behind", SLICE_ARG(member->name),
                       (unsigned long long)member->lag),
-            "It catches up by itself; if the lag grows, look at its disk and network.");
+            "It should catch up automatically; if the lag grows, check its disk and network.");
     }
     problem_certificate(list, "node", member->name, member->certificate_not_after_ms,
-                        "The leader renews it by itself when two thirds of its time are over: look "
-                        "at the leader's log and clock.");
+                        "The leader should renew it two thirds of the way through its lifetime: "
+                        "check the leader's log and clock.");
 }
 
 /* Until all members know it, what a newer version brings is refused. */
@@ -249,7 +250,8 @@ static void look_at_versions(struct problem_list *list, const struct rpc_cluster
             view_text(list->arena, "%.*s still runs %.*s, %.*s runs %.*s", SLICE_ARG(oldest->name),
                       SLICE_ARG(oldest->version), SLICE_ARG(newest->name),
                       SLICE_ARG(newest->version)),
-            "Upgrade the others, too: what the newer version brings is used when all know it.");
+            "Upgrade the remaining members: new features become available once all members support "
+            "them.");
     }
 }
 
@@ -286,7 +288,7 @@ static void look_at_way(const struct daemon *daemon, struct problem_list *list,
         add(list,
             slice_of("the registration has no effect: it was made for the simulated cloud, and "
                      "sse_url is not set"),
-            "`muster export enable` if the export is to go on, then `muster registration "
+            "Run `muster export enable` if you want to keep exporting, then `muster registration "
             "deregister --forget`.");
     }
 }
@@ -294,7 +296,7 @@ static void look_at_way(const struct daemon *daemon, struct problem_list *list,
 static const char *relay_remedy(const struct rpc_registration *view)
 {
     if (is(view->state, "failed")) {
-        return "Put that right, then `muster registration register`.";
+        return "Fix the cause, then run `muster registration register`.";
     }
     if (is(view->error_code, "module_disabled")) {
         return "Enable it in the portal, or `muster registration deregister`.";
@@ -302,7 +304,7 @@ static const char *relay_remedy(const struct rpc_registration *view)
     return is(view->error_code, "module_deleted")
                ? "`muster registration deregister`, then `muster registration register`."
                : "Check that muster-web runs with --relay-listen, and that the URL in `muster "
-                 "registration status` leads to it from the internet, with a trusted certificate.";
+                 "registration status` reaches it from the internet, with a trusted certificate.";
 }
 
 static void look_at_registration(struct problem_list *list, const struct rpc_registration *view)
@@ -315,25 +317,25 @@ static void look_at_registration(struct problem_list *list, const struct rpc_reg
             exchange_error_ends_token(view->error_code)
                 ? "Fetch a new registration token from the portal, then `muster registration "
                   "register`."
-                : "Put that right, then `muster registration register` with the same token: it was "
-                  "not used.");
+                : "Fix the cause, then run `muster registration register` with the same token: it "
+                  "was not used.");
         severe(list);
     } else if (is(view->state, "registered") && view->error_code.size > 0) {
         add(list,
             view_text(list->arena, "the cloud does not accept the registered device: %.*s",
                       SLICE_ARG(view->error)),
             slice_equal(view->error_code, slice_of("device_suspended"))
-                ? "Resume the device in the portal. The export goes on meanwhile."
+                ? "Resume the device in the portal. The export continues in the meantime."
                 : "`muster registration deregister --forget`, then register with a new token. The "
-                  "export goes on meanwhile.");
+                  "export continues in the meantime.");
         severe(list);
     } else if (view->error.size > 0) {
         add(list,
             view_text(list->arena, "%.*s: %.*s", SLICE_ARG(view->state), SLICE_ARG(view->error)),
             is(view->through, "connector")
-                ? "See that the registered machine and its connector program run. It is tried "
-                  "again by itself."
-                : "It is tried again by itself; `muster registration status` says when.");
+                ? "Check that the registered machine and its connector program are running. The "
+                  "cluster retries automatically."
+                : "The cluster retries automatically; `muster registration status` shows when.");
     }
 }
 
@@ -342,7 +344,7 @@ static void look_at_export(struct problem_list *list, const struct rpc_export *v
     topic(list, "dead-letters");
     if (view->dead_lettered > 0) {
         add(list,
-            view_text(list->arena, "the cloud refused %llu records for good",
+            view_text(list->arena, "the cloud permanently refused %llu records",
                       (unsigned long long)view->dead_lettered),
             "`muster export dead-letters list` says why; retry or discard them.");
     }
@@ -351,20 +353,21 @@ static void look_at_export(struct problem_list *list, const struct rpc_export *v
         add(list,
             view_text(list->arena, "the export is paused%s%.*s",
                       view->pause_reason.size > 0 ? ": " : "", SLICE_ARG(view->pause_reason)),
-            "`muster export resume` lets it go on.");
+            "Run `muster export resume` to continue.");
     }
     topic(list, "export");
     if (view->last_error.size > 0) {
         add(list, view_text(list->arena, "export: %.*s", SLICE_ARG(view->last_error)),
-            "`muster export status` shows whether it goes on; nothing is lost meanwhile.");
+            "`muster export status` shows whether the export is progressing; nothing is lost in "
+            "the meantime.");
     }
     topic(list, "outbox");
     if (view->outbox_max > 0 && view->pending >= view->outbox_max / 100 * FILLED_PERCENT) {
         add(list,
-            view_text(list->arena, "%llu of at most %llu records wait for export",
+            view_text(list->arena, "%llu records are waiting for export; the limit is %llu",
                       (unsigned long long)view->pending, (unsigned long long)view->outbox_max),
-            "At the limit no new records are stored. `muster export status` says why they wait. If "
-            "they need not be exported: `muster export discard-pending`.");
+            "At the limit no new records are stored. `muster export status` says why they are "
+            "waiting. If they need not be exported: `muster export discard-pending`.");
     }
 }
 

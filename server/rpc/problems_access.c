@@ -39,15 +39,15 @@ void problems_certificates(struct daemon *daemon, struct problem_list *list)
     if (!failed(store_cluster(daemon->store, list->arena, &cluster)) &&
         !failed(x509_not_after_ms(cluster.ca_certificate, &not_after_ms))) {
         problem_certificate(list, "the CA of", cluster.name, not_after_ms,
-                            "Members go on after it, operators' tools do not: form the cluster "
-                            "anew before.");
+                            "Once it expires, members keep working but operators' tools cannot "
+                            "connect: re-create the cluster before then.");
     }
     if (!failed(store_operators(daemon->store, list->arena, &operators))) {
         const struct operator_view *row = operators.items;
         for (size_t i = 0; i < operators.count; i++) {
             problem_certificate(list, "operator", row[i].name, row[i].not_after_ms,
-                                "`muster operator add` it again: it gets a new one, and the old "
-                                "one is refused.");
+                                "Run `muster operator add` again to issue a new certificate; the "
+                                "old one is then refused.");
         }
     }
 }
@@ -67,7 +67,8 @@ void problems_credentials(struct daemon *daemon, struct problem_list *list,
     topic(list, "credentials");
     if (status.code == STATUS_NOT_FOUND && enabled) {
         add(list, slice_of("nothing is exported: there is no API client"),
-            "`muster credentials add NAME --client-id ID`, with a client of the cloud's portal.");
+            "Create an API client in the cloud's portal, then run `muster credentials add NAME "
+            "--client-id ID`.");
     }
     if (failed(status) || credential.verified_at_ms == 0) {
         return;
@@ -124,24 +125,25 @@ void problems_key(struct daemon *daemon, struct problem_list *list)
     topic(list, "key");
     if (daemon->key->problem[0] != '\0') {
         add(list, view_text(list->arena, "the cluster key: %s", daemon->key->problem),
-            "It is tried again every second; if it lasts, let this node leave and join again.");
+            "The node retries every second; if the problem persists, have it leave the cluster and "
+            "join again.");
     }
     topic(list, "rotation");
     if (!failed(store_key_rotation(store, list->arena, &rotation)) &&
         clock_now_ms() > rotation.began_at_ms + KEY_PATIENCE_MS) {
         add(list,
-            slice_of("the cluster key is being rotated, and a member does not take the new one"),
+            slice_of("the cluster key is being rotated, and a member has not accepted the new one"),
             "`muster cluster key` says which: bring it back, or remove it.");
     }
     topic(list, "recovery-key");
     if (cluster.recovery_key_epoch != 0 && cluster.recovery_key_epoch < cluster.key_epoch) {
         add(list,
             view_text(list->arena,
-                      "the recovery key that was taken is of cluster key %llu, the present one is "
-                      "%llu: it does not open snapshots that are made now",
+                      "the saved recovery key is for cluster key %llu, but the current key is "
+                      "%llu: it cannot open new snapshots",
                       (unsigned long long)cluster.recovery_key_epoch,
                       (unsigned long long)cluster.key_epoch),
-            "Take it anew: `muster cluster recovery-key FILE`; keep the old one with the old "
+            "Save a new one: `muster cluster recovery-key FILE`; keep the old one with the old "
             "snapshots.");
     }
     const struct credential_view *credentials = all.items;

@@ -252,8 +252,8 @@ class Disks:
         feed.join()
         view = self.node_status(leader)
         check(not view["suspended"] and view["disk"] == "full", f"{leader.name}: {view}")
-        self.wait_told_by(leader, leader, ("takes no new entries",))
-        self.wait_told_by(self.cluster.leader(), leader, ("takes no new entries",))
+        self.wait_told_by(leader, leader, ("accepts no new entries",))
+        self.wait_told_by(self.cluster.leader(), leader, ("accepts no new entries",))
         self.disks[leader].empty()
         return self.settle(feed)
 
@@ -337,13 +337,13 @@ class Disks:
         view = self.wait_suspended(node, ("read-only",))
         check("read-write" in view["remedy"], f"no remedy: {view}")
         check(view["readable"] and node.call("export.status", {"stale": True})["freshness"]["stale"], "no stale reads")
-        self.wait_refused(node, (SUSPENDED,), ("[read-only]", "takes no part since", "next try"))
+        self.wait_refused(node, (SUSPENDED,), ("[read-only]", "suspended since", "next try"))
         out = node.muster("export", "pause", expect=4)
         check("read-write" in out, f"the tool does not say what helps: {out}")
         for verb, words in (("leave", "muster cluster remove"), ("reset", "Then reset it")):
             out = node.muster("cluster", verb, "--yes", expect=4)
             check("read-write" in out and words in out, f"{verb} on a suspended node does not say what to do: {out}")
-        self.wait_told_by(self.cluster.leader(), node, ("takes no part", "read-only"))
+        self.wait_told_by(self.cluster.leader(), node, ("is suspended", "read-only"))
         feed = self.feed()
         self.disks[node].remount("rw")
         return self.settle(feed)
@@ -357,7 +357,7 @@ class Disks:
         try:
             view = self.wait_suspended(node, kinds)
             other = self.wait_other_leads(node)
-            self.wait_told_by(other, node, ("takes no part",))
+            self.wait_told_by(other, node, ("is suspended",))
             check(strace.injected() > 0, "nothing was injected")
         finally:
             strace.end()

@@ -80,7 +80,7 @@ def all_well(node, cloud):
     expect_code(found, "cloud", "region", "no-region", "muster registration enable")
     found = doctor(node, (WARNING, FAILURE), "--region", "AMERICAS")
     for url in cloud.endpoints["regions"]["nam"].values():
-        expect_code(found, "cloud", host_of(url), "ok", "name, TCP and TLS are good")
+        expect_code(found, "cloud", host_of(url), "ok", "DNS, TCP and TLS work")
     expect_code(found, "cloud", "clock", "ok", "the cloud's")
     expect_code(found, "files", "data folder", "ok", "0700")
     expect_code(found, "files", "root secret", "ok", "0600")
@@ -102,18 +102,18 @@ def broken_hosts(node, cloud):
     found = doctor(node, (FAILURE,), "--region", "AMERICAS")
     expect_code(found, "cloud", "no-such-host.invalid:443", "name", "/etc/resolv.conf")
     expect_code(found, "cloud", host_of(closed), "connection", "the port is closed")
-    expect_code(found, "cloud", host_of(urls["sse"]), "certificate-name", "Something else answers")
-    expect_code(found, "cloud", "clock", "clock-unknown", "no host told its time")
+    expect_code(found, "cloud", host_of(urls["sse"]), "certificate-name", "Another server is answering")
+    expect_code(found, "cloud", "clock", "clock-unknown", "no host reported its time")
 
     cloud.fault(family="sse", action="tls_failure", count=1)
     found = doctor(node, (FAILURE,), "--region", "AMERICAS")
-    expect_code(found, "cloud", host_of(urls["sse"]), "tls", "ends TLS")
+    expect_code(found, "cloud", host_of(urls["sse"]), "tls", "interrupting TLS")
 
     cloud.post("/time/advance", {"s": 900})
     os.chmod(node.data, 0o770)
     found = doctor(node, (FAILURE,), "--region", "AMERICAS")
     os.chmod(node.data, 0o700)
-    expect_code(found, "cloud", host_of(urls["sse"]), "ok", "TLS are good")
+    expect_code(found, "cloud", host_of(urls["sse"]), "ok", "TLS work")
     expect_code(found, "cloud", "clock", "clock", "s behind the cloud's")
     expect_code(found, "files", "data folder", "mode", "chmod 0700")
 

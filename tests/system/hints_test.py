@@ -19,7 +19,7 @@ from muster_wait import PATIENCE, check, check_equal, wait_for
 
 DONE, REFUSED, UNREACHABLE = 0, 3, 4  # Exit codes.
 JOIN = ["muster cluster token create", "muster cluster join"]
-TO_RENEW = ("could read the password", "the recovery key that was taken")
+TO_RENEW = ("could read the password", "the saved recovery key")
 JOIN_S = min(20, 60 / SLOWNESS)  # To join; stretched on a busy machine, but not beyond the tool's patience.
 SNAPSHOTS = 10  # Before, one in eight lacked what was acknowledged.
 TYPED_S = 120 * PATIENCE  # For one command, with its questions.
@@ -274,8 +274,8 @@ def restore(world, cluster):
     snapshots_kept(fresh, path, key)
     typed(fresh, f"muster snapshot restore {path} --recovery-key-file {key} --yes")
     cluster.nodes = [fresh]
-    told = trouble_of(fresh, "of at least 3 members")
-    check("old members, too" in told and advised(told) == JOIN, f"the restored node: {told}")
+    told = trouble_of(fresh, "of the recommended 3 members")
+    check("former members" in told and advised(told) == JOIN, f"the restored node: {told}")
     return fresh, told, old
 
 

@@ -118,7 +118,7 @@ def two_of_three(seed):
         status = survivor.status()
         check_equal("lineage", status["lineage"], 2)
         check_equal("cluster id", status["cluster_id"], cluster_id)
-        check("at least 3 members" in " ".join(p["what"] for p in status.get("problems", [])), f"no alarm: {status}")
+        check("recommended 3 members" in " ".join(p["what"] for p in status.get("problems", [])), f"no alarm: {status}")
         check_audit(survivor, ["lineage 2", survivor.name, "uid"])
         check_equal("records kept", survivor.call("export.status")["produced"], RECORDS)
         survivor.muster("export", "resume")
@@ -130,7 +130,7 @@ def two_of_three(seed):
         leave_and_join(cluster, old[1], survivor)
         cluster.wait_voters(3)
         wait_for("the alarm has gone",
-                 lambda: "at least 3 members" not in str(cluster.leader().status().get("problems")), 30, PASSING)
+                 lambda: "recommended 3 members" not in str(cluster.leader().status().get("problems")), 30, PASSING)
         ledger.feed(RECORDS, seed + 1).join()
         wait_delivered(cluster)
         index = check_replicas(cluster)
@@ -166,7 +166,7 @@ def three_of_five(seed):
         wait_leaderless(ahead)
         wait_leaderless(behind)
         refused = plan_of(behind, REFUSED)
-        check(f"{ahead.name} has more" in problems_of(refused),
+        check(f"{ahead.name} has a newer log" in problems_of(refused),
               f"the survivor with less would go on: {problems_of(refused)}")
         told = behind.muster("cluster", "recover", "--yes", expect=REFUSED)
         check("Recover on that node" in told, f"it does not say which node to recover: {told}")
@@ -289,7 +289,7 @@ def all_burnt(seed):
         other.muster("cluster", "init", "elsewhere")
         other.call("records.submit", {"feed": "own", "records": [record("X-1", 1)]})
         told = restore(other, path, key, "--yes", expect=REFUSED)
-        check("is of office" in told and "elsewhere" in told and "records of its own" in told,
+        check("is from office" in told and "elsewhere" in told and "records of its own" in told,
               f"not every reason is told: {told}")
         for node in cluster.nodes:
             node.kill()
@@ -300,7 +300,7 @@ def all_burnt(seed):
         wrong = os.path.join(world.directory, "wrong.key")
         other.muster("cluster", "recovery-key", wrong)
         told = restore(fresh, path, wrong, "--yes", expect=REFUSED)
-        check("not the one of this snapshot" in told, f"a foreign key: {told}")
+        check("does not match this snapshot" in told, f"a foreign key: {told}")
         told = restore(fresh, reseal(path, os.path.getsize(path) // 2, path + ".bad"), key, "--yes", expect=ANY_ERROR)
         check("was changed or moved" in told, f"a forged piece: {told}")
         told = restore(fresh, path, key)

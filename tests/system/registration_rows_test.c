@@ -176,7 +176,7 @@ static void test_tokens(void **state)
     } rows[] = {
         {"token_invalid", "{\"region\":\"nam\",\"kind\":\"unknown\"}", "does not know this"},
         {"token_expired", "{\"region\":\"nam\",\"kind\":\"expired\"}", "has expired"},
-        {"token_used", "{\"region\":\"nam\",\"kind\":\"used\"}", "was used already"},
+        {"token_used", "{\"region\":\"nam\",\"kind\":\"used\"}", "has already been used"},
         {"wrong_region", "{\"region\":\"eu\"}", "another region"},
         {"tenant_disabled", "{\"region\":\"nam\",\"org\":\"closed\"}", "organisation is disabled"},
     };

@@ -74,7 +74,7 @@ class Registration:
                           and f"Run on {node.name}: muster registration {helps}" in text, text)
                 text = node.muster(*words, "--machine", other.name, secret="0" * 32, expect=EXIT_REFUSED)
                 check(f"you are connected to {node.name}, and in machine mode" in text
-                      and f"Log in to {other.name} and run there: muster registration {helps}" in text, text)
+                      and f"Log in to {other.name} and run: muster registration {helps}" in text, text)
         check_equal("the state after refusals", self.cluster.registration()["state"], "disabled")
 
     def refused_tokens(self):

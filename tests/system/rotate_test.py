@@ -123,7 +123,7 @@ def recovery_keys(cluster, world, old_snapshot, old_key):
         check("Nothing was changed" in restore(path, recovery_key), "a snapshot and the key of its time")
     for path, recovery_key, epoch in ((old_snapshot, key, 4), (snapshot, old_key, 5)):
         told = restore(path, recovery_key, REFUSED)
-        check("not the one of this snapshot" in told and "of office" in told and f"cluster key {epoch}" in told,
+        check("does not match this snapshot" in told and "from office" in told and f"cluster key {epoch}" in told,
               f"it does not say whose snapshot it is: {told}")
     fresh.stop()
 

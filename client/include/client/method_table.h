@@ -170,17 +170,17 @@
         "Store records for search and export. Known ones are ignored.")                            \
     ROW(RPC_RECORDS_SEARCH, records_search, "records.search",                                      \
         rpc_search_codec, rpc_records_codec, VIEWER, READ, WEB, NONE, STALE,                       \
-        "Find messages that fit all that is asked for, newest first.")                             \
+        "Find messages that match all the criteria, newest first.")                                \
     ROW(RPC_RECORDS_SHOW, records_show, "records.show",                                            \
         rpc_message_codec, rpc_records_codec, VIEWER, READ, WEB, NONE, STALE,                      \
-        "Tell all of a message, of what it was made of and what was made of it, in order of "      \
-        "time.")                                                                                   \
+        "The full history of a message, with the messages it came from and gave rise to, in "      \
+        "time order.")                                                                             \
     ROW(RPC_REPORT_COUNT, report_count, "report.count",                                            \
         rpc_search_codec, rpc_count_codec, VIEWER, READ, WEB, NONE, STALE,                         \
         "How many messages `records.search` finds in all.")                                        \
     ROW(RPC_REPORT_FLOW, report_flow, "report.flow",                                               \
         rpc_flow_query_codec, rpc_flow_codec, VIEWER, READ, WEB, NONE, STALE,                      \
-        "Messages of each hour or day, by what they were.")                                        \
+        "Message counts per hour or day, by category.")                                            \
     ROW(RPC_REPORT_TOP, report_top, "report.top",                                                  \
         rpc_top_query_codec, rpc_top_codec, VIEWER, READ, WEB, NONE, STALE,                        \
         "Senders, recipients, addresses, URLs or files with the most messages, or threats.")       \
@@ -189,13 +189,13 @@
         "The state and the counts of the export.")                                                 \
     ROW(RPC_EXPORT_ENABLE, export_enable, "export.enable",                                         \
         rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
-        "Allow that metadata of mail is sent to the cloud.")                                       \
+        "Allow mail metadata to be sent to the cloud.")                                            \
     ROW(RPC_EXPORT_DISABLE, export_disable, "export.disable",                                      \
         rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
         "Stop sending records, cases and automatic lookups to the cloud.")                         \
     ROW(RPC_EXPORT_OMIT, export_omit, "export.omit",                                               \
         rpc_omit_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                            \
-        "Choose what of each message is kept back from the cloud: subjects, recipients, "          \
+        "Choose which parts of each message are withheld from the cloud: subjects, recipients, "   \
         "internal, web-urls, or nothing.")                                                         \
     ROW(RPC_EXPORT_PAUSE, export_pause, "export.pause",                                            \
         rpc_pause_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE, NEVER,                       \
@@ -236,7 +236,7 @@
         "Whose session the call was made with, and when it ends.")                                 \
     ROW(RPC_SESSION_CONFIRM, session_confirm, "session.confirm",                                   \
         rpc_password_codec, rpc_done_codec, VIEWER, HERE, WEB, PARAMS, NEVER,                      \
-        "Give the session's password again, which some methods want every 10 minutes.")            \
+        "Confirm the session's password, which some methods require every 10 minutes.")            \
     ROW(RPC_SESSION_CLOSE, session_close, "session.close",                                         \
         rpc_empty_codec, rpc_done_codec, VIEWER, HERE, NO, NONE, NEVER,                            \
         "End the session that the call was made with.")                                            \
@@ -245,8 +245,8 @@
         "The sessions on this node.")                                                              \
     ROW(RPC_PIVOT_FIND, pivot_find, "pivot.find",                                                  \
         rpc_pivot_find_codec, rpc_pivot_found_codec, VIEWER, READ, WEB, NONE, STALE,               \
-        "Find observables in a text, defanged ones too. The node that is asked does it, unless "   \
-        "`cloud` asks Threat Response as well.")                                                   \
+        "Find observables in a text, including defanged ones. Runs locally; with `cloud`, "        \
+        "Threat Response is asked as well.")                                                       \
     ROW(RPC_PIVOT_VERDICTS, pivot_verdicts, "pivot.verdicts",                                      \
         rpc_pivot_ask_codec, rpc_verdicts_codec, VIEWER, READ, WEB, NONE, STALE,                   \
         "What Threat Response says of each observable, or why nothing is known.")                  \
@@ -299,8 +299,8 @@
         "This table: every method with its fields and limits.")                                    \
     ROW(RPC_CASE_LIST, case_list, "case.list",                                                     \
         rpc_case_query_codec, rpc_cases_codec, VIEWER, READ, WEB, NONE, STALE,                     \
-        "Cases, the last changed first: all, or those with a text in the title or as an "          \
-        "observable.")                                                                             \
+        "Cases, most recently changed first: all, or those with a given text in the title or "     \
+        "as an observable.")                                                                       \
     ROW(RPC_CASE_SHOW, case_show, "case.show",                                                     \
         rpc_case_id_codec, rpc_case_codec, VIEWER, READ, WEB, NONE, STALE,                         \
         "One case, or the caller's current one.")                                                  \
@@ -331,10 +331,11 @@
         "Find casebooks of the organisation in the cloud.")                                        \
     ROW(RPC_CASE_MIRROR, case_mirror, "case.mirror",                                               \
         rpc_case_mirror_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,          \
-        "Make such a casebook a case of this cluster, which is kept the same as it.")              \
+        "Mirror such a casebook as a case of this cluster, and keep the two in sync.")             \
     ROW(RPC_CASE_REFRESH, case_refresh, "case.refresh",                                            \
         rpc_case_id_codec, rpc_case_codec, VIEWER, READ, WEB, NONE, STALE,                         \
-        "Look at a case in the cloud now, and show it with what others changed there.")            \
+        "Refresh a case from the cloud now, and show it with the changes that others made "        \
+        "there.")                                                                                  \
     ROW(RPC_PEER_QUARANTINE, peer_quarantine, "peer.quarantine",                                   \
         rpc_quarantine_codec, rpc_quarantined_codec, PEER, HERE, NO, NONE, NEVER,                  \
         "Called by a member whose data is damaged: announce it, take the member out of the "       \
@@ -344,8 +345,8 @@
         "Called by a member to announce its addresses and version. Returns those of the others.")  \
     ROW(RPC_PEER_CONNECTOR, connector, "peer.connector",                                           \
         rpc_connector_question_codec, rpc_connector_answer_codec, PEER, HERE, NO, NONE, NEVER,     \
-        "Called by the leader, on the machine that is registered through its connector program: "  \
-        "how far it is.")                                                                          \
+        "Called by the leader on the machine that registers through its connector program. "       \
+        "Returns the progress.")                                                                   \
     RPC_METHODS_NEXT(ROW)
 /* clang-format on */
 

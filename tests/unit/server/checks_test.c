@@ -116,7 +116,7 @@ static const struct {
      "a.example:443",
      "failure",
      "connection",
-     "a firewall drops it"},
+     "a firewall is probably dropping"},
     {"no route",
      "https://a.example",
      NULL,
@@ -132,7 +132,7 @@ static const struct {
      "a.example:443",
      "failure",
      "tls",
-     "let firewall"},
+     "have firewalls"},
     {"another's certificate",
      "https://a.example",
      NULL,
@@ -218,7 +218,7 @@ static void test_clock(void **state)
         {"ahead", true, 299999, "warning", "clock", "299 s ahead of"},
         {"far ahead", true, 300000, "failure", "clock", "chrony"},
         {"far behind", true, -86400000, "failure", "clock", "86400 s behind"},
-        {"nobody told", false, 0, "warning", "clock-unknown", "no host told its time"},
+        {"nobody told", false, 0, "warning", "clock-unknown", "no host reported its time"},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -270,7 +270,7 @@ static void test_disk(void **state)
          DISK_OK,
          "failure",
          "read-only",
-         "kernel's log"},
+         "kernel log"},
         {"it does not tell", STATUS_IO, {0}, DISK_FULL, "failure", "space-unknown", "the words"},
     };
     (void)state;
@@ -294,9 +294,10 @@ static void test_sync(void **state)
         const char *word;
     } rows[] = {
         {"quick", STATUS_OK, 900, 12000, "ok", "ok", "0.9 ms, the slowest 12.0 ms"},
-        {"slow", STATUS_OK, CHECKS_SYNC_WARNING_US, 60000, "warning", "sync-slow", "faster disk"},
+        {"slow", STATUS_OK, CHECKS_SYNC_WARNING_US, 60000, "warning", "sync-slow",
+         "less busy disk"},
         {"as slow as an election", STATUS_OK, 900, 1000000, "failure", "sync-slow", "1000.0 ms"},
-        {"it hangs", STATUS_TIMEOUT, 0, 0, "failure", "sync-stuck", "hangs"},
+        {"it hangs", STATUS_TIMEOUT, 0, 0, "failure", "sync-stuck", "not responding"},
         {"it fails", STATUS_IO, 0, 0, "failure", "sync-failed", "the words"},
     };
     (void)state;
@@ -377,7 +378,7 @@ static void test_certificates(void **state)
     } rows[] = {
         {"good", STATUS_OK, 0, 200, "ok", "ok", "1970-07-20"},
         {"ends soon", STATUS_OK, 0, 130, "warning", "soon", "the remedy"},
-        {"over", STATUS_OK, 0, 100, "failure", "over", "over since"},
+        {"over", STATUS_OK, 0, 100, "failure", "over", "expired at"},
         {"not yet", STATUS_OK, 101, 200, "failure", "early", "clock"},
         {"none", STATUS_INVALID, 0, 0, "failure", "unreadable", "the words"},
     };

@@ -101,7 +101,7 @@ static void test_words(void **state)
     disk_watch_init(&watch, RESERVE, 5);
     disk_watch_see(&watch, &space);
     struct status status = disk_watch_room(&watch, false);
-    CHECK(strstr(status.message, "10 MiB free, 70 MiB less") != NULL);
+    CHECK(strstr(status.message, "10 MiB free, 70 MiB short") != NULL);
     CHECK(strstr(status.message, "\nFree space") != NULL);
     space = (struct disk_space){.free = 4000 * MIB, .size = 8000 * MIB, .free_inodes = 2};
     disk_watch_see(&watch, &space);

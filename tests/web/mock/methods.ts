@@ -309,7 +309,7 @@ function clusterMethods(world: World, confirmed: Set<string>) {
         subject,
         verdict: 'ok',
         code: 'ok',
-        what: 'name, TCP and TLS are good',
+        what: 'DNS, TCP and TLS work',
         remedy: '',
       })),
       took_ms: 90,
