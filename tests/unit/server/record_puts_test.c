@@ -77,7 +77,7 @@ static void test_levels(void **state)
         const struct record_put *last = (const struct record_put *)puts.items + 1;
         CHECK(!failed(codec_decode(&old, CODEC_TAGS, last->body, &arena, &stored)) ==
               rows[i].old_can_read);
-        CHECK_OK(codec_decode(&message_record_codec, CODEC_TAGS, last->body, &arena, &stored));
+        CHECK_OK(codec_decode(&message_record_codec, CODEC_SHORT, last->body, &arena, &stored));
         CHECK_U64(stored.mid, 4712);
         CHECK((last->packed_keys.size == 0) == rows[i].old_can_read);
         /* Whatever the level, it is found by all that it said. */
