@@ -150,7 +150,7 @@ static int run_cluster_rebuild(struct cli *cli)
     if (!rebuild.check &&
         !cli_confirm(cli, &exit_code,
                      "This node's log and state will be moved aside and fetched again from the "
-                     "other members; until then it takes no part.")) {
+                     "other members; until then it is suspended.")) {
         return exit_code;
     }
     return cli_call(cli, RPC_CLUSTER_REBUILD, &rebuild, NULL);

@@ -132,7 +132,7 @@ bool web_metrics_print(struct web_node *node, struct buffer *out)
     look(node, &view);
     bool done = print_number(out, "up", "gauge", "The node answers.", view.node_known);
     if (done && view.node_known) {
-        done = print_number(out, "suspended", "gauge", "The node takes no part.",
+        done = print_number(out, "suspended", "gauge", "The node is suspended.",
                             view.node.suspended) &&
                print_number(out, "disk_free_bytes", "gauge", "Of the data folder's disk.",
                             view.node.disk_free) &&

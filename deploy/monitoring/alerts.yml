@@ -16,7 +16,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The node behind {{ $labels.instance }} takes no part in the cluster"
+          summary: "The node behind {{ $labels.instance }} is suspended"
           description: "muster node status says why and what helps"
       - alert: MusterNoQuorum
         expr: muster_quorum == 0

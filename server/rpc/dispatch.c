@@ -53,7 +53,7 @@ static void on_turn(void *context)
     if (call->answered) {
         /* Its deadline passed meanwhile. */
     } else if (call->daemon->phase == DAEMON_CLOSING) {
-        call_fail_unchanged(call, fail(STATUS_BUSY, "musterd stops"));
+        call_fail_unchanged(call, fail(STATUS_BUSY, "musterd is stopping"));
     } else if (call->connection == NULL || !daemon_leads(call->daemon)) {
         call_fail(call, daemon_no_leader(call->daemon));
     } else {
@@ -265,7 +265,7 @@ void dispatch_early(struct daemon *daemon)
         if (call->answered) {
             /* Its deadline passed meanwhile. */
         } else if (daemon->phase > DAEMON_RUNNING) {
-            call_fail_unchanged(call, fail(STATUS_BUSY, "musterd stops"));
+            call_fail_unchanged(call, fail(STATUS_BUSY, "musterd is stopping"));
         } else if (mixed_take_call(call)) {
             route(call);
         }
