@@ -31,11 +31,11 @@ def node_of(build: pathlib.Path, directory: str) -> Iterator[LoneNode]:
         node.cluster.stop()
 
 
-def fill(node: LoneNode, arguments: argparse.Namespace) -> list[str]:
+def fill(node: LoneNode, arguments: argparse.Namespace, feeder: pathlib.Path) -> list[str]:
     began = time.monotonic()
     if arguments.log:
         node.write(0.01, writers=1, batch=1)  # What is looked up.
-        subprocess.run([node.cluster.build / "client/muster-feed", "--socket", node.cluster.socket("a"), "-q",
+        subprocess.run([feeder / "client/muster-feed", "--socket", node.cluster.socket("a"), "-q",
                         "--serial", "BENCH-a", arguments.log], check=True)
     else:
         node.grow(arguments.records)
@@ -60,8 +60,11 @@ def run(arguments: argparse.Namespace) -> list[list[str]]:
     if arguments.earlier is None:
         raise BenchError("upgrade needs --earlier BUILD")
     with node_of(arguments.earlier, arguments.directory) as node:
-        rows = [["earlier", *fill(node, arguments)], ["its data, converted", *convert(node)]]
+        rows = [["earlier", *fill(node, arguments, arguments.earlier)], ["its data, converted", *convert(node)]]
     with node_of(BUILD, arguments.directory) as node:
-        rows.append(["this build", *fill(node, arguments)])
+        rows.append(["this build", *fill(node, arguments, BUILD)])
+    if arguments.log:
+        with node_of(BUILD, arguments.directory) as node:
+            rows.append(["this node, earlier feeder", *fill(node, arguments, arguments.earlier)])
     print(table(["", "records", "a second", "bytes of state each", "lookup, ms"], rows))
     return rows
