@@ -103,10 +103,12 @@ static const uint8_t *search(const uint8_t *text, size_t size, struct slice valu
     const size_t last = size - value.size + 1 - sizeof(lanes);
     for (size_t from = 0; from < last + sizeof(lanes); from += sizeof(lanes)) {
         const uint8_t *at = text + (from < last ? from : last);
-        for (unsigned left = likely_places(at, value); left != 0; left &= left - 1) {
-            if (memcmp(at + __builtin_ctz(left), value.data, value.size) == 0) {
-                return at + __builtin_ctz(left);
-            }
+        unsigned left = likely_places(at, value);
+        while (left != 0 && memcmp(at + __builtin_ctz(left), value.data, value.size) != 0) {
+            left &= left - 1;
+        }
+        if (left != 0) {
+            return at + __builtin_ctz(left);
         }
     }
     return NULL;

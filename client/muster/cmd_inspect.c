@@ -43,7 +43,7 @@ static int show_node_status(struct cli *cli, const void *result, bool compact)
     }
     (void)printf("%s %s; its disk has %s free of %s\n", output_safe(&cli->arena, status->name),
                  slice_equal(status->standing, slice_of("removed")) ? "was removed from its cluster"
-                 : status->suspended                                ? "suspended"
+                 : status->suspended                                ? "is suspended"
                                                                     : "takes part",
                  output_size(status->disk_free, free_size), output_size(status->disk_size, size));
     if (!status->suspended || compact) {

@@ -731,11 +731,23 @@ static unsigned count_passing(struct fixture *fixture, uint64_t run)
     return count;
 }
 
+static size_t count_denied(struct fixture *fixture, struct scan *scan, uint64_t run)
+{
+    struct run_page page;
+    size_t denied = 0;
+    for (uint64_t entry = 0; run_seek(scan, run, entry, &page); entry++) {
+        for (size_t at = 0; at < page.entries.count; at++) {
+            entry = numbers_get(&page.entries, at);
+            denied += !filter_may_have(fixture, run, entry >> RUN_ENTRY_BITS);
+        }
+    }
+    return denied;
+}
+
 /* No filter denies an entry that the transaction sees. */
 static void check_filters(struct fixture *fixture, struct txn *txn)
 {
     struct search_state index;
-    struct run_page page;
     struct scan scan;
     CHECK(search_state_get(txn, &index));
     const struct stretches stretches = stretches_find(txn, &index);
@@ -743,12 +755,7 @@ static void check_filters(struct fixture *fixture, struct txn *txn)
     scan_open(&scan, txn, TABLE_SEARCH);
     for (size_t i = 0; i < stretches.count; i++) {
         uint64_t run = stretches.items[i].run;
-        for (uint64_t entry = 0; run_seek(&scan, run, entry, &page); entry++) {
-            for (size_t at = 0; at < page.entries.count; at++) {
-                entry = numbers_get(&page.entries, at);
-                denied += !filter_may_have(fixture, run, entry >> RUN_ENTRY_BITS);
-            }
-        }
+        denied += count_denied(fixture, &scan, run);
     }
     scan_close(&scan);
     CHECK_U64(denied, 0);
