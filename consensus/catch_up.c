@@ -22,6 +22,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/back_off.h"
 #include "base/fault.h"
 #include "guard/raft_view.h"
 #include "node.h"
@@ -132,9 +133,8 @@ struct status catch_up_image_open(void *context, uint64_t version, const atomic_
 static void retry_later(struct consensus *node)
 {
     struct images *images = &node->images;
-    unsigned pause_ms = images->pause_ms < RETRY_MIN_MS ? RETRY_MIN_MS : images->pause_ms;
-    images->retry_at_ms = node_now_ms(node) + pause_ms;
-    images->pause_ms = pause_ms * 2 > RETRY_MAX_MS ? RETRY_MAX_MS : pause_ms * 2;
+    images->pause_ms = back_off_next(images->pause_ms, RETRY_MIN_MS, RETRY_MAX_MS);
+    images->retry_at_ms = node_now_ms(node) + images->pause_ms;
 }
 
 static void drop_offer(struct consensus *node)

@@ -12,7 +12,6 @@ add_room(server
         https/region.c
         https/relay_url.c
         https/scopes.c
-        cloud/back_off.c
         cloud/bundle.c
         cloud/case_clicks.c
         cloud/case_doubts.c

@@ -21,6 +21,7 @@
 #include <string.h>
 
 #include "base/alloc.h"
+#include "base/back_off.h"
 #include "base/clock.h"
 #include "base/secret.h"
 #include "base/skim.h"
@@ -163,7 +164,7 @@ struct status connection_reopen(struct connection *connection, uint64_t timeout_
         return fail(STATUS_UNREACHABLE, "an adopted connection cannot be opened again");
     }
     uint64_t deadline_ms = clock_monotonic_ms() + timeout_ms;
-    uint64_t pause_ms = RETRY_MS_MIN;
+    unsigned pause_ms = RETRY_MS_MIN;
     for (;;) {
         struct status status =
             transport_open(&connection->options, deadline_ms, &connection->transport);
@@ -176,7 +177,7 @@ struct status connection_reopen(struct connection *connection, uint64_t timeout_
             return status;
         }
         (void)poll(NULL, 0, (int)pause_ms);
-        pause_ms = pause_ms * 2 < RETRY_MS_MAX ? pause_ms * 2 : RETRY_MS_MAX;
+        pause_ms = back_off_next(pause_ms, RETRY_MS_MIN, RETRY_MS_MAX);
     }
 }
 

@@ -8,6 +8,7 @@
 #include <poll.h>
 #include <stdio.h>
 
+#include "base/back_off.h"
 #include "base/clock.h"
 
 void feed_link_close(struct feed_link *link)
@@ -76,13 +77,13 @@ static bool may_pass(const struct feed_link *link, enum status_code code)
 }
 
 /* Ends early when a signal comes. */
-static void pause_ms(int ms)
+static void pause_ms(unsigned ms)
 {
-    (void)poll(NULL, 0, ms);
+    (void)poll(NULL, 0, (int)ms);
 }
 
 /* Once for each stall, and not for one as short as an election. */
-static void tell_stall(struct feed_link *link, int wait_ms)
+static void tell_stall(struct feed_link *link, unsigned wait_ms)
 {
     if (!link->stalled && wait_ms >= FEED_PAUSE_TOLD_MS) {
         link->stalled = true;
@@ -94,7 +95,7 @@ static struct status try_until_safe(struct feed_link *link, const struct feed_ba
                                     size_t from, size_t to)
 {
     uint64_t since_ms = clock_monotonic_ms();
-    int wait_ms = FEED_PAUSE_MIN_MS;
+    unsigned wait_ms = FEED_PAUSE_MIN_MS;
     for (;;) {
         struct status status = try_once(link, batch, from, to);
         if (!failed(status) || !may_pass(link, status.code)) {
@@ -112,7 +113,7 @@ static struct status try_until_safe(struct feed_link *link, const struct feed_ba
         }
         tell_stall(link, wait_ms);
         pause_ms(wait_ms);
-        wait_ms = wait_ms * 2 > FEED_PAUSE_MAX_MS ? FEED_PAUSE_MAX_MS : wait_ms * 2;
+        wait_ms = back_off_next(wait_ms, FEED_PAUSE_MIN_MS, FEED_PAUSE_MAX_MS);
     }
 }
 

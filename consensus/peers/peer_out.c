@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/alloc.h"
+#include "base/back_off.h"
 #include "base/fault.h"
 #include "base/random.h"
 #include "peer_state.h"
@@ -51,11 +52,8 @@ static void pause_attempts(struct peer_out *out)
 {
     const struct peers_options *options = &out->peers->options;
     unsigned pause_ms =
-        out->backoff_ms < options->reconnect_min_ms ? options->reconnect_min_ms : out->backoff_ms;
-    if (pause_ms > options->reconnect_max_ms) {
-        pause_ms = options->reconnect_max_ms;
-    }
-    out->backoff_ms = pause_ms * 2;
+        back_off_next(out->backoff_ms, options->reconnect_min_ms, options->reconnect_max_ms);
+    out->backoff_ms = pause_ms;
     out->retry_at_ms = now(out) + pause_ms - random_u64() % (pause_ms / 2 + 1);
 }
 

@@ -19,7 +19,7 @@
 #include <assert.h>
 #include <stdio.h>
 
-#include "back_off.h"
+#include "base/back_off.h"
 #include "casebook_json.h"
 #include "https/json_read.h"
 

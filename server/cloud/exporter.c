@@ -20,7 +20,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "back_off.h"
+#include "base/back_off.h"
 
 /* How long to leave the cloud alone when only a person can help. */
 #define UNAUTHORIZED_DELAY_MS 60000

@@ -22,7 +22,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "back_off.h"
+#include "base/back_off.h"
 
 #define PROPOSE_DELAY_MS 1000 /* After a proposal that was not applied. */
 

@@ -11,7 +11,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "back_off.h"
+#include "base/back_off.h"
 
 #define TO(state) (1U << (state))
 
