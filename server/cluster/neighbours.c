@@ -10,7 +10,6 @@
 
 #include "base/alloc.h"
 #include "base/clock.h"
-#include "client/rpc_frame.h"
 #include "node/ask.h"
 #include "node/daemon.h"
 #include "node/disk_watch.h"
@@ -107,24 +106,13 @@ static void ask_row(struct row *row, struct slice address)
     struct daemon *daemon = row->neighbours->daemon;
     struct ask_question question = {
         .believe = is_the_one, .done = on_answer, .context = row, .addresses.count = 1};
-    struct buffer request = {0};
     const struct rpc_empty nothing = {0};
     if (!slice_to_text(address, question.addresses.texts[0], ASK_ADDRESS_SIZE)) {
         return;
     }
-    struct status status = rpc_frame_begin_request(&request, 1, rpc_methods[RPC_NODE_STATUS].name)
-                               ? codec_encode(&rpc_empty_codec, CODEC_NAMES, &nothing, &request)
-                               : fail(STATUS_NO_MEMORY, "ask for a member's status");
-    if (!failed(status)) {
-        question.request = buffer_slice(&request);
-        status = ask_start(daemon->loop, daemon->tls_client, &question, &row->ask);
+    if (!failed(ask_method(daemon, RPC_NODE_STATUS, &nothing, &question, &row->ask))) {
+        row->neighbours->under_way++; /* Otherwise it is asked again in time. */
     }
-    if (failed(status)) {
-        row->ask = NULL; /* Asked again in time. */
-    } else {
-        row->neighbours->under_way++;
-    }
-    buffer_release(&request);
 }
 
 static struct row *row_of(struct neighbours *neighbours, uint64_t node_id)

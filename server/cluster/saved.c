@@ -21,7 +21,6 @@
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/log.h"
-#include "client/rpc_frame.h"
 #include "node/ask.h"
 #include "node/daemon.h"
 
@@ -261,10 +260,10 @@ static struct status read_batch(struct saved *saved, struct arena *arena, struct
 }
 
 /* STATUS_FULL: too long for one request; fewer will do. */
-static struct status write_request(const struct saved *saved, const struct codec_list *records,
-                                   struct buffer *out)
+static struct status send_records(struct saved *saved, const struct codec_list *records,
+                                  const struct ask_question *question)
 {
-    const struct daemon *daemon = saved->daemon;
+    struct daemon *daemon = saved->daemon;
     char actor[96];
     struct buffer params = {0};
     const struct rpc_submit submit = {.feed = slice_of("saved"), .records = *records};
@@ -283,9 +282,7 @@ static struct status write_request(const struct saved *saved, const struct codec
             .node_id = daemon->identity.node_id,
             .deadline_ms = RPC_DEADLINE_DEFAULT_MS,
         };
-        status = rpc_frame_begin_request(out, 1, rpc_methods[RPC_PEER_FORWARD].name)
-                     ? codec_encode(&rpc_forward_codec, CODEC_NAMES, &forward, out)
-                     : fail(STATUS_NO_MEMORY, "give records");
+        status = ask_method(daemon, RPC_PEER_FORWARD, &forward, question, &saved->ask);
     }
     buffer_release(&params);
     return status;
@@ -330,7 +327,6 @@ static void on_taken(void *context, struct status status, uint64_t error, struct
 static struct status ask_to_take(struct saved *saved, const struct codec_list *records)
 {
     struct daemon *daemon = saved->daemon;
-    struct buffer request = {0};
     struct ask_question question = {
         .addresses = {.count = 1},
         .believe = believe_leader,
@@ -338,16 +334,9 @@ static struct status ask_to_take(struct saved *saved, const struct codec_list *r
         .context = saved,
     };
     saved->leader_id = daemon->event.leader_id;
-    struct status status = write_request(saved, records, &request);
-    if (!failed(status)) {
-        status = daemon_rpc_address(daemon, saved->leader_id, question.addresses.texts[0]);
-    }
-    if (!failed(status)) {
-        question.request = buffer_slice(&request);
-        status = ask_start(daemon->loop, daemon->tls_client, &question, &saved->ask);
-    }
-    buffer_release(&request);
-    return status;
+    struct status status =
+        daemon_rpc_address(daemon, saved->leader_id, question.addresses.texts[0]);
+    return failed(status) ? status : send_records(saved, records, &question);
 }
 
 /* The phase holds no more. */
