@@ -65,7 +65,7 @@ bool cli_number(const struct cli *cli, enum cli_option option, uint64_t otherwis
     if (text == NULL || (read_digits(text, out, &rest) && rest[0] == '\0')) {
         return true;
     }
-    (void)cli_usage(cli, "--%s wants a number", cli_options[option].name);
+    (void)cli_usage(cli, "--%s needs a number", cli_options[option].name);
     return false;
 }
 

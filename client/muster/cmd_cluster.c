@@ -109,7 +109,7 @@ static int run_cluster_leave(struct cli *cli)
 void cmd_print_discarded(struct cli *cli, const struct rpc_discarded *discarded)
 {
     const struct slice *items = discarded->items.items;
-    (void)fprintf(stderr, "%s\nA reset deletes this node's data from the cluster %s:\n",
+    (void)fprintf(stderr, "%s\nA reset deletes this node's copy of the cluster %s:\n",
                   output_safe(&cli->arena, discarded->reason),
                   output_safe(&cli->arena, discarded->cluster));
     for (size_t i = 0; i < discarded->items.count; i++) {

@@ -27,7 +27,7 @@ static void list_records(const struct export_view *export, uint64_t index, struc
     uint64_t undelivered = export->pending + export->dead_lettered;
     add(list, view_text(list->arena,
                         "its copy of %llu records, as of entry %llu; as far as it knows, %llu of "
-                        "them are undelivered, and the cluster will deliver those",
+                        "them are undelivered",
                         (unsigned long long)export->retained, (unsigned long long)index,
                         (unsigned long long)undelivered));
 }

@@ -78,8 +78,8 @@ static const char last_words[] =
     "{\"level\":\"error\",\"program\":\"musterd\",\"event\":\"the state's file cannot be read\","
     "\"signal\":\"SIGBUS\",\"reason\":\"data.mdb was cut short, or its disk fails; "
     "this process ends\","
-    "\"remedy\":\"look at the disk; started again the node verifies its state, takes no part "
-    "if that is damaged, and is rebuilt by `muster cluster rebuild`\"}\n";
+    "\"remedy\":\"check the disk; at its next start the node verifies its state; "
+    "if that is damaged, run `muster cluster rebuild`\"}\n";
 
 static void on_signal(int number)
 {

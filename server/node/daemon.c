@@ -103,10 +103,9 @@ void daemon_supersede(struct daemon *daemon, struct slice reason)
     daemon->superseded = true;
     daemon->removed = true;
     (void)slice_to_text(reason, daemon->removed_reason, sizeof daemon->removed_reason);
-    log_event(
-        LOG_LEVEL_WARNING, "this side of the cluster was left behind and acts no more",
-        log_slice("reason", reason),
-        log_text("remedy", "`muster cluster join`, with a token of the cluster that goes on"));
+    log_event(LOG_LEVEL_WARNING, "this side of the cluster was left behind and acts no more",
+              log_slice("reason", reason),
+              log_text("remedy", "`muster cluster join`, with a token from the surviving cluster"));
     if (daemon->phase == DAEMON_RUNNING) {
         cloud_on_follower(daemon->cloud);
     }
