@@ -51,9 +51,13 @@ void peer_out_end(struct peer_out *out, struct status reason)
 static void pause_attempts(struct peer_out *out)
 {
     const struct peers_options *options = &out->peers->options;
+    /* `backoff_ms` is the pause that is due now: others set it, too. */
     unsigned pause_ms =
-        back_off_next(out->backoff_ms, options->reconnect_min_ms, options->reconnect_max_ms);
-    out->backoff_ms = pause_ms;
+        out->backoff_ms < options->reconnect_min_ms ? options->reconnect_min_ms : out->backoff_ms;
+    if (pause_ms > options->reconnect_max_ms) {
+        pause_ms = options->reconnect_max_ms;
+    }
+    out->backoff_ms = back_off_next(pause_ms, options->reconnect_min_ms, options->reconnect_max_ms);
     out->retry_at_ms = now(out) + pause_ms - random_u64() % (pause_ms / 2 + 1);
 }
 
