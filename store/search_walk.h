@@ -32,7 +32,7 @@ struct search_walk {
     struct stretches stretches;
     struct trail trails[STORE_QUERY_KEYS_MAX + 1];
     size_t trail_count;
-    uint64_t floor; /* Sequences up to this one are not looked for now. It may be lowered. */
+    uint64_t floor; /* The walk stops at or below this sequence. The caller may lower it. */
     bool loose[STORE_QUERY_KEYS_MAX + 1]; /* Then the two below stand in for the trail. */
     struct trail overflows[STORE_QUERY_KEYS_MAX];
     struct trail bare[STORE_QUERY_KEYS_MAX];
