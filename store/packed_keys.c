@@ -12,6 +12,8 @@
 #define REFERENCE 0x80U
 #define SEARCHED_SIZE_MAX 2048 /* Of a body: it is searched once for each key, */
 #define PACKED_SIZE_HIGH 512   /* until so many bytes of keys are packed. */
+#define FALSE_PLACES_MAX                                                                           \
+    16 /* Then the key is spelled: a sender can make every place look likely. */
 
 struct packed_key {
     uint8_t kind;
@@ -101,11 +103,14 @@ static const uint8_t *search(const uint8_t *text, size_t size, struct slice valu
         return size == 0 ? NULL : memmem(text, size, value.data, value.size);
     }
     const size_t last = size - value.size + 1 - sizeof(lanes);
-    for (size_t from = 0; from < last + sizeof(lanes); from += sizeof(lanes)) {
+    unsigned misses = 0;
+    for (size_t from = 0; from < last + sizeof(lanes) && misses < FALSE_PLACES_MAX;
+         from += sizeof(lanes)) {
         const uint8_t *at = text + (from < last ? from : last);
         unsigned left = likely_places(at, value);
         while (left != 0 && memcmp(at + __builtin_ctz(left), value.data, value.size) != 0) {
             left &= left - 1;
+            misses++;
         }
         if (left != 0) {
             return at + __builtin_ctz(left);
