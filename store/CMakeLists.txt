@@ -1,6 +1,6 @@
 add_room(store
     SOURCES command.c command_fields.c command_fields_records.c refusal.c seal.c keyring.c
-            mix.c head.c txn.c rows.c record_row.c action_row.c audit.c
+            mix.c head.c txn.c txn_scan.c rows.c record_row.c action_row.c audit.c
             search_block.c search_row.c search_run.c search_time.c search_index.c search_stretch.c search_walk.c
             packed_keys.c key_filter.c key_memo.c run_filter.c search_tail.c unflushed.c
             apply.c apply_audit.c apply_cluster.c apply_member.c apply_recovery.c apply_key.c sealed_rows.c apply_registration.c apply_deregistration.c apply_credential.c apply_records.c

@@ -207,12 +207,14 @@ static void read_records(struct reading *reading)
     struct scan scan;
     buffer_clear(&txn->words);
     scan_open(&scan, txn, TABLE_RECORD);
-    for (bool more = scan_seek(&scan, u64_key(from, &key)); more; more = scan_next(&scan)) {
+    /* Seeking a row that is there needs fewer checks than stepping to it. */
+    while (from <= last && scan_seek(&scan, u64_key(from, &key))) {
         uint64_t sequence = u64_of_key(txn, scan.key);
         if (sequence < from || sequence > last) {
             break;
         }
         read_record(reading, sequence, scan.value);
+        from = sequence + 1;
     }
     scan_close(&scan);
     if (reading->timed > 0) {

@@ -53,13 +53,37 @@ static bool read_page(struct scan *scan, uint64_t run, struct run_page *out)
 
 bool run_seek(struct scan *scan, uint64_t run, uint64_t entry, struct run_page *out)
 {
-    uint64_t key[2];
-    return scan_seek(scan, search_row_pair(run, entry, key)) && read_page(scan, run, out);
+    uint64_t storage[2];
+    const struct slice key = search_row_pair(run, entry, storage);
+    bool encloses = scan_near(scan, key) && read_page(scan, run, out) &&
+                    numbers_get(&out->entries, 0) <= entry &&
+                    numbers_get(&out->entries, out->entries.count - 1) >= entry;
+    if (encloses || !scan_seek(scan, key) || !read_page(scan, run, out)) {
+        return encloses;
+    }
+    struct run_page lower = *out;
+    (void)run_previous(scan, run, &lower); /* It fails if the entry's page is missing. */
+    return scan_seek(scan, key);
 }
 
-bool run_previous(struct scan *scan, uint64_t run, struct run_page *out)
+static bool adjoin(struct scan *scan, const struct run_page *lower, const struct run_page *higher)
 {
-    return scan_previous(scan) && read_page(scan, run, out);
+    if (lower->before + lower->entries.count != higher->before) {
+        txn_fail(scan->txn, fail(STATUS_CORRUPT, "a page of the search index is missing"));
+    }
+    return !failed(scan->txn->status);
+}
+
+bool run_next(struct scan *scan, uint64_t run, struct run_page *page)
+{
+    const struct run_page lower = *page;
+    return scan_next(scan) && read_page(scan, run, page) && adjoin(scan, &lower, page);
+}
+
+bool run_previous(struct scan *scan, uint64_t run, struct run_page *page)
+{
+    const struct run_page higher = *page;
+    return scan_previous(scan) && read_page(scan, run, page) && adjoin(scan, page, &higher);
 }
 
 bool run_last(struct scan *scan, uint64_t run, struct run_page *out)
@@ -344,7 +368,7 @@ static void merge_close(struct merge *merge)
 static bool advance(struct source *source)
 {
     if (++source->at == source->page.entries.count) {
-        if (!scan_next(&source->scan) || !read_page(&source->scan, source->run, &source->page)) {
+        if (!run_next(&source->scan, source->run, &source->page)) {
             return false;
         }
         source->at = 0;

@@ -49,8 +49,11 @@ struct run_page {
 /* The page that holds the run's lowest entry at or above `entry`; false if there is none. */
 bool run_seek(struct scan *scan, uint64_t run, uint64_t entry, struct run_page *out);
 
-/* The page before the one that was sought, and the run's last one; false if there is none. */
-bool run_previous(struct scan *scan, uint64_t run, struct run_page *out);
+/* Turn from the page that the scan stands at to its neighbour; false if there is none. */
+bool run_next(struct scan *scan, uint64_t run, struct run_page *page);
+bool run_previous(struct scan *scan, uint64_t run, struct run_page *page);
+
+/* False if the run has no page. */
 bool run_last(struct scan *scan, uint64_t run, struct run_page *out);
 
 #define RUN_SIFT_MAX 16U

@@ -12,6 +12,7 @@
 
 #include "base/fault.h"
 #include "base/hex.h"
+#include "txn_private.h"
 
 struct status status_of_lmdb(int rv, const char *action)
 {
@@ -31,21 +32,6 @@ struct status status_of_lmdb(int rv, const char *action)
         return rv > 0 ? fail_errno(rv, "%s", action)
                       : fail(STATUS_IO, "%s: %s", action, mdb_strerror(rv));
     }
-}
-
-static MDB_val val_of(struct slice slice)
-{
-    /* LMDB does not write through a key or value it is given to store. */
-    union {
-        const void *borrowed;
-        void *passed;
-    } data = {.borrowed = slice.data};
-    return (MDB_val){.mv_size = slice.size, .mv_data = data.passed};
-}
-
-static struct slice slice_of_val(MDB_val val)
-{
-    return (struct slice){.data = val.mv_data, .size = val.mv_size};
 }
 
 void txn_fail(struct txn *txn, struct status status)
@@ -104,8 +90,6 @@ static void mix_change(struct txn *txn, enum table table, struct slice key,
 
 /* Of a row, in the 8 bytes behind its value. Table and key are in it, so that a row in another's
  * place does not verify. Against accidents: who can write the file can write a checksum, too. */
-#define CHECKSUM_SIZE sizeof(uint64_t)
-
 static uint64_t checksum_of(enum table table, struct slice key, struct slice value)
 {
     if (table == TABLE_SEARCH && *(const uint8_t *)key.data != 0) {
@@ -130,13 +114,12 @@ static struct status damaged(enum table table, struct slice key)
                 (unsigned)table);
 }
 
-/* Take the checksum off a stored value; false, latched, if it does not match. */
-static bool unseal(struct txn *txn, enum table table, struct slice key, struct slice *value)
+bool txn_unseal(struct txn *txn, enum table table, struct slice key, struct slice *value)
 {
     uint64_t stored;
-    bool good = value->size >= CHECKSUM_SIZE;
+    bool good = value->size >= TXN_CHECKSUM_SIZE;
     if (good) {
-        value->size -= CHECKSUM_SIZE;
+        value->size -= TXN_CHECKSUM_SIZE;
         uint64_t due = checksum_of(table, key, *value);
         memcpy(&stored, (const char *)value->data + value->size, sizeof stored);
         good = stored == due;
@@ -174,9 +157,11 @@ bool txn_get(struct txn *txn, enum table table, struct slice key, struct slice *
     int rv = mdb_get(txn->mdb, txn->tables[table], &mdb_key, &mdb_value);
     if (rv == MDB_SUCCESS) {
         *out = slice_of_val(mdb_value);
-        return unseal(txn, table, key, out);
+        return txn_unseal(txn, table, key, out);
     }
-    if (rv != MDB_NOTFOUND) {
+    if (rv == MDB_NOTFOUND) {
+        scan_confirm_absent(txn, table, key);
+    } else {
         txn->status = status_of_lmdb(rv, "get");
     }
     return false;
@@ -245,7 +230,9 @@ void txn_delete(struct txn *txn, enum table table, struct slice key)
                                           : mdb_del(txn->mdb, txn->tables[table], &mdb_key, NULL);
     if (rv == MDB_SUCCESS) {
         mix_change(txn, table, key, NULL);
-    } else if (rv != MDB_NOTFOUND) {
+    } else if (rv == MDB_NOTFOUND) {
+        scan_confirm_absent(txn, table, key);
+    } else {
         fail_write(txn, rv, "delete");
     }
 }
@@ -310,83 +297,4 @@ uint64_t u64_of_key(struct txn *txn, struct slice key)
     }
     memcpy(&number, key.data, sizeof number);
     return be64toh(number);
-}
-
-void scan_open(struct scan *scan, struct txn *txn, enum table table)
-{
-    *scan = (struct scan){.txn = txn, .table = table};
-    if (failed(txn->status)) {
-        return;
-    }
-    int rv = mdb_cursor_open(txn->mdb, txn->tables[table], &scan->cursor);
-    if (rv != MDB_SUCCESS) {
-        scan->cursor = NULL;
-        txn->status = status_of_lmdb(rv, "open cursor");
-    }
-}
-
-static bool scan_move(struct scan *scan, struct slice seek, MDB_cursor_op op)
-{
-    if (failed(scan->txn->status)) {
-        return false;
-    }
-    MDB_val key = val_of(seek);
-    MDB_val value;
-    int rv = mdb_cursor_get(scan->cursor, &key, &value, op);
-    if (rv == MDB_SUCCESS) {
-        scan->key = slice_of_val(key);
-        scan->value = slice_of_val(value);
-        return true;
-    }
-    if (rv != MDB_NOTFOUND) {
-        scan->txn->status = status_of_lmdb(rv, "scan");
-    }
-    return false;
-}
-
-static bool scan_step(struct scan *scan, struct slice seek, MDB_cursor_op op)
-{
-    return scan_move(scan, seek, op) && unseal(scan->txn, scan->table, scan->key, &scan->value);
-}
-
-bool scan_peek(struct scan *scan, struct slice key)
-{
-    if (!scan_move(scan, key, MDB_SET_RANGE) || scan->value.size < CHECKSUM_SIZE) {
-        return false;
-    }
-    scan->value.size -= CHECKSUM_SIZE;
-    return true;
-}
-
-bool scan_first(struct scan *scan)
-{
-    return scan_step(scan, (struct slice){0}, MDB_FIRST);
-}
-
-bool scan_last(struct scan *scan)
-{
-    return scan_step(scan, (struct slice){0}, MDB_LAST);
-}
-
-bool scan_seek(struct scan *scan, struct slice key)
-{
-    return scan_step(scan, key, MDB_SET_RANGE);
-}
-
-bool scan_next(struct scan *scan)
-{
-    return scan_step(scan, (struct slice){0}, MDB_NEXT);
-}
-
-bool scan_previous(struct scan *scan)
-{
-    return scan_step(scan, (struct slice){0}, MDB_PREV);
-}
-
-void scan_close(struct scan *scan)
-{
-    if (scan->cursor != NULL) {
-        mdb_cursor_close(scan->cursor);
-        scan->cursor = NULL;
-    }
 }

@@ -1,5 +1,5 @@
 /*
- * One LMDB transaction that remembers its first failure, and the only file that calls LMDB on data.
+ * One LMDB transaction that remembers its first failure, and the only module that calls LMDB on data.
  *
  * After a failure every further call does nothing and reads find nothing; so code within a
  * transaction reads as straight lines and is checked once, at its end.
@@ -9,6 +9,7 @@
  *
  * Every row carries a checksum over its table, key and value behind its value; it is verified by every
  * read, so that what a disk changed is STATUS_CORRUPT, naming table and key, and never taken for true.
+ * So is a row that damaged pages hide (txn_scan.c).
  *
  * Slices from reads borrow from the map: valid until the next write in this transaction or its end.
  *
@@ -101,14 +102,15 @@ struct slice u64_key(uint64_t number, uint64_t *storage);
 /* The number of a key of 8 bytes; latches STATUS_CORRUPT and gives 0 for any other. */
 uint64_t u64_of_key(struct txn *txn, struct slice key);
 
-/* Walking a table in key order. Each step returns false at the end or after a failure. Deleting
- * while a scan is open is not allowed. */
+/* Walking a table in key order. Each step returns false at the end or after a failure. Writing
+ * to the table between two steps is not allowed. */
 struct scan {
     struct txn *txn;
     enum table table;
     MDB_cursor *cursor;
     struct slice key;
     struct slice value;
+    bool has_stepped; /* To this row, which checked it against both neighbours. */
 };
 
 void scan_open(struct scan *scan, struct txn *txn, enum table table);
@@ -119,7 +121,10 @@ bool scan_next(struct scan *scan);
 bool scan_previous(struct scan *scan);
 void scan_close(struct scan *scan);
 
-/* As scan_seek(), but the row is NOT verified: only for rows whose parts have checksums of their own. */
+/* Faster than scan_seek(), but damage may lead it to ANY row: only for rows that say which keys they cover. */
+bool scan_near(struct scan *scan, struct slice key);
+
+/* As scan_near(), but the row is NOT verified: only for rows whose parts have checksums of their own. */
 bool scan_peek(struct scan *scan, struct slice key);
 
 #endif

@@ -4,8 +4,7 @@
  * What is read, and what it would show:
  *
  *     every row's checksum           a changed, moved or exchanged row
- *     keys ascend, each is found by  a branch page that leads elsewhere, a cycle
- *         a search of its own
+ *     each step (txn_scan.c)         a branch page that leads elsewhere, a cycle
  *     rows are as many as LMDB says  a lost leaf
  *     no free page is in use         a free list that would have a page written over
  *     the audit's chain, the head    rows that are whole and not of one state
@@ -44,12 +43,6 @@ static bool is_large(enum table table)
            table == TABLE_DEAD_LETTER || table == TABLE_AUDIT;
 }
 
-static int compare_keys(struct slice left, struct slice right)
-{
-    int order = memcmp(left.data, right.data, left.size < right.size ? left.size : right.size);
-    return order != 0 ? order : (left.size > right.size) - (left.size < right.size);
-}
-
 /* A page begins with its own number, so all pages must agree on where the map begins. */
 static void mark(struct walk *walk, enum table table, struct slice value)
 {
@@ -67,16 +60,6 @@ static void mark(struct walk *walk, enum table table, struct slice value)
     walk->map = map;
     for (; number <= last; number++) {
         walk->used[number / 8] |= (uint8_t)(1U << number % 8);
-    }
-}
-
-/* A search by the key must come to the very row. */
-static void find_again(struct walk *walk, enum table table, const struct scan *scan)
-{
-    struct slice found;
-    if (!txn_get(&walk->txn, table, scan->key, &found) || found.data != scan->value.data) {
-        txn_fail(&walk->txn, fail(STATUS_CORRUPT, "a row of table %u is not found by its key",
-                                  (unsigned)table));
     }
 }
 
@@ -101,23 +84,11 @@ static void count_records(struct walk *walk)
 static void walk_table(struct walk *walk, enum table table)
 {
     struct txn *txn = &walk->txn;
-    uint8_t before[TXN_KEY_SIZE_MAX];
-    size_t before_size = 0;
     MDB_stat stat_of_table = {0};
     uint64_t rows = 0;
     struct scan scan;
     scan_open(&scan, txn, table);
     for (bool more = scan_first(&scan); more; more = scan_next(&scan), rows++) {
-        const struct slice last = {.data = before, .size = before_size};
-        if (scan.key.size == 0 || scan.key.size > sizeof before ||
-            (rows > 0 && compare_keys(last, scan.key) >= 0)) {
-            txn_fail(txn, fail(STATUS_CORRUPT, "the keys of table %u are out of order",
-                               (unsigned)table));
-            break;
-        }
-        before_size = scan.key.size;
-        memcpy(before, scan.key.data, before_size);
-        find_again(walk, table, &scan);
         mark(walk, table, scan.value);
         walk->report->bytes += scan.key.size + scan.value.size;
     }

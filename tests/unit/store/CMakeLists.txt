@@ -24,6 +24,7 @@ add_unit_test(store agreement_test NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store torture_test NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store image_test NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store damage_test NEEDS store_fixture PkgConfig::LMDB)
+add_unit_test(store scan_test NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store checkpoint_test NEEDS store_fixture PkgConfig::LMDB)
 add_unit_test(store store_golden_test NEEDS store_fixture PkgConfig::LMDB)
 target_compile_definitions(store_golden_test PRIVATE
