@@ -43,6 +43,7 @@ enum option_key {
     OPTION_FIELDS,
     OPTION_SKIP_REFUSED,
     OPTION_SKIP_ALLOWED,
+    OPTION_SKIP_UNFINISHED,
     OPTION_REMOVE,
     OPTION_LISTEN,
     OPTION_LISTEN_CERTIFICATE,
@@ -58,16 +59,16 @@ static const struct argp_option options[] = {
      "Format of the log: mail_logs (the default), cef (consolidated event logs), access "
      "(access logs of web proxies) or scanner (AMP and anti-virus logs)",
      0},
-    {"follow", 'f', NULL, 0, "Go on when the end is reached, across rotations", 0},
+    {"follow", 'f', NULL, 0, "Keep reading as the log grows and is rotated", 0},
     {"remove", OPTION_REMOVE, NULL, 0,
      "With a folder: remove each file when the cluster has its records", 0},
-    {"state", OPTION_STATE, "FILE", 0, "Remember there how far the log is submitted", 0},
+    {"state", OPTION_STATE, "FILE", 0, "Keep the position in this file, and resume from it", 0},
     {"serial", OPTION_SERIAL, "[HOST=]TEXT", 0,
-     "Serial number of the appliance, whatever the log says; with HOST=, of that one of several "
-     "that write to one syslog file",
+     "Serial number of the appliance, overriding the log. Add HOST= if several appliances share "
+     "the log",
      0},
     {"timezone", OPTION_TIMEZONE, "NAME", 0,
-     "Of times that do not say theirs: Asia/Tokyo, +09:00 (what the log's header says, else this "
+     "Zone for times that have none: Asia/Tokyo, +09:00 (from the log's header, or else this "
      "machine's)",
      0},
     {"encoding", OPTION_ENCODING, "NAME", 0,
@@ -75,31 +76,34 @@ static const struct argp_option options[] = {
     {"fields", OPTION_FIELDS, "NAMES", 0,
      "Fields of a W3C access log that has no #Fields line, separated by blanks", 0},
     {"flush-after", OPTION_FLUSH_AFTER, "SECONDS", 0,
-     "Submit a message as incomplete after so long without a line of it (600)", 0},
-    {"year", OPTION_YEAR, "YEAR", 0, "Of times that show none (the last one that had that day)", 0},
+     "Submit a message as incomplete if the log is silent about it for this long (600)", 0},
+    {"year", OPTION_YEAR, "YEAR", 0, "Year for dates that have none (the most recent that fits)",
+     0},
     {"batch", OPTION_BATCH, "N", 0, "Records in one request, up to 1000 (500)", 0},
     {"give-up-after", OPTION_GIVE_UP_AFTER, "SECONDS", 0,
-     "Of tries without success; 0: never (60, never with --follow)", 0},
+     "Stop retrying after this long; 0: never (60, never with --follow)", 0},
     {"skip-refused", OPTION_SKIP_REFUSED, NULL, 0,
-     "No records of connections that were refused before there was a message", 0},
+     "Leave out connections that were refused before they sent a message", 0},
+    {"skip-unfinished", OPTION_SKIP_UNFINISHED, NULL, 0,
+     "Leave out messages that are unfinished at the end, as in a copy of a growing log", 0},
     {"skip-allowed", OPTION_SKIP_ALLOWED, NULL, 0,
      "Submit only those web requests that were blocked or in which something was found", 0},
     {"print", OPTION_PRINT, NULL, 0,
      "Show what the log says, each message as a line of JSON; submit nothing", 0},
     {"dry-run", OPTION_DRY_RUN, NULL, 0, "Read and count, submit nothing", 0},
     {"listen", OPTION_LISTEN, "udp|tcp|tls:[ADDRESS:]PORT", 0,
-     "Receive syslog there, and keep it in the folder FILE until the cluster has it; several times "
-     "for several",
+     "Receive syslog there, and keep it in the folder FILE until the cluster has it; can be "
+     "repeated",
      3},
     {"listen-certificate", OPTION_LISTEN_CERTIFICATE, "FILE", 0,
      "For tls: our certificate and its chain", 3},
     {"listen-key", OPTION_LISTEN_KEY, "FILE", 0, "For tls: its key", 3},
     {"listen-ca", OPTION_LISTEN_CA, "FILE", 0,
-     "For tls: take syslog only from those who show a certificate of this CA", 3},
+     "For tls: accept only senders with a certificate from this CA", 3},
     {"spool-max", OPTION_SPOOL_MAX, "MB", 0,
      "Maximum size of the received syslog in the folder (1024)", 3},
     {"socket", OPTION_SOCKET, "PATH", 0, "Socket of the node (" CONNECTION_SOCKET_DEFAULT ")", 1},
-    {"address", OPTION_ADDRESS, "HOST:PORT", 0, "A node far away, instead of --socket", 1},
+    {"address", OPTION_ADDRESS, "HOST:PORT", 0, "A remote node, instead of --socket", 1},
     {"ca", OPTION_CA, "FILE", 0,
      "With --address: the cluster's CA, if it is not in the certificate's file", 1},
     {"certificate", OPTION_CERTIFICATE, "FILE", 0, "With --address: our certificate", 1},
@@ -113,11 +117,10 @@ static const char doc[] =
     "Read an appliance's log and submit what it says to the cluster."
     "\vFILE may be a folder that appliances push their logs into, or - for standard input. A "
     "record that is known already is not stored again, so "
-    "reading a log twice does no harm. Ends with 0 if all is submitted, 1 on an error, 2 on a "
+    "reading a log twice does no harm. Exits with 0 if all is submitted, 1 on an error, 2 on a "
     "wrong command line, 3 if the file does not exist or the cluster refuses, "
-    "4 if no node could be reached, 5 if we are not authorised, 7 if the file is not "
-    "a "
-    "log that can be read so.";
+    "4 if no node could be reached, 5 if not authorised, 7 if the file cannot be read with these "
+    "options.";
 
 /* A number in range, or the end of the program. */
 static uint64_t number_of(struct argp_state *state, const char *text, const char *what,
@@ -228,6 +231,9 @@ static void check_whole(struct argp_state *state, const struct feed_options *out
     if (strcmp(out->path, "-") == 0 && (out->follow || out->checkpoint_path != NULL)) {
         argp_error(state, "standard input can neither be followed nor resumed");
     }
+    if (out->skip_unfinished && out->print) {
+        argp_error(state, "--skip-unfinished cannot be combined with --print");
+    }
     if (out->syslog.door_count > 0 && (strcmp(out->path, "-") == 0 || out->dry_run || out->print)) {
         argp_error(state, "--listen needs a folder, and a node to submit to");
     }
@@ -253,6 +259,7 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
     case OPTION_TIMEZONE: set_timezone(state, text, out); return 0;
     case OPTION_ENCODING: set_encoding(state, text, out); return 0;
     case OPTION_FIELDS: set_fields(state, text, out); return 0;
+    case OPTION_SKIP_UNFINISHED: out->skip_unfinished = true; return 0;
     case OPTION_SKIP_ALLOWED: out->mail_logs.skip_allowed = true; return 0;
     case OPTION_SKIP_REFUSED: out->mail_logs.skip_refused = true; return 0;
     case OPTION_FLUSH_AFTER:
