@@ -107,8 +107,9 @@ static int tell_outcome(struct cli *cli, const struct rpc_cluster_status *status
     const struct rpc_problem *problems = status->problems.items;
     if (status->lineage >= lineage) {
         if (!cli->json) {
-            (void)printf("%s continues as the only member of %s, lineage %llu.\n",
+            (void)printf("%s continues as %s%s, lineage %llu.\n",
                          output_safe(&cli->arena, status->node_name),
+                         status->name.size > 0 ? "the only member of " : "a standalone node",
                          output_safe(&cli->arena, status->name),
                          (unsigned long long)status->lineage);
         }
