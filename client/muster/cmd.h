@@ -65,6 +65,14 @@ void cmd_print_registration_line(struct cli *cli, const struct rpc_registration 
 void cmd_print_export_line(struct cli *cli, const struct rpc_export *export, bool page);
 void cmd_print_balance(const struct rpc_export *export);
 size_t cmd_count_members(const struct codec_list *members); /* Without those that were removed. */
+
+/* How much the node that answered knows; the rest of its status is zero, and must not be shown. Only a
+ * leader hears the other members. A suspended node knows nothing of leader, quorum, log and cloud. If it
+ * has no readable state either, it knows only its own problems. */
+bool cmd_told_by_leader(const struct rpc_cluster_status *status);
+bool cmd_is_suspended(const struct rpc_cluster_status *status);
+bool cmd_has_state(const struct rpc_cluster_status *status);
+
 void cmd_print_problems(struct cli *cli, const struct codec_list *problems);
 
 #endif

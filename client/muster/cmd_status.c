@@ -60,6 +60,16 @@ size_t cmd_count_members(const struct codec_list *members)
     return count;
 }
 
+bool cmd_has_state(const struct rpc_cluster_status *status)
+{
+    return status->store_max > 0;
+}
+
+bool cmd_is_suspended(const struct rpc_cluster_status *status)
+{
+    return !cmd_has_state(status) || is_word(status->export.state, "suspended");
+}
+
 static void print_cluster(struct cli *cli, const struct rpc_cluster_status *status)
 {
     char room[OUTPUT_TEXT_SIZE];
@@ -98,8 +108,7 @@ static void print_leader(struct cli *cli, const struct rpc_cluster_status *statu
     }
 }
 
-/* Only a leader hears the other nodes; what is not stale, a leader told. */
-static bool told_by_leader(const struct rpc_cluster_status *status)
+bool cmd_told_by_leader(const struct rpc_cluster_status *status)
 {
     return !status->freshness.stale || slice_equal(status->leader, status->node_name);
 }
@@ -125,7 +134,7 @@ static void print_quorum(struct cli *cli, const struct rpc_cluster_status *statu
     if (!status->quorum) {
         (void)printf("%sno%s: reads are stale, changes are refused", output_colour(cli, COLOUR_BAD),
                      output_plain(cli));
-    } else if (!told_by_leader(status)) {
+    } else if (!cmd_told_by_leader(status)) {
         (void)printf("%syes%s; the leader knows how many of %zu voters may fail",
                      output_colour(cli, COLOUR_GOOD), output_plain(cli), voters);
     } else if (status->can_lose == 0) {
@@ -334,36 +343,61 @@ static void print_catching_up(struct cli *cli, const struct codec_list *list)
 
 /* ---- The page ---- */
 
-static int show_status(struct cli *cli, const void *result, bool compact)
+static void print_storage(struct cli *cli, const struct rpc_cluster_status *status)
 {
-    const struct rpc_cluster_status *status = result;
     char used[OUTPUT_TEXT_SIZE];
     char most[OUTPUT_TEXT_SIZE];
     char log[OUTPUT_TEXT_SIZE];
-    if (compact) {
+    print_title(cli, "storage");
+    (void)printf("%s of %s", output_size(status->store_used, used),
+                 output_size(status->store_max, most));
+    if (!cmd_is_suspended(status)) {
+        (void)printf(", log %s, %llu entries applied of %llu", output_size(status->log_size, log),
+                     (unsigned long long)status->applied_index,
+                     (unsigned long long)status->last_index);
+    }
+    (void)printf("\n");
+}
+
+static int print_state(struct cli *cli, const struct rpc_cluster_status *status)
+{
+    print_cluster(cli, status);
+    if (!cmd_is_suspended(status)) {
+        print_leader(cli, status);
+        print_quorum(cli, status);
+    }
+    print_title(cli, "registration");
+    cmd_print_registration_line(cli, &status->registration);
+    print_title(cli, "export");
+    cmd_print_export_line(cli, &status->export, true);
+    print_storage(cli, status);
+    if (cmd_is_suspended(status)) {
+        return 0;
+    }
+    print_catching_up(cli, &status->members);
+    (void)printf("\n");
+    return print_members(cli, &status->members, cmd_told_by_leader(status));
+}
+
+static int show_status(struct cli *cli, const void *result, bool compact)
+{
+    const struct rpc_cluster_status *status = result;
+    if (cmd_is_suspended(status)) {
+        (void)printf("%s is suspended%s, so it does not know the cluster's current status\n",
+                     output_safe(&cli->arena, status->node_name),
+                     cmd_has_state(status) ? "" : " and cannot read its data");
+    } else if (compact) {
         (void)printf("leader %s, term %llu, quorum %s, %zu problem%s; registration %s; export ",
                      status->leader.size > 0 ? output_safe(&cli->arena, status->leader) : "none",
                      (unsigned long long)status->term, status->quorum ? "yes" : "no",
                      status->problems.count, status->problems.count == 1 ? "" : "s",
                      output_safe(&cli->arena, status->registration.state));
         cmd_print_export_line(cli, &status->export, false);
+    }
+    if (compact) {
         return 0;
     }
-    print_cluster(cli, status);
-    print_leader(cli, status);
-    print_quorum(cli, status);
-    print_title(cli, "registration");
-    cmd_print_registration_line(cli, &status->registration);
-    print_title(cli, "export");
-    cmd_print_export_line(cli, &status->export, true);
-    print_title(cli, "storage");
-    (void)printf("%s of %s, log %s, %llu entries applied of %llu\n",
-                 output_size(status->store_used, used), output_size(status->store_max, most),
-                 output_size(status->log_size, log), (unsigned long long)status->applied_index,
-                 (unsigned long long)status->last_index);
-    print_catching_up(cli, &status->members);
-    (void)printf("\n");
-    int exit_code = print_members(cli, &status->members, told_by_leader(status));
+    int exit_code = cmd_has_state(status) ? print_state(cli, status) : 0;
     if (status->problems.count > 0) {
         (void)printf("\n%sWhat is wrong%s\n", output_colour(cli, COLOUR_BOLD), output_plain(cli));
         cmd_print_problems(cli, &status->problems);

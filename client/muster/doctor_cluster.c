@@ -52,13 +52,14 @@ static void look_at_members(struct doctor *doctor, const struct rpc_cluster_stat
     if (!slice_equal(status->node_name, doctor->view.name)) {
         (void)add_problems(doctor, status, "node");
     }
-    if (!add_problems(doctor, status, "cluster")) {
+    bool hears_members = status->quorum && cmd_told_by_leader(status);
+    if (!add_problems(doctor, status, "cluster") && hears_members) {
         add_ok(doctor, "quorum",
                doctor_text(doctor, "%.*s leads, %llu more voter%s may fail",
                            SLICE_ARG(status->leader), (unsigned long long)status->can_lose,
                            status->can_lose == 1 ? "" : "s"));
     }
-    if (!add_problems(doctor, status, "members")) {
+    if (!add_problems(doctor, status, "members") && hears_members) {
         add_ok(doctor, "members",
                doctor_text(doctor, "%zu, all reachable and on the same version",
                            cmd_count_members(&status->members)));
@@ -127,16 +128,19 @@ static void describe_registration(struct doctor *doctor,
 
 static void look_at_service(struct doctor *doctor, const struct rpc_cluster_status *status)
 {
-    if (!add_problems(doctor, status, "registration")) {
+    bool takes_part = !cmd_is_suspended(status);
+    if (!add_problems(doctor, status, "registration") && takes_part) {
         describe_registration(doctor, &status->registration);
     }
-    if (!add_problems(doctor, status, "export")) {
+    if (!add_problems(doctor, status, "export") && takes_part) {
         add_ok(doctor, "export",
                doctor_text(doctor, "%.*s, %llu records wait", SLICE_ARG(status->export.state),
                            (unsigned long long)status->export.pending));
     }
-    look_at_quota(doctor, &status->export);
-    if (!add_problems(doctor, status, "store")) {
+    if (takes_part) {
+        look_at_quota(doctor, &status->export);
+    }
+    if (!add_problems(doctor, status, "store") && takes_part) {
         char used[OUTPUT_TEXT_SIZE];
         char most[OUTPUT_TEXT_SIZE];
         add_ok(doctor, "store",
@@ -201,5 +205,7 @@ void doctor_look_at_cluster(struct doctor *doctor)
     }
     look_at_members(doctor, &status);
     look_at_service(doctor, &status);
-    look_at_feed(doctor);
+    if (!cmd_is_suspended(&status)) {
+        look_at_feed(doctor);
+    }
 }

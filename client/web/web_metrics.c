@@ -85,14 +85,22 @@ static bool print_members(struct buffer *out, const struct rpc_cluster_status *c
     return done;
 }
 
-static bool print_cluster(struct buffer *out, const struct rpc_cluster_status *cluster)
+static bool print_alarms(struct buffer *out, const struct rpc_cluster_status *cluster)
 {
-    const struct rpc_export *export = &cluster->export;
     const struct rpc_problem *problems = cluster->problems.items;
     uint64_t severe = 0;
     for (size_t i = 0; i < cluster->problems.count; i++) {
         severe += problems[i].severe;
     }
+    return print_number(out, "alarms", "gauge", "Problems that muster status shows.",
+                        cluster->problems.count) &&
+           print_number(out, "alarms_severe", "gauge", "Those of them that stop something.",
+                        severe);
+}
+
+static bool print_cluster(struct buffer *out, const struct rpc_cluster_status *cluster)
+{
+    const struct rpc_export *export = &cluster->export;
     bool leads = slice_equal(cluster->leader, cluster->node_name);
     const struct {
         const char *name;
@@ -105,8 +113,6 @@ static bool print_cluster(struct buffer *out, const struct rpc_cluster_status *c
         {"is_leader", "gauge", "This node leads.", cluster->leader.size > 0 && leads},
         {"term", "gauge", "Term of the leader.", cluster->term},
         {"applied_index", "gauge", "Last log entry applied here.", cluster->applied_index},
-        {"alarms", "gauge", "Problems that muster status shows.", cluster->problems.count},
-        {"alarms_severe", "gauge", "Those of them that stop something.", severe},
         {"export_produced_total", "counter", "Records taken for export.", export->produced},
         {"export_delivered_total", "counter", "Records that the cloud has.", export->delivered},
         {"export_pending", "gauge", "Records that wait for export.", export->pending},
@@ -140,7 +146,9 @@ bool web_metrics_print(struct web_node *node, struct buffer *out)
                             view.node.disk_size);
     }
     if (done && view.cluster_known) {
-        done = print_cluster(out, &view.cluster);
+        /* A suspended node's zeros would look like a lost quorum and like counters that were reset. */
+        done = print_alarms(out, &view.cluster) &&
+               (view.node.suspended || print_cluster(out, &view.cluster));
     }
     arena_release(&view.arena);
     return done;

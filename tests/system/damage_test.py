@@ -11,6 +11,7 @@ differ by a fault point; the node finds that out, stops taking part and mends it
 SPDX-License-Identifier: Apache-2.0
 """
 import glob
+import json
 import os
 import random
 import shutil
@@ -62,6 +63,15 @@ def says_damaged(other, name):
     return any(f"the data of {name} is damaged" in what for what in problems)
 
 
+def check_no_guesses(node: Node) -> None:
+    """A suspended node shows its problems, and no zeros in place of what it cannot know."""
+    text = node.muster("status")
+    for guess in ("0 members", "\nleader", "\nquorum", "0 B of 0 B"):
+        check(guess not in text, f"status claims {guess!r}: {text}")
+    findings = json.loads(node.world.muster(node, "-o", "json", "doctor")[1])["findings"]
+    check_equal("doctor's codes for the cluster", {f["code"] for f in findings if f["group"] == "cluster"}, {"problem"})
+
+
 class Damage:
     def __init__(self, world, flips, seed):
         self.world = world
@@ -111,6 +121,7 @@ class Damage:
                  lambda: all(says_damaged(other, node.name) for other in others), 30, PASSING)
         text = node.muster("status", expect=0)
         check("damaged" in text and "cluster rebuild" in text, f"{node.name} does not say that it is damaged: {text}")
+        check_no_guesses(node)
         text = node.muster("cluster", "rebuild", "--check")
         check("damaged" in text, f"--check does not say what is damaged: {text}")
         check(is_damaged(node), "--check has changed something")

@@ -1,17 +1,21 @@
 /*
  * /readyz, which anybody may ask: the node is asked once a moment, however often that is.
+ * /metrics: a suspended node leaves out what it cannot know.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "web_metrics.h"
+
+#include <string.h>
 
 #include "base/clock.h"
 #include "scratch.h"
 
 static unsigned calls;
 static bool quorum;
+static bool suspended;
 
-/* In place of web_node.c: a node that takes part. */
+/* In place of web_node.c. */
 struct status web_node_call(struct web_node *node, const struct connection_request *request,
                             struct arena *arena, void *result, struct connection_error *error)
 {
@@ -21,6 +25,8 @@ struct status web_node_call(struct web_node *node, const struct connection_reque
     calls++;
     if (request->method == RPC_CLUSTER_STATUS) {
         ((struct rpc_cluster_status *)result)->quorum = quorum;
+    } else {
+        ((struct rpc_node_status *)result)->suspended = suspended;
     }
     return OK;
 }
@@ -46,8 +52,28 @@ static void test_ready(void **state)
     CHECK_U64(calls, 4);
 }
 
+static bool prints(const char *text)
+{
+    struct buffer out = {0};
+    CHECK(web_metrics_print(NULL, &out));
+    bool found = memmem(out.data, out.size, text, strlen(text)) != NULL;
+    buffer_release(&out);
+    return found;
+}
+
+static void test_suspended(void **state)
+{
+    (void)state;
+    suspended = true;
+    CHECK(prints("\nmuster_suspended 1\n") && prints("\nmuster_alarms_severe "));
+    CHECK(!prints("muster_quorum") && !prints("muster_export_") && !prints("muster_store_"));
+    suspended = false;
+    CHECK(prints("muster_quorum") && prints("muster_export_") && prints("muster_store_"));
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_ready)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_ready),
+                                       cmocka_unit_test(test_suspended)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
