@@ -35,7 +35,8 @@ struct status feed_batch_add(struct feed_batch *batch, const struct message_reco
     size_t elements = record->recipients.count + record->verdicts.count +
                       record->attachments.count + record->deliveries.count +
                       record->relations.count + record->observables.count + record->outcomes.count +
-                      record->names_raw.count;
+                      record->names_raw.count + record->quarantine_events.count +
+                      record->passed_on.count;
     size_t values = VALUES_PER_RECORD + elements * VALUES_PER_ELEMENT;
     if (batch->count == batch->count_max) {
         return fail(STATUS_FULL, "batch of %zu records is full", batch->count);

@@ -105,25 +105,6 @@ static bool take_delivery(struct mail_draft *draft, const struct mail_fact *fact
     return true;
 }
 
-/* A message may be in several quarantines, and leaves when the last one lets it go. */
-static bool take_quarantine(struct mail_draft *draft, const struct mail_fact *fact)
-{
-    if (fact->kind == MAIL_QUARANTINED) {
-        draft->quarantines += fact->flag ? 1 : 0;
-        mail_outcome_settle(draft, fact, MESSAGE_QUARANTINED);
-        return true;
-    }
-    if (fact->flag && draft->quarantines > 1) {
-        draft->quarantines--;
-        return true;
-    }
-    draft->quarantines = 0;
-    draft->repeated_count = 0;
-    mail_outcome_settle(draft, fact,
-                        fact->kind == MAIL_RELEASED ? MESSAGE_PENDING : MESSAGE_DROPPED);
-    return true;
-}
-
 /* ------------------------------------------------------------------------------------- relations */
 
 /* What a relation is called, and whether the message is seen to begin with it. */
@@ -139,6 +120,18 @@ static const struct {
     {MAIL_REWRITTEN_FROM, "rewritten_from", true},
 };
 
+/* The copy has inherited the verdicts so far, but gets none that come later. */
+static void pass_findings_on(struct mail_draft *draft)
+{
+    struct message_record *record = &draft->record;
+    for (size_t i = 0; i < record->verdicts.count; i++) {
+        struct slice finding = slice_of(record_verdict_class(draft->verdicts[i]));
+        if (finding.size > 0 && !record_has_passed_on(record, finding)) {
+            draft->passed_on[record->passed_on.count++] = finding;
+        }
+    }
+}
+
 static bool take_relation(struct mail_draft *draft, const struct mail_fact *fact)
 {
     struct codec_list *list = &draft->record.relations;
@@ -151,8 +144,10 @@ static bool take_relation(struct mail_draft *draft, const struct mail_fact *fact
     if (fact->kind == MAIL_SPLIT) {
         mail_outcome_split(draft, fact);
     } else if (fact->kind == MAIL_REWRITTEN) {
-        draft->record.overall = (struct message_outcome){
-            .disposition = mail_outcome_word(MESSAGE_SPLIT), .at_ms = fact->at_ms};
+        mail_outcome_rewrite(draft, fact);
+    }
+    if (!relation_rows[row].is_beginning && fact->flag) {
+        pass_findings_on(draft);
     }
     if (list->count == MESSAGE_RELATIONS_MAX) {
         draft->record.cut = true;
@@ -358,9 +353,9 @@ static const take_fn takers[MAIL_EVENT_KIND_COUNT] = {
     [MAIL_DELAYED] = take_outcome,
     [MAIL_DROPPED] = take_outcome,
     [MAIL_ABORTED] = take_outcome,
-    [MAIL_QUARANTINED] = take_quarantine,
-    [MAIL_RELEASED] = take_quarantine,
-    [MAIL_DELETED] = take_quarantine,
+    [MAIL_QUARANTINED] = mail_outcome_quarantine,
+    [MAIL_RELEASED] = mail_outcome_quarantine,
+    [MAIL_DELETED] = mail_outcome_quarantine,
     [MAIL_FINISHED] = take_end,
 };
 
@@ -462,6 +457,7 @@ bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
 {
     arena_release(&draft->arena);
     draft->quarantines = 0;
+    draft->left_quarantine = false;
     draft->repeated_count = 0;
     draft->record = (struct message_record){
         .recipients = {.items = draft->recipients},
@@ -472,6 +468,8 @@ bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
         .relations = {.items = draft->relations},
         .observables = {.items = draft->observables},
         .outcomes = {.items = draft->outcomes},
+        .quarantine_events = {.items = draft->quarantine_events},
+        .passed_on = {.items = draft->passed_on},
         .cut = facts->cut,
         .supplement = facts->has_scan && !facts->has_other,
     };
@@ -487,6 +485,7 @@ bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
     record->recipient_count =
         recipient_count > record->recipients.count ? recipient_count : record->recipients.count;
     record->complete = record->started && record->finished;
+    record->quarantine_events.count = draft->left_quarantine ? record->quarantine_events.count : 0;
     message_record_settle(record);
     mail_deliveries_join(draft);
     mail_outcomes_limit(draft);

@@ -81,12 +81,15 @@ struct mail_draft {
     struct message_relation relations[MESSAGE_RELATIONS_MAX];
     struct record_observable observables[RECORD_OBSERVABLES_MAX];
     struct message_outcome outcomes[MESSAGE_OUTCOMES_MAX];
+    struct quarantine_event quarantine_events[MESSAGE_QUARANTINE_EVENTS_MAX];
+    struct slice passed_on[MESSAGE_VERDICTS_MAX];
     char sender_ip[64];
     char relay_ip[64];
     char sender_host[256];
     struct arena arena; /* TLS, digests, decoded texts, normalised observables. */
     struct text_decoder decoder;
     unsigned quarantines;    /* That hold the message. */
+    bool left_quarantine;    /* At least one of them. */
     uint64_t repeated_count; /* Recipients that were told twice. */
 };
 

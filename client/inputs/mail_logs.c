@@ -79,7 +79,7 @@ static void follow_state(struct mail_logs *logs, struct message *message,
 
 /* One message was made out of another: each is told, and the new one has what is known of the old
  * one, but for letters about it. A message that is closed already has told its own story. */
-static struct status relate(struct mail_logs *logs, const struct mail_event *event,
+static struct status relate(struct mail_logs *logs, struct mail_event *event,
                             struct message *message)
 {
     struct mail_memory *memory = &logs->memory;
@@ -99,15 +99,18 @@ static struct status relate(struct mail_logs *logs, const struct mail_event *eve
         return OK;
     }
     struct status status = mail_memory_touch(memory, event->other_mid, &other);
-    if (!failed(status)) {
-        struct mail_event told = {.kind = event->kind == MAIL_SPLIT ? MAIL_SPLIT_FROM
-                                                                    : MAIL_REWRITTEN_FROM,
-                                  .other_mid = event->mid,
-                                  .text = event->text};
-        mail_memory_hold(memory, other, message->position);
-        status = mail_memory_learn(memory, other, &told);
+    if (failed(status)) {
+        return status;
     }
-    return failed(status) ? status : mail_memory_inherit(other, &message->facts);
+    struct mail_event told = {.kind =
+                                  event->kind == MAIL_SPLIT ? MAIL_SPLIT_FROM : MAIL_REWRITTEN_FROM,
+                              .other_mid = event->mid,
+                              .text = event->text};
+    mail_memory_hold(memory, other, message->position);
+    status = mail_memory_learn(memory, other, &told);
+    status = failed(status) ? status : mail_memory_inherit(other, &message->facts);
+    event->flag = !other->facts.cut;
+    return status;
 }
 
 /* An appliance that was reset gives its numbers out anew: what starts now is another message. */
@@ -150,19 +153,18 @@ static struct status on_message_event(struct mail_logs *logs, struct mail_event 
     assert(message != NULL);
     name_host(logs, message, event);
     status = event->icid == 0 ? OK : bind_connection(logs, message, event->icid);
-    if (!failed(status)) {
-        status = mail_memory_learn(&logs->memory, message, event);
+    bool is_related =
+        event->kind == MAIL_SPLIT || event->kind == MAIL_REWRITTEN || event->kind == MAIL_GENERATED;
+    if (is_related && !failed(status)) { /* First, because it sets the event's flag. */
+        status = relate(logs, event, message);
     }
+    status = failed(status) ? status : mail_memory_learn(&logs->memory, message, event);
     if (failed(status)) {
         return status;
     }
     follow_state(logs, message, event);
-    if (event->kind == MAIL_FINISHED && !logs->memory.options.once) {
-        return mail_memory_close(&logs->memory, message, NULL);
-    }
-    bool is_related =
-        event->kind == MAIL_SPLIT || event->kind == MAIL_REWRITTEN || event->kind == MAIL_GENERATED;
-    return is_related ? relate(logs, event, message) : OK;
+    bool is_over = event->kind == MAIL_FINISHED && !logs->memory.options.once;
+    return is_over ? mail_memory_close(&logs->memory, message, NULL) : OK;
 }
 
 static bool is_refusal(const struct mail_event *event)

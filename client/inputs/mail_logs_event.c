@@ -358,6 +358,7 @@ static bool parse_spam_quarantined(struct slice rest, struct mail_event *out)
 static bool parse_spam_released(struct slice rest, struct mail_event *out)
 {
     out->kind = MAIL_RELEASED;
+    out->text = slice_of(MAIL_SPAM_RELEASE);
     return scan_mid(&rest, out);
 }
 
@@ -365,7 +366,7 @@ static bool parse_spam_released(struct slice rest, struct mail_event *out)
 static bool parse_reinjected(struct slice rest, struct mail_event *out)
 {
     out->kind = MAIL_REWRITTEN;
-    out->text = slice_of("released from the spam quarantine");
+    out->text = slice_of(MAIL_SPAM_RELEASE);
     return scan_mid(&rest, out) && scan_literal(&rest, "as ") &&
            mail_scan_id(&rest, "MID ", &out->other_mid);
 }

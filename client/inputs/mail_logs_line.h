@@ -84,10 +84,10 @@ enum mail_event_kind {
     MAIL_DOMAINS,        /* text: domain of the header's sender; more: of Reply-To. */
     MAIL_SUSPECTED,      /* text: verdict; more: suspected domains, with commas. */
     MAIL_RELAYED,        /* text: address behind the relay; third: its SBRS. */
-    MAIL_SPLIT,          /* other_mid: the new one; text: reason. */
+    MAIL_SPLIT,          /* other_mid: the new one; text: reason; flag: it inherited in full. */
     MAIL_SPLIT_FROM,     /* Of the new one; made by mail_logs.c, no line says it by itself. */
     MAIL_GENERATED,      /* other_mid: the one it comes from; text: reason; flag: a new letter. */
-    MAIL_REWRITTEN,      /* other_mid: the new one; text: reason. */
+    MAIL_REWRITTEN,      /* As MAIL_SPLIT. */
     MAIL_REWRITTEN_FROM, /* As MAIL_SPLIT_FROM. */
     MAIL_DELIVERY_START, /* dcid. */
     MAIL_DELIVERED,      /* dcid; number: how many; more: recipients; flag: to the external
@@ -97,7 +97,7 @@ enum mail_event_kind {
     MAIL_DELAYED,        /* As MAIL_BOUNCED. */
     MAIL_DROPPED,        /* As MAIL_BOUNCED. */
     MAIL_QUARANTINED,    /* text: which quarantine; flag: one of several that it may be in. */
-    MAIL_RELEASED,       /* From a quarantine; flag: from that one, others may hold it. */
+    MAIL_RELEASED,       /* text: from which; flag: from that one, others may hold it. */
     MAIL_DELETED,        /* text: from which; flag: as MAIL_RELEASED. */
     MAIL_ABORTED,        /* text: why. */
     MAIL_FINISHED,       /* text: "done", "aborted", ... */
@@ -123,6 +123,9 @@ struct mail_event {
 
 /* Lower-case name of a kind, for statistics. Never NULL. */
 const char *mail_event_kind_name(enum mail_event_kind kind);
+
+/* The text of a MAIL_RELEASED or MAIL_REWRITTEN that the spam quarantine logged. */
+#define MAIL_SPAM_RELEASE "released from the spam quarantine"
 
 /* What the text of a frame says. Slices borrow from `text`; those called "unquoted" above still
  * hold the escapes of a Python string, see mail_unescape(). */

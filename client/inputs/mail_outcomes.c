@@ -151,6 +151,63 @@ void mail_outcome_split(struct mail_draft *draft, const struct mail_fact *fact)
     }
 }
 
+/* Whether a line only repeats the last event, as "released from all quarantines" usually does. */
+static bool repeats(const struct quarantine_event *last, const struct quarantine_event *next)
+{
+    return slice_equal(last->action, next->action) &&
+           (slice_equal(last->text, next->text) ||
+            (last->at_ms == next->at_ms && (scan_begins(next->text, "released from all ") ||
+                                            scan_begins(next->text, "deleted from all "))));
+}
+
+static void add_quarantine_event(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    struct codec_list *list = &draft->record.quarantine_events;
+    const char *action = fact->kind == MAIL_QUARANTINED ? "quarantined"
+                         : fact->kind == MAIL_DELETED   ? "deleted"
+                                                        : "released";
+    const struct quarantine_event next = {
+        .at_ms = fact->at_ms, .action = slice_of(action), .text = fact->text};
+    if (next.text.size == 0 ||
+        (list->count > 0 && repeats(&draft->quarantine_events[list->count - 1], &next))) {
+        return;
+    }
+    if (list->count == MESSAGE_QUARANTINE_EVENTS_MAX) { /* The latest event matters most. */
+        draft->record.cut = true;
+        list->count--;
+    }
+    draft->quarantine_events[list->count++] = next;
+    draft->left_quarantine = draft->left_quarantine || fact->kind != MAIL_QUARANTINED;
+}
+
+/* A message may be in several quarantines, and leaves when the last one lets it go. */
+bool mail_outcome_quarantine(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    add_quarantine_event(draft, fact);
+    if (fact->kind == MAIL_QUARANTINED) {
+        draft->quarantines += fact->flag ? 1 : 0;
+        mail_outcome_settle(draft, fact, MESSAGE_QUARANTINED);
+        return true;
+    }
+    if (fact->flag && draft->quarantines > 1) {
+        draft->quarantines--;
+        return true;
+    }
+    draft->quarantines = 0;
+    mail_outcome_settle(draft, fact,
+                        fact->kind == MAIL_RELEASED ? MESSAGE_PENDING : MESSAGE_DROPPED);
+    return true;
+}
+
+void mail_outcome_rewrite(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    draft->record.overall = (struct message_outcome){
+        .disposition = mail_outcome_word(MESSAGE_SPLIT), .at_ms = fact->at_ms};
+    if (slice_equal(fact->text, slice_of(MAIL_SPAM_RELEASE))) {
+        add_quarantine_event(draft, fact);
+    }
+}
+
 /* Answers are left out first, then the last recipients. */
 void mail_outcomes_limit(struct mail_draft *draft)
 {

@@ -27,6 +27,12 @@ void mail_outcome_reject(struct mail_draft *draft, struct slice recipient, struc
 /* Recipients that left for a message of their own. */
 void mail_outcome_split(struct mail_draft *draft, const struct mail_fact *fact);
 
+/* All recipients left for a new message. */
+void mail_outcome_rewrite(struct mail_draft *draft, const struct mail_fact *fact);
+
+/* The message entered or left a quarantine. Returns true: it needs no memory. */
+bool mail_outcome_quarantine(struct mail_draft *draft, const struct mail_fact *fact);
+
 /* Keep them within MAIL_OUTCOMES_SIZE_MAX. */
 void mail_outcomes_limit(struct mail_draft *draft);
 

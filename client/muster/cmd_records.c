@@ -328,9 +328,6 @@ const struct cli_command records_commands[] = {
     {"records search", "[KEY VALUE]...", 0, (size_t)2 * RPC_SEARCH_KEYS_MAX,
      CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_BEFORE) | CLI_TAKES(CLI_LIMIT) |
          CLI_TAKES(CLI_SERIAL),
-     NULL,
-     "Find messages by sender, recipient, subject, ip, network, domain, url, sha256, mid, "
-     "message_id, result and verdict, or several of them",
-     run_records_search},
+     NULL, "Find messages by one or more of " RECORD_KEY_NAMES, run_records_search},
     {0},
 };

@@ -210,15 +210,18 @@ static int run_report_web(struct cli *cli)
     return show_top(cli, query, columns, sizeof columns / sizeof columns[0]);
 }
 
+#define SAMPLED "; candidates come from a sample, so a value that barely stands out can be missed"
+
 const struct cli_command report_commands[] = {
     {"report flow", NULL, 0, 0, CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL), NULL,
      "Count the messages of each hour or day by class", run_report_flow},
     {"report top", "KIND", 1, 1,
      CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_BY) | CLI_TAKES(CLI_LIMIT), NULL,
-     "List the top values in mail: domain, sender, ip, recipient, url, sha256 or verdict",
+     "List the top values in mail: domain, sender, ip, recipient, url, sha256 or verdict" SAMPLED,
      run_report_top},
     {"report web", "KIND", 1, 1,
      CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_BY) | CLI_TAKES(CLI_LIMIT), NULL,
-     "List the top values in web requests: user, domain, category, ip or url", run_report_web},
+     "List the top values in web requests: user, domain, category, ip or url" SAMPLED,
+     run_report_web},
     {0},
 };

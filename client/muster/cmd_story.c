@@ -121,6 +121,42 @@ static void add_recipients(struct steps *steps, const struct message_record *rec
     }
 }
 
+static bool tells_event(const struct codec_list *list, const struct quarantine_event *event)
+{
+    const struct message_outcome *outcomes = list->items;
+    for (size_t i = 0; i < list->count; i++) {
+        if (outcomes[i].at_ms == event->at_ms &&
+            slice_equal(outcomes[i].disposition, event->action) &&
+            slice_equal(outcomes[i].response, event->text)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_quarantine_events(struct steps *steps, const struct rpc_record *row)
+{
+    const struct message_record *record = &row->record;
+    const struct quarantine_event *events = record->quarantine_events.items;
+    for (size_t i = 0; i < record->quarantine_events.count; i++) {
+        if (!tells_event(&row->history, &events[i]) &&
+            !tells_event(&record->outcomes, &events[i])) {
+            add_step(steps, record, events[i].at_ms,
+                     (struct step){.what = events[i].action, .why = events[i].text});
+        }
+    }
+}
+
+/* A message may be rewritten weeks after it began, when it leaves a quarantine. */
+static uint64_t time_of(const struct message_record *record,
+                        const struct message_relation *relation)
+{
+    bool ended_it =
+        slice_equal(relation->relation, slice_of("rewritten_as")) &&
+        slice_equal(record->overall.disposition, slice_of(message_disposition_name(MESSAGE_SPLIT)));
+    return ended_it ? record->overall.at_ms : record->start_ms;
+}
+
 static void add_steps(struct steps *steps, const struct rpc_record *row)
 {
     const struct message_record *record = &row->record;
@@ -129,8 +165,9 @@ static void add_steps(struct steps *steps, const struct rpc_record *row)
              (struct step){.who = record->sender,
                            .what = slice_of(record->started || record->complete ? "began" : "seen"),
                            .why = origin_of(steps->cli, record)});
+    add_quarantine_events(steps, row);
     for (size_t i = 0; i < record->relations.count; i++) {
-        add_step(steps, record, record->start_ms,
+        add_step(steps, record, time_of(record, &relations[i]),
                  (struct step){.what = relation_of(steps->cli, &relations[i]),
                                .why = relations[i].reason});
     }
@@ -165,7 +202,7 @@ static int show_steps(struct cli *cli, const struct rpc_record *rows, size_t cou
     for (size_t i = 0; i < count; i++) {
         const struct message_record *record = &rows[i].record;
         most += 3 + record->recipients.count + record->relations.count + record->outcomes.count +
-                rows[i].history.count;
+                record->quarantine_events.count + rows[i].history.count;
     }
     steps.items = arena_alloc(&cli->arena, most, sizeof(*steps.items));
     if (steps.items == NULL) {

@@ -50,6 +50,14 @@ static const struct codec_field outcome_fields[] = {
 };
 const struct codec message_outcome_codec = CODEC(struct message_outcome, "outcome", outcome_fields);
 
+static const struct codec_field quarantine_event_fields[] = {
+    CODEC_FIELD(struct quarantine_event, 1, at_ms, CODEC_U64, RECORD_TIME_MAX_MS),
+    CODEC_FIELD(struct quarantine_event, 2, action, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    CODEC_FIELD(struct quarantine_event, 3, text, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+};
+static const struct codec quarantine_event_codec =
+    CODEC(struct quarantine_event, "quarantine_event", quarantine_event_fields);
+
 static const struct codec_field request_fields[] = {
     CODEC_OPTIONAL(struct proxy_request, 1, user, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct proxy_request, 2, method, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
@@ -113,8 +121,10 @@ static const struct codec_field message_fields[] = {
     RECORD_OPTIONAL(37, relay_ip, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
     RECORD_OPTIONAL(38, names_raw, CODEC_TEXTS, MESSAGE_ATTACHMENTS_MAX),
     RECORD_OPTIONAL(39, supplement, CODEC_BOOL, 1),
+    RECORD_LIST(40, quarantine_events, MESSAGE_QUARANTINE_EVENTS_MAX, &quarantine_event_codec),
+    RECORD_OPTIONAL(41, passed_on, CODEC_TEXTS, MESSAGE_VERDICTS_MAX),
     /* Stays last: message_view_codec ends before it. */
-    CODEC_NESTED_OPTIONAL(struct message_record, 40, request, CODEC_MESSAGE, 0, &request_codec),
+    CODEC_NESTED_OPTIONAL(struct message_record, 42, request, CODEC_MESSAGE, 0, &request_codec),
 };
 const struct codec message_record_codec =
     CODEC(struct message_record, "message_record", message_fields);
@@ -176,6 +186,8 @@ void message_record_reduce(struct message_record *record, uint64_t level)
     record->relay_ip = (struct slice){0};
     record->names_raw = (struct codec_list){0};
     record->supplement = false;
+    record->quarantine_events = (struct codec_list){0};
+    record->passed_on = (struct codec_list){0};
     record->request = (struct proxy_request){0};
 }
 
@@ -252,6 +264,9 @@ static struct status check_lists(const struct message_record *record)
     }
     if (!failed(status)) {
         status = check_texts(&record->names_raw, "names_raw", MESSAGE_TEXT_SIZE_MAX);
+    }
+    if (!failed(status)) {
+        status = check_texts(&record->passed_on, "passed_on", RECORD_WORD_SIZE_MAX);
     }
     if (failed(status)) {
         return status;

@@ -44,3 +44,46 @@ const char *record_class(const struct message_record *record)
     }
     return names[worst];
 }
+
+static bool says(struct slice text, enum message_disposition disposition)
+{
+    return slice_equal(text, slice_of(message_disposition_name(disposition)));
+}
+
+static bool gave_up_all_recipients(const struct message_record *record)
+{
+    const struct message_outcome *outcomes = record->outcomes.items;
+    bool any_left = says(record->disposition, MESSAGE_SPLIT);
+    for (size_t i = 0; i < record->outcomes.count; i++) {
+        if (says(outcomes[i].disposition, MESSAGE_SPLIT)) {
+            any_left = true;
+        } else if (!says(outcomes[i].disposition, MESSAGE_REJECTED)) {
+            return false;
+        }
+    }
+    bool kept_unlisted =
+        record->recipient_count > record->outcomes.count && record->deliveries.count > 0;
+    return any_left && !kept_unlisted;
+}
+
+bool record_has_passed_on(const struct message_record *record, struct slice finding)
+{
+    const struct slice *findings = record->passed_on.items;
+    for (size_t i = 0; i < record->passed_on.count; i++) {
+        if (slice_equal(findings[i], finding)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool record_is_replaced(const struct message_record *record)
+{
+    const struct slice *verdicts = record->verdicts.items;
+    bool is_replaced = record->relations.count > 0 && gave_up_all_recipients(record);
+    for (size_t i = 0; is_replaced && i < record->verdicts.count; i++) {
+        is_replaced = class_of_verdict(verdicts[i]) == CLASS_CLEAN ||
+                      record_has_passed_on(record, slice_of(record_verdict_class(verdicts[i])));
+    }
+    return is_replaced;
+}

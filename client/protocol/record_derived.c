@@ -280,7 +280,6 @@ static void collect_class(struct collector *to, const struct message_record *rec
         collect(to, RECORD_KEY_CLASS, record->direction);
         collect(to, RECORD_KEY_CLASS, slice_of(both));
     }
-    collect(to, RECORD_KEY_SERIAL, record->serial);
 }
 
 /* A record is found by what a list shows of it. */
@@ -293,7 +292,10 @@ static void derive(struct collector *to, const struct message_record *stored)
     const struct slice *recipients = record->recipients.items;
     const struct message_outcome *outcomes = record->outcomes.items;
     collect_results(to, record);
-    collect_class(to, record); /* Reports count by these, so they come first. */
+    if (!record_is_replaced(record)) {
+        collect_class(to, record); /* Reports count by these, so they come first. */
+    }
+    collect(to, RECORD_KEY_SERIAL, record->serial);
     collect_origins(to, record);
     for (size_t i = 0; i < record->observables.count; i++) {
         if (slice_equal(observables[i].type, slice_of("domain"))) {

@@ -228,6 +228,24 @@ static bool observable_says(const void *item, const void *less)
     return compare_observables(item, less) == 0;
 }
 
+static int compare_events(const void *left, const void *right)
+{
+    const struct quarantine_event *l = left;
+    const struct quarantine_event *r = right;
+    if (l->at_ms != r->at_ms) {
+        return l->at_ms < r->at_ms ? -1 : 1;
+    }
+    int by_action = slice_compare(l->action, r->action);
+    return by_action != 0 ? by_action : slice_compare(l->text, r->text);
+}
+
+static bool event_says(const void *item, const void *less)
+{
+    return compare_events(item, less) == 0;
+}
+
+static const struct item_rules event_rules = {
+    sizeof(struct quarantine_event), MESSAGE_QUARANTINE_EVENTS_MAX, compare_events, event_says};
 static const struct item_rules recipient_rules = {sizeof(struct slice), MESSAGE_RECIPIENTS_MAX,
                                                   compare_texts, text_says};
 static const struct item_rules verdict_rules = {sizeof(struct slice), MESSAGE_VERDICTS_MAX,
@@ -421,6 +439,8 @@ struct status message_record_fold(const struct message_record *one,
         {&recipient_rules, &one->recipients, &other->recipients, &out->recipients},
         {&verdict_rules, &one->verdicts, &other->verdicts, &out->verdicts},
         {&verdict_rules, &one->names_raw, &other->names_raw, &out->names_raw},
+        {&verdict_rules, &one->passed_on, &other->passed_on, &out->passed_on},
+        {&event_rules, &one->quarantine_events, &other->quarantine_events, &out->quarantine_events},
         {&attachment_rules, &one->attachments, &other->attachments, &out->attachments},
         {&delivery_rules, &one->deliveries, &other->deliveries, &out->deliveries},
         {&relation_rules, &one->relations, &other->relations, &out->relations},

@@ -80,9 +80,7 @@ static struct status add_part(struct search *search, struct slice name, struct s
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice normal;
     if (!record_key_kind_parse(name, &part->kind)) {
-        return fail(STATUS_INVALID,
-                    "records are found by ip, network, domain, parent_domain, url, sha256, sender, "
-                    "recipient, mailbox, subject, mid, message_id, origin, result or verdict");
+        return fail(STATUS_INVALID, "records are found by " RECORD_KEY_NAMES);
     }
     part->text = arena_copy(arena, value);
     if (part->text.data == NULL) {

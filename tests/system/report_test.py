@@ -3,6 +3,7 @@
 SPDX-License-Identifier: Apache-2.0
 """
 import collections
+import csv
 import json
 import pathlib
 import random
@@ -137,6 +138,88 @@ def web_report(node: Node, mail: list) -> None:
     check_equal("found by user", len(node.call("records.search", {"key": "user", "value": "Ann"})["records"]), 4)
 
 
+def feed(node: Node, day: int, lines: list[str]) -> None:
+    """A day of February, read by a feeder that knows nothing of earlier ones."""
+    log = "".join(f"Mon Feb {day:2} 10:00:00 2026 Info: {line}\n" for line in lines)
+    subprocess.run([node.world.program("muster-feed"), "--socket", node.socket, "--serial", node.serial,
+                    "--timezone", "UTC", "-"], input=log, text=True, check=True, env=node.world.environment())
+
+
+def arrival(mid: int, sender: str) -> list[str]:
+    return [f"Start MID {mid} ICID 1", f"MID {mid} ICID 1 From: <{sender}>",
+            *(f"MID {mid} ICID 1 RID {rid} To: <u{rid}@example.com>" for rid in (0, 1))]
+
+
+def delivery(mid: str) -> list[str]:
+    return [f"MID {mid} ICID 0 RID 0 To: <u0@example.com>", f"Message done DCID 1 MID {mid} to RID [0]",
+            f"Message finished MID {mid} done"]
+
+
+def copies(node: Node) -> None:
+    """Copies count instead of the message that they replace, and no verdict is lost with it."""
+    split = [["MID {0} was split creating MID " + mid + " due to a policy", *delivery(mid)] for mid in ("{1}", "{2}")]
+    rewrite = ["MID {0} rewritten to MID {1} by antivirus", *delivery("{1}")]
+    virus, spam = "MID {0} antivirus positive 'EICAR'", "MID {0} using engine: CASE spam positive"
+    links = [f"MID {{0}} URL http://a.example/{i:050} has reputation 0" for i in range(80)]
+    reinject = ["ISQ: Reinjected MID {0} as MID {1}", "MID {1} ICID 0 From: <{sender}>", *delivery("{1}")]
+    held = [spam, "ISQ: Quarantined MID {0}", "Message finished MID {0} done"]
+    rows = {  # The sender's name: lines, lines for the next feeder, the classes that count
+        "split": (split[0] + split[1], [], "clean clean"),
+        "kept": ([*split[0], "Message done DCID 1 MID {0} to RID [1]"], [], "clean clean"),
+        "rejected": (["MID {0} ICID 1 To: <x@example.com> Rejected by RAT", *rewrite], [], "clean"),
+        "virus": ([virus, *rewrite], [], "threat"),
+        "twice": ([spam, rewrite[0], "MID {1} rewritten to MID {2} by filter", *delivery("{2}")], [], "spam"),
+        "late": ([*rewrite, virus], [], "clean threat"),
+        "later": (rewrite, [virus], "clean threat"),
+        "closed": ([virus, *reinject[1:], rewrite[0]], [], "clean threat"),
+        "crowded": ([*links, f"MID {{0}} URL http://b.example/{0:080} has category Phishing", *rewrite], [],
+                    "clean threat"),
+        "released": (held + reinject, [], "spam"),
+        "forgotten": (held, reinject, "clean spam"),
+    }
+    logs: tuple[list[str], list[str]] = ([], [])
+    for i, (name, (first, second, _)) in enumerate(rows.items()):
+        mid, sender = 5000 + 10 * i, f"{name}@copy.example"
+        for log, lines in zip(logs, ([*arrival(mid, sender), *first, "Message finished MID {0} done"], second)):
+            log += [line.format(mid, mid + 1, mid + 2, sender=sender) for line in lines]
+    feed(node, 2, logs[0])
+    feed(node, 3, logs[1])
+    window = {"from_ms": FROM_MS + 32 * 24 * HOUR_MS, "until_ms": FROM_MS + 34 * 24 * HOUR_MS}
+    listed = node.call("report.top", {"kind": "sender", "limit": 20, **window})["values"]
+    for i, (name, (_, _, classes)) in enumerate(rows.items()):
+        search = {"key": "sender", "value": f"{name}@copy.example"}
+        opened = node.call("records.search", {**search, "also": [{"key": "class", "value": "mail"}]})["records"]
+        check_equal(name, sorted(row["class"] for row in opened), classes.split())
+        check_equal(name, [row["messages"] for row in listed if row["value"] == search["value"]], [len(opened)])
+        check(5000 + 10 * i in [row["record"]["mid"] for row in node.call("records.search", search)["records"]], name)
+    steps = node.call("report.flow", {"step": "day", **window})["steps"]
+    for kind in KINDS:
+        check_equal(kind, sum(step[kind] for step in steps), sum(row[2].count(kind) for row in rows.values()))
+
+
+def quarantines(node: Node) -> None:
+    """`records show` tells once how a message left a quarantine, and when."""
+    released, deleted = 'released from quarantine "Policy" (manual) t=9', 'deleted from quarantine "Policy" (expired)'
+    spam = "released from the spam quarantine"
+    feed(node, 9, [line for mid in (6001, 6002, 6003)
+                   for line in (*arrival(mid, "ann@held.example"), f'MID {mid} quarantined to "Policy" (x)')])
+    feed(node, 16, [f"MID 6001 {released}", "MID 6001 released from all quarantines", *delivery("6001")[1:],
+                    f"MID 6002 {deleted}", "MID 6002 deleted from all quarantines",
+                    "ISQ: Reinjected MID 6003 as MID 6004"])
+    for mid, what, why in ((6001, "released", released), (6002, "deleted", deleted), (6003, "released", spam),
+                           (6003, "rewritten as 6004", spam)):
+        steps = csv.reader(node.muster("records", "show", str(mid), "-o", "csv").splitlines())
+        check_equal(what, [(step[0][:10], step[4]) for step in steps if step[3] == what], [("2026-02-16", why)])
+
+
+def help_texts(node: Node) -> None:
+    for kind in ("top", "web"):
+        check("sample" in node.muster("report", kind, "--help"), f"report {kind} admits to its sample")
+    words = node.muster("records", "search", "--help").replace(",", " ").split()
+    for key in ("mailbox", "parent_domain", "origin", "user", "category", "class", "word"):
+        check(key in words, f"the help names {key}")
+
+
 def refuses(node):
     window = {"from_ms": FROM_MS, "until_ms": FROM_MS + HOUR_MS}
     for method, params in (("report.flow", {"from_ms": 2, "until_ms": 1}), ("report.flow", {**window, "step": "year"}),
@@ -165,6 +248,9 @@ def main():
         flow(node, mail, serials)
         count(node, *top(node, mail))
         refuses(node)
+        copies(node)
+        quarantines(node)
+        help_texts(node)
         words = ("--since", "2026-01-01T00:00:00Z", "--until", "2026-01-02T00:00:00Z", "-o", "json")
         steps = json.loads(node.muster("report", "flow", *words))["steps"]
         spam = sum(kind == "spam" for kind, _ in within(mail, FROM_MS, FROM_MS + 24 * HOUR_MS))

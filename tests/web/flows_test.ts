@@ -199,6 +199,13 @@ test('a refused connection shows its address, and the subject keeps its room bes
   });
 });
 
+test('a message tells of its release from a quarantine', async () => {
+  await stage.visit({ who: 'analyst', at: 'messages?class=spam' }, async page => {
+    await page.getByRole('row').getByRole('link').first().click();
+    await page.getByText('released from "Bulk" (manual)').waitFor();
+  });
+});
+
 test('a number is the count of the search that it opens', async () => {
   await stage.visit({ who: 'analyst' }, async page => {
     assert.equal(await page.getByRole('link', { name: 'Web', exact: true }).count(), 0, 'there are no web requests');

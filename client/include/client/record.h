@@ -69,6 +69,11 @@ enum record_key_kind {
     RECORD_KEY_KIND_END,
 };
 
+/* For help and error messages. */
+#define RECORD_KEY_NAMES                                                                           \
+    "sender, recipient, mailbox, subject, word, result, verdict, class, ip, network, domain, "     \
+    "parent_domain, url, sha256, mid, message_id, origin, user and category"
+
 /* The class key of all mail. Web requests have neither this nor a class without their direction. */
 #define RECORD_CLASS_MAIL "mail"
 
@@ -185,6 +190,14 @@ struct message_relation {
     struct slice reason;   /* As logged; may be empty. */
 };
 
+/* The message entered or left a quarantine. */
+struct quarantine_event {
+    uint64_t at_ms;      /* UTC. */
+    struct slice action; /* "quarantined", "released" or "deleted". */
+    struct slice text;   /* Which quarantine, and why. */
+};
+#define MESSAGE_QUARANTINE_EVENTS_MAX 16
+
 /* What only a web request has. Texts are as logged. */
 struct proxy_request {
     struct slice user;
@@ -246,6 +259,10 @@ struct message_record {
     struct slice relay_ip;          /* The machine between sender_ip and us, if there was one. */
     struct codec_list names_raw; /* Texts: names of files and the sender as logged, if decoded. */
     bool supplement; /* Only a scanner's log told of it, which does not know what became of it. */
+    /* struct quarantine_event, oldest first. Empty until it leaves one: the outcomes say where it is. */
+    struct codec_list quarantine_events;
+    /* Texts: record_verdict_class() of the verdicts that a split or rewritten copy has inherited. */
+    struct codec_list passed_on;
 
     /* RECORD_WEB only. Of the fields above it uses serial, revision, times, disposition, direction, icid (its
      * number), sender_ip (the client), size, policy, verdicts, attachments and observables. */
@@ -363,6 +380,13 @@ bool record_answers(const struct message_record *record, enum record_key_kind ki
 
 /* What a message was: "threat", "spam", "refused", "graymail" or "clean", the first that it can be called. */
 const char *record_class(const struct message_record *record);
+
+/* Whether `passed_on` lists this record_verdict_class(). */
+bool record_has_passed_on(const struct message_record *record, struct slice finding);
+
+/* Whether reports count its split or rewritten copies instead of this message: they have all the recipients that
+ * it accepted, and all the findings that decide a class. Such a record has no class keys. */
+bool record_is_replaced(const struct message_record *record);
 
 /* What a verdict, as logged, found: "spam", "suspect", "marketing", "virus", "malware", "phishing",
  * "outbreak", "dlp", "spf", "dkim", "dmarc" or "sender". NULL: nothing. */

@@ -374,6 +374,29 @@ static void test_lines_told_twice(void **state)
     harness_destroy(harness);
 }
 
+/* Only a message that has left a quarantine lists its events, and a full list keeps the latest. */
+static void test_quarantine_events(void **state)
+{
+    (void)state;
+    struct buffer text = {0};
+    CHECK(buffer_print(&text, "%s", BEGINS BEGINS));
+    for (unsigned i = 0; i < MESSAGE_QUARANTINE_EVENTS_MAX; i++) {
+        CHECK(buffer_print(&text, DAY(2) "MID 5 quarantined to \"Q%u\" (x)\n", i));
+    }
+    CHECK(buffer_print(&text, DAY(9) "MID 5 released from all quarantines\n"));
+    CHECK(buffer_append(&text, "", 1));
+    struct harness *harness = read_log(&defaults, text.data);
+    const struct message_record *record = last_of(harness, 5);
+    const struct quarantine_event *events = record->quarantine_events.items;
+    CHECK_U64(harness->records[0].record.quarantine_events.count, 0);
+    CHECK_U64(record->quarantine_events.count, MESSAGE_QUARANTINE_EVENTS_MAX);
+    CHECK_SLICE(events[MESSAGE_QUARANTINE_EVENTS_MAX - 1].action, slice_of("released"));
+    CHECK(record->cut);
+    CHECK_U64(record->recipient_count, 2); /* Each was logged twice. */
+    buffer_release(&text);
+    harness_destroy(harness);
+}
+
 /* After a reset the appliance counts from the beginning. */
 static void test_numbers_given_anew(void **state)
 {
@@ -562,6 +585,7 @@ int main(void)
         cmocka_unit_test(test_several_appliances),
         cmocka_unit_test(test_contexts),
         cmocka_unit_test(test_lines_told_twice),
+        cmocka_unit_test(test_quarantine_events),
         cmocka_unit_test(test_numbers_given_anew),
         cmocka_unit_test(test_once),
         cmocka_unit_test(test_samples),

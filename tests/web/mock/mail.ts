@@ -159,6 +159,10 @@ export function makeMail(count: number, serials: string[], until = clock.now()):
         tls: 'TLSv1.2',
         verdicts: verdictsOf[kind],
         attachments: sender === wave ? [{ name: 'invoice_4711.pdf', sha256: pdf }] : [],
+        quarantine_events:
+          kind === 'spam'
+            ? [{ at: new Date(start + 2000).toISOString(), action: 'released', text: 'released from "Bulk" (manual)' }]
+            : [],
         deliveries: [],
         relations: [],
         observables: observablesOf(kind, sender),

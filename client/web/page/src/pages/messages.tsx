@@ -132,6 +132,7 @@ function Happened({ of }: { of: StoredRecord }) {
   const lines: [string | null, preact.ComponentChildren][] = [
     [record.start, t('connection_from', { from: plain([from || '?', ...rest.filter(Boolean)].join(', '), 400) })],
     ...(record.verdicts ?? []).map(verdict => [null, <Foreign text={verdict} />] as [null, preact.ComponentChildren]),
+    ...(record.quarantine_events ?? []).map(({ at, text }) => [at, plain(text, 300)] as [string, string]),
     ...(record.deliveries ?? []).map(
       delivery =>
         [null, plain([delivery.address, delivery.response].filter(Boolean).join(': '), 300)] as [null, string],

@@ -156,6 +156,7 @@ function TopTable({ view, kind, title, about, all, by = 'threats' }: TopProps) {
       ) : (
         reply.value && <p class="none">{t('none_stands_out')}</p>
       )}
+      {!all && values.length > 0 && <p class="help foot">{t('top_sampled')}</p>}
     </section>
   );
 }

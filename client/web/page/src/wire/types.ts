@@ -182,6 +182,7 @@ export interface MessageRecord {
   deliveries?: { address?: string; response?: string }[];
   from?: string;
   outcomes?: { recipient?: string; disposition?: string; response?: string; at?: Time }[];
+  quarantine_events?: { at: Time; action: string; text: string }[];
   relations?: { relation?: string; mid: number; reason?: string }[];
   observables?: Observable[];
   cut?: boolean;

@@ -550,6 +550,10 @@ export const sentences = {
     'フィードからまだ何も届いていません。アプライアンスで実行します:',
   ],
   none_stands_out: ['Nothing stands out in this time.', 'この期間に目立つものはありません。'],
+  top_sampled: [
+    'Candidates come from a sample, so a value that barely stands out can be missed.',
+    '候補はサンプルから選ぶため、差がわずかな値は表示されないことがあります。',
+  ],
   top_senders: ['Senders of most threats', '脅威の多い送信者'],
   by_domain: ['by domain', 'ドメイン別'],
   all_senders: ['All senders', 'すべての送信者'],
