@@ -121,10 +121,10 @@ static const struct codec_field message_fields[] = {
     RECORD_OPTIONAL(37, relay_ip, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
     RECORD_OPTIONAL(38, names_raw, CODEC_TEXTS, MESSAGE_ATTACHMENTS_MAX),
     RECORD_OPTIONAL(39, supplement, CODEC_BOOL, 1),
-    RECORD_LIST(40, quarantine_events, MESSAGE_QUARANTINE_EVENTS_MAX, &quarantine_event_codec),
-    RECORD_OPTIONAL(41, passed_on, CODEC_TEXTS, MESSAGE_VERDICTS_MAX),
+    RECORD_LIST(41, quarantine_events, MESSAGE_QUARANTINE_EVENTS_MAX, &quarantine_event_codec),
+    RECORD_OPTIONAL(42, passed_on, CODEC_TEXTS, MESSAGE_VERDICTS_MAX),
     /* Stays last: message_view_codec ends before it. */
-    CODEC_NESTED_OPTIONAL(struct message_record, 42, request, CODEC_MESSAGE, 0, &request_codec),
+    CODEC_NESTED_OPTIONAL(struct message_record, 40, request, CODEC_MESSAGE, 0, &request_codec),
 };
 const struct codec message_record_codec =
     CODEC(struct message_record, "message_record", message_fields);
