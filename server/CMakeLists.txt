@@ -140,6 +140,7 @@ add_room(server
         rpc/reads.c
         rpc/record_puts.c
         rpc/record_recall.c
+        rpc/record_revision.c
         rpc/problems_access.c
         rpc/rpc_caller.c
         rpc/rpc_doors.c

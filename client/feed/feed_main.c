@@ -8,7 +8,6 @@
  * The checkpoint moves only over what the cluster has, so a crash at any moment costs nothing but
  * reading some lines again. At the end of input, messages that are still open are submitted as
  * incomplete; the checkpoint stays before them, so that a later run finds the rest of their lines.
- * One that ends within the same second then counts as a duplicate; --skip-unfinished avoids that.
  *
  * With --listen, the log is a folder that a thread writes received syslog into (syslog_server.h).
  *
@@ -357,7 +356,7 @@ static struct status finish(struct feed *feed)
     if (failed(status) || feed->options.follow || stop != 0) {
         return status;
     }
-    status = feed->options.skip_unfinished ? OK : input_finish(feed->input);
+    status = input_finish(feed->input);
     if (!failed(status)) {
         status = submit(feed);
     }

@@ -43,7 +43,6 @@ enum option_key {
     OPTION_FIELDS,
     OPTION_SKIP_REFUSED,
     OPTION_SKIP_ALLOWED,
-    OPTION_SKIP_UNFINISHED,
     OPTION_REMOVE,
     OPTION_LISTEN,
     OPTION_LISTEN_CERTIFICATE,
@@ -84,8 +83,6 @@ static const struct argp_option options[] = {
      "Stop retrying after this long; 0: never (60, never with --follow)", 0},
     {"skip-refused", OPTION_SKIP_REFUSED, NULL, 0,
      "Leave out connections that were refused before they sent a message", 0},
-    {"skip-unfinished", OPTION_SKIP_UNFINISHED, NULL, 0,
-     "Leave out messages that are unfinished at the end, as in a copy of a growing log", 0},
     {"skip-allowed", OPTION_SKIP_ALLOWED, NULL, 0,
      "Submit only those web requests that were blocked or in which something was found", 0},
     {"print", OPTION_PRINT, NULL, 0,
@@ -231,9 +228,6 @@ static void check_whole(struct argp_state *state, const struct feed_options *out
     if (strcmp(out->path, "-") == 0 && (out->follow || out->checkpoint_path != NULL)) {
         argp_error(state, "standard input can neither be followed nor resumed");
     }
-    if (out->skip_unfinished && out->print) {
-        argp_error(state, "--skip-unfinished cannot be combined with --print");
-    }
     if (out->syslog.door_count > 0 && (strcmp(out->path, "-") == 0 || out->dry_run || out->print)) {
         argp_error(state, "--listen needs a folder, and a node to submit to");
     }
@@ -259,7 +253,6 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
     case OPTION_TIMEZONE: set_timezone(state, text, out); return 0;
     case OPTION_ENCODING: set_encoding(state, text, out); return 0;
     case OPTION_FIELDS: set_fields(state, text, out); return 0;
-    case OPTION_SKIP_UNFINISHED: out->skip_unfinished = true; return 0;
     case OPTION_SKIP_ALLOWED: out->mail_logs.skip_allowed = true; return 0;
     case OPTION_SKIP_REFUSED: out->mail_logs.skip_refused = true; return 0;
     case OPTION_FLUSH_AFTER:

@@ -22,8 +22,7 @@ struct feed_options {
     const char *path; /* "-": standard input. */
     const char *checkpoint_path;
     bool follow;
-    bool skip_unfinished; /* What is open at the end of input is left to another feed. */
-    bool remove;          /* Files of a folder, when the cluster has what they say. */
+    bool remove; /* Files of a folder, when the cluster has what they say. */
     struct syslog_options syslog;
     char spool_state[PATH_MAX]; /* Checkpoint in the spool. */
     bool dry_run;               /* Read and count; submit nothing. */

@@ -31,11 +31,16 @@ static bool has_files(const struct message_record *record)
     return found && record->mid != 0;
 }
 
+bool record_may_go_on(const struct message_record *record)
+{
+    return !record->complete || slice_equal(record->disposition, slice_of("quarantined")) ||
+           slice_equal(record->disposition, slice_of("partial"));
+}
+
 bool record_needs_recall(const struct message_record *record)
 {
-    bool goes_on = !record->complete || slice_equal(record->disposition, slice_of("quarantined")) ||
-                   slice_equal(record->disposition, slice_of("partial"));
-    return (goes_on || has_files(record)) && record_form_of(record)->kind == RECORD_MESSAGE;
+    return (record_may_go_on(record) || has_files(record)) &&
+           record_form_of(record)->kind == RECORD_MESSAGE;
 }
 
 /* Fold in `other`, unless it is another message with the same number: then `*whole` stays as it is. */

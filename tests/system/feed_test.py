@@ -214,28 +214,6 @@ class Test:
         self.books(node, expect)
         os.unlink(self.path("socket"))
 
-    def resubmitted(self) -> None:
-        """The steps of docs/recovery.md: a copy of the log restores lost records, then the feed resumes."""
-        node = Node(self.path("socket"), False)
-        self.make("whole.log", "--messages", "100")
-        self.run("whole.log")
-        expected = dict(node.records)
-        with open(self.path("whole.log"), "rb") as file:
-            whole = file.read()
-
-        def submit(name: str, size: int, *args: str) -> None:
-            with open(self.path(name), "wb") as file:
-                file.write(whole[:size])
-            code, summary = self.run(name, *args)
-            check(code == 0, f"exit {code}: {summary}")
-        state = ("--state", self.path("growing.state"))
-        submit("growing.log", len(whole) // 2, *state)
-        node.records = {}
-        submit("copy.log", whole.index(b"Message finished", len(whole) * 3 // 4), "--skip-unfinished")
-        submit("growing.log", len(whole), *state)
-        check(expected and node.records == expected, "the records differ from those of a single reading")
-        os.unlink(self.path("socket"))
-
     def nobody_there(self):
         self.make("mail.log", "--messages", "5")
         code, summary = self.run("mail.log", "--give-up-after", "1")
@@ -469,7 +447,6 @@ def main():
         test = Test(sys.argv[1], sys.argv[2], folder)
         test.once(False)
         test.once(True)
-        test.resubmitted()
         test.nobody_there()
         test.shown()
         test.other_files()

@@ -193,6 +193,44 @@ def unnamed(cluster: Cluster, node: Node) -> None:
     check_equal("found", [record["complete"] for record in search(node, "NEW", "recipient", "bob@corp.test")], [True])
 
 
+ONE_SECOND = """New SMTP ICID {0} interface Data (192.0.2.1) address 198.51.100.7 reverse dns host mx.test verified yes
+Start MID {0} ICID {0}
+MID {0} ICID {0} From: <ann@cut.test>
+MID {0} ICID {0} RID 0 To: <bob@corp.test>
+MID {0} ICID {0} RID 1 To: <eve@corp.test>
+MID {0} Subject 'Offer'
+MID {0} queued for delivery
+Delivery start DCID {0} MID {0} to RID [0]
+Message done DCID {0} MID {0} to RID [0]
+Bounced: DCID {0} MID {0} to RID 1 - 5.1.0 - Unknown address error ('550', ['no such user'])
+Message finished MID {0} done""".splitlines()
+
+
+def cut(cluster: Cluster, node: Node) -> None:
+    """Message N is cut after N lines, all of one second. Separate runs read the parts, in any order."""
+    mids = range(2, len(ONE_SECOND))
+    orders = [("head", "tail"), ("tail", "head"), ("head", "whole"), ("tail", "whole"), ("whole", "head", "tail")]
+    log = pathlib.Path(cluster.world.directory, "cut.log")
+
+    def read_all() -> int:
+        for order, part in ((order, part) for order in orders for part in order):
+            log.write_text("".join(f"{make_mail_log.stamp(START)} Info: {line.format(mid)}\n" for mid in mids for line in
+                                   ONE_SECOND[mid if part == "tail" else 0:mid if part == "head" else None]))
+            subprocess.run([node.world.program("muster-feed"), "--socket", node.socket, "-q", "--timezone", "UTC",
+                            "--serial", "-".join(order), str(log)], check=True)
+        applied_everywhere(cluster)
+        return cluster.export()["produced"]
+
+    check_equal("records after reading it all again", read_all(), read_all())
+    for serial in map("-".join, orders):
+        found = search(node, serial, "sender", "ann@cut.test", "result", "bounced")
+        check_equal(serial, sorted((record["mid"], record["complete"], record["subject"], record["sender_ip"],
+                                    [(one["recipient"], one["disposition"]) for one in record["outcomes"]])
+                                   for record in found),
+                    [(mid, True, "Offer", "198.51.100.7", [("bob@corp.test", "delivered"), ("eve@corp.test", "bounced")])
+                     for mid in mids])
+
+
 def main() -> None:
     with World("logs") as world:
         cluster = Cluster(world)
@@ -203,6 +241,7 @@ def main() -> None:
         joined(cluster, cluster.nodes[0])
         requests(cluster, cluster.nodes[0])
         unnamed(cluster, cluster.nodes[0])
+        cut(cluster, cluster.nodes[0])
 
 
 if __name__ == "__main__":
