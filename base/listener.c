@@ -206,7 +206,7 @@ struct status listener_open_local(struct uv_loop_s *loop, const char *path, mode
                                   struct listener **out)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
-    _Static_assert(sizeof address.sun_path <= STREAM_ADDRESS_SIZE, "a path fits");
+    _Static_assert(sizeof address.sun_path <= ADDRESS_SIZE, "a path fits");
     if (path[0] == '\0' || strlen(path) >= sizeof address.sun_path) {
         return fail(STATUS_INVALID, "a socket's path has 1 to %zu bytes",
                     sizeof address.sun_path - 1);
@@ -230,9 +230,9 @@ struct status listener_open_local(struct uv_loop_s *loop, const char *path, mode
     return OK;
 }
 
-void listener_address(const struct listener *listener, char out[STREAM_ADDRESS_SIZE])
+void listener_address(const struct listener *listener, char out[ADDRESS_SIZE])
 {
-    (void)snprintf(out, STREAM_ADDRESS_SIZE, "%s", listener->address);
+    (void)snprintf(out, ADDRESS_SIZE, "%s", listener->address);
 }
 
 /* It stays where it is, and is announced again. */

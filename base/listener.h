@@ -19,7 +19,7 @@ struct listener {
     void *context;
     void (*closed)(void *context);
     void *closed_context;
-    char address[STREAM_ADDRESS_SIZE]; /* As bound; of a UNIX socket the path. */
+    char address[ADDRESS_SIZE]; /* As bound; of a UNIX socket the path. */
 };
 
 #endif

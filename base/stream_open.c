@@ -270,14 +270,14 @@ struct status stream_connect_local(const char *path, const struct stream_options
     return OK;
 }
 
-void stream_peer_address(const struct stream *stream, char out[STREAM_ADDRESS_SIZE])
+void stream_peer_address(const struct stream *stream, char out[ADDRESS_SIZE])
 {
     struct sockaddr_storage address = {.ss_family = AF_UNSPEC};
     int size = sizeof address;
     if (stream->socket.handle.type == UV_NAMED_PIPE) {
-        (void)snprintf(out, STREAM_ADDRESS_SIZE, "local");
+        (void)snprintf(out, ADDRESS_SIZE, "local");
         return;
     }
     (void)uv_tcp_getpeername(&stream->socket.tcp, (struct sockaddr *)&address, &size);
-    socket_address_print(&address, out, STREAM_ADDRESS_SIZE);
+    socket_address_print(&address, out, ADDRESS_SIZE);
 }

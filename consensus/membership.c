@@ -141,7 +141,7 @@ struct status consensus_add(struct consensus *consensus, uint64_t node_id, const
     if (failed(status)) {
         return status;
     }
-    if (node_id == 0 || address == NULL || strlen(address) >= CONSENSUS_ADDRESS_SIZE) {
+    if (node_id == 0 || address == NULL || strlen(address) >= ADDRESS_SIZE) {
         return fail(STATUS_INVALID, "not a node id and an address");
     }
     if (raft_view_server(&consensus->raft, node_id) < consensus->raft.configuration.n) {

@@ -308,7 +308,7 @@ static struct status check_options(const struct consensus_options *options)
     const struct machine *machine = &options->machine;
     bool complete = options->loop != NULL && options->directory != NULL && options->node_id != 0 &&
                     options->listen_address != NULL && options->address != NULL &&
-                    strlen(options->address) < CONSENSUS_ADDRESS_SIZE &&
+                    strlen(options->address) < ADDRESS_SIZE &&
                     strlen(options->directory) < NODE_PATH_SIZE - 16 && machine->apply != NULL &&
                     machine->applied_index != NULL && machine->snapshot != NULL &&
                     machine->image_write != NULL && machine->image_install != NULL &&

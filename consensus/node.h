@@ -69,7 +69,7 @@ struct images { /* Catching up by an image. */
     bool cleaned;
     struct peer_image request;
     struct raft_wire_message message; /* InstallSnapshot, held until the image is installed. */
-    char address[CONSENSUS_ADDRESS_SIZE];
+    char address[ADDRESS_SIZE];
     char path[NODE_PATH_SIZE];
     unsigned pause_ms;
     uint64_t retry_at_ms;

@@ -380,7 +380,7 @@ static void on_message(void *context, struct raft_wire_message *message)
     node_io_pass(node, message);
 }
 
-static struct status address_of(void *context, uint64_t node_id, char out[CONSENSUS_ADDRESS_SIZE])
+static struct status address_of(void *context, uint64_t node_id, char out[ADDRESS_SIZE])
 {
     const struct consensus *node = context;
     const struct machine *machine = &node->options.machine;
@@ -389,7 +389,7 @@ static struct status address_of(void *context, uint64_t node_id, char out[CONSEN
      * fetch has said where it is. */
     if (status.code == STATUS_NOT_FOUND && node->images.address[0] != '\0' &&
         node_id == node->images.message.raft.server_id) {
-        (void)snprintf(out, CONSENSUS_ADDRESS_SIZE, "%s", node->images.address);
+        (void)snprintf(out, ADDRESS_SIZE, "%s", node->images.address);
         return OK;
     }
     return status;

@@ -225,8 +225,8 @@ static const struct codec_field member_set_fields[] = {
     CODEC_FIELD(struct member_set, 1, node_id, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct member_set, 2, standing, CODEC_U64, STORE_ENUM_MAX),
     CODEC_OPTIONAL(struct member_set, 3, version, CODEC_TEXT, STORE_NAME_SIZE_MAX),
-    CODEC_OPTIONAL(struct member_set, 4, peer_address, CODEC_TEXT, STORE_ADDRESS_SIZE_MAX),
-    CODEC_OPTIONAL(struct member_set, 5, rpc_address, CODEC_TEXT, STORE_ADDRESS_SIZE_MAX),
+    CODEC_OPTIONAL(struct member_set, 4, peer_address, CODEC_TEXT, ADDRESS_SIZE_MAX),
+    CODEC_OPTIONAL(struct member_set, 5, rpc_address, CODEC_TEXT, ADDRESS_SIZE_MAX),
     CODEC_OPTIONAL(struct member_set, 6, level, CODEC_U64, STORE_LEVEL_MAX),
     CODEC_OPTIONAL(struct member_set, 7, certificate, CODEC_TEXT, STORE_PEM_SIZE_MAX),
 };

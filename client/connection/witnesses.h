@@ -16,7 +16,7 @@
 #include "client/connection.h"
 
 struct witness {
-    char address[RPC_ADDRESS_SIZE_MAX + 1];
+    char address[ADDRESS_SIZE_MAX + 1];
     uint8_t key[X509_HASH_SIZE]; /* SHA-256 of its public key. */
 };
 

@@ -46,7 +46,7 @@ struct sender {
     struct sender *before;
     uint64_t source;
     bool is_admitted;
-    char host[STREAM_ADDRESS_SIZE];
+    char host[ADDRESS_SIZE];
 };
 
 struct syslog_server {
@@ -114,7 +114,7 @@ static bool take_message(struct syslog_server *server, const char *host, struct 
 /* -------------------------------------------------------------------------------------- UDP */
 
 /* Of "192.0.2.1:514", "[2001:db8::1]:514" or a bare address; of version 4 if it is one in disguise. */
-static void host_of(const char *address, char out[STREAM_ADDRESS_SIZE])
+static void host_of(const char *address, char out[ADDRESS_SIZE])
 {
     bool is_bracketed = address[0] == '[';
     const char *begin = address + is_bracketed;
@@ -124,7 +124,7 @@ static void host_of(const char *address, char out[STREAM_ADDRESS_SIZE])
         end = begin + strlen(begin);
     }
     begin += strncmp(begin, "::ffff:", 7) == 0 && strchr(begin, '.') != NULL ? 7 : 0;
-    (void)snprintf(out, STREAM_ADDRESS_SIZE, "%.*s", (int)(end - begin), begin);
+    (void)snprintf(out, ADDRESS_SIZE, "%.*s", (int)(end - begin), begin);
 }
 
 static void on_datagram(uv_udp_t *socket, ssize_t size, const uv_buf_t *bytes,
@@ -132,8 +132,8 @@ static void on_datagram(uv_udp_t *socket, ssize_t size, const uv_buf_t *bytes,
 {
     struct door *door = socket->data;
     struct syslog_server *server = door->server;
-    char name[STREAM_ADDRESS_SIZE];
-    char host[STREAM_ADDRESS_SIZE];
+    char name[ADDRESS_SIZE];
+    char host[ADDRESS_SIZE];
     (void)flags;
     if (size <= 0 || address == NULL || uv_ip_name(address, name, sizeof(name)) != 0) {
         return;
@@ -180,7 +180,7 @@ static bool on_message(void *context, struct slice message)
 static void on_open(struct stream *stream, void *context)
 {
     struct sender *sender = context;
-    char address[STREAM_ADDRESS_SIZE];
+    char address[ADDRESS_SIZE];
     stream_peer_address(stream, address);
     host_of(address, sender->host);
     if (atomic_load(&sender->server->is_full)) {
@@ -338,7 +338,7 @@ static long port_of(const char *address)
 static struct status open_udp(struct door *door, const char *address)
 {
     struct sockaddr_storage numeric = {0};
-    char host[STREAM_ADDRESS_SIZE];
+    char host[ADDRESS_SIZE];
     int size = UDP_BUFFER_SIZE;
     long number = port_of(address);
     host_of(address, host);
@@ -362,7 +362,7 @@ static struct status open_udp(struct door *door, const char *address)
 static struct status open_door(struct syslog_server *server, const char *text)
 {
     struct door *door = &server->doors[server->door_count];
-    char address[STREAM_ADDRESS_SIZE];
+    char address[ADDRESS_SIZE];
     const char *where = strchr(text, ':');
     bool is_udp = strncmp(text, "udp:", 4) == 0;
     door->server = server;

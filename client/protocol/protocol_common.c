@@ -150,8 +150,8 @@ const struct codec rpc_digest_view_codec =
 
 static const struct codec_field address_news_fields[] = {
     CODEC_FIELD(struct rpc_address_news, 1, node_id, CODEC_U64, UINT64_MAX),
-    CODEC_FIELD(struct rpc_address_news, 2, peer_address, CODEC_TEXT, RPC_ADDRESS_SIZE_MAX),
-    CODEC_FIELD(struct rpc_address_news, 3, rpc_address, CODEC_TEXT, RPC_ADDRESS_SIZE_MAX),
+    CODEC_FIELD(struct rpc_address_news, 2, peer_address, CODEC_TEXT, ADDRESS_SIZE_MAX),
+    CODEC_FIELD(struct rpc_address_news, 3, rpc_address, CODEC_TEXT, ADDRESS_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_address_news, 4, said_at_ms, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_address_news_codec =
@@ -172,7 +172,7 @@ static const struct codec_field forward_fields[] = {
     CODEC_FIELD(struct rpc_forward, 1, method, CODEC_TEXT, RPC_METHOD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_forward, 2, params, CODEC_BYTES, RPC_FORWARD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_forward, 3, actor, CODEC_TEXT, RPC_ACTOR_SIZE_MAX),
-    CODEC_OPTIONAL(struct rpc_forward, 4, origin, CODEC_TEXT, RPC_ADDRESS_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_forward, 4, origin, CODEC_TEXT, ADDRESS_SIZE_MAX),
     CODEC_FIELD(struct rpc_forward, 5, role, CODEC_U64, RPC_ROLE_ADMIN),
     CODEC_FIELD(struct rpc_forward, 6, node_id, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_forward, 7, deadline_ms, CODEC_U64, RPC_DEADLINE_MAX_MS),

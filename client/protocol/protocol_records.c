@@ -212,7 +212,7 @@ static const struct codec_field audit_line_fields[] = {
     CODEC_FIELD(struct rpc_audit_line, 1, sequence, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_audit_line, 2, at_ms, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_audit_line, 3, actor, CODEC_TEXT, RPC_ACTOR_SIZE_MAX),
-    CODEC_FIELD(struct rpc_audit_line, 4, origin, CODEC_TEXT, RPC_ADDRESS_SIZE_MAX),
+    CODEC_FIELD(struct rpc_audit_line, 4, origin, CODEC_TEXT, ADDRESS_SIZE_MAX),
     CODEC_FIELD(struct rpc_audit_line, 5, command, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_FIELD(struct rpc_audit_line, 6, target, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_FIELD(struct rpc_audit_line, 7, outcome, CODEC_TEXT, RPC_TEXT_SIZE_MAX),

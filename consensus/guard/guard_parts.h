@@ -15,7 +15,7 @@ struct guard_append;
 struct guard_held {
     bool used;
     raft_id id;
-    char address[CONSENSUS_ADDRESS_SIZE];
+    char address[ADDRESS_SIZE];
     struct raft_append_entries_result result;
 };
 

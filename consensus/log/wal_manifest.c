@@ -20,7 +20,7 @@
 #define CHECKSUM_AT 60U
 #define CONTENT_AT 64U
 #define SERVER_SIZE 12U /* Without its address. */
-#define ADDRESS_SIZE_MAX 1024U
+#define STORED_ADDRESS_SIZE_MAX 1024U
 
 static const char magic[8] = {'m', 'u', 's', 't', 'r', 'S', 'N', 'P'};
 
@@ -74,9 +74,9 @@ struct status wal_manifest_encode(const struct raft_snapshot *snapshot, struct w
                     WAL_MANIFEST_SIZE_MAX);
     }
     for (unsigned i = 0; i < snapshot->configuration.n; i++) {
-        if (strlen(snapshot->configuration.servers[i].address) > ADDRESS_SIZE_MAX) {
+        if (strlen(snapshot->configuration.servers[i].address) > STORED_ADDRESS_SIZE_MAX) {
             return fail(STATUS_INVALID, "snapshot %llu: an address above %u bytes", snapshot->index,
-                        ADDRESS_SIZE_MAX);
+                        STORED_ADDRESS_SIZE_MAX);
         }
     }
     size_t size = CONTENT_AT + servers + content;
@@ -136,7 +136,7 @@ static struct status manifest_verify(struct slice file, size_t *size)
 static bool server_decode(const uint8_t **at, const uint8_t *end,
                           struct raft_configuration *configuration)
 {
-    char address[ADDRESS_SIZE_MAX + 1];
+    char address[STORED_ADDRESS_SIZE_MAX + 1];
     if ((size_t)(end - *at) < SERVER_SIZE) {
         return false;
     }
@@ -144,7 +144,8 @@ static bool server_decode(const uint8_t **at, const uint8_t *end,
     uint16_t role = wal_get_u16(*at + 8);
     uint16_t size = wal_get_u16(*at + 10);
     *at += SERVER_SIZE;
-    if (size > ADDRESS_SIZE_MAX || (size_t)(end - *at) < size || memchr(*at, 0, size) != NULL) {
+    if (size > STORED_ADDRESS_SIZE_MAX || (size_t)(end - *at) < size ||
+        memchr(*at, 0, size) != NULL) {
         return false;
     }
     memcpy(address, *at, size);

@@ -68,7 +68,7 @@ struct status peers_connect(struct peers *peers, uint64_t node_id, const char *f
                             const struct stream_handlers *handlers, void *context,
                             struct stream **out)
 {
-    char address[CONSENSUS_ADDRESS_SIZE] = "";
+    char address[ADDRESS_SIZE] = "";
     struct status status = peers->options.address_of(peers->options.context, node_id, address);
     if (failed(status) && status.code != STATUS_NOT_FOUND) {
         return status;
@@ -287,7 +287,7 @@ static void start_timers(struct peers *peers)
 
 static struct status listen_and_name(struct peers *peers, const struct peers_options *options)
 {
-    char bound[STREAM_ADDRESS_SIZE];
+    char bound[ADDRESS_SIZE];
     if (options->address != NULL && strlen(options->address) >= sizeof peers->address) {
         return fail(STATUS_INVALID, "an address has at most %zu bytes", sizeof peers->address - 1);
     }
@@ -337,7 +337,7 @@ struct status peers_open(const struct peers_options *options, struct peers **out
     return OK;
 }
 
-void peers_address(const struct peers *peers, char out[CONSENSUS_ADDRESS_SIZE])
+void peers_address(const struct peers *peers, char out[ADDRESS_SIZE])
 {
     listener_address(peers->listener, out);
 }

@@ -58,7 +58,7 @@ struct peers_options {
 
     /* Where a peer listens now. Asked before each attempt to connect; STATUS_NOT_FOUND: the
      * server_address of the message that is to be sent is used. */
-    struct status (*address_of)(void *context, uint64_t node_id, char out[CONSENSUS_ADDRESS_SIZE]);
+    struct status (*address_of)(void *context, uint64_t node_id, char out[ADDRESS_SIZE]);
 
     /* May this node, whose certificate was verified, talk to us? */
     bool (*peer_allowed)(void *context, uint64_t node_id);
@@ -115,7 +115,7 @@ MUST_USE struct status peers_open(const struct peers_options *options, struct pe
 void peers_close(struct peers *peers, void (*closed)(void *context), void *context);
 
 /* The address as bound. */
-void peers_address(const struct peers *peers, char out[CONSENSUS_ADDRESS_SIZE]);
+void peers_address(const struct peers *peers, char out[ADDRESS_SIZE]);
 
 /* New connections use this certificate and CA from now on. Those that are open keep theirs. */
 MUST_USE struct status peers_reload(struct peers *peers, struct slice ca_pem,

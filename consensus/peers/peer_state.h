@@ -69,7 +69,7 @@ struct link {
     uint64_t origin;  /* While unknown: counted there, too. */
     unsigned version; /* Of the protocol, as spoken here; 0 before the greeting. */
     struct frame_reader reader;
-    char address[CONSENSUS_ADDRESS_SIZE]; /* What the peer told. */
+    char address[ADDRESS_SIZE]; /* What the peer told. */
     uint64_t alive_at_ms;
     struct image_source *source; /* LINK_IMAGE. */
 };
@@ -78,7 +78,7 @@ struct image_fetch;
 
 struct peers {
     struct peers_options options; /* Texts and slices in it are not used after peers_open(). */
-    char address[CONSENSUS_ADDRESS_SIZE];
+    char address[ADDRESS_SIZE];
     struct tls_context *tls;
     struct listener *listener;
     uv_timer_t tick;     /* Pings, deadlines. */

@@ -105,7 +105,7 @@ static bool skip_server(const uint8_t **at, const uint8_t *end)
     memcpy(&id, *at, sizeof id);
     const uint8_t *address = *at + sizeof id;
     const uint8_t *zero = memchr(address, 0, (size_t)(end - address));
-    if (id == 0 || zero == NULL || zero - address >= CONSENSUS_ADDRESS_SIZE || end - zero < 2) {
+    if (id == 0 || zero == NULL || zero - address >= ADDRESS_SIZE || end - zero < 2) {
         return false;
     }
     *at = zero + 2;

@@ -172,7 +172,7 @@ static struct status decode_append(struct cursor *cursor, const struct header *h
 
 static struct status decode_server(struct cursor *cursor, struct raft_configuration *out)
 {
-    char address[CONSENSUS_ADDRESS_SIZE];
+    char address[ADDRESS_SIZE];
     uint64_t id = take_u64(cursor);
     uint32_t role = take_u32(cursor);
     uint32_t address_size = take_u32(cursor);

@@ -148,9 +148,9 @@ static struct status check_servers(const struct raft_install_snapshot *install, 
     }
     for (unsigned i = 0; i < install->conf.n; i++) {
         size_t address_size = strlen(install->conf.servers[i].address);
-        if (address_size >= CONSENSUS_ADDRESS_SIZE) {
+        if (address_size >= ADDRESS_SIZE) {
             return fail(STATUS_INVALID, "a server's address has more than %u bytes",
-                        CONSENSUS_ADDRESS_SIZE - 1);
+                        ADDRESS_SIZE - 1);
         }
         *size += WIRE_SERVER_SIZE + wire_padded(address_size);
     }

@@ -272,7 +272,7 @@ static bool list_addresses(struct announcer *announcer, const struct codec_list 
         return false;
     }
     out->count += address_book_rpc(&daemon->addresses, member, out->texts[out->count]);
-    out->count += slice_to_text(member->rpc_address, out->texts[out->count], ASK_ADDRESS_SIZE);
+    out->count += slice_to_text(member->rpc_address, out->texts[out->count], ADDRESS_SIZE);
     return out->count > 0;
 }
 
@@ -286,7 +286,7 @@ static bool list_contact(const struct announcer *announcer, struct question *que
         is_asked(announcer, 0)) {
         return false;
     }
-    out->count += slice_to_text(slice_of(daemon->config.contact), out->texts[0], ASK_ADDRESS_SIZE);
+    out->count += slice_to_text(slice_of(daemon->config.contact), out->texts[0], ADDRESS_SIZE);
     return out->count > 0;
 }
 

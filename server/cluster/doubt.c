@@ -204,7 +204,7 @@ static bool is_named(void *context, const uint8_t hash[32])
 static void list_named(const struct join_token *token, struct ask_addresses *out)
 {
     for (size_t i = 0; i < token->address_count && out->count < ASK_ADDRESSES_MAX; i++) {
-        memcpy(out->texts[out->count++], token->addresses[i], ASK_ADDRESS_SIZE);
+        memcpy(out->texts[out->count++], token->addresses[i], ADDRESS_SIZE);
     }
 }
 
@@ -225,7 +225,7 @@ static void list_contacts(struct daemon *daemon, struct ask_addresses *out)
         }
     }
     for (size_t i = 0; i < contacts->count && out->count < ASK_ADDRESSES_MAX; i++) {
-        memcpy(out->texts[out->count++], contacts->texts[i], ASK_ADDRESS_SIZE);
+        memcpy(out->texts[out->count++], contacts->texts[i], ADDRESS_SIZE);
     }
     arena_release(&arena);
 }
@@ -243,7 +243,7 @@ static void list_next(struct doubt *doubt, struct ask_addresses *out)
     for (size_t i = 0; i < members.count && out->count == 0; i++) {
         const struct member *member = &all[doubt->round++ % members.count];
         if (member->node_id != daemon->identity.node_id && member->standing == STANDING_MEMBER &&
-            slice_to_text(member->rpc_address, out->texts[0], ASK_ADDRESS_SIZE)) {
+            slice_to_text(member->rpc_address, out->texts[0], ADDRESS_SIZE)) {
             out->count = 1;
         }
     }

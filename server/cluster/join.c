@@ -345,8 +345,7 @@ static struct status ask_cluster(struct joiner *joiner, bool check)
         .context = joiner,
     };
     for (size_t i = 0; i < question.addresses.count; i++) {
-        (void)snprintf(question.addresses.texts[i], ASK_ADDRESS_SIZE, "%s",
-                       joiner->token.addresses[i]);
+        (void)snprintf(question.addresses.texts[i], ADDRESS_SIZE, "%s", joiner->token.addresses[i]);
     }
     struct status status = tls_context_create(&options, &joiner->tls);
     if (!failed(status) && fault_fires(FAULT_JOIN_ASK)) {

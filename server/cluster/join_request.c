@@ -81,12 +81,12 @@ static struct status take_contacts(const struct codec_list *members, const struc
     for (size_t i = 0; i < members->count && out->count < ASK_ADDRESSES_MAX; i++) {
         if (all[i].node_id != own_id && all[i].rpc_address.size > 0 &&
             !slice_equal(all[i].standing, slice_of("removed")) &&
-            slice_to_text(all[i].rpc_address, out->texts[out->count], ASK_ADDRESS_SIZE)) {
+            slice_to_text(all[i].rpc_address, out->texts[out->count], ADDRESS_SIZE)) {
             out->count++;
         }
     }
     for (size_t i = 0; out->count == 0 && i < token->address_count; i++) {
-        (void)snprintf(out->texts[i], ASK_ADDRESS_SIZE, "%s", token->addresses[i]);
+        (void)snprintf(out->texts[i], ADDRESS_SIZE, "%s", token->addresses[i]);
     }
     out->count = out->count == 0 ? token->address_count : out->count;
     return out->count > 0 ? OK : fail(STATUS_INVALID, "the cluster named no address");

@@ -124,7 +124,7 @@ static struct status propose_out(struct membership *membership, uint64_t node_id
 
 static struct status add_to_raft(struct membership *membership, uint64_t node_id)
 {
-    char address[CONSENSUS_ADDRESS_SIZE];
+    char address[ADDRESS_SIZE];
     struct arena arena = {0};
     struct member member;
     struct status status = store_member(membership->daemon->store, &arena, node_id, &member);

@@ -107,7 +107,7 @@ static void ask_row(struct row *row, struct slice address)
     struct ask_question question = {
         .believe = is_the_one, .done = on_answer, .context = row, .addresses.count = 1};
     const struct rpc_empty nothing = {0};
-    if (!slice_to_text(address, question.addresses.texts[0], ASK_ADDRESS_SIZE)) {
+    if (!slice_to_text(address, question.addresses.texts[0], ADDRESS_SIZE)) {
         return;
     }
     if (!failed(ask_method(daemon, RPC_NODE_STATUS, &nothing, &question, &row->ask))) {

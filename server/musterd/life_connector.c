@@ -58,7 +58,7 @@ struct status life_ask_connector(void *context, const struct registration_view *
     life->connector_node_id = intent->node_id;
     struct status status = daemon_rpc_address(daemon, intent->node_id, address);
     if (!failed(status) &&
-        !slice_to_text(slice_of(address), question.addresses.texts[0], ASK_ADDRESS_SIZE)) {
+        !slice_to_text(slice_of(address), question.addresses.texts[0], ADDRESS_SIZE)) {
         status = fail(STATUS_INVALID, "its address is too long");
     }
     return failed(status)

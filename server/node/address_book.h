@@ -13,10 +13,9 @@
 
 #include <stdbool.h>
 
+#include "base/address.h"
 #include "client/protocol.h"
 #include "store/store.h"
-
-#define ADDRESS_SIZE (STORE_ADDRESS_SIZE_MAX + 1)
 
 struct address_pair {
     char peer[ADDRESS_SIZE];

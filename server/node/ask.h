@@ -10,6 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/address.h"
 #include "base/slice.h"
 #include "base/status.h"
 #include "client/protocol.h"
@@ -20,14 +21,13 @@ struct tls_context;
 struct uv_loop_s;
 
 #define ASK_ADDRESSES_MAX 8
-#define ASK_ADDRESS_SIZE 128
 /* For each address, from connecting to the answer: beyond RPC_DEADLINE_DEFAULT_MS, so that the
  * node's own word about a deadline comes first. */
 #define ASK_TIMEOUT_MS 15000U
 
 struct ask_addresses {
     size_t count;
-    char texts[ASK_ADDRESSES_MAX][ASK_ADDRESS_SIZE];
+    char texts[ASK_ADDRESSES_MAX][ADDRESS_SIZE];
 };
 
 /*

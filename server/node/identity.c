@@ -142,7 +142,7 @@ static struct status take_file(const struct identity_file *file, const struct se
     }
     const struct slice *contacts = file->contacts.items;
     for (size_t i = 0; i < file->contacts.count; i++) {
-        if (!slice_to_text(contacts[i], out->contacts.texts[i], ASK_ADDRESS_SIZE)) {
+        if (!slice_to_text(contacts[i], out->contacts.texts[i], ADDRESS_SIZE)) {
             return fail(STATUS_CORRUPT, "the identity's contacts are not text");
         }
     }

@@ -136,14 +136,12 @@ static struct status machine_room(void *context, bool follower)
     return disk_watch_room(&daemon->disk, follower);
 }
 
-static struct status machine_address_of(void *context, uint64_t node_id,
-                                        char out[CONSENSUS_ADDRESS_SIZE])
+static struct status machine_address_of(void *context, uint64_t node_id, char out[ADDRESS_SIZE])
 {
     struct daemon *daemon = context;
     struct arena arena = {0};
     struct member member;
     struct status status = store_member(daemon->store, &arena, node_id, &member);
-    _Static_assert(CONSENSUS_ADDRESS_SIZE == ADDRESS_SIZE, "one size of addresses");
     if (!failed(status) && !address_book_peer(&daemon->addresses, &member, out)) {
         status = fail(STATUS_NOT_FOUND, "the member's address is not known");
     }

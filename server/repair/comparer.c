@@ -211,7 +211,7 @@ static struct status start_asking(struct comparer *comparer, struct slice rpc_ad
     const struct rpc_digest params = {.index = comparer->index, .digest = slice_of(hex)};
     struct ask_question question = {
         .addresses = {.count = 1}, .believe = believe_asked, .done = on_asked, .context = comparer};
-    return slice_to_text(rpc_address, question.addresses.texts[0], ASK_ADDRESS_SIZE)
+    return slice_to_text(rpc_address, question.addresses.texts[0], ADDRESS_SIZE)
                ? ask_method(daemon, RPC_NODE_DIGEST, &params, &question, &comparer->ask)
                : fail(STATUS_UNREACHABLE, "the member's address is too long");
 }

@@ -58,7 +58,7 @@ struct contacts {
 
 static const struct codec_field contact_fields[] = {
     CODEC_FIELD(struct contact, 1, node_id, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct contact, 2, rpc_address, CODEC_TEXT, ASK_ADDRESS_SIZE - 1),
+    CODEC_OPTIONAL(struct contact, 2, rpc_address, CODEC_TEXT, ADDRESS_SIZE - 1),
 };
 static const struct codec contact_codec = CODEC(struct contact, "contact", contact_fields);
 
@@ -363,9 +363,9 @@ static void take(struct identity *identity, const struct contact *contact)
             return;
         }
     }
-    if (contact->rpc_address.size > 0 && contact->rpc_address.size < ASK_ADDRESS_SIZE &&
+    if (contact->rpc_address.size > 0 && contact->rpc_address.size < ADDRESS_SIZE &&
         out->count < ASK_ADDRESSES_MAX) {
-        (void)slice_to_text(contact->rpc_address, out->texts[out->count++], ASK_ADDRESS_SIZE);
+        (void)slice_to_text(contact->rpc_address, out->texts[out->count++], ADDRESS_SIZE);
     }
 }
 

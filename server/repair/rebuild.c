@@ -174,7 +174,7 @@ static void list_addresses(struct rebuild *rebuild, struct ask_addresses *out)
     const struct ask_addresses *contacts = &rebuild->daemon->identity.contacts;
     for (size_t i = 0; i < contacts->count; i++) {
         memcpy(out->texts[out->count++], contacts->texts[(rebuild->first + i) % contacts->count],
-               ASK_ADDRESS_SIZE);
+               ADDRESS_SIZE);
     }
     rebuild->first++;
 }

@@ -173,7 +173,7 @@ static void ask_member(struct recoverer *recoverer, size_t row)
     *inquiry = (struct inquiry){.recoverer = recoverer, .row = row};
     struct status status = fail(STATUS_UNREACHABLE, "its address is not known");
     if (member->rpc_address.size > 0 &&
-        slice_to_text(member->rpc_address, question.addresses.texts[0], ASK_ADDRESS_SIZE)) {
+        slice_to_text(member->rpc_address, question.addresses.texts[0], ADDRESS_SIZE)) {
         status =
             ask_method(recoverer->daemon, RPC_CLUSTER_POSITION, &nothing, &question, &inquiry->ask);
     }

@@ -99,12 +99,12 @@ static struct status image_install(void *context, const char *path, struct slice
     return OK;
 }
 
-static struct status address_of(void *context, uint64_t id, char out[CONSENSUS_ADDRESS_SIZE])
+static struct status address_of(void *context, uint64_t id, char out[ADDRESS_SIZE])
 {
     (void)context;
     for (int i = 0; i < NODES; i++) {
         if (nodes[i].id == id) {
-            (void)snprintf(out, CONSENSUS_ADDRESS_SIZE, "%s", nodes[i].address);
+            (void)snprintf(out, ADDRESS_SIZE, "%s", nodes[i].address);
             return OK;
         }
     }

@@ -66,7 +66,7 @@ static void check(const struct daemon *daemon, const struct identity *staged)
               "there is somebody to ask, and not too many");
     for (size_t i = 0; i < staged->contacts.count; i++) {
         fuzz_must(staged->contacts.texts[i][0] != '\0' &&
-                      strnlen(staged->contacts.texts[i], ASK_ADDRESS_SIZE) < ASK_ADDRESS_SIZE,
+                      strnlen(staged->contacts.texts[i], ADDRESS_SIZE) < ADDRESS_SIZE,
                   "an address is text");
     }
     fuzz_must(strlen(staged->cluster_id) == (size_t)2 * RPC_CLUSTER_ID_SIZE, "a cluster has an id");

@@ -85,8 +85,8 @@ static void make(void)
     fuzz_ok(identity_open(made.data, "", "mx1", UINT64_C(1767323045000), &made.identity));
     struct identity *identity = &made.identity;
     identity->contacts.count = 2;
-    (void)snprintf(identity->contacts.texts[0], ASK_ADDRESS_SIZE, "192.0.2.1:7670");
-    (void)snprintf(identity->contacts.texts[1], ASK_ADDRESS_SIZE, "mx2.example:7670");
+    (void)snprintf(identity->contacts.texts[0], ADDRESS_SIZE, "192.0.2.1:7670");
+    (void)snprintf(identity->contacts.texts[1], ADDRESS_SIZE, "mx2.example:7670");
     identity->member_count = 2;
     identity->members[0] = 5;
     identity->members[1] = 6;
@@ -198,7 +198,7 @@ static void try_contacts(bool same)
               "there is somebody to ask, and not too many");
     for (size_t i = 0; i < read.contacts.count; i++) {
         fuzz_must(read.contacts.texts[i][0] != '\0' &&
-                      strnlen(read.contacts.texts[i], ASK_ADDRESS_SIZE) < ASK_ADDRESS_SIZE,
+                      strnlen(read.contacts.texts[i], ADDRESS_SIZE) < ADDRESS_SIZE,
                   "an address is text");
     }
     fuzz_must(!same || read.contacts.count == 4, "contacts are added");

@@ -35,6 +35,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "base/address.h"
 #include "base/slice.h"
 #include "base/status.h"
 #include "base/tls.h"
@@ -47,7 +48,6 @@ struct listener;
 #define STREAM_UNSENT_SIZE_DEFAULT (4U << 20U) /* Bytes. */
 #define STREAM_READ_SIZE_MAX 65536U            /* Bytes of one on_read at most. */
 #define STREAM_LINGER_MS 1000U                 /* See stream_shutdown(). */
-#define STREAM_ADDRESS_SIZE 128                /* With its zero byte. */
 
 struct stream_handlers {
     /* Open: connected, handshake done. At most once, before any on_read. NULL is allowed. */
@@ -156,7 +156,7 @@ MUST_USE struct status stream_peer_groups(const struct stream *stream, gid_t *gr
                                           size_t groups_max, size_t *count);
 
 /* "192.0.2.1:4711", "[2001:db8::1]:4711", or "local" for a UNIX socket; for logs. */
-void stream_peer_address(const struct stream *stream, char out[STREAM_ADDRESS_SIZE]);
+void stream_peer_address(const struct stream *stream, char out[ADDRESS_SIZE]);
 
 /*
  * Where somebody comes from, as a number, to count by: the address of version 4, or the network of
@@ -197,7 +197,7 @@ MUST_USE struct status listener_open_local(struct uv_loop_s *loop, const char *p
 void listener_refuse(struct listener *listener);
 
 /* The address as bound, with the port the system chose. */
-void listener_address(const struct listener *listener, char out[STREAM_ADDRESS_SIZE]);
+void listener_address(const struct listener *listener, char out[ADDRESS_SIZE]);
 
 /* No on_connection after this. `closed` (may be NULL) is called from the loop when it is gone.
  * Open streams go on. A UNIX socket's file is removed. */

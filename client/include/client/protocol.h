@@ -20,6 +20,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/address.h"
 #include "base/codec.h"
 #include "base/status.h"
 #include "client/method_table.h"
@@ -41,7 +42,6 @@
 #define RPC_WORD_SIZE_MAX 32         /* One of a few words: a role, a state, a region. */
 #define RPC_ID_SIZE_MAX 128          /* Cloud ids, and ids of records. */
 #define RPC_EXTERNAL_ID_SIZE_MAX 256 /* What a record is called in the cloud. */
-#define RPC_ADDRESS_SIZE_MAX 127     /* host:port */
 #define RPC_ACTOR_SIZE_MAX 128       /* "uid 0 (root)", an operator, a node. */
 #define RPC_TEXT_SIZE_MAX 512        /* A sentence: comments, reasons, errors. */
 #define RPC_SCOPES_SIZE_MAX 4096     /* Scopes, separated by a space. */

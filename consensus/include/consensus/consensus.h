@@ -25,6 +25,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/address.h"
 #include "base/slice.h"
 #include "base/status.h"
 
@@ -33,7 +34,6 @@ struct consensus;
 
 #define CONSENSUS_COMMAND_SIZE_MAX (3U << 20U) /* Bytes of one proposed command. */
 #define CONSENSUS_MANIFEST_SIZE_MAX 4096U      /* Bytes. */
-#define CONSENSUS_ADDRESS_SIZE 128             /* "host:port" or "[v6]:port", with its zero byte. */
 #define CONSENSUS_NODES_MAX 50
 
 /* What applying one command came to; the same on every replica. The machine gives it its meaning;
@@ -85,7 +85,7 @@ struct machine {
 
     /* Where a peer listens now; STATUS_NOT_FOUND if the state names no such node (the address in
      * raft's own configuration is then used). */
-    struct status (*address_of)(void *context, uint64_t node_id, char out[CONSENSUS_ADDRESS_SIZE]);
+    struct status (*address_of)(void *context, uint64_t node_id, char out[ADDRESS_SIZE]);
 
     /* May this node, whose certificate was verified, talk to us? False for removed nodes. */
     bool (*peer_allowed)(void *context, uint64_t node_id);
@@ -306,9 +306,9 @@ MUST_USE struct status consensus_found(const struct consensus_founding *founding
 struct consensus_member {
     uint64_t node_id;
     enum member_role role;
-    char address[CONSENSUS_ADDRESS_SIZE]; /* As raft's configuration has it. */
-    uint64_t match_index;                 /* On the leader: acknowledged by it. 0 elsewhere. */
-    uint64_t heard_ms_ago;                /* Since its last answer to this leader, or UINT64_MAX. */
+    char address[ADDRESS_SIZE]; /* As raft's configuration has it. */
+    uint64_t match_index;       /* On the leader: acknowledged by it. 0 elsewhere. */
+    uint64_t heard_ms_ago;      /* Since its last answer to this leader, or UINT64_MAX. */
     bool connected;
 };
 

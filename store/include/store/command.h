@@ -23,13 +23,13 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/address.h"
 #include "base/codec.h"
 #include "store/command_table.h"
 
 /* Limits, in bytes unless a name says otherwise. */
-#define STORE_NAME_SIZE_MAX 64     /* Node, operator, credential and cluster names. */
-#define STORE_SERIAL_SIZE_MAX 64   /* Appliance serial numbers. */
-#define STORE_ADDRESS_SIZE_MAX 127 /* host:port */
+#define STORE_NAME_SIZE_MAX 64   /* Node, operator, credential and cluster names. */
+#define STORE_SERIAL_SIZE_MAX 64 /* Appliance serial numbers. */
 #define STORE_REGION_SIZE_MAX 16
 #define STORE_URL_SIZE_MAX 256
 #define STORE_MODE_SIZE_MAX 16

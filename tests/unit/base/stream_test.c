@@ -38,7 +38,7 @@ struct end {
 struct world {
     uv_loop_t loop;
     struct listener *listener;
-    char address[STREAM_ADDRESS_SIZE];
+    char address[ADDRESS_SIZE];
     bool local;
     bool refuses;
     struct tls_context *tls;      /* The accepting side's. */
@@ -209,7 +209,7 @@ static void test_both_ways(void **state)
     uint8_t hash[32];
     uint8_t expected[32];
     char name[32];
-    char address[STREAM_ADDRESS_SIZE];
+    char address[ADDRESS_SIZE];
     uid_t uid = 0;
     gid_t gid = 0;
     CHECK_OK(stream_peer_certificate(world.server.stream, &pem));
@@ -551,7 +551,7 @@ static void test_local(void **state)
     struct world world;
     char folder[SCRATCH_PATH_SIZE];
     char path[SCRATCH_PATH_SIZE + 8];
-    char address[STREAM_ADDRESS_SIZE];
+    char address[ADDRESS_SIZE];
     uid_t uid = 0;
     gid_t gid = 0;
     pid_t pid = 0;

@@ -122,8 +122,7 @@ static struct status machine_room(void *context, bool follower)
     return (follower ? node->follower_full : node->full) ? fail(STATUS_FULL, "no room") : OK;
 }
 
-static struct status machine_address_of(void *context, uint64_t id,
-                                        char out[CONSENSUS_ADDRESS_SIZE])
+static struct status machine_address_of(void *context, uint64_t id, char out[ADDRESS_SIZE])
 {
     struct cluster_node *node = context;
     const struct cluster_node *other = find(node->cluster, id);
@@ -131,7 +130,7 @@ static struct status machine_address_of(void *context, uint64_t id,
     if (other == NULL || other->address[0] == '\0' || !is_known) {
         return fail(STATUS_NOT_FOUND, "no such node");
     }
-    (void)snprintf(out, CONSENSUS_ADDRESS_SIZE, "%s", other->address);
+    (void)snprintf(out, ADDRESS_SIZE, "%s", other->address);
     return OK;
 }
 
@@ -181,7 +180,7 @@ void cluster_make(struct cluster *cluster, int count)
 struct status cluster_try_open(struct cluster *cluster, int number, bool bootstrap)
 {
     struct cluster_node *node = &cluster->nodes[number];
-    char address[CONSENSUS_ADDRESS_SIZE];
+    char address[ADDRESS_SIZE];
     (void)snprintf(address, sizeof address, "node-%d.invalid:1", number);
     struct consensus_options options = cluster->options;
     options.loop = &cluster->loop;
@@ -474,7 +473,7 @@ struct status cluster_add(struct cluster *cluster, int leader, int number)
 {
     struct answer answer = {0};
     struct membership_change change = {.context = &answer};
-    char address[CONSENSUS_ADDRESS_SIZE];
+    char address[ADDRESS_SIZE];
     (void)snprintf(address, sizeof address, "node-%d.invalid:1", number);
     return wait_answer(cluster,
                        consensus_add(cluster->nodes[leader].consensus, cluster->nodes[number].id,

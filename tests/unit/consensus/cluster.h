@@ -31,8 +31,8 @@ struct cluster_node {
     uint64_t id;
     struct pki_identity identity;
     char directory[SCRATCH_PATH_SIZE];
-    char address[CONSENSUS_ADDRESS_SIZE]; /* As bound. */
-    struct consensus *consensus;          /* NULL while it is closed. */
+    char address[ADDRESS_SIZE];  /* As bound. */
+    struct consensus *consensus; /* NULL while it is closed. */
     bool closed;
     struct consensus_event event;
     unsigned fatal_count;

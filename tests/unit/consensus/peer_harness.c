@@ -18,14 +18,14 @@ static struct node *find(struct world *world, uint64_t node_id)
     return NULL;
 }
 
-static struct status address_of(void *context, uint64_t node_id, char out[CONSENSUS_ADDRESS_SIZE])
+static struct status address_of(void *context, uint64_t node_id, char out[ADDRESS_SIZE])
 {
     const struct node *self = context;
     const struct node *node = find(self->world, node_id);
     if (node == NULL || node->address[0] == '\0') {
         return fail(STATUS_NOT_FOUND, "no such node");
     }
-    (void)snprintf(out, CONSENSUS_ADDRESS_SIZE, "%s", node->address);
+    (void)snprintf(out, ADDRESS_SIZE, "%s", node->address);
     return OK;
 }
 

@@ -22,7 +22,7 @@ struct node {
     struct pki_identity identity;
     uint64_t node_id;
     struct peers *peers; /* NULL when closed. */
-    char address[CONSENSUS_ADDRESS_SIZE];
+    char address[ADDRESS_SIZE];
     bool banned;                                /* peer_allowed says no about it. */
     unsigned received[RAFT_IO_TIMEOUT_NOW + 1]; /* By type. */
     size_t received_size;                       /* Bytes of entries. */

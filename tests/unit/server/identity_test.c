@@ -123,7 +123,7 @@ static void make_joined(const struct identity *own, struct identity *staged)
     staged->bootstrap = false; /* As if another cluster had issued it. */
     (void)snprintf(staged->previous, sizeof staged->previous, "%s", own->lineage);
     staged->contacts.count = 1;
-    (void)snprintf(staged->contacts.texts[0], ASK_ADDRESS_SIZE, "192.0.2.1:7670");
+    (void)snprintf(staged->contacts.texts[0], ADDRESS_SIZE, "192.0.2.1:7670");
 }
 
 static void test_switch_and_sweep(void **state)
