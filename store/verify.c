@@ -166,7 +166,7 @@ static struct status begin(const struct store_options *options, bool glance,
         return fail_errno(errno, "verify %s", path);
     }
     if (file.st_size == 0) {
-        return fail(STATUS_CORRUPT, "data.mdb is empty, and was not");
+        return fail(STATUS_CORRUPT, "data.mdb is empty, although it held data");
     }
     if (pipe2(ends, O_CLOEXEC) != 0) {
         return fail_errno(errno, "verify %s", path);

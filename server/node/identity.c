@@ -375,7 +375,7 @@ struct status identity_rewrite(const char *data_directory, const char *root_secr
         status = write_file(identity, &root);
     }
     secret_release(&root);
-    return failed(status) ? wrap(status, "write the identity anew") : OK;
+    return failed(status) ? wrap(status, "rewrite the identity") : OK;
 }
 
 struct status identity_renew(const char *data_directory, const char *root_secret_file,

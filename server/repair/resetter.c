@@ -151,7 +151,7 @@ void resetter_begin(struct resetter *resetter, struct call *call)
     } else if (resetter->daemon->identity.contacts.count == 0) {
         status = fail(STATUS_REFUSED,
                       "this node knows of no other member that could confirm its membership\n"
-                      "Restore its data folder from a backup.");
+                      "Empty its data folder and restore a snapshot.");
     } else {
         status = ask(resetter);
     }

@@ -156,10 +156,11 @@ static void judge_losses(struct restore_plan *plan)
                                                 "exported only if the feeds submit them again"));
     objections_loss(
         &plan->objections,
-        view_text(plan->arena,
-                  "its %llu members are removed and refused: make sure that they are down and stay "
-                  "down, because with a quorum they would keep running as a second cluster",
-                  (unsigned long long)header->members));
+        view_text(
+            plan->arena,
+            "its members (%llu) are removed and refused: make sure that they are down and stay "
+            "down, because with a quorum they would keep running as a second cluster",
+            (unsigned long long)header->members));
     objections_loss(
         &plan->objections,
         slice_of("this node takes over the snapshot's registration, with its device key and "
