@@ -138,6 +138,17 @@ static bool add_pending(struct scan *scan, size_t *size_left, struct codec_list 
     return true;
 }
 
+/* Pending records have no gaps. The export would pass over one that damage hides, and count it as delivered. */
+static bool is_at_pending(struct scan *scan, bool found, uint64_t sequence)
+{
+    struct txn *txn = scan->txn;
+    if (sequence <= txn->head->export.last_sequence &&
+        (!found || u64_of_key(txn, scan->key) != sequence)) {
+        txn_fail(txn, fail(STATUS_CORRUPT, "record %llu is missing", (unsigned long long)sequence));
+    }
+    return found && !failed(txn->status);
+}
+
 struct status store_outbox(struct store *store, struct arena *arena, uint64_t sequence,
                            size_t count_max, size_t size_max, struct codec_list *out)
 {
@@ -155,7 +166,8 @@ struct status store_outbox(struct store *store, struct arena *arena, uint64_t se
         struct scan scan;
         scan_open(&scan, &txn, TABLE_RECORD);
         bool more = scan_seek(&scan, u64_key(after + 1, &key));
-        while (more && out->count < page && add_pending(&scan, &size_max, out)) {
+        while (out->count < page && is_at_pending(&scan, more, after + 1 + out->count) &&
+               add_pending(&scan, &size_max, out)) {
             more = scan_next(&scan);
         }
         scan_close(&scan);

@@ -271,12 +271,34 @@ static void test_scrub_whole(void **state)
     fixture_close(&fixture);
 }
 
+/* As when a page counts too few rows. */
+static void test_gap_in_outbox(void **state)
+{
+    (void)state;
+    for (uint64_t lost = 1; lost <= 3; lost++) {
+        struct fixture fixture;
+        struct codec_list pending;
+        uint64_t key;
+        fixture_open(&fixture);
+        fixture_form(&fixture);
+        for (uint64_t i = 1; i <= 3; i++) {
+            CHECK_U64(fixture_apply(&fixture, record_command(i)), REFUSAL_NONE);
+        }
+        txn_delete(&fixture.store->writer, TABLE_RECORD, u64_key(lost, &key));
+        CHECK_OK(store_flush(fixture.store));
+        CHECK_CODE(store_outbox(fixture.store, &fixture.arena, 0, 10, SIZE_MAX, &pending),
+                   STATUS_CORRUPT);
+        fixture_close(&fixture);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_whole),        cmocka_unit_test(test_flipped_bits),
-        cmocka_unit_test(test_cut_and_gone), cmocka_unit_test(test_read),
-        cmocka_unit_test(test_scrub_whole),  cmocka_unit_test(test_beside_use),
+        cmocka_unit_test(test_whole),         cmocka_unit_test(test_flipped_bits),
+        cmocka_unit_test(test_cut_and_gone),  cmocka_unit_test(test_read),
+        cmocka_unit_test(test_scrub_whole),   cmocka_unit_test(test_beside_use),
+        cmocka_unit_test(test_gap_in_outbox),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
