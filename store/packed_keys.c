@@ -12,8 +12,9 @@
 #define REFERENCE 0x80U
 #define SEARCHED_SIZE_MAX 2048 /* Of a body: it is searched once for each key, */
 #define PACKED_SIZE_HIGH 512   /* until so many bytes of keys are packed. */
-#define FALSE_PLACES_MAX                                                                           \
-    16 /* Then the key is spelled: a sender can make every place look likely. */
+
+/* Then the key is spelled out: a sender can make every place look likely. */
+#define FALSE_PLACES_MAX 128
 
 struct packed_key {
     uint8_t kind;

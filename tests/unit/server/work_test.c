@@ -6,7 +6,6 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <arpa/inet.h>
-#include <lmdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <openssl/evp.h>
@@ -55,8 +54,10 @@ EVP_PKEY *__wrap_PEM_read_bio_PUBKEY(BIO *bio, EVP_PKEY **out, pem_password_cb *
 int __real_X509_REQ_verify(X509_REQ *request, EVP_PKEY *key);
 int __wrap_X509_REQ_verify(X509_REQ *request, EVP_PKEY *key);
 
-int __real_mdb_cursor_get(MDB_cursor *cursor, MDB_val *key, MDB_val *value, MDB_cursor_op op);
-int __wrap_mdb_cursor_get(MDB_cursor *cursor, MDB_val *key, MDB_val *value, MDB_cursor_op op);
+/* Called for each row that a scan reads. */
+struct txn;
+bool __real_txn_unseal(struct txn *txn, unsigned table, struct slice key, struct slice *value);
+bool __wrap_txn_unseal(struct txn *txn, unsigned table, struct slice key, struct slice *value);
 struct status __real_store_find(struct store *store, struct arena *arena,
                                 const struct record_query *query, size_t count_max,
                                 struct codec_list *out, uint64_t *next);
@@ -82,10 +83,10 @@ void __wrap_stream_close_because(struct stream *stream, struct status reason)
     __real_stream_close_because(stream, reason);
 }
 
-int __wrap_mdb_cursor_get(MDB_cursor *cursor, MDB_val *key, MDB_val *value, MDB_cursor_op op)
+bool __wrap_txn_unseal(struct txn *txn, unsigned table, struct slice key, struct slice *value)
 {
     (void)atomic_fetch_add(gettid() == getpid() ? &work->rows : &work->worker_rows, 1);
-    return __real_mdb_cursor_get(cursor, key, value, op);
+    return __real_txn_unseal(txn, table, key, value);
 }
 
 struct status __wrap_store_find(struct store *store, struct arena *arena,
