@@ -58,6 +58,7 @@ add_room(client
         inputs/log_unpack.c
         inputs/mail_appliances.c
         inputs/mail_connections.c
+        inputs/mail_content.c
         inputs/mail_context.c
         inputs/mail_draft.c
         inputs/mail_facts.c

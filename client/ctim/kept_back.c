@@ -140,11 +140,15 @@ bool kept_back_append(uint64_t omitted, struct slice text, struct buffer *out)
         const char *to = memchr(from, ' ', (size_t)(end - from));
         to = to != NULL ? to : end;
         bool is_cut = may_be_cut && to == end;
+        const char *word_end = to;
         while (strchr("'\".,)", to[-1]) != NULL) {
             to--;
         }
         struct slice url = filter_url(omitted, (struct slice){from, (size_t)(to - from)}, room);
         url = is_cut || url.size == 0 ? slice_of("...") : url;
+        if (memmem(to, (size_t)(word_end - to), "...", 3) != NULL) {
+            url.size = 0; /* Cut by record_verdict_shorten(); only its dots are sent. */
+        }
         if (!buffer_print(out, "%.*s%.*s", (int)(from - at), at, SLICE_ARG(url))) {
             return false;
         }

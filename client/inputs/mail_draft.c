@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "line_reader.h"
+#include "mail_content.h"
 #include "mail_facts.h"
 #include "mail_origin.h"
 #include "mail_outcomes.h"
@@ -26,48 +27,6 @@ static void add_recipient(struct mail_draft *draft, struct slice address)
         return;
     }
     draft->recipients[list->count++] = address;
-}
-
-static void add_verdict(struct mail_draft *draft, struct slice text)
-{
-    struct codec_list *list = &draft->record.verdicts;
-    if (text.size == 0) {
-        return;
-    }
-    for (size_t i = 0; i < list->count; i++) {
-        if (slice_equal(draft->verdicts[i], text)) {
-            return; /* The final verdict repeats the interim one. */
-        }
-    }
-    if (list->count < MESSAGE_VERDICTS_MAX) {
-        draft->verdicts[list->count++] = text;
-        return;
-    }
-    draft->record.cut = true; /* But many harmless links must not crowd out a finding. */
-    for (size_t i = record_verdict_class(text) != NULL ? list->count : 0; i > 0; i--) {
-        if (record_verdict_class(draft->verdicts[i - 1]) == NULL) {
-            draft->verdicts[i - 1] = text;
-            return;
-        }
-    }
-}
-
-static void add_attachment(struct mail_draft *draft, struct slice name, struct slice sha256)
-{
-    struct codec_list *list = &draft->record.attachments;
-    for (size_t i = 0; i < list->count; i++) {
-        struct message_attachment *known = &draft->attachments[i];
-        if (slice_equal(known->name, name) &&
-            (known->sha256.size == 0 || sha256.size == 0 || slice_equal(known->sha256, sha256))) {
-            known->sha256 = sha256.size > 0 ? sha256 : known->sha256;
-            return;
-        }
-    }
-    if (list->count == MESSAGE_ATTACHMENTS_MAX) {
-        draft->record.cut = true;
-        return;
-    }
-    draft->attachments[list->count++] = (struct message_attachment){.name = name, .sha256 = sha256};
 }
 
 static void add_delivery(struct mail_draft *draft, const struct mail_fact *fact,
@@ -235,11 +194,11 @@ static bool take_file(struct mail_draft *draft, const struct mail_fact *fact)
     bool sound = record_key_normalise(RECORD_KEY_SHA256, fact->more, room, &normal);
     struct slice digest = sound ? arena_copy(&draft->arena, normal) : (struct slice){0};
     if (fact->text.size > 0 || digest.size > 0) {
-        add_attachment(draft, fact->text, digest);
+        mail_content_add_file(draft, fact, digest);
     }
     struct slice verdict =
         fact->fourth.size > 0 ? joined(draft, fact->third, fact->fourth) : fact->third;
-    add_verdict(draft, verdict);
+    mail_content_add_verdict(draft, verdict);
     return verdict.data != NULL && (!sound || digest.data != NULL);
 }
 
@@ -282,13 +241,13 @@ static bool take_ready(struct mail_draft *draft, const struct mail_fact *fact)
 
 static bool take_verdict(struct mail_draft *draft, const struct mail_fact *fact)
 {
-    add_verdict(draft, fact->kind == MAIL_URL ? fact->more : fact->text);
+    mail_content_add_verdict(draft, fact->kind == MAIL_URL ? fact->more : fact->text);
     return true;
 }
 
 static bool take_attachment(struct mail_draft *draft, const struct mail_fact *fact)
 {
-    add_attachment(draft, fact->text, (struct slice){0});
+    mail_content_add_file(draft, fact, (struct slice){0});
     return true;
 }
 
@@ -383,7 +342,17 @@ static void observe_fact(struct observables *list, const struct mail_fact *fact)
     }
 }
 
-/* Whoever sent it first: if there is not room for all, these must not be what is missing. */
+static void observe_facts(struct observables *list, struct slice facts, bool only_findings)
+{
+    struct mail_fact fact;
+    while (mail_facts_next(&facts, &fact)) {
+        if (!only_findings || mail_fact_finding(&fact) != NULL) {
+            observe_fact(list, &fact);
+        }
+    }
+}
+
+/* Whoever sent it first, then what was found harmful: if there is not room for all, these must not be what is missing. */
 static bool collect_observables(struct mail_draft *draft, struct slice facts)
 {
     struct message_record *record = &draft->record;
@@ -396,9 +365,12 @@ static bool collect_observables(struct mail_draft *draft, struct slice facts)
     for (size_t i = 0; i < record->attachments.count; i++) {
         observables_add(&list, RECORD_KEY_SHA256, draft->attachments[i].sha256);
     }
-    struct mail_fact fact;
-    while (mail_facts_next(&facts, &fact)) {
-        observe_fact(&list, &fact);
+    const struct observables before = list;
+    observe_facts(&list, facts, false);
+    if (list.cut) {
+        list = before;
+        observe_facts(&list, facts, true);
+        observe_facts(&list, facts, false);
     }
     record->observables.count = list.count;
     record->cut = record->cut || list.cut;

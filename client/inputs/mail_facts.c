@@ -14,6 +14,15 @@
 #define SUPPLEMENT_LEAD_MIN_MS 60000U /* Two logs may stamp one moment a little differently. */
 #define SUPPLEMENT_SPREAD_MS 86340000U
 
+/* A fact is dropped if it would take the facts of its message beyond the size for its kind, unless it is the first
+ * of its sort. What a sender can repeat at will stops early, which leaves room for what follows. With
+ * OBSERVABLES_SIZE_MAX and MAIL_OUTCOMES_SIZE_MAX, the record stays within RECORD_BODY_SIZE_MAX. */
+#define REJECTIONS_SIZE_MAX ((size_t)12 << 10)
+#define CONTENT_SIZE_MAX ((size_t)20 << 10)
+#define FINDINGS_SIZE_MAX ((size_t)23 << 10)
+#define OTHERS_SIZE_MAX ((size_t)24 << 10)
+#define ENDS_SIZE_MAX ((size_t)28 << 10)
+
 struct fact_header {
     uint64_t mid_or_id; /* Other MID, ICID or DCID, whichever the kind has. */
     uint64_t number;
@@ -30,16 +39,71 @@ static bool ends_a_message(enum mail_event_kind kind)
 {
     return kind == MAIL_FINISHED || kind == MAIL_DROPPED || kind == MAIL_ABORTED ||
            kind == MAIL_QUARANTINED || kind == MAIL_DELIVERED || kind == MAIL_BOUNCED ||
-           kind == MAIL_RELEASED || kind == MAIL_DELETED;
+           kind == MAIL_RELEASED || kind == MAIL_DELETED || kind == MAIL_SPLIT ||
+           kind == MAIL_REWRITTEN;
 }
 
-/* Findings have room of their own, which a sender cannot fill with links or files. */
-static bool has_room(size_t size, size_t size_max, enum mail_event_kind kind,
-                     const struct slice texts[TEXTS])
+/* Which text of a fact is a verdict; TEXTS if none is. */
+static size_t verdict_index(enum mail_event_kind kind)
 {
-    bool is_verdict = kind == MAIL_VERDICT || kind == MAIL_SUSPECTED || kind == MAIL_FILE;
-    return size <= size_max || (is_verdict && size <= size_max + MAIL_FACTS_END_SIZE_MAX / 2 &&
-                                record_verdict_class(texts[kind == MAIL_FILE ? 2 : 0]) != NULL);
+    if (kind == MAIL_VERDICT || kind == MAIL_SUSPECTED) {
+        return 0;
+    }
+    return kind == MAIL_URL ? 1 : kind == MAIL_FILE ? 2 : TEXTS;
+}
+
+static const char *finding_of(enum mail_event_kind kind, const struct slice texts[TEXTS])
+{
+    size_t at = verdict_index(kind);
+    return at < TEXTS ? record_verdict_class(texts[at]) : NULL;
+}
+
+const char *mail_fact_finding(const struct mail_fact *fact)
+{
+    return finding_of(fact->kind,
+                      (struct slice[]){fact->text, fact->more, fact->third, fact->fourth});
+}
+
+static size_t facts_size_max(enum mail_event_kind kind, bool is_finding)
+{
+    if (kind == MAIL_TO_REJECTED) {
+        return REJECTIONS_SIZE_MAX;
+    }
+    if (verdict_index(kind) < TEXTS || kind == MAIL_ATTACHMENT || kind == MAIL_DOMAINS) {
+        return is_finding ? FINDINGS_SIZE_MAX : CONTENT_SIZE_MAX;
+    }
+    return ends_a_message(kind) ? ENDS_SIZE_MAX : OTHERS_SIZE_MAX;
+}
+
+static bool is_first_of_sort(const struct mail_facts *facts, const struct fact_header *header,
+                             const char *finding)
+{
+    struct slice rest = buffer_slice(&facts->bytes);
+    struct mail_fact fact;
+    while (mail_facts_next(&rest, &fact)) {
+        if (fact.kind == header->kind && fact.flag == header->flag &&
+            fact.is_inherited == header->is_inherited &&
+            (finding == NULL ||
+             slice_equal(slice_of(mail_fact_finding(&fact)), slice_of(finding)))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A copy has more room for what it inherits than the original had, so that it gets all of it. */
+static bool has_room(const struct mail_facts *facts, const struct fact_header *header,
+                     const struct slice texts[TEXTS], size_t fact_size)
+{
+    size_t size = facts->bytes.size + fact_size;
+    if (size <= REJECTIONS_SIZE_MAX) { /* No limit is lower. */
+        return true;
+    }
+    enum mail_event_kind kind = (enum mail_event_kind)header->kind;
+    const char *finding = finding_of(kind, texts);
+    return size <=
+               (header->is_inherited ? OTHERS_SIZE_MAX : facts_size_max(kind, finding != NULL)) ||
+           is_first_of_sort(facts, header, finding);
 }
 
 /* The longest text of an event that a record can hold. */
@@ -63,19 +127,25 @@ static bool has_escapes(enum mail_event_kind kind)
            kind == MAIL_RESPONSE || kind == MAIL_DELIVERED;
 }
 
-static bool pack(struct buffer *facts, struct fact_header *header, const struct slice texts[TEXTS])
+/* False when memory runs out. */
+static bool pack(struct mail_facts *facts, struct fact_header *header,
+                 const struct slice texts[TEXTS])
 {
     size_t total = sizeof(*header);
     for (size_t i = 0; i < TEXTS; i++) {
         header->sizes[i] = (uint16_t)texts[i].size;
         total += texts[i].size;
     }
-    if (!buffer_reserve(facts, total)) {
+    if (!has_room(facts, header, texts, total)) {
+        facts->cut = true;
+        return true;
+    }
+    if (!buffer_reserve(&facts->bytes, total)) {
         return false;
     }
-    bool packed = buffer_append(facts, header, sizeof(*header));
+    bool packed = buffer_append(&facts->bytes, header, sizeof(*header));
     for (size_t i = 0; packed && i < TEXTS; i++) {
-        packed = texts[i].size == 0 || buffer_append(facts, texts[i].data, texts[i].size);
+        packed = texts[i].size == 0 || buffer_append(&facts->bytes, texts[i].data, texts[i].size);
     }
     return packed;
 }
@@ -108,21 +178,19 @@ static struct slice cut_text(enum mail_event_kind kind, size_t i, struct slice t
     return slice_cut(text, i == 3 ? MESSAGE_ADDRESS_SIZE_MAX : MESSAGE_TEXT_SIZE_MAX);
 }
 
-/* Cuts the texts to what a record holds; their sizes together. */
-static size_t cut_texts(enum mail_event_kind kind, struct slice texts[TEXTS], bool *cut)
+/* Cuts the texts to what a record holds. A verdict may move to `room`. */
+static void cut_texts(enum mail_event_kind kind, struct slice texts[TEXTS],
+                      char room[MESSAGE_TEXT_SIZE_MAX], bool *cut)
 {
-    size_t total = 0;
     for (size_t i = 0; i < TEXTS; i++) {
         if (texts[i].size <= MESSAGE_TEXT_SIZE_MAX) { /* No limit is lower. */
-            total += texts[i].size;
             continue;
         }
-        struct slice text = cut_text(kind, i, texts[i]);
+        struct slice text = i == verdict_index(kind) ? record_verdict_shorten(texts[i], room)
+                                                     : cut_text(kind, i, texts[i]);
         *cut = *cut || text.size < texts[i].size;
         texts[i] = text;
-        total += text.size;
     }
-    return total;
 }
 
 bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms)
@@ -145,24 +213,16 @@ bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, ui
         }
         texts[0] = buffer_slice(&plain);
     }
-    size_t total = sizeof(struct fact_header) + cut_texts(event->kind, texts, &facts->cut);
-    bool added = true;
-    size_t size_max = MAIL_FACTS_SIZE_MAX;
-    if (ends_a_message(event->kind)) {
-        size_max += MAIL_FACTS_END_SIZE_MAX;
-    }
-    if (!has_room(facts->bytes.size + total, size_max, event->kind, texts)) {
-        facts->cut = true;
-    } else {
-        struct fact_header header = {
-            .mid_or_id = event->other_mid | event->icid | event->dcid, /* At most one is set. */
-            .number = event->number,
-            .at_ms = at_ms,
-            .kind = (uint8_t)event->kind,
-            .flag = event->flag,
-        };
-        added = pack(&facts->bytes, &header, texts);
-    }
+    char room[MESSAGE_TEXT_SIZE_MAX];
+    cut_texts(event->kind, texts, room, &facts->cut);
+    struct fact_header header = {
+        .mid_or_id = event->other_mid | event->icid | event->dcid, /* At most one is set. */
+        .number = event->number,
+        .at_ms = at_ms,
+        .kind = (uint8_t)event->kind,
+        .flag = event->flag,
+    };
+    bool added = pack(facts, &header, texts);
     buffer_release(&plain);
     return added;
 }
@@ -222,16 +282,10 @@ bool mail_facts_inherit(struct mail_facts *facts, const struct mail_facts *origi
     struct slice rest = buffer_slice(&origin->bytes);
     struct mail_fact fact;
     bool added = true;
+    facts->cut = facts->cut || origin->cut;
     while (added && mail_facts_next(&rest, &fact)) {
         const struct slice texts[TEXTS] = {fact.text, fact.more, fact.third, fact.fourth};
-        size_t total = sizeof(struct fact_header) + fact.text.size + fact.more.size +
-                       fact.third.size + fact.fourth.size;
         if (!is_of_content(fact.kind)) {
-            continue;
-        }
-        /* Half of the room stays for what the message itself meets. */
-        if (!has_room(facts->bytes.size + total, MAIL_FACTS_SIZE_MAX / 2, fact.kind, texts)) {
-            facts->cut = true;
             continue;
         }
         struct fact_header header = {
@@ -242,7 +296,7 @@ bool mail_facts_inherit(struct mail_facts *facts, const struct mail_facts *origi
             .flag = fact.flag,
             .is_inherited = true,
         };
-        added = pack(&facts->bytes, &header, texts);
+        added = pack(facts, &header, texts);
     }
     return added;
 }

@@ -15,12 +15,6 @@
 #include "encoded_words.h"
 #include "mail_logs_line.h"
 
-/* Bytes; beyond it further facts of a message are dropped, but for how it ended, for which there
- * is some more room. With OBSERVABLES_SIZE_MAX and MAIL_OUTCOMES_SIZE_MAX, any record stays within
- * RECORD_BODY_SIZE_MAX. */
-#define MAIL_FACTS_SIZE_MAX ((size_t)24 << 10)
-#define MAIL_FACTS_END_SIZE_MAX ((size_t)4 << 10)
-
 /* Bytes of all outcomes of a record, which repeat addresses and answers; numbers and names of fields
  * counted as MAIL_OUTCOME_COST. */
 #define MAIL_OUTCOMES_SIZE_MAX ((size_t)14 << 10)
@@ -40,7 +34,7 @@ struct mail_facts {
 bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms);
 
 /* Add what a message made out of another one has in common with it: where it came from, and what is
- * in it. Its own lines count more. False when memory runs out. */
+ * in it. It gets every class of finding. Its own lines count more. False when memory runs out. */
 bool mail_facts_inherit(struct mail_facts *facts, const struct mail_facts *origin);
 
 /*
@@ -67,6 +61,9 @@ struct mail_fact {
 /* Take the first fact off the packed ones; false if there is none. Texts borrow from them. */
 bool mail_facts_next(struct slice *rest, struct mail_fact *out);
 
+/* record_verdict_class() of its verdict; NULL if it has none. */
+const char *mail_fact_finding(const struct mail_fact *fact);
+
 /* Set a text of a record to what a fact says; one that was inherited only fills a gap. */
 void mail_fact_fill(struct slice *field, const struct mail_fact *fact, struct slice text);
 
@@ -76,11 +73,12 @@ struct mail_draft {
     struct slice recipients[MESSAGE_RECIPIENTS_MAX];
     struct slice verdicts[MESSAGE_VERDICTS_MAX];
     struct message_attachment attachments[MESSAGE_ATTACHMENTS_MAX];
+    uint8_t attachment_ranks[MESSAGE_ATTACHMENTS_MAX]; /* The lowest makes way. */
     struct slice names_raw[MESSAGE_ATTACHMENTS_MAX];
     struct message_delivery deliveries[MESSAGE_DELIVERIES_MAX];
     struct message_relation relations[MESSAGE_RELATIONS_MAX];
     struct record_observable observables[RECORD_OBSERVABLES_MAX];
-    struct message_outcome outcomes[MESSAGE_OUTCOMES_MAX];
+    struct message_outcome outcomes[MESSAGE_OUTCOMES_MAX + 1]; /* One to spare, until it is cut. */
     struct quarantine_event quarantine_events[MESSAGE_QUARANTINE_EVENTS_MAX];
     struct slice passed_on[MESSAGE_VERDICTS_MAX];
     char sender_ip[64];

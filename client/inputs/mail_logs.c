@@ -109,7 +109,7 @@ static struct status relate(struct mail_logs *logs, struct mail_event *event,
     mail_memory_hold(memory, other, message->position);
     status = mail_memory_learn(memory, other, &told);
     status = failed(status) ? status : mail_memory_inherit(other, &message->facts);
-    event->flag = !other->facts.cut;
+    event->flag = true;
     return status;
 }
 

@@ -84,7 +84,7 @@ enum mail_event_kind {
     MAIL_DOMAINS,        /* text: domain of the header's sender; more: of Reply-To. */
     MAIL_SUSPECTED,      /* text: verdict; more: suspected domains, with commas. */
     MAIL_RELAYED,        /* text: address behind the relay; third: its SBRS. */
-    MAIL_SPLIT,          /* other_mid: the new one; text: reason; flag: it inherited in full. */
+    MAIL_SPLIT,          /* other_mid: the new one; text: reason; flag: it has inherited. */
     MAIL_SPLIT_FROM,     /* Of the new one; made by mail_logs.c, no line says it by itself. */
     MAIL_GENERATED,      /* other_mid: the one it comes from; text: reason; flag: a new letter. */
     MAIL_REWRITTEN,      /* As MAIL_SPLIT. */

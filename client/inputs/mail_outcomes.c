@@ -25,48 +25,35 @@ static struct message_outcome outcome_of(const struct mail_fact *fact,
                                     .host = fact->third};
 }
 
-/* NULL if there is no room for one more. A delivery makes way: who did not get the message is asked
- * for. */
-static struct message_outcome *find_outcome(struct mail_draft *draft, uint64_t rid)
+static bool is(const struct message_outcome *outcome, enum message_disposition disposition)
+{
+    return slice_equal(outcome->disposition, mail_outcome_word(disposition));
+}
+
+/* Adds the recipient if it is not listed. That may take the spare place, which the caller must free again. */
+static struct message_outcome *get_outcome(struct mail_draft *draft, uint64_t rid)
 {
     struct codec_list *list = &draft->record.outcomes;
-    struct message_outcome *delivered = NULL;
     for (size_t i = 0; i < list->count; i++) {
-        struct message_outcome *outcome = &draft->outcomes[i];
-        if (outcome->rid == rid &&
-            !slice_equal(outcome->disposition, mail_outcome_word(MESSAGE_REJECTED))) {
-            return outcome;
+        if (draft->outcomes[i].rid == rid && !is(&draft->outcomes[i], MESSAGE_REJECTED)) {
+            return &draft->outcomes[i];
         }
-        delivered = slice_equal(outcome->disposition, mail_outcome_word(MESSAGE_DELIVERED))
-                        ? outcome
-                        : delivered;
     }
-    if (list->count == MESSAGE_OUTCOMES_MAX) {
-        draft->record.cut = true;
-        if (delivered == NULL) {
-            return NULL;
-        }
-    } else {
-        delivered = &draft->outcomes[list->count];
-        list->count++;
-    }
-    *delivered =
+    draft->outcomes[list->count] =
         (struct message_outcome){.rid = rid, .disposition = mail_outcome_word(MESSAGE_PENDING)};
-    return delivered;
+    return &draft->outcomes[list->count++];
 }
 
 void mail_outcome_set(struct mail_draft *draft, uint64_t rid, const struct message_outcome *next)
 {
-    struct message_outcome *known = find_outcome(draft, rid);
-    if (known == NULL) {
-        return;
-    }
+    struct message_outcome *known = get_outcome(draft, rid);
     struct slice recipient = next->recipient.size > 0 ? next->recipient : known->recipient;
     if (message_outcome_is_followed(known, next)) {
         *known = *next;
     }
     known->rid = rid;
     known->recipient = recipient;
+    message_outcomes_cut(&draft->record);
 }
 
 /* To the recipients that the fact names, or to the whole message. */
@@ -95,9 +82,10 @@ void mail_outcome_answer(struct mail_draft *draft, const struct mail_fact *fact)
     struct slice rids = fact->more;
     uint64_t rid = 0;
     for (scan_blanks(&rids); scan_number(&rids, RECORD_NUMBER_MAX, &rid); scan_blanks(&rids)) {
-        struct message_outcome *outcome = find_outcome(draft, rid);
-        if (outcome != NULL) {
-            outcome->response = fact->text;
+        get_outcome(draft, rid)->response = fact->text;
+        if (draft->record.outcomes.count > MESSAGE_OUTCOMES_MAX) { /* Its delivery is not listed. */
+            draft->record.outcomes.count--;
+            draft->record.cut = true;
         }
         scan_literal(&rids, ",");
     }
@@ -118,19 +106,15 @@ void mail_outcome_reject(struct mail_draft *draft, struct slice recipient, struc
             return;
         }
     }
-    if (list->count == MESSAGE_OUTCOMES_MAX) {
-        draft->record.cut = true;
-        return;
-    }
-    draft->outcomes[list->count] = next;
-    list->count++;
+    draft->outcomes[list->count++] = next;
+    message_outcomes_cut(&draft->record);
 }
 
 static void leave(struct mail_draft *draft, struct slice address, uint64_t at_ms)
 {
     for (size_t i = 0; i < draft->record.outcomes.count; i++) {
         struct message_outcome *outcome = &draft->outcomes[i];
-        if (slice_equal(outcome->recipient, address)) {
+        if (slice_equal(outcome->recipient, address) && !is(outcome, MESSAGE_REJECTED)) {
             outcome->disposition = mail_outcome_word(MESSAGE_SPLIT);
             outcome->at_ms = at_ms;
         }
@@ -208,24 +192,46 @@ void mail_outcome_rewrite(struct mail_draft *draft, const struct mail_fact *fact
     }
 }
 
-/* Answers are left out first, then the last recipients. */
+/* Take a text's size from `*room`, or leave the text out. */
+static bool fit(struct mail_draft *draft, struct slice *text, size_t *room)
+{
+    if (text->size > *room) {
+        *text = (struct slice){0};
+        draft->record.cut = true;
+        return false;
+    }
+    *room -= text->size;
+    return true;
+}
+
+static void fit_answers(struct mail_draft *draft, bool of_deliveries, size_t *room)
+{
+    for (size_t i = 0; i < draft->record.outcomes.count; i++) {
+        if (is(&draft->outcomes[i], MESSAGE_DELIVERED) == of_deliveries) {
+            fit(draft, &draft->outcomes[i].response, room);
+            fit(draft, &draft->outcomes[i].host, room);
+        }
+    }
+}
+
+/* Answers are left out first, then addresses. Rejections stand last and are known only by their addresses: the
+ * first has room of its own, and the others go if theirs do not fit. */
 void mail_outcomes_limit(struct mail_draft *draft)
 {
     struct codec_list *list = &draft->record.outcomes;
-    size_t size = 0;
-    for (size_t i = 0; i < list->count; i++) {
-        struct message_outcome *outcome = &draft->outcomes[i];
-        size += outcome->recipient.size + MAIL_OUTCOME_COST;
-        if (size + outcome->response.size + outcome->host.size > MAIL_OUTCOMES_SIZE_MAX) {
-            outcome->response = (struct slice){0};
-            outcome->host = (struct slice){0};
-            draft->record.cut = true;
-        }
-        size += outcome->response.size + outcome->host.size;
-        if (size > MAIL_OUTCOMES_SIZE_MAX) {
-            list->count = i;
-        }
+    size_t room =
+        MAIL_OUTCOMES_SIZE_MAX - list->count * MAIL_OUTCOME_COST - MESSAGE_ADDRESS_SIZE_MAX;
+    size_t at = 0;
+    for (; at < list->count && !is(&draft->outcomes[at], MESSAGE_REJECTED); at++) {
+        fit(draft, &draft->outcomes[at].recipient, &room);
     }
+    room += MESSAGE_ADDRESS_SIZE_MAX;
+    while (at < list->count && fit(draft, &draft->outcomes[at].recipient, &room)) {
+        at++;
+    }
+    list->count = at;
+    fit_answers(draft, false, &room);
+    fit_answers(draft, true, &room);
 }
 
 static bool is_told_better(const struct mail_draft *draft, size_t at)

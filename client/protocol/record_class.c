@@ -53,17 +53,19 @@ static bool says(struct slice text, enum message_disposition disposition)
 static bool gave_up_all_recipients(const struct message_record *record)
 {
     const struct message_outcome *outcomes = record->outcomes.items;
-    bool any_left = says(record->disposition, MESSAGE_SPLIT);
+    size_t left = 0;
     for (size_t i = 0; i < record->outcomes.count; i++) {
         if (says(outcomes[i].disposition, MESSAGE_SPLIT)) {
-            any_left = true;
+            left++;
         } else if (!says(outcomes[i].disposition, MESSAGE_REJECTED)) {
             return false;
         }
     }
-    bool kept_unlisted =
-        record->recipient_count > record->outcomes.count && record->deliveries.count > 0;
-    return any_left && !kept_unlisted;
+    struct slice overall = record->overall.disposition;
+    bool went_on =
+        record->deliveries.count > 0 || (overall.size > 0 && !says(overall, MESSAGE_SPLIT));
+    bool kept_unlisted = record->recipient_count > left && went_on;
+    return (left > 0 || says(record->disposition, MESSAGE_SPLIT)) && !kept_unlisted;
 }
 
 bool record_has_passed_on(const struct message_record *record, struct slice finding)

@@ -137,6 +137,8 @@ struct item_rules {
     size_t count_max;
     int (*compare)(const void *left, const void *right);
     bool (*says)(const void *item, const void *less); /* All that `less` says, the item says. */
+    /* Whether an item of a sorted list that is too long is among the last to go. May be NULL. */
+    bool (*matters)(const struct message_record *record, size_t at);
 };
 
 static int compare_texts(const void *left, const void *right)
@@ -244,21 +246,59 @@ static bool event_says(const void *item, const void *less)
     return compare_events(item, less) == 0;
 }
 
-static const struct item_rules event_rules = {
-    sizeof(struct quarantine_event), MESSAGE_QUARANTINE_EVENTS_MAX, compare_events, event_says};
+static bool event_matters(const struct message_record *record, size_t at)
+{
+    return at + 1 == record->quarantine_events.count;
+}
+
+static bool verdict_matters(const struct message_record *record, size_t at)
+{
+    const struct slice *verdicts = record->verdicts.items;
+    const char *finding = record_verdict_class(verdicts[at]);
+    return finding != NULL && !record_verdicts_have(verdicts, at, finding);
+}
+
+static bool attachment_matters(const struct message_record *record, size_t at)
+{
+    return ((const struct message_attachment *)record->attachments.items)[at].sha256.size > 0;
+}
+
+/* The sender's address, digests, and what a finding quotes. */
+static bool observable_matters(const struct message_record *record, size_t at)
+{
+    const struct record_observable *items = record->observables.items;
+    const struct slice *verdicts = record->verdicts.items;
+    struct slice head = slice_cut(items[at].value, RECORD_VERDICT_WORD_SIZE_MAX);
+    bool matters =
+        slice_equal(head, record->sender_ip) || slice_equal(items[at].type, slice_of("sha256"));
+    for (size_t i = 0; !matters && head.size > 0 && i < record->verdicts.count; i++) {
+        matters = verdicts[i].size >= head.size &&
+                  memmem(verdicts[i].data, verdicts[i].size, head.data, head.size) != NULL &&
+                  record_verdict_class(verdicts[i]) != NULL;
+    }
+    return matters;
+}
+
+static const struct item_rules event_rules = {sizeof(struct quarantine_event),
+                                              MESSAGE_QUARANTINE_EVENTS_MAX, compare_events,
+                                              event_says, event_matters};
 static const struct item_rules recipient_rules = {sizeof(struct slice), MESSAGE_RECIPIENTS_MAX,
-                                                  compare_texts, text_says};
+                                                  compare_texts, text_says, NULL};
+static const struct item_rules name_rules = {sizeof(struct slice), MESSAGE_ATTACHMENTS_MAX,
+                                             compare_texts, text_says, NULL};
 static const struct item_rules verdict_rules = {sizeof(struct slice), MESSAGE_VERDICTS_MAX,
-                                                compare_verdicts, text_says};
+                                                compare_verdicts, text_says, verdict_matters};
 static const struct item_rules attachment_rules = {sizeof(struct message_attachment),
                                                    MESSAGE_ATTACHMENTS_MAX, compare_attachments,
-                                                   attachment_says};
-static const struct item_rules delivery_rules = {
-    sizeof(struct message_delivery), MESSAGE_DELIVERIES_MAX, compare_deliveries, delivery_says};
+                                                   attachment_says, attachment_matters};
+static const struct item_rules delivery_rules = {sizeof(struct message_delivery),
+                                                 MESSAGE_DELIVERIES_MAX, compare_deliveries,
+                                                 delivery_says, NULL};
 static const struct item_rules relation_rules = {
-    sizeof(struct message_relation), MESSAGE_RELATIONS_MAX, compare_relations, relation_says};
-static const struct item_rules observable_rules = {
-    sizeof(struct record_observable), RECORD_OBSERVABLES_MAX, compare_observables, observable_says};
+    sizeof(struct message_relation), MESSAGE_RELATIONS_MAX, compare_relations, relation_says, NULL};
+static const struct item_rules observable_rules = {sizeof(struct record_observable),
+                                                   RECORD_OBSERVABLES_MAX, compare_observables,
+                                                   observable_says, observable_matters};
 
 static const char *item_at(const struct item_rules *rules, const struct codec_list *list, size_t i)
 {
@@ -324,10 +364,26 @@ static void add_unsaid(const struct item_rules *rules, const struct codec_list *
     }
 }
 
+/* Cut a list of the record from its end, sparing what matters for as long as others can go. */
+static void cut_list(const struct item_rules *rules, struct message_record *record,
+                     struct codec_list *list)
+{
+    for (size_t i = list->count; rules->matters != NULL && i > 0 && list->count > rules->count_max;
+         i--) {
+        if (!rules->matters(record, i - 1)) {
+            char *item = (char *)list->items + (i - 1) * rules->size;
+            memmove(item, item + rules->size, (list->count - i) * rules->size);
+            list->count--;
+        }
+    }
+    list->count = rules->count_max;
+    record->cut = true;
+}
+
 /* A list that says all that the other does stays as it is, in the order of the log. */
 static struct status unite(const struct item_rules *rules, const struct codec_list *one,
                            const struct codec_list *other, struct arena *arena,
-                           struct codec_list *out)
+                           struct message_record *record, struct codec_list *out)
 {
     bool one_says_all = list_says_all(rules, one, other);
     bool other_says_all = list_says_all(rules, other, one);
@@ -346,82 +402,11 @@ static struct status unite(const struct item_rules *rules, const struct codec_li
     add_unsaid(rules, one, other, out);
     add_unsaid(rules, other, one, out);
     qsort(out->items, out->count, rules->size, rules->compare);
-    out->count = out->count < rules->count_max ? out->count : rules->count_max;
-    return OK;
-}
-
-/* -------------------------------------------------------------------------------------- outcomes */
-
-static bool is_rejected(const struct message_outcome *outcome)
-{
-    return slice_equal(outcome->disposition, slice_of("rejected"));
-}
-
-/* By address if both know it, else by number, which who was rejected never got. */
-static bool same_recipient(const struct message_outcome *one, const struct message_outcome *other)
-{
-    if (is_rejected(one) != is_rejected(other)) {
-        return false;
-    }
-    if (one->recipient.size > 0 && other->recipient.size > 0) {
-        return slice_equal(one->recipient, other->recipient);
-    }
-    return !is_rejected(one) && one->rid == other->rid;
-}
-
-static void fold_outcome(struct codec_list *list, const struct message_outcome *other)
-{
-    struct message_outcome *items = list->items;
-    size_t at = 0;
-    while (at < list->count && !same_recipient(&items[at], other)) {
-        at++;
-    }
-    if (at == list->count) {
-        items[at] = *other;
-        list->count++;
-        return;
-    }
-    bool yields = message_outcome_yields(&items[at], other);
-    struct message_outcome both = yields ? *other : items[at];
-    const struct message_outcome *rest = yields ? &items[at] : other;
-    if (both.response.size == 0 && rest->at_ms == 0) { /* An answer, and nothing it was said to. */
-        both.response = rest->response;
-    }
-    both.recipient = fuller(items[at].recipient, other->recipient);
-    both.rid = smaller(items[at].rid, other->rid);
-    items[at] = both;
-}
-
-/* A record of 0.1.0 says in one word what became of all. */
-static struct message_outcome overall_of(const struct message_record *record)
-{
-    bool is_told = record->outcomes.count > 0 || record->overall.disposition.size > 0 ||
-                   slice_equal(record->disposition, slice_of("pending")) ||
-                   slice_equal(record->disposition, slice_of("finished"));
-    return is_told ? record->overall
-                   : (struct message_outcome){.disposition = record->disposition,
-                                              .response = record->response,
-                                              .at_ms = record->last_ms};
-}
-
-static struct status fold_outcomes(const struct message_record *one,
-                                   const struct message_record *other, struct arena *arena,
-                                   struct message_record *out)
-{
-    size_t count = one->outcomes.count + other->outcomes.count;
-    const struct message_outcome *more = other->outcomes.items;
-    const struct message_outcome overall[] = {overall_of(one), overall_of(other)};
-    out->overall = overall[message_outcome_yields(&overall[0], &overall[1])];
-    out->outcomes.items = arena_alloc(arena, count, sizeof(struct message_outcome));
-    if (out->outcomes.items == NULL) {
-        return fail(STATUS_NO_MEMORY, "put a message together");
-    }
-    out->outcomes.count = one->outcomes.count;
-    if (one->outcomes.count > 0) {
-        memcpy(out->outcomes.items, one->outcomes.items, one->outcomes.count * sizeof(*more));
-    }
-    for (size_t i = 0; i < other->outcomes.count; i++) {
-        fold_outcome(&out->outcomes, &more[i]);
+    if (out->count > rules->count_max) {
+        cut_list(rules, record, out);
+        *out = list_says_all(rules, one, out)     ? *one
+               : list_says_all(rules, other, out) ? *other
+                                                  : *out;
     }
     return OK;
 }
@@ -438,8 +423,8 @@ struct status message_record_fold(const struct message_record *one,
     } lists[] = {
         {&recipient_rules, &one->recipients, &other->recipients, &out->recipients},
         {&verdict_rules, &one->verdicts, &other->verdicts, &out->verdicts},
-        {&verdict_rules, &one->names_raw, &other->names_raw, &out->names_raw},
-        {&verdict_rules, &one->passed_on, &other->passed_on, &out->passed_on},
+        {&name_rules, &one->names_raw, &other->names_raw, &out->names_raw},
+        {&name_rules, &one->passed_on, &other->passed_on, &out->passed_on},
         {&event_rules, &one->quarantine_events, &other->quarantine_events, &out->quarantine_events},
         {&attachment_rules, &one->attachments, &other->attachments, &out->attachments},
         {&delivery_rules, &one->deliveries, &other->deliveries, &out->deliveries},
@@ -448,18 +433,17 @@ struct status message_record_fold(const struct message_record *one,
     };
     *out = (struct message_record){0};
     fold_scalars(one, other, out);
-    struct status status = fold_outcomes(one, other, arena, out);
+    struct status status = message_outcomes_fold(one, other, arena, out);
     for (size_t i = 0; !failed(status) && i < sizeof(lists) / sizeof(lists[0]); i++) {
-        status = unite(lists[i].rules, lists[i].one, lists[i].other, arena, lists[i].out);
+        status = unite(lists[i].rules, lists[i].one, lists[i].other, arena, out, lists[i].out);
     }
     if (failed(status)) {
         return status;
     }
     out->recipient_count = larger(out->recipient_count, out->recipients.count);
     message_record_settle(out);
-    if (out->outcomes.count > MESSAGE_OUTCOMES_MAX) {
-        out->outcomes.count = MESSAGE_OUTCOMES_MAX;
-        out->cut = true;
+    if (message_outcomes_cut(out)) {
+        message_record_settle(out); /* Its response is that of an outcome that is still listed. */
     }
     return OK;
 }

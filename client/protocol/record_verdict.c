@@ -89,3 +89,49 @@ const char *record_verdict_class(struct slice verdict)
     }
     return NULL;
 }
+
+bool record_verdicts_have(const struct slice *verdicts, size_t count, const char *finding)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (slice_equal(slice_of(record_verdict_class(verdicts[i])), slice_of(finding))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* False if only a part of the text fits. */
+static bool append(char room[MESSAGE_TEXT_SIZE_MAX], size_t *size, struct slice text)
+{
+    struct slice part = slice_cut(text, MESSAGE_TEXT_SIZE_MAX - *size);
+    memcpy(room + *size, text.data, part.size);
+    *size += part.size;
+    return part.size == text.size;
+}
+
+static bool append_word(char room[MESSAGE_TEXT_SIZE_MAX], size_t *size, struct slice word)
+{
+    if (word.size <= RECORD_VERDICT_WORD_SIZE_MAX) {
+        return append(room, size, word);
+    }
+    const char *first = word.data;
+    struct slice head = slice_cut(word, RECORD_VERDICT_WORD_SIZE_MAX);
+    bool in_quotes =
+        (*first == '\'' || *first == '"') && memrchr(first, *first, head.size) == first;
+    return append(room, size, head) && append(room, size, slice_of("...")) &&
+           append(room, size, (struct slice){first, in_quotes ? 1 : 0});
+}
+
+struct slice record_verdict_shorten(struct slice verdict, char room[MESSAGE_TEXT_SIZE_MAX])
+{
+    const char *at = verdict.data;
+    const char *end = at + verdict.size;
+    size_t size = 0;
+    for (bool has_room = true; has_room && at < end;) {
+        const char *next = *at == ' ' ? at + 1 : skip_word(at, end);
+        const struct slice word = {at, (size_t)(next - at)};
+        has_room = next == end ? append(room, &size, word) : append_word(room, &size, word);
+        at = next;
+    }
+    return (struct slice){room, size};
+}

@@ -172,8 +172,7 @@ def copies(node: Node) -> None:
         "late": ([*rewrite, virus], [], "clean threat"),
         "later": (rewrite, [virus], "clean threat"),
         "closed": ([virus, *reinject[1:], rewrite[0]], [], "clean threat"),
-        "crowded": ([*links, f"MID {{0}} URL http://b.example/{0:080} has category Phishing", *rewrite], [],
-                    "clean threat"),
+        "crowded": ([*links, f"MID {{0}} URL http://b.example/{0:080} has category Phishing", *rewrite], [], "threat"),
         "released": (held + reinject, [], "spam"),
         "forgotten": (held, reinject, "clean spam"),
     }

@@ -392,4 +392,13 @@ bool record_is_replaced(const struct message_record *record);
  * "outbreak", "dlp", "spf", "dkim", "dmarc" or "sender". NULL: nothing. */
 const char *record_verdict_class(struct slice verdict);
 
+/* Whether one of the verdicts has this record_verdict_class(), which is not NULL. */
+bool record_verdicts_have(const struct slice *verdicts, size_t count, const char *finding);
+
+#define RECORD_VERDICT_WORD_SIZE_MAX 128
+
+/* Fit a long verdict into `room` without changing its class: long words, such as links, are shortened before the
+ * end is cut. */
+struct slice record_verdict_shorten(struct slice verdict, char room[MESSAGE_TEXT_SIZE_MAX]);
+
 #endif

@@ -1,5 +1,6 @@
 # Programs of this folder.
 add_unit_test(client record_test)
+add_unit_test(client mail_padding_test SOURCES mail_logs_harness.c)
 add_unit_test(client record_fold_test SOURCES mail_logs_harness.c)
 add_unit_test(client mail_logs_test SOURCES mail_logs_harness.c)
 add_unit_test(client mail_story_test SOURCES mail_logs_harness.c)

@@ -1,0 +1,92 @@
+/*
+ * Choosing the verdicts and attachments that a record lists.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "mail_content.h"
+
+enum file_rank { FILE_NAMED, FILE_HASHED, FILE_HARMFUL };
+
+/* In a full list: the last harmless verdict or, for a new class, the last that repeats one. Otherwise NULL. */
+static struct slice *find_place(struct slice verdicts[MESSAGE_VERDICTS_MAX], const char *finding)
+{
+    for (size_t i = MESSAGE_VERDICTS_MAX; i > 0; i--) {
+        if (record_verdict_class(verdicts[i - 1]) == NULL) {
+            return &verdicts[i - 1];
+        }
+    }
+    if (record_verdicts_have(verdicts, MESSAGE_VERDICTS_MAX, finding)) {
+        return NULL;
+    }
+    for (size_t i = MESSAGE_VERDICTS_MAX - 1; i > 0; i--) {
+        if (record_verdicts_have(verdicts, i, record_verdict_class(verdicts[i]))) {
+            return &verdicts[i];
+        }
+    }
+    return NULL;
+}
+
+void mail_content_add_verdict(struct mail_draft *draft, struct slice text)
+{
+    struct codec_list *list = &draft->record.verdicts;
+    if (text.size == 0) {
+        return;
+    }
+    for (size_t i = 0; i < list->count; i++) {
+        if (slice_equal(draft->verdicts[i], text)) {
+            return; /* The final verdict repeats the interim one. */
+        }
+    }
+    if (list->count < MESSAGE_VERDICTS_MAX) {
+        draft->verdicts[list->count++] = text;
+        return;
+    }
+    draft->record.cut = true;
+    const char *finding = record_verdict_class(text);
+    struct slice *place = finding != NULL ? find_place(draft->verdicts, finding) : NULL;
+    if (place != NULL) {
+        *place = text;
+    }
+}
+
+static bool is_same_file(const struct message_attachment *known, struct slice name,
+                         struct slice sha256)
+{
+    return slice_equal(known->name, name) &&
+           (known->sha256.size == 0 || sha256.size == 0 || slice_equal(known->sha256, sha256));
+}
+
+static uint8_t rank_of(const struct mail_fact *fact, struct slice sha256)
+{
+    if (mail_fact_finding(fact) != NULL) {
+        return FILE_HARMFUL;
+    }
+    return sha256.size > 0 ? FILE_HASHED : FILE_NAMED;
+}
+
+void mail_content_add_file(struct mail_draft *draft, const struct mail_fact *fact,
+                           struct slice sha256)
+{
+    struct codec_list *list = &draft->record.attachments;
+    uint8_t *ranks = draft->attachment_ranks;
+    uint8_t rank = rank_of(fact, sha256);
+    size_t place = 0;
+    for (size_t i = 0; i < list->count; i++) {
+        struct message_attachment *known = &draft->attachments[i];
+        if (is_same_file(known, fact->text, sha256)) {
+            known->sha256 = sha256.size > 0 ? sha256 : known->sha256;
+            ranks[i] = rank > ranks[i] ? rank : ranks[i];
+            return;
+        }
+        place = ranks[i] <= ranks[place] ? i : place;
+    }
+    bool is_full = list->count == MESSAGE_ATTACHMENTS_MAX;
+    draft->record.cut = draft->record.cut || is_full;
+    if (!is_full) {
+        place = list->count++;
+    } else if (ranks[place] >= rank) {
+        return;
+    }
+    draft->attachments[place] = (struct message_attachment){.name = fact->text, .sha256 = sha256};
+    ranks[place] = rank;
+}
