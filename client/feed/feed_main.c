@@ -21,6 +21,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/inotify.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -356,7 +357,11 @@ static struct status finish(struct feed *feed)
     if (failed(status) || feed->options.follow || stop != 0) {
         return status;
     }
-    status = input_finish(feed->input);
+    bool waits = feed->follow != NULL && log_follow_line_waits(feed->follow, time(NULL));
+    if (waits && !feed->options.quiet) {
+        (void)fputs("muster-feed: the last line is incomplete; a later run will read it\n", stderr);
+    }
+    status = waits ? input_flush(feed->input) : input_finish(feed->input);
     if (!failed(status)) {
         status = submit(feed);
     }

@@ -124,6 +124,11 @@ struct status input_finish(struct input *input)
                                 : mail_logs_finish(input->mail_logs);
 }
 
+struct status input_flush(struct input *input)
+{
+    return input->lines != NULL ? OK : mail_logs_flush(input->mail_logs);
+}
+
 struct status input_checkpoint(struct input *input, uint64_t unsafe_position, uint64_t *position,
                                struct buffer *saved)
 {

@@ -56,6 +56,9 @@ void input_destroy(struct input *input); /* Takes NULL. */
 MUST_USE struct status input_read(struct input *input, struct slice chunk);
 MUST_USE struct status input_finish(struct input *input);
 
+/* As input_finish(), but a last line that has no end stays unread. */
+MUST_USE struct status input_flush(struct input *input);
+
 /* Where to read on from after a restart; what else that needs is appended to `saved`. */
 MUST_USE struct status input_checkpoint(struct input *input, uint64_t unsafe_position,
                                         uint64_t *position, struct buffer *saved);

@@ -28,6 +28,8 @@
 #include "log_folder.h"
 #include "log_unpack.h"
 
+#define LINE_WAIT_S 60 /* After that, the file was just saved without a last line end. */
+
 struct segment {
     struct log_file_identity identity;
     uint64_t base;  /* Stream position of the file's first byte; wraps for the first one. */
@@ -457,6 +459,14 @@ bool log_follow_choose(struct log_follow *follow, const struct log_folder_option
 bool log_follow_waits(const struct log_follow *follow)
 {
     return follow->folder != NULL && follow->folder->waits;
+}
+
+bool log_follow_line_waits(const struct log_follow *follow, int64_t now_s)
+{
+    struct stat info;
+    return follow->in_line && follow->checkpoint_path[0] != '\0' && follow->folder == NULL &&
+           follow->unpack == NULL && fstat(follow->file, &info) == 0 &&
+           info.st_mtime > now_s - LINE_WAIT_S && info.st_mtime < now_s + LINE_WAIT_S;
 }
 
 void log_follow_close(struct log_follow *follow)

@@ -65,6 +65,10 @@ bool log_follow_choose(struct log_follow *follow, const struct log_folder_option
 /* Whether the next file of a folder is still being written. */
 bool log_follow_waits(const struct log_follow *follow);
 
+/* Whether the last line is better left to the next run: there is a checkpoint, the line has no end, and the file
+ * changed within a minute of `now_s` (UTC). */
+bool log_follow_line_waits(const struct log_follow *follow, int64_t now_s);
+
 /* In the stream, of the next byte to be read. */
 uint64_t log_follow_position(const struct log_follow *follow);
 

@@ -62,19 +62,6 @@ static void name_host(struct mail_logs *logs, struct message *message, struct ma
     }
 }
 
-/* Where a message stands, as far as it matters for how long it is kept. */
-static void follow_state(struct mail_logs *logs, struct message *message,
-                         const struct mail_event *event)
-{
-    bool has_left = event->kind == MAIL_REWRITTEN ||
-                    (!event->flag && /* Not only one of several quarantines. */
-                     (event->kind == MAIL_RELEASED || event->kind == MAIL_DELETED));
-    message->is_finished = message->is_finished || event->kind == MAIL_FINISHED;
-    message->started_ms = event->kind == MAIL_START ? logs->memory.now_ms : message->started_ms;
-    message->is_held = (message->is_held && !has_left) || event->kind == MAIL_QUARANTINED ||
-                       (event->kind == MAIL_DELIVERED && event->flag);
-}
-
 /* ---------------------------------------------------------------------------------------- events */
 
 /* One message was made out of another: each is told, and the new one has what is known of the old
@@ -137,6 +124,13 @@ static bool says_nothing(const struct mail_logs *logs, const struct mail_event *
     return known == NULL || known->list != &logs->memory.open;
 }
 
+/* A release from the spam quarantine comes after "Message finished". */
+static bool is_last_line(const struct mail_event *event)
+{
+    return event->kind == MAIL_FINISHED ||
+           (event->kind == MAIL_REWRITTEN && slice_equal(event->text, slice_of(MAIL_SPAM_RELEASE)));
+}
+
 static struct status on_message_event(struct mail_logs *logs, struct mail_event *event)
 {
     struct message *message = NULL;
@@ -162,8 +156,7 @@ static struct status on_message_event(struct mail_logs *logs, struct mail_event 
     if (failed(status)) {
         return status;
     }
-    follow_state(logs, message, event);
-    bool is_over = event->kind == MAIL_FINISHED && !logs->memory.options.once;
+    bool is_over = is_last_line(event) && !logs->memory.options.once;
     return is_over ? mail_memory_close(&logs->memory, message, NULL) : OK;
 }
 
@@ -395,10 +388,15 @@ struct status mail_logs_read(struct mail_logs *logs, struct slice chunk)
     return line_reader_read(&logs->reader, chunk);
 }
 
+struct status mail_logs_flush(struct mail_logs *logs)
+{
+    return mail_memory_finish(&logs->memory);
+}
+
 struct status mail_logs_finish(struct mail_logs *logs)
 {
     struct status status = line_reader_finish(&logs->reader);
-    return failed(status) ? status : mail_memory_finish(&logs->memory);
+    return failed(status) ? status : mail_logs_flush(logs);
 }
 
 /* ----------------------------------------------------------------------------------- checkpoints */

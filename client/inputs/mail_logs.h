@@ -127,6 +127,9 @@ MUST_USE struct status mail_logs_read(struct mail_logs *logs, struct slice chunk
 /* The end of input: gives out all that is open, as incomplete. */
 MUST_USE struct status mail_logs_finish(struct mail_logs *logs);
 
+/* The same, but a last line that has no end stays unread. */
+MUST_USE struct status mail_logs_flush(struct mail_logs *logs);
+
 /*
  * Where to read on from after a restart, and with which contexts. `unsafe_position` is the lowest
  * position of a record given out that is not safe yet, UINT64_MAX if all are. Never goes back as

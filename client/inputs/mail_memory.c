@@ -275,6 +275,19 @@ struct status mail_memory_touch(struct mail_memory *memory, uint64_t id, struct 
     return OK;
 }
 
+/* Where a message stands, as far as it matters for how long it is kept. */
+static void follow_state(const struct mail_memory *memory, struct message *message,
+                         const struct mail_event *event)
+{
+    bool has_left = event->kind == MAIL_REWRITTEN ||
+                    (!event->flag && /* Not only one of several quarantines. */
+                     (event->kind == MAIL_RELEASED || event->kind == MAIL_DELETED));
+    message->is_finished = message->is_finished || event->kind == MAIL_FINISHED;
+    message->started_ms = event->kind == MAIL_START ? memory->now_ms : message->started_ms;
+    message->is_held = (message->is_held && !has_left) || event->kind == MAIL_QUARANTINED ||
+                       (event->kind == MAIL_DELIVERED && event->flag);
+}
+
 struct status mail_memory_learn(struct mail_memory *memory, struct message *message,
                                 const struct mail_event *event)
 {
@@ -284,6 +297,7 @@ struct status mail_memory_learn(struct mail_memory *memory, struct message *mess
     }
     message->list->size += message->facts.bytes.size - size;
     message->has_news = true;
+    follow_state(memory, message, event);
     return OK;
 }
 

@@ -241,9 +241,15 @@ static int compare_events(const void *left, const void *right)
     return by_action != 0 ? by_action : slice_compare(l->text, r->text);
 }
 
+/* "released from all quarantines" only repeats the release from a named one. */
 static bool event_says(const void *item, const void *less)
 {
-    return compare_events(item, less) == 0;
+    const struct quarantine_event *l = less;
+    const struct quarantine_event *i = item;
+    return i->at_ms == l->at_ms && slice_equal(i->action, l->action) &&
+           (slice_equal(i->text, l->text) ||
+            slice_equal(l->text, slice_of("released from all quarantines")) ||
+            slice_equal(l->text, slice_of("deleted from all quarantines")));
 }
 
 static bool event_matters(const struct message_record *record, size_t at)

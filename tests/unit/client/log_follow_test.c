@@ -84,7 +84,9 @@ static void test_growth_and_rotation(void **state)
     /* Written after our last read, before the new file: not lost. The open line is ended. */
     write_file(place.log, "three", O_APPEND, 120);
     CHECK(rename(place.log, place.old) == 0);
+    CHECK(!log_follow_line_waits(follow, 121));
     check_reads(follow, "three");
+    CHECK(log_follow_line_waits(follow, 121) && !log_follow_line_waits(follow, 180));
     write_file(place.log, "", O_EXCL, 125);
     check_reads(follow, "");
     write_file(place.log, "four\n", O_APPEND, 130);

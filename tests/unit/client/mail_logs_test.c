@@ -293,6 +293,26 @@ static void test_serial(void **state)
     harness_destroy(harness);
 }
 
+/* In a log that goes on, a release is told at once, and half a line is not told. */
+static void test_growing_log(void **state)
+{
+    (void)state;
+    static const char text[] =
+        HEADER AT "ISQ: Quarantined MID 5\n" AT "Message finished MID 5 done\n" AT
+                  "ISQ: Reinjected MID 5 as MID 6\n" AT "Message finished MID 47";
+    struct harness *harness = harness_create();
+    struct mail_logs *logs = NULL;
+    CHECK_OK(mail_logs_create(&defaults, 0, harness, harness_on_record, &logs));
+    CHECK_OK(mail_logs_read(logs, slice_of(text)));
+    CHECK_U64(harness->count, 2);
+    CHECK_SLICE(harness->records[1].record.disposition, slice_of("split"));
+    CHECK_OK(mail_logs_flush(logs));
+    CHECK_U64(harness->count, 3);
+    CHECK_U64(harness->records[2].record.mid, 6);
+    mail_logs_destroy(logs);
+    harness_destroy(harness);
+}
+
 /* More of everything than a record holds: it is cut, says so, and still fits. */
 static void test_limits(void **state)
 {
@@ -568,6 +588,7 @@ int main(void)
         cmocka_unit_test(test_too_many_open),
         cmocka_unit_test(test_serial),
         cmocka_unit_test(test_limits),
+        cmocka_unit_test(test_growing_log),
         cmocka_unit_test(test_chunking_changes_nothing),
         cmocka_unit_test(test_restart_at_every_line),
         cmocka_unit_test(test_checkpoint_advances),

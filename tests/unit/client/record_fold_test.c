@@ -142,6 +142,22 @@ static void test_day_by_day(void **state)
     forget_story(&story);
 }
 
+static void test_release_told_once(void **state)
+{
+    (void)state;
+    struct story story;
+    struct message_record both;
+    read_story(&story);
+    struct message_record named = *chapter(&story, 2);
+    struct quarantine_event event = *(struct quarantine_event *)named.quarantine_events.items;
+    event.text = slice_of("released from quarantine \"Policy\" (manual)");
+    named.quarantine_events.items = &event;
+    CHECK_OK(message_record_fold(chapter(&story, 2), &named, &story.arena, &both));
+    CHECK_U64(both.quarantine_events.count, 1);
+    CHECK_SLICE(((struct quarantine_event *)both.quarantine_events.items)->text, event.text);
+    forget_story(&story);
+}
+
 /* A number that is given out anew is another message; one that was only forgotten is not. */
 static void test_numbers_given_anew(void **state)
 {
@@ -221,11 +237,9 @@ static void test_reduced(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_any_order),
-        cmocka_unit_test(test_day_by_day),
-        cmocka_unit_test(test_numbers_given_anew),
-        cmocka_unit_test(test_records_of_old),
-        cmocka_unit_test(test_reduced),
+        cmocka_unit_test(test_any_order),         cmocka_unit_test(test_day_by_day),
+        cmocka_unit_test(test_release_told_once), cmocka_unit_test(test_numbers_given_anew),
+        cmocka_unit_test(test_records_of_old),    cmocka_unit_test(test_reduced),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
