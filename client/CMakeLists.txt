@@ -17,7 +17,7 @@ add_room(client
         protocol/record_answer.c
         protocol/record_class.c
         protocol/record_derived.c
-        protocol/record_fold.c
+        protocol/record_fold.c protocol/record_inherit.c
         protocol/record_form.c
         protocol/record_key.c
         protocol/record_outcome.c

@@ -86,23 +86,3 @@ struct status store_earlier(struct store *store, struct arena *arena,
     }
     return reader_end(&txn, store, list.count > 0, "revision");
 }
-
-struct status store_body(struct store *store, struct arena *arena, const struct record_put *put,
-                         struct slice *out)
-{
-    uint8_t storage[RECORD_IDENTITY_SIZE_MAX];
-    struct txn txn;
-    struct slice sequence;
-    struct record_row row;
-    struct record_view view = {0};
-    reader_begin(&txn, store, arena);
-    if (is_name(&(struct story_query){.serial = put->serial, .id = put->id}) &&
-        txn_get(&txn, TABLE_IDENTITY,
-                record_identity(put->kind, put->serial, put->id, put->revision, storage),
-                &sequence) &&
-        record_row_get(&txn, u64_of_key(&txn, sequence), &row)) {
-        record_view_fill(&txn, u64_of_key(&txn, sequence), &row, &view);
-    }
-    *out = view.body;
-    return reader_end(&txn, store, true, "record");
-}

@@ -9,7 +9,6 @@
 #include "record_puts.h"
 
 #include "client/record.h"
-#include "record_revision.h"
 #include "store/store.h"
 
 _Static_assert(RECORD_KEY_PARENT_DOMAIN == STORE_KEY_KIND_BARE_MAX + 1, "the first derived kind");
@@ -87,11 +86,13 @@ static struct status write_body(const struct record_taking *taking, struct messa
     return codec_encode(&message_record_codec, CODEC_TAGS, &body, taking->bodies);
 }
 
-/* Check the record, and set what identifies it. */
-static struct status name_put(const struct record_taking *taking, struct record_recall *recall,
-                              struct message_record *record, struct record_put *out)
+static struct status make_put(const struct record_taking *taking, struct record_recall *recall,
+                              size_t index, struct record_put *out)
 {
+    const struct message_record *record = &recall->batch->records[index];
+    const struct message_record *whole = record;
     char id[RECORD_ID_SIZE];
+    size_t start = taking->bodies->size;
     struct status status = message_record_check(record);
     *out = (struct record_put){
         .kind = record_form_of(record)->kind,
@@ -105,20 +106,7 @@ static struct status name_put(const struct record_taking *taking, struct record_
     if (!failed(status) && taking->level < record_form_of(record)->level) {
         status = fail(STATUS_BUSY, "this kind of record can be stored once all nodes are upgraded");
     }
-    if (!failed(status) && taking->level >= MESSAGE_RECORD_LEVEL) { /* Else bodies lack fields. */
-        status = record_revision_choose(taking->store, record, out, &recall->compared_size);
-    }
-    return status;
-}
-
-static struct status make_put(const struct record_taking *taking, struct record_recall *recall,
-                              size_t index, struct record_put *out)
-{
-    struct message_record *record = &recall->batch->records[index];
-    const struct message_record *whole = record;
-    size_t start = taking->bodies->size;
-    struct status status = name_put(taking, recall, record, out);
-    if (!failed(status) && record_needs_recall(record)) {
+    if (!failed(status) && (taking->recalls_all || record_needs_recall(record))) {
         status = record_recall(recall, index, out);
         const struct message_record *known = recall->batch->wholes[index];
         whole =

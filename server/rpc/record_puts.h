@@ -26,6 +26,7 @@ struct record_taking {
     struct buffer *bodies;                /* Stays as it is for as long as the puts are used. */
     const struct record_batch *in_flight; /* The oldest that is not applied yet, or NULL. */
     struct record_batch *made; /* If not NULL, gets this batch, for those that follow it. */
+    bool recalls_all;          /* Each record is known to have others. */
 };
 
 /* From a list of struct message_record one of struct record_put. STATUS_INVALID says which record is none, and

@@ -33,8 +33,11 @@ static bool has_files(const struct message_record *record)
 
 bool record_may_go_on(const struct message_record *record)
 {
-    return !record->complete || slice_equal(record->disposition, slice_of("quarantined")) ||
-           slice_equal(record->disposition, slice_of("partial"));
+    return !record->complete || record->relations.count > 0 ||
+           record->quarantine_events.count > 0 ||
+           slice_equal(record->disposition, slice_of("quarantined")) ||
+           slice_equal(record->disposition, slice_of("partial")) ||
+           slice_equal(record->disposition, slice_of("pending"));
 }
 
 bool record_needs_recall(const struct message_record *record)
@@ -138,6 +141,19 @@ static struct status join_unapplied(struct record_recall *recall, const struct r
 
 /* ---- Records in the state ---- */
 
+/* The next lower revision; the query moves on. */
+static struct status read_earlier(struct record_recall *recall, struct story_query *query,
+                                  struct record_view *view, struct message_record *out)
+{
+    struct status status = store_earlier(recall->store, recall->arena, query, view);
+    if (failed(status)) {
+        return status;
+    }
+    query->below = view->revision;
+    recall->read_size += view->body.size;
+    return codec_decode(&message_record_codec, CODEC_SHORT, view->body, recall->arena, out);
+}
+
 /* From the highest revision down. One that arrived in order tells all that arrived before it, unless it is a
  * supplement; so usually one record is read. STATUS_NOT_FOUND when there are no more. */
 static struct status join_stored(struct record_recall *recall, const struct record_put *put,
@@ -151,11 +167,7 @@ static struct status join_stored(struct record_recall *recall, const struct reco
         const struct message_record *known = *whole;
         struct message_record other;
         struct record_view view;
-        struct status status = store_earlier(recall->store, recall->arena, &query, &view);
-        if (failed(status)) {
-            return status;
-        }
-        status = codec_decode(&message_record_codec, CODEC_SHORT, view.body, recall->arena, &other);
+        struct status status = read_earlier(recall, &query, &view, &other);
         status = failed(status) ? status : join(recall->arena, put, &other, whole);
         if (failed(status)) {
             return status;
@@ -165,10 +177,79 @@ static struct status join_stored(struct record_recall *recall, const struct reco
             first_higher = view.sequence;
             query.after_sequence = told_up_to;
         }
-        query.below = view.revision;
-        recall->read_size += view.body.size;
     }
     return OK;
+}
+
+/* ---- Copies whose original was read by an earlier run ---- */
+
+static bool is_related(const struct message_record *record, uint64_t mid)
+{
+    const struct message_relation *relations = record->relations.items;
+    bool found = false;
+    for (size_t i = 0; i < record->relations.count; i++) {
+        found = found || relations[i].mid == mid;
+    }
+    return found;
+}
+
+/* The original's last record from before the copy was made: later verdicts are its own. `record` tells of the
+ * making. STATUS_NOT_FOUND if there is none. */
+static struct status find_original(struct record_recall *recall,
+                                   const struct message_record *record, uint64_t mid,
+                                   uint64_t copy_mid, struct message_record *out)
+{
+    char id[RECORD_ID_SIZE];
+    struct story_query query = {
+        .kind = RECORD_MESSAGE,
+        .serial = record->serial,
+        .id = slice_of(message_record_id(&(struct message_record){.mid = mid}, id)),
+        .below = UINT64_MAX};
+    for (size_t i = 0; i < OTHERS_MAX && query.below > 0 && recall->read_size < READ_SIZE_MAX;
+         i++) {
+        struct record_view view;
+        struct status status = read_earlier(recall, &query, &view, out);
+        if (failed(status) ||
+            (!out->supplement && !is_related(out, copy_mid) && out->start_ms <= record->start_ms &&
+             out->last_ms + MESSAGE_SILENCE_MAX_MS >= record->start_ms)) {
+            return status;
+        }
+    }
+    return fail(STATUS_NOT_FOUND, "there is no such original");
+}
+
+/* For a record of the original `mid`, or of its copy. */
+static struct status hand_down(struct record_recall *recall, size_t index, uint64_t mid,
+                               uint64_t copy_mid)
+{
+    const struct message_record *record = &recall->batch->records[index];
+    const struct message_record *known = recall->batch->wholes[index];
+    struct message_record original;
+    struct status status = find_original(recall, record, mid, copy_mid, &original);
+    if (failed(status)) {
+        return status.code == STATUS_NOT_FOUND ? OK : status;
+    }
+    struct message_record *whole = arena_alloc(recall->arena, 1, sizeof *whole);
+    if (whole == NULL) {
+        return fail(STATUS_NO_MEMORY, "put a message together");
+    }
+    recall->batch->wholes[index] = whole;
+    return record->mid == copy_mid ? message_inherit(known, &original, recall->arena, whole)
+                                   : message_pass_on(known, &original, recall->arena, whole);
+}
+
+static struct status join_relatives(struct record_recall *recall, size_t index)
+{
+    const struct message_record *record = &recall->batch->records[index];
+    if (record->sender_ip.size > 0) { /* Its reader saw the original arrive, and has done this. */
+        return OK;
+    }
+    if (message_original(record) != 0) {
+        return hand_down(recall, index, message_original(record), record->mid);
+    }
+    return record->started || message_first_copy(record) == 0
+               ? OK
+               : hand_down(recall, index, record->mid, message_first_copy(record));
 }
 
 struct status record_recall(struct record_recall *recall, size_t index,
@@ -185,5 +266,6 @@ struct status record_recall(struct record_recall *recall, size_t index,
         status = copy_texts(recall, whole);
     }
     status = failed(status) ? status : join_stored(recall, put, whole);
-    return status.code == STATUS_NOT_FOUND ? OK : status;
+    return failed(status) && status.code != STATUS_NOT_FOUND ? status
+                                                             : join_relatives(recall, index);
 }

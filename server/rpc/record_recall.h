@@ -12,7 +12,7 @@
 
 /* The records of one submission. */
 struct record_batch {
-    struct message_record *records;
+    const struct message_record *records;
     const struct message_record **wholes; /* For each: what record_recall() gave, or NULL. */
     size_t count;
     const struct record_batch *newer; /* In a list of batches in flight. */
@@ -27,10 +27,9 @@ struct record_recall {
     struct recall_entry **buckets;        /* Records that are not applied yet, by their number. */
     size_t entered;                       /* Records of `batch` among them. */
     size_t read_size;                     /* Bytes that were read from the state, or copied. */
-    size_t compared_size;                 /* For record_revision_choose(). */
 };
 
-/* It lacks its start or its end, or has a result that can still change. */
+/* It lacks its start or its end, has a result that can still change, or has relatives that say more. */
 bool record_may_go_on(const struct message_record *record);
 
 /* False for the ordinary record, which tells a message from its start to its final result and costs no look-up. */

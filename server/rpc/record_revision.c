@@ -1,70 +1,143 @@
 /*
- * Comparing a submitted record with those that are stored under its revision.
+ * Comparing a submitted record with the highest stored revision of its message.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "record_revision.h"
 
+#include <string.h>
+
 #include "record_recall.h"
 
-/* Feeds add a few to a revision for lines that follow a message's end, and 500 for CEF. Ours lie in between. */
-#define REVISION_STEP 16U
-#define PARTS_MAX 16U
+#define REVISION_STEP 16U  /* Feeds themselves add a few, for lines that follow a message's end. */
+#define RAISE_MAX_MS 2000U /* Above the time of the last line. */
+#define LATER_USES_MAX 16U /* Records of later messages with the same MID that are passed over. */
 
-#define EFFORT_MAX ((size_t)4 << 20U) /* This runs on the loop. */
+#define EFFORT_MAX ((size_t)512 << 10U) /* Bytes that one call compares. It runs on the loop. */
 
-static bool is_settled(const struct message_record *record)
+struct comparison {
+    struct store *store;
+    struct arena arena; /* For one record. */
+    size_t effort;
+};
+
+/* A settled message is not stored again for a detail, such as a field that an earlier feed did not know. Where lists are
+ * cut, details may never agree. */
+static bool takes_details(const struct message_record *stored)
 {
-    return !record_may_go_on(record) && !slice_equal(record->disposition, slice_of("pending"));
+    return !stored->cut && record_may_go_on(stored);
 }
 
-static struct status write_folded(const struct message_record *one,
-                                  const struct message_record *other, struct arena *arena,
-                                  struct buffer *out)
+static bool differ_in_substance(const struct message_record *one,
+                                const struct message_record *other)
 {
-    struct message_record both;
-    struct status status = message_record_fold(one, other, arena, &both);
-    return failed(status) ? status : codec_encode(&message_record_codec, CODEC_TAGS, &both, out);
+    return one->started != other->started || one->finished != other->finished ||
+           (one->sender_ip.size == 0) != (other->sender_ip.size == 0) ||
+           strcmp(record_class(one), record_class(other)) != 0;
 }
 
-static struct status compare(struct slice body, const struct message_record *record,
-                             struct arena *arena, size_t *effort, bool *adds)
+static struct status compare_details(struct comparison *comparison,
+                                     const struct message_record *one,
+                                     const struct message_record *other, bool *differ)
 {
-    struct message_record stored;
-    struct buffer before = {0};
-    struct buffer after = {0};
-    struct status status = codec_decode(&message_record_codec, CODEC_SHORT, body, arena, &stored);
-    if (!failed(status) && !is_settled(&stored)) {
-        status = write_folded(&stored, &stored, arena, &before); /* Folding also sorts. */
-        status = failed(status) ? status : write_folded(&stored, record, arena, &after);
+    struct buffer bytes[2] = {{0}};
+    struct status status = codec_encode(&message_record_codec, CODEC_TAGS, one, &bytes[0]);
+    if (!failed(status)) {
+        status = codec_encode(&message_record_codec, CODEC_TAGS, other, &bytes[1]);
     }
-    *adds = !failed(status) && !slice_equal(buffer_slice(&before), buffer_slice(&after));
-    *effort += body.size + after.size;
-    buffer_release(&before);
-    buffer_release(&after);
+    *differ = !slice_equal(buffer_slice(&bytes[0]), buffer_slice(&bytes[1]));
+    comparison->effort += bytes[1].size;
+    buffer_release(&bytes[0]);
+    buffer_release(&bytes[1]);
     return status;
 }
 
-struct status record_revision_choose(struct store *store, struct message_record *record,
-                                     struct record_put *put, size_t *effort)
+static struct status compare(struct comparison *comparison, const struct message_record *stored,
+                             const struct message_record *record, bool *adds)
 {
-    struct arena arena = {0};
+    struct message_record before; /* Folding also sorts. */
+    struct message_record after;
+    struct status status = message_record_fold(stored, stored, &comparison->arena, &before);
+    status =
+        failed(status) ? status : message_record_fold(stored, record, &comparison->arena, &after);
+    if (failed(status)) {
+        return status;
+    }
+    *adds = differ_in_substance(&before, &after);
+    return *adds || !takes_details(stored) ? OK
+                                           : compare_details(comparison, &before, &after, adds);
+}
+
+/* The highest revision of the record's message. STATUS_NOT_FOUND. */
+static struct status find_highest(struct comparison *comparison,
+                                  const struct message_record *record, struct message_record *out)
+{
+    char id[RECORD_ID_SIZE];
+    struct story_query query = {.kind = RECORD_MESSAGE,
+                                .serial = record->serial,
+                                .id = slice_of(message_record_id(record, id)),
+                                .below = UINT64_MAX};
+    for (size_t i = 0; i < LATER_USES_MAX; i++) {
+        struct record_view view;
+        struct status status = store_earlier(comparison->store, &comparison->arena, &query, &view);
+        if (failed(status)) {
+            return status;
+        }
+        if (view.revision < record->revision) {
+            break;
+        }
+        query.below = view.revision;
+        comparison->effort += view.body.size;
+        status =
+            codec_decode(&message_record_codec, CODEC_SHORT, view.body, &comparison->arena, out);
+        if (failed(status) || (!out->supplement && message_record_continues(record, out))) {
+            return status;
+        }
+    }
+    return fail(STATUS_NOT_FOUND, "there is no such revision");
+}
+
+/* Above the highest one, if the record adds to that. Otherwise it keeps its own. */
+static struct status choose_revision(struct comparison *comparison, struct message_record *record)
+{
+    struct message_record highest;
+    bool adds = false;
+    bool is_time = record->revision >= record->last_ms;      /* Other programs may count 1, 2, 3. */
+    bool has_number = record->mid != 0 || record->icid != 0; /* ICID 0 stands for many. */
+    if (record_form_of(record)->kind != RECORD_MESSAGE || record->supplement || !is_time ||
+        !has_number) {
+        return OK;
+    }
+    struct status status = find_highest(comparison, record, &highest);
+    if (!failed(status) && highest.revision < highest.last_ms + RAISE_MAX_MS) {
+        status = compare(comparison, &highest, record, &adds);
+        record->revision = adds ? highest.revision + REVISION_STEP : record->revision;
+    }
+    return status.code == STATUS_NOT_FOUND ? OK : status;
+}
+
+struct status record_revisions_raise(struct store *store, struct arena *arena,
+                                     const struct codec_list *records, size_t *next,
+                                     struct codec_list *out)
+{
+    const struct message_record *given = records->items;
+    struct comparison comparison = {.store = store};
+    struct buffer raised = {0};
     struct status status = OK;
-    bool adds = put->kind == RECORD_MESSAGE && !record->supplement &&
-                record->revision <= RECORD_NUMBER_MAX - (uint64_t)PARTS_MAX * REVISION_STEP;
-    for (unsigned i = 0; adds && i < PARTS_MAX && *effort < EFFORT_MAX; i++) {
-        struct slice body;
-        put->revision = record->revision + (uint64_t)i * REVISION_STEP;
-        status = store_body(store, &arena, put, &body);
-        if (!failed(status) && body.size == 0) {
-            record->revision = put->revision;
+    for (; !failed(status) && *next < records->count && comparison.effort < EFFORT_MAX; ++*next) {
+        struct message_record record = given[*next];
+        status = choose_revision(&comparison, &record);
+        if (record.revision != given[*next].revision &&
+            !buffer_append(&raised, &record, sizeof record)) {
+            status = fail(STATUS_NO_MEMORY, "take records");
         }
-        adds = !failed(status) && body.size > 0;
-        if (adds) {
-            status = compare(body, record, &arena, effort, &adds);
-        }
+        arena_release(&comparison.arena);
     }
-    put->revision = record->revision;
-    arena_release(&arena);
-    return status;
+    out->count = raised.size / sizeof *given;
+    out->items = arena_alloc(arena, out->count, sizeof *given);
+    if (out->items != NULL && out->count > 0) {
+        memcpy(out->items, raised.data, raised.size);
+    }
+    buffer_release(&raised);
+    return out->items == NULL ? fail(STATUS_NO_MEMORY, "take records") : status;
 }

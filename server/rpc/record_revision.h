@@ -2,8 +2,9 @@
  * Telling a duplicate from another part of the same message.
  *
  * A revision is the time of a record's last line, and logs count whole seconds. If a log is cut within a message, by a
- * rotation or because it is read while it grows, both parts and the whole can have the same revision. A record that
- * adds to the stored one therefore gets a slightly higher revision, and the state takes it as new.
+ * rotation or because it is read while it grows, both parts and the whole can have the same revision. Parts can also
+ * come in the wrong order, yet the cloud must get the final state last. So when a batch had duplicates or late records, those
+ * that add to their message's highest revision are proposed again, just above it.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -13,9 +14,10 @@
 #include "client/record.h"
 #include "store/store.h"
 
-/* Raise the revision of `record`, and of the `put` that names it, if it is such a part. `*effort` counts the bytes
- * that one batch has compared; it starts at 0. On the thread that applies. */
-MUST_USE struct status record_revision_choose(struct store *store, struct message_record *record,
-                                              struct record_put *put, size_t *effort);
+/* List such parts among the checked `records`, with their new revisions. One call does a bounded amount of work: it begins
+ * at `*next` and moves that on. On the thread that applies. */
+MUST_USE struct status record_revisions_raise(struct store *store, struct arena *arena,
+                                              const struct codec_list *records, size_t *next,
+                                              struct codec_list *out);
 
 #endif

@@ -206,29 +206,71 @@ Bounced: DCID {0} MID {0} to RID 1 - 5.1.0 - Unknown address error ('550', ['no 
 Message finished MID {0} done""".splitlines()
 
 
+def stamped(at: int, lines: list[str]) -> str:
+    return "".join(f"{make_mail_log.stamp(at)} Info: {line}\n" for line in lines)
+
+
 def cut(cluster: Cluster, node: Node) -> None:
     """Message N is cut after N lines, all of one second. Separate runs read the parts, in any order."""
     mids = range(2, len(ONE_SECOND))
     orders = [("head", "tail"), ("tail", "head"), ("head", "whole"), ("tail", "whole"), ("whole", "head", "tail")]
-    log = pathlib.Path(cluster.world.directory, "cut.log")
 
     def read_all() -> int:
         for order, part in ((order, part) for order in orders for part in order):
-            log.write_text("".join(f"{make_mail_log.stamp(START)} Info: {line.format(mid)}\n" for mid in mids for line in
-                                   ONE_SECOND[mid if part == "tail" else 0:mid if part == "head" else None]))
-            subprocess.run([node.world.program("muster-feed"), "--socket", node.socket, "-q", "--timezone", "UTC",
-                            "--serial", "-".join(order), str(log)], check=True)
+            lines = [line.format(mid) for mid in mids
+                     for line in ONE_SECOND[mid if part == "tail" else 0:mid if part == "head" else None]]
+            submit(node, "-".join(order), "mail_logs", stamped(START, lines))
         applied_everywhere(cluster)
         return cluster.export()["produced"]
 
     check_equal("records after reading it all again", read_all(), read_all())
+    outcomes = [("bob@corp.test", "delivered"), ("eve@corp.test", "bounced")]
     for serial in map("-".join, orders):
         found = search(node, serial, "sender", "ann@cut.test", "result", "bounced")
         check_equal(serial, sorted((record["mid"], record["complete"], record["subject"], record["sender_ip"],
                                     [(one["recipient"], one["disposition"]) for one in record["outcomes"]])
                                    for record in found),
-                    [(mid, True, "Offer", "198.51.100.7", [("bob@corp.test", "delivered"), ("eve@corp.test", "bounced")])
-                     for mid in mids])
+                    [(mid, True, "Offer", "198.51.100.7", outcomes) for mid in mids])
+
+
+def together(cluster: Cluster, node: Node) -> None:
+    """Parts of one revision in one batch, which is too large to be compared in one step."""
+    def part(mid: int, revision: int = START * 1000, **fields: object) -> dict:
+        return {"serial": "PARTS", "mid": mid, "revision": revision, "start_ms": START * 1000, "last_ms": START * 1000,
+                "disposition": "pending", **fields}
+
+    virus = ["antivirus positive 'EICAR'"]
+    people = [f"{number}{'x' * 50}@corp.test" for number in range(60)]
+    records = [part(mid, **fields) for mid in range(1, 61) for fields in (
+        {"started": True, "recipients": people, "recipient_count": 60}, {"subject": "Offer"}, {"verdicts": virus})]
+    records += [part(61, complete=True, disposition="delivered", subject="Offer"), part(61, verdicts=virus),
+                part(61, size=5), part(62, 1, subject="Offer"), part(62, 1, verdicts=virus)]
+    before = cluster.export()["produced"]
+    for _ in range(2):
+        cluster.call("records.submit", {"feed": "parts", "records": records})
+        check_equal("stored", cluster.export()["produced"] - before, len(records) - 2)
+    applied_everywhere(cluster)
+    check_equal("threats", len(search(node, "PARTS", "subject", "offer", "class", "threat")), 61)
+
+
+def released(cluster: Cluster, node: Node) -> None:
+    """Spam that a later run sees released counts once, and the last record has it all, in whichever order."""
+    def read(serial: str, later: int, *lines: str) -> None:
+        submit(node, serial, "mail_logs", stamped(START + later, [line.format(5) for line in lines]))
+
+    held = (*ONE_SECOND[:4], "MID 5 Subject 'Offer'", "MID 5 using engine: CASE spam positive")
+    read("COPY", 0, *held, "ISQ: Quarantined MID 5", ONE_SECOND[-1])
+    read("COPY", 900000, "Start MID 6 ICID 0 (ISQ Released Message)", "ISQ: Reinjected MID 5 as MID 6",
+         "MID 6 ICID 0 RID 0 To: <bob@corp.test>", "Message done DCID 9 MID 6 to RID [0]",
+         "Message finished MID 6 done")
+    position = cluster.export()["produced"]
+    read("LATE", 900, ONE_SECOND[8], ONE_SECOND[-1])
+    read("LATE", 0, *held)
+    applied_everywhere(cluster)
+    for found, mid in (search(node, "COPY", "class", "mail"), 6), (followed(node, position)[-1:], 5):
+        check_equal("found", [[record[field] for field in ("mid", "subject", "sender_ip", "verdicts", "disposition")]
+                              for record in found],
+                    [[mid, "Offer", "198.51.100.7", ["CASE spam positive"], "delivered"]])
 
 
 def main() -> None:
@@ -242,6 +284,8 @@ def main() -> None:
         requests(cluster, cluster.nodes[0])
         unnamed(cluster, cluster.nodes[0])
         cut(cluster, cluster.nodes[0])
+        together(cluster, cluster.nodes[0])
+        released(cluster, cluster.nodes[0])
 
 
 if __name__ == "__main__":

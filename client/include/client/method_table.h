@@ -167,7 +167,7 @@
         "Delete an API client that is not selected.")                                              \
     ROW(RPC_RECORDS_SUBMIT, records_submit, "records.submit",                                      \
         rpc_submit_codec, rpc_submitted_codec, OPERATOR, LEADER, NO, NONE, NEVER,                  \
-        "Store records for search and export. Known ones are ignored.")                            \
+        "Store records for search and export. Known ones are ignored; another part of a message gets a higher revision (see records.md).")                            \
     ROW(RPC_RECORDS_SEARCH, records_search, "records.search",                                      \
         rpc_search_codec, rpc_records_codec, VIEWER, READ, WEB, NONE, STALE,                       \
         "Find messages that match all the criteria, newest first.")                                \

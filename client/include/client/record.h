@@ -5,6 +5,7 @@
  * the message, and the revision, which rises when more of the same message becomes known. The same
  * log gives the same identity and the same bytes, whatever the chunking and however often it is
  * read again, so submitting a record twice is harmless: the first one with its identity is kept.
+ * The leader raises the revision of one that is really another part of the message.
  *
  * What is known of a message may be spread over several revisions: the reader of a log forgets, the
  * message goes on. message_record_fold() puts them together again.
@@ -400,5 +401,18 @@ bool record_verdicts_have(const struct slice *verdicts, size_t count, const char
 /* Fit a long verdict into `room` without changing its class: long words, such as links, are shortened before the
  * end is cut. */
 struct slice record_verdict_shorten(struct slice verdict, char room[MESSAGE_TEXT_SIZE_MAX]);
+
+/* The MID that a message was split or rewritten from, and the first that it was split or rewritten into; or 0. */
+uint64_t message_original(const struct message_record *record);
+uint64_t message_first_copy(const struct message_record *record);
+
+/* A copy with the connection, content and verdicts of its original; and an original with the findings of an `earlier`
+ * record of it noted as passed on. They borrow and fail as message_record_fold() does. */
+MUST_USE struct status message_inherit(const struct message_record *copy,
+                                       const struct message_record *original, struct arena *arena,
+                                       struct message_record *out);
+MUST_USE struct status message_pass_on(const struct message_record *original,
+                                       const struct message_record *earlier, struct arena *arena,
+                                       struct message_record *out);
 
 #endif

@@ -492,10 +492,6 @@ MUST_USE struct status store_story(struct store *store, struct arena *arena,
 MUST_USE struct status store_earlier(struct store *store, struct arena *arena,
                                      const struct story_query *query, struct record_view *out);
 
-/* The body that is stored under the identity of `put`; empty if there is none. For the thread that applies. */
-MUST_USE struct status store_body(struct store *store, struct arena *arena,
-                                  const struct record_put *put, struct slice *out);
-
 struct dead_letter_view {
     struct record_view record;
     struct slice reason;

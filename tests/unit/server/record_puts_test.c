@@ -59,9 +59,7 @@ static void test_levels(void **state)
         uint64_t level;
         bool old_can_read;
     } rows[] = {{"some members are of 0.1.0", 1, true}, {"all know more", 2, false}};
-    struct fixture fixture;
     (void)state;
-    fixture_open(&fixture);
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct arena arena = {0};
         struct buffer bodies = {0};
@@ -69,7 +67,7 @@ static void test_levels(void **state)
         struct message_record records[] = {sample(4711), sample(4712)};
         const struct codec_list list = {.items = records, .count = 2};
         const struct record_taking taking = {
-            .store = fixture.store, .level = rows[i].level, .arena = &arena, .bodies = &bodies};
+            .level = rows[i].level, .arena = &arena, .bodies = &bodies};
         struct codec_list puts;
         struct message_record stored;
         old.field_count = OLD_FIELD_COUNT;
@@ -89,7 +87,6 @@ static void test_levels(void **state)
         arena_release(&arena);
         buffer_release(&bodies);
     }
-    fixture_close(&fixture);
 }
 
 /* Refused connections have no MID, and are not one message. */
@@ -99,10 +96,7 @@ static void test_identities(void **state)
     struct buffer bodies = {0};
     struct message_record records[] = {sample(4711), sample(0)};
     const struct codec_list list = {.items = records, .count = 2};
-    struct fixture fixture;
-    fixture_open(&fixture);
-    const struct record_taking taking = {
-        .store = fixture.store, .level = 2, .arena = &arena, .bodies = &bodies};
+    const struct record_taking taking = {.level = 2, .arena = &arena, .bodies = &bodies};
     struct codec_list puts;
     (void)state;
     CHECK_OK(record_puts_make(&taking, &list, &puts));
@@ -113,7 +107,6 @@ static void test_identities(void **state)
     CHECK_CODE(record_puts_make(&taking, &list, &puts), STATUS_INVALID);
     arena_release(&arena);
     buffer_release(&bodies);
-    fixture_close(&fixture);
 }
 
 /* ---- What was known earlier ---- */
@@ -128,8 +121,7 @@ static void store_first(struct fixture *fixture)
     struct buffer bodies = {0};
     struct message_record first = sample(4711);
     const struct codec_list list = {.items = &first, .count = 1};
-    const struct record_taking taking = {
-        .store = fixture->store, .level = 2, .arena = &arena, .bodies = &bodies};
+    const struct record_taking taking = {.level = 2, .arena = &arena, .bodies = &bodies};
     struct command command = {.type = COMMAND_RECORDS_PUT, .body.records_put.feed = slice_of("x")};
     first.sender = slice_of("ann@example.com");
     first.subject = slice_of("Offer");
