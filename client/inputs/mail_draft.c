@@ -83,6 +83,9 @@ static const struct {
 static void pass_findings_on(struct mail_draft *draft)
 {
     struct message_record *record = &draft->record;
+    if (!record->started && record->passed_on.count == 0) {
+        draft->passed_on[record->passed_on.count++] = slice_of(MESSAGE_PASSED_ON_EARLIER);
+    }
     for (size_t i = 0; i < record->verdicts.count; i++) {
         struct slice finding = slice_of(record_verdict_class(draft->verdicts[i]));
         if (finding.size > 0 && !record_has_passed_on(record, finding)) {

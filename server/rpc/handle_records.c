@@ -15,15 +15,23 @@
 
 _Static_assert(CONSENSUS_COMMAND_SIZE_MAX >= 3 * RPC_FRAME_SIZE_MAX, "a full frame is taken");
 
-/* All records are proposed first. Only if some were duplicates or late do further rounds follow (record_revision.h). */
+/* Of one submission. Beyond them, records are stored without what was known earlier, or count as duplicates. */
+#define SPLITS_MAX 16U
+#define REPEATS_MAX 32U
+
+/* All records are proposed in the first round. Only if some were duplicates or late do further rounds follow
+ * (record_revision.h). A round is one command, unless what is known of its messages needs more room. */
 struct submission {
     struct rpc_submit params;
     uint64_t level;
-    struct record_batch batch; /* Of the round in flight, */
-    size_t first;              /* which covers the records from here */
+    size_t first;              /* This round covers the records from here */
     size_t next;               /* to before here. */
+    struct codec_list left;    /* What it has yet to store; */
+    struct record_batch batch; /* the first of those, which are in flight. */
+    bool needs_comparing;
+    unsigned splits;
+    unsigned repeats;
     size_t accepted;
-    size_t earlier_room;
 };
 
 static void on_stored(struct call *call, struct apply_outcome outcome);
@@ -49,20 +57,24 @@ static const struct record_batch *find_in_flight(const struct call *own,
     return oldest;
 }
 
-static void propose(struct call *call, const struct codec_list *records)
+static void propose(struct call *call)
 {
     struct submission *submission = call->state;
+    const struct codec_list *records = &submission->left;
+    size_t own = 2 * call->params.size + records->count * RECORD_DERIVED_KEYS_SIZE_MAX;
+    size_t earlier_room = own < CONSENSUS_COMMAND_SIZE_MAX ? CONSENSUS_COMMAND_SIZE_MAX - own : 0;
     struct buffer bodies = {0};
     struct command command = {.type = COMMAND_RECORDS_PUT,
                               .body.records_put.feed = submission->params.feed};
     const struct record_taking taking = {.store = call->daemon->store,
                                          .level = submission->level,
-                                         .earlier_room = &submission->earlier_room,
+                                         .earlier_room = &earlier_room,
                                          .arena = &call->arena,
                                          .bodies = &bodies,
                                          .in_flight = find_in_flight(call, records),
                                          .made = &submission->batch,
-                                         .recalls_all = records != &submission->params.records};
+                                         .recalls_all = submission->repeats > 0,
+                                         .may_stop = submission->splits < SPLITS_MAX};
     struct status status = record_puts_make(&taking, records, &command.body.records_put.records);
     if (failed(status)) {
         call_fail(call, status);
@@ -105,18 +117,17 @@ static void next_round(struct call *call)
 {
     struct submission *submission = call->state;
     const struct codec_list *records = &submission->params.records;
-    struct codec_list raised;
     if (call->answered) {
         return;
     }
     submission->batch.count = 0;
     submission->first = submission->next;
     struct status status = record_revisions_raise(call->daemon->store, &call->arena, records,
-                                                  &submission->next, &raised);
+                                                  &submission->next, &submission->left);
     if (failed(status)) {
         call_fail(call, status);
-    } else if (raised.count > 0) {
-        propose(call, &raised);
+    } else if (submission->left.count > 0) {
+        propose(call);
     } else if (submission->next < records->count) {
         rest(call);
     } else {
@@ -141,12 +152,24 @@ static void on_rested(struct read_barrier *barrier, struct status status)
 static void on_stored(struct call *call, struct apply_outcome outcome)
 {
     struct submission *submission = call->state;
+    const struct record_batch *batch = &submission->batch;
     submission->accepted += outcome.value;
+    submission->needs_comparing = submission->needs_comparing || outcome.value < batch->count ||
+                                  (submission->repeats == 0 && has_late(batch));
+    submission->left.items = (struct message_record *)submission->left.items + batch->count;
+    submission->left.count -= batch->count;
+    if (submission->left.count > 0 && !call->answered) {
+        submission->splits++;
+        propose(call);
+        return;
+    }
     /* At a lower level the stored bodies lack fields, so they cannot be compared. */
-    if (submission->level >= MESSAGE_RECORD_LEVEL &&
-        (has_late(&submission->batch) || outcome.value < submission->batch.count)) {
+    if (submission->needs_comparing && submission->level >= MESSAGE_RECORD_LEVEL &&
+        submission->repeats < REPEATS_MAX) {
+        submission->repeats++;
         submission->next = submission->first;
     }
+    submission->needs_comparing = false;
     next_round(call);
 }
 
@@ -162,13 +185,11 @@ void handle_records_submit(struct call *call)
     }
     call->state = submission;
     submission->next = submission->params.records.count;
-    size_t own = 2 * call->params.size + submission->next * RECORD_DERIVED_KEYS_SIZE_MAX;
-    submission->earlier_room =
-        own < CONSENSUS_COMMAND_SIZE_MAX ? CONSENSUS_COMMAND_SIZE_MAX - own : 0;
+    submission->left = submission->params.records;
     struct status status = store_level(call->daemon->store, &submission->level);
     if (failed(status)) {
         call_fail(call, status);
     } else {
-        propose(call, &submission->params.records);
+        propose(call);
     }
 }

@@ -56,8 +56,8 @@ static struct status pack_keys(const struct message_record *record, bool is_late
 
 /* Take room in the command for what the whole message adds to a record: in the body, and once more in the
  * keys. False if there is none. */
-static bool take_room(const struct record_taking *taking, const struct message_record *record,
-                      const struct message_record *whole)
+static bool take_room(const struct record_taking *taking, struct record_recall *recall,
+                      const struct message_record *record, const struct message_record *whole)
 {
     struct buffer bytes = {0};
     bool fits = !failed(codec_encode(&message_record_codec, CODEC_TAGS, record, &bytes));
@@ -65,7 +65,11 @@ static bool take_room(const struct record_taking *taking, const struct message_r
     buffer_clear(&bytes);
     fits = fits && !failed(codec_encode(&message_record_codec, CODEC_TAGS, whole, &bytes));
     size_t added = bytes.size > own_size ? 2 * (bytes.size - own_size) : 0;
-    fits = fits && bytes.size <= STORE_RECORD_SIZE_MAX && added <= *taking->earlier_room;
+    fits = fits && bytes.size <= STORE_RECORD_SIZE_MAX;
+    if (fits && added > *taking->earlier_room) {
+        recall->is_spent = true;
+        fits = false;
+    }
     *taking->earlier_room -= fits ? added : 0;
     buffer_release(&bytes);
     return fits;
@@ -84,6 +88,22 @@ static struct status write_body(const struct record_taking *taking, struct messa
         taking->bodies->size = start; /* The limit holds for a record that is spelled out. */
     }
     return codec_encode(&message_record_codec, CODEC_TAGS, &body, taking->bodies);
+}
+
+/* `*whole` is the record, and becomes all that is known of its message if there is room. */
+static struct status find_whole(const struct record_taking *taking, struct record_recall *recall,
+                                size_t index, const struct record_put *put,
+                                const struct message_record **whole)
+{
+    if (!taking->recalls_all && !record_needs_recall(*whole)) {
+        return OK;
+    }
+    struct status status = record_recall(recall, index, put);
+    const struct message_record *known = recall->batch->wholes[index];
+    if (!failed(status) && known != *whole && take_room(taking, recall, *whole, known)) {
+        *whole = known;
+    }
+    return status;
 }
 
 static struct status make_put(const struct record_taking *taking, struct record_recall *recall,
@@ -106,11 +126,8 @@ static struct status make_put(const struct record_taking *taking, struct record_
     if (!failed(status) && taking->level < record_form_of(record)->level) {
         status = fail(STATUS_BUSY, "this kind of record can be stored once all nodes are upgraded");
     }
-    if (!failed(status) && (taking->recalls_all || record_needs_recall(record))) {
-        status = record_recall(recall, index, out);
-        const struct message_record *known = recall->batch->wholes[index];
-        whole =
-            !failed(status) && known != record && take_room(taking, record, known) ? known : record;
+    if (!failed(status)) {
+        status = find_whole(taking, recall, index, out, &whole);
     }
     bool is_late = whole->revision > record->revision;
     out->observed_at_ms = whole->start_ms;
@@ -147,17 +164,22 @@ struct status record_puts_make(const struct record_taking *taking, const struct 
         return fail(STATUS_NO_MEMORY, "take records");
     }
     for (size_t i = 0; i < records->count; i++) {
-        struct status status = make_put(taking, &recall, i, &puts[i]);
+        struct status status = i < out->count ? make_put(taking, &recall, i, &puts[i])
+                                              : message_record_check(&batch.records[i]);
         if (failed(status)) {
             return wrap(status, "record %zu of %zu", i + 1, records->count);
         }
+        if (recall.is_spent && taking->may_stop && i > 0 && i < out->count) {
+            out->count = i;
+        }
     }
-    for (size_t i = 0; i < records->count; i++) {
+    for (size_t i = 0; i < out->count; i++) {
         puts[i].body.data = taking->bodies->data + offset;
         offset += puts[i].body.size;
     }
     if (taking->made != NULL) {
         *taking->made = batch;
+        taking->made->count = out->count;
     }
     return OK;
 }

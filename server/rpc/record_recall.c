@@ -11,6 +11,7 @@
  * again. And the bytes that one batch reads of the state, or copies. */
 #define OTHERS_MAX ((size_t)2 * MESSAGE_ATTACHMENTS_MAX)
 #define READ_SIZE_MAX ((size_t)4 << 20U)
+#define GENERATIONS_MAX 4U /* Of copies of copies. */
 
 struct recall_entry {
     const struct message_record *record;
@@ -193,6 +194,41 @@ static bool is_related(const struct message_record *record, uint64_t mid)
     return found;
 }
 
+/* MIDs are used again after a reset. */
+static bool may_precede(const struct message_record *original, const struct message_record *record)
+{
+    return !original->supplement && (record->icid == 0 || record->icid == original->icid) &&
+           original->start_ms <= record->start_ms &&
+           original->last_ms + MESSAGE_SILENCE_MAX_MS >= record->start_ms;
+}
+
+static struct story_query query_of(struct slice serial, uint64_t mid, char id[RECORD_ID_SIZE])
+{
+    const struct message_record named = {.mid = mid};
+    return (struct story_query){.kind = RECORD_MESSAGE,
+                                .serial = serial,
+                                .id = slice_of(message_record_id(&named, id)),
+                                .below = UINT64_MAX};
+}
+
+/* What the message `mid` is itself a copy of; 0 if that is not known. */
+static uint64_t original_of(struct record_recall *recall, struct slice serial, uint64_t mid)
+{
+    const struct recall_entry *entry = recall->buckets[mid % recall->batch->count];
+    for (; entry != NULL; entry = entry->older) {
+        if (entry->record->mid == mid && slice_equal(entry->record->serial, serial)) {
+            return message_original(entry->record);
+        }
+    }
+    char id[RECORD_ID_SIZE];
+    struct story_query query = query_of(serial, mid, id);
+    struct record_view view;
+    struct message_record stored;
+    bool is_read =
+        recall->read_size < READ_SIZE_MAX && !failed(read_earlier(recall, &query, &view, &stored));
+    return is_read ? message_original(&stored) : 0;
+}
+
 /* The original's last record from before the copy was made: later verdicts are its own. `record` tells of the
  * making. STATUS_NOT_FOUND if there is none. */
 static struct status find_original(struct record_recall *recall,
@@ -200,18 +236,12 @@ static struct status find_original(struct record_recall *recall,
                                    uint64_t copy_mid, struct message_record *out)
 {
     char id[RECORD_ID_SIZE];
-    struct story_query query = {
-        .kind = RECORD_MESSAGE,
-        .serial = record->serial,
-        .id = slice_of(message_record_id(&(struct message_record){.mid = mid}, id)),
-        .below = UINT64_MAX};
+    struct story_query query = query_of(record->serial, mid, id);
     for (size_t i = 0; i < OTHERS_MAX && query.below > 0 && recall->read_size < READ_SIZE_MAX;
          i++) {
         struct record_view view;
         struct status status = read_earlier(recall, &query, &view, out);
-        if (failed(status) ||
-            (!out->supplement && !is_related(out, copy_mid) && out->start_ms <= record->start_ms &&
-             out->last_ms + MESSAGE_SILENCE_MAX_MS >= record->start_ms)) {
+        if (failed(status) || (!is_related(out, copy_mid) && may_precede(out, record))) {
             return status;
         }
     }
@@ -227,15 +257,15 @@ static struct status hand_down(struct record_recall *recall, size_t index, uint6
     struct message_record original;
     struct status status = find_original(recall, record, mid, copy_mid, &original);
     if (failed(status)) {
-        return status.code == STATUS_NOT_FOUND ? OK : status;
+        return status;
     }
     struct message_record *whole = arena_alloc(recall->arena, 1, sizeof *whole);
     if (whole == NULL) {
         return fail(STATUS_NO_MEMORY, "put a message together");
     }
     recall->batch->wholes[index] = whole;
-    return record->mid == copy_mid ? message_inherit(known, &original, recall->arena, whole)
-                                   : message_pass_on(known, &original, recall->arena, whole);
+    return record->mid != mid ? message_inherit(known, &original, recall->arena, whole)
+                              : message_pass_on(known, &original, recall->arena, whole);
 }
 
 static struct status join_relatives(struct record_recall *recall, size_t index)
@@ -244,12 +274,20 @@ static struct status join_relatives(struct record_recall *recall, size_t index)
     if (record->sender_ip.size > 0) { /* Its reader saw the original arrive, and has done this. */
         return OK;
     }
-    if (message_original(record) != 0) {
-        return hand_down(recall, index, message_original(record), record->mid);
+    if (record_has_passed_on(record, slice_of(MESSAGE_PASSED_ON_EARLIER))) {
+        return hand_down(recall, index, record->mid, message_first_copy(record));
     }
-    return record->started || message_first_copy(record) == 0
-               ? OK
-               : hand_down(recall, index, record->mid, message_first_copy(record));
+    uint64_t copy_mid = record->mid;
+    uint64_t mid = message_original(record);
+    for (size_t i = 0; i < GENERATIONS_MAX && mid != 0 && mid != record->mid; i++) {
+        struct status status = hand_down(recall, index, mid, copy_mid);
+        if (status.code != STATUS_NOT_FOUND) {
+            return status;
+        }
+        copy_mid = mid;
+        mid = original_of(recall, record->serial, mid);
+    }
+    return OK;
 }
 
 struct status record_recall(struct record_recall *recall, size_t index,
@@ -266,6 +304,9 @@ struct status record_recall(struct record_recall *recall, size_t index,
         status = copy_texts(recall, whole);
     }
     status = failed(status) ? status : join_stored(recall, put, whole);
-    return failed(status) && status.code != STATUS_NOT_FOUND ? status
-                                                             : join_relatives(recall, index);
+    if (!failed(status) || status.code == STATUS_NOT_FOUND) {
+        status = join_relatives(recall, index);
+    }
+    recall->is_spent = recall->is_spent || recall->read_size >= READ_SIZE_MAX;
+    return status.code == STATUS_NOT_FOUND ? OK : status;
 }

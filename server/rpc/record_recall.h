@@ -27,6 +27,7 @@ struct record_recall {
     struct recall_entry **buckets;        /* Records that are not applied yet, by their number. */
     size_t entered;                       /* Records of `batch` among them. */
     size_t read_size;                     /* Bytes that were read from the state, or copied. */
+    bool is_spent; /* A budget ran out, so the last record may lack something. */
 };
 
 /* It lacks its start or its end, has a result that can still change, or has relatives that say more. */

@@ -63,14 +63,19 @@ static struct status compare(struct comparison *comparison, const struct message
     if (failed(status)) {
         return status;
     }
+    if (!record->started) { /* MESSAGE_PASSED_ON_EARLIER says nothing new about the message. */
+        after.passed_on = before.passed_on;
+    }
     *adds = differ_in_substance(&before, &after);
     return *adds || !takes_details(stored) ? OK
                                            : compare_details(comparison, &before, &after, adds);
 }
 
-/* The highest revision of the record's message. STATUS_NOT_FOUND. */
+/* The highest revision of the record's message, but for supplements: `*supplement` gets the highest of those
+ * above it. STATUS_NOT_FOUND. */
 static struct status find_highest(struct comparison *comparison,
-                                  const struct message_record *record, struct message_record *out)
+                                  const struct message_record *record, struct message_record *out,
+                                  struct message_record *supplement)
 {
     char id[RECORD_ID_SIZE];
     struct story_query query = {.kind = RECORD_MESSAGE,
@@ -93,6 +98,9 @@ static struct status find_highest(struct comparison *comparison,
         if (failed(status) || (!out->supplement && message_record_continues(record, out))) {
             return status;
         }
+        if (!out->supplement || !supplement->supplement) {
+            *supplement = *out;
+        }
     }
     return fail(STATUS_NOT_FOUND, "there is no such revision");
 }
@@ -101,6 +109,7 @@ static struct status find_highest(struct comparison *comparison,
 static struct status choose_revision(struct comparison *comparison, struct message_record *record)
 {
     struct message_record highest;
+    struct message_record above = {0};
     bool adds = false;
     bool is_time = record->revision >= record->last_ms;      /* Other programs may count 1, 2, 3. */
     bool has_number = record->mid != 0 || record->icid != 0; /* ICID 0 stands for many. */
@@ -108,10 +117,12 @@ static struct status choose_revision(struct comparison *comparison, struct messa
         !has_number) {
         return OK;
     }
-    struct status status = find_highest(comparison, record, &highest);
+    struct status status = find_highest(comparison, record, &highest, &above);
     if (!failed(status) && highest.revision < highest.last_ms + RAISE_MAX_MS) {
         status = compare(comparison, &highest, record, &adds);
-        record->revision = adds ? highest.revision + REVISION_STEP : record->revision;
+        bool is_topped = above.supplement && message_record_continues(&highest, &above);
+        uint64_t top = is_topped ? above.revision : highest.revision;
+        record->revision = adds ? top + REVISION_STEP : record->revision;
     }
     return status.code == STATUS_NOT_FOUND ? OK : status;
 }

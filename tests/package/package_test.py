@@ -125,9 +125,11 @@ def upgrade(machines: list[Machine], cloud: Cloud) -> None:
     first = machines[0]
 
     def messages() -> list[Any]:
-        """Without refused connections, of which only the new version makes records."""
+        """Without refused connections, of which only the new version makes records, and the fuller
+        revisions that its feed adds when it resumes."""
         records = [json.loads(line)["record"] for line in first.run("muster records follow --no-wait").splitlines()]
-        return [(record["serial"], record["mid"]) for record in records if record["mid"]]
+        return [(record["serial"], record["mid"]) for record in records
+                if record["mid"] and record["revision"] - record["last_ms"] < 16]
 
     wait_for("every message is stored", lambda: len(set(messages())) == MESSAGES * len(machines), 30)
     check_equal("records of messages", len(messages()), MESSAGES * len(machines))

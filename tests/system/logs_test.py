@@ -253,6 +253,23 @@ def together(cluster: Cluster, node: Node) -> None:
     check_equal("threats", len(search(node, "PARTS", "subject", "offer", "class", "threat")), 61)
 
 
+def crowded(cluster: Cluster, node: Node) -> None:
+    """Short last parts of messages that, when whole, do not fit into one command."""
+    def part(mid: int, **fields: object) -> dict:
+        at_ms = START * 1000 + (9000 if mid % 2 and "finished" in fields else 0)
+        return {"serial": "LARGE", "mid": mid, "revision": at_ms, "start_ms": at_ms, "last_ms": at_ms, **fields}
+
+    links = [{"type": "url", "value": f"http://a.test/{number:0900}"} for number in range(20)]
+    for first in (1, 49):
+        cluster.call("records.submit", {"records": [
+            part(mid, disposition="pending", started=True, observables=links, verdicts=["antivirus positive 'EICAR'"])
+            for mid in range(first, first + 48)]})
+    cluster.call("records.submit", {"records": [part(mid, disposition="delivered", finished=True)
+                                                for mid in range(1, 97)]})
+    applied_everywhere(cluster)
+    check_equal("delivered threats", len(search(node, "LARGE", "class", "threat", "result", "delivered")), 96)
+
+
 def released(cluster: Cluster, node: Node) -> None:
     """Spam that a later run sees released counts once, and the last record has it all, in whichever order."""
     def read(serial: str, later: int, *lines: str) -> None:
@@ -285,6 +302,7 @@ def main() -> None:
         unnamed(cluster, cluster.nodes[0])
         cut(cluster, cluster.nodes[0])
         together(cluster, cluster.nodes[0])
+        crowded(cluster, cluster.nodes[0])
         released(cluster, cluster.nodes[0])
 
 

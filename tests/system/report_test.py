@@ -174,7 +174,10 @@ def copies(node: Node) -> None:
         "closed": ([virus, *reinject[1:], rewrite[0]], [], "clean threat"),
         "crowded": ([*links, f"MID {{0}} URL http://b.example/{0:080} has category Phishing", *rewrite], [], "threat"),
         "released": (held + reinject, [], "spam"),
-        "forgotten": (held, reinject, "clean spam"),
+        "forgotten": (held, reinject, "spam"),
+        "unlinked": ([virus], [*reinject[1:], rewrite[0]], "clean threat"),
+        "chain": (held, [reinject[0], "MID {1} rewritten to MID {2} by filter", "Message finished MID {1} done",
+                         *delivery("{2}")], "spam spam"),
     }
     logs: tuple[list[str], list[str]] = ([], [])
     for i, (name, (first, second, _)) in enumerate(rows.items()):

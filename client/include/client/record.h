@@ -402,6 +402,10 @@ bool record_verdicts_have(const struct slice *verdicts, size_t count, const char
  * end is cut. */
 struct slice record_verdict_shorten(struct slice verdict, char room[MESSAGE_TEXT_SIZE_MAX]);
 
+/* In `passed_on`: a copy was made, but the reader had not seen the message start. The leader then passes on what is
+ * stored from before. */
+#define MESSAGE_PASSED_ON_EARLIER "earlier"
+
 /* The MID that a message was split or rewritten from, and the first that it was split or rewritten into; or 0. */
 uint64_t message_original(const struct message_record *record);
 uint64_t message_first_copy(const struct message_record *record);
