@@ -31,6 +31,10 @@ static const struct codec_field manifest_fields[] = {
 };
 static const struct codec manifest_codec = CODEC(struct manifest, "manifest", manifest_fields);
 
+/* Requests wait while the loop commits. For a while after a search, commits are more frequent, and so shorter. */
+#define SEARCHING_MS 1000U
+#define SEARCHING_FLUSHES 3U
+
 static void on_flush_timer(uv_timer_t *timer)
 {
     struct daemon *daemon = timer->data;
@@ -44,9 +48,12 @@ static void on_flush_timer(uv_timer_t *timer)
  * the log is what makes them durable. */
 static void flush_soon(struct daemon *daemon)
 {
+    uint64_t delay_ms = daemon->config.flush_delay_ms;
+    if (uv_now(daemon->loop) < daemon->searched_at_ms + SEARCHING_MS) {
+        delay_ms /= SEARCHING_FLUSHES;
+    }
     if (!uv_is_active((uv_handle_t *)&daemon->flush_timer)) {
-        (void)uv_timer_start(&daemon->flush_timer, on_flush_timer, daemon->config.flush_delay_ms,
-                             0);
+        (void)uv_timer_start(&daemon->flush_timer, on_flush_timer, delay_ms, 0);
     }
 }
 

@@ -137,6 +137,7 @@ void reads_begin(struct read_job *job)
     struct daemon *daemon = job->call->daemon;
     job->work.data = job;
     call_hold(job->call);
+    daemon->searched_at_ms = uv_now(daemon->loop);
     job->status = store_flush_for(daemon->store, job->query);
     if (failed(job->status)) {
         finish(job);

@@ -55,8 +55,8 @@ def measure(node: LoneNode, size: int) -> dict:
     count = node.grow(size)
     idle = node.look_up(2)
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        writing = pool.submit(node.write, 2, writers=32, batch=1)
-        busy = node.look_up(2)
+        writing = pool.submit(node.write, 5, writers=32, batch=1)
+        busy = node.look_up(5)
     node.node.stop()
     return {"records": count, "idle": idle, "busy": busy, "writes": writing.result(), "start_s": node.start()}
 
