@@ -125,14 +125,16 @@ def upgrade(machines: list[Machine], cloud: Cloud) -> None:
     first = machines[0]
 
     def messages() -> list[Any]:
-        """Without refused connections, of which only the new version makes records, and the fuller
-        revisions that its feed adds when it resumes."""
+        """Without refused connections, of which only the new version makes records."""
         records = [json.loads(line)["record"] for line in first.run("muster records follow --no-wait").splitlines()]
-        return [(record["serial"], record["mid"]) for record in records
-                if record["mid"] and record["revision"] - record["last_ms"] < 16]
+        return [(record["serial"], record["mid"], record["revision"]) for record in records if record["mid"]]
 
-    wait_for("every message is stored", lambda: len(set(messages())) == MESSAGES * len(machines), 30)
-    check_equal("records of messages", len(messages()), MESSAGES * len(machines))
+    wait_for("every message is stored", lambda: len({row[:2] for row in messages()}) == MESSAGES * len(machines), 30)
+    # The log counts whole seconds. The leader raises a revision when the new feed resumes and adds to a message.
+    stored = messages()
+    plain = [row[:2] for row in stored if row[2] % 1000 < 16]
+    print(f"{len(stored)} records of messages, {len(stored) - len(plain)} with a raised revision", flush=True)
+    check_equal("records of the other messages", len(plain), len(set(plain)))
     total = first.status()["export"]["produced"]
     wait_for("all is exported", lambda: first.status()["export"]["delivered"] >= total, 120)
     summary = cloud.summary()
