@@ -131,10 +131,11 @@ def upgrade(machines: list[Machine], cloud: Cloud) -> None:
 
     wait_for("every message is stored", lambda: len({row[:2] for row in messages()}) == MESSAGES * len(machines), 30)
     # The log counts whole seconds. The leader raises a revision when the new feed resumes and adds to a message.
+    # Each step of 16 is one more record. All records of a message are shown with its highest revision.
     stored = messages()
-    plain = [row[:2] for row in stored if row[2] % 1000 < 16]
-    print(f"{len(stored)} records of messages, {len(stored) - len(plain)} with a raised revision", flush=True)
-    check_equal("records of the other messages", len(plain), len(set(plain)))
+    raised = sum(revision % 1000 // 16 for _, _, revision in set(stored))
+    print(f"{len(stored)} records of messages, {raised} with a raised revision", flush=True)
+    check_equal("records of messages", len(stored), MESSAGES * len(machines) + raised)
     total = first.status()["export"]["produced"]
     wait_for("all is exported", lambda: first.status()["export"]["delivered"] >= total, 120)
     summary = cloud.summary()
