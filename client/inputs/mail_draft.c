@@ -355,7 +355,7 @@ static void observe_facts(struct observables *list, struct slice facts, bool onl
     }
 }
 
-/* Whoever sent it first, then what was found harmful: if there is not room for all, these must not be what is missing. */
+/* If not all observables fit, keep the sender's first, then the harmful ones. */
 static bool collect_observables(struct mail_draft *draft, struct slice facts)
 {
     struct message_record *record = &draft->record;

@@ -252,8 +252,8 @@ static void pair_up(const struct codec_list *list, size_t second, enum match mat
     }
 }
 
-/* Whether `whole`, which does not list a recipient who is still waiting in `part`, knew that recipient and had no
- * room. The old account must not come back then. */
+/* `part` lists a recipient as waiting, and `whole` does not list them. True if `whole` only left them out for lack
+ * of room: the fold must not restore their outdated outcome. */
 static bool is_outdated(const struct message_outcome *outcome, const struct message_record *part,
                         const struct message_record *whole)
 {

@@ -27,8 +27,8 @@ struct record_taking {
     const struct record_batch *in_flight; /* The oldest that is not applied yet, or NULL. */
     struct record_batch *made; /* If not NULL, gets this batch, for those that follow it. */
     bool recalls_all;          /* Each record is known to have others. */
-    bool
-        may_stop; /* Before a record whose whole message this command cannot take: the list is then shorter. */
+    /* If the command runs out of room, return only the records that fit. */
+    bool may_stop;
 };
 
 /* From a list of struct message_record one of struct record_put. STATUS_INVALID says which record is none, and
