@@ -13,7 +13,6 @@
 #include <string.h>
 
 #include "apply.h"
-#include "store_state.h"
 
 static void compare(struct txn *txn, const struct checkpoint *checkpoint)
 {
@@ -47,28 +46,4 @@ enum refusal apply_checkpoint(struct apply *apply, const struct checkpoint *chec
     }
     head_checkpoint(apply->txn->head);
     return REFUSAL_NONE;
-}
-
-bool store_divergence(const struct store *store, struct divergence *out)
-{
-    *out = store->divergence;
-    return out->index != 0;
-}
-
-void store_divergence_forget(struct store *store)
-{
-    store->divergence = (struct divergence){0};
-}
-
-bool store_checkpoint_last(const struct store *store, struct store_digest *out)
-{
-    const struct kept_digest *last = &store->head.checkpoints[0];
-    out->index = last->index;
-    mix_write(&last->mix, out->bytes);
-    return last->index != 0;
-}
-
-bool store_checkpoint_due(const struct store *store)
-{
-    return store->uncompared > 0;
 }

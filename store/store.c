@@ -443,3 +443,27 @@ uint64_t store_flushed_index(const struct store *store)
 {
     return store->flushed_index;
 }
+
+bool store_divergence(const struct store *store, struct divergence *out)
+{
+    *out = store->divergence;
+    return out->index != 0;
+}
+
+void store_divergence_forget(struct store *store)
+{
+    store->divergence = (struct divergence){0};
+}
+
+bool store_checkpoint_last(const struct store *store, struct store_digest *out)
+{
+    const struct kept_digest *last = &store->head.checkpoints[0];
+    out->index = last->index;
+    mix_write(&last->mix, out->bytes);
+    return last->index != 0;
+}
+
+bool store_checkpoint_due(const struct store *store)
+{
+    return store->uncompared > 0;
+}
