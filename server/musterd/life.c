@@ -427,6 +427,7 @@ static const struct daemon_ops daemon_ops = {
     .suspend = life_suspend,
     .fail = life_fail,
     .retry = life_retry,
+    .rpc_counts = rpc_server_counts,
 };
 
 int life_run(const struct config *config, struct life_next *next)

@@ -59,12 +59,20 @@ enum daemon_phase {
     DAEMON_CLOSING,
 };
 
-/* What is asked of the daemon and done by the program: daemon_stop() and the three after it. */
+struct rpc_server_counts {
+    uint64_t open;             /* Connections, now. */
+    uint64_t refused;          /* Turned away since the start. */
+    uint64_t cut;              /* Ended because they were idle or stuck. */
+    uint64_t requests_refused; /* Told to wait. */
+};
+
+/* What lower folders need from the program and from the RPC server, which they may not call. */
 struct daemon_ops {
     void (*stop)(struct daemon *daemon, bool restart, const char *reason);
     void (*suspend)(struct daemon *daemon, enum suspension_kind kind, struct status reason);
     void (*fail)(struct daemon *daemon, struct status reason);
     void (*retry)(struct daemon *daemon);
+    struct rpc_server_counts (*rpc_counts)(const struct rpc_server *server);
 };
 
 #define DAEMON_VOUCHED_MAX 8 /* Nodes that the state does not name and a member vouched for. */

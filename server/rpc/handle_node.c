@@ -15,7 +15,6 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "repair/comparer.h"
-#include "rpc_server.h"
 #include "views.h"
 
 void handle_node_version(struct call *call)
@@ -54,7 +53,7 @@ void handle_node_status(struct call *call)
     view.disk =
         slice_of(disk_state_name(failed(status) ? DISK_FULL : disk_watch_state(&daemon->disk)));
     if (daemon->rpc_server != NULL) {
-        const struct rpc_server_counts counts = rpc_server_counts(daemon->rpc_server);
+        const struct rpc_server_counts counts = daemon->ops->rpc_counts(daemon->rpc_server);
         view.connections = counts.open;
         view.connections_refused = counts.refused;
         view.connections_cut = counts.cut;

@@ -34,13 +34,6 @@ void rpc_server_sweep(struct rpc_server *server, uint64_t now_ms);
 /* Members or operators changed: look all callers up again, and cut who is nobody now. */
 void rpc_server_review(struct rpc_server *server);
 
-struct rpc_server_counts {
-    uint64_t open;             /* Connections, now. */
-    uint64_t refused;          /* Turned away since the start. */
-    uint64_t cut;              /* Ended because they were idle or stuck. */
-    uint64_t requests_refused; /* Told to wait. */
-};
-
 struct rpc_server_counts rpc_server_counts(const struct rpc_server *server);
 
 #endif
