@@ -428,6 +428,7 @@ static const struct daemon_ops daemon_ops = {
     .fail = life_fail,
     .retry = life_retry,
     .rpc_counts = rpc_server_counts,
+    .dispatch = dispatch,
 };
 
 int life_run(const struct config *config, struct life_next *next)

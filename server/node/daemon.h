@@ -25,6 +25,7 @@
 
 struct announcer;
 struct call;
+struct caller;
 struct checkup;
 struct comparer;
 struct daemon;
@@ -42,6 +43,7 @@ struct rebuild;
 struct recoverer;
 struct resetter;
 struct restorer;
+struct rpc_frame;
 struct rpc_server;
 struct saved;
 struct sessions;
@@ -73,6 +75,9 @@ struct daemon_ops {
     void (*fail)(struct daemon *daemon, struct status reason);
     void (*retry)(struct daemon *daemon);
     struct rpc_server_counts (*rpc_counts)(const struct rpc_server *server);
+    bool (*dispatch)(struct daemon *daemon, const struct rpc_frame *frame,
+                     const struct caller *caller, void *connection,
+                     void (*answer)(struct call *call, struct slice frame));
 };
 
 #define DAEMON_VOUCHED_MAX 8 /* Nodes that the state does not name and a member vouched for. */

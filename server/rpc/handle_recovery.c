@@ -7,7 +7,6 @@
 #include "base/log.h"
 #include "client/recovery.h"
 #include "client/rpc_frame.h"
-#include "dispatch.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -144,7 +143,8 @@ void handle_snapshot_begin(struct call *call)
     struct status status = codec_encode(&rpc_name_codec, CODEC_NAMES, &name, &params);
     note.params = buffer_slice(&params);
     call_hold(call);
-    if (failed(status) || !dispatch(call->daemon, &note, &call->caller, call, begin_noted)) {
+    if (failed(status) ||
+        !call->daemon->ops->dispatch(call->daemon, &note, &call->caller, call, begin_noted)) {
         call_fail(call, fail(STATUS_NO_MEMORY, "begin a snapshot"));
         call_release(call);
     }
