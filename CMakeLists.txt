@@ -22,6 +22,7 @@ install(CODE "
 add_subdirectory(base)
 add_subdirectory(store)
 add_subdirectory(consensus)
+add_subdirectory(protocol)
 add_subdirectory(client)
 add_subdirectory(server)
 pkg_check_modules(CMOCKA QUIET cmocka)

@@ -1,38 +1,5 @@
 add_room(client
     SOURCES
-        protocol/csv.c
-        protocol/join_proof.c
-        protocol/join_token.c
-        protocol/network.c
-        protocol/protocol.c
-        protocol/protocol_casebook.c
-        protocol/protocol_cluster.c
-        protocol/protocol_common.c
-        protocol/protocol_pivot.c
-        protocol/protocol_records.c
-        protocol/protocol_recovery.c
-        protocol/protocol_report.c
-        protocol/protocol_service.c
-        protocol/record.c
-        protocol/record_answer.c
-        protocol/record_class.c
-        protocol/record_derived.c
-        protocol/record_fold.c protocol/record_inherit.c
-        protocol/record_form.c
-        protocol/record_key.c
-        protocol/record_outcome.c
-        protocol/record_verdict.c
-        protocol/recovery_key.c
-        protocol/rpc_error.c
-        protocol/rpc_frame.c
-        protocol/rpc_level.c
-        protocol/snapshot_file.c
-        protocol/unicode_fold.c
-        ctim/ctim_casebook.c
-        ctim/ctim_report.c
-        ctim/json_write.c
-        ctim/kept_back.c
-        ctim/sighting.c
         connection/connection.c
         connection/json_params.c
         connection/json_view.c
@@ -41,68 +8,48 @@ add_room(client
         connection/rpc_request.c
         connection/transport.c
         connection/witnesses.c
-        inputs/access.c
-        inputs/access_line.c
-        inputs/access_w3c.c
-        inputs/cef.c
-        inputs/cef_line.c
-        inputs/encoded_words.c
-        inputs/input.c
-        inputs/line_log.c
-        inputs/line_reader.c
-        inputs/log_checkpoint.c
-        inputs/log_files.c
-        inputs/log_folder.c
-        inputs/log_follow.c
-        inputs/log_kind.c
-        inputs/log_unpack.c
-        inputs/mail_appliances.c
-        inputs/mail_connections.c
-        inputs/mail_content.c
-        inputs/mail_context.c
-        inputs/mail_draft.c
-        inputs/mail_facts.c
-        inputs/mail_logs.c
-        inputs/mail_logs_connection.c
-        inputs/mail_logs_event.c
-        inputs/mail_logs_file.c
-        inputs/mail_logs_frame.c
-        inputs/mail_logs_message.c
-        inputs/mail_logs_time.c
-        inputs/mail_memory.c
-        inputs/mail_messages.c
-        inputs/mail_origin.c
-        inputs/mail_outcomes.c
-        inputs/mail_samples.c
-        inputs/number_map.c
-        inputs/observables.c
-        inputs/pasted.c
-        inputs/scanner.c
-        inputs/mail_parts.c
-        inputs/syslog.c
-        inputs/text_scan.c
-        inputs/time_zone.c
+        parse/access_line.c
+        parse/access_w3c.c
+        parse/cef_line.c
+        parse/encoded_words.c
+        parse/line_reader.c
+        parse/log_kind.c
+        parse/mail_appliances.c
+        parse/mail_logs_connection.c
+        parse/mail_logs_event.c
+        parse/mail_logs_file.c
+        parse/mail_logs_frame.c
+        parse/mail_logs_message.c
+        parse/syslog.c
+        parse/text_scan.c
+        parse/time_zone.c
+        assemble/access.c
+        assemble/cef.c
+        assemble/input.c
+        assemble/line_log.c
+        assemble/mail_connections.c
+        assemble/mail_content.c
+        assemble/mail_context.c
+        assemble/mail_draft.c
+        assemble/mail_facts.c
+        assemble/mail_logs.c
+        assemble/mail_logs_time.c
+        assemble/mail_memory.c
+        assemble/mail_messages.c
+        assemble/mail_origin.c
+        assemble/mail_outcomes.c
+        assemble/mail_samples.c
+        assemble/number_map.c
+        assemble/scanner.c
+        tail/log_checkpoint.c
+        tail/log_files.c
+        tail/log_folder.c
+        tail/log_follow.c
+        tail/log_unpack.c
         feed/feed_batch.c
         feed/feed_link.c
-    DOOR
-        cases.h
-        cluster_key.h
-        connection.h
-        csv.h
-        ctim_casebook.h
-        json_params.h
-        json_view.h
-        json_write.h
-        pivot.h
-        mail_report.h
-        method_table.h
-        protocol.h
-        record.h
-        recovery.h
-        rpc_frame.h
-        sighting.h
-        snapshot.h
-    USES base
+    DOOR connection.h json_params.h json_view.h
+    USES base protocol
     NEEDS OpenSSL::SSL PkgConfig::JANSSON PkgConfig::ZLIB)
 
 add_program(muster

@@ -27,8 +27,8 @@ add_room(server
         cloud/cloud_loop.c
         cloud/cloud_pivot.c
         cloud/cloud_registration.c
-        cloud/cloud_reports.c
         cloud/cloud_relay.c
+        cloud/cloud_reports.c
         cloud/cloud_trial.c
         cloud/cloud_verify.c
         cloud/connector.c
@@ -53,11 +53,11 @@ add_room(server
         node/daemon_tls.c
         node/disk_watch.c
         node/file.c
+        node/filter_maker.c
         node/identity.c
         node/identity_make.c
         node/identity_remove.c
         node/inspector.c
-        node/filter_maker.c
         node/issue.c
         node/machine.c
         node/names.c
@@ -98,57 +98,57 @@ add_room(server
         repair/sealed_snapshot.c
         repair/snapshotter.c
         repair/succession.c
-        rpc/case_trend.c
-        rpc/case_view.c
-        rpc/checks.c
-        rpc/checkup.c
-        rpc/checkup_node.c
-        rpc/deep_read.c
+        merge/message_story.c
+        merge/record_puts.c
+        merge/record_recall.c
+        merge/record_revision.c
+        search/reads.c
+        search/record_page.c
+        reports/case_trend.c
+        reports/report.c
+        reports/report_top.c
+        reports/reporter.c
+        health/checks.c
+        health/checkup.c
+        health/checkup_node.c
+        health/deep_read.c
+        health/made_through.c
+        health/problems.c
+        health/problems_access.c
+        health/views.c
+        handlers/case_view.c
+        handlers/handle_admit.c
+        handlers/handle_case_cloud.c
+        handlers/handle_casebook.c
+        handlers/handle_certificates.c
+        handlers/handle_cluster.c
+        handlers/handle_credentials.c
+        handlers/handle_damage.c
+        handlers/handle_export.c
+        handlers/handle_key.c
+        handlers/handle_node.c
+        handlers/handle_operators.c
+        handlers/handle_pivot.c
+        handlers/handle_pivot_act.c
+        handlers/handle_records.c
+        handlers/handle_recovery.c
+        handlers/handle_registration.c
+        handlers/handle_relay.c
+        handlers/handle_report.c
+        handlers/handle_saved.c
+        handlers/handle_search.c
+        handlers/handle_session.c
+        handlers/handle_show.c
+        handlers/password.c
+        handlers/session.c
         rpc/dispatch.c
         rpc/forward.c
-        rpc/handle_admit.c
-        rpc/handle_case_cloud.c
-        rpc/handle_casebook.c
-        rpc/handle_certificates.c
-        rpc/handle_cluster.c
-        rpc/handle_credentials.c
-        rpc/handle_damage.c
-        rpc/handle_export.c
-        rpc/handle_key.c
-        rpc/handle_node.c
-        rpc/handle_operators.c
-        rpc/handle_pivot.c
-        rpc/handle_pivot_act.c
-        rpc/handle_records.c
-        rpc/handle_recovery.c
-        rpc/handle_registration.c
-        rpc/handle_relay.c
-        rpc/handle_report.c
-        rpc/handle_saved.c
-        rpc/handle_search.c
-        rpc/handle_session.c
-        rpc/handle_show.c
-        rpc/message_story.c
         rpc/mixed.c
-        rpc/report.c
-        rpc/report_top.c
-        rpc/reporter.c
-        rpc/made_through.c
-        rpc/password.c
-        rpc/problems.c
-        rpc/record_page.c
-        rpc/reads.c
-        rpc/record_puts.c
-        rpc/record_recall.c
-        rpc/record_revision.c
-        rpc/problems_access.c
         rpc/rpc_caller.c
-        rpc/rpc_doors.c
         rpc/rpc_connection.c
+        rpc/rpc_doors.c
         rpc/rpc_server.c
         rpc/rpc_turns.c
-        rpc/session.c
-        rpc/views.c
         musterd/life.c
         musterd/life_connector.c
         musterd/life_disk.c
@@ -156,11 +156,11 @@ add_room(server
         musterd/life_open.c
         musterd/life_suspended.c
         musterd/process.c
-    USES base store consensus client
+    USES base store consensus protocol
     NEEDS PkgConfig::UV PkgConfig::CURL PkgConfig::JANSSON PkgConfig::CONFUSE OpenSSL::Crypto crypt)
 
 if(MUSTER_NEXT)
-    target_sources(server PRIVATE rpc/handle_next.c)
+    target_sources(server PRIVATE handlers/handle_next.c)
 endif()
 
 add_program(musterd

@@ -1,12 +1,67 @@
 add_room(store
-    SOURCES command.c command_fields.c command_fields_records.c refusal.c seal.c keyring.c
-            mix.c head.c txn.c txn_scan.c rows.c record_row.c action_row.c audit.c
-            search_block.c search_row.c search_run.c search_time.c search_index.c search_stretch.c search_walk.c
-            packed_keys.c key_filter.c key_memo.c run_filter.c search_tail.c unflushed.c
-            apply.c apply_audit.c apply_cluster.c apply_member.c apply_recovery.c apply_key.c sealed_rows.c apply_registration.c apply_deregistration.c apply_credential.c apply_records.c
-            apply_export.c apply_action.c store.c reader.c digest.c checkpoint.c verify.c verify_child.c scrub.c image.c query_cluster.c query_records.c query_audit.c
-            query_search.c query_count.c query_story.c query_action.c
-            case_row.c case_difference.c case_step.c case_change.c apply_casebook.c apply_case_cloud.c query_casebook.c
+    SOURCES
+        db/head.c
+        db/keyring.c
+        db/mix.c
+        db/seal.c
+        db/txn.c
+        db/txn_scan.c
+        rows/action_row.c
+        rows/case_difference.c
+        rows/case_row.c
+        rows/case_step.c
+        rows/command_fields.c
+        rows/packed_keys.c
+        rows/record_row.c
+        rows/rows.c
+        rows/sealed_rows.c
+        search/key_filter.c
+        search/key_memo.c
+        search/run_filter.c
+        search/search_block.c
+        search/search_index.c
+        search/search_row.c
+        search/search_run.c
+        search/search_stretch.c
+        search/search_tail.c
+        search/search_time.c
+        search/search_walk.c
+        apply/apply.c
+        apply/apply_action.c
+        apply/apply_audit.c
+        apply/apply_case_cloud.c
+        apply/apply_casebook.c
+        apply/apply_cluster.c
+        apply/apply_credential.c
+        apply/apply_deregistration.c
+        apply/apply_export.c
+        apply/apply_key.c
+        apply/apply_member.c
+        apply/apply_records.c
+        apply/apply_recovery.c
+        apply/apply_registration.c
+        apply/audit.c
+        apply/case_change.c
+        apply/checkpoint.c
+        apply/command.c
+        apply/command_fields_records.c
+        apply/refusal.c
+        digest.c
+        image.c
+        query_action.c
+        query_audit.c
+        query_casebook.c
+        query_cluster.c
+        query_count.c
+        query_records.c
+        query_search.c
+        query_story.c
+        reader.c
+        scrub.c
+        store.c
+        unflushed.c
+        verify.c
+        verify_child.c
     DOOR    command.h command_table.h seal.h store.h
     USES    base
     NEEDS   PkgConfig::LMDB OpenSSL::Crypto Threads::Threads)

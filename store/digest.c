@@ -4,7 +4,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "head.h"
+#include "db/head.h"
 #include "store/store.h"
 #include "store_state.h"
 

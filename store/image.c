@@ -22,7 +22,7 @@
 
 #include "base/alloc.h"
 #include "base/fault.h"
-#include "rows.h"
+#include "rows/rows.h"
 #include "store/store.h"
 #include "store_state.h"
 

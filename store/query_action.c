@@ -3,7 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "action_row.h"
+#include "rows/action_row.h"
 #include "store_state.h"
 
 struct status store_action(struct store *store, struct arena *arena, uint64_t number,

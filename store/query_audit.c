@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "audit.h"
+#include "apply/audit.h"
 #include "query_records.h"
 #include "store/store.h"
 #include "store_state.h"

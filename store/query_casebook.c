@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "case_row.h"
+#include "rows/case_row.h"
 #include "store/store.h"
 #include "store_state.h"
 

@@ -3,8 +3,8 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "rows.h"
-#include "sealed_rows.h"
+#include "rows/rows.h"
+#include "rows/sealed_rows.h"
 #include "store/store.h"
 #include "store_state.h"
 

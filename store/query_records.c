@@ -5,7 +5,7 @@
  */
 #include "query_records.h"
 
-#include "rows.h"
+#include "rows/rows.h"
 #include "store/store.h"
 #include "store_state.h"
 

@@ -6,11 +6,11 @@
 #ifndef STORE_QUERY_RECORDS_H
 #define STORE_QUERY_RECORDS_H
 
-#include "record_row.h"
-#include "run_filter.h"
-#include "search_tail.h"
+#include "db/txn.h"
+#include "rows/record_row.h"
+#include "search/run_filter.h"
+#include "search/search_tail.h"
 #include "store/store.h"
-#include "txn.h"
 
 /* Copy a stored record into the transaction's arena. */
 void record_view_fill(struct txn *txn, uint64_t sequence, const struct record_row *row,

@@ -6,9 +6,9 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "query_records.h"
-#include "search_block.h"
-#include "search_time.h"
-#include "search_walk.h"
+#include "search/search_block.h"
+#include "search/search_time.h"
+#include "search/search_walk.h"
 #include "store/store.h"
 #include "store_state.h"
 

@@ -17,8 +17,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "apply.h"
-#include "audit.h"
+#include "apply/apply.h"
+#include "apply/audit.h"
 #include "base/alloc.h"
 #include "base/fault.h"
 #include "store_state.h"

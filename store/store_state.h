@@ -10,11 +10,11 @@
 #include <pthread.h>
 #include <stdbool.h>
 
-#include "head.h"
-#include "run_filter.h"
-#include "search_tail.h"
+#include "db/head.h"
+#include "db/txn.h"
+#include "search/run_filter.h"
+#include "search/search_tail.h"
 #include "store/store.h"
-#include "txn.h"
 #include "unflushed.h"
 
 #define STORE_FORMAT 2 /* Of the tables; any other is refused. 1 had no checksums. */

@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#include "key_filter.h"
+#include "search/key_filter.h"
 #include "store_state.h"
 
 #define EFFORT_MAX                                                                                 \

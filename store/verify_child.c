@@ -18,7 +18,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "audit.h"
+#include "apply/audit.h"
 #include "base/alloc.h"
 #include "store_state.h"
 

@@ -25,9 +25,9 @@
 #include "base/clock.h"
 #include "base/secret.h"
 #include "base/skim.h"
-#include "client/rpc_frame.h"
-#include "client/rpc_level.h"
 #include "known_nodes.h"
+#include "protocol/rpc_frame.h"
+#include "protocol/rpc_level.h"
 #include "rpc_request.h"
 #include "transport.h"
 

@@ -11,7 +11,7 @@
 
 #include "base/hex.h"
 #include "base/typed_text.h"
-#include "client/protocol.h"
+#include "protocol/protocol.h"
 #include "witnesses.h"
 
 #define LINE_SIZE 512 /* Twice what a node's line needs. */

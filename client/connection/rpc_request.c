@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "base/secret.h"
-#include "client/rpc_frame.h"
+#include "protocol/rpc_frame.h"
 
 #define SECRET_ROOM ((size_t)64 << 10U) /* Bytes of a request with a secret, at most. */
 #define MAP_COUNT_MAX 15U               /* Of a msgpack fixmap. */

@@ -10,7 +10,7 @@
 
 #include "base/clock.h"
 #include "base/skim.h"
-#include "client/rpc_frame.h"
+#include "protocol/rpc_frame.h"
 #include "rpc_request.h"
 #include "transport.h"
 

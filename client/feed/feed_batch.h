@@ -6,7 +6,7 @@
 #ifndef FEED_BATCH_H
 #define FEED_BATCH_H
 
-#include "client/protocol.h"
+#include "protocol/protocol.h"
 
 /* What a request may hold beside its records is small; both limits leave it room. */
 #define FEED_BATCH_SIZE_MAX ((size_t)(RPC_FRAME_SIZE_MAX) - ((size_t)64 << 10))

@@ -24,6 +24,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "assemble/input.h"
 #include "base/clock.h"
 #include "client/json_view.h"
 #include "feed_batch.h"
@@ -31,12 +32,11 @@
 #include "feed_options.h"
 #include "feed_summary.h"
 #include "feed_unnamed.h"
-#include "inputs/input.h"
-#include "inputs/log_files.h"
-#include "inputs/log_follow.h"
-#include "inputs/log_kind.h"
-#include "inputs/time_zone.h"
+#include "parse/log_kind.h"
+#include "parse/time_zone.h"
 #include "syslog_server.h"
+#include "tail/log_files.h"
+#include "tail/log_follow.h"
 
 #define SAVE_EVERY_MS 1000
 #define PROGRESS_EVERY_MS 200

@@ -12,10 +12,10 @@
 
 #include "base/clock.h"
 #include "feed_batch.h"
-#include "inputs/access_w3c.h"
-#include "inputs/encoded_words.h"
-#include "inputs/text_scan.h"
-#include "inputs/time_zone.h"
+#include "parse/access_w3c.h"
+#include "parse/encoded_words.h"
+#include "parse/text_scan.h"
+#include "parse/time_zone.h"
 
 /* A time without a year is put within half a year of this age: in the past, or at most a week ahead. */
 #define YEARLESS_AGE_MS (UINT64_C(176) * 86400000)

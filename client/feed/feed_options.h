@@ -9,8 +9,8 @@
 #include <limits.h>
 #include <stdbool.h>
 
+#include "assemble/input.h"
 #include "client/connection.h"
-#include "inputs/input.h"
 #include "syslog_server.h"
 
 #define FEED_BATCH_DEFAULT 500

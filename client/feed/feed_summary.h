@@ -8,10 +8,10 @@
 
 #include <stdio.h>
 
+#include "assemble/mail_logs.h"
 #include "feed_link.h"
-#include "inputs/log_follow.h"
-#include "inputs/mail_logs.h"
 #include "syslog_server.h"
+#include "tail/log_follow.h"
 
 struct feed_summary {
     const struct mail_logs_counts *log;

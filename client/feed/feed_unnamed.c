@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "inputs/text_scan.h"
+#include "parse/text_scan.h"
 
 #define FILE_NAME ".no-serial" /* Hidden from the reader of the spool. */
 #define FILE_SIZE_MAX (UINT64_C(128) << 20U)

@@ -7,9 +7,9 @@
 #ifndef FEED_UNNAMED_H
 #define FEED_UNNAMED_H
 
+#include "assemble/number_map.h"
 #include "feed_link.h"
 #include "feed_options.h"
-#include "inputs/number_map.h"
 
 /* Zero-initialised keeps nothing. */
 struct feed_unnamed {

@@ -21,7 +21,7 @@
 #include "base/clock.h"
 #include "base/gate.h"
 #include "base/stream.h"
-#include "inputs/syslog.h"
+#include "parse/syslog.h"
 #include "syslog_spool.h"
 #include "syslog_tls.h"
 

@@ -20,7 +20,7 @@
 #include "base/secret.h"
 #include "base/slice.h"
 #include "client/connection.h"
-#include "client/protocol.h"
+#include "protocol/protocol.h"
 
 #define CLI_EXIT_ERROR 1
 #define CLI_EXIT_USAGE 2

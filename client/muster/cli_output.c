@@ -17,8 +17,8 @@
 
 #include "base/alloc.h"
 #include "base/clock.h"
-#include "client/csv.h"
 #include "client/json_view.h"
+#include "protocol/csv.h"
 
 #define COLUMNS_MAX 16
 #define SECOND_MS UINT64_C(1000)

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "base/typed_text.h"
-#include "client/pivot.h"
+#include "protocol/pivot.h"
 
 struct status cli_pasted_read(const char *path, struct arena *arena, struct slice *out)
 {

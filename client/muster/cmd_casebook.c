@@ -9,10 +9,10 @@
 
 #include "cli_output.h"
 #include "cli_pasted.h"
-#include "client/cases.h"
-#include "client/ctim_casebook.h"
-#include "client/pivot.h"
 #include "cmd.h"
+#include "protocol/cases.h"
+#include "protocol/ctim_casebook.h"
+#include "protocol/pivot.h"
 
 /* ---- Arguments ---- */
 

@@ -14,8 +14,8 @@
 
 #include "base/clock.h"
 #include "cli_output.h"
-#include "client/cluster_key.h"
 #include "cmd.h"
+#include "protocol/cluster_key.h"
 
 #define LOOK_MS 500U
 #define CALL_DEADLINE_MS 10000U

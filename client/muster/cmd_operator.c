@@ -11,8 +11,8 @@
 
 #include "base/secret.h"
 #include "cli_output.h"
-#include "client/rpc_level.h"
 #include "cmd.h"
+#include "protocol/rpc_level.h"
 
 #define PATH_SIZE 4096
 

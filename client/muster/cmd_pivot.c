@@ -9,8 +9,8 @@
 #include "base/random.h"
 #include "cli_output.h"
 #include "cli_pasted.h"
-#include "client/pivot.h"
 #include "cmd.h"
+#include "protocol/pivot.h"
 
 /* Modules of others take their time; the daemon gives up a little earlier. */
 #define MENU_PATIENCE_MS 65000U

@@ -11,9 +11,9 @@
 #include <strings.h>
 
 #include "cli_output.h"
-#include "client/csv.h"
-#include "client/pivot.h"
 #include "cmd.h"
+#include "protocol/csv.h"
+#include "protocol/pivot.h"
 
 #define SEARCH_ROWS_DEFAULT 100
 #define SEARCH_ROWS_MAX 10000

@@ -20,9 +20,9 @@
 
 #include "base/clock.h"
 #include "cli_output.h"
-#include "client/recovery.h"
 #include "cmd.h"
 #include "cmd_recovery.h"
+#include "protocol/recovery.h"
 
 #define RECOVER_PATIENCE_MS 45000U /* Members that do not answer are waited for. */
 

@@ -8,7 +8,7 @@
 #define CMD_RECOVERY_H
 
 #include "cli.h"
-#include "client/recovery.h"
+#include "protocol/recovery.h"
 
 #define RECOVERY_PATIENCE_MS 600000U /* A large state is copied, and its log read. */
 #define RECOVERY_LOOK_MS 500U

@@ -8,8 +8,8 @@
 
 #include "base/clock.h"
 #include "cli_output.h"
-#include "client/mail_report.h"
 #include "cmd.h"
+#include "protocol/mail_report.h"
 
 #define HOUR_MS UINT64_C(3600000)
 #define DAY_MS (24 * HOUR_MS)

@@ -16,10 +16,10 @@
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "cli_output.h"
-#include "client/recovery.h"
-#include "client/snapshot.h"
 #include "cmd.h"
 #include "cmd_recovery.h"
+#include "protocol/recovery.h"
+#include "protocol/snapshot.h"
 #include "snapshot_folder.h"
 
 #define MAKE_LOOK_MS 200U

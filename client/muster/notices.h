@@ -13,7 +13,7 @@
 #ifndef NOTICES_H
 #define NOTICES_H
 
-#include "client/protocol.h"
+#include "protocol/protocol.h"
 
 /* Present problems, and those that have just gone. Further ones wait for a place. */
 #define NOTICES_MAX ((size_t)4 * RPC_PROBLEMS_MAX)

@@ -8,7 +8,7 @@
 
 #include <limits.h>
 
-#include "client/snapshot.h"
+#include "protocol/snapshot.h"
 
 /* The path of a snapshot taken at this time; false if it is too long. */
 bool snapshot_folder_name(const char *folder, uint64_t at_ms, char out[PATH_MAX]);

@@ -9,10 +9,10 @@
 #include <string.h>
 
 #include "base/clock.h"
-#include "client/csv.h"
-#include "client/ctim_casebook.h"
 #include "client/json_params.h"
-#include "client/mail_report.h"
+#include "protocol/csv.h"
+#include "protocol/ctim_casebook.h"
+#include "protocol/mail_report.h"
 
 #define PAGE_ROWS 100 /* A page of them fits into one answer, however long their texts are. */
 

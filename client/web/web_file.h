@@ -6,7 +6,7 @@
 #ifndef WEB_FILE_H
 #define WEB_FILE_H
 
-#include "client/record.h"
+#include "protocol/record.h"
 #include "web_node.h"
 
 #define WEB_FILE_ROWS_MAX 10000

@@ -11,8 +11,8 @@
 #include <time.h>
 
 #include "base/clock.h"
-#include "client/relay.h"
-#include "client/sighting.h"
+#include "protocol/relay.h"
+#include "protocol/sighting.h"
 
 #define PLACES 8
 #define PLACE_WAIT_S 2

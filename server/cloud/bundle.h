@@ -30,7 +30,7 @@
 
 #include "base/slice.h"
 #include "base/status.h"
-#include "client/sighting.h"
+#include "protocol/sighting.h"
 #include "store/store.h"
 
 #define BUNDLE_ENTITIES_MAX 2000          /* The cloud's limit. */

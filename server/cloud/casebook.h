@@ -2,7 +2,7 @@
  * The casebook's keeper: on the leader only, writes cases to the cloud and brings back what others wrote there.
  *
  * The state holds what is wanted and what the cloud had at the last look; what is to be done is the difference.
- * So a case is looked at, what was changed there is merged (store/apply_case_cloud.c), the next step of the
+ * So a case is looked at, what was changed there is merged (store/apply/apply_case_cloud.c), the next step of the
  * difference is written, whose answer is the next look, until there is no difference. One case at a time, for
  * the cloud has no check of versions: two writers at once would lose one's work.
  *

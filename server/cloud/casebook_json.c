@@ -10,9 +10,9 @@
 #include <string.h>
 
 #include "base/hex.h"
-#include "client/ctim_casebook.h"
-#include "client/sighting.h"
 #include "https/json_read.h"
+#include "protocol/ctim_casebook.h"
+#include "protocol/sighting.h"
 
 #define CLOUD_ID_PREFIX "casebook-"
 

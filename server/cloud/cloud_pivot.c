@@ -8,9 +8,9 @@
 #include <string.h>
 
 #include "base/clock.h"
-#include "client/json_write.h"
 #include "cloud_state.h"
 #include "https/scopes.h"
+#include "protocol/json_write.h"
 
 #define MINUTE_MS UINT64_C(60000)
 #define ROWS_CALLS_MAX 1000U            /* An hour, for verdicts that nobody clicked. */

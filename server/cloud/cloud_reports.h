@@ -6,9 +6,9 @@
 #ifndef SERVER_CLOUD_REPORTS_H
 #define SERVER_CLOUD_REPORTS_H
 
-#include "client/ctim_report.h"
 #include "cloud.h"
 #include "ctia.h"
+#include "protocol/ctim_report.h"
 
 /* The one call that may be under way. Private to cloud_reports.c. */
 struct cloud_reports {

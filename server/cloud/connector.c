@@ -8,8 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "client/json_write.h"
 #include "https/json_read.h"
+#include "protocol/json_write.h"
 
 #define RESPONSE_SIZE_MAX 65536
 #define PIECE_SIZE 8 /* Characters in a row of a token: no accident. */

@@ -9,8 +9,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "client/sighting.h"
 #include "https/json_read.h"
+#include "protocol/sighting.h"
 
 #define IMPORT_PATH "/ctia/bundle/import?external-key-prefixes=" SIGHTING_PREFIX
 #define IMPORT_TIMEOUT_MS 60000

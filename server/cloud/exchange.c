@@ -12,9 +12,9 @@
 
 #include "base/clock.h"
 #include "base/x509.h"
-#include "client/json_write.h"
 #include "exchange_error.h"
 #include "https/json_read.h"
+#include "protocol/json_write.h"
 #include "store/command.h"
 
 #define CALL_TIMEOUT_MS 30000

@@ -9,9 +9,9 @@
 #include <string.h>
 
 #include "base/hex.h"
-#include "client/json_write.h"
-#include "client/relay.h"
 #include "https/json_read.h"
+#include "protocol/json_write.h"
+#include "protocol/relay.h"
 
 #define CLASS_CLUSTER "muster-cluster"
 #define CLASS_SERIAL "muster-serial"

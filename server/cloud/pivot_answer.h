@@ -15,7 +15,7 @@
 
 #include <jansson.h>
 
-#include "client/pivot.h"
+#include "protocol/pivot.h"
 
 /* As the cloud numbers them. Of two modules the worse one counts: MALICIOUS, SUSPICIOUS, CLEAN, COMMON; UNKNOWN
  * is no opinion. */

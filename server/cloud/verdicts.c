@@ -8,7 +8,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "client/json_write.h"
+#include "protocol/json_write.h"
 
 #define MINUTE_MS UINT64_C(60000)
 

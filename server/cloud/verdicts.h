@@ -18,7 +18,7 @@
 #define SERVER_VERDICTS_H
 
 #include "base/arena.h"
-#include "client/pivot.h"
+#include "protocol/pivot.h"
 #include "verdict_cache.h"
 #include "visibility.h"
 

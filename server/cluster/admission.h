@@ -4,21 +4,21 @@
  * On the joining node, called by joiner_begin() in join.c:
  *   admission_of_self()     already_member, standing_joining, registered, registration_in_doubt
  *   saved_is_full()         saved_full
- * On the leader, called by handle_cluster_admit() in server/rpc/handle_admit.c:
+ * On the leader, called by handle_cluster_admit() in server/handlers/handle_admit.c:
  *   admission_of_token()    token_unknown, token_revoked, token_used, token_expired
  *   admission_of_joiner()   not_in_cluster, old_version, token_for_other, registered, registration_in_doubt,
  *                           node_exists, name_exists, serial_exists, members_full
  *   admission_of_cloud()    cloud_lists_serial
- * On every member, in store/apply_member.c:
+ * On every member, in store/apply/apply_member.c:
  *   apply_member_admit()    the leader's reasons again, because the state may have changed. This answer is final.
  *
- * The sentence and the remedy for each name are in store/refusal.c. The joining node and the leader each report all
+ * The sentence and the remedy for each name are in store/apply/refusal.c. The joining node and the leader each report all
  * their reasons at once, except that a caller without a valid token learns nothing else.
  *
  * Errors without a name in brackets are worded where they are found:
- *   client/protocol/join_token.c   the token cannot be read
+ *   protocol/rpc/join_token.c   the token cannot be read
  *   join.c                         a join is under way, the cluster does not answer, or an impostor does
- *   server/rpc/handle_admit.c      the node's signed statement is not valid
+ *   server/handlers/handle_admit.c      the node's signed statement is not valid
  *   join_request.c                 the cluster's answer does not match the token
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -27,7 +27,7 @@
 #define SERVER_ADMISSION_H
 
 #include "base/arena.h"
-#include "client/protocol.h"
+#include "protocol/protocol.h"
 #include "store/store.h"
 
 #define ADMISSION_REASONS_MAX 12

@@ -11,7 +11,7 @@
  * A join that fails is answered after UNLOCKING, so that the caller's next command finds the node as it was.
  * After joiner_stop() whatever comes back changes the state and nothing else.
  *
- * Why was a join refused? admission.h lists every refusal and where it is decided; store/refusal.c has the wording.
+ * Why was a join refused? admission.h lists every refusal and where it is decided; store/apply/refusal.c has the wording.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -28,11 +28,11 @@
 #include "base/fault.h"
 #include "base/log.h"
 #include "base/tls.h"
-#include "client/rpc_frame.h"
 #include "join_request.h"
 #include "node/ask.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/rpc_frame.h"
 #include "saved.h"
 
 enum joiner_state {

@@ -1,7 +1,7 @@
 /*
  * Joining, on the side of the node that joins.
  *
- * Why was a join refused? admission.h lists every refusal and where it is decided; store/refusal.c has the wording.
+ * Why was a join refused? admission.h lists every refusal and where it is decided; store/apply/refusal.c has the wording.
  *
  * Order matters: the node's own registration is looked at before anything is asked, the
  * node is locked (standing JOINING: it cannot be registered meanwhile), and only then is a cluster

@@ -11,9 +11,9 @@
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/x509.h"
-#include "client/rpc_frame.h"
 #include "node/daemon.h"
 #include "node/names.h"
+#include "protocol/rpc_frame.h"
 
 struct status join_request(struct daemon *daemon, const struct join_token *token, bool check,
                            const uint8_t binding[RPC_BINDING_SIZE], struct buffer *out)

@@ -8,8 +8,8 @@
 
 #include <stdbool.h>
 
-#include "client/protocol.h"
 #include "node/identity.h"
+#include "protocol/protocol.h"
 
 struct daemon;
 

@@ -12,8 +12,8 @@
 #include <stdint.h>
 
 #include "base/status.h"
-#include "client/protocol.h"
 #include "consensus/consensus.h"
+#include "protocol/protocol.h"
 
 struct daemon;
 struct neighbours;

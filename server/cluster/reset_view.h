@@ -6,7 +6,7 @@
 #ifndef SERVER_RESET_VIEW_H
 #define SERVER_RESET_VIEW_H
 
-#include "client/protocol.h"
+#include "protocol/protocol.h"
 
 struct daemon;
 

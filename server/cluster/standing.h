@@ -7,8 +7,8 @@
 #define SERVER_STANDING_H
 
 #include "base/arena.h"
-#include "client/protocol.h"
 #include "node/ask.h"
+#include "protocol/protocol.h"
 
 struct daemon;
 

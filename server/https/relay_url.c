@@ -8,7 +8,7 @@
 #include <curl/curl.h>
 #include <string.h>
 
-#include "client/relay.h"
+#include "protocol/relay.h"
 
 /* No user, query or fragment: the cloud appends its routes. */
 #define ALLOWED "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.~%:/[]"

@@ -11,15 +11,15 @@
 #include "cluster/key_rotation.h"
 #include "cluster/renewal.h"
 #include "cluster/upkeep.h"
+#include "handlers/session.h"
 #include "node/daemon.h"
 #include "node/filter_maker.h"
 #include "node/inspector.h"
 #include "repair/damage.h"
 #include "repair/scrubber.h"
 #include "repair/succession.h"
-#include "rpc/reads.h"
-#include "rpc/reporter.h"
-#include "rpc/session.h"
+#include "reports/reporter.h"
+#include "search/reads.h"
 
 struct ask;
 struct probe;

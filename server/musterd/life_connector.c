@@ -4,10 +4,10 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "client/protocol.h"
 #include "life.h"
 #include "node/ask.h"
 #include "node/names.h"
+#include "protocol/protocol.h"
 
 static void fail_question(struct life *life, const char *reason)
 {

@@ -14,7 +14,7 @@
 #include <stdbool.h>
 
 #include "base/address.h"
-#include "client/protocol.h"
+#include "protocol/protocol.h"
 #include "store/store.h"
 
 struct address_pair {

@@ -18,10 +18,10 @@
 #include "base/secret.h"
 #include "base/skim.h"
 #include "base/stream.h"
-#include "client/protocol.h"
-#include "client/rpc_frame.h"
 #include "consensus/consensus.h"
 #include "daemon.h"
+#include "protocol/protocol.h"
+#include "protocol/rpc_frame.h"
 
 struct ask {
     uv_timer_t timer;

@@ -13,7 +13,7 @@
 #include "base/address.h"
 #include "base/slice.h"
 #include "base/status.h"
-#include "client/protocol.h"
+#include "protocol/protocol.h"
 
 struct ask;
 struct daemon;

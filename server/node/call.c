@@ -16,8 +16,8 @@
 #include "base/fault.h"
 #include "base/log.h"
 #include "base/secret.h"
-#include "client/rpc_frame.h"
 #include "daemon.h"
+#include "protocol/rpc_frame.h"
 
 #define UTF8_SIZE_MAX 4 /* Bytes of a character. */
 

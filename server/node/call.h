@@ -11,8 +11,8 @@
 #define SERVER_CALL_H
 
 #include "base/arena.h"
-#include "client/protocol.h"
 #include "consensus/consensus.h"
+#include "protocol/protocol.h"
 #include "store/store.h"
 
 struct call;

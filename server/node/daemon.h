@@ -14,12 +14,12 @@
 #include <uv.h>
 
 #include "address_book.h"
-#include "client/protocol.h"
 #include "cloud/cloud.h"
 #include "config.h"
 #include "consensus/consensus.h"
 #include "disk_watch.h"
 #include "identity.h"
+#include "protocol/protocol.h"
 #include "store/store.h"
 #include "suspension.h"
 

@@ -9,7 +9,7 @@
 #include <stdio.h>
 
 #include "base/hex.h"
-#include "client/protocol.h"
+#include "protocol/protocol.h"
 #include "store/store.h"
 
 struct slice view_text(struct arena *arena, const char *format, ...)

@@ -20,9 +20,9 @@
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/log.h"
-#include "client/protocol.h"
 #include "node/ask.h"
 #include "node/daemon.h"
+#include "protocol/protocol.h"
 #include "rebuild.h"
 
 #define CHECKPOINT_EVERY_MS 5000U

@@ -6,8 +6,8 @@
 #ifndef SERVER_OBJECTIONS_H
 #define SERVER_OBJECTIONS_H
 
-#include "client/protocol.h"
-#include "client/recovery.h"
+#include "protocol/protocol.h"
+#include "protocol/recovery.h"
 
 #define OBJECTIONS_LOSSES_MAX 8
 

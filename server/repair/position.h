@@ -6,7 +6,7 @@
 #ifndef SERVER_POSITION_H
 #define SERVER_POSITION_H
 
-#include "client/recovery.h"
+#include "protocol/recovery.h"
 
 struct arena;
 struct daemon;

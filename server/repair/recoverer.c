@@ -20,12 +20,12 @@
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "base/log.h"
-#include "client/recovery.h"
 #include "node/ask.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/names.h"
 #include "position.h"
+#include "protocol/recovery.h"
 #include "recovery_plan.h"
 #include "succession.h"
 

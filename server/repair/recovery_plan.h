@@ -9,9 +9,9 @@
 
 #include <stdbool.h>
 
-#include "client/recovery.h"
 #include "consensus/consensus.h"
 #include "objections.h"
+#include "protocol/recovery.h"
 #include "store/store.h"
 
 struct daemon;

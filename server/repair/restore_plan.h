@@ -7,9 +7,9 @@
 #ifndef SERVER_RESTORE_PLAN_H
 #define SERVER_RESTORE_PLAN_H
 
-#include "client/recovery.h"
-#include "client/snapshot.h"
 #include "objections.h"
+#include "protocol/recovery.h"
+#include "protocol/snapshot.h"
 
 struct daemon;
 

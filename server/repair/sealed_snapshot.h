@@ -1,5 +1,5 @@
 /*
- * Sealing an image of the state into a snapshot file, and opening one (client/snapshot.h has the
+ * Sealing an image of the state into a snapshot file, and opening one (protocol/snapshot.h has the
  * format). Blocking; for a worker thread, or for the time between two lives of the daemon.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -7,7 +7,7 @@
 #ifndef SERVER_SEALED_SNAPSHOT_H
 #define SERVER_SEALED_SNAPSHOT_H
 
-#include "client/snapshot.h"
+#include "protocol/snapshot.h"
 
 /* The key that people keep to open this cluster's snapshots: derived, the same on every member. */
 MUST_USE struct status snapshot_recovery_key(struct slice cluster_key, struct secret *out);

@@ -18,12 +18,12 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/random.h"
-#include "client/recovery.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/file.h"
 #include "node/suspension.h"
 #include "node/view_text.h"
+#include "protocol/recovery.h"
 #include "sealed_snapshot.h"
 
 #define SPOOL_NAME "snapshot.work"

@@ -14,10 +14,10 @@
 #include <stdint.h>
 
 #include "base/status.h"
-#include "client/protocol.h"
 #include "node/call.h"
 #include "node/config.h"
 #include "node/identity.h"
+#include "protocol/protocol.h"
 
 enum succession_kind {
     SUCCESSION_NONE,

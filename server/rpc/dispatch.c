@@ -19,15 +19,15 @@
 
 #include "base/clock.h"
 #include "base/log.h"
-#include "client/rpc_frame.h"
 #include "cluster/announce.h"
 #include "forward.h"
-#include "handlers.h"
+#include "handlers/handlers.h"
+#include "handlers/session.h"
 #include "mixed.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
+#include "protocol/rpc_frame.h"
 #include "rpc_turns.h"
-#include "session.h"
 
 #define DENIED_EVERY_MS 1000U
 #define FOUNDING_MS 3000U /* After the doors opened: then a new node says what it can. */

@@ -1,7 +1,7 @@
 /*
  * Dispatch: from a method's name to who answers it.
  *
- * Deny by default: the method table (client/protocol.h) is the policy. What a follower cannot answer
+ * Deny by default: the method table (protocol/protocol.h) is the policy. What a follower cannot answer
  * it passes on to the leader, with the name of who really asked.
  *
  * SPDX-License-Identifier: Apache-2.0

@@ -30,11 +30,11 @@
 #include "base/secret.h"
 #include "base/skim.h"
 #include "base/stream.h"
-#include "client/rpc_frame.h"
 #include "cluster/doubt.h"
+#include "handlers/session.h"
 #include "node/call.h"
 #include "node/daemon.h"
-#include "session.h"
+#include "protocol/rpc_frame.h"
 
 #define FORWARD_CALLS_MAX 8192  /* Waiting for the leader. */
 #define FORWARD_SILENCE_MS 5000 /* Past a call's deadline. */

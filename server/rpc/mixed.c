@@ -9,8 +9,8 @@
  */
 #include "mixed.h"
 
-#include "client/rpc_level.h"
 #include "node/daemon.h"
+#include "protocol/rpc_level.h"
 
 #define UNMIXED_LEVEL 2
 

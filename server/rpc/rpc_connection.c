@@ -25,9 +25,9 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/secret.h"
-#include "client/rpc_frame.h"
 #include "dispatch.h"
 #include "node/daemon.h"
+#include "protocol/rpc_frame.h"
 #include "rpc_caller.h"
 
 #define CONNECTION_CALLS_MAX 1024             /* Requests under way on one connection. */

@@ -21,7 +21,7 @@
 #include <sys/types.h>
 
 #include "base/status.h"
-#include "client/protocol.h"
+#include "protocol/protocol.h"
 #include "rpc_server.h"
 
 struct rpc_doors;

@@ -20,9 +20,9 @@
 
 #include "base/skim.h"
 #include "base/stream.h"
-#include "client/protocol.h"
-#include "client/rpc_frame.h"
 #include "load_request.h"
+#include "protocol/protocol.h"
+#include "protocol/rpc_frame.h"
 
 #define TARGETS_MAX 8U
 #define WRITES_MAX (1U << 20U) /* A connection. */

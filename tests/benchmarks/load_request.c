@@ -12,8 +12,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "client/protocol.h"
-#include "client/rpc_frame.h"
+#include "protocol/protocol.h"
+#include "protocol/rpc_frame.h"
 
 #define ID_AT 3U /* Of a frame that rpc_frame_begin_request() began: 0x94, type, 0xCE, id. */
 

@@ -29,10 +29,10 @@
 #include "base/clock.h"
 #include "base/skim.h"
 #include "base/stream.h"
-#include "client/protocol.h"
-#include "client/rpc_frame.h"
 #include "histogram.h"
 #include "load_request.h"
+#include "protocol/protocol.h"
+#include "protocol/rpc_frame.h"
 
 #define WRITERS_MAX 4096U
 #define RUNS_MAX 512U /* Another --run after so many writes the same records again. */

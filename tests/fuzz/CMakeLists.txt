@@ -25,7 +25,7 @@ endfunction()
 
 if(FUZZERS)
     add_custom_target(fuzzers) # All of them, and nothing else.
-    foreach(room base store consensus client server)
+    foreach(room base store consensus protocol client server)
         target_compile_options(${room} PRIVATE -fsanitize=fuzzer-no-link)
     endforeach()
 endif()
@@ -45,12 +45,12 @@ add_fuzzer(consensus wal_fuzz
     NEEDS PkgConfig::RAFT PkgConfig::UV)
 add_fuzzer(consensus batch_fuzz)
 add_fuzzer(consensus peer_message_fuzz NEEDS PkgConfig::RAFT)
-add_fuzzer(client join_token_fuzz)
+add_fuzzer(protocol join_token_fuzz)
 add_fuzzer(client rpc_frame_fuzz SOURCES fuzz_value.c NEEDS PkgConfig::JANSSON)
 add_fuzzer(client checkpoint_fuzz)
-add_fuzzer(client snapshot_fuzz SOURCES fuzz_value.c)
+add_fuzzer(protocol snapshot_fuzz SOURCES fuzz_value.c)
 add_fuzzer(client mail_logs_fuzz)
-add_fuzzer(client pasted_fuzz)
+add_fuzzer(protocol pasted_fuzz)
 add_fuzzer(client syslog_fuzz)
 add_fuzzer(client relay_fuzz
     SOURCES ${PROJECT_SOURCE_DIR}/client/web/web_relay.c

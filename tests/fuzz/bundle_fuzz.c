@@ -11,9 +11,9 @@
 #include <string.h>
 
 #include "bundle.h"
-#include "client/record.h"
 #include "fuzz_json.h"
 #include "fuzz_value.h"
+#include "protocol/record.h"
 #include "store/command.h"
 
 #define RECORDS_MAX 12U

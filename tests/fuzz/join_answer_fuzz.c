@@ -11,11 +11,11 @@
 #include <string.h>
 
 #include "base/x509.h"
-#include "client/protocol.h"
 #include "consensus/consensus.h"
 #include "daemon.h"
 #include "fuzz_value.h"
 #include "join_request.h"
+#include "protocol/protocol.h"
 
 #define PEM_SIZE_MAX 4096
 

@@ -9,8 +9,8 @@
 
 #include "base/crc32c.h"
 #include "base/hex.h"
-#include "client/protocol.h"
 #include "fuzz_input.h"
+#include "protocol/protocol.h"
 
 #define FIXED_SIZE 88 /* Id, secret, fingerprint, cluster. */
 

@@ -3,8 +3,8 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "client/pivot.h"
 #include "fuzz_input.h"
+#include "protocol/pivot.h"
 
 static void check_found(const struct rpc_found *found)
 {

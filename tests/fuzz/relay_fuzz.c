@@ -7,8 +7,8 @@
 #include <jansson.h>
 #include <string.h>
 
-#include "client/relay.h"
 #include "fuzz_input.h"
+#include "protocol/relay.h"
 #include "web/web_relay.h"
 
 #define DIGITS "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"

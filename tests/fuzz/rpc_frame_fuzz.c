@@ -13,10 +13,10 @@
 
 #include "base/skim.h"
 #include "client/json_view.h"
-#include "client/protocol.h"
-#include "client/record.h"
-#include "client/rpc_frame.h"
 #include "fuzz_value.h"
+#include "protocol/protocol.h"
+#include "protocol/record.h"
+#include "protocol/rpc_frame.h"
 
 #define RAW_SHARE 64U /* Of 256 inputs: frames as they come. */
 

@@ -6,8 +6,8 @@
  */
 #include <string.h>
 
-#include "client/snapshot.h"
 #include "fuzz_value.h"
+#include "protocol/snapshot.h"
 
 static void try_header(struct slice bytes)
 {

@@ -12,7 +12,7 @@ set_tests_properties(system.cloudsim PROPERTIES TIMEOUT 1200)
 
 # Files that programs print are kept in the tree, and up to date.
 add_executable(rpc_doc rpc_doc.c)
-target_link_libraries(rpc_doc PRIVATE client room_flags)
+target_link_libraries(rpc_doc PRIVATE protocol room_flags)
 set(generated ${CMAKE_CURRENT_SOURCE_DIR}/generated_test.sh)
 add_test(NAME system.rpc_doc
     COMMAND ${generated} ${PROJECT_SOURCE_DIR}/docs/rpc.md $<TARGET_FILE:rpc_doc>)

@@ -20,7 +20,7 @@
 #include "base/fault.h"
 #include "base/random.h"
 #include "base/x509.h"
-#include "client/record.h"
+#include "protocol/record.h"
 #include "store/seal.h"
 
 #define CLUSTER_ID "0123456789abcdef0123456789abcdef"

@@ -1,6 +1,6 @@
 /*
  * refusal_doc: prints the last section of docs/troubleshooting.md, every refusal with its remedy, from
- * the table in store/refusal.c. A test compares the page with what this prints.
+ * the table in store/apply/refusal.c. A test compares the page with what this prints.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -3,8 +3,8 @@ add_test(NAME tidy.tree COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tidy.sh ${PROJECT_SO
 add_test(NAME tidy.checker
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tidy_test.sh ${CMAKE_CURRENT_SOURCE_DIR}/tidy.sh)
 add_test(NAME tidy.objects
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/objects.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:consensus>
-        $<TARGET_FILE:client> $<TARGET_FILE:server>)
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/objects.sh ${PROJECT_SOURCE_DIR} $<TARGET_FILE:store>
+        $<TARGET_FILE:consensus> $<TARGET_FILE:protocol> $<TARGET_FILE:client> $<TARGET_FILE:server>)
 add_test(NAME tidy.objects_can_fail
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/objects_test.sh ${CMAKE_CURRENT_SOURCE_DIR}/objects.sh
         ${CMAKE_C_COMPILER})

@@ -15,7 +15,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 
-FOLDERS = "base|store|consensus|client|server|tests|deploy|docs"
+FOLDERS = "base|store|consensus|protocol|client|server|tests|deploy|docs"
 
 
 def output_of(*command: str) -> str:
@@ -103,7 +103,8 @@ def main() -> int:
         for complaint in found:
             print(f"{page.relative_to(tree)} {complaint}", file=sys.stderr)
         complaints += len(found)
-    for source in sorted(path for room in ("store", "client", "server") for path in (tree / room).rglob("*.c")):
+    libraries = ("store", "protocol", "client", "server")
+    for source in sorted(path for library in libraries for path in (tree / library).rglob("*.c")):
         for complaint in program.bad_commands(said_by(source)) if program is not None else ():
             print(f"{source.relative_to(tree)} {complaint}", file=sys.stderr)
             complaints += 1

@@ -12,7 +12,7 @@ python3 - "$source" "$commands" <<'PYTHON'
 import json, os, re, shlex, subprocess, sys
 
 source, commands = sys.argv[1:]
-rooms = tuple(f"{source}/{room}/" for room in ("base", "store", "consensus", "client", "server"))
+rooms = tuple(f"{source}/{room}/" for room in ("base", "store", "consensus", "protocol", "client", "server"))
 found = []
 count = 0
 for entry in json.load(open(commands)):

@@ -12,7 +12,7 @@ shift
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-(cd "$tree" && find consensus client server -name '*.c') >"$work/sources"
+(cd "$tree" && find store consensus protocol client server -name '*.c') >"$work/sources"
 nm -A "$@" >"$work/symbols"
 awk '
     FNR == 1 { input++ }

@@ -19,7 +19,7 @@ printf 'int callee(void);\nint callee(void) { return 1; }\n' >"$house/callee.c"
 
 try() { # good or bad, the library, the room that calls, the room that is called.
     rm -rf "$tree"
-    mkdir -p "$tree/consensus" "$tree/client" "$tree/server" "$tree/$2/$3" "$tree/$2/$4"
+    mkdir -p "$tree/store" "$tree/protocol" "$tree/consensus" "$tree/client" "$tree/server" "$tree/$2/$3" "$tree/$2/$4"
     cp "$house/caller.c" "$tree/$2/$3"
     cp "$house/callee.c" "$tree/$2/$4"
     rm -f "$house/lib$2.a"
@@ -41,7 +41,10 @@ try good consensus guard log
 try bad consensus guard peers
 try good consensus . log
 try bad consensus peers .
-try good client feed inputs
+try good store apply db
+try bad store db apply
+try bad protocol ctim extract
+try good client feed tail
 try bad client feed muster
 try bad client muster feed
 

@@ -64,7 +64,8 @@ function check_own(file, header, where,    library, room, part, count) {
             complain(library " knows nothing of " part[1], where)
         } else if (!((part[1] "/include/" header) in files)) {
             complain("\"" part[1] "/x.h\" is a header of its include folder", where)
-        } else if (part[1] == library) {
+        } else if (part[1] == library && library != "store") {
+            # The public headers of store define the types that all its folders share.
             check_order(library, room, room_of(library "/include/" header), where)
         }
     } else if (part[1] == room || !((library "/" header) in files)) {
@@ -102,8 +103,9 @@ BEGIN {
     uses["base"] = "base"
     uses["store"] = "base store"
     uses["consensus"] = "base consensus"
-    uses["client"] = "base client"
-    uses["server"] = "base store consensus client"
+    uses["protocol"] = "base protocol"
+    uses["client"] = "base protocol client"
+    uses["server"] = "base store consensus protocol"
 
     homes["lmdb\\.h"] = "store/"
     homes["raft"] = "consensus/"
@@ -111,7 +113,7 @@ BEGIN {
     homes["systemd/"] = "base/"
     homes["uv\\.h"] = "base/ client/feed/ consensus/ server/"
     # The program starts libcurl and names its version.
-    homes["curl/"] = "server/https/ server/musterd/ server/rpc/checkup_node.c"
+    homes["curl/"] = "server/https/ server/musterd/ server/health/checkup_node.c"
     homes["jansson\\.h"] = "client/ server/"
     homes["confuse\\.h"] = "server/node/"
     homes["libsmartcols"] = "client/muster/"

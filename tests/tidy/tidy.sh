@@ -8,7 +8,7 @@ set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 cd "$1"
 
-rooms="base store consensus client server"
+rooms="base store consensus protocol client server"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -19,8 +19,8 @@ rule() { # What to say; the offending lines come on standard input.
 find $rooms tests -name '*.[ch]' >"$work/files"
 {
     grep -rnE --include='*.[ch]' '^[[:space:]]*#[[:space:]]*include' $rooms || true
-    grep -n '' base/CMakeLists.txt store/CMakeLists.txt consensus/CMakeLists.txt client/CMakeLists.txt \
-        server/CMakeLists.txt
+    grep -n '' base/CMakeLists.txt store/CMakeLists.txt consensus/CMakeLists.txt \
+        protocol/CMakeLists.txt client/CMakeLists.txt server/CMakeLists.txt
 } >"$work/lines"
 awk -f "$here/rooms.awk" "$here/order.txt" "$work/files" "$work/lines" >"$work/complaints"
 

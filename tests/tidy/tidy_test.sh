@@ -45,7 +45,8 @@ include() { # Words of the complaint or nothing for a good file, a folder, what 
 mkdir -p "$tree/deploy" "$tree/tests"
 for header in base/include/base/status.h store/include/store/store.h store/txn.h \
     consensus/include/consensus/consensus.h consensus/node.h consensus/log/wal.h consensus/guard/guard.h \
-    client/include/client/record.h client/include/client/connection.h client/inputs/input.h \
+    protocol/include/protocol/record.h protocol/include/protocol/sighting.h protocol/ctim/sighting.c \
+    client/include/client/connection.h client/assemble/input.h \
     client/feed/feed.h client/muster/cli.h server/https/http.h server/node/daemon.h \
     server/rpc/dispatch.h server/musterd/life.h client/connection/connection.c; do
     place "$header" "$head"
@@ -62,7 +63,7 @@ include '' server/node '"store/store.h"'
 include '' server/rpc '"node/daemon.h"'
 include '' consensus/guard '"log/wal.h"'
 include '' consensus '"guard/guard.h"'
-include '' client/feed '"inputs/input.h"'
+include '' client/feed '"assemble/input.h"'
 # An include shows whose file it names.
 include '' server/node '"daemon.h"'
 
@@ -82,14 +83,15 @@ include 'only client/web/ may' client/muster '<microhttpd.h>'
 include 'store knows nothing of consensus' store '"consensus/consensus.h"'
 include 'consensus knows nothing of store' consensus '"store/store.h"'
 include 'client knows nothing of store' client/feed '"store/store.h"'
-include 'base knows nothing of client' base '"client/record.h"'
+include 'base knows nothing of protocol' base '"protocol/record.h"'
+include 'server knows nothing of client' server/rpc '"client/connection.h"'
 include '"store/x.h" is a header of its include folder' server/node '"store/txn.h"'
 
 include 'server/node stands below rpc' server/node '"rpc/dispatch.h"'
 include 'server/rpc stands below musterd' server/rpc '"musterd/life.h"'
 include 'consensus/log stands below guard' consensus/log '"guard/guard.h"'
-include 'client/inputs stands below feed' client/inputs '"feed/feed.h"'
-include 'client/protocol stands below connection' client/protocol '"client/connection.h"'
+include 'client/assemble stands below feed' client/assemble '"feed/feed.h"'
+include 'protocol/record stands below ctim' protocol/record '"protocol/sighting.h"'
 include 'order.txt has no such room' server/cellar '<stdint.h>'
 
 include 'client/feed stands below muster or beside it' client/feed '"muster/cli.h"'

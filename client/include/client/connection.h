@@ -25,7 +25,7 @@
 #include "base/arena.h"
 #include "base/slice.h"
 #include "base/status.h"
-#include "client/protocol.h"
+#include "protocol/protocol.h"
 
 #define CONNECTION_SOCKET_DEFAULT "/run/muster/rpc.sock"
 #define CONNECTION_IN_FLIGHT_MAX 64U /* Requests without an answer. */

@@ -529,7 +529,7 @@ struct export_consent {
     uint64_t consent; /* enum consent, not UNSAID. */
 };
 
-/* What of each record is kept back from the cloud: bits of enum sighting_omission (client/sighting.h). */
+/* What of each record is kept back from the cloud: bits of enum sighting_omission (protocol/sighting.h). */
 #define EXPORT_OMITTED_MAX 15
 
 struct export_omit {

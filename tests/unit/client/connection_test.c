@@ -20,7 +20,7 @@
 
 #include "base/clock.h"
 #include "base/skim.h"
-#include "client/rpc_frame.h"
+#include "protocol/rpc_frame.h"
 #include "scratch.h"
 
 #define REQUESTS_MAX 128

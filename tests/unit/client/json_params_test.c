@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "client/json_view.h"
-#include "client/protocol.h"
 #include "message_values.h"
+#include "protocol/protocol.h"
 #include "scratch.h"
 
 static void test_kinds(void **state)

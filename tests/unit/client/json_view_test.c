@@ -9,8 +9,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "client/protocol.h"
 #include "message_values.h"
+#include "protocol/protocol.h"
 #include "scratch.h"
 
 static void check_view(const struct codec *codec, const void *value, const char *expected)

@@ -3,9 +3,9 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "client/sighting.h"
 #include "input.h"
 #include "mail_logs_harness.h"
+#include "protocol/sighting.h"
 #include "text_scan.h"
 
 #define SHA "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"

@@ -3,8 +3,8 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "client/record.h"
 #include "mail_logs_harness.h"
+#include "protocol/record.h"
 
 #define HEADER "Mon Mar  2 10:00:00 2020 Info: Version: 12.5.0-633 SN: 0A1B\n"
 #define DAY(n) "Mon Mar  " #n " 10:00:01 2020 Info: "

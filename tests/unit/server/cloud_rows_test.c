@@ -8,13 +8,13 @@
 
 #include "base/secret.h"
 #include "base/x509.h"
-#include "client/sighting.h"
 #include "ctia.h"
 #include "exchange.h"
 #include "exchange_error.h"
 #include "json_read.h"
 #include "oauth_grant.h"
 #include "outbox_rows.h"
+#include "protocol/sighting.h"
 #include "region.h"
 #include "scopes.h"
 

@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "client/record.h"
 #include "daemon_harness.h"
+#include "protocol/record.h"
 
 #define START_MS UINT64_C(1700000000000)
 #define DAY_MS UINT64_C(86400000)

@@ -5,9 +5,9 @@
  */
 #include "mixed.h"
 
-#include "client/record.h"
-#include "client/rpc_frame.h"
 #include "node/daemon.h"
+#include "protocol/record.h"
+#include "protocol/rpc_frame.h"
 #include "store_fixture.h"
 
 #define TEXT(literal)                                                                              \

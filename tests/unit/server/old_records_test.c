@@ -4,8 +4,8 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "client/mail_report.h"
 #include "daemon_harness.h"
+#include "protocol/mail_report.h"
 #include "store/store.h"
 
 #define RECORD_COUNT 300 /* More than one run of the index. */

@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "client/record.h"
+#include "protocol/record.h"
 
 #define FIRST_MS UINT64_C(1767323045000)
 

@@ -7,8 +7,8 @@
 
 #include <string.h>
 
-#include "client/record.h"
-#include "client/sighting.h"
+#include "protocol/record.h"
+#include "protocol/sighting.h"
 #include "store_fixture.h"
 
 #define OLD_FIELD_COUNT 30 /* Of messages in release 0.1.0, which knows no level above 1. */

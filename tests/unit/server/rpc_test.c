@@ -17,9 +17,9 @@
 #include <unistd.h>
 
 #include "base/skim.h"
-#include "client/rpc_frame.h"
 #include "daemon_harness.h"
 #include "identity.h"
+#include "protocol/rpc_frame.h"
 
 static struct daemon_harness node;
 

@@ -4,10 +4,10 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "client/rpc_frame.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/rpc_frame.h"
 #include "scratch.h"
 
 static uint64_t error;

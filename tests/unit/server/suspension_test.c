@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "client/protocol.h"
+#include "protocol/protocol.h"
 #include "scratch.h"
 
 #define NOW_MS UINT64_C(1800000000000)

@@ -21,9 +21,9 @@
 
 #include "base/skim.h"
 #include "base/stream.h"
-#include "client/mail_report.h"
-#include "client/rpc_frame.h"
 #include "daemon_harness.h"
+#include "protocol/mail_report.h"
+#include "protocol/rpc_frame.h"
 #include "store/store.h"
 
 #define LOOP_ROWS_MAX 80 /* For one search or report; most read more than that on their worker. */

@@ -1,0 +1,270 @@
+/*
+ * From access lines to records.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "access.h"
+
+#include <string.h>
+
+#include "parse/access_w3c.h"
+#include "parse/syslog.h"
+#include "parse/text_scan.h"
+#include "protocol/observables.h"
+
+#define TUNNEL "tunnel://"
+#define VERDICT_LABEL_SIZE_MAX 16
+
+/* Room for one record. */
+struct access {
+    struct message_record record;
+    struct record_observable observables[RECORD_OBSERVABLES_MAX];
+    struct message_attachment file;
+    struct slice verdicts[3];
+    char verdict_texts[3][MESSAGE_TEXT_SIZE_MAX + 1];
+    char digest[RECORD_KEY_SIZE_MAX + 1];
+    struct arena arena;
+};
+
+/* ---------------------------------------------------------------------------------------- records */
+
+static enum message_disposition disposition_of(const struct access_line *line)
+{
+    if (scan_begins(line->decision, "BLOCK") || scan_begins(line->decision, "DROP")) {
+        return MESSAGE_DROPPED;
+    }
+    return scan_begins(line->result, "TCP_DENIED") ? MESSAGE_REJECTED : MESSAGE_DELIVERED;
+}
+
+/* A malware scanner objected, whether the policy then blocked the request or only monitored it. */
+static bool has_malware(const struct access_line *line)
+{
+    return scan_begins(line->decision, "BLOCK_AMW") || scan_begins(line->decision, "MONITOR_AMW");
+}
+
+static struct slice threat_of(const struct access_line *line)
+{
+    return line->threat.size == 0 && has_malware(line) ? line->malware : line->threat;
+}
+
+static void add_verdict(struct access *access, const char *label, struct slice text)
+{
+    size_t index = access->record.verdicts.count;
+    if (text.size > 0) {
+        char *room = access->verdict_texts[index];
+        text = slice_cut(text, MESSAGE_TEXT_SIZE_MAX - VERDICT_LABEL_SIZE_MAX);
+        char *end = mempcpy(stpcpy(room, label), text.data, text.size);
+        access->verdicts[index] = (struct slice){.data = room, .size = (size_t)(end - room)};
+        access->record.verdicts = (struct codec_list){access->verdicts, index + 1};
+    }
+}
+
+static void add_file(struct access *access, const struct access_line *line)
+{
+    struct slice digest;
+    if (record_key_normalise(RECORD_KEY_SHA256, line->sha256, access->digest, &digest)) {
+        access->file = (struct message_attachment){
+            .name = slice_cut(line->file, MESSAGE_TEXT_SIZE_MAX), .sha256 = digest};
+        access->record.attachments = (struct codec_list){&access->file, 1};
+    }
+}
+
+/* Of a tunnel, or of a URL that is too long or has no scheme, the host is all that can be looked up. */
+static void add_host(struct observables *list, struct slice url)
+{
+    char room[sizeof(TUNNEL) + RECORD_KEY_SIZE_MAX];
+    struct slice rest = url;
+    struct slice scheme;
+    bool has_scheme = scan_until(&rest, "://", &scheme) && !scan_contains(scheme, "/");
+    rest = slice_cut(has_scheme ? rest : url, RECORD_KEY_SIZE_MAX);
+    char *end = mempcpy(stpcpy(room, TUNNEL), rest.data, rest.size);
+    struct slice host = record_url_host((struct slice){.data = room, .size = (size_t)(end - room)});
+    if (!observables_add(list, RECORD_KEY_DOMAIN, host)) {
+        observables_add(list, RECORD_KEY_IP, host);
+    }
+}
+
+/* False if memory ran out. */
+static bool add_observables(struct access *access, const struct access_line *line)
+{
+    struct observables list = {.items = access->observables, .arena = &access->arena};
+    observables_add(&list, RECORD_KEY_IP, line->client);
+    access->record.sender_ip = list.count > 0 ? list.items[0].value : (struct slice){0};
+    if (scan_begins(line->url, TUNNEL) || !observables_add_url(&list, line->url)) {
+        add_host(&list, line->url);
+    }
+    observables_add(&list, RECORD_KEY_SHA256, line->sha256);
+    access->record.observables = (struct codec_list){access->observables, list.count};
+    access->record.cut = access->record.cut || list.cut;
+    return !list.no_memory;
+}
+
+static struct proxy_request request_of(const struct access_line *line)
+{
+    bool has_score = !scan_is(line->reputation, "ns");
+    return (struct proxy_request){
+        .user = slice_cut(line->user, MESSAGE_TEXT_SIZE_MAX),
+        .method = slice_cut(line->method, MESSAGE_TEXT_SIZE_MAX),
+        .url = slice_cut(line->url, RECORD_KEY_SIZE_MAX),
+        .result = slice_cut(line->result, MESSAGE_TEXT_SIZE_MAX),
+        .status = line->status,
+        .action = slice_cut(line->decision, MESSAGE_TEXT_SIZE_MAX),
+        .identity = slice_cut(line->identity, MESSAGE_TEXT_SIZE_MAX),
+        .category = slice_cut(line->category, MESSAGE_TEXT_SIZE_MAX),
+        .reputation = slice_cut(line->reputation, has_score ? RECORD_WORD_SIZE_MAX : 0),
+        .threat = slice_cut(threat_of(line), MESSAGE_TEXT_SIZE_MAX),
+    };
+}
+
+static struct status on_request(struct line_log *log, struct access *access,
+                                const struct access_line *line)
+{
+    enum message_disposition disposition = disposition_of(line);
+    if ((log->options.skip_refused && disposition == MESSAGE_REJECTED) ||
+        (log->options.skip_allowed && disposition != MESSAGE_DROPPED && line->threat.size == 0 &&
+         !has_malware(line))) {
+        return OK;
+    }
+    arena_release(&access->arena);
+    access->record = (struct message_record){
+        .revision = line->at_ms,
+        .start_ms = line->at_ms,
+        .last_ms = line->at_ms,
+        .complete = true,
+        .icid = scan_hash(line->text) & RECORD_NUMBER_MAX, /* The same line is the same request. */
+        .disposition = slice_of(message_disposition_name(disposition)),
+        .direction = slice_of(RECORD_DIRECTION_WEB),
+        .size = line->size,
+        .policy = slice_cut(line->policy, MESSAGE_TEXT_SIZE_MAX),
+        .cut = line->url.size > RECORD_KEY_SIZE_MAX,
+        .request = request_of(line),
+    };
+    add_verdict(access, "decision ", line->decision);
+    add_verdict(access, "category ", line->category);
+    add_verdict(access, line->threat.size > 0 ? "AMP: MALICIOUS " : "MALICIOUS ", threat_of(line));
+    add_file(access, line);
+    if (!add_observables(access, line)) {
+        return fail(STATUS_NO_MEMORY, "work out the record of a request");
+    }
+    return line_log_give(log, &access->record);
+}
+
+/* ------------------------------------------------------------------------------------------ lines */
+
+/* "accesslogs:", "Info:". An IPv6 address may end with a colon too, but has more than one. */
+static bool scan_label(struct slice *rest)
+{
+    struct slice at = *rest;
+    struct slice word;
+    struct slice name;
+    bool is_label = scan_word(&at, &word) && scan_until(&word, ":", &name) && word.size == 0;
+    *rest = is_label ? at : *rest;
+    return is_label;
+}
+
+/* Take off what syslog puts in front of a line; the host that it names. A date in a line's own first columns
+ * is no header: no label follows it. */
+static struct slice scan_header(struct slice *line)
+{
+    struct slice rest = *line;
+    struct slice host = {0};
+    struct mail_time time = {0};
+    uint64_t priority = 0;
+    struct syslog_header header;
+    if (syslog_scan_new_header(line, &header)) {
+        return header.host;
+    }
+    if (scan_literal(&rest, "<") && scan_number(&rest, 191, &priority) &&
+        scan_literal(&rest, ">")) {
+        scan_blanks(&rest);
+    }
+    bool has_time = mail_time_scan(&rest, &time);
+    bool is_header = scan_label(&rest);
+    if (has_time && !is_header && scan_word(&rest, &host)) {
+        is_header = time.kind == MAIL_TIME_NO_YEAR;
+    }
+    while (!scan_begins(rest, "#") && scan_label(&rest)) {
+        is_header = true;
+    }
+    *line = is_header ? rest : *line;
+    return is_header ? host : (struct slice){0};
+}
+
+/* "#System: 192.0.2.1 - wsa1.example.com" says whose file it is. */
+static struct status on_system(struct line_log *log, struct slice host, struct slice name)
+{
+    struct slice serial = mail_appliances_given(&log->appliances, name);
+    serial = serial.size > 0 ? serial : slice_cut(name, RECORD_SERIAL_SIZE_MAX);
+    struct status status = line_log_header_from(log, host);
+    return failed(status)
+               ? status
+               : mail_appliances_name(&log->appliances, serial, log->position, &log->appliance);
+}
+
+/* "#Fields: ..." says how to read it. Useless names, such as Squid's "%t %e", end those of the previous file,
+ * but change nothing if anybody may have sent them. */
+static struct status on_fields(struct line_log *log, struct slice host, struct slice names)
+{
+    char columns[MAIL_COLUMNS_MAX + 1] = "";
+    if (scan_contains(names, " %") || !access_w3c_columns(names, columns)) {
+        if (log->options.is_open) {
+            return OK;
+        }
+        columns[0] = '\0';
+    }
+    struct status status = line_log_header_from(log, host);
+    if (failed(status)) {
+        return status;
+    }
+    mail_appliances_note(&log->appliances, log->appliance, log->position);
+    memcpy(log->appliance->context.columns, columns, sizeof(columns));
+    if (log->options.is_open && log->appliance->context.serial[0] == '\0') {
+        mail_logs_unnamed(&log->options, host, log->line); /* Its requests will need it. */
+    }
+    return OK;
+}
+
+static struct status on_directive(struct line_log *log, struct slice host, struct slice text)
+{
+    struct slice address;
+    if (scan_literal(&text, "#System: ") && scan_until(&text, " - ", &address)) {
+        return on_system(log, host, text);
+    }
+    return scan_literal(&text, "#Fields:") ? on_fields(log, host, text) : OK;
+}
+
+static bool fits(const char *columns, struct slice text, struct access_line *out)
+{
+    return columns[0] != '\0' && access_w3c_parse(columns, text, out);
+}
+
+static struct status read_line(struct line_log *log, void *state, struct slice whole)
+{
+    struct access_line line;
+    struct slice text = scan_trim(whole);
+    struct slice host = {0};
+    /* A relay puts its header before the appliance's. */
+    for (size_t size = 0; size != text.size && !scan_begins(text, "#");) {
+        size = text.size;
+        struct slice named = scan_header(&text);
+        host = named.size > 0 ? named : host;
+    }
+    if (scan_begins(text, "#")) {
+        return on_directive(log, host, text);
+    }
+    const struct mail_appliance *known = mail_appliances_known(&log->appliances, host);
+    if (!(known != NULL && fits(known->context.columns, text, &line)) &&
+        !fits(log->options.columns, text, &line) && !access_line_parse(text, &line)) {
+        return line_log_other(log, whole);
+    }
+    /* A header of another form may name the host, too. */
+    struct status status = line_log_from(log, line.host.size > 0 ? line.host : host);
+    return failed(status) ? status : on_request(log, state, &line);
+}
+
+static void release(void *state)
+{
+    arena_release(&((struct access *)state)->arena);
+}
+
+const struct line_format access_format = {sizeof(struct access), read_line, release};

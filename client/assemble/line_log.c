@@ -1,0 +1,166 @@
+/*
+ * What logs of one line a record have in common.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "line_log.h"
+
+#include <stdlib.h>
+
+#include "base/alloc.h"
+#include "parse/syslog.h"
+
+struct status line_log_header_from(struct line_log *log, struct slice host)
+{
+    log->host = host;
+    return mail_appliances_find(&log->appliances, host, log->position, &log->appliance);
+}
+
+struct status line_log_from(struct line_log *log, struct slice host)
+{
+    if (host.size > 0 && mail_appliances_need_header(&log->appliances) &&
+        mail_appliances_known(&log->appliances, host) == NULL) {
+        log->host = host;
+        return fail(STATUS_INVALID, "the host has no serial number");
+    }
+    return line_log_header_from(log, host);
+}
+
+static struct status pass_over(struct line_log *log)
+{
+    log->counts.lines_no_serial++;
+    mail_logs_unnamed(&log->options, log->host, log->line);
+    return OK;
+}
+
+bool line_log_time(struct line_log *log, const struct mail_time *time, uint64_t *out_ms)
+{
+    struct mail_appliance *appliance = log->appliance;
+    const uint64_t *last_ms = appliance->has_time ? &appliance->now_ms : NULL;
+    if (last_ms == NULL && log->options.now_ms > 0 && time->kind == MAIL_TIME_NO_YEAR) {
+        last_ms = &log->options.now_ms;
+    }
+    if (!mail_time_resolve(time, &appliance->context, last_ms, out_ms)) {
+        return false;
+    }
+    appliance->now_ms = *out_ms;
+    appliance->has_time = true;
+    log->counts.times_guessed +=
+        time->kind != MAIL_TIME_UTC && !log->options.has_zone && !appliance->context.has_offset;
+    return true;
+}
+
+struct status line_log_give(struct line_log *log, struct message_record *record)
+{
+    if (record->serial.size == 0) {
+        record->serial = slice_of(log->appliance->context.serial);
+    }
+    if (record->serial.size == 0 && log->host.size == 0) { /* CEF reads no hosts. */
+        log->host = syslog_line_host(log->line);
+        record->serial = mail_appliances_given(&log->appliances, log->host);
+    }
+    if (record->serial.size == 0 || record->serial.size > RECORD_SERIAL_SIZE_MAX) {
+        return pass_over(log);
+    }
+    log->counts.records++;
+    log->counts.complete += record->complete;
+    return log->on_record(log->record_context, record, log->position);
+}
+
+struct status line_log_other(struct line_log *log, struct slice line)
+{
+    struct mail_frame frame;
+    struct mail_event event = {.kind = MAIL_UNKNOWN};
+    if (mail_frame_parse(line, &frame)) {
+        event = mail_event_parse(frame.text);
+    }
+    if (event.kind == MAIL_LOG_BEGIN || event.kind == MAIL_ASIDE) {
+        return OK;
+    }
+    if (event.kind != MAIL_VERSION && event.kind != MAIL_OFFSET) {
+        log->counts.lines_bad++;
+        mail_samples_add(&log->counts.samples, line);
+        return OK;
+    }
+    struct status status = line_log_header_from(log, frame.host);
+    if (failed(status)) {
+        return status;
+    }
+    if (event.kind == MAIL_VERSION) {
+        return mail_appliances_name(&log->appliances, event.text, log->position, &log->appliance);
+    }
+    if (!log->options.has_zone) {
+        mail_appliances_set_offset(&log->appliances, log->appliance, &event, log->position);
+    }
+    return OK;
+}
+
+static struct status on_line(void *context, struct slice line, uint64_t start, uint64_t end)
+{
+    struct line_log *log = context;
+    uint64_t records = log->counts.records;
+    (void)end;
+    log->position = start;
+    log->line = line;
+    struct status status = line.size == 0 ? OK : log->format->read(log, log->state, line);
+    bool is_stranger = log->counts.records == records &&
+                       (status.code == STATUS_INVALID || status.code == STATUS_FULL);
+    if (is_stranger && log->options.is_open) {
+        return pass_over(log);
+    }
+    return status;
+}
+
+struct status line_log_create(const struct line_format *format,
+                              const struct mail_logs_options *options, uint64_t position,
+                              void *context, mail_record_fn on_record, struct line_log **out)
+{
+    struct line_log *log = alloc_zeroed(1, sizeof(*log));
+    void *state = alloc_zeroed(1, format->state_size);
+    if (log == NULL || state == NULL) {
+        free(log);
+        free(state);
+        return fail(STATUS_NO_MEMORY, "read a log");
+    }
+    log->format = format;
+    log->state = state;
+    log->options = *options;
+    log->on_record = on_record;
+    log->record_context = context;
+    line_reader_init(&log->reader, position, on_line, log);
+    struct status status = mail_logs_configure(options, &log->appliances, &log->reader);
+    if (failed(status)) {
+        line_log_destroy(log);
+        return status;
+    }
+    *out = log;
+    return OK;
+}
+
+void line_log_destroy(struct line_log *log)
+{
+    if (log != NULL) {
+        log->format->release(log->state);
+        free(log->state);
+        line_reader_release(&log->reader);
+        free(log);
+    }
+}
+
+uint64_t line_log_checkpoint(struct line_log *log, uint64_t unsafe_position,
+                             struct mail_logs_contexts *out)
+{
+    uint64_t next = log->reader.line_start;
+    uint64_t position = unsafe_position < next ? unsafe_position : next;
+    mail_appliances_at(&log->appliances, position, out);
+    return position;
+}
+
+const struct mail_logs_counts *line_log_counts(struct line_log *log)
+{
+    log->counts.lines = log->reader.lines;
+    log->counts.lines_cut = log->reader.lines_cut;
+    log->counts.lines_repaired = log->reader.lines_repaired;
+    log->counts.lines_recoded = log->reader.lines_recoded;
+    return &log->counts;
+}

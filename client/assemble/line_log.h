@@ -1,0 +1,65 @@
+/*
+ * Logs in which one line makes one record.
+ *
+ * A kind of such a log is a struct line_format in a file of its own, and a row in input.c. Cutting lines, header
+ * lines, telling appliances apart, counting and checkpoints are the same for all, and are done here.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef LINE_LOG_H
+#define LINE_LOG_H
+
+#include "mail_logs.h"
+#include "parse/line_reader.h"
+
+struct line_log;
+
+struct line_format {
+    size_t state_size; /* Bytes of the format's own memory; zeroed at first. */
+
+    /* Take a line that is not empty: end with line_log_give(), or with line_log_other() if it is of no known shape. */
+    struct status (*read)(struct line_log *log, void *state, struct slice line);
+    void (*release)(void *state); /* What the state owns, not the state itself. */
+};
+
+struct line_log {
+    const struct line_format *format;
+    void *state;
+    struct line_reader reader;
+    uint64_t position; /* Of the line being read. */
+    struct slice line;
+    struct slice host; /* Set by line_log_from(). */
+    struct mail_logs_options options;
+    struct mail_appliances appliances;
+    struct mail_appliance *appliance; /* Set by line_log_from(). */
+    struct mail_logs_counts counts;
+    mail_record_fn on_record;
+    void *record_context;
+};
+
+/* As the functions of mail_logs.h. Bytes go to `reader`. */
+MUST_USE struct status line_log_create(const struct line_format *format,
+                                       const struct mail_logs_options *options, uint64_t position,
+                                       void *context, mail_record_fn on_record,
+                                       struct line_log **out);
+void line_log_destroy(struct line_log *log);
+uint64_t line_log_checkpoint(struct line_log *log, uint64_t unsafe_position,
+                             struct mail_logs_contexts *out);
+const struct mail_logs_counts *line_log_counts(struct line_log *log);
+
+/* The line is from this host, which may be empty. Fails as mail_appliances_find(). */
+MUST_USE struct status line_log_from(struct line_log *log, struct slice host);
+
+/* The same for a header line, which may give a new host its serial. */
+MUST_USE struct status line_log_header_from(struct line_log *log, struct slice host);
+
+/* A time of that appliance, in UTC. False if it cannot be told. */
+bool line_log_time(struct line_log *log, const struct mail_time *time, uint64_t *out_ms);
+
+/* Give a record out. Without a serial of its own it gets the appliance's. */
+MUST_USE struct status line_log_give(struct line_log *log, struct message_record *record);
+
+/* A header line of the appliance is obeyed; any other line is counted as not understood. */
+MUST_USE struct status line_log_other(struct line_log *log, struct slice line);
+
+#endif

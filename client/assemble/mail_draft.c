@@ -1,0 +1,468 @@
+/*
+ * Working facts out into a record.
+ *
+ * What became of the message is kept for each recipient and for the whole; what that adds up to is
+ * decided where records are folded too: protocol/record_outcome.c. Facts that a message has from the
+ * one it was made of fill what its own do not say.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <assert.h>
+#include <string.h>
+
+#include "mail_content.h"
+#include "mail_facts.h"
+#include "mail_origin.h"
+#include "mail_outcomes.h"
+#include "parse/line_reader.h"
+#include "parse/text_scan.h"
+#include "protocol/observables.h"
+#include "protocol/record_outcome.h"
+
+static void add_recipient(struct mail_draft *draft, struct slice address)
+{
+    struct codec_list *list = &draft->record.recipients;
+    if (list->count == MESSAGE_RECIPIENTS_MAX) {
+        draft->record.cut = true;
+        return;
+    }
+    draft->recipients[list->count++] = address;
+}
+
+static void add_delivery(struct mail_draft *draft, const struct mail_fact *fact,
+                         struct slice response)
+{
+    struct codec_list *list = &draft->record.deliveries;
+    if (list->count == MESSAGE_DELIVERIES_MAX) {
+        draft->record.cut = true;
+        return;
+    }
+    draft->deliveries[list->count++] =
+        (struct message_delivery){.dcid = fact->id, .address = fact->third, .response = response};
+}
+
+/* ------------------------------------------------------------------------------------- outcomes */
+
+/* The line after "Message done" belongs to it. */
+static bool take_response(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    size_t count = draft->record.deliveries.count;
+    if (count > 0 && draft->deliveries[count - 1].response.size == 0) {
+        draft->deliveries[count - 1].response = fact->text;
+    }
+    mail_outcome_answer(draft, fact);
+    return true;
+}
+
+static bool take_delivery(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    struct mail_fact delivery = *fact;
+    mail_fact_fill(&draft->record.from, fact, fact->text);
+    delivery.text = (struct slice){0}; /* It is the header's sender, not an answer. */
+    add_delivery(draft, fact, delivery.text);
+    mail_outcome_settle(draft, &delivery, fact->flag ? MESSAGE_QUARANTINED : MESSAGE_DELIVERED);
+    return true;
+}
+
+/* ------------------------------------------------------------------------------------- relations */
+
+/* What a relation is called, and whether the message is seen to begin with it. */
+static const struct {
+    enum mail_event_kind kind;
+    const char *relation;
+    bool is_beginning;
+} relation_rows[] = {
+    {MAIL_SPLIT, "split_into", false},
+    {MAIL_SPLIT_FROM, "split_from", true},
+    {MAIL_GENERATED, "generated_from", true},
+    {MAIL_REWRITTEN, "rewritten_as", false},
+    {MAIL_REWRITTEN_FROM, "rewritten_from", true},
+};
+
+/* The copy has inherited the verdicts so far, but gets none that come later. */
+static void pass_findings_on(struct mail_draft *draft)
+{
+    struct message_record *record = &draft->record;
+    if (!record->started && record->passed_on.count == 0) {
+        draft->passed_on[record->passed_on.count++] = slice_of(MESSAGE_PASSED_ON_EARLIER);
+    }
+    for (size_t i = 0; i < record->verdicts.count; i++) {
+        struct slice finding = slice_of(record_verdict_class(draft->verdicts[i]));
+        if (finding.size > 0 && !record_has_passed_on(record, finding)) {
+            draft->passed_on[record->passed_on.count++] = finding;
+        }
+    }
+}
+
+static bool take_relation(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    struct codec_list *list = &draft->record.relations;
+    size_t row = 0;
+    while (relation_rows[row].kind != fact->kind) {
+        row++;
+        assert(row < sizeof(relation_rows) / sizeof(relation_rows[0]));
+    }
+    draft->record.started = draft->record.started || relation_rows[row].is_beginning;
+    if (fact->kind == MAIL_SPLIT) {
+        mail_outcome_split(draft, fact);
+    } else if (fact->kind == MAIL_REWRITTEN) {
+        mail_outcome_rewrite(draft, fact);
+    }
+    if (!relation_rows[row].is_beginning && fact->flag) {
+        pass_findings_on(draft);
+    }
+    if (list->count == MESSAGE_RELATIONS_MAX) {
+        draft->record.cut = true;
+        return true;
+    }
+    draft->relations[list->count++] = (struct message_relation){
+        .relation = slice_of(relation_rows[row].relation), .mid = fact->id, .reason = fact->text};
+    return true;
+}
+
+/* ------------------------------------------------------------------------------------ beginnings */
+
+/* Two subscriptions in one file, or a syslog line that was sent twice. */
+static bool is_repeated(const struct mail_draft *draft, uint64_t rid, struct slice recipient)
+{
+    for (size_t i = 0; i < draft->record.outcomes.count; i++) {
+        const struct message_outcome *outcome = &draft->outcomes[i];
+        if (outcome->rid == rid && slice_equal(outcome->recipient, recipient) &&
+            !slice_equal(outcome->disposition, mail_outcome_word(MESSAGE_REJECTED))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool take_envelope(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    struct message_record *record = &draft->record;
+    record->icid =
+        fact->id != 0 && (!fact->is_inherited || record->icid == 0) ? fact->id : record->icid;
+    if (fact->kind == MAIL_FROM) {
+        mail_fact_fill(&record->sender, fact, fact->text);
+    }
+    struct slice recipient = fact->kind == MAIL_TO ? fact->text : fact->fourth;
+    if (!fact->is_inherited && (fact->kind == MAIL_TO || recipient.size > 0)) {
+        struct message_outcome next = {.recipient = recipient,
+                                       .disposition = mail_outcome_word(MESSAGE_PENDING),
+                                       .at_ms = fact->at_ms};
+        if (is_repeated(draft, fact->number, recipient)) {
+            draft->repeated_count++;
+            return true;
+        }
+        add_recipient(draft, recipient);
+        mail_outcome_set(draft, fact->number, &next);
+    }
+    return true;
+}
+
+static bool take_policy(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    mail_fact_fill(&draft->record.policy, fact, fact->text);
+    if (slice_equal(fact->more, slice_of("inbound"))) {
+        mail_fact_fill(&draft->record.direction, fact, slice_of("incoming"));
+    } else if (slice_equal(fact->more, slice_of("outbound"))) {
+        mail_fact_fill(&draft->record.direction, fact, slice_of("outgoing"));
+    }
+    return true;
+}
+
+/* Two texts of a fact with a blank between them. No data when memory runs out. */
+static struct slice joined(struct mail_draft *draft, struct slice one, struct slice other)
+{
+    size_t size = one.size + 1 + other.size;
+    char *text = arena_alloc(&draft->arena, size, 1);
+    if (text == NULL) {
+        return (struct slice){0};
+    }
+    memcpy(text, one.data, one.size);
+    text[one.size] = ' ';
+    memcpy(text + one.size + 1, other.data, other.size);
+    return slice_cut((struct slice){.data = text, .size = size}, MESSAGE_TEXT_SIZE_MAX);
+}
+
+static bool take_tls(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    draft->record.tls = joined(draft, fact->text, fact->more);
+    return draft->record.tls.data != NULL;
+}
+
+/* False when memory runs out. */
+static bool take_file(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    struct slice normal;
+    bool sound = record_key_normalise(RECORD_KEY_SHA256, fact->more, room, &normal);
+    struct slice digest = sound ? arena_copy(&draft->arena, normal) : (struct slice){0};
+    if (fact->text.size > 0 || digest.size > 0) {
+        mail_content_add_file(draft, fact, digest);
+    }
+    struct slice verdict =
+        fact->fourth.size > 0 ? joined(draft, fact->third, fact->fourth) : fact->third;
+    mail_content_add_verdict(draft, verdict);
+    return verdict.data != NULL && (!sound || digest.data != NULL);
+}
+
+/* ------------------------------------------------------------------------------------- all facts */
+
+static bool take_start(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    draft->record.started = draft->record.started || !fact->is_inherited;
+    return take_envelope(draft, fact);
+}
+
+/* Of a message, or of a connection that was refused. */
+static bool take_end(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    (void)fact;
+    draft->record.finished = true;
+    return true;
+}
+
+static bool take_text(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    mail_fact_fill(fact->kind == MAIL_SUBJECT ? &draft->record.subject : &draft->record.message_id,
+                   fact, fact->text);
+    return true;
+}
+
+static bool take_header_from(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    mail_fact_fill(&draft->record.from, fact, fact->text);
+    return true;
+}
+
+static bool take_ready(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    struct message_record *record = &draft->record;
+    record->size = fact->is_inherited && record->size > 0 ? record->size : fact->number;
+    record->sender = record->sender.size > 0 ? record->sender : fact->text;
+    return true;
+}
+
+static bool take_verdict(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    mail_content_add_verdict(draft, fact->kind == MAIL_URL ? fact->more : fact->text);
+    return true;
+}
+
+static bool take_attachment(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    mail_content_add_file(draft, fact, (struct slice){0});
+    return true;
+}
+
+static bool take_rejected(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    bool is_connection = fact->kind == MAIL_ICID_RECIPIENT;
+    mail_outcome_reject(draft, fact->text,
+                        is_connection ? draft->record.overall.response : fact->more, fact->at_ms);
+    return true;
+}
+
+static bool take_bounced(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    add_delivery(draft, fact, fact->text);
+    mail_outcome_settle(draft, fact, MESSAGE_BOUNCED);
+    return true;
+}
+
+static bool take_outcome(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    mail_outcome_settle(draft, fact,
+                        fact->kind == MAIL_DROPPED   ? MESSAGE_DROPPED
+                        : fact->kind == MAIL_ABORTED ? MESSAGE_ABORTED
+                                                     : MESSAGE_PENDING);
+    return true;
+}
+
+/* False when memory runs out. */
+typedef bool (*take_fn)(struct mail_draft *draft, const struct mail_fact *fact);
+
+/* NULL: it says nothing that a record has. */
+static const take_fn takers[MAIL_EVENT_KIND_COUNT] = {
+    [MAIL_ICID_NEW] = mail_origin_connect,
+    [MAIL_ICID_GROUP] = mail_origin_group,
+    [MAIL_ICID_TLS] = take_tls,
+    [MAIL_ICID_SENDER] = mail_origin_refuse,
+    [MAIL_ICID_RECIPIENT] = take_rejected,
+    [MAIL_ICID_CLOSE] = take_end,
+    [MAIL_START] = take_start,
+    [MAIL_FROM] = take_envelope,
+    [MAIL_TO] = take_envelope,
+    [MAIL_TO_REJECTED] = take_rejected,
+    [MAIL_MESSAGE_ID] = take_text,
+    [MAIL_SUBJECT] = take_text,
+    [MAIL_READY] = take_ready,
+    [MAIL_HEADER_FROM] = take_header_from,
+    [MAIL_POLICY] = take_policy,
+    [MAIL_VERDICT] = take_verdict,
+    [MAIL_ATTACHMENT] = take_attachment,
+    [MAIL_FILE] = take_file,
+    [MAIL_URL] = take_verdict,
+    [MAIL_SUSPECTED] = take_verdict,
+    [MAIL_RELAYED] = mail_origin_relay,
+    [MAIL_SPLIT] = take_relation,
+    [MAIL_SPLIT_FROM] = take_relation,
+    [MAIL_GENERATED] = take_relation,
+    [MAIL_REWRITTEN] = take_relation,
+    [MAIL_REWRITTEN_FROM] = take_relation,
+    [MAIL_DELIVERED] = take_delivery,
+    [MAIL_RESPONSE] = take_response,
+    [MAIL_BOUNCED] = take_bounced,
+    [MAIL_DELAYED] = take_outcome,
+    [MAIL_DROPPED] = take_outcome,
+    [MAIL_ABORTED] = take_outcome,
+    [MAIL_QUARANTINED] = mail_outcome_quarantine,
+    [MAIL_RELEASED] = mail_outcome_quarantine,
+    [MAIL_DELETED] = mail_outcome_quarantine,
+    [MAIL_FINISHED] = take_end,
+};
+
+/* ----------------------------------------------------------------------------------- whole record */
+
+/* "a.example, b.example" */
+static void observe_domains(struct observables *list, struct slice domains)
+{
+    struct slice domain;
+    while (scan_word(&domains, &domain)) {
+        domain.size -= ((const char *)domain.data)[domain.size - 1] == ',';
+        observables_add(list, RECORD_KEY_DOMAIN, domain);
+    }
+}
+
+static void observe_fact(struct observables *list, const struct mail_fact *fact)
+{
+    if (fact->kind == MAIL_URL) {
+        observables_add_url(list, fact->text);
+    } else if (fact->kind == MAIL_DOMAINS) { /* "Not Present" is no domain. */
+        observables_add(list, RECORD_KEY_DOMAIN, fact->text);
+        observables_add(list, RECORD_KEY_DOMAIN, fact->more);
+    } else if (fact->kind == MAIL_SUSPECTED) {
+        observe_domains(list, fact->more);
+    }
+}
+
+static void observe_facts(struct observables *list, struct slice facts, bool only_findings)
+{
+    struct mail_fact fact;
+    while (mail_facts_next(&facts, &fact)) {
+        if (!only_findings || mail_fact_finding(&fact) != NULL) {
+            observe_fact(list, &fact);
+        }
+    }
+}
+
+/* If not all observables fit, keep the sender's first, then the harmful ones. */
+static bool collect_observables(struct mail_draft *draft, struct slice facts)
+{
+    struct message_record *record = &draft->record;
+    struct observables list = {.items = draft->observables, .arena = &draft->arena};
+    observables_add(&list, RECORD_KEY_IP, record->sender_ip);
+    observables_add_sender(&list, record->sender);
+    if (record->sender_host_verified) {
+        observables_add(&list, RECORD_KEY_DOMAIN, record->sender_host);
+    }
+    for (size_t i = 0; i < record->attachments.count; i++) {
+        observables_add(&list, RECORD_KEY_SHA256, draft->attachments[i].sha256);
+    }
+    const struct observables before = list;
+    observe_facts(&list, facts, false);
+    if (list.cut) {
+        list = before;
+        observe_facts(&list, facts, true);
+        observe_facts(&list, facts, false);
+    }
+    record->observables.count = list.count;
+    record->cut = record->cut || list.cut;
+    return !list.no_memory;
+}
+
+/* `*text` becomes what a reader sees, `*raw` what was logged if that is something else. False when
+ * memory runs out. */
+static bool decode(struct mail_draft *draft, struct slice *text, struct slice *raw, size_t size_max)
+{
+    struct slice plain;
+    if (!text_decode_words(&draft->decoder, *text, &plain)) {
+        return false;
+    }
+    if (plain.data == text->data || plain.size == 0) {
+        return true;
+    }
+    plain = arena_copy(&draft->arena, slice_cut(plain, size_max));
+    *raw = *text;
+    *text = plain;
+    return plain.data != NULL;
+}
+
+static void keep_raw(struct mail_draft *draft, struct slice raw)
+{
+    struct codec_list *list = &draft->record.names_raw;
+    if (raw.size > 0 && raw.size <= MESSAGE_TEXT_SIZE_MAX &&
+        list->count < MESSAGE_ATTACHMENTS_MAX) {
+        draft->names_raw[list->count] = raw;
+        list->count++;
+    }
+}
+
+static bool decode_all(struct mail_draft *draft)
+{
+    struct message_record *record = &draft->record;
+    struct slice raw = {0};
+    bool done = decode(draft, &record->subject, &record->subject_raw, MESSAGE_SUBJECT_SIZE_MAX) &&
+                decode(draft, &record->from, &raw, MESSAGE_SUBJECT_SIZE_MAX);
+    keep_raw(draft, raw);
+    for (size_t i = 0; done && i < record->attachments.count; i++) {
+        raw = (struct slice){0};
+        done = decode(draft, &draft->attachments[i].name, &raw, MESSAGE_TEXT_SIZE_MAX);
+        keep_raw(draft, raw);
+    }
+    return done;
+}
+
+void mail_draft_release(struct mail_draft *draft)
+{
+    arena_release(&draft->arena);
+    text_decoder_release(&draft->decoder);
+}
+
+bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
+{
+    arena_release(&draft->arena);
+    draft->quarantines = 0;
+    draft->left_quarantine = false;
+    draft->repeated_count = 0;
+    draft->record = (struct message_record){
+        .recipients = {.items = draft->recipients},
+        .verdicts = {.items = draft->verdicts},
+        .attachments = {.items = draft->attachments},
+        .names_raw = {.items = draft->names_raw},
+        .deliveries = {.items = draft->deliveries},
+        .relations = {.items = draft->relations},
+        .observables = {.items = draft->observables},
+        .outcomes = {.items = draft->outcomes},
+        .quarantine_events = {.items = draft->quarantine_events},
+        .passed_on = {.items = draft->passed_on},
+        .cut = facts->cut,
+        .supplement = facts->has_scan && !facts->has_other,
+    };
+    struct slice rest = buffer_slice(&facts->bytes);
+    struct mail_fact fact;
+    while (mail_facts_next(&rest, &fact)) {
+        if (takers[fact.kind] != NULL && !takers[fact.kind](draft, &fact)) {
+            return false;
+        }
+    }
+    struct message_record *record = &draft->record;
+    uint64_t recipient_count = facts->recipient_count - draft->repeated_count;
+    record->recipient_count =
+        recipient_count > record->recipients.count ? recipient_count : record->recipients.count;
+    record->complete = record->started && record->finished;
+    record->quarantine_events.count = draft->left_quarantine ? record->quarantine_events.count : 0;
+    message_record_settle(record);
+    mail_deliveries_join(draft);
+    mail_outcomes_limit(draft);
+    return decode_all(draft) && collect_observables(draft, buffer_slice(&facts->bytes));
+}

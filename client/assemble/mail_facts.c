@@ -1,0 +1,309 @@
+/*
+ * Packing facts, and taking them out again.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "mail_facts.h"
+
+#include <string.h>
+
+#include "parse/line_reader.h"
+#include "parse/text_scan.h"
+
+#define TEXTS 4
+#define SUPPLEMENT_LEAD_MIN_MS 60000U /* Two logs may stamp one moment a little differently. */
+#define SUPPLEMENT_SPREAD_MS 86340000U
+
+/* A fact is dropped if it would take the facts of its message beyond the size for its kind, unless it is the first
+ * of its sort. What a sender can repeat at will stops early, which leaves room for what follows. With
+ * OBSERVABLES_SIZE_MAX and MAIL_OUTCOMES_SIZE_MAX, the record stays within RECORD_BODY_SIZE_MAX. */
+#define REJECTIONS_SIZE_MAX ((size_t)12 << 10)
+#define CONTENT_SIZE_MAX ((size_t)20 << 10)
+#define FINDINGS_SIZE_MAX ((size_t)23 << 10)
+#define OTHERS_SIZE_MAX ((size_t)24 << 10)
+#define ENDS_SIZE_MAX ((size_t)28 << 10)
+
+struct fact_header {
+    uint64_t mid_or_id; /* Other MID, ICID or DCID, whichever the kind has. */
+    uint64_t number;
+    uint64_t at_ms;
+    uint16_t sizes[TEXTS];
+    uint8_t kind;
+    bool flag;
+    bool is_inherited;
+};
+
+_Static_assert(RECORD_KEY_SIZE_MAX <= UINT16_MAX, "a text's size fits");
+
+static bool ends_a_message(enum mail_event_kind kind)
+{
+    return kind == MAIL_FINISHED || kind == MAIL_DROPPED || kind == MAIL_ABORTED ||
+           kind == MAIL_QUARANTINED || kind == MAIL_DELIVERED || kind == MAIL_BOUNCED ||
+           kind == MAIL_RELEASED || kind == MAIL_DELETED || kind == MAIL_SPLIT ||
+           kind == MAIL_REWRITTEN;
+}
+
+/* Which text of a fact is a verdict; TEXTS if none is. */
+static size_t verdict_index(enum mail_event_kind kind)
+{
+    if (kind == MAIL_VERDICT || kind == MAIL_SUSPECTED) {
+        return 0;
+    }
+    return kind == MAIL_URL ? 1 : kind == MAIL_FILE ? 2 : TEXTS;
+}
+
+static const char *finding_of(enum mail_event_kind kind, const struct slice texts[TEXTS])
+{
+    size_t at = verdict_index(kind);
+    return at < TEXTS ? record_verdict_class(texts[at]) : NULL;
+}
+
+const char *mail_fact_finding(const struct mail_fact *fact)
+{
+    return finding_of(fact->kind,
+                      (struct slice[]){fact->text, fact->more, fact->third, fact->fourth});
+}
+
+static size_t facts_size_max(enum mail_event_kind kind, bool is_finding)
+{
+    if (kind == MAIL_TO_REJECTED) {
+        return REJECTIONS_SIZE_MAX;
+    }
+    if (verdict_index(kind) < TEXTS || kind == MAIL_ATTACHMENT || kind == MAIL_DOMAINS) {
+        return is_finding ? FINDINGS_SIZE_MAX : CONTENT_SIZE_MAX;
+    }
+    return ends_a_message(kind) ? ENDS_SIZE_MAX : OTHERS_SIZE_MAX;
+}
+
+static bool is_first_of_sort(const struct mail_facts *facts, const struct fact_header *header,
+                             const char *finding)
+{
+    struct slice rest = buffer_slice(&facts->bytes);
+    struct mail_fact fact;
+    while (mail_facts_next(&rest, &fact)) {
+        if (fact.kind == header->kind && fact.flag == header->flag &&
+            fact.is_inherited == header->is_inherited &&
+            (finding == NULL ||
+             slice_equal(slice_of(mail_fact_finding(&fact)), slice_of(finding)))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A copy has more room for what it inherits than the original had, so that it gets all of it. */
+static bool has_room(const struct mail_facts *facts, const struct fact_header *header,
+                     const struct slice texts[TEXTS], size_t fact_size)
+{
+    size_t size = facts->bytes.size + fact_size;
+    if (size <= REJECTIONS_SIZE_MAX) { /* No limit is lower. */
+        return true;
+    }
+    enum mail_event_kind kind = (enum mail_event_kind)header->kind;
+    const char *finding = finding_of(kind, texts);
+    return size <=
+               (header->is_inherited ? OTHERS_SIZE_MAX : facts_size_max(kind, finding != NULL)) ||
+           is_first_of_sort(facts, header, finding);
+}
+
+/* The longest text of an event that a record can hold. */
+static size_t text_size_max(enum mail_event_kind kind)
+{
+    if (kind == MAIL_SUBJECT || kind == MAIL_DELIVERED || kind == MAIL_HEADER_FROM) {
+        return MESSAGE_SUBJECT_SIZE_MAX;
+    }
+    if (kind == MAIL_MESSAGE_ID) {
+        return MESSAGE_ID_SIZE_MAX;
+    }
+    if (kind == MAIL_FROM || kind == MAIL_TO || kind == MAIL_READY) {
+        return MESSAGE_ADDRESS_SIZE_MAX;
+    }
+    return kind == MAIL_URL ? RECORD_KEY_SIZE_MAX : MESSAGE_TEXT_SIZE_MAX;
+}
+
+static bool has_escapes(enum mail_event_kind kind)
+{
+    return kind == MAIL_SUBJECT || kind == MAIL_MESSAGE_ID || kind == MAIL_ATTACHMENT ||
+           kind == MAIL_RESPONSE || kind == MAIL_DELIVERED;
+}
+
+/* False when memory runs out. */
+static bool pack(struct mail_facts *facts, struct fact_header *header,
+                 const struct slice texts[TEXTS])
+{
+    size_t total = sizeof(*header);
+    for (size_t i = 0; i < TEXTS; i++) {
+        header->sizes[i] = (uint16_t)texts[i].size;
+        total += texts[i].size;
+    }
+    if (!has_room(facts, header, texts, total)) {
+        facts->cut = true;
+        return true;
+    }
+    if (!buffer_reserve(&facts->bytes, total)) {
+        return false;
+    }
+    bool packed = buffer_append(&facts->bytes, header, sizeof(*header));
+    for (size_t i = 0; packed && i < TEXTS; i++) {
+        packed = texts[i].size == 0 || buffer_append(&facts->bytes, texts[i].data, texts[i].size);
+    }
+    return packed;
+}
+
+static bool has_rids(enum mail_event_kind kind)
+{
+    return kind == MAIL_DELIVERED || kind == MAIL_RESPONSE || kind == MAIL_BOUNCED ||
+           kind == MAIL_DELAYED || kind == MAIL_DROPPED;
+}
+
+/* "0, 1, 2": a number that was cut would be another one. */
+static struct slice cut_rids(struct slice rids)
+{
+    if (rids.size <= RECORD_KEY_SIZE_MAX) {
+        return rids;
+    }
+    const char *comma = memrchr(rids.data, ',', RECORD_KEY_SIZE_MAX);
+    rids.size = comma == NULL ? 0 : (size_t)(comma - (const char *)rids.data);
+    return rids;
+}
+
+static struct slice cut_text(enum mail_event_kind kind, size_t i, struct slice text)
+{
+    if (i == 0) {
+        return slice_cut(text, text_size_max(kind));
+    }
+    if (i == 1 && has_rids(kind)) {
+        return cut_rids(text);
+    }
+    return slice_cut(text, i == 3 ? MESSAGE_ADDRESS_SIZE_MAX : MESSAGE_TEXT_SIZE_MAX);
+}
+
+/* Cuts the texts to what a record holds. A verdict may move to `room`. */
+static void cut_texts(enum mail_event_kind kind, struct slice texts[TEXTS],
+                      char room[MESSAGE_TEXT_SIZE_MAX], bool *cut)
+{
+    for (size_t i = 0; i < TEXTS; i++) {
+        if (texts[i].size <= MESSAGE_TEXT_SIZE_MAX) { /* No limit is lower. */
+            continue;
+        }
+        struct slice text = i == verdict_index(kind) ? record_verdict_shorten(texts[i], room)
+                                                     : cut_text(kind, i, texts[i]);
+        *cut = *cut || text.size < texts[i].size;
+        texts[i] = text;
+    }
+}
+
+bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, uint64_t at_ms)
+{
+    if (event->kind == MAIL_NOTE || event->kind == MAIL_UNKNOWN) {
+        return true; /* That it was alive then is all there is to it. */
+    }
+    facts->has_scan = facts->has_scan || event->by_scanner;
+    facts->has_other = facts->has_other || !event->by_scanner;
+    if (event->kind == MAIL_TO && ++facts->recipient_count > MESSAGE_RECIPIENTS_MAX) {
+        facts->cut = true;
+        return true;
+    }
+    struct buffer plain = {0};
+    struct slice texts[TEXTS] = {event->text, event->more, event->third, event->fourth};
+    if (has_escapes(event->kind) && scan_contains(event->text, "\\")) {
+        if (!mail_unescape(event->text, &plain)) {
+            buffer_release(&plain);
+            return false;
+        }
+        texts[0] = buffer_slice(&plain);
+    }
+    char room[MESSAGE_TEXT_SIZE_MAX];
+    cut_texts(event->kind, texts, room, &facts->cut);
+    struct fact_header header = {
+        .mid_or_id = event->other_mid | event->icid | event->dcid, /* At most one is set. */
+        .number = event->number,
+        .at_ms = at_ms,
+        .kind = (uint8_t)event->kind,
+        .flag = event->flag,
+    };
+    bool added = pack(facts, &header, texts);
+    buffer_release(&plain);
+    return added;
+}
+
+uint64_t mail_supplement_revision(struct slice text, uint64_t at_ms)
+{
+    uint64_t lead_ms = SUPPLEMENT_LEAD_MIN_MS + scan_hash(text) % SUPPLEMENT_SPREAD_MS;
+    return at_ms > lead_ms ? at_ms - lead_ms : 0;
+}
+
+static struct slice take(struct slice *rest, size_t size)
+{
+    struct slice taken = {.data = rest->data, .size = size};
+    rest->data = (const char *)rest->data + size;
+    rest->size -= size;
+    return taken;
+}
+
+bool mail_facts_next(struct slice *rest, struct mail_fact *out)
+{
+    struct fact_header header;
+    if (rest->size == 0) {
+        return false;
+    }
+    memcpy(&header, take(rest, sizeof(header)).data, sizeof(header));
+    *out = (struct mail_fact){
+        .kind = (enum mail_event_kind)header.kind,
+        .id = header.mid_or_id,
+        .number = header.number,
+        .at_ms = header.at_ms,
+        .flag = header.flag,
+        .is_inherited = header.is_inherited,
+    };
+    out->text = take(rest, header.sizes[0]);
+    out->more = take(rest, header.sizes[1]);
+    out->third = take(rest, header.sizes[2]);
+    out->fourth = take(rest, header.sizes[3]);
+    return true;
+}
+
+/* What is true of any message with the same content from the same sender. */
+static bool is_of_content(enum mail_event_kind kind)
+{
+    static const bool rows[MAIL_EVENT_KIND_COUNT] = {
+        [MAIL_ICID_NEW] = true, [MAIL_ICID_GROUP] = true, [MAIL_ICID_TLS] = true,
+        [MAIL_START] = true,    [MAIL_FROM] = true,       [MAIL_MESSAGE_ID] = true,
+        [MAIL_SUBJECT] = true,  [MAIL_READY] = true,      [MAIL_POLICY] = true,
+        [MAIL_VERDICT] = true,  [MAIL_ATTACHMENT] = true, [MAIL_FILE] = true,
+        [MAIL_URL] = true,      [MAIL_DOMAINS] = true,    [MAIL_SUSPECTED] = true,
+        [MAIL_RELAYED] = true,
+    };
+    return rows[kind];
+}
+
+bool mail_facts_inherit(struct mail_facts *facts, const struct mail_facts *origin)
+{
+    struct slice rest = buffer_slice(&origin->bytes);
+    struct mail_fact fact;
+    bool added = true;
+    facts->cut = facts->cut || origin->cut;
+    while (added && mail_facts_next(&rest, &fact)) {
+        const struct slice texts[TEXTS] = {fact.text, fact.more, fact.third, fact.fourth};
+        if (!is_of_content(fact.kind)) {
+            continue;
+        }
+        struct fact_header header = {
+            .mid_or_id = fact.id,
+            .number = fact.number,
+            .at_ms = fact.at_ms,
+            .kind = (uint8_t)fact.kind,
+            .flag = fact.flag,
+            .is_inherited = true,
+        };
+        added = pack(facts, &header, texts);
+    }
+    return added;
+}
+
+void mail_fact_fill(struct slice *field, const struct mail_fact *fact, struct slice text)
+{
+    if (text.size > 0 && (!fact->is_inherited || field->size == 0)) {
+        *field = text;
+    }
+}

@@ -1,0 +1,498 @@
+/*
+ * The correlator: which lines belong to which message. What is remembered of messages, and when they
+ * are given out, is mail_memory.h's.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "mail_logs.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/alloc.h"
+#include "mail_connections.h"
+#include "mail_memory.h"
+#include "parse/line_reader.h"
+#include "parse/text_scan.h"
+
+/* Clocks of two appliances that differ by more are not wrong but in other time zones, and nothing
+ * says so. */
+#define SKEW_MIN_MS INT64_C(300000)
+
+struct mail_logs {
+    struct line_reader reader;
+    struct mail_memory memory;
+    struct mail_connections connections;
+    struct slice line; /* The one being read, and its host. */
+    struct slice host;
+};
+
+/* What is known of the connection it came by becomes its own, once. */
+static struct status bind_connection(struct mail_logs *logs, struct message *message, uint64_t icid)
+{
+    const struct mail_connection *connection =
+        message->is_bound ? NULL
+                          : mail_connections_find(&logs->connections, MAIL_INCOMING,
+                                                  mail_memory_key(&logs->memory, icid),
+                                                  mail_memory_heard_ms(&logs->memory));
+    if (connection == NULL) {
+        return OK;
+    }
+    message->is_bound = true;
+    mail_memory_hold(&logs->memory, message, connection->position);
+    struct slice facts = buffer_slice(&connection->facts.bytes);
+    if (!buffer_append(&message->facts.bytes, facts.data, facts.size)) {
+        return fail(STATUS_NO_MEMORY, "keep what is known of a connection");
+    }
+    message->list->size += facts.size;
+    return OK;
+}
+
+static void name_host(struct mail_logs *logs, struct message *message, struct mail_event *event)
+{
+    const struct mail_connection *connection =
+        event->dcid == 0 ? NULL
+                         : mail_connections_find(&logs->connections, MAIL_OUTGOING,
+                                                 mail_memory_key(&logs->memory, event->dcid),
+                                                 mail_memory_heard_ms(&logs->memory));
+    if (connection != NULL) {
+        mail_memory_hold(&logs->memory, message, connection->position);
+        event->third = slice_of(connection->address);
+    }
+}
+
+/* ---------------------------------------------------------------------------------------- events */
+
+/* One message was made out of another: each is told, and the new one has what is known of the old
+ * one, but for letters about it. A message that is closed already has told its own story. */
+static struct status relate(struct mail_logs *logs, struct mail_event *event,
+                            struct message *message)
+{
+    struct mail_memory *memory = &logs->memory;
+    struct message *other =
+        number_map_find(&memory->messages, mail_memory_key(memory, event->other_mid));
+    if (event->other_mid == event->mid || event->other_mid == 0) {
+        return OK;
+    }
+    if (event->kind == MAIL_GENERATED) { /* The line names the new message first. */
+        if (other == NULL || event->flag) {
+            return OK;
+        }
+        mail_memory_hold(memory, message, other->position);
+        return mail_memory_inherit(message, &other->facts);
+    }
+    if (other != NULL && other->list != &memory->open) {
+        return OK;
+    }
+    struct status status = mail_memory_touch(memory, event->other_mid, &other);
+    if (failed(status)) {
+        return status;
+    }
+    struct mail_event told = {.kind =
+                                  event->kind == MAIL_SPLIT ? MAIL_SPLIT_FROM : MAIL_REWRITTEN_FROM,
+                              .other_mid = event->mid,
+                              .text = event->text};
+    mail_memory_hold(memory, other, message->position);
+    status = mail_memory_learn(memory, other, &told);
+    status = failed(status) ? status : mail_memory_inherit(other, &message->facts);
+    event->flag = true;
+    return status;
+}
+
+/* An appliance that was reset gives its numbers out anew: what starts now is another message. */
+static struct status begin_anew(struct mail_logs *logs, const struct mail_event *event)
+{
+    struct message *known =
+        number_map_find(&logs->memory.messages, mail_memory_key(&logs->memory, event->mid));
+    if (event->kind != MAIL_START || known == NULL || known->started_ms == 0 ||
+        known->started_ms == logs->memory.now_ms) {
+        return OK;
+    }
+    return mail_memory_forget(&logs->memory, known);
+}
+
+/* That it was alive is no news of a message that was given out, or never seen. */
+static bool says_nothing(const struct mail_logs *logs, const struct mail_event *event)
+{
+    if (event->kind != MAIL_NOTE && event->kind != MAIL_UNKNOWN &&
+        event->kind != MAIL_DELIVERY_START) {
+        return false;
+    }
+    const struct message *known =
+        number_map_find(&logs->memory.messages, mail_memory_key(&logs->memory, event->mid));
+    return known == NULL || known->list != &logs->memory.open;
+}
+
+/* A release from the spam quarantine comes after "Message finished". */
+static bool is_last_line(const struct mail_event *event)
+{
+    return event->kind == MAIL_FINISHED ||
+           (event->kind == MAIL_REWRITTEN && slice_equal(event->text, slice_of(MAIL_SPAM_RELEASE)));
+}
+
+static struct status on_message_event(struct mail_logs *logs, struct mail_event *event)
+{
+    struct message *message = NULL;
+    if (says_nothing(logs, event)) {
+        return OK;
+    }
+    struct status status = begin_anew(logs, event);
+    if (!failed(status)) {
+        status = mail_memory_touch(&logs->memory, event->mid, &message);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    assert(message != NULL);
+    name_host(logs, message, event);
+    status = event->icid == 0 ? OK : bind_connection(logs, message, event->icid);
+    bool is_related =
+        event->kind == MAIL_SPLIT || event->kind == MAIL_REWRITTEN || event->kind == MAIL_GENERATED;
+    if (is_related && !failed(status)) { /* First, because it sets the event's flag. */
+        status = relate(logs, event, message);
+    }
+    status = failed(status) ? status : mail_memory_learn(&logs->memory, message, event);
+    if (failed(status)) {
+        return status;
+    }
+    bool is_over = is_last_line(event) && !logs->memory.options.once;
+    return is_over ? mail_memory_close(&logs->memory, message, NULL) : OK;
+}
+
+static bool is_refusal(const struct mail_event *event)
+{
+    return event->kind == MAIL_ICID_SENDER || event->kind == MAIL_ICID_RECIPIENT ||
+           (event->kind == MAIL_ICID_GROUP && (slice_equal(event->text, slice_of("REJECT")) ||
+                                               slice_equal(event->text, slice_of("TCPREFUSE"))));
+}
+
+/* Who was refused has no message, and is asked for all the same. */
+static struct status on_refusal(struct mail_logs *logs, const struct mail_event *event)
+{
+    uint64_t id = event->icid | MAIL_CONNECTION_KEY;
+    struct message *message =
+        number_map_find(&logs->memory.messages, mail_memory_key(&logs->memory, id));
+    struct status status = OK;
+    uint64_t revision_min = 0;
+    if (message != NULL && event->kind == MAIL_ICID_GROUP) { /* ICID 0 stands for many. */
+        revision_min = message->revision_min;
+        status = mail_memory_forget(&logs->memory, message);
+    }
+    if (!failed(status)) {
+        status = mail_memory_touch(&logs->memory, id, &message);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    assert(message != NULL);
+    message->revision_min =
+        revision_min > message->revision_min ? revision_min : message->revision_min;
+    status = bind_connection(logs, message, event->icid);
+    if (!failed(status) && (event->kind != MAIL_ICID_GROUP || !message->is_bound)) {
+        status = mail_memory_learn(&logs->memory, message,
+                                   event); /* What the connection knows was just bound. */
+    }
+    message->has_news = true;
+    return status;
+}
+
+/* Nothing more comes of a connection that is closed, or was never taken. */
+static struct status end_refusal(struct mail_logs *logs, uint64_t icid)
+{
+    const struct mail_event end = {.kind = MAIL_ICID_CLOSE, .icid = icid};
+    struct message *message = number_map_find(
+        &logs->memory.messages, mail_memory_key(&logs->memory, icid | MAIL_CONNECTION_KEY));
+    if (message == NULL || message->is_finished) {
+        return OK;
+    }
+    struct status status = mail_memory_touch(&logs->memory, icid | MAIL_CONNECTION_KEY, &message);
+    if (!failed(status)) {
+        status = mail_memory_learn(&logs->memory, message, &end);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    message->is_finished = true;
+    return mail_memory_close(&logs->memory, message, NULL);
+}
+
+static struct status on_connection_event(struct mail_logs *logs, const struct mail_event *event)
+{
+    bool is_outgoing = event->kind == MAIL_DCID_NEW || event->kind == MAIL_DCID_CLOSE;
+    uint64_t key = mail_memory_key(&logs->memory, is_outgoing ? event->dcid : event->icid);
+    const struct mail_moment when = {logs->memory.line_start, logs->memory.now_ms,
+                                     mail_memory_heard_ms(&logs->memory)};
+    struct status status = OK;
+    if (event->kind == MAIL_ICID_CLOSE) {
+        status = end_refusal(logs, event->icid);
+    }
+    if (!failed(status) && mail_connections_concern(event->kind) &&
+        !mail_connections_take(&logs->connections, event, key, &when)) {
+        status = fail(STATUS_NO_MEMORY, "keep a connection");
+    }
+    if (failed(status) || logs->memory.options.skip_refused || !is_refusal(event)) {
+        return status;
+    }
+    status = on_refusal(logs, event);
+    bool is_over = slice_equal(event->text, slice_of("TCPREFUSE"));
+    return failed(status) || !is_over ? status : end_refusal(logs, event->icid);
+}
+
+/* A line of an appliance that is refused: passed over if anybody may send lines, else the end of the reading. */
+static struct status pass_over(struct mail_logs *logs, struct status status)
+{
+    if (!logs->memory.options.is_open ||
+        (status.code != STATUS_INVALID && status.code != STATUS_FULL)) {
+        return status;
+    }
+    logs->memory.counts.lines_no_serial++;
+    mail_logs_unnamed(&logs->memory.options, logs->host, logs->line);
+    return OK;
+}
+
+static struct status on_event(struct mail_logs *logs, struct mail_event *event)
+{
+    if (event->kind == MAIL_VERSION) {
+        struct status status =
+            mail_appliances_name(&logs->memory.appliances, event->text, logs->memory.line_start,
+                                 &logs->memory.appliance);
+        return failed(status) ? pass_over(logs, status) : OK;
+    }
+    if (event->kind == MAIL_OFFSET) {
+        if (logs->memory.options.is_open && logs->memory.appliance->context.serial[0] == '\0') {
+            mail_logs_unnamed(&logs->memory.options, logs->host, logs->line);
+        }
+        if (!logs->memory.options.has_zone) {
+            mail_appliances_set_offset(&logs->memory.appliances, logs->memory.appliance, event,
+                                       logs->memory.line_start);
+        }
+        return OK;
+    }
+    bool is_aside = !event->has_mid && event->kind < MAIL_ICID_NEW;
+    if (!is_aside && logs->memory.appliance->context.serial[0] == '\0') {
+        logs->memory.counts.lines_no_serial++;
+        mail_logs_unnamed(&logs->memory.options, logs->host, logs->line);
+        return OK;
+    }
+    if (event->has_mid) {
+        return on_message_event(logs, event);
+    }
+    return is_aside ? OK : on_connection_event(logs, event);
+}
+
+/* ----------------------------------------------------------------------------------------- lines */
+
+/* The line's time, or that of the line before it; false if there is neither. */
+static bool line_time(struct mail_logs *logs, const struct mail_time *time, uint64_t *out_ms)
+{
+    struct mail_appliance *appliance = logs->memory.appliance;
+    uint64_t year = appliance->context.year;
+    int64_t offset_s = appliance->context.utc_offset_s;
+    const uint64_t *last_ms = appliance->has_time ? &appliance->now_ms : NULL;
+    if (last_ms == NULL && logs->memory.options.now_ms > 0 && time->kind == MAIL_TIME_NO_YEAR) {
+        last_ms = &logs->memory.options.now_ms;
+    }
+    if (!mail_time_resolve(time, &appliance->context, last_ms, out_ms)) {
+        return false;
+    }
+    if (appliance->context.year != year || appliance->context.utc_offset_s != offset_s) {
+        const struct mail_appliance now = *appliance;
+        appliance->context.year = year;
+        appliance->context.utc_offset_s = offset_s;
+        mail_appliances_note(&logs->memory.appliances, appliance, logs->memory.line_start);
+        *appliance = now;
+    }
+    if (!appliance->has_time && logs->memory.clock_ms != 0) {
+        int64_t skew_ms = (int64_t)*out_ms - (int64_t)logs->memory.clock_ms;
+        appliance->skew_ms = skew_ms > SKEW_MIN_MS || skew_ms < -SKEW_MIN_MS ? skew_ms : 0;
+    }
+    appliance->now_ms = *out_ms;
+    appliance->has_time = true;
+    return true;
+}
+
+/* Whether the time of a line that counts is read by our own zone, because nothing says a better one. */
+static bool is_guess(const struct mail_logs *logs, const struct mail_time *time,
+                     const struct mail_event *event)
+{
+    return (time->kind == MAIL_TIME_LOCAL || time->kind == MAIL_TIME_NO_YEAR) &&
+           event->kind >= MAIL_ICID_NEW && !logs->memory.options.has_zone &&
+           !logs->memory.appliance->context.has_offset;
+}
+
+static void count_event(struct mail_logs *logs, const struct mail_event *event, struct slice text)
+{
+    logs->memory.counts.kinds[event->kind]++;
+    if (event->kind == MAIL_UNKNOWN) {
+        logs->memory.counts.lines_unknown++;
+        mail_samples_add(&logs->memory.counts.samples, text);
+    }
+}
+
+static struct status on_line(void *context, struct slice line, uint64_t start, uint64_t end)
+{
+    struct mail_logs *logs = context;
+    struct mail_frame frame;
+    uint64_t at_ms = 0;
+    (void)end;
+    logs->memory.line_start = start;
+    if (line.size == 0) {
+        return OK;
+    }
+    if (!mail_frame_parse(line, &frame)) {
+        logs->memory.counts.lines_bad++;
+        mail_samples_add(&logs->memory.counts.samples, line);
+        return OK;
+    }
+    struct mail_event event = mail_event_parse(frame.text);
+    struct mail_appliances *all = &logs->memory.appliances;
+    logs->line = line;
+    logs->host = frame.host;
+    if (all->is_open && event.kind != MAIL_VERSION && event.kind != MAIL_OFFSET &&
+        mail_appliances_known(all, frame.host) == NULL) {
+        if (!event.has_mid && event.kind < MAIL_ICID_NEW) { /* Any program may have sent it. */
+            count_event(logs, &event, frame.text);
+            return OK;
+        }
+        if (mail_appliances_need_header(all)) {
+            return pass_over(logs, (struct status){.code = STATUS_INVALID});
+        }
+    }
+    struct status status = mail_appliances_find(all, frame.host, start, &logs->memory.appliance);
+    if (failed(status)) {
+        return pass_over(logs, status);
+    }
+    bool is_header =
+        event.kind == MAIL_LOG_BEGIN || event.kind == MAIL_VERSION || event.kind == MAIL_OFFSET;
+    if (logs->memory.options.in_turns && is_header) {
+        return on_event(logs, &event); /* Whose time it is, and in which zone, is known after it. */
+    }
+    if (!line_time(logs, &frame.time, &at_ms)) {
+        logs->memory.counts.lines_bad++;
+        mail_samples_add(&logs->memory.counts.samples, line);
+        return OK;
+    }
+    count_event(logs, &event, frame.text);
+    logs->memory.counts.times_guessed += is_guess(logs, &frame.time, &event);
+    status = mail_memory_pass_time(&logs->memory, at_ms);
+    if (failed(status)) {
+        return status;
+    }
+    mail_connections_expire(&logs->connections, logs->memory.clock_ms, logs->memory.flush_after_ms);
+    return on_event(logs, &event);
+}
+
+struct status mail_logs_read(struct mail_logs *logs, struct slice chunk)
+{
+    return line_reader_read(&logs->reader, chunk);
+}
+
+struct status mail_logs_flush(struct mail_logs *logs)
+{
+    return mail_memory_finish(&logs->memory);
+}
+
+struct status mail_logs_finish(struct mail_logs *logs)
+{
+    struct status status = line_reader_finish(&logs->reader);
+    return failed(status) ? status : mail_logs_flush(logs);
+}
+
+/* ----------------------------------------------------------------------------------- checkpoints */
+
+uint64_t mail_logs_checkpoint(struct mail_logs *logs, uint64_t unsafe_position,
+                              struct mail_logs_contexts *out)
+{
+    const uint64_t needed[] = {logs->reader.line_start, mail_memory_position(&logs->memory),
+                               mail_connections_position(&logs->connections)};
+    uint64_t lowest = unsafe_position;
+    for (size_t i = 0; i < sizeof(needed) / sizeof(needed[0]); i++) {
+        lowest = needed[i] < lowest ? needed[i] : lowest;
+    }
+    mail_appliances_at(&logs->memory.appliances, lowest, out);
+    logs->memory.saved = lowest;
+    return lowest;
+}
+
+const struct mail_logs_counts *mail_logs_counts(struct mail_logs *logs)
+{
+    logs->memory.counts.lines = logs->reader.lines;
+    logs->memory.counts.lines_cut = logs->reader.lines_cut;
+    logs->memory.counts.lines_repaired = logs->reader.lines_repaired;
+    logs->memory.counts.lines_recoded = logs->reader.lines_recoded;
+    return &logs->memory.counts;
+}
+
+size_t mail_logs_open(const struct mail_logs *logs)
+{
+    size_t count = 0;
+    for (const struct message *m = logs->memory.open.first; m != NULL; m = m->after) {
+        count += m->has_news;
+    }
+    return count;
+}
+
+/* --------------------------------------------------------------------------------------- lifetime */
+
+static struct status check_serial(struct slice serial)
+{
+    if (serial.size > 0 && serial.size <= RECORD_SERIAL_SIZE_MAX && text_is_clean(serial)) {
+        return OK;
+    }
+    return fail(STATUS_INVALID, "a serial number is text of 1 to %d bytes", RECORD_SERIAL_SIZE_MAX);
+}
+
+struct status mail_logs_configure(const struct mail_logs_options *options,
+                                  struct mail_appliances *appliances, struct line_reader *reader)
+{
+    struct status status = options->serial != NULL ? check_serial(slice_of(options->serial)) : OK;
+    for (size_t i = 0; !failed(status) && i < options->serial_count; i++) {
+        status = check_serial(options->serials[i].serial);
+    }
+    appliances->serial = options->serial;
+    appliances->serials = options->serials;
+    appliances->serial_count = options->serial_count;
+    appliances->names_unknown = options->names_unknown;
+    appliances->is_open = options->is_open;
+    appliances->year = options->year;
+    mail_appliances_resume(appliances, &options->contexts);
+    reader->charset = options->charset;
+    reader->charset_is_guess = options->charset_is_guess;
+    return status;
+}
+
+struct status mail_logs_create(const struct mail_logs_options *options, uint64_t position,
+                               void *context, mail_record_fn on_record, struct mail_logs **out)
+{
+    struct mail_logs *logs = alloc_zeroed(1, sizeof(*logs));
+    if (logs == NULL) {
+        return fail(STATUS_NO_MEMORY, "read mail_logs");
+    }
+    logs->memory.options = *options;
+    logs->memory.on_record = on_record;
+    logs->memory.record_context = context;
+    logs->memory.flush_after_ms =
+        1000 * (options->flush_after_s > 0 ? options->flush_after_s : MAIL_LOGS_FLUSH_AFTER_S);
+    logs->memory.open_max = options->open_max > 0 ? options->open_max : MAIL_LOGS_OPEN_MAX;
+    line_reader_init(&logs->reader, position, on_line, logs);
+    logs->memory.line_start = position;
+    struct status status = mail_logs_configure(options, &logs->memory.appliances, &logs->reader);
+    if (failed(status)) {
+        mail_logs_destroy(logs);
+        return status;
+    }
+    *out = logs;
+    return OK;
+}
+
+void mail_logs_destroy(struct mail_logs *logs)
+{
+    if (logs == NULL) {
+        return;
+    }
+    mail_memory_release(&logs->memory);
+    mail_connections_clear(&logs->connections);
+    line_reader_release(&logs->reader);
+    free(logs);
+}

@@ -1,0 +1,151 @@
+/*
+ * Reading mail_logs: lines in, one record per message out.
+ *
+ *     struct mail_logs *logs;
+ *     status = mail_logs_create(&options, position, &context, on_record, &logs);
+ *     status = mail_logs_read(logs, chunk);     repeated; chunks may end anywhere
+ *     status = mail_logs_finish(logs);          at the end of input, unless it is followed
+ *     mail_logs_destroy(logs);
+ *
+ * No line is ever an error: those that are no log lines, and those of shapes we do not know, are
+ * counted, and each shape is kept once for display, with what could name people masked.
+ *
+ * What is given out depends on the bytes and the options alone, not on how the bytes are cut into
+ * chunks, nor on clocks. A message is given out when its finish is seen; or as incomplete when the
+ * log has moved on by `flush_after_s` without a line of it, when too many are open (the one longest
+ * silent first), or by mail_logs_finish(). It is remembered then, as long as there is room: a line
+ * that comes later, a second delivery or a release from quarantine, gives another record of the
+ * whole message with a higher revision. Of a message that was forgotten the new record tells what
+ * came last; message_record_fold() joins both.
+ *
+ * A connection that was refused before there was a message is given out as a record without a MID.
+ *
+ * Restarting: mail_logs_checkpoint() says from where on the log must be read again so that every
+ * message that is still open, and every one that might yet share its last millisecond with one given
+ * out, is seen from its first line, its connection included. Reading on from there, in a new
+ * object, gives records that fold into the same stories; messages that began earlier may come again
+ * as incomplete ones, with an identity that was used before, and are duplicates.
+ *
+ * One thread at a time.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef MAIL_LOGS_H
+#define MAIL_LOGS_H
+
+#include "mail_samples.h"
+#include "parse/line_reader.h"
+#include "parse/mail_appliances.h"
+#include "parse/mail_logs_line.h"
+#include "protocol/record.h"
+
+#define MAIL_LOGS_OPEN_MAX 100000                    /* Messages open at a time. */
+#define MAIL_LOGS_FACTS_SIZE_MAX ((size_t)256 << 20) /* Bytes of all open messages. */
+#define MAIL_LOGS_REST_SIZE_MAX ((size_t)64 << 20)   /* Bytes of those that may yet go on. */
+#define MAIL_LOGS_CONNECTIONS_MAX 50000
+#define MAIL_LOGS_FLUSH_AFTER_S 600     /* The default. */
+#define MAIL_LOGS_CONNECTION_AGE_S 3600 /* A connection is forgotten then, close line or not. */
+#define MAIL_LOGS_SETTLED_MS UINT64_C(10000) /* A finished message is remembered for so long. */
+
+struct mail_logs_options {
+    const char *serial;                /* Used instead of what headers say; NULL: the headers'. */
+    const struct mail_serial *serials; /* The same for single hosts. */
+    size_t serial_count;
+    uint64_t flush_after_s; /* 0: MAIL_LOGS_FLUSH_AFTER_S. */
+    size_t open_max;        /* 0: MAIL_LOGS_OPEN_MAX. */
+    uint64_t year;          /* Of times that show none, until the log says more. */
+    uint64_t now_ms;        /* If not 0, such times are put as near to it as can be. */
+    bool has_zone;          /* time_zone_set() counts, not the log's own offset. */
+    bool once;              /* Keep a message until nothing more is to be expected. */
+    bool names_unknown;     /* Appliances without a serial go by their host's name. */
+    bool skip_refused;      /* No records of connections that were refused. */
+    bool skip_allowed;      /* Of web requests, only those that were blocked, or in
+                                           which something was found. */
+    bool is_open;           /* Anybody may send lines: those of appliances that cannot
+                                           be told apart, or are too many, are passed over. */
+    bool in_turns;          /* Appliances take turns, a file each: time is that of the
+                                           slowest one. */
+    const char *charset;    /* Of lines that are not UTF-8, from text_charset(); or NULL. */
+    bool charset_is_guess;  /* Nobody said it. */
+    char columns[MAIL_COLUMNS_MAX + 1]; /* Of a W3C log that does not name them itself. */
+    struct mail_logs_contexts contexts; /* To start with; from a checkpoint. */
+
+    /* Gets each line that could be used if its host had a serial. May be NULL. */
+    void (*on_unnamed)(void *context, struct slice host, struct slice line);
+    void *unnamed_context;
+};
+
+static inline void mail_logs_unnamed(const struct mail_logs_options *options, struct slice host,
+                                     struct slice line)
+{
+    if (options->on_unnamed != NULL) {
+        options->on_unnamed(options->unnamed_context, host, line);
+    }
+}
+
+struct mail_logs_counts {
+    uint64_t lines;
+    uint64_t lines_bad;       /* No log lines at all. */
+    uint64_t lines_unknown;   /* Log lines of an unknown shape. */
+    uint64_t lines_cut;       /* Too long; counted among the others too. */
+    uint64_t lines_repaired;  /* Had bytes that are no text; counted among the others too. */
+    uint64_t lines_recoded;   /* Read in the code page; counted among the others too. */
+    uint64_t lines_no_serial; /* About a message, before any header said whose. */
+    uint64_t records;         /* Given out. */
+    uint64_t complete;        /* Of them, with start and finish. */
+    uint64_t flushed_by_age;  /* Incomplete ones, by reason. */
+    uint64_t flushed_by_number;
+    uint64_t flushed_at_end;
+    uint64_t refused;       /* Given out, of connections that were refused. */
+    uint64_t times_guessed; /* Lines with a local time, and only our own zone to read it by. */
+    uint64_t kinds[MAIL_EVENT_KIND_COUNT]; /* Lines of each. */
+    struct mail_samples samples;           /* Bad or unknown. */
+};
+
+/* A record is out. It, and all it points to, is valid during the call only. `position` is where
+ * reading would have to begin to see it again. A failure stops the reading and is passed on. */
+typedef struct status (*mail_record_fn)(void *context, const struct message_record *record,
+                                        uint64_t position);
+
+/* Apply the options that all kinds of logs share. STATUS_INVALID if a serial does not fit a record. */
+MUST_USE struct status mail_logs_configure(const struct mail_logs_options *options,
+                                           struct mail_appliances *appliances,
+                                           struct line_reader *reader);
+
+struct mail_logs;
+
+/* `position` is where the first byte to be read stands in the stream. Fails with STATUS_NO_MEMORY,
+ * or STATUS_INVALID if the serial given does not fit a record. `context` is the callback's. */
+MUST_USE struct status mail_logs_create(const struct mail_logs_options *options, uint64_t position,
+                                        void *context, mail_record_fn on_record,
+                                        struct mail_logs **out);
+void mail_logs_destroy(struct mail_logs *logs); /* Takes NULL. */
+
+/* Fails with STATUS_NO_MEMORY, or as the callback did; the object can then only be destroyed. */
+MUST_USE struct status mail_logs_read(struct mail_logs *logs, struct slice chunk);
+
+/* The end of input: gives out all that is open, as incomplete. */
+MUST_USE struct status mail_logs_finish(struct mail_logs *logs);
+
+/* The same, but a last line that has no end stays unread. */
+MUST_USE struct status mail_logs_flush(struct mail_logs *logs);
+
+/*
+ * Where to read on from after a restart, and with which contexts. `unsafe_position` is the lowest
+ * position of a record given out that is not safe yet, UINT64_MAX if all are. Never goes back as
+ * long as the records become safe; takes time in proportion to what is open.
+ */
+uint64_t mail_logs_checkpoint(struct mail_logs *logs, uint64_t unsafe_position,
+                              struct mail_logs_contexts *out);
+
+const struct mail_logs_counts *mail_logs_counts(struct mail_logs *logs);
+
+size_t mail_logs_open(const struct mail_logs *logs); /* Messages open now. */
+
+/* When a line was written, in UTC. A time without a year is put as near to `last_ms` as it can be,
+ * or in the context's year if that is NULL; the year goes into the context. A line without a time
+ * has that of the line before it. False if that is not possible. */
+bool mail_time_resolve(const struct mail_time *time, struct mail_logs_context *context,
+                       const uint64_t *last_ms, uint64_t *out_ms);
+
+#endif

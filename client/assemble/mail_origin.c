@@ -1,0 +1,85 @@
+/*
+ * Working out where a message came from.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "mail_origin.h"
+
+#include <string.h>
+
+#include "mail_outcomes.h"
+#include "parse/line_reader.h"
+
+bool mail_origin_connect(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    struct message_record *record = &draft->record;
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    struct slice value;
+    record->icid = record->icid == 0 ? fact->id : record->icid;
+    if (fact->is_inherited && record->sender_ip.size > 0) {
+        return true;
+    }
+    if (record_key_normalise(RECORD_KEY_IP, fact->text, room, &value)) {
+        memcpy(draft->sender_ip, value.data, value.size);
+        record->sender_ip = (struct slice){.data = draft->sender_ip, .size = value.size};
+    }
+    if (record_key_normalise(RECORD_KEY_DOMAIN, fact->more, room, &value)) {
+        memcpy(draft->sender_host, value.data, value.size);
+        record->sender_host = (struct slice){.data = draft->sender_host, .size = value.size};
+        record->sender_host_verified = fact->flag;
+    }
+    return true;
+}
+
+/* Who connected was a relay of ours: who sent it to the relay is the sender, and its name is not
+ * known. */
+bool mail_origin_relay(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    struct message_record *record = &draft->record;
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    struct slice value;
+    if (!record_key_normalise(RECORD_KEY_IP, fact->text, room, &value) ||
+        slice_equal(value, record->sender_ip) || record->relay_ip.size > 0) {
+        return true;
+    }
+    memcpy(draft->relay_ip, draft->sender_ip, sizeof(draft->relay_ip));
+    record->relay_ip = (struct slice){.data = draft->relay_ip, .size = record->sender_ip.size};
+    memcpy(draft->sender_ip, value.data, value.size);
+    record->sender_ip = (struct slice){.data = draft->sender_ip, .size = value.size};
+    record->sender_host = (struct slice){0};
+    record->sender_host_verified = false;
+    record->sbrs = slice_cut(fact->third, RECORD_WORD_SIZE_MAX);
+    return true;
+}
+
+static bool refuses(struct slice action)
+{
+    return slice_equal(action, slice_of("REJECT")) || slice_equal(action, slice_of("TCPREFUSE"));
+}
+
+bool mail_origin_group(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    struct message_record *record = &draft->record;
+    mail_fact_fill(&record->sender_action, fact, fact->text);
+    mail_fact_fill(&record->sender_group, fact, fact->more);
+    mail_fact_fill(&record->sbrs, fact, slice_cut(fact->third, RECORD_WORD_SIZE_MAX));
+    if (refuses(fact->text)) {
+        record->overall =
+            (struct message_outcome){.disposition = mail_outcome_word(MESSAGE_REJECTED),
+                                     .response = fact->fourth,
+                                     .at_ms = fact->at_ms};
+    }
+    return true;
+}
+
+bool mail_origin_refuse(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    draft->record.sender = fact->text;
+    if (fact->more.size > 0) {
+        draft->record.overall =
+            (struct message_outcome){.disposition = mail_outcome_word(MESSAGE_REJECTED),
+                                     .response = fact->more,
+                                     .at_ms = fact->at_ms};
+    }
+    return true;
+}

@@ -1,0 +1,262 @@
+/*
+ * Working out what became of each recipient, and of the whole message.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "mail_outcomes.h"
+
+#include <string.h>
+
+#include "parse/line_reader.h"
+#include "parse/text_scan.h"
+#include "protocol/record_outcome.h"
+
+struct slice mail_outcome_word(enum message_disposition disposition)
+{
+    return slice_of(message_disposition_name(disposition));
+}
+
+static struct message_outcome outcome_of(const struct mail_fact *fact,
+                                         enum message_disposition disposition)
+{
+    return (struct message_outcome){.disposition = mail_outcome_word(disposition),
+                                    .response = slice_cut(fact->text, MESSAGE_TEXT_SIZE_MAX),
+                                    .at_ms = fact->at_ms,
+                                    .host = fact->third};
+}
+
+static bool is(const struct message_outcome *outcome, enum message_disposition disposition)
+{
+    return slice_equal(outcome->disposition, mail_outcome_word(disposition));
+}
+
+/* Adds the recipient if it is not listed. That may take the spare place, which the caller must free again. */
+static struct message_outcome *get_outcome(struct mail_draft *draft, uint64_t rid)
+{
+    struct codec_list *list = &draft->record.outcomes;
+    for (size_t i = 0; i < list->count; i++) {
+        if (draft->outcomes[i].rid == rid && !is(&draft->outcomes[i], MESSAGE_REJECTED)) {
+            return &draft->outcomes[i];
+        }
+    }
+    draft->outcomes[list->count] =
+        (struct message_outcome){.rid = rid, .disposition = mail_outcome_word(MESSAGE_PENDING)};
+    return &draft->outcomes[list->count++];
+}
+
+void mail_outcome_set(struct mail_draft *draft, uint64_t rid, const struct message_outcome *next)
+{
+    struct message_outcome *known = get_outcome(draft, rid);
+    struct slice recipient = next->recipient.size > 0 ? next->recipient : known->recipient;
+    if (message_outcome_is_followed(known, next)) {
+        *known = *next;
+    }
+    known->rid = rid;
+    known->recipient = recipient;
+    message_outcomes_cut(&draft->record);
+}
+
+/* To the recipients that the fact names, or to the whole message. */
+void mail_outcome_settle(struct mail_draft *draft, const struct mail_fact *fact,
+                         enum message_disposition disposition)
+{
+    struct message_outcome next = outcome_of(fact, disposition);
+    struct slice rids = fact->more;
+    uint64_t rid = 0;
+    if (rids.size == 0) {
+        if (message_outcome_is_followed(&draft->record.overall, &next)) {
+            draft->record.overall = next;
+        }
+        return;
+    }
+    next.recipient = fact->fourth;
+    for (scan_blanks(&rids); scan_number(&rids, RECORD_NUMBER_MAX, &rid); scan_blanks(&rids)) {
+        mail_outcome_set(draft, rid, &next);
+        scan_literal(&rids, ",");
+    }
+}
+
+/* What the host said when it took the message. */
+void mail_outcome_answer(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    struct slice rids = fact->more;
+    uint64_t rid = 0;
+    for (scan_blanks(&rids); scan_number(&rids, RECORD_NUMBER_MAX, &rid); scan_blanks(&rids)) {
+        get_outcome(draft, rid)->response = fact->text;
+        if (draft->record.outcomes.count > MESSAGE_OUTCOMES_MAX) { /* Its delivery is not listed. */
+            draft->record.outcomes.count--;
+            draft->record.cut = true;
+        }
+        scan_literal(&rids, ",");
+    }
+}
+
+void mail_outcome_reject(struct mail_draft *draft, struct slice recipient, struct slice why,
+                         uint64_t at_ms)
+{
+    struct codec_list *list = &draft->record.outcomes;
+    struct message_outcome next = {.recipient = recipient,
+                                   .disposition = mail_outcome_word(MESSAGE_REJECTED),
+                                   .response = why,
+                                   .at_ms = at_ms};
+    for (size_t i = 0; i < list->count; i++) {
+        if (slice_equal(draft->outcomes[i].disposition, next.disposition) &&
+            slice_equal(draft->outcomes[i].recipient, recipient)) {
+            draft->outcomes[i] = next;
+            return;
+        }
+    }
+    draft->outcomes[list->count++] = next;
+    message_outcomes_cut(&draft->record);
+}
+
+static void leave(struct mail_draft *draft, struct slice address, uint64_t at_ms)
+{
+    for (size_t i = 0; i < draft->record.outcomes.count; i++) {
+        struct message_outcome *outcome = &draft->outcomes[i];
+        if (slice_equal(outcome->recipient, address) && !is(outcome, MESSAGE_REJECTED)) {
+            outcome->disposition = mail_outcome_word(MESSAGE_SPLIT);
+            outcome->at_ms = at_ms;
+        }
+    }
+}
+
+/* "... for following recipients: a@x, b@x" */
+void mail_outcome_split(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    struct slice rest = fact->text;
+    struct slice address;
+    if (!scan_until(&rest, "recipients: ", &address)) {
+        return;
+    }
+    while (scan_word(&rest, &address)) {
+        address.size -= ((const char *)address.data)[address.size - 1] == ',';
+        leave(draft, address, fact->at_ms);
+    }
+}
+
+/* Whether a line only repeats the last event, as "released from all quarantines" usually does. */
+static bool repeats(const struct quarantine_event *last, const struct quarantine_event *next)
+{
+    return slice_equal(last->action, next->action) &&
+           (slice_equal(last->text, next->text) ||
+            (last->at_ms == next->at_ms && (scan_begins(next->text, "released from all ") ||
+                                            scan_begins(next->text, "deleted from all "))));
+}
+
+static void add_quarantine_event(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    struct codec_list *list = &draft->record.quarantine_events;
+    const char *action = fact->kind == MAIL_QUARANTINED ? "quarantined"
+                         : fact->kind == MAIL_DELETED   ? "deleted"
+                                                        : "released";
+    const struct quarantine_event next = {
+        .at_ms = fact->at_ms, .action = slice_of(action), .text = fact->text};
+    if (next.text.size == 0 ||
+        (list->count > 0 && repeats(&draft->quarantine_events[list->count - 1], &next))) {
+        return;
+    }
+    if (list->count == MESSAGE_QUARANTINE_EVENTS_MAX) { /* The latest event matters most. */
+        draft->record.cut = true;
+        list->count--;
+    }
+    draft->quarantine_events[list->count++] = next;
+    draft->left_quarantine = draft->left_quarantine || fact->kind != MAIL_QUARANTINED;
+}
+
+/* A message may be in several quarantines, and leaves when the last one lets it go. */
+bool mail_outcome_quarantine(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    add_quarantine_event(draft, fact);
+    if (fact->kind == MAIL_QUARANTINED) {
+        draft->quarantines += fact->flag ? 1 : 0;
+        mail_outcome_settle(draft, fact, MESSAGE_QUARANTINED);
+        return true;
+    }
+    if (fact->flag && draft->quarantines > 1) {
+        draft->quarantines--;
+        return true;
+    }
+    draft->quarantines = 0;
+    mail_outcome_settle(draft, fact,
+                        fact->kind == MAIL_RELEASED ? MESSAGE_PENDING : MESSAGE_DROPPED);
+    return true;
+}
+
+void mail_outcome_rewrite(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    draft->record.overall = (struct message_outcome){
+        .disposition = mail_outcome_word(MESSAGE_SPLIT), .at_ms = fact->at_ms};
+    if (slice_equal(fact->text, slice_of(MAIL_SPAM_RELEASE))) {
+        add_quarantine_event(draft, fact);
+    }
+}
+
+/* Take a text's size from `*room`, or leave the text out. */
+static bool fit(struct mail_draft *draft, struct slice *text, size_t *room)
+{
+    if (text->size > *room) {
+        *text = (struct slice){0};
+        draft->record.cut = true;
+        return false;
+    }
+    *room -= text->size;
+    return true;
+}
+
+static void fit_answers(struct mail_draft *draft, bool of_deliveries, size_t *room)
+{
+    for (size_t i = 0; i < draft->record.outcomes.count; i++) {
+        if (is(&draft->outcomes[i], MESSAGE_DELIVERED) == of_deliveries) {
+            fit(draft, &draft->outcomes[i].response, room);
+            fit(draft, &draft->outcomes[i].host, room);
+        }
+    }
+}
+
+/* Answers are left out first, then addresses. Rejections stand last and are known only by their addresses: the
+ * first has room of its own, and the others go if theirs do not fit. */
+void mail_outcomes_limit(struct mail_draft *draft)
+{
+    struct codec_list *list = &draft->record.outcomes;
+    size_t room =
+        MAIL_OUTCOMES_SIZE_MAX - list->count * MAIL_OUTCOME_COST - MESSAGE_ADDRESS_SIZE_MAX;
+    size_t at = 0;
+    for (; at < list->count && !is(&draft->outcomes[at], MESSAGE_REJECTED); at++) {
+        fit(draft, &draft->outcomes[at].recipient, &room);
+    }
+    room += MESSAGE_ADDRESS_SIZE_MAX;
+    while (at < list->count && fit(draft, &draft->outcomes[at].recipient, &room)) {
+        at++;
+    }
+    list->count = at;
+    fit_answers(draft, false, &room);
+    fit_answers(draft, true, &room);
+}
+
+static bool is_told_better(const struct mail_draft *draft, size_t at)
+{
+    const struct message_delivery *delivery = &draft->deliveries[at];
+    for (size_t i = 0; i < draft->record.deliveries.count; i++) {
+        const struct message_delivery *other = &draft->deliveries[i];
+        bool is_same = slice_equal(other->response, delivery->response);
+        if (i != at && other->dcid == delivery->dcid &&
+            (is_same ? i < at : delivery->response.size == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* One connection may take several recipients one after the other, with one answer. */
+void mail_deliveries_join(struct mail_draft *draft)
+{
+    struct codec_list *list = &draft->record.deliveries;
+    for (size_t i = list->count; i > 0 && list->count > 1; i--) {
+        if (is_told_better(draft, i - 1)) {
+            memmove(&draft->deliveries[i - 1], &draft->deliveries[i],
+                    (list->count - i) * sizeof(draft->deliveries[0]));
+            list->count--;
+        }
+    }
+}

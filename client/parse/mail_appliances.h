@@ -1,0 +1,111 @@
+/*
+ * The appliances that write to one log: which of them a line is from, and how its time and its
+ * numbers are to be read.
+ *
+ * A log file is one appliance's, and its header says the serial number. A syslog server may write
+ * several into one file: then the host in front of each line tells them apart, and the serial comes
+ * from a header line of that host or from the options. Hosts are taken for one appliance only if the
+ * options give them one serial, or if one name is the other with its domain.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef MAIL_APPLIANCES_H
+#define MAIL_APPLIANCES_H
+
+#include "mail_logs_line.h"
+#include "protocol/record.h"
+
+#define MAIL_HOST_SIZE_MAX 64        /* Bytes; a longer name is known by its beginning. */
+#define MAIL_COLUMNS_MAX 160         /* Of a W3C log; later ones are not read. */
+#define MAIL_APPLIANCES_MAX 64       /* In one log. */
+#define MAIL_CONTEXT_CHANGES_MAX 256 /* Kept, within what must be read again after a restart. */
+
+/* What header lines say, and what nothing in the log says: the year of syslog's times. */
+struct mail_logs_context {
+    char serial[RECORD_SERIAL_SIZE_MAX + 1]; /* Empty: not known yet. */
+    int64_t utc_offset_s;                    /* Local time minus UTC. */
+    uint64_t year;                           /* Of the last time without one. */
+    bool has_offset; /* The log says it; else it is what the time zone's rules gave last. */
+    char host[MAIL_HOST_SIZE_MAX + 1];  /* In front of the lines; empty if there is none. */
+    char columns[MAIL_COLUMNS_MAX + 1]; /* Of a W3C log, see access_w3c.h; else empty. */
+    int64_t quarter; /* Of an hour, for which the rules were asked. Not kept in checkpoints. */
+};
+
+/* Of all appliances, as a checkpoint keeps them. */
+struct mail_logs_contexts {
+    struct mail_logs_context items[MAIL_APPLIANCES_MAX];
+    size_t count;
+};
+
+/* "esa1=0A1B...", in the words of the command line. */
+struct mail_serial {
+    struct slice host;
+    struct slice serial;
+};
+
+struct mail_appliance {
+    struct mail_logs_context context;
+    size_t number;   /* The same for all that have one serial. */
+    uint64_t now_ms; /* Of its last line that had a time. */
+    int64_t skew_ms; /* Its clock minus that of the first one, if they differ by much. */
+    bool has_time;
+    bool is_current; /* New lines of the host are its. */
+    bool is_given;   /* Its serial is from the options, whatever the log says. */
+};
+
+struct mail_context_change {
+    uint64_t position; /* Of the line from which on it holds. */
+    size_t index;
+    struct mail_appliance before;
+};
+
+struct mail_appliances {
+    struct mail_appliance items[MAIL_APPLIANCES_MAX];
+    size_t count;
+    size_t last;                                                  /* The one of the last line. */
+    struct mail_context_change changes[MAIL_CONTEXT_CHANGES_MAX]; /* Oldest first. */
+    size_t change_count;
+
+    const char *serial; /* For every line; NULL if it was not given. */
+    const struct mail_serial *serials;
+    size_t serial_count;
+    bool names_unknown; /* Without a serial, the host's name serves as one. */
+    bool is_open;       /* Anybody may send lines: the hosts of `serials` have the first places. */
+    uint64_t year;
+};
+
+/* The one that a host's next line is from; NULL if the host is new. */
+struct mail_appliance *mail_appliances_known(struct mail_appliances *all, struct slice host);
+
+/* Whether a new host gets a place only by a header line, because it would have no serial. */
+bool mail_appliances_need_header(const struct mail_appliances *all);
+
+/* The one that a host's next line is from. STATUS_INVALID, with both names, if there are two
+ * appliances and one serial; STATUS_FULL beyond MAIL_APPLIANCES_MAX. */
+MUST_USE struct status mail_appliances_find(struct mail_appliances *all, struct slice host,
+                                            uint64_t position, struct mail_appliance **out);
+
+/* A header line says a serial: from now on the lines of `*appliance`'s host are of that one, which
+ * replaces it. STATUS_FULL as above. */
+MUST_USE struct status mail_appliances_name(struct mail_appliances *all, struct slice serial,
+                                            uint64_t position, struct mail_appliance **appliance);
+
+/* What the options give as the serial of a host; empty if nothing. */
+struct slice mail_appliances_given(const struct mail_appliances *all, struct slice host);
+
+/* A header line (MAIL_OFFSET) says the appliance's offset from UTC. */
+void mail_appliances_set_offset(struct mail_appliances *all, struct mail_appliance *appliance,
+                                const struct mail_event *event, uint64_t position);
+
+/* `appliance` is about to be changed by the line at `position`. */
+void mail_appliances_note(struct mail_appliances *all, const struct mail_appliance *appliance,
+                          uint64_t position);
+
+/* All as they were at `position`, for a reader that begins there. Forgets what was before. */
+void mail_appliances_at(struct mail_appliances *all, uint64_t position,
+                        struct mail_logs_contexts *out);
+
+/* Begin as a checkpoint says. */
+void mail_appliances_resume(struct mail_appliances *all, const struct mail_logs_contexts *contexts);
+
+#endif

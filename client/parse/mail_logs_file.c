@@ -1,0 +1,139 @@
+/*
+ * What the AMP and anti-virus engines say of files, in mail_logs and in logs of their own.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <string.h>
+
+#include "mail_logs_parse.h"
+#include "protocol/record.h"
+#include "text_scan.h"
+
+/* The value of "key = value", spelt with or without blanks around the sign, up to the next key
+ * that lines of this engine have. A quoted name ends at its quote. */
+static bool find_value(struct slice text, const char *key, struct slice *out)
+{
+    struct slice before;
+    if (!scan_until(&text, key, &before)) {
+        return false;
+    }
+    scan_blanks(&text);
+    if (!scan_literal(&text, "=") && !scan_literal(&text, ":")) {
+        return false;
+    }
+    scan_blanks(&text);
+    *out = text;
+    return text.size > 0;
+}
+
+/* A name may hold commas and quotes, so it ends where the next key begins. */
+static struct slice file_name(struct slice text)
+{
+    static const char *const ends[] = {", MID", ", File Size", ", Disposition", ", SHA256"};
+    struct slice value;
+    if (!find_value(text, "File Name", &value) && !find_value(text, "FileName", &value) &&
+        !find_value(text, "file name", &value)) {
+        return (struct slice){0};
+    }
+    for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
+        struct slice at = value;
+        struct slice before;
+        value = scan_until(&at, ends[i], &before) ? before : value;
+    }
+    struct slice quoted;
+    struct slice at = value;
+    return scan_quoted(&at, &quoted) ? quoted : scan_trim(value);
+}
+
+/* The 64 digits behind "sha256 =", "SHA256:" or "SHA256[". */
+static struct slice file_digest(struct slice text)
+{
+    static const char *const keys[] = {"sha256", "SHA256"};
+    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+        struct slice at = text;
+        struct slice before;
+        if (!scan_until(&at, keys[i], &before)) {
+            continue;
+        }
+        while (at.size > 0 && strchr(" =:['", *(const char *)at.data) != NULL) {
+            at = (struct slice){.data = (const char *)at.data + 1, .size = at.size - 1};
+        }
+        if (at.size >= 64) {
+            return (struct slice){.data = at.data, .size = 64};
+        }
+    }
+    return (struct slice){0};
+}
+
+/* The text from the last "MID = " on. A file's name stands before it and is chosen by the sender, who must
+ * not be able to name another message, verdict or digest in it. */
+static struct slice from_mid(struct slice text)
+{
+    struct slice last = {0};
+    struct slice before;
+    while (scan_until(&text, "MID", &before)) {
+        if (scan_begins(text, " =") || scan_begins(text, "=") || scan_begins(text, ":")) {
+            last = (struct slice){.data = (const char *)text.data - 3, .size = text.size + 3};
+        }
+    }
+    return last;
+}
+
+static struct slice word_of(struct slice text, const char *key)
+{
+    struct slice value;
+    struct slice before;
+    if (!find_value(text, key, &value)) {
+        return (struct slice){0};
+    }
+    return scan_trim(scan_until(&value, ",", &before) ? before : value);
+}
+
+bool mail_file_aside_parse(struct slice rest, struct mail_event *out)
+{
+    (void)rest;
+    out->kind = MAIL_ASIDE;
+    out->by_scanner = true;
+    return true;
+}
+
+bool mail_file_parse(struct slice rest, struct mail_event *out)
+{
+    struct slice facts = from_mid(rest);
+    struct slice mid = word_of(facts, "MID");
+    if (!scan_number(&mid, RECORD_NUMBER_MAX, &out->mid)) {
+        return mail_file_aside_parse(rest, out);
+    }
+    struct slice threat = word_of(facts, "Malware");
+    out->has_mid = true;
+    out->by_scanner = true;
+    out->kind = MAIL_FILE;
+    out->text = file_name(rest);
+    out->more = file_digest(facts);
+    out->third = word_of(facts, "Disposition");
+    out->fourth = scan_is(threat, "None") ? (struct slice){0} : threat;
+    return true;
+}
+
+/* "antivirus - MID 5 0 - Virus 'Troj/X' 'body.scan/a.zip/b.exe' 1 0", "antivirus - MID 5 - Result 'CLEAN' ()" */
+bool mail_antivirus_parse(struct slice rest, struct mail_event *out)
+{
+    struct slice part;
+    scan_blanks(&rest);
+    if (!mail_scan_id(&rest, "antivirus - MID ", &out->mid) || !scan_until(&rest, "- ", &part)) {
+        return false;
+    }
+    out->has_mid = true;
+    out->by_scanner = true;
+    out->kind = scan_begins(rest, "Result 'CLEAN'") ? MAIL_NOTE : MAIL_FILE;
+    if (scan_literal(&rest, "Virus '") && scan_until(&rest, "' ", &out->fourth)) {
+        out->third = slice_of("antivirus positive");
+        out->text = mail_scan_said(rest);
+        (void)scan_literal(&out->text, "body.scan/");
+    } else {
+        out->third =
+            slice_of(scan_begins(rest, "Result 'VIRAL'") ? "antivirus positive" : "antivirus");
+        out->fourth = scan_until(&rest, " 'body.scan", &part) ? part : rest;
+    }
+    return true;
+}

@@ -1,0 +1,440 @@
+/*
+ * What a mail_logs line says about one message: all that follows "MID n ".
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <string.h>
+
+#include "line_reader.h"
+#include "mail_logs_parse.h"
+#include "protocol/record.h"
+#include "text_scan.h"
+
+static bool parse_note(struct slice rest, struct mail_event *out)
+{
+    (void)rest;
+    out->kind = MAIL_NOTE;
+    return true;
+}
+
+/* "invalid bounce, rcpt address <b> rejected by bounce verification." */
+static bool parse_invalid_bounce(struct slice rest, struct mail_event *out)
+{
+    struct slice before;
+    struct slice whole = rest;
+    out->kind = MAIL_NOTE;
+    if (scan_until(&rest, "rcpt address <", &before) &&
+        scan_until(&rest, "> rejected", &out->text)) {
+        out->kind = MAIL_TO_REJECTED;
+        out->more = whole;
+    }
+    return true;
+}
+
+/* "m From: <a>", "m RID 0 To: <b>", "m To: <b> Rejected by RAT", behind "ICID ". */
+static bool parse_envelope(struct slice rest, struct mail_event *out)
+{
+    if (!mail_scan_id(&rest, "", &out->icid)) {
+        return false;
+    }
+    if (scan_literal(&rest, "invalid bounce, ")) {
+        return parse_invalid_bounce(rest, out);
+    }
+    mail_scan_id(&rest, "RID ", &out->number);
+    if (scan_literal(&rest, "From: ")) {
+        out->kind = MAIL_FROM;
+        return scan_brackets(&rest, &out->text);
+    }
+    if (!scan_literal(&rest, "To: ") || !scan_brackets(&rest, &out->text)) {
+        return false;
+    }
+    out->more = scan_trim(rest);
+    out->kind = scan_contains(out->more, "ejected") ? MAIL_TO_REJECTED : MAIL_TO;
+    return true;
+}
+
+static bool parse_rejected(struct slice rest, struct mail_event *out)
+{
+    out->kind = MAIL_TO_REJECTED;
+    if (!scan_brackets(&rest, &out->text)) {
+        return false;
+    }
+    out->more = scan_trim(rest);
+    return true;
+}
+
+/* "<a> To: <b>, ... 1 total recipients", behind "From: ": mail of the appliance's own. */
+static bool parse_own_mail(struct slice rest, struct mail_event *out)
+{
+    struct slice before;
+    out->kind = MAIL_FROM;
+    return scan_literal(&rest, "<") && scan_until(&rest, "> To: <", &out->text) &&
+           scan_until(&rest, ">", &out->fourth) && scan_until(&rest, "total recipients", &before);
+}
+
+static bool parse_message_id(struct slice rest, struct mail_event *out)
+{
+    out->kind = MAIL_MESSAGE_ID;
+    out->text = mail_scan_said(rest);
+    return true;
+}
+
+static bool parse_subject(struct slice rest, struct mail_event *out)
+{
+    out->kind = MAIL_SUBJECT;
+    out->text = mail_scan_said(rest);
+    return true;
+}
+
+static bool parse_ready(struct slice rest, struct mail_event *out)
+{
+    out->kind = MAIL_READY;
+    if (!scan_number(&rest, RECORD_NUMBER_MAX, &out->number) ||
+        !scan_literal(&rest, " bytes from ")) {
+        return false;
+    }
+    scan_brackets(&rest, &out->text);
+    return true;
+}
+
+/* "DEFAULT in the inbound table". A policy's name may have blanks. */
+static bool parse_policy(struct slice rest, struct mail_event *out)
+{
+    out->kind = MAIL_POLICY;
+    return scan_until(&rest, " in the ", &out->text) && scan_word(&rest, &out->more);
+}
+
+/* Behind "using engine: ". A cached verdict is said again on the line that names it. */
+static bool parse_engine(struct slice rest, struct mail_event *out)
+{
+    out->kind = scan_contains(rest, "using cached verdict") ? MAIL_NOTE : MAIL_VERDICT;
+    out->text = rest;
+    return rest.size > 0;
+}
+
+static bool parse_antivirus(struct slice rest, struct mail_event *out)
+{
+    out->kind = MAIL_VERDICT;
+    out->text = (struct slice){.data = (const char *)rest.data - strlen("antivirus "),
+                               .size = rest.size + strlen("antivirus ")};
+    return rest.size > 0;
+}
+
+/* The verdict of an engine whose lines are kept as they are: `begins` belongs to the text. */
+static bool parse_whole(struct slice whole, struct mail_event *out)
+{
+    out->kind = MAIL_VERDICT;
+    out->text = whole;
+    return true;
+}
+
+static bool parse_signature(struct slice whole, struct mail_event *out)
+{
+    out->kind = scan_contains(whole, "cannot sign") ? MAIL_NOTE : MAIL_VERDICT;
+    out->text = whole;
+    return true;
+}
+
+static bool parse_attachment(struct slice rest, struct mail_event *out)
+{
+    out->kind = scan_begins(rest, "types ") ? MAIL_NOTE : MAIL_ATTACHMENT;
+    out->text = mail_scan_said(rest);
+    return true;
+}
+
+/* "0123... filename a b.docx queued for possible file analysis upload", behind "SHA " */
+static bool parse_queued_file(struct slice rest, struct mail_event *out)
+{
+    out->kind = MAIL_FILE;
+    if (!scan_word(&rest, &out->more) || !scan_literal(&rest, "filename ")) {
+        return false;
+    }
+    struct slice name = rest;
+    out->text = scan_until(&rest, " queued for ", &name) ? name : rest;
+    return true;
+}
+
+/* What the text says behind a key, up to the next comma. */
+static struct slice value_of(struct slice text, const char *key)
+{
+    struct slice value = {0};
+    if (!scan_until(&text, key, &value)) {
+        return (struct slice){0};
+    }
+    return scan_trim(scan_until(&text, ",", &value) ? value : text);
+}
+
+/* Domains that the reader of the mail sees, and those that the appliance suspects. */
+static bool parse_sender_domains(struct slice whole, struct mail_event *out)
+{
+    struct slice rest = whole;
+    struct slice before;
+    if (scan_contains(whole, "header-from: ")) {
+        out->kind = MAIL_DOMAINS;
+        out->text = value_of(whole, "header-from: ");
+        out->more = value_of(whole, "reply-to: ");
+        return true;
+    }
+    out->kind = MAIL_VERDICT;
+    out->text = whole;
+    if (scan_until(&rest, "Suspected Domain(s) :", &before)) {
+        out->kind = MAIL_SUSPECTED;
+        out->more = scan_until(&rest, ". ", &before) ? scan_trim(before) : scan_trim(rest);
+    }
+    return true;
+}
+
+/* "name): Header Received found, IP 192.0.2.9 being used, SBRS 6.8", behind "IncomingRelay(" */
+static bool parse_relayed(struct slice rest, struct mail_event *out)
+{
+    struct slice before;
+    out->kind = MAIL_NOTE; /* The header was not found, or of no use. */
+    if (!scan_until(&rest, " found, IP ", &before) && !scan_until(&rest, " found, ip ", &before)) {
+        return true;
+    }
+    out->kind = MAIL_RELAYED;
+    if (!scan_word(&rest, &out->text)) {
+        return false;
+    }
+    if (scan_until(&rest, "SBRS ", &before)) {
+        out->third = scan_trim(rest);
+    }
+    return true;
+}
+
+/* "http://x has reputation 0.0 matched Condition: URL Reputation Rule", or, in the details of
+ * message tracking, "http://x/ , URL reputation: -6.8, Condition: ...". */
+static bool parse_url(struct slice whole, struct mail_event *out)
+{
+    struct slice rest = whole;
+    scan_literal(&rest, "URL");
+    scan_literal(&rest, ":");
+    scan_blanks(&rest);
+    out->kind = MAIL_URL;
+    out->more = whole;
+    return scan_word(&rest, &out->text) && scan_contains(out->text, "://");
+}
+
+static bool parse_split(struct slice rest, struct mail_event *out)
+{
+    out->kind = MAIL_SPLIT;
+    if (!mail_scan_id(&rest, "", &out->other_mid)) {
+        return false;
+    }
+    out->text = rest;
+    return true;
+}
+
+/* "MID 3 by bcc filter 'copy'": a copy; by a notify filter, or "for bounce of": a letter about it. */
+static bool parse_generated(struct slice rest, struct mail_event *out)
+{
+    out->kind = MAIL_GENERATED;
+    scan_literal(&rest, "was ");
+    struct slice reason = rest;
+    out->flag = scan_literal(&rest, "generated for bounce of MID ");
+    if (!out->flag && !scan_literal(&rest, "generated based on MID ")) {
+        return false;
+    }
+    if (!mail_scan_id(&rest, "", &out->other_mid)) {
+        return false;
+    }
+    out->text = out->flag ? slice_of("for its bounce") : rest;
+    out->flag = out->flag || scan_contains(reason, "notify");
+    return true;
+}
+
+/* "was dropped by policy p in the inbound table", "was bounced by content filter 'f' in ..." */
+static bool parse_was(struct slice whole, struct mail_event *out)
+{
+    struct slice rest = whole;
+    scan_literal(&rest, "was ");
+    out->text = rest;
+    out->kind = scan_begins(rest, "dropped by ")   ? MAIL_DROPPED
+                : scan_begins(rest, "bounced by ") ? MAIL_BOUNCED
+                                                   : MAIL_UNKNOWN;
+    return out->kind != MAIL_UNKNOWN;
+}
+
+/* "entry RID 0 Address a@x Action bounced", behind "Global unsubscribe matched " */
+static bool parse_unsubscribed(struct slice rest, struct mail_event *out)
+{
+    struct slice before;
+    out->kind = scan_contains(rest, "Action bounced") ? MAIL_BOUNCED : MAIL_DROPPED;
+    out->text = slice_of("global unsubscribe");
+    return scan_until(&rest, "RID ", &before) && mail_scan_rids(&rest, out);
+}
+
+static bool parse_rewritten(struct slice rest, struct mail_event *out)
+{
+    out->kind = MAIL_REWRITTEN;
+    scan_literal(&rest, "MID "); /* Older releases say "rewritten to 3". */
+    if (!mail_scan_id(&rest, "", &out->other_mid)) {
+        return false;
+    }
+    out->text = rest;
+    return true;
+}
+
+/* "RID [0] Response 'text'" */
+static bool parse_response(struct slice rest, struct mail_event *out)
+{
+    out->kind = MAIL_RESPONSE;
+    if (!mail_scan_rids(&rest, out) || !scan_literal(&rest, "Response ")) {
+        return false;
+    }
+    out->text = mail_scan_said(rest);
+    return true;
+}
+
+/* "to RID [0] pending till ..." */
+static bool parse_waiting(struct slice rest, struct mail_event *out)
+{
+    out->kind = MAIL_DELAYED;
+    if (!mail_scan_rids(&rest, out)) {
+        return false;
+    }
+    out->text = rest;
+    return scan_begins(rest, "pending ");
+}
+
+static bool parse_quarantined(struct slice whole, struct mail_event *out)
+{
+    out->kind = MAIL_QUARANTINED;
+    out->flag = true;
+    out->text = whole;
+    return true;
+}
+
+/* "released from quarantine "Policy" (manual) t=13", "deleted from all quarantines" */
+static bool parse_left(struct slice whole, struct mail_event *out)
+{
+    struct slice what;
+    struct slice rest = whole;
+    if (!scan_until(&rest, " from ", &what)) {
+        return false;
+    }
+    out->kind = scan_begins(what, "released") ? MAIL_RELEASED : MAIL_DELETED;
+    out->flag = !scan_begins(rest, "all ");
+    out->text = whole;
+    return true;
+}
+
+/* Rows whose function is given what follows; those below it are given the whole. */
+static const struct mail_shape shapes[] = {
+    MAIL_SHAPE("ICID ", parse_envelope),
+    MAIL_SHAPE("To: ", parse_rejected),
+    MAIL_SHAPE("From: ", parse_own_mail),
+    MAIL_SHAPE("Message-ID ", parse_message_id),
+    MAIL_SHAPE("Subject: ", parse_subject),
+    MAIL_SHAPE("Subject ", parse_subject),
+    MAIL_SHAPE("ready ", parse_ready),
+    MAIL_SHAPE("matched all recipients for per-recipient policy ", parse_policy),
+    MAIL_SHAPE("interim verdict using engine: ", parse_engine),
+    MAIL_SHAPE("using engine: ", parse_engine),
+    MAIL_SHAPE("interim AV verdict using ", parse_engine),
+    MAIL_SHAPE("antivirus ", parse_antivirus),
+    MAIL_SHAPE("attachment ", parse_attachment),
+    MAIL_SHAPE("SHA ", parse_queued_file),
+    MAIL_SHAPE("was split creating MID ", parse_split),
+    MAIL_SHAPE("rewritten to ", parse_rewritten),
+    MAIL_SHAPE("RID ", parse_response),
+    MAIL_SHAPE("to ", parse_waiting),
+    MAIL_SHAPE("Global unsubscribe matched ", parse_unsubscribed),
+    MAIL_SHAPE("IncomingRelay(", parse_relayed),
+    MAIL_SHAPE("queued for delivery", parse_note),
+    MAIL_SHAPE("was too big ", parse_note),
+    MAIL_SHAPE("could not be split", parse_note),
+    MAIL_SHAPE("masquerading ", parse_note),
+    MAIL_SHAPE("DomainKeys: ", parse_note),
+    MAIL_SHAPE("Could not convert character set", parse_note),
+    MAIL_SHAPE("CASE sent a poorly formatted response", parse_note),
+    MAIL_SHAPE("enqueued for transfer ", parse_note),
+    MAIL_SHAPE("SMTP Auth ", parse_note),
+    MAIL_SHAPE("Delivery start ", parse_note),
+};
+
+static const struct mail_shape whole_shapes[] = {
+    MAIL_SHAPE("Outbreak Filters: ", parse_whole),
+    MAIL_SHAPE("AMP file reputation verdict", parse_whole),
+    MAIL_SHAPE("not completely scanned by ", parse_whole),
+    MAIL_SHAPE("SDR: ", parse_sender_domains),
+    MAIL_SHAPE("DLP ", parse_whole),
+    MAIL_SHAPE("DMARC: ", parse_whole),
+    MAIL_SHAPE("SPF: ", parse_whole),
+    MAIL_SHAPE("Virus Threat Level", parse_whole),
+    MAIL_SHAPE("Threat feeds source ", parse_whole),
+    MAIL_SHAPE("Custom Log Entry: ", parse_whole),
+    MAIL_SHAPE("Brightmail ", parse_whole),
+    MAIL_SHAPE("quarantine \"", parse_whole),
+    MAIL_SHAPE("DKIM: ", parse_signature),
+    MAIL_SHAPE("URL", parse_url),
+    MAIL_SHAPE("quarantined to ", parse_quarantined),
+    MAIL_SHAPE("released ", parse_left),
+    MAIL_SHAPE("deleted ", parse_left),
+    MAIL_SHAPE("was generated ", parse_generated),
+    MAIL_SHAPE("generated ", parse_generated),
+    MAIL_SHAPE("was ", parse_was),
+};
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+bool mail_message_parse(struct slice text, struct mail_event *out)
+{
+    const struct mail_shape *shape = mail_shape_find(shapes, COUNT(shapes), text);
+    if (shape != NULL) {
+        struct slice rest = {.data = (const char *)text.data + shape->size,
+                             .size = text.size - shape->size};
+        return shape->parse(rest, out);
+    }
+    shape = mail_shape_find(whole_shapes, COUNT(whole_shapes), text);
+    return shape != NULL && shape->parse(text, out);
+}
+
+static bool hex_digit(char c, unsigned *out)
+{
+    static const char digits[] = "0123456789abcdef";
+    const char *found = c == '\0' ? NULL : strchr(digits, c >= 'A' && c <= 'F' ? c - 'A' + 'a' : c);
+    *out = found == NULL ? 0 : (unsigned)(found - digits);
+    return found != NULL;
+}
+
+/* One escape at `bytes`, a backslash. How many bytes it took, at least one; its byte in `*out`. */
+static size_t unescape_one(const char *bytes, size_t size, char *out)
+{
+    static const char plain[] = "\\'\"nrt";
+    static const char meant[] = "\\'\"   "; /* Line ends and tabs become blanks. */
+    unsigned high = 0;
+    unsigned low = 0;
+    *out = '\\';
+    if (size >= 4 && bytes[1] == 'x' && hex_digit(bytes[2], &high) && hex_digit(bytes[3], &low)) {
+        *out = (char)(unsigned char)(high << 4U | low);
+        return 4;
+    }
+    const char *found = size >= 2 && bytes[1] != '\0' ? strchr(plain, bytes[1]) : NULL;
+    if (found == NULL) {
+        return 1;
+    }
+    *out = meant[found - plain];
+    return 2;
+}
+
+bool mail_unescape(struct slice text, struct buffer *out)
+{
+    if (text.size == 0) {
+        return true;
+    }
+    const char *bytes = text.data;
+    if (memchr(bytes, '\\', text.size) == NULL) {
+        return buffer_append(out, bytes, text.size); /* A line is clean already. */
+    }
+    struct buffer raw = {0};
+    bool done = buffer_reserve(&raw, text.size);
+    for (size_t i = 0; done && i < text.size;) {
+        char byte = bytes[i];
+        i += byte == '\\' ? unescape_one(bytes + i, text.size - i, &byte) : 1;
+        done = buffer_append(&raw, &byte, 1);
+    }
+    done = done && text_append_clean(out, buffer_slice(&raw));
+    buffer_release(&raw);
+    return done;
+}

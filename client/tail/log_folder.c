@@ -1,0 +1,311 @@
+/*
+ * Looking through a folder. Unchanged files are recognised by their inode, size and time, without
+ * opening them.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "log_folder.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/alloc.h"
+#include "base/clock.h"
+#include "log_unpack.h"
+#include "parse/line_reader.h"
+
+#define HEAD_SIZE ((size_t)64 << 10) /* Bytes that tell what a file is. */
+#define AHEAD_MAX_MS UINT64_C(60000) /* Further in the future, a time says nothing. */
+#define STAMP "@00000000T000000"     /* In the names of pushed files. */
+#define STAMP_TEXT "0000-00-00T00:00:00Z"
+
+/* The best file found so far, and what a look at the whole folder showed. */
+struct look {
+    struct log_folder *folder;
+    const struct log_files *files;
+    const struct log_file_identity *needed;
+    size_t needed_count;
+    struct stat current;
+    bool seen[LOG_FOLDER_FILES_MAX];
+
+    char name[NAME_MAX + 1]; /* Empty: none yet. */
+    uint64_t order_ms;
+};
+
+static uint64_t mtime_ns(const struct stat *info)
+{
+    return (uint64_t)info->st_mtim.tv_sec * 1000000000U + (uint64_t)info->st_mtim.tv_nsec;
+}
+
+/* Where the file stands among those that were read, or would stand. */
+static size_t place_of(const struct log_folder *folder, uint64_t device, uint64_t inode)
+{
+    size_t low = 0;
+    size_t high = folder->count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        const struct log_file_identity *one = &folder->files[middle].identity;
+        bool is_less = one->device != device ? one->device < device : one->inode < inode;
+        low = is_less ? middle + 1 : low;
+        high = is_less ? high : middle;
+    }
+    return low;
+}
+
+static struct log_read_file *find(struct log_folder *folder, const struct stat *info)
+{
+    size_t place = place_of(folder, info->st_dev, info->st_ino);
+    struct log_read_file *file = &folder->files[place];
+    return place < folder->count && file->identity.device == info->st_dev &&
+                   file->identity.inode == info->st_ino
+               ? file
+               : NULL;
+}
+
+struct status log_folder_note(struct log_folder *folder, const struct log_read_file *file)
+{
+    const struct log_file_identity *identity = &file->identity;
+    size_t place = place_of(folder, identity->device, identity->inode);
+    struct log_read_file *at = &folder->files[place];
+    bool is_known = place < folder->count && at->identity.device == identity->device &&
+                    at->identity.inode == identity->inode;
+    if (!is_known && folder->count == LOG_FOLDER_FILES_MAX) {
+        return fail(STATUS_FULL, "the folder has more than %d files: remove those that were read",
+                    LOG_FOLDER_FILES_MAX);
+    }
+    if (!is_known) {
+        memmove(at + 1, at, (folder->count - place) * sizeof(*at));
+        folder->count++;
+    }
+    *at = *file;
+    return OK;
+}
+
+/* ----------------------------------------------------------------------------------- the folder */
+
+/* The time in the name, which says the order even if files arrive late; else that of the last change. */
+static uint64_t order_of(const char *name, const struct stat *info)
+{
+    static const unsigned char places[] = {0, 1, 2, 3, 5, 6, 8, 9, 11, 12, 14, 15, 17, 18};
+    char text[] = STAMP_TEXT;
+    uint64_t at_ms = 0;
+    const char *stamp = strrchr(name, '@');
+    if (stamp != NULL && strlen(stamp) >= sizeof(STAMP) - 1 && stamp[9] == 'T') {
+        for (size_t i = 0; i < sizeof(places); i++) {
+            text[places[i]] = stamp[i < 8 ? i + 1 : i + 2];
+        }
+        if (clock_parse(slice_of(text), &at_ms)) {
+            return at_ms;
+        }
+    }
+    return mtime_ns(info) / 1000000;
+}
+
+/* Hidden files and those with such an end are being sent by programs that rename them at last. No
+ * appliance gives names with control bytes. */
+static bool is_partial(const char *name)
+{
+    static const char *const ends[] = {".part", ".filepart", ".tmp"};
+    size_t size = strlen(name);
+    for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
+        size_t end = strlen(ends[i]);
+        if (size > end && strcmp(name + size - end, ends[i]) == 0) {
+            return true;
+        }
+    }
+    return name[0] == '.' || !text_is_clean(slice_of(name));
+}
+
+static bool is_needed(const struct look *look, const struct stat *info)
+{
+    for (size_t i = 0; i < look->needed_count; i++) {
+        if (look->needed[i].device == info->st_dev && look->needed[i].inode == info->st_ino) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* If it fails, the next look does it. A new file may get the inode at once, and begin with the same bytes:
+ * nothing of that one has been read. */
+static void remove_read(const struct look *look, int folder, const char *name,
+                        struct log_read_file *known, const struct stat *info)
+{
+    if (look->folder->options.removes && !known->stays && !is_needed(look, info) &&
+        unlinkat(folder, name, 0) == 0) {
+        *known = (struct log_read_file){.identity = known->identity};
+    }
+}
+
+static void consider(struct look *look, int folder, const char *name)
+{
+    struct stat info;
+    if (is_partial(name) || log_files_is_own(look->files, name) ||
+        fstatat(folder, name, &info, AT_SYMLINK_NOFOLLOW) != 0 || !S_ISREG(info.st_mode) ||
+        info.st_size == 0) {
+        return;
+    }
+    struct log_read_file *known = find(look->folder, &info);
+    if (known != NULL) {
+        look->seen[known - look->folder->files] = true;
+    }
+    if (info.st_dev == look->current.st_dev && info.st_ino == look->current.st_ino) {
+        return;
+    }
+    if (known != NULL && known->size == (uint64_t)info.st_size &&
+        known->mtime_ns == mtime_ns(&info)) {
+        remove_read(look, folder, name, known, &info);
+        return;
+    }
+    uint64_t order_ms = order_of(name, &info);
+    if (look->name[0] == '\0' || order_ms < look->order_ms ||
+        (order_ms == look->order_ms && strcmp(name, look->name) < 0)) {
+        (void)snprintf(look->name, sizeof(look->name), "%s", name);
+        look->order_ms = order_ms;
+    }
+}
+
+/* Files that are gone need not be remembered; their inodes are used again. */
+static void forget_gone(struct look *look)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < look->folder->count; i++) {
+        if (look->seen[i]) {
+            look->folder->files[kept] = look->folder->files[i];
+            kept++;
+        }
+    }
+    look->folder->count = kept;
+}
+
+/* Find the oldest file that is not read. */
+static struct status look_through(struct look *look, DIR *folder)
+{
+    memset(look->seen, 0, sizeof(look->seen));
+    look->name[0] = '\0';
+    rewinddir(folder);
+    errno = 0;
+    for (const struct dirent *entry = readdir(folder); entry != NULL; entry = readdir(folder)) {
+        consider(look, dirfd(folder), entry->d_name);
+        errno = 0;
+    }
+    if (errno != 0) {
+        return fail_errno(errno, "list %s", look->files->path);
+    }
+    forget_gone(look);
+    return OK;
+}
+
+/* -------------------------------------------------------------------------------------- one file */
+
+static struct status kind_of(int file, enum log_kind *out)
+{
+    struct log_unpack *unpack = NULL;
+    char *head = alloc_bytes(HEAD_SIZE);
+    size_t size = 0;
+    struct status status = head == NULL ? fail(STATUS_NO_MEMORY, "look at a file") : OK;
+    if (!failed(status)) {
+        status = log_unpack_open(file, &unpack);
+    }
+    if (!failed(status) && unpack != NULL) {
+        status = log_unpack_read(unpack, 0, head, HEAD_SIZE, &size);
+    } else if (!failed(status)) {
+        ssize_t got = pread(file, head, HEAD_SIZE, 0);
+        size = got > 0 ? (size_t)got : 0;
+    }
+    *out = log_kind_of((struct slice){.data = head, .size = size});
+    log_unpack_close(unpack);
+    free(head);
+    return status;
+}
+
+/* Whether there is something to be read in a file that is whole; if not, it is noted. */
+static struct status judge(struct log_folder *folder, int file, const struct stat *info,
+                           uint64_t *offset, bool *is_next)
+{
+    const struct log_read_file *known = find(folder, info);
+    struct log_read_file now = {.size = (uint64_t)info->st_size, .mtime_ns = mtime_ns(info)};
+    enum log_kind kind = LOG_KIND_UNKNOWN;
+    *offset = 0;
+    *is_next = true;
+    if (known != NULL && log_identity_head_matches(file, &known->identity)) {
+        now = *known;
+        now.size = (uint64_t)info->st_size;
+        now.mtime_ns = mtime_ns(info);
+        *offset = known->offset;
+        *is_next = now.size > known->size;
+    }
+    struct status status =
+        *offset == 0 && folder->options.kind != LOG_KIND_UNKNOWN ? kind_of(file, &kind) : OK;
+    if (!failed(status) && kind != LOG_KIND_UNKNOWN && kind != folder->options.kind) {
+        folder->others++;
+        folder->other_kind = kind;
+        now.stays = true;
+        *is_next = false;
+    }
+    if (failed(status) || *is_next) {
+        return status;
+    }
+    status = log_identity_read(file, LOG_HEAD_SIZE_MAX, &now.identity);
+    return failed(status) ? status : log_folder_note(folder, &now);
+}
+
+static bool is_being_written(const struct stat *info)
+{
+    uint64_t now_ms = clock_now_ms();
+    uint64_t changed_ms = mtime_ns(info) / 1000000;
+    return changed_ms + LOG_FOLDER_QUIET_MS > now_ms && changed_ms < now_ms + AHEAD_MAX_MS;
+}
+
+/* The best file, if it is to be read; `*again` if another one may be. */
+static struct status take_best(struct look *look, int folder, struct log_folder_file *out,
+                               bool *again)
+{
+    struct stat info;
+    bool is_next = false;
+    int file = openat(folder, look->name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
+    if (file < 0) {
+        return errno == ENOENT ? OK : fail_errno(errno, "open %s", look->name);
+    }
+    look->folder->waits =
+        fstat(file, &info) != 0 || (!look->folder->options.is_live && is_being_written(&info));
+    struct status status =
+        look->folder->waits ? OK : judge(look->folder, file, &info, &out->offset, &is_next);
+    if (is_next && !failed(status)) {
+        out->file = file;
+        return OK;
+    }
+    close(file);
+    *again = !look->folder->waits;
+    return status;
+}
+
+struct status log_folder_next(struct log_folder *folder, const struct log_files *files, int current,
+                              const struct log_file_identity *needed, size_t needed_count,
+                              struct log_folder_file *out)
+{
+    struct look look = {
+        .folder = folder, .files = files, .needed = needed, .needed_count = needed_count};
+    *out = (struct log_folder_file){.file = -1};
+    folder->waits = false;
+    DIR *listing = fstat(current, &look.current) == 0 ? opendir(files->folder) : NULL;
+    if (listing == NULL) {
+        return fail_errno(errno, "open folder %s", files->folder);
+    }
+    struct status status = OK;
+    for (bool again = true; again && !failed(status);) {
+        again = false;
+        status = look_through(&look, listing);
+        if (!failed(status) && look.name[0] != '\0') {
+            status = take_best(&look, dirfd(listing), out, &again);
+        }
+    }
+    closedir(listing);
+    return status;
+}

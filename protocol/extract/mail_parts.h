@@ -1,0 +1,16 @@
+/*
+ * Encoded parts in the source of a mail (RFC 2045, 6.7 and 6.8). Quoted-printable breaks lines in the middle of
+ * addresses and writes "=" as "=3D", so what is found before it is decoded is wrong. In base64 nothing is found.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_MAIL_PARTS_H
+#define PROTOCOL_MAIL_PARTS_H
+
+#include "base/arena.h"
+
+/* A copy of the text in which quoted-printable parts, and text parts in base64, are decoded. Bytes that are not
+ * UTF-8 become spaces. Without data when memory runs out. */
+struct slice mail_parts_decode(struct arena *arena, struct slice text);
+
+#endif

@@ -1,0 +1,88 @@
+/*
+ * Messages of the admin RPC about reports: how much mail there was, and whose. Each number is that of the
+ * search that it opens. The methods stand in the table of protocol.h.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_MAIL_REPORT_H
+#define PROTOCOL_MAIL_REPORT_H
+
+#include "protocol/protocol.h"
+
+#define RPC_FLOW_STEPS_MAX 400
+#define RPC_TOP_MAX 100
+
+/* report.count, to a question of records.search: how many messages it finds in all. */
+struct rpc_count {
+    uint64_t
+        count; /* UINT64_MAX: more than can be counted while somebody waits, or not by the index alone. */
+    struct rpc_freshness freshness;
+};
+extern const struct codec rpc_count_codec;
+
+struct rpc_flow_query {
+    uint64_t from_ms;
+    uint64_t until_ms; /* Before it. */
+    struct slice step; /* hour, day; empty: hour */
+    struct slice serial;
+    struct slice direction; /* incoming, outgoing, web; empty: all mail */
+};
+extern const struct codec rpc_flow_query_codec;
+
+/* Messages by record_class(). */
+struct rpc_flow_step {
+    uint64_t at_ms;
+    uint64_t clean;
+    uint64_t graymail;
+    uint64_t spam;
+    uint64_t threat;
+    uint64_t refused;
+    uint64_t threat_delivered; /* Of the threats. */
+};
+extern const struct codec rpc_flow_step_codec;
+
+struct rpc_flow_appliance {
+    struct slice serial;
+    struct slice name; /* Of the member. */
+    uint64_t messages;
+};
+extern const struct codec rpc_flow_appliance_codec;
+
+struct rpc_flow {
+    struct codec_list steps; /* rpc_flow_step */
+    struct codec_list
+        appliances;     /* rpc_flow_appliance; none if one was asked for, or of very much mail. */
+    uint64_t begins_ms; /* Of the oldest message that is counted by class; 0: there is none. */
+    struct rpc_freshness freshness;
+};
+extern const struct codec rpc_flow_codec;
+
+struct rpc_top_query {
+    struct slice kind; /* domain, sender, ip, recipient, url, sha256, verdict, user, category */
+    struct slice by;   /* threats, blocked; messages, also if empty */
+    uint64_t from_ms;
+    uint64_t until_ms; /* Before it. */
+    uint64_t limit;    /* 0: 10 */
+    struct slice serial;
+    struct slice direction; /* As above. */
+};
+extern const struct codec rpc_top_query_codec;
+
+struct rpc_top_value {
+    struct slice value;
+    struct slice label; /* Of a file: a name that it had. */
+    uint64_t messages;
+    uint64_t threats;
+    uint64_t delivered; /* Of the threats. */
+    uint64_t last_seen_ms;
+    uint64_t blocked; /* Of web requests. */
+};
+extern const struct codec rpc_top_value_codec;
+
+struct rpc_top {
+    struct codec_list values; /* rpc_top_value, the most first. */
+    struct rpc_freshness freshness;
+};
+extern const struct codec rpc_top_codec;
+
+#endif

@@ -1,0 +1,353 @@
+/*
+ * The methods of the admin RPC: one row for each. The constants, rpc_methods[], the handlers'
+ * declarations and dispatch are made from it; what a row lacks does not compile or link.
+ *
+ *   method   its constant in enum rpc_method
+ *   handler  handle_HANDLER() in server/handlers/handle_*.c answers it
+ *   name     on the wire
+ *
+ *   params   the codec of what it takes
+ *   result   the codec of what it returns
+ *   role     the least one that may call it (enum rpc_role)
+ *   routing  who answers: HERE, READ or LEADER (enum rpc_routing)
+ *   web      WEB or NO: whether the web gateway passes it on, with the rights of the operator who
+ *            is signed in. Methods that only members or joining nodes call, and those for snapshots
+ *            and keys, are never WEB. The gateway passes on operator.add only with a password:
+ *            without one, the answer would contain a key
+ *   secrets  what is never traced, and wiped after use: NONE, PARAMS, RESULT or BOTH
+ *   when     a suspended node still answers it (enum rpc_when)
+ *
+ *   summary  for `muster describe` and docs/rpc.md
+ *
+ * Only peer.forward is not here but in protocol.c: it has no handler and no result of its own.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_METHOD_TABLE_H
+#define PROTOCOL_METHOD_TABLE_H
+
+/* clang-format off */
+#ifdef MUSTER_NEXT /* A program that pretends to be the next one: tests/system/upgrade_test.py. */
+#define RPC_METHODS_NEXT(ROW) \
+    ROW(RPC_NEXT_PROBE, next_probe, "next.probe",                                                  \
+        rpc_name_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                            \
+        "Propose a command that the version before does not know.")
+#else
+#define RPC_METHODS_NEXT(ROW)
+#endif
+
+#define RPC_METHODS(ROW) \
+    ROW(RPC_CLUSTER_STATUS, cluster_status, "cluster.status",                                      \
+        rpc_empty_codec, rpc_cluster_status_codec, VIEWER, READ, WEB, NONE, ALWAYS,                \
+        "Leader, quorum, members, registration, export, and all problems with their remedies.")    \
+    ROW(RPC_CLUSTER_MEMBERS, cluster_members, "cluster.members",                                   \
+        rpc_empty_codec, rpc_members_codec, VIEWER, READ, WEB, NONE, STALE,                        \
+        "The members with their roles, versions and addresses.")                                   \
+    ROW(RPC_CLUSTER_INIT, cluster_init, "cluster.init",                                            \
+        rpc_cluster_init_codec, rpc_done_codec, ADMIN, HERE, NO, NONE, NEVER,                      \
+        "Form a cluster that begins with this standalone node.")                                   \
+    ROW(RPC_CLUSTER_TOKEN_CREATE, token_create, "cluster.token.create",                            \
+        rpc_token_create_codec, rpc_token_created_codec, ADMIN, LEADER, WEB, RESULT, NEVER,        \
+        "Create a token that admits one node, once, until it expires.")                            \
+    ROW(RPC_CLUSTER_TOKEN_LIST, token_list, "cluster.token.list",                                  \
+        rpc_empty_codec, rpc_tokens_codec, VIEWER, READ, WEB, NONE, STALE,                         \
+        "The join tokens, without their secrets.")                                                 \
+    ROW(RPC_CLUSTER_TOKEN_REVOKE, token_revoke, "cluster.token.revoke",                            \
+        rpc_token_id_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                       \
+        "Revoke an unused join token.")                                                            \
+    ROW(RPC_CLUSTER_JOIN, cluster_join, "cluster.join",                                            \
+        rpc_join_codec, rpc_joined_codec, ADMIN, HERE, NO, PARAMS, NEVER,                          \
+        "Join the cluster that created the token. With `check`: only list the obstacles. This "    \
+        "node must be standalone and not registered.")                                             \
+    ROW(RPC_CLUSTER_ADMIT, cluster_admit, "cluster.admit",                                         \
+        rpc_admit_codec, rpc_admitted_codec, ANYONE, LEADER, NO, BOTH, NEVER,                      \
+        "Called by a joining node, with its token: admit it, and return a certificate and the "    \
+        "cluster key.")                                                                            \
+    ROW(RPC_CLUSTER_STANDING, cluster_standing, "cluster.standing",                                \
+        rpc_node_id_codec, rpc_standing_codec, ANYONE, READ, NO, NONE, NEVER,                      \
+        "Called by an admitted node without a leader: whether it is still a member.")              \
+    ROW(RPC_CLUSTER_LEAVE, cluster_leave, "cluster.leave",                                         \
+        rpc_empty_codec, rpc_done_codec, ADMIN, HERE, NO, NONE, NEVER,                             \
+        "Take this node out of its cluster. It becomes standalone, without registration and "      \
+        "secrets.")                                                                                \
+    ROW(RPC_CLUSTER_RESET, cluster_reset, "cluster.reset",                                         \
+        rpc_reset_codec, rpc_discarded_codec, ADMIN, HERE, NO, PARAMS, DAMAGED,                    \
+        "Make this node standalone after its cluster removed it, or was restored without it. "     \
+        "With `check`: only list what would be deleted.")                                          \
+    ROW(RPC_CLUSTER_REMOVE, cluster_remove, "cluster.remove",                                      \
+        rpc_remove_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                         \
+        "Remove another node. With `force`: without asking it.")                                   \
+    ROW(RPC_CLUSTER_TRANSFER, cluster_transfer, "cluster.transfer",                                \
+        rpc_name_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                           \
+        "Transfer the leadership to the named voter, or to the best one.")                         \
+    ROW(RPC_CLUSTER_SETTINGS, cluster_settings, "cluster.settings",                                \
+        rpc_empty_codec, rpc_settings_codec, VIEWER, READ, WEB, NONE, STALE,                       \
+        "The settings of the cluster.")                                                            \
+    ROW(RPC_CLUSTER_SET, cluster_set, "cluster.set",                                               \
+        rpc_settings_set_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                   \
+        "Change a setting of the cluster. The members follow step by step.")                       \
+    ROW(RPC_CLUSTER_POSITION, cluster_position, "cluster.position",                                \
+        rpc_empty_codec, rpc_position_codec, VIEWER, HERE, NO, NONE, NEVER,                        \
+        "The end of this node's log, and its leader. Members compare these.")                      \
+    ROW(RPC_CLUSTER_CERTIFICATES, cluster_certificates, "cluster.certificates",                    \
+        rpc_empty_codec, rpc_certificates_codec, VIEWER, READ, WEB, NONE, STALE,                   \
+        "The certificates of the CA, nodes and operators, with their expiry.")                     \
+    ROW(RPC_CLUSTER_RECOVER, cluster_recover, "cluster.recover",                                   \
+        rpc_recover_codec, rpc_recovery_codec, ADMIN, HERE, NO, NONE, NEVER,                       \
+        "Continue with this node alone after the quorum is lost for good. Without `proceed`: "     \
+        "only show what would happen.")                                                            \
+    ROW(RPC_CLUSTER_RECOVERY_KEY, recovery_key, "cluster.recovery_key",                            \
+        rpc_empty_codec, rpc_recovery_key_codec, ADMIN, LEADER, NO, RESULT, NEVER,                 \
+        "Return the key that opens this cluster's snapshots. The audit records who took it.")      \
+    ROW(RPC_CLUSTER_KEY, cluster_key, "cluster.key",                                               \
+        rpc_empty_codec, rpc_cluster_key_codec, VIEWER, READ, NO, NONE, STALE,                     \
+        "The cluster key in use, and the progress of a rotation.")                                 \
+    ROW(RPC_CLUSTER_ROTATE_KEY, rotate_key, "cluster.rotate_key",                                  \
+        rpc_rotate_key_codec, rpc_cluster_key_codec, ADMIN, LEADER, NO, NONE, NEVER,               \
+        "Start to replace the cluster key. With `check`: only list the members that it would "     \
+        "wait for.")                                                                               \
+    ROW(RPC_SNAPSHOT_BEGIN, snapshot_begin, "snapshot.begin",                                      \
+        rpc_empty_codec, rpc_snapshot_begun_codec, ADMIN, HERE, NO, NONE, NEVER,                   \
+        "Start an encrypted snapshot of this node's state. Read it with `snapshot.read`.")         \
+    ROW(RPC_SNAPSHOT_NOTE, snapshot_note, "snapshot.note",                                         \
+        rpc_name_codec, rpc_noted_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
+        "Record in the audit who takes a snapshot. `snapshot.begin` calls it.")                    \
+    ROW(RPC_SNAPSHOT_READ, snapshot_read, "snapshot.read",                                         \
+        rpc_snapshot_read_codec, rpc_snapshot_part_codec, ADMIN, HERE, NO, NONE, NEVER,            \
+        "One part of the snapshot, as soon as it is ready.")                                       \
+    ROW(RPC_SNAPSHOT_UPLOAD, snapshot_upload, "snapshot.upload",                                   \
+        rpc_snapshot_upload_codec, rpc_snapshot_stored_codec, ADMIN, HERE, NO, NONE, NEVER,        \
+        "Upload one part of a snapshot that this node will restore.")                              \
+    ROW(RPC_SNAPSHOT_RESTORE, snapshot_restore, "snapshot.restore",                                \
+        rpc_restore_codec, rpc_recovery_codec, ADMIN, HERE, NO, PARAMS, NEVER,                     \
+        "Continue a snapshot's cluster with this new node alone. Without `proceed`: only show "    \
+        "what would happen.")                                                                      \
+    ROW(RPC_CLUSTER_REBUILD, cluster_rebuild, "cluster.rebuild",                                   \
+        rpc_rebuild_codec, rpc_done_codec, ADMIN, HERE, NO, NONE, ALWAYS,                          \
+        "Move this node's damaged data aside, and fetch it from the other members. With "          \
+        "`check`: only show the plan.")                                                            \
+    ROW(RPC_REGISTRATION_STATUS, registration_status, "registration.status",                       \
+        rpc_empty_codec, rpc_registration_codec, VIEWER, READ, WEB, NONE, STALE,                   \
+        "The state of the registration, and the next attempt.")                                    \
+    ROW(RPC_REGISTRATION_ENABLE, registration_enable, "registration.enable",                       \
+        rpc_enable_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                         \
+        "Enable the cloud service and choose or change its region.")                               \
+    ROW(RPC_REGISTRATION_DISABLE, registration_disable, "registration.disable",                    \
+        rpc_disable_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                        \
+        "Disable the cloud service. Refused while registered.")                                    \
+    ROW(RPC_REGISTRATION_REGISTER, registration_register, "registration.register",                 \
+        rpc_register_codec, rpc_registration_codec, ADMIN, LEADER, WEB, PARAMS, NEVER,             \
+        "Start to register the cluster as the node that the caller is connected to. Follow it "    \
+        "with `registration.status`.")                                                             \
+    ROW(RPC_REGISTRATION_DEREGISTER, registration_deregister, "registration.deregister",           \
+        rpc_deregister_codec, rpc_registration_codec, ADMIN, LEADER, WEB, NONE, NEVER,             \
+        "Start to deregister the cluster. With `forget`: end the registration without asking "     \
+        "the cloud, after the portal deleted the device.")                                         \
+    ROW(RPC_REGISTRATION_HAND_OVER, registration_hand_over, "registration.hand_over",              \
+        rpc_name_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                           \
+        "Make another member the registered machine, so that the current one can leave.")          \
+    ROW(RPC_RELAY_ASK, relay_ask, "relay.ask",                                                     \
+        rpc_relay_question_codec, rpc_relay_answer_codec, GATEWAY, HERE, NO, PARAMS, NEVER,        \
+        "Asked by the web gateway, with the relay's secret: the sightings of an observable.")      \
+    ROW(RPC_CREDENTIALS_LIST, credentials_list, "credentials.list",                                \
+        rpc_empty_codec, rpc_credentials_codec, VIEWER, READ, WEB, NONE, STALE,                    \
+        "The API clients, without their passwords.")                                               \
+    ROW(RPC_CREDENTIALS_ADD, credentials_add, "credentials.add",                                   \
+        rpc_credential_add_codec, rpc_credential_codec, ADMIN, LEADER, WEB, PARAMS, NEVER,         \
+        "Store an API client for all members. The first one is selected. One that works is only "  \
+        "replaced by one that the cloud accepts, unless `force` is set.")                          \
+    ROW(RPC_CREDENTIALS_VERIFY, credentials_verify, "credentials.verify",                          \
+        rpc_name_codec, rpc_credential_codec, ADMIN, LEADER, WEB, NONE, NEVER,                     \
+        "Test the named API client, or the selected one, and list what it may do.")                \
+    ROW(RPC_CREDENTIALS_SELECT, credentials_select, "credentials.select",                          \
+        rpc_name_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                           \
+        "Use the named API client.")                                                               \
+    ROW(RPC_CREDENTIALS_REMOVE, credentials_remove, "credentials.remove",                          \
+        rpc_name_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                           \
+        "Delete an API client that is not selected.")                                              \
+    ROW(RPC_RECORDS_SUBMIT, records_submit, "records.submit",                                      \
+        rpc_submit_codec, rpc_submitted_codec, OPERATOR, LEADER, NO, NONE, NEVER,                  \
+        "Store records for search and export. Known ones are ignored; another part of a message gets a higher revision (see records.md).")                            \
+    ROW(RPC_RECORDS_SEARCH, records_search, "records.search",                                      \
+        rpc_search_codec, rpc_records_codec, VIEWER, READ, WEB, NONE, STALE,                       \
+        "Find messages that match all the criteria, newest first.")                                \
+    ROW(RPC_RECORDS_SHOW, records_show, "records.show",                                            \
+        rpc_message_codec, rpc_records_codec, VIEWER, READ, WEB, NONE, STALE,                      \
+        "The full history of a message, with the messages it came from and gave rise to, in "      \
+        "time order.")                                                                             \
+    ROW(RPC_REPORT_COUNT, report_count, "report.count",                                            \
+        rpc_search_codec, rpc_count_codec, VIEWER, READ, WEB, NONE, STALE,                         \
+        "How many messages `records.search` finds in all.")                                        \
+    ROW(RPC_REPORT_FLOW, report_flow, "report.flow",                                               \
+        rpc_flow_query_codec, rpc_flow_codec, VIEWER, READ, WEB, NONE, STALE,                      \
+        "Message counts per hour or day, by category.")                                            \
+    ROW(RPC_REPORT_TOP, report_top, "report.top",                                                  \
+        rpc_top_query_codec, rpc_top_codec, VIEWER, READ, WEB, NONE, STALE,                        \
+        "Senders, recipients, addresses, URLs or files with the most messages, or threats.")       \
+    ROW(RPC_EXPORT_STATUS, export_status, "export.status",                                         \
+        rpc_empty_codec, rpc_export_codec, VIEWER, READ, WEB, NONE, STALE,                         \
+        "The state and the counts of the export.")                                                 \
+    ROW(RPC_EXPORT_ENABLE, export_enable, "export.enable",                                         \
+        rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
+        "Allow mail metadata to be sent to the cloud.")                                            \
+    ROW(RPC_EXPORT_DISABLE, export_disable, "export.disable",                                      \
+        rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
+        "Stop sending records, cases and automatic lookups to the cloud.")                         \
+    ROW(RPC_EXPORT_OMIT, export_omit, "export.omit",                                               \
+        rpc_omit_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                            \
+        "Choose which parts of each message are withheld from the cloud: subjects, recipients, "   \
+        "internal, web-urls, or nothing.")                                                         \
+    ROW(RPC_EXPORT_PAUSE, export_pause, "export.pause",                                            \
+        rpc_pause_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE, NEVER,                       \
+        "Pause the export. Records are kept.")                                                     \
+    ROW(RPC_EXPORT_RESUME, export_resume, "export.resume",                                         \
+        rpc_empty_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE, NEVER,                       \
+        "Resume the export.")                                                                      \
+    ROW(RPC_EXPORT_DISCARD_PENDING, pending_discard, "export.discard_pending",                     \
+        rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
+        "Never export the records that are waiting now. They stay searchable.")                    \
+    ROW(RPC_EXPORT_DEAD_LETTERS, dead_letters, "export.dead_letters",                              \
+        rpc_page_codec, rpc_dead_letters_codec, VIEWER, READ, WEB, NONE, STALE,                    \
+        "Records that the cloud refused for good, with the reason.")                               \
+    ROW(RPC_EXPORT_RETRY, dead_letter_retry, "export.retry",                                       \
+        rpc_sequence_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE, NEVER,                    \
+        "Export one dead letter, or all, again.")                                                  \
+    ROW(RPC_EXPORT_DISCARD, dead_letter_discard, "export.discard",                                 \
+        rpc_sequence_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE, NEVER,                    \
+        "Discard one dead letter, or all.")                                                        \
+    ROW(RPC_OPERATOR_ADD, operator_add, "operator.add",                                            \
+        rpc_operator_add_codec, rpc_operator_added_codec, ADMIN, LEADER, WEB, BOTH, NEVER,         \
+        "Create an operator with a role, and return its certificate and key.")                     \
+    ROW(RPC_OPERATOR_LIST, operator_list, "operator.list",                                         \
+        rpc_empty_codec, rpc_operators_codec, VIEWER, READ, WEB, NONE, STALE,                      \
+        "The operators with their roles and the expiry of their certificates.")                    \
+    ROW(RPC_OPERATOR_REMOVE, operator_remove, "operator.remove",                                   \
+        rpc_name_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                           \
+        "Remove an operator and close its connections.")                                           \
+    ROW(RPC_OPERATOR_PASSWORD, operator_password, "operator.password",                             \
+        rpc_operator_password_codec, rpc_done_codec, ADMIN, LEADER, WEB, PARAMS, NEVER,            \
+        "Set an operator's password for the web page; operators may set their own.")               \
+    ROW(RPC_SESSION_OPEN, session_open, "session.open",                                            \
+        rpc_session_open_codec, rpc_session_codec, GATEWAY, HERE, NO, BOTH, NEVER,                 \
+        "Asked by the web gateway: check an operator's name and password, and begin a session "    \
+        "on this node.")                                                                           \
+    ROW(RPC_SESSION_SHOW, session_show, "session.show",                                            \
+        rpc_empty_codec, rpc_session_codec, VIEWER, HERE, NO, NONE, NEVER,                         \
+        "Whose session the call was made with, and when it ends.")                                 \
+    ROW(RPC_SESSION_CONFIRM, session_confirm, "session.confirm",                                   \
+        rpc_password_codec, rpc_done_codec, VIEWER, HERE, WEB, PARAMS, NEVER,                      \
+        "Confirm the session's password, which some methods require every 10 minutes.")            \
+    ROW(RPC_SESSION_CLOSE, session_close, "session.close",                                         \
+        rpc_empty_codec, rpc_done_codec, VIEWER, HERE, NO, NONE, NEVER,                            \
+        "End the session that the call was made with.")                                            \
+    ROW(RPC_SESSION_LIST, session_list, "session.list",                                            \
+        rpc_empty_codec, rpc_sessions_codec, ADMIN, HERE, WEB, NONE, NEVER,                        \
+        "The sessions on this node.")                                                              \
+    ROW(RPC_PIVOT_FIND, pivot_find, "pivot.find",                                                  \
+        rpc_pivot_find_codec, rpc_pivot_found_codec, VIEWER, READ, WEB, NONE, STALE,               \
+        "Find observables in a text, including defanged ones. Runs locally; with `cloud`, "        \
+        "Threat Response is asked as well.")                                                       \
+    ROW(RPC_PIVOT_VERDICTS, pivot_verdicts, "pivot.verdicts",                                      \
+        rpc_pivot_ask_codec, rpc_verdicts_codec, VIEWER, READ, WEB, NONE, STALE,                   \
+        "What Threat Response says of each observable, or why nothing is known.")                  \
+    ROW(RPC_PIVOT_MENU, pivot_menu, "pivot.menu",                                                  \
+        rpc_pivot_one_codec, rpc_pivot_menu_codec, VIEWER, READ, WEB, NONE, STALE,                 \
+        "Links and response actions for one observable, by the organisation's modules.")           \
+    ROW(RPC_PIVOT_OBSERVE, pivot_observe, "pivot.observe",                                         \
+        rpc_pivot_one_codec, rpc_pivot_report_codec, VIEWER, READ, WEB, NONE, STALE,               \
+        "Judgements, sightings and indicators of one observable. May take 90 seconds.")            \
+    ROW(RPC_PIVOT_ACT, pivot_act, "pivot.act",                                                     \
+        rpc_pivot_act_codec, rpc_pivot_answer_codec, OPERATOR, LEADER, WEB, NONE, NEVER,           \
+        "Have a module carry out a response action, at most once. The audit keeps the reason.")    \
+    ROW(RPC_PIVOT_ACTIONS, pivot_actions, "pivot.actions",                                         \
+        rpc_page_codec, rpc_pivot_answers_codec, VIEWER, READ, WEB, NONE, STALE,                   \
+        "The response actions, newest first, and what became of them.")                            \
+    ROW(RPC_AUDIT_LIST, audit_list, "audit.list",                                                  \
+        rpc_audit_query_codec, rpc_audit_codec, VIEWER, READ, WEB, NONE, STALE,                    \
+        "Who changed what, from where, when, and with what outcome.")                              \
+    ROW(RPC_AUDIT_VERIFY, audit_verify, "audit.verify",                                            \
+        rpc_empty_codec, rpc_audit_verified_codec, VIEWER, READ, WEB, NONE, STALE,                 \
+        "Check that no line of the audit was changed or removed.")                                 \
+    ROW(RPC_NODE_VERSION, node_version, "node.version",                                            \
+        rpc_empty_codec, rpc_version_codec, VIEWER, HERE, WEB, NONE, ALWAYS,                       \
+        "The versions of this node and its libraries, and its start time.")                        \
+    ROW(RPC_NODE_STATUS, node_status, "node.status",                                               \
+        rpc_empty_codec, rpc_node_status_codec, VIEWER, HERE, WEB, NONE, ALWAYS,                   \
+        "Whether this node takes part; otherwise the reason, the remedy and the next attempt. "    \
+        "Also its free disk space.")                                                               \
+    ROW(RPC_NODE_RETRY, node_retry, "node.retry",                                                  \
+        rpc_empty_codec, rpc_done_codec, ADMIN, HERE, NO, NONE, ALWAYS,                            \
+        "Let this node check its disk now, if it is suspended.")                                   \
+    ROW(RPC_NODE_SAVED_LIST, saved_list, "node.saved.list",                                        \
+        rpc_empty_codec, rpc_saved_codec, VIEWER, HERE, NO, NONE, NEVER,                           \
+        "Folders with undelivered records from before this node joined.")                          \
+    ROW(RPC_NODE_SAVED_SUBMIT, saved_submit, "node.saved.submit",                                  \
+        rpc_lineage_codec, rpc_done_codec, ADMIN, HERE, NO, NONE, NEVER,                           \
+        "Submit the undelivered records of such a folder to the cluster, in the background.")      \
+    ROW(RPC_NODE_SAVED_DISCARD, saved_discard, "node.saved.discard",                               \
+        rpc_lineage_codec, rpc_done_codec, ADMIN, HERE, NO, NONE, NEVER,                           \
+        "Delete such a folder and its records.")                                                   \
+    ROW(RPC_NODE_DIGEST, node_digest, "node.digest",                                               \
+        rpc_digest_codec, rpc_digest_view_codec, VIEWER, HERE, NO, NONE, STATE,                    \
+        "The digest of this node's state at an index, to compare it with another's.")              \
+    ROW(RPC_NODE_CHECK, node_check, "node.check",                                                  \
+        rpc_check_codec, rpc_findings_codec, OPERATOR, HERE, WEB, NONE, ALWAYS,                    \
+        "Check this node and its connection to the cloud. Each finding has a verdict and a "       \
+        "remedy.")                                                                                 \
+    ROW(RPC_DESCRIBE, describe, "rpc.describe",                                                    \
+        rpc_empty_codec, rpc_description_codec, VIEWER, HERE, NO, NONE, ALWAYS,                    \
+        "This table: every method with its fields and limits.")                                    \
+    ROW(RPC_CASE_LIST, case_list, "case.list",                                                     \
+        rpc_case_query_codec, rpc_cases_codec, VIEWER, READ, WEB, NONE, STALE,                     \
+        "Cases, most recently changed first: all, or those with a given text in the title or "     \
+        "as an observable.")                                                                       \
+    ROW(RPC_CASE_SHOW, case_show, "case.show",                                                     \
+        rpc_case_id_codec, rpc_case_codec, VIEWER, READ, WEB, NONE, STALE,                         \
+        "One case, or the caller's current one.")                                                  \
+    ROW(RPC_CASE_NEW, case_new, "case.new",                                                        \
+        rpc_case_new_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,             \
+        "Open a case.")                                                                            \
+    ROW(RPC_CASE_ADD, case_add, "case.add",                                                        \
+        rpc_case_observables_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,     \
+        "Add observables to a case.")                                                              \
+    ROW(RPC_CASE_DROP, case_drop, "case.drop",                                                     \
+        rpc_case_observables_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,     \
+        "Take observables out of a case.")                                                         \
+    ROW(RPC_CASE_EDIT, case_edit, "case.edit",                                                     \
+        rpc_case_edit_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,            \
+        "Set the description of a case, and its title and TLP if they are given. Refused if "      \
+        "somebody edited them since `revision`.")                                                  \
+    ROW(RPC_CASE_NOTE, case_note, "case.note",                                                     \
+        rpc_case_note_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,            \
+        "Add a note to a case, or remove one.")                                                    \
+    ROW(RPC_CASE_CURRENT, case_current, "case.current",                                            \
+        rpc_case_id_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE, NEVER,                     \
+        "Make a case the caller's current one.")                                                   \
+    ROW(RPC_CASE_REMOVE, case_remove, "case.remove",                                               \
+        rpc_case_remove_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE, NEVER,                 \
+        "Remove a case. With `in_cloud`: its copy in the cloud, too.")                             \
+    ROW(RPC_CASE_FIND, case_find, "case.find",                                                     \
+        rpc_case_find_codec, rpc_cloud_cases_codec, OPERATOR, LEADER, WEB, NONE, NEVER,            \
+        "Find casebooks of the organisation in the cloud.")                                        \
+    ROW(RPC_CASE_MIRROR, case_mirror, "case.mirror",                                               \
+        rpc_case_mirror_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,          \
+        "Mirror such a casebook as a case of this cluster, and keep the two in sync.")             \
+    ROW(RPC_CASE_REFRESH, case_refresh, "case.refresh",                                            \
+        rpc_case_id_codec, rpc_case_codec, VIEWER, READ, WEB, NONE, STALE,                         \
+        "Refresh a case from the cloud now, and show it with the changes that others made "        \
+        "there.")                                                                                  \
+    ROW(RPC_PEER_QUARANTINE, peer_quarantine, "peer.quarantine",                                   \
+        rpc_quarantine_codec, rpc_quarantined_codec, PEER, HERE, NO, NONE, NEVER,                  \
+        "Called by a member whose data is damaged: announce it, take the member out of the "       \
+        "voters, or let it in again.")                                                             \
+    ROW(RPC_PEER_ANNOUNCE, announce, "peer.announce",                                              \
+        rpc_announce_codec, rpc_announce_codec, PEER, HERE, NO, NONE, NEVER,                       \
+        "Called by a member to announce its addresses and version. Returns those of the others.")  \
+    ROW(RPC_PEER_CONNECTOR, connector, "peer.connector",                                           \
+        rpc_connector_question_codec, rpc_connector_answer_codec, PEER, HERE, NO, NONE, NEVER,     \
+        "Called by the leader on the machine that registers through its connector program. "       \
+        "Returns the progress.")                                                                   \
+    RPC_METHODS_NEXT(ROW)
+/* clang-format on */
+
+#endif

@@ -1,0 +1,422 @@
+/*
+ * Records: what appliances have seen, as it is submitted, stored and exported.
+ *
+ * A record is known by (kind, serial, number, revision): the serial of the appliance, the MID of
+ * the message, and the revision, which rises when more of the same message becomes known. The same
+ * log gives the same identity and the same bytes, whatever the chunking and however often it is
+ * read again, so submitting a record twice is harmless: the first one with its identity is kept.
+ * The leader raises the revision of one that is really another part of the message.
+ *
+ * What is known of a message may be spread over several revisions: the reader of a log forgets, the
+ * message goes on. message_record_fold() puts them together again.
+ *
+ * One table serves the dialects of base/codec.h: CODEC_SHORT for the stored body, CODEC_NAMES on
+ * the RPC.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_RECORD_H
+#define PROTOCOL_RECORD_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/arena.h"
+#include "base/codec.h"
+#include "base/slice.h"
+#include "base/status.h"
+
+/* On the wire and in the store for ever: never renumbered. */
+enum record_kind {
+    RECORD_MESSAGE = 1, /* One tracked e-mail message. */
+    RECORD_WEB = 2,     /* One web transaction. */
+    RECORD_REPORT = 3,  /* One roll-up of counters. */
+};
+
+#define RECORD_SERIAL_SIZE_MAX 64 /* Bytes; appliances print two groups of digits, 33 in all. */
+#define RECORD_NUMBER_MAX ((UINT64_C(1) << 53) - 1) /* Exact in every JSON reader. */
+#define RECORD_WORD_SIZE_MAX 16 /* Bytes of short words: "quarantined", "generated_from". */
+#define RECORD_TIME_MAX_MS UINT64_C(253402300799999) /* The end of the year 9999. */
+#define RECORD_BODY_SIZE_MAX ((size_t)64 << 10)      /* Bytes of one record, either dialect. */
+
+/* ------------------------------------------------------------------------- observables and keys */
+
+#define RECORD_KEY_SIZE_MAX 2048 /* Bytes: a URL of CODEC_TEXTS_SIZE_MAX. */
+
+/* What a record can be found by. Never renumbered. */
+enum record_key_kind {
+    RECORD_KEY_IP = 1,     /* Version 4 or 6. */
+    RECORD_KEY_DOMAIN = 2, /* Of the sender, of its host, of each URL. */
+    RECORD_KEY_URL = 3,
+    RECORD_KEY_SHA256 = 4,     /* Of an attached file. */
+    RECORD_KEY_SENDER = 5,     /* Envelope sender. */
+    RECORD_KEY_RECIPIENT = 6,  /* Envelope recipient. */
+    RECORD_KEY_MID = 7,        /* Decimal digits; the same MID exists on other appliances. */
+    RECORD_KEY_MESSAGE_ID = 8, /* Without its angle brackets. */
+
+    /* Derived from what the record says: a bounded number of them, see RECORD_DERIVED_KEYS_MAX. */
+    RECORD_KEY_PARENT_DOMAIN = 9, /* A domain, for itself and all below it. */
+    RECORD_KEY_MAILBOX = 10,      /* How the name before the "@" of a sender or recipient begins. */
+    RECORD_KEY_NETWORK = 11,      /* "192.0.2.0/24", /16, /64 or /48, around an address. */
+    RECORD_KEY_WORD = 12,         /* Of the subject, and of the sender's name. */
+    RECORD_KEY_DISPOSITION = 13,  /* Of the message, or of one of its recipients. */
+    RECORD_KEY_VERDICT = 14,      /* "spam", "virus", ...: record_verdict_class(). */
+    RECORD_KEY_ORIGIN = 15,       /* MID of a message that this one was made of. */
+    RECORD_KEY_CLASS =
+        16, /* record_class(), the direction, or both: "spam", "incoming", "incoming spam". */
+    RECORD_KEY_SERIAL = 17,   /* Of the appliance. */
+    RECORD_KEY_USER = 18,     /* Who made a web request. */
+    RECORD_KEY_CATEGORY = 19, /* Of the site that it went to. */
+    RECORD_KEY_KIND_END,
+};
+
+/* For help and error messages. */
+#define RECORD_KEY_NAMES                                                                           \
+    "sender, recipient, mailbox, subject, word, result, verdict, class, ip, network, domain, "     \
+    "parent_domain, url, sha256, mid, message_id, origin, user and category"
+
+/* The class key of all mail. Web requests have neither this nor a class without their direction. */
+#define RECORD_CLASS_MAIL "mail"
+
+/* "ip", "domain", "url", "sha256", "sender", "recipient", "mid", "message_id", "parent_domain",
+ * "mailbox", "network", "word", "disposition", "verdict", "origin", "class", "serial", "user", "category". Never NULL. */
+const char *record_key_kind_name(enum record_key_kind kind);
+
+/* The reverse; false for any other text. "ipv6" is RECORD_KEY_IP, "subject" RECORD_KEY_WORD and "result"
+ * RECORD_KEY_DISPOSITION, too. */
+bool record_key_kind_parse(struct slice name, enum record_key_kind *out);
+
+/*
+ * Write the one form under which records are indexed, so that a question finds what a log line
+ * said in other words: addresses canonical (RFC 5952), domains, addresses of people and hex digits
+ * in lower case, scheme and host of a URL too (the rest of a URL counts as it is), no trailing dot,
+ * no angle brackets. Internationalised names stay as they are written. False, with `*out` empty,
+ * if the text is not of that kind, or if one key cannot stand for it (two words, say): then
+ * record_question() has all of them. `*out` points into `room`.
+ */
+bool record_key_normalise(enum record_key_kind kind, struct slice text,
+                          char room[RECORD_KEY_SIZE_MAX + 1], struct slice *out);
+
+/* Whether a normalised address is of no meaning outside: private, shared, loopback, link-local,
+ * unique local, unspecified or multicast (RFC 1918, 6598, 1122, 3927, 4193, 4291). */
+bool record_ip_is_internal(struct slice ip);
+
+/* The host of a URL, as written, without user and port; empty if there is none. Borrows. */
+struct slice record_url_host(struct slice url);
+
+/* One observable, in the words of the cloud's data model. */
+struct record_observable {
+    struct slice type;  /* "ip", "ipv6", "domain", "url" or "sha256". */
+    struct slice value; /* Normalised. */
+    bool internal;      /* An address of no meaning outside: shown, never asked about. */
+};
+
+#define RECORD_OBSERVABLES_MAX 64
+extern const struct codec record_observable_codec;
+
+struct record_key {
+    enum record_key_kind kind;
+    struct slice value; /* Normalised, at most RECORD_KEY_SIZE_MAX bytes, never empty. */
+};
+
+struct record_key_list {
+    struct record_key *items; /* No two are equal. Order of the record's fields. */
+    size_t count;             /* At most RECORD_KEYS_MAX. */
+};
+
+/* Of the kinds from RECORD_KEY_PARENT_DOMAIN on; bytes with 8 for each key, so that the keys of
+ * RPC_RECORDS_MAX records add no more than a frame's size to a command. */
+#define RECORD_DERIVED_KEYS_MAX 64
+#define RECORD_DERIVED_KEYS_SIZE_MAX 1000
+
+/* If keys of a kind had to be left out, the record has one with this value instead. */
+#define RECORD_KEY_OVERFLOW "*"
+
+/* Whether a stored record can lack a key of this kind that a search should find it by: after an overflow, or
+ * because release 0.1.0 stored it. */
+bool record_key_may_be_missing(enum record_key_kind kind);
+
+/* Observables, recipients, sender, MID and Message-ID; and the derived ones. */
+#define RECORD_KEYS_MAX                                                                            \
+    (RECORD_OBSERVABLES_MAX + MESSAGE_RECIPIENTS_MAX + 3 + RECORD_DERIVED_KEYS_MAX)
+
+/*
+ * The keys that a record has if it answers a question, such as "word: invoice July", "network:
+ * 192.0.2.64/26", "sender: ann" or "recipient: @example.com". All of them must be there; that they are does not yet make it an answer:
+ * record_answers() decides. `*out` is empty if the text is no question of that kind. Fails with
+ * STATUS_NO_MEMORY only.
+ */
+MUST_USE struct status record_question(enum record_key_kind kind, struct slice text,
+                                       struct arena *arena, struct record_key_list *out);
+
+/* --------------------------------------------------------------------------- messages (mail) */
+
+#define MESSAGE_RECIPIENTS_MAX 100
+#define MESSAGE_VERDICTS_MAX 32
+#define MESSAGE_ATTACHMENTS_MAX 32
+#define MESSAGE_DELIVERIES_MAX 32
+#define MESSAGE_RELATIONS_MAX 32
+#define MESSAGE_ADDRESS_SIZE_MAX 320  /* RFC 5321: 64 + "@" + 255. */
+#define MESSAGE_ID_SIZE_MAX 998       /* RFC 5322: a line. */
+#define MESSAGE_SUBJECT_SIZE_MAX 1024 /* Bytes; the title limit of the cloud. */
+#define MESSAGE_TEXT_SIZE_MAX 256     /* A verdict, a response, a policy, a file name. */
+
+struct message_attachment {
+    struct slice name;   /* Empty if only the digest was seen. */
+    struct slice sha256; /* 64 lower-case digits, or empty. */
+};
+
+/* What became of the message for one recipient, or for all of them. */
+struct message_outcome {
+    uint64_t rid;             /* The appliance's number of the recipient in the message; 0 is the
+                                 first, and stands for none if it was rejected. */
+    struct slice recipient;   /* As logged; empty if only the number was seen, or for all. */
+    struct slice disposition; /* message_disposition_name(), never "partial". */
+    struct slice response;    /* What the other side said, or why. */
+    uint64_t at_ms;           /* UTC, of the line that says so. */
+    struct slice host;        /* Address that it was given to. */
+};
+#define MESSAGE_OUTCOMES_MAX MESSAGE_RECIPIENTS_MAX
+
+struct message_delivery {
+    uint64_t dcid;         /* 0 if the line did not name one. */
+    struct slice address;  /* Of the host it was given to; empty if not seen. */
+    struct slice response; /* What that host said; empty if not seen. */
+};
+
+struct message_relation {
+    struct slice relation; /* "split_into", "split_from", "generated_from",
+                              "rewritten_as" or "rewritten_from". */
+    uint64_t mid;          /* The other message, of the same appliance. */
+    struct slice reason;   /* As logged; may be empty. */
+};
+
+/* The message entered or left a quarantine. */
+struct quarantine_event {
+    uint64_t at_ms;      /* UTC. */
+    struct slice action; /* "quarantined", "released" or "deleted". */
+    struct slice text;   /* Which quarantine, and why. */
+};
+#define MESSAGE_QUARANTINE_EVENTS_MAX 16
+
+/* What only a web request has. Texts are as logged. */
+struct proxy_request {
+    struct slice user;
+    struct slice method;
+    struct slice url;
+    struct slice result;     /* Of the proxy's cache: "TCP_MISS". */
+    uint64_t status;         /* HTTP. */
+    struct slice action;     /* The proxy's decision: "BLOCK_WEBCAT_12". */
+    struct slice identity;   /* The identification profile. */
+    struct slice category;   /* Of the site: "IW_news". */
+    struct slice reputation; /* Of the site: "-6.5". */
+    struct slice threat;     /* As AMP names it. */
+};
+
+/*
+ * One tracked message. Texts are UTF-8 without NUL (bytes that are not are replaced by U+FFFD when
+ * the log is read), cut at a character, and `cut` is set if anything did not fit. Empty text, zero
+ * and false mean "not seen".
+ */
+struct message_record {
+    struct slice serial;          /* Never empty. */
+    uint64_t mid;                 /* Up to RECORD_NUMBER_MAX. */
+    uint64_t revision;            /* Time of the last line that added to it, see above. */
+    uint64_t start_ms;            /* UTC, of its first line. */
+    uint64_t last_ms;             /* UTC, of its last line. */
+    bool complete;                /* Both its start and its finish were seen. */
+    struct slice disposition;     /* message_disposition_name(). */
+    struct slice response;        /* The last answer to a delivery, or why it was not. */
+    struct slice direction;       /* "incoming", "outgoing", or empty. */
+    uint64_t icid;                /* 0: made on the appliance itself, or not seen. */
+    struct slice sender;          /* As logged, without brackets; empty for bounces too. */
+    struct codec_list recipients; /* Texts; the first ones of */
+    uint64_t recipient_count;     /* so many. */
+    struct slice subject;
+    struct slice message_id;  /* With its angle brackets, as logged. */
+    uint64_t size;            /* Bytes of the message. */
+    struct slice sender_ip;   /* Canonical. */
+    struct slice sender_host; /* Reverse DNS name; lower case. */
+    bool sender_host_verified;
+    struct slice sbrs;             /* "-9.5", "None", ... */
+    struct slice sender_group;     /* "UNKNOWNLIST". */
+    struct slice sender_action;    /* "ACCEPT", "RELAY", "REJECT", "TCPREFUSE". */
+    struct slice policy;           /* "DEFAULT". */
+    struct slice tls;              /* Of the incoming connection: "TLSv1.2 AES128-SHA". */
+    struct codec_list verdicts;    /* Texts: "CASE spam positive". */
+    struct codec_list attachments; /* struct message_attachment. */
+    struct codec_list deliveries;  /* struct message_delivery. */
+    struct codec_list relations;   /* struct message_relation. */
+    struct codec_list observables; /* struct record_observable; URLs seen are here. */
+    bool cut;                      /* Something did not fit the limits above. */
+
+    /* Since level 2, see message_record_reduce(). */
+    struct codec_list outcomes;     /* struct message_outcome, one a recipient, by number. */
+    struct message_outcome overall; /* What last happened to the message as a whole. */
+    bool started;                   /* Its first line was seen: start_ms is its beginning. */
+    bool finished;                  /* Its end was seen. It may go on all the same: a release. */
+    struct slice subject_raw;       /* As logged, if the subject was decoded from it. */
+    struct slice from;              /* The header's sender as people see it: "Ann <ann@x.test>". */
+    struct slice relay_ip;          /* The machine between sender_ip and us, if there was one. */
+    struct codec_list names_raw; /* Texts: names of files and the sender as logged, if decoded. */
+    bool supplement; /* Only a scanner's log told of it, which does not know what became of it. */
+    /* struct quarantine_event, oldest first. Empty until it leaves one: the outcomes say where it is. */
+    struct codec_list quarantine_events;
+    /* Texts: record_verdict_class() of the verdicts that a split or rewritten copy has inherited. */
+    struct codec_list passed_on;
+
+    /* RECORD_WEB only. Of the fields above it uses serial, revision, times, disposition, direction, icid (its
+     * number), sender_ip (the client), size, policy, verdicts, attachments and observables. */
+    struct proxy_request request;
+};
+
+extern const struct codec message_record_codec;
+extern const struct codec message_view_codec; /* The same without `request`. */
+extern const struct codec message_attachment_codec;
+extern const struct codec message_delivery_codec;
+extern const struct codec message_relation_codec;
+extern const struct codec message_outcome_codec;
+
+/* What became of a message. */
+enum message_disposition {
+    MESSAGE_PENDING,     /* No end was seen. */
+    MESSAGE_DELIVERED,   /* To every recipient, as far as was seen. */
+    MESSAGE_PARTIAL,     /* To some recipients and not, or not yet, to others. */
+    MESSAGE_DROPPED,     /* By a verdict or a filter. */
+    MESSAGE_QUARANTINED, /* Held, here or on the external quarantine. */
+    MESSAGE_BOUNCED,
+    MESSAGE_REJECTED, /* Recipients or content refused during the SMTP conversation. */
+    MESSAGE_ABORTED,  /* The sender gave up, or the appliance did. */
+    MESSAGE_SPLIT,    /* Went on as other messages, see relations. */
+    MESSAGE_FINISHED, /* An end was seen, but not what it was. */
+    MESSAGE_DISPOSITION_COUNT,
+};
+
+/* "pending", "delivered", ... in lower case. Never NULL. */
+const char *message_disposition_name(enum message_disposition disposition);
+
+/* The reverse; false for any other text. */
+bool message_disposition_parse(struct slice name, enum message_disposition *out);
+
+#define RECORD_ID_SIZE 32
+
+/*
+ * What the state knows a record by, beside its serial and revision: the MID. A connection that was
+ * refused before there was a message has MID 0 and is "icid N"; a web request is "request N".
+ */
+const char *message_record_id(const struct message_record *record, char out[RECORD_ID_SIZE]);
+
+#define RECORD_DIRECTION_WEB "web" /* The `direction` of every web request. */
+
+/* What differs between kinds of records. All kinds travel and are stored as struct message_record. */
+struct record_form {
+    enum record_kind kind;
+    const char *direction;    /* That marks records of this kind; NULL: any other. */
+    const char *id_prefix;    /* Before the number of a record that has no MID. */
+    uint64_t level;           /* Of the cluster, from which on it can be stored. */
+    const struct codec *view; /* The fields that it uses, under the names that users see. */
+};
+
+#define RECORD_FORM_COUNT 2
+extern const struct record_form record_forms[RECORD_FORM_COUNT];
+
+/* Never NULL. */
+const struct record_form *record_form_of(const struct message_record *record);
+
+/* For lists of mixed kinds: fill `from`, `subject`, `response`, `sbrs` and `sender_group` of a web request with its
+ * user, URL, result, reputation and identity. False when memory runs out. */
+bool record_add_caption(struct message_record *record, struct arena *arena);
+
+#define MESSAGE_RECORD_LEVEL 2 /* Of the cluster, from which on all fields can be stored. */
+
+/* Take off what members of a cluster of this level cannot read. */
+void message_record_reduce(struct message_record *record, uint64_t level);
+
+/* ------------------------------------------------------------------- one message, one story */
+
+#define MESSAGE_SILENCE_MAX_MS (UINT64_C(90) * 86400000) /* Beyond any retry, or quarantine. */
+
+/*
+ * Whether a later revision goes on with the message of an earlier one of the same serial and MID.
+ * Appliances give numbers out anew after a reset. It is another message if it was seen to begin
+ * after the last line of the earlier one, or if MESSAGE_SILENCE_MAX_MS lie between them, or if
+ * it was scanned after the earlier one had left the appliance.
+ */
+bool message_record_continues(const struct message_record *earlier,
+                              const struct message_record *later);
+
+/*
+ * Two revisions of one message as one: all that either knows; of what changes with time, the
+ * latest. The result is the same in whichever order, and however often, revisions are folded. Items
+ * of lists are new, texts are borrowed from both. Fails with STATUS_NO_MEMORY only.
+ */
+MUST_USE struct status message_record_fold(const struct message_record *one,
+                                           const struct message_record *other, struct arena *arena,
+                                           struct message_record *out);
+
+/*
+ * All revisions of one serial and MID, oldest first, as the messages that they tell of: struct
+ * message_record in `*out`, oldest first, usually one. Fails as message_record_fold().
+ */
+MUST_USE struct status message_records_fold(const struct message_record *revisions, size_t count,
+                                            struct arena *arena, struct codec_list *out);
+
+/*
+ * Whether a decoded record is one that muster-feed could have made: serial not empty, disposition
+ * and observable types known, every observable and address normalised, times in order. For records
+ * from outside. STATUS_INVALID names the field.
+ */
+MUST_USE struct status message_record_check(const struct message_record *record);
+
+/*
+ * The search keys of a record that passed message_record_check(). Values borrow from the record or
+ * are allocated from `arena`. Fails with STATUS_NO_MEMORY only.
+ */
+MUST_USE struct status record_keys(const struct message_record *record, struct arena *arena,
+                                   struct record_key_list *out);
+
+/* Whether a record answers a question, see record_question(). */
+bool record_answers(const struct message_record *record, enum record_key_kind kind,
+                    struct slice text);
+
+/* What a message was: "threat", "spam", "refused", "graymail" or "clean", the first that it can be called. */
+const char *record_class(const struct message_record *record);
+
+/* Whether `passed_on` lists this record_verdict_class(). */
+bool record_has_passed_on(const struct message_record *record, struct slice finding);
+
+/* Whether reports count its split or rewritten copies instead of this message: they have all the recipients that
+ * it accepted, and all the findings that decide a class. Such a record has no class keys. */
+bool record_is_replaced(const struct message_record *record);
+
+/* What a verdict, as logged, found: "spam", "suspect", "marketing", "virus", "malware", "phishing",
+ * "outbreak", "dlp", "spf", "dkim", "dmarc" or "sender". NULL: nothing. */
+const char *record_verdict_class(struct slice verdict);
+
+/* Whether one of the verdicts has this record_verdict_class(), which is not NULL. */
+bool record_verdicts_have(const struct slice *verdicts, size_t count, const char *finding);
+
+#define RECORD_VERDICT_WORD_SIZE_MAX 128
+
+/* Fit a long verdict into `room` without changing its class: long words, such as links, are shortened before the
+ * end is cut. */
+struct slice record_verdict_shorten(struct slice verdict, char room[MESSAGE_TEXT_SIZE_MAX]);
+
+/* In `passed_on`: a copy was made, but the reader had not seen the message start. The leader then passes on what is
+ * stored from before. */
+#define MESSAGE_PASSED_ON_EARLIER "earlier"
+
+/* The MID that a message was split or rewritten from, and the first that it was split or rewritten into; or 0. */
+uint64_t message_original(const struct message_record *record);
+uint64_t message_first_copy(const struct message_record *record);
+
+/* A copy with the connection, content and verdicts of its original; and an original with the findings of an `earlier`
+ * record of it noted as passed on. They borrow and fail as message_record_fold() does. */
+MUST_USE struct status message_inherit(const struct message_record *copy,
+                                       const struct message_record *original, struct arena *arena,
+                                       struct message_record *out);
+MUST_USE struct status message_pass_on(const struct message_record *original,
+                                       const struct message_record *earlier, struct arena *arena,
+                                       struct message_record *out);
+
+#endif

@@ -1,0 +1,33 @@
+/*
+ * What became of recipients: which of two accounts holds, and what they make of the whole message.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef RECORD_OUTCOME_H
+#define RECORD_OUTCOME_H
+
+#include "protocol/record.h"
+
+/* Whether an account must give way to another of the same recipient, whichever was heard first. */
+bool message_outcome_yields(const struct message_outcome *known,
+                            const struct message_outcome *other);
+
+/* The same of one that is known to have been said later, if only within the second. */
+bool message_outcome_is_followed(const struct message_outcome *known,
+                                 const struct message_outcome *next);
+
+/* Work out disposition and response of a record from its outcomes, which are put in order. */
+void message_record_settle(struct message_record *record);
+
+/* Cut the outcomes to MESSAGE_OUTCOMES_MAX; false if they fit. Rejections go first, then deliveries, each from the
+ * end. One of each disposition stays, so they add up to the same; so does the highest number, which tells a later
+ * fold how far the list went. */
+bool message_outcomes_cut(struct message_record *record);
+
+/* Set `outcomes` and `overall` of `out` to those of both records, neither settled nor cut. Fails with
+ * STATUS_NO_MEMORY only. */
+MUST_USE struct status message_outcomes_fold(const struct message_record *one,
+                                             const struct message_record *other,
+                                             struct arena *arena, struct message_record *out);
+
+#endif

@@ -1,0 +1,74 @@
+/*
+ * Cells of CSV.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/csv.h"
+
+#include <string.h>
+#include <strings.h>
+
+/* Signs of full width count as the others in Japanese spreadsheets. */
+static bool is_formula(struct slice text)
+{
+    static const char *const begins[] = {
+        "=",
+        "+",
+        "-",
+        "@",
+        "\t",
+        "\r",
+        "\xEF\xBC\x9D",
+        "\xEF\xBC\x8B",
+        "\xEF\xBC\x8D",
+        "\xEF\xBC\xA0",
+    };
+    for (size_t i = 0; i < sizeof begins / sizeof begins[0]; i++) {
+        size_t size = strlen(begins[i]);
+        if (text.size >= size && memcmp(text.data, begins[i], size) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool csv_text(struct buffer *out, struct slice text, const char *end)
+{
+    const char *bytes = text.data;
+    bool done = buffer_print(out, is_formula(text) ? "\"'" : "\"");
+    for (size_t i = 0; i < text.size && done; i++) {
+        done = buffer_append(out, "\"\"", bytes[i] == '"' ? 2 : 0) &&
+               (bytes[i] == '"' || buffer_append(out, &bytes[i], 1));
+    }
+    return done && buffer_print(out, "\"%s", end);
+}
+
+static bool is_among(const struct slice *names, size_t count, struct slice name)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (names[i].size == name.size && strncasecmp(names[i].data, name.data, name.size) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool csv_recipients(struct buffer *out, const struct message_record *record)
+{
+    const struct slice *accepted = record->recipients.items;
+    const struct message_outcome *outcomes = record->outcomes.items;
+    const size_t count = record->recipients.count;
+    uint64_t named = 0;
+    bool done = true;
+    for (size_t i = 0; i < count + record->outcomes.count && done; i++) {
+        struct slice name = i < count ? accepted[i] : outcomes[i - count].recipient;
+        if (name.size > 0 && (i < count || !is_among(accepted, count, name))) {
+            done = buffer_print(out, "%s%.*s", named > 0 ? ", " : "", SLICE_ARG(name));
+            named++;
+        }
+    }
+    if (done && record->recipient_count > named) {
+        done = buffer_print(out, " +%llu", (unsigned long long)(record->recipient_count - named));
+    }
+    return done;
+}

@@ -1,0 +1,385 @@
+/*
+ * The record tables, what a record from outside must satisfy, and the keys it is found by.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/record.h"
+
+#include <string.h>
+
+#include "record_derived.h"
+
+static const struct codec_field observable_fields[] = {
+    CODEC_FIELD(struct record_observable, 1, type, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    CODEC_FIELD(struct record_observable, 2, value, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
+    CODEC_OPTIONAL(struct record_observable, 3, internal, CODEC_BOOL, 1),
+};
+const struct codec record_observable_codec =
+    CODEC(struct record_observable, "observable", observable_fields);
+
+static const struct codec_field attachment_fields[] = {
+    CODEC_OPTIONAL(struct message_attachment, 1, name, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct message_attachment, 2, sha256, CODEC_TEXT, 64),
+};
+const struct codec message_attachment_codec =
+    CODEC(struct message_attachment, "attachment", attachment_fields);
+
+static const struct codec_field delivery_fields[] = {
+    CODEC_OPTIONAL(struct message_delivery, 1, dcid, CODEC_U64, RECORD_NUMBER_MAX),
+    CODEC_OPTIONAL(struct message_delivery, 2, address, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct message_delivery, 3, response, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+};
+const struct codec message_delivery_codec =
+    CODEC(struct message_delivery, "delivery", delivery_fields);
+
+static const struct codec_field relation_fields[] = {
+    CODEC_FIELD(struct message_relation, 1, relation, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    CODEC_FIELD(struct message_relation, 2, mid, CODEC_U64, RECORD_NUMBER_MAX),
+    CODEC_OPTIONAL(struct message_relation, 3, reason, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+};
+const struct codec message_relation_codec =
+    CODEC(struct message_relation, "relation", relation_fields);
+
+static const struct codec_field outcome_fields[] = {
+    CODEC_OPTIONAL(struct message_outcome, 1, rid, CODEC_U64, RECORD_NUMBER_MAX),
+    CODEC_OPTIONAL(struct message_outcome, 2, recipient, CODEC_TEXT, MESSAGE_ADDRESS_SIZE_MAX),
+    CODEC_OPTIONAL(struct message_outcome, 3, disposition, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct message_outcome, 4, response, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct message_outcome, 5, at_ms, CODEC_U64, RECORD_TIME_MAX_MS),
+    CODEC_OPTIONAL(struct message_outcome, 6, host, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+};
+const struct codec message_outcome_codec = CODEC(struct message_outcome, "outcome", outcome_fields);
+
+static const struct codec_field quarantine_event_fields[] = {
+    CODEC_FIELD(struct quarantine_event, 1, at_ms, CODEC_U64, RECORD_TIME_MAX_MS),
+    CODEC_FIELD(struct quarantine_event, 2, action, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    CODEC_FIELD(struct quarantine_event, 3, text, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+};
+static const struct codec quarantine_event_codec =
+    CODEC(struct quarantine_event, "quarantine_event", quarantine_event_fields);
+
+static const struct codec_field request_fields[] = {
+    CODEC_OPTIONAL(struct proxy_request, 1, user, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct proxy_request, 2, method, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct proxy_request, 3, url, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
+    CODEC_OPTIONAL(struct proxy_request, 4, result, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct proxy_request, 5, status, CODEC_U64, 999),
+    CODEC_OPTIONAL(struct proxy_request, 6, action, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct proxy_request, 7, identity, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct proxy_request, 8, category, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct proxy_request, 9, reputation, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct proxy_request, 10, threat, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+};
+static const struct codec request_codec =
+    CODEC(struct proxy_request, "web_request", request_fields);
+
+#define RECORD_FIELD(tag, member, kind, limit)                                                     \
+    CODEC_FIELD(struct message_record, tag, member, kind, limit)
+#define RECORD_OPTIONAL(tag, member, kind, limit)                                                  \
+    CODEC_OPTIONAL(struct message_record, tag, member, kind, limit)
+#define RECORD_LIST(tag, member, limit, of)                                                        \
+    CODEC_NESTED_OPTIONAL(struct message_record, tag, member, CODEC_LIST, limit, of)
+
+static const struct codec_field message_fields[] = {
+    RECORD_FIELD(1, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
+    RECORD_FIELD(2, mid, CODEC_U64, RECORD_NUMBER_MAX),
+    RECORD_FIELD(3, revision, CODEC_U64, RECORD_NUMBER_MAX),
+    RECORD_FIELD(4, start_ms, CODEC_U64, RECORD_TIME_MAX_MS),
+    RECORD_FIELD(5, last_ms, CODEC_U64, RECORD_TIME_MAX_MS),
+    RECORD_OPTIONAL(6, complete, CODEC_BOOL, 1),
+    RECORD_FIELD(7, disposition, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    RECORD_OPTIONAL(8, response, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    RECORD_OPTIONAL(9, direction, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    RECORD_OPTIONAL(10, icid, CODEC_U64, RECORD_NUMBER_MAX),
+    RECORD_OPTIONAL(11, sender, CODEC_TEXT, MESSAGE_ADDRESS_SIZE_MAX),
+    RECORD_OPTIONAL(12, recipients, CODEC_TEXTS, MESSAGE_RECIPIENTS_MAX),
+    RECORD_OPTIONAL(13, recipient_count, CODEC_U64, RECORD_NUMBER_MAX),
+    RECORD_OPTIONAL(14, subject, CODEC_TEXT, MESSAGE_SUBJECT_SIZE_MAX),
+    RECORD_OPTIONAL(15, message_id, CODEC_TEXT, MESSAGE_ID_SIZE_MAX),
+    RECORD_OPTIONAL(16, size, CODEC_U64, RECORD_NUMBER_MAX),
+    RECORD_OPTIONAL(17, sender_ip, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    RECORD_OPTIONAL(18, sender_host, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    RECORD_OPTIONAL(19, sender_host_verified, CODEC_BOOL, 1),
+    RECORD_OPTIONAL(20, sbrs, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    RECORD_OPTIONAL(21, sender_group, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    RECORD_OPTIONAL(22, sender_action, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    RECORD_OPTIONAL(23, policy, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    RECORD_OPTIONAL(24, tls, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    RECORD_OPTIONAL(25, verdicts, CODEC_TEXTS, MESSAGE_VERDICTS_MAX),
+    RECORD_LIST(26, attachments, MESSAGE_ATTACHMENTS_MAX, &message_attachment_codec),
+    RECORD_LIST(27, deliveries, MESSAGE_DELIVERIES_MAX, &message_delivery_codec),
+    RECORD_LIST(28, relations, MESSAGE_RELATIONS_MAX, &message_relation_codec),
+    RECORD_LIST(29, observables, RECORD_OBSERVABLES_MAX, &record_observable_codec),
+    RECORD_OPTIONAL(30, cut, CODEC_BOOL, 1),
+    RECORD_LIST(31, outcomes, MESSAGE_OUTCOMES_MAX, &message_outcome_codec),
+    CODEC_NESTED_OPTIONAL(struct message_record, 32, overall, CODEC_MESSAGE, 0,
+                          &message_outcome_codec),
+    RECORD_OPTIONAL(33, started, CODEC_BOOL, 1),
+    RECORD_OPTIONAL(34, finished, CODEC_BOOL, 1),
+    RECORD_OPTIONAL(35, subject_raw, CODEC_TEXT, MESSAGE_SUBJECT_SIZE_MAX),
+    RECORD_OPTIONAL(36, from, CODEC_TEXT, MESSAGE_SUBJECT_SIZE_MAX),
+    RECORD_OPTIONAL(37, relay_ip, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
+    RECORD_OPTIONAL(38, names_raw, CODEC_TEXTS, MESSAGE_ATTACHMENTS_MAX),
+    RECORD_OPTIONAL(39, supplement, CODEC_BOOL, 1),
+    RECORD_LIST(41, quarantine_events, MESSAGE_QUARANTINE_EVENTS_MAX, &quarantine_event_codec),
+    RECORD_OPTIONAL(42, passed_on, CODEC_TEXTS, MESSAGE_VERDICTS_MAX),
+    /* Stays last: message_view_codec ends before it. */
+    CODEC_NESTED_OPTIONAL(struct message_record, 40, request, CODEC_MESSAGE, 0, &request_codec),
+};
+const struct codec message_record_codec =
+    CODEC(struct message_record, "message_record", message_fields);
+const struct codec message_view_codec = {
+    .name = "message",
+    .size = sizeof(struct message_record),
+    .fields = message_fields,
+    .field_count = sizeof(message_fields) / sizeof(message_fields[0]) - 1,
+};
+
+const char *message_disposition_name(enum message_disposition disposition)
+{
+    switch (disposition) {
+    case MESSAGE_PENDING: return "pending";
+    case MESSAGE_DELIVERED: return "delivered";
+    case MESSAGE_PARTIAL: return "partial";
+    case MESSAGE_DROPPED: return "dropped";
+    case MESSAGE_QUARANTINED: return "quarantined";
+    case MESSAGE_BOUNCED: return "bounced";
+    case MESSAGE_REJECTED: return "rejected";
+    case MESSAGE_ABORTED: return "aborted";
+    case MESSAGE_SPLIT: return "split";
+    case MESSAGE_FINISHED: return "finished";
+    case MESSAGE_DISPOSITION_COUNT: break;
+    }
+    return "unknown";
+}
+
+bool message_disposition_parse(struct slice name, enum message_disposition *out)
+{
+    for (unsigned i = 0; i < MESSAGE_DISPOSITION_COUNT; i++) {
+        *out = (enum message_disposition)i;
+        if (slice_equal(name, slice_of(message_disposition_name(*out)))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *message_record_id(const struct message_record *record, char out[RECORD_ID_SIZE])
+{
+    bool is_connection = record->mid == 0;
+    char *digits = stpcpy(out, is_connection ? record_form_of(record)->id_prefix : "");
+    (void)decimal_write(is_connection ? record->icid : record->mid, digits);
+    return out;
+}
+
+void message_record_reduce(struct message_record *record, uint64_t level)
+{
+    if (level >= MESSAGE_RECORD_LEVEL) {
+        return;
+    }
+    record->outcomes = (struct codec_list){0};
+    record->overall = (struct message_outcome){0};
+    record->started = false;
+    record->finished = false;
+    record->subject_raw = (struct slice){0};
+    record->from = (struct slice){0};
+    record->relay_ip = (struct slice){0};
+    record->names_raw = (struct codec_list){0};
+    record->supplement = false;
+    record->quarantine_events = (struct codec_list){0};
+    record->passed_on = (struct codec_list){0};
+    record->request = (struct proxy_request){0};
+}
+
+static bool is_normalised(enum record_key_kind kind, struct slice text)
+{
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    struct slice normal;
+    /* A URL gets shorter only by losing its password, which feeders of 0.1.0 leave in. */
+    return record_key_normalise(kind, text, room, &normal) &&
+           (slice_equal(normal, text) || (kind == RECORD_KEY_URL && normal.size < text.size));
+}
+
+static bool observable_kind(const struct record_observable *observable, enum record_key_kind *out)
+{
+    return record_key_kind_parse(observable->type, out) && *out <= RECORD_KEY_SHA256;
+}
+
+static struct status check_observable(const struct record_observable *observable)
+{
+    enum record_key_kind kind;
+    if (!observable_kind(observable, &kind)) {
+        return fail(STATUS_INVALID,
+                    "observable type must be ip, ipv6, domain, url or sha256, not %.*s",
+                    SLICE_ARG(observable->type));
+    }
+    if (!is_normalised(kind, observable->value)) {
+        return fail(STATUS_INVALID, "observable of type %.*s is not in its normal form",
+                    SLICE_ARG(observable->type));
+    }
+    bool has_colon = memchr(observable->value.data, ':', observable->value.size) != NULL;
+    bool is_v6 = slice_equal(observable->type, slice_of("ipv6"));
+    if (kind == RECORD_KEY_IP && has_colon != is_v6) {
+        return fail(STATUS_INVALID, "observable type must say ip for version 4 and ipv6 for 6");
+    }
+    if (observable->internal && kind != RECORD_KEY_IP) {
+        return fail(STATUS_INVALID, "only an address can be an internal observable");
+    }
+    return OK;
+}
+
+static struct status check_outcomes(const struct message_record *record)
+{
+    enum message_disposition disposition;
+    const struct message_outcome *outcomes = record->outcomes.items;
+    for (size_t i = 0; i < record->outcomes.count; i++) {
+        if (!message_disposition_parse(outcomes[i].disposition, &disposition)) {
+            return fail(STATUS_INVALID, "outcomes: disposition %.*s is not known",
+                        SLICE_ARG(outcomes[i].disposition));
+        }
+    }
+    struct slice overall = record->overall.disposition;
+    if (overall.size > 0 && !message_disposition_parse(overall, &disposition)) {
+        return fail(STATUS_INVALID, "overall: disposition %.*s is not known", SLICE_ARG(overall));
+    }
+    return OK;
+}
+
+static struct status check_texts(const struct codec_list *list, const char *name, size_t size_max)
+{
+    const struct slice *texts = list->items;
+    for (size_t i = 0; i < list->count; i++) {
+        if (texts[i].size > size_max) {
+            return fail(STATUS_INVALID, "%s: longer than %zu bytes", name, size_max);
+        }
+    }
+    return OK;
+}
+
+static struct status check_lists(const struct message_record *record)
+{
+    struct status status = check_texts(&record->recipients, "recipients", MESSAGE_ADDRESS_SIZE_MAX);
+    if (!failed(status)) {
+        status = check_texts(&record->verdicts, "verdicts", MESSAGE_TEXT_SIZE_MAX);
+    }
+    if (!failed(status)) {
+        status = check_texts(&record->names_raw, "names_raw", MESSAGE_TEXT_SIZE_MAX);
+    }
+    if (!failed(status)) {
+        status = check_texts(&record->passed_on, "passed_on", RECORD_WORD_SIZE_MAX);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    const struct message_attachment *attachments = record->attachments.items;
+    for (size_t i = 0; i < record->attachments.count; i++) {
+        if (attachments[i].sha256.size > 0 &&
+            !is_normalised(RECORD_KEY_SHA256, attachments[i].sha256)) {
+            return fail(STATUS_INVALID, "attachments: sha256 is not 64 lower-case hex digits");
+        }
+    }
+    const struct record_observable *observables = record->observables.items;
+    for (size_t i = 0; i < record->observables.count; i++) {
+        status = check_observable(&observables[i]);
+        if (failed(status)) {
+            return status;
+        }
+    }
+    return OK;
+}
+
+struct status message_record_check(const struct message_record *record)
+{
+    enum message_disposition disposition;
+    if (record->serial.size == 0) {
+        return fail(STATUS_INVALID, "serial is empty: a MID means nothing without its appliance");
+    }
+    if (record->last_ms < record->start_ms) {
+        return fail(STATUS_INVALID, "last_ms is before start_ms");
+    }
+    if (!message_disposition_parse(record->disposition, &disposition)) {
+        return fail(STATUS_INVALID, "disposition %.*s is not known",
+                    SLICE_ARG(record->disposition));
+    }
+    if (record->recipient_count < record->recipients.count) {
+        return fail(STATUS_INVALID, "recipient_count is less than the recipients listed");
+    }
+    if (record->sender_ip.size > 0 && !is_normalised(RECORD_KEY_IP, record->sender_ip)) {
+        return fail(STATUS_INVALID, "sender_ip is not a canonical address");
+    }
+    if (record->relay_ip.size > 0 && !is_normalised(RECORD_KEY_IP, record->relay_ip)) {
+        return fail(STATUS_INVALID, "relay_ip is not a canonical address");
+    }
+    struct status status = check_outcomes(record);
+    return failed(status) ? status : check_lists(record);
+}
+
+/* --------------------------------------------------------------------------------------- keys */
+
+static bool has_key(const struct record_key_list *list, enum record_key_kind kind,
+                    struct slice value)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        if (list->items[i].kind == kind && slice_equal(list->items[i].value, value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A text that is not of its kind, such as an address without a domain, is no key. False when memory runs out. */
+static bool add_key(struct record_key_list *list, struct arena *arena, enum record_key_kind kind,
+                    struct slice text)
+{
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    struct slice normal;
+    if (!record_key_normalise(kind, text, room, &normal) || has_key(list, kind, normal)) {
+        return true;
+    }
+    struct slice kept = arena_copy(arena, normal);
+    if (kept.data == NULL) {
+        return false;
+    }
+    list->items[list->count++] = (struct record_key){.kind = kind, .value = kept};
+    return true;
+}
+
+static bool add_keys(const struct message_record *record, struct arena *arena,
+                     struct record_key_list *list)
+{
+    const struct record_observable *observables = record->observables.items;
+    const struct slice *recipients = record->recipients.items;
+    const struct message_outcome *outcomes = record->outcomes.items;
+    char mid[RECORD_ID_SIZE]; /* "icid N" is no MID, and gives no key. */
+    bool added = true;
+    for (size_t i = 0; added && i < record->observables.count; i++) {
+        enum record_key_kind kind;
+        added = !observable_kind(&observables[i], &kind) ||
+                add_key(list, arena, kind, observables[i].value);
+    }
+    added = added && add_key(list, arena, RECORD_KEY_SENDER, record->sender);
+    for (size_t i = 0; added && i < record->recipients.count; i++) {
+        added = add_key(list, arena, RECORD_KEY_RECIPIENT, recipients[i]);
+    }
+    /* Who was rejected is no recipient of the message, but is asked for. */
+    for (size_t i = 0; added && i < record->outcomes.count; i++) {
+        added = list->count >= RECORD_OBSERVABLES_MAX + MESSAGE_RECIPIENTS_MAX ||
+                add_key(list, arena, RECORD_KEY_RECIPIENT, outcomes[i].recipient);
+    }
+    return added &&
+           add_key(list, arena, RECORD_KEY_MID, slice_of(message_record_id(record, mid))) &&
+           add_key(list, arena, RECORD_KEY_MESSAGE_ID, record->message_id);
+}
+
+struct status record_keys(const struct message_record *record, struct arena *arena,
+                          struct record_key_list *out)
+{
+    const size_t single = 3; /* Sender, MID and Message-ID. */
+    size_t count_max = record->observables.count + record->recipients.count +
+                       record->outcomes.count + single + RECORD_DERIVED_KEYS_MAX;
+    *out = (struct record_key_list){.items = arena_alloc(arena, count_max, sizeof(*out->items))};
+    if (out->items == NULL || !add_keys(record, arena, out)) {
+        return fail(STATUS_NO_MEMORY, "list the keys of a record");
+    }
+    return record_derived_keys(record, arena, out);
+}

@@ -1,0 +1,91 @@
+/*
+ * What a message was, in one word: the worst that was found of it. Reports count by it.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/record.h"
+
+/* The worst stands last. */
+enum record_class { CLASS_CLEAN, CLASS_GRAYMAIL, CLASS_REFUSED, CLASS_SPAM, CLASS_THREAT };
+static const char *const names[] = {
+    [CLASS_CLEAN] = "clean", [CLASS_GRAYMAIL] = "graymail", [CLASS_REFUSED] = "refused",
+    [CLASS_SPAM] = "spam",   [CLASS_THREAT] = "threat",
+};
+
+/* Of record_verdict_class(); what is not here (a failed DKIM, say) is known of much honest mail. */
+static enum record_class class_of_verdict(struct slice verdict)
+{
+    static const struct {
+        const char *found;
+        enum record_class class;
+    } rows[] = {
+        {"virus", CLASS_THREAT},       {"malware", CLASS_THREAT}, {"phishing", CLASS_THREAT},
+        {"outbreak", CLASS_THREAT},    {"spam", CLASS_SPAM},      {"suspect", CLASS_SPAM},
+        {"marketing", CLASS_GRAYMAIL},
+    };
+    struct slice found = slice_of(record_verdict_class(verdict));
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (slice_equal(found, slice_of(rows[i].found))) {
+            return rows[i].class;
+        }
+    }
+    return CLASS_CLEAN;
+}
+
+const char *record_class(const struct message_record *record)
+{
+    const struct slice *verdicts = record->verdicts.items;
+    bool refused =
+        slice_equal(record->disposition, slice_of(message_disposition_name(MESSAGE_REJECTED)));
+    enum record_class worst = refused ? CLASS_REFUSED : CLASS_CLEAN;
+    for (size_t i = 0; i < record->verdicts.count; i++) {
+        enum record_class class = class_of_verdict(verdicts[i]);
+        worst = class > worst ? class : worst;
+    }
+    return names[worst];
+}
+
+static bool says(struct slice text, enum message_disposition disposition)
+{
+    return slice_equal(text, slice_of(message_disposition_name(disposition)));
+}
+
+static bool gave_up_all_recipients(const struct message_record *record)
+{
+    const struct message_outcome *outcomes = record->outcomes.items;
+    size_t left = 0;
+    for (size_t i = 0; i < record->outcomes.count; i++) {
+        if (says(outcomes[i].disposition, MESSAGE_SPLIT)) {
+            left++;
+        } else if (!says(outcomes[i].disposition, MESSAGE_REJECTED)) {
+            return false;
+        }
+    }
+    struct slice overall = record->overall.disposition;
+    bool went_on =
+        record->deliveries.count > 0 || (overall.size > 0 && !says(overall, MESSAGE_SPLIT));
+    bool kept_unlisted = record->recipient_count > left && went_on;
+    return (left > 0 || says(record->disposition, MESSAGE_SPLIT)) && !kept_unlisted;
+}
+
+bool record_has_passed_on(const struct message_record *record, struct slice finding)
+{
+    const struct slice *findings = record->passed_on.items;
+    for (size_t i = 0; i < record->passed_on.count; i++) {
+        if (slice_equal(findings[i], finding)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool record_is_replaced(const struct message_record *record)
+{
+    const struct slice *verdicts = record->verdicts.items;
+    bool is_replaced = record->relations.count > 0 && gave_up_all_recipients(record);
+    for (size_t i = 0; is_replaced && i < record->verdicts.count; i++) {
+        is_replaced = class_of_verdict(verdicts[i]) == CLASS_CLEAN ||
+                      record_has_passed_on(record, slice_of(record_verdict_class(verdicts[i])));
+    }
+    return is_replaced;
+}

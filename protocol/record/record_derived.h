@@ -1,0 +1,37 @@
+/*
+ * Keys derived from what a record says, for record_keys(), and what questions have in common with them.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef RECORD_DERIVED_H
+#define RECORD_DERIVED_H
+
+#include "protocol/record.h"
+
+/* Append them, at most RECORD_DERIVED_KEYS_MAX; the list has room for them. Fails with
+ * STATUS_NO_MEMORY only. */
+MUST_USE struct status record_derived_keys(const struct message_record *record, struct arena *arena,
+                                           struct record_key_list *out);
+
+/* The one key that stands for a text of a derived kind, into `room`; 0 if none does. */
+size_t record_derived_normalise(enum record_key_kind kind, struct slice text,
+                                char room[RECORD_KEY_SIZE_MAX + 1]);
+
+/* Whether a record has all these keys of record_question(), or would without a limit on derived keys. False, too,
+ * when memory runs out. */
+bool record_has_keys(const struct message_record *record, struct arena *arena,
+                     struct record_key_list *asked);
+
+/* What stands before the "@", or all of it. */
+struct slice record_mailbox_of(struct slice address);
+
+/* "Ann Lee" of "Ann Lee <ann@example.com>", or of "\"Lee, Ann\" <...>". */
+struct slice record_display_name(struct slice from);
+
+/* The kinds that may be asked for by a part of an address. */
+bool record_key_is_person(enum record_key_kind kind);
+
+/* The domain of "@example.com", which asks for all who are there; empty for any other text. */
+struct slice record_domain_asked(struct slice text, char room[RECORD_KEY_SIZE_MAX + 1]);
+
+#endif

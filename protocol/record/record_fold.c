@@ -1,0 +1,480 @@
+/*
+ * One message, one story: what several revisions know of it, put together.
+ *
+ * Each field is joined by a rule that does not care about order: the fuller text, the larger
+ * number, the outcome that holds (record_outcome.c), the items that no other item says better.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "protocol/record.h"
+#include "protocol/record_outcome.h"
+
+static bool was_started(const struct message_record *record)
+{
+    return record->started || record->complete; /* Records of 0.1.0 say only the latter. */
+}
+
+static bool was_finished(const struct message_record *record)
+{
+    return record->finished || record->complete;
+}
+
+/* Whether a quarantine may still have it for somebody. It is scanned again when it is released. */
+static bool is_held(const struct message_record *record)
+{
+    return slice_equal(record->disposition, slice_of("quarantined")) ||
+           slice_equal(record->disposition, slice_of("partial"));
+}
+
+bool message_record_continues(const struct message_record *earlier,
+                              const struct message_record *later)
+{
+    if (later->start_ms <= earlier->last_ms) {
+        return true;
+    }
+    if (later->supplement && was_finished(earlier) && !is_held(earlier)) {
+        return false;
+    }
+    return !was_started(later) && later->start_ms - earlier->last_ms <= MESSAGE_SILENCE_MAX_MS;
+}
+
+/* --------------------------------------------------------------------------------------- scalars */
+
+static struct slice fuller(struct slice one, struct slice other)
+{
+    if (one.size != other.size) {
+        return one.size > other.size ? one : other;
+    }
+    return slice_compare(one, other) >= 0 ? one : other;
+}
+
+static uint64_t larger(uint64_t one, uint64_t other)
+{
+    return one > other ? one : other;
+}
+
+static uint64_t smaller(uint64_t one, uint64_t other)
+{
+    return one < other ? one : other;
+}
+
+/* A decoded text and what it was decoded from belong together. */
+static void fold_subject(const struct message_record *one, const struct message_record *other,
+                         struct message_record *out)
+{
+    struct slice subject = fuller(one->subject, other->subject);
+    const struct message_record *from = slice_equal(subject, one->subject) ? one : other;
+    const struct message_record *rest = from == one ? other : one;
+    out->subject = subject;
+    out->subject_raw = slice_equal(rest->subject, subject)
+                           ? fuller(from->subject_raw, rest->subject_raw)
+                           : from->subject_raw;
+}
+
+/* Who knows better where it came from: the one that saw behind a relay. */
+static bool sees_further(const struct message_record *one, const struct message_record *other)
+{
+    if ((one->relay_ip.size > 0) != (other->relay_ip.size > 0)) {
+        return one->relay_ip.size > 0;
+    }
+    return slice_equal(fuller(one->sender_ip, other->sender_ip), one->sender_ip);
+}
+
+static void fold_origin(const struct message_record *one, const struct message_record *other,
+                        struct message_record *out)
+{
+    const struct message_record *best = sees_further(one, other) ? one : other;
+    const struct message_record *rest = best == one ? other : one;
+    out->sender_ip = best->sender_ip;
+    out->relay_ip = best->relay_ip;
+    out->sender_host = best->sender_host;
+    out->sender_host_verified = best->sender_host_verified;
+    out->sbrs = best->sbrs;
+    if (slice_equal(best->sender_ip, rest->sender_ip)) {
+        out->sender_host = fuller(best->sender_host, rest->sender_host);
+        out->sender_host_verified = best->sender_host_verified || rest->sender_host_verified;
+        out->sbrs = fuller(best->sbrs, rest->sbrs);
+    }
+}
+
+static void fold_scalars(const struct message_record *one, const struct message_record *other,
+                         struct message_record *out)
+{
+    out->serial = one->serial;
+    out->mid = one->mid;
+    out->revision = larger(one->revision, other->revision);
+    out->start_ms = smaller(one->start_ms, other->start_ms);
+    out->last_ms = larger(one->last_ms, other->last_ms);
+    out->started = was_started(one) || was_started(other);
+    out->finished = was_finished(one) || was_finished(other);
+    out->complete = out->started && out->finished;
+    out->supplement = one->supplement && other->supplement;
+    out->request = one->revision >= other->revision ? one->request : other->request;
+    out->cut = one->cut || other->cut;
+    out->icid = larger(one->icid, other->icid);
+    out->size = larger(one->size, other->size);
+    out->recipient_count = larger(one->recipient_count, other->recipient_count);
+    out->direction = fuller(one->direction, other->direction);
+    out->sender = fuller(one->sender, other->sender);
+    out->message_id = fuller(one->message_id, other->message_id);
+    out->sender_group = fuller(one->sender_group, other->sender_group);
+    out->sender_action = fuller(one->sender_action, other->sender_action);
+    out->policy = fuller(one->policy, other->policy);
+    out->tls = fuller(one->tls, other->tls);
+    out->from = fuller(one->from, other->from);
+    fold_subject(one, other, out);
+    fold_origin(one, other, out);
+}
+
+/* ----------------------------------------------------------------------------------------- lists */
+
+/* How the items of a list are told apart. */
+struct item_rules {
+    size_t size;
+    size_t count_max;
+    int (*compare)(const void *left, const void *right);
+    bool (*says)(const void *item, const void *less); /* All that `less` says, the item says. */
+    /* Whether an item of a sorted list that is too long is among the last to go. May be NULL. */
+    bool (*matters)(const struct message_record *record, size_t at);
+};
+
+static int compare_texts(const void *left, const void *right)
+{
+    return slice_compare(*(const struct slice *)left, *(const struct slice *)right);
+}
+
+/* Findings first: a list that is too long loses its end. */
+static int compare_verdicts(const void *left, const void *right)
+{
+    int by_finding = (record_verdict_class(*(const struct slice *)left) == NULL) -
+                     (record_verdict_class(*(const struct slice *)right) == NULL);
+    return by_finding != 0 ? by_finding : compare_texts(left, right);
+}
+
+static bool text_says(const void *item, const void *less)
+{
+    return compare_texts(item, less) == 0;
+}
+
+static bool is_or_was_not_said(struct slice text, struct slice less)
+{
+    return less.size == 0 || slice_equal(text, less);
+}
+
+static int compare_attachments(const void *left, const void *right)
+{
+    const struct message_attachment *l = left;
+    const struct message_attachment *r = right;
+    int by_name = slice_compare(l->name, r->name);
+    return by_name != 0 ? by_name : slice_compare(l->sha256, r->sha256);
+}
+
+static bool attachment_says(const void *item, const void *less)
+{
+    const struct message_attachment *l = less;
+    const struct message_attachment *i = item;
+    return is_or_was_not_said(i->name, l->name) && is_or_was_not_said(i->sha256, l->sha256);
+}
+
+static int compare_deliveries(const void *left, const void *right)
+{
+    const struct message_delivery *l = left;
+    const struct message_delivery *r = right;
+    if (l->dcid != r->dcid) {
+        return l->dcid < r->dcid ? -1 : 1;
+    }
+    int by_address = slice_compare(l->address, r->address);
+    return by_address != 0 ? by_address : slice_compare(l->response, r->response);
+}
+
+static bool delivery_says(const void *item, const void *less)
+{
+    const struct message_delivery *l = less;
+    const struct message_delivery *i = item;
+    return i->dcid == l->dcid && is_or_was_not_said(i->address, l->address) &&
+           is_or_was_not_said(i->response, l->response);
+}
+
+static int compare_relations(const void *left, const void *right)
+{
+    const struct message_relation *l = left;
+    const struct message_relation *r = right;
+    if (l->mid != r->mid) {
+        return l->mid < r->mid ? -1 : 1;
+    }
+    int by_name = slice_compare(l->relation, r->relation);
+    return by_name != 0 ? by_name : slice_compare(l->reason, r->reason);
+}
+
+static bool relation_says(const void *item, const void *less)
+{
+    const struct message_relation *l = less;
+    const struct message_relation *i = item;
+    return i->mid == l->mid && slice_equal(i->relation, l->relation) &&
+           is_or_was_not_said(i->reason, l->reason);
+}
+
+static int compare_observables(const void *left, const void *right)
+{
+    const struct record_observable *l = left;
+    const struct record_observable *r = right;
+    int by_type = slice_compare(l->type, r->type);
+    return by_type != 0 ? by_type : slice_compare(l->value, r->value);
+}
+
+static bool observable_says(const void *item, const void *less)
+{
+    return compare_observables(item, less) == 0;
+}
+
+static int compare_events(const void *left, const void *right)
+{
+    const struct quarantine_event *l = left;
+    const struct quarantine_event *r = right;
+    if (l->at_ms != r->at_ms) {
+        return l->at_ms < r->at_ms ? -1 : 1;
+    }
+    int by_action = slice_compare(l->action, r->action);
+    return by_action != 0 ? by_action : slice_compare(l->text, r->text);
+}
+
+/* "released from all quarantines" only repeats the release from a named one. */
+static bool event_says(const void *item, const void *less)
+{
+    const struct quarantine_event *l = less;
+    const struct quarantine_event *i = item;
+    return i->at_ms == l->at_ms && slice_equal(i->action, l->action) &&
+           (slice_equal(i->text, l->text) ||
+            slice_equal(l->text, slice_of("released from all quarantines")) ||
+            slice_equal(l->text, slice_of("deleted from all quarantines")));
+}
+
+static bool event_matters(const struct message_record *record, size_t at)
+{
+    return at + 1 == record->quarantine_events.count;
+}
+
+static bool verdict_matters(const struct message_record *record, size_t at)
+{
+    const struct slice *verdicts = record->verdicts.items;
+    const char *finding = record_verdict_class(verdicts[at]);
+    return finding != NULL && !record_verdicts_have(verdicts, at, finding);
+}
+
+static bool attachment_matters(const struct message_record *record, size_t at)
+{
+    return ((const struct message_attachment *)record->attachments.items)[at].sha256.size > 0;
+}
+
+/* The sender's address, digests, and what a finding quotes. */
+static bool observable_matters(const struct message_record *record, size_t at)
+{
+    const struct record_observable *items = record->observables.items;
+    const struct slice *verdicts = record->verdicts.items;
+    struct slice head = slice_cut(items[at].value, RECORD_VERDICT_WORD_SIZE_MAX);
+    bool matters =
+        slice_equal(head, record->sender_ip) || slice_equal(items[at].type, slice_of("sha256"));
+    for (size_t i = 0; !matters && head.size > 0 && i < record->verdicts.count; i++) {
+        matters = verdicts[i].size >= head.size &&
+                  memmem(verdicts[i].data, verdicts[i].size, head.data, head.size) != NULL &&
+                  record_verdict_class(verdicts[i]) != NULL;
+    }
+    return matters;
+}
+
+static const struct item_rules event_rules = {sizeof(struct quarantine_event),
+                                              MESSAGE_QUARANTINE_EVENTS_MAX, compare_events,
+                                              event_says, event_matters};
+static const struct item_rules recipient_rules = {sizeof(struct slice), MESSAGE_RECIPIENTS_MAX,
+                                                  compare_texts, text_says, NULL};
+static const struct item_rules name_rules = {sizeof(struct slice), MESSAGE_ATTACHMENTS_MAX,
+                                             compare_texts, text_says, NULL};
+static const struct item_rules verdict_rules = {sizeof(struct slice), MESSAGE_VERDICTS_MAX,
+                                                compare_verdicts, text_says, verdict_matters};
+static const struct item_rules attachment_rules = {sizeof(struct message_attachment),
+                                                   MESSAGE_ATTACHMENTS_MAX, compare_attachments,
+                                                   attachment_says, attachment_matters};
+static const struct item_rules delivery_rules = {sizeof(struct message_delivery),
+                                                 MESSAGE_DELIVERIES_MAX, compare_deliveries,
+                                                 delivery_says, NULL};
+static const struct item_rules relation_rules = {
+    sizeof(struct message_relation), MESSAGE_RELATIONS_MAX, compare_relations, relation_says, NULL};
+static const struct item_rules observable_rules = {sizeof(struct record_observable),
+                                                   RECORD_OBSERVABLES_MAX, compare_observables,
+                                                   observable_says, observable_matters};
+
+static const char *item_at(const struct item_rules *rules, const struct codec_list *list, size_t i)
+{
+    return (const char *)list->items + i * rules->size;
+}
+
+static bool list_says(const struct item_rules *rules, const struct codec_list *list,
+                      const void *less)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        if (rules->says(item_at(rules, list, i), less)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool list_says_all(const struct item_rules *rules, const struct codec_list *list,
+                          const struct codec_list *less)
+{
+    for (size_t i = 0; i < less->count; i++) {
+        if (!list_says(rules, list, item_at(rules, less, i))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Of two lists that say the same, one is chosen by its items, so that both orders give it: the
+ * greatest, for a list that had to be sorted is the smallest there is. */
+static bool stands_first(const struct item_rules *rules, const struct codec_list *one,
+                         const struct codec_list *other)
+{
+    if (one->count != other->count) {
+        return one->count < other->count;
+    }
+    for (size_t i = 0; i < one->count; i++) {
+        int order = rules->compare(item_at(rules, one, i), item_at(rules, other, i));
+        if (order != 0) {
+            return order > 0;
+        }
+    }
+    return true;
+}
+
+/* Add the items of a list that none of `out` says. */
+static void add_unsaid(const struct item_rules *rules, const struct codec_list *list,
+                       const struct codec_list *other, struct codec_list *out)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        const char *item = item_at(rules, list, i);
+        bool is_new = !list_says(rules, out, item);
+        bool is_said_better = false;
+        for (size_t j = 0; is_new && j < other->count; j++) {
+            const char *rival = item_at(rules, other, j);
+            is_said_better =
+                is_said_better || (rules->says(rival, item) && !rules->says(item, rival));
+        }
+        if (is_new && !is_said_better) {
+            memcpy((char *)out->items + out->count * rules->size, item, rules->size);
+            out->count++;
+        }
+    }
+}
+
+/* Cut a list of the record from its end, sparing what matters for as long as others can go. */
+static void cut_list(const struct item_rules *rules, struct message_record *record,
+                     struct codec_list *list)
+{
+    for (size_t i = list->count; rules->matters != NULL && i > 0 && list->count > rules->count_max;
+         i--) {
+        if (!rules->matters(record, i - 1)) {
+            char *item = (char *)list->items + (i - 1) * rules->size;
+            memmove(item, item + rules->size, (list->count - i) * rules->size);
+            list->count--;
+        }
+    }
+    list->count = rules->count_max;
+    record->cut = true;
+}
+
+/* A list that says all that the other does stays as it is, in the order of the log. */
+static struct status unite(const struct item_rules *rules, const struct codec_list *one,
+                           const struct codec_list *other, struct arena *arena,
+                           struct message_record *record, struct codec_list *out)
+{
+    bool one_says_all = list_says_all(rules, one, other);
+    bool other_says_all = list_says_all(rules, other, one);
+    if (one_says_all && (!other_says_all || stands_first(rules, one, other))) {
+        *out = *one;
+        return OK;
+    }
+    if (other_says_all) {
+        *out = *other;
+        return OK;
+    }
+    *out = (struct codec_list){.items = arena_alloc(arena, one->count + other->count, rules->size)};
+    if (out->items == NULL) {
+        return fail(STATUS_NO_MEMORY, "put a message together");
+    }
+    add_unsaid(rules, one, other, out);
+    add_unsaid(rules, other, one, out);
+    qsort(out->items, out->count, rules->size, rules->compare);
+    if (out->count > rules->count_max) {
+        cut_list(rules, record, out);
+        *out = list_says_all(rules, one, out)     ? *one
+               : list_says_all(rules, other, out) ? *other
+                                                  : *out;
+    }
+    return OK;
+}
+
+struct status message_record_fold(const struct message_record *one,
+                                  const struct message_record *other, struct arena *arena,
+                                  struct message_record *out)
+{
+    const struct {
+        const struct item_rules *rules;
+        const struct codec_list *one;
+        const struct codec_list *other;
+        struct codec_list *out;
+    } lists[] = {
+        {&recipient_rules, &one->recipients, &other->recipients, &out->recipients},
+        {&verdict_rules, &one->verdicts, &other->verdicts, &out->verdicts},
+        {&name_rules, &one->names_raw, &other->names_raw, &out->names_raw},
+        {&name_rules, &one->passed_on, &other->passed_on, &out->passed_on},
+        {&event_rules, &one->quarantine_events, &other->quarantine_events, &out->quarantine_events},
+        {&attachment_rules, &one->attachments, &other->attachments, &out->attachments},
+        {&delivery_rules, &one->deliveries, &other->deliveries, &out->deliveries},
+        {&relation_rules, &one->relations, &other->relations, &out->relations},
+        {&observable_rules, &one->observables, &other->observables, &out->observables},
+    };
+    *out = (struct message_record){0};
+    fold_scalars(one, other, out);
+    struct status status = message_outcomes_fold(one, other, arena, out);
+    for (size_t i = 0; !failed(status) && i < sizeof(lists) / sizeof(lists[0]); i++) {
+        status = unite(lists[i].rules, lists[i].one, lists[i].other, arena, out, lists[i].out);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    out->recipient_count = larger(out->recipient_count, out->recipients.count);
+    message_record_settle(out);
+    if (message_outcomes_cut(out)) {
+        message_record_settle(out); /* Its response is that of an outcome that is still listed. */
+    }
+    return OK;
+}
+
+struct status message_records_fold(const struct message_record *revisions, size_t count,
+                                   struct arena *arena, struct codec_list *out)
+{
+    struct message_record *stories = arena_alloc(arena, count, sizeof(*stories));
+    *out = (struct codec_list){.items = stories};
+    if (stories == NULL) {
+        return fail(STATUS_NO_MEMORY, "put messages together");
+    }
+    for (size_t i = 0; i < count; i++) {
+        struct message_record *last = out->count > 0 ? &stories[out->count - 1] : NULL;
+        if (last == NULL || !message_record_continues(last, &revisions[i])) {
+            stories[out->count] = revisions[i];
+            out->count++;
+            continue;
+        }
+        struct message_record whole;
+        struct status status = message_record_fold(last, &revisions[i], arena, &whole);
+        if (failed(status)) {
+            return status;
+        }
+        *last = whole;
+    }
+    return OK;
+}

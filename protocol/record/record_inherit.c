@@ -1,0 +1,93 @@
+/*
+ * What a split or rewritten copy takes over from its original, for when no reader of the log has seen both.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/record.h"
+
+static uint64_t find_related(const struct message_record *record, const char *one,
+                             const char *other)
+{
+    const struct message_relation *relations = record->relations.items;
+    for (size_t i = 0; i < record->relations.count; i++) {
+        if (slice_equal(relations[i].relation, slice_of(one)) ||
+            slice_equal(relations[i].relation, slice_of(other))) {
+            return relations[i].mid;
+        }
+    }
+    return 0;
+}
+
+uint64_t message_original(const struct message_record *record)
+{
+    return find_related(record, "split_from", "rewritten_from");
+}
+
+uint64_t message_first_copy(const struct message_record *record)
+{
+    return find_related(record, "split_into", "rewritten_as");
+}
+
+/* A record that adds nothing to this one. */
+static struct message_record blank_of(const struct message_record *record)
+{
+    return (struct message_record){.serial = record->serial,
+                                   .mid = record->mid,
+                                   .start_ms = record->start_ms,
+                                   .last_ms = record->start_ms,
+                                   .disposition = slice_of("pending")};
+}
+
+static struct slice or_else(struct slice own, struct slice inherited)
+{
+    return own.size > 0 ? own : inherited;
+}
+
+struct status message_inherit(const struct message_record *copy,
+                              const struct message_record *original, struct arena *arena,
+                              struct message_record *out)
+{
+    struct message_record content = blank_of(copy);
+    content.sender = or_else(copy->sender, original->sender);
+    content.from = or_else(copy->from, original->from);
+    content.subject = or_else(copy->subject, original->subject);
+    content.subject_raw = copy->subject.size > 0 ? copy->subject_raw : original->subject_raw;
+    content.message_id = or_else(copy->message_id, original->message_id);
+    content.policy = or_else(copy->policy, original->policy);
+    content.direction = or_else(copy->direction, original->direction);
+    content.size = copy->size > 0 ? copy->size : original->size;
+    content.icid = copy->icid > 0 ? copy->icid : original->icid;
+    content.sender_ip = original->sender_ip;
+    content.relay_ip = original->relay_ip;
+    content.sender_host = original->sender_host;
+    content.sender_host_verified = original->sender_host_verified;
+    content.sbrs = original->sbrs;
+    content.sender_group = original->sender_group;
+    content.sender_action = original->sender_action;
+    content.tls = original->tls;
+    content.verdicts = original->verdicts;
+    content.attachments = original->attachments;
+    content.names_raw = original->names_raw;
+    content.observables = original->observables;
+    return message_record_fold(&content, copy, arena, out);
+}
+
+struct status message_pass_on(const struct message_record *original,
+                              const struct message_record *earlier, struct arena *arena,
+                              struct message_record *out)
+{
+    const struct slice *verdicts = earlier->verdicts.items;
+    struct slice *findings = arena_alloc(arena, earlier->verdicts.count, sizeof *findings);
+    if (findings == NULL) {
+        return fail(STATUS_NO_MEMORY, "put a message together");
+    }
+    struct message_record note = blank_of(original);
+    note.passed_on.items = findings;
+    for (size_t i = 0; i < earlier->verdicts.count; i++) {
+        struct slice finding = slice_of(record_verdict_class(verdicts[i]));
+        if (finding.size > 0 && !record_has_passed_on(&note, finding)) {
+            findings[note.passed_on.count++] = finding;
+        }
+    }
+    return message_record_fold(&note, original, arena, out);
+}

@@ -1,0 +1,317 @@
+/*
+ * What became of a message, recipient by recipient, and what that makes of the whole.
+ *
+ * An outcome that is final (delivered, bounced ...) never gives way to one that is not; of two
+ * others the later one holds. So the order in which accounts are put together does not matter.
+ *
+ * The message's own disposition is the one that needs attention: a message that one of two
+ * recipients has is "partial", one that is held for anybody is "quarantined".
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/record_outcome.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* By enum message_disposition. `weight` decides between two final outcomes of one recipient, or two
+ * of the same second; `attention` between recipients. */
+static const struct {
+    bool is_final;
+    unsigned weight;
+    unsigned attention;
+} ranks[MESSAGE_DISPOSITION_COUNT] = {
+    [MESSAGE_PENDING] = {false, 1, 7},     [MESSAGE_FINISHED] = {false, 2, 3},
+    [MESSAGE_QUARANTINED] = {false, 3, 9}, [MESSAGE_SPLIT] = {true, 4, 0},
+    [MESSAGE_ABORTED] = {true, 5, 4},      [MESSAGE_REJECTED] = {true, 6, 5},
+    [MESSAGE_DROPPED] = {true, 7, 6},      [MESSAGE_BOUNCED] = {true, 8, 8},
+    [MESSAGE_PARTIAL] = {true, 9, 2},      [MESSAGE_DELIVERED] = {true, 10, 1},
+};
+
+static enum message_disposition disposition_of(const struct message_outcome *outcome)
+{
+    enum message_disposition disposition = MESSAGE_PENDING;
+    return message_disposition_parse(outcome->disposition, &disposition) ? disposition
+                                                                         : MESSAGE_PENDING;
+}
+
+static int compare_numbers(uint64_t left, uint64_t right)
+{
+    return left < right ? -1 : left > right;
+}
+
+static int compare_claims(const struct message_outcome *left, const struct message_outcome *right)
+{
+    enum message_disposition l = disposition_of(left);
+    enum message_disposition r = disposition_of(right);
+    int by_weight = compare_numbers(ranks[l].weight, ranks[r].weight);
+    int by_time = compare_numbers(left->at_ms, right->at_ms);
+    if (ranks[l].is_final != ranks[r].is_final) {
+        return ranks[l].is_final ? 1 : -1;
+    }
+    int first = ranks[l].is_final ? by_weight : by_time;
+    int second = ranks[l].is_final ? by_time : by_weight;
+    if (first != 0 || second != 0) {
+        return first != 0 ? first : second;
+    }
+    int by_response = slice_compare(left->response, right->response);
+    return by_response != 0 ? by_response : slice_compare(left->host, right->host);
+}
+
+bool message_outcome_yields(const struct message_outcome *known,
+                            const struct message_outcome *other)
+{
+    return compare_claims(known, other) < 0;
+}
+
+bool message_outcome_is_followed(const struct message_outcome *known,
+                                 const struct message_outcome *next)
+{
+    enum message_disposition k = disposition_of(known);
+    enum message_disposition n = disposition_of(next);
+    return !ranks[k].is_final || (ranks[n].is_final && ranks[n].weight >= ranks[k].weight);
+}
+
+/* Rejected ones have no number, and stand last. */
+static int compare_places(const void *left, const void *right)
+{
+    const struct message_outcome *l = left;
+    const struct message_outcome *r = right;
+    int by_kind = compare_numbers(disposition_of(l) == MESSAGE_REJECTED,
+                                  disposition_of(r) == MESSAGE_REJECTED);
+    int by_number = compare_numbers(l->rid, r->rid);
+    if (by_kind != 0 || by_number != 0) {
+        return by_kind != 0 ? by_kind : by_number;
+    }
+    return slice_compare(l->recipient, r->recipient);
+}
+
+static bool went_on_as_others(const struct message_record *record)
+{
+    const struct message_relation *relations = record->relations.items;
+    for (size_t i = 0; i < record->relations.count; i++) {
+        if (slice_equal(relations[i].relation, slice_of("split_into")) ||
+            slice_equal(relations[i].relation, slice_of("rewritten_as"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* What the whole message met, each recipient met whose own story had not ended. */
+static void share(const struct message_record *record, struct message_outcome *outcome)
+{
+    const struct message_outcome *overall = &record->overall;
+    bool is_open = !ranks[disposition_of(outcome)].is_final;
+    if (overall->disposition.size > 0 && is_open && message_outcome_yields(outcome, overall)) {
+        outcome->disposition = overall->disposition;
+        outcome->response = overall->response;
+        outcome->at_ms = overall->at_ms;
+    }
+    if (record->finished && disposition_of(outcome) == MESSAGE_PENDING) {
+        enum message_disposition end = went_on_as_others(record) ? MESSAGE_SPLIT : MESSAGE_FINISHED;
+        outcome->disposition = slice_of(message_disposition_name(end));
+    }
+}
+
+static enum message_disposition without_recipients(const struct message_record *record)
+{
+    enum message_disposition overall = disposition_of(&record->overall);
+    if (overall != MESSAGE_PENDING || !record->finished) {
+        return overall;
+    }
+    return went_on_as_others(record) ? MESSAGE_SPLIT : MESSAGE_FINISHED;
+}
+
+void message_record_settle(struct message_record *record)
+{
+    struct message_outcome *outcomes = record->outcomes.items;
+    const struct message_outcome *worst = &record->overall;
+    enum message_disposition disposition = without_recipients(record);
+    bool is_delivered = false;
+    if (record->outcomes.count > 1) {
+        qsort(outcomes, record->outcomes.count, sizeof(*outcomes), compare_places);
+    }
+    for (size_t i = 0; i < record->outcomes.count; i++) {
+        share(record, &outcomes[i]);
+        enum message_disposition own = disposition_of(&outcomes[i]);
+        is_delivered = is_delivered || own == MESSAGE_DELIVERED;
+        if (i == 0 || ranks[own].attention >= ranks[disposition].attention) {
+            disposition = own;
+            worst = &outcomes[i];
+        }
+    }
+    record->response = worst->response;
+    if (is_delivered && disposition != MESSAGE_DELIVERED) {
+        disposition = MESSAGE_PARTIAL;
+    }
+    record->disposition = slice_of(message_disposition_name(disposition));
+}
+
+/* --------------------------------------------------------------------------------------- cutting */
+
+static uint64_t highest_rid(const struct message_record *record)
+{
+    const struct message_outcome *outcomes = record->outcomes.items;
+    uint64_t highest = 0;
+    for (size_t i = 0; i < record->outcomes.count; i++) {
+        highest = outcomes[i].rid > highest ? outcomes[i].rid : highest;
+    }
+    return highest;
+}
+
+static void remove_outcome(struct message_record *record, size_t at)
+{
+    struct message_outcome *outcomes = record->outcomes.items;
+    record->outcomes.count--;
+    memmove(&outcomes[at], &outcomes[at + 1], (record->outcomes.count - at) * sizeof(*outcomes));
+    record->cut = true;
+}
+
+/* `dispositions` has a bit for each that may go. */
+static void remove_surplus(struct message_record *record, unsigned dispositions,
+                           size_t counts[MESSAGE_DISPOSITION_COUNT])
+{
+    const struct codec_list *list = &record->outcomes;
+    const struct message_outcome *outcomes = list->items;
+    uint64_t highest = highest_rid(record);
+    bool has_highest = false;
+    for (size_t i = list->count; i > 0 && list->count > MESSAGE_OUTCOMES_MAX; i--) {
+        enum message_disposition own = disposition_of(&outcomes[i - 1]);
+        if (!has_highest && own != MESSAGE_REJECTED && outcomes[i - 1].rid == highest) {
+            has_highest = true;
+        } else if ((dispositions >> own & 1U) != 0 && counts[own] > 1) {
+            counts[own]--;
+            remove_outcome(record, i - 1);
+        }
+    }
+}
+
+bool message_outcomes_cut(struct message_record *record)
+{
+    const struct message_outcome *outcomes = record->outcomes.items;
+    if (record->outcomes.count <= MESSAGE_OUTCOMES_MAX) {
+        return false;
+    }
+    size_t counts[MESSAGE_DISPOSITION_COUNT] = {0};
+    for (size_t i = 0; i < record->outcomes.count; i++) {
+        counts[disposition_of(&outcomes[i])]++;
+    }
+    remove_surplus(record, 1U << MESSAGE_REJECTED, counts);
+    remove_surplus(record, 1U << MESSAGE_DELIVERED, counts);
+    remove_surplus(record, ~0U, counts);
+    return true;
+}
+
+/* --------------------------------------------------------------------------------------- folding */
+
+/* The best match comes first: an address may have two numbers, and CEF logs have numbers of their own. */
+enum match { MATCH_BOTH, MATCH_ADDRESS, MATCH_NUMBER, MATCH_COUNT };
+
+static bool matches(const struct message_outcome *one, const struct message_outcome *other,
+                    enum match match)
+{
+    if (match != MATCH_ADDRESS && one->rid != other->rid) {
+        return false;
+    }
+    bool is_named = one->recipient.size > 0 && other->recipient.size > 0;
+    if (match == MATCH_NUMBER ? is_named
+                              : !is_named || !slice_equal(one->recipient, other->recipient)) {
+        return false;
+    }
+    return (disposition_of(one) == MESSAGE_REJECTED) == (disposition_of(other) == MESSAGE_REJECTED);
+}
+
+static void join(struct message_outcome *known, const struct message_outcome *other)
+{
+    bool yields = message_outcome_yields(known, other);
+    struct message_outcome both = yields ? *other : *known;
+    const struct message_outcome *rest = yields ? known : other;
+    if (both.response.size == 0 && rest->at_ms == 0) { /* An answer, and nothing it was said to. */
+        both.response = rest->response;
+    }
+    both.recipient = both.recipient.size > 0 ? both.recipient : rest->recipient;
+    both.rid = both.rid < rest->rid ? both.rid : rest->rid;
+    *known = both;
+}
+
+/* Join each outcome from `second` on to at most one before `second`. */
+static void pair_up(const struct codec_list *list, size_t second, enum match match, bool *paired)
+{
+    struct message_outcome *outcomes = list->items;
+    for (size_t i = second; i < list->count; i++) {
+        size_t j = paired[i] ? second : 0;
+        while (j < second && (paired[j] || !matches(&outcomes[j], &outcomes[i], match))) {
+            j++;
+        }
+        if (j < second) {
+            join(&outcomes[j], &outcomes[i]);
+            paired[i] = true;
+            paired[j] = true;
+        }
+    }
+}
+
+/* `part` lists a recipient as waiting, and `whole` does not list them. True if `whole` only left them out for lack
+ * of room: the fold must not restore their outdated outcome. */
+static bool is_outdated(const struct message_outcome *outcome, const struct message_record *part,
+                        const struct message_record *whole)
+{
+    const struct message_outcome *first = whole->outcomes.items;
+    enum message_disposition disposition = disposition_of(outcome);
+    if (!whole->cut || whole->outcomes.count < MESSAGE_OUTCOMES_MAX ||
+        ranks[disposition].is_final || outcome->rid >= highest_rid(whole)) {
+        return false;
+    }
+    bool is_only_answer = outcome->at_ms == 0;
+    bool has_ended = disposition == MESSAGE_PENDING && whole->finished &&
+                     whole->last_ms >= part->last_ms && outcome->rid > first->rid;
+    bool covers = whole->start_ms <= part->start_ms && whole->last_ms >= part->last_ms &&
+                  (whole->started || !part->started) && (whole->finished || !part->finished);
+    return covers || has_ended || is_only_answer;
+}
+
+/* A record of 0.1.0 says in one word what became of all. */
+static struct message_outcome overall_of(const struct message_record *record)
+{
+    bool is_told = record->outcomes.count > 0 || record->overall.disposition.size > 0 ||
+                   slice_equal(record->disposition, slice_of("pending")) ||
+                   slice_equal(record->disposition, slice_of("finished"));
+    return is_told ? record->overall
+                   : (struct message_outcome){.disposition = record->disposition,
+                                              .response = record->response,
+                                              .at_ms = record->last_ms};
+}
+
+struct status message_outcomes_fold(const struct message_record *one,
+                                    const struct message_record *other, struct arena *arena,
+                                    struct message_record *out)
+{
+    size_t second = one->outcomes.count;
+    size_t count = second + other->outcomes.count;
+    const struct message_outcome *lists[] = {one->outcomes.items, other->outcomes.items};
+    const struct message_outcome overall[] = {overall_of(one), overall_of(other)};
+    struct message_outcome *outcomes = arena_alloc(arena, count, sizeof(*outcomes));
+    bool *paired = arena_alloc(arena, count, sizeof(*paired));
+    if (outcomes == NULL || paired == NULL) {
+        return fail(STATUS_NO_MEMORY, "put a message together");
+    }
+    for (size_t i = 0; i < count; i++) {
+        outcomes[i] = i < second ? lists[0][i] : lists[1][i - second];
+        paired[i] = false;
+    }
+    out->overall = overall[message_outcome_yields(&overall[0], &overall[1])];
+    out->outcomes = (struct codec_list){.items = outcomes, .count = count};
+    for (enum match match = MATCH_BOTH; match < MATCH_COUNT; match++) {
+        pair_up(&out->outcomes, second, match, paired);
+    }
+    out->outcomes.count = 0;
+    for (size_t i = 0; i < count; i++) {
+        bool stays = i < second ? paired[i] || !is_outdated(&outcomes[i], one, other)
+                                : !paired[i] && !is_outdated(&outcomes[i], other, one);
+        if (stays) {
+            outcomes[out->outcomes.count++] = outcomes[i];
+        }
+    }
+    return OK;
+}

@@ -1,0 +1,137 @@
+/*
+ * What verdicts mean: the words of several engines and releases, in one word each.
+ *
+ * Verdicts quote links, addresses and file names, which a sender chooses. So a verdict is matched from its
+ * beginning, and never searched for a word.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <string.h>
+
+#include "protocol/record.h"
+
+/* The first row that fits counts. */
+static const struct {
+    const char *begins; /* "*" is any one word. */
+    const char *class;
+} rows[] = {
+    {"antivirus positive", "virus"},
+    {"antivirus repaired", "virus"},
+    {"anti-virus: POSITIVE", "virus"},
+    {"anti-spam: POSITIVE", "spam"},
+    {"anti-spam: SUSPECT", "suspect"},
+    {"Brightmail positive", "spam"},
+    {"graymail: POSITIVE", "marketing"},
+    {"GRAYMAIL positive", "marketing"},
+    {"marketing", "marketing"},
+    {"MALICIOUS", "malware"},
+    {"AMP: MALICIOUS", "malware"},
+    {"AMP file reputation verdict : MALICIOUS", "malware"},
+    {"AMP file reputation verdict : MALWARE", "malware"},
+    {"decision BLOCK_AMW", "malware"},
+    {"decision BLOCK_AMP", "malware"},
+    {"decision MONITOR_AMW", "malware"},
+    {"Threat feeds source * detected malicious", "malware"},
+    {"outbreak filter: POSITIVE", "outbreak"},
+    {"Outbreak Filters: verdict positive", "outbreak"},
+    {"SDR: Consolidated Sender Threat Level: * Threat Category: Phishing", "phishing"},
+    {"SDR: Consolidated Sender Reputation: * Threat Category: Phishing", "phishing"},
+    {"SDR: Consolidated Sender Threat Level: Untrusted", "sender"},
+    {"SDR: Consolidated Sender Threat Level: Questionable", "sender"},
+    {"DLP: VIOLATION", "dlp"},
+    {"DLP violation", "dlp"},
+    {"DKIM: fail", "dkim"},
+    {"DKIM: permfail", "dkim"},
+    {"DKIM: hardfail", "dkim"},
+    {"DMARC: fail", "dmarc"},
+    {"DMARC: Verification failed", "dmarc"},
+    {"DMARC: Message from domain * DMARC fail", "dmarc"},
+    {"SPF: * identity * Fail", "spf"},
+    {"SPF: * identity * SoftFail", "spf"},
+    {"URL * has category Phishing", "phishing"},
+    {"URL: * , URL category: Phishing", "phishing"},
+    {"URL", NULL}, /* Not the name of an engine, as the first word is below. */
+    {"* spam positive", "spam"},
+    {"* spam suspect", "suspect"},
+    {"* marketing", "marketing"},
+    {"* VIRAL", "virus"},
+};
+
+/* Blanks in quotes do not end a word. */
+static const char *skip_word(const char *at, const char *end)
+{
+    const char *quote =
+        *at == '\'' || *at == '"' ? memchr(at + 1, *at, (size_t)(end - at - 1)) : NULL;
+    at = quote != NULL ? quote : at;
+    const char *blank = memchr(at, ' ', (size_t)(end - at));
+    return blank != NULL ? blank : end;
+}
+
+static bool fits(struct slice verdict, const char *pattern)
+{
+    const char *at = verdict.data;
+    const char *end = at + verdict.size;
+    for (; *pattern != '\0'; pattern++) {
+        if (at == end || (*pattern != '*' && *pattern != *at)) {
+            return false;
+        }
+        at = *pattern == '*' ? skip_word(at, end) : at + 1;
+    }
+    return true;
+}
+
+const char *record_verdict_class(struct slice verdict)
+{
+    for (size_t i = 0; verdict.size > 0 && i < sizeof(rows) / sizeof(rows[0]); i++) {
+        if (fits(verdict, rows[i].begins)) {
+            return rows[i].class;
+        }
+    }
+    return NULL;
+}
+
+bool record_verdicts_have(const struct slice *verdicts, size_t count, const char *finding)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (slice_equal(slice_of(record_verdict_class(verdicts[i])), slice_of(finding))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* False if only a part of the text fits. */
+static bool append(char room[MESSAGE_TEXT_SIZE_MAX], size_t *size, struct slice text)
+{
+    struct slice part = slice_cut(text, MESSAGE_TEXT_SIZE_MAX - *size);
+    memcpy(room + *size, text.data, part.size);
+    *size += part.size;
+    return part.size == text.size;
+}
+
+static bool append_word(char room[MESSAGE_TEXT_SIZE_MAX], size_t *size, struct slice word)
+{
+    if (word.size <= RECORD_VERDICT_WORD_SIZE_MAX) {
+        return append(room, size, word);
+    }
+    const char *first = word.data;
+    struct slice head = slice_cut(word, RECORD_VERDICT_WORD_SIZE_MAX);
+    bool in_quotes =
+        (*first == '\'' || *first == '"') && memrchr(first, *first, head.size) == first;
+    return append(room, size, head) && append(room, size, slice_of("...")) &&
+           append(room, size, (struct slice){first, in_quotes ? 1 : 0});
+}
+
+struct slice record_verdict_shorten(struct slice verdict, char room[MESSAGE_TEXT_SIZE_MAX])
+{
+    const char *at = verdict.data;
+    const char *end = at + verdict.size;
+    size_t size = 0;
+    for (bool has_room = true; has_room && at < end;) {
+        const char *next = *at == ' ' ? at + 1 : skip_word(at, end);
+        const struct slice word = {at, (size_t)(next - at)};
+        has_room = next == end ? append(room, &size, word) : append_word(room, &size, word);
+        at = next;
+    }
+    return (struct slice){room, size};
+}

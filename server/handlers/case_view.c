@@ -1,0 +1,264 @@
+/*
+ * Cases, as they are shown.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "case_view.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "https/investigate.h"
+#include "node/call.h"
+#include "node/daemon.h"
+#include "node/view_text.h"
+#include "protocol/record.h"
+
+struct slice case_view_name(struct slice actor)
+{
+    static const char operator[] = "operator ";
+    const size_t size = sizeof operator- 1;
+    if (actor.size <= size || memcmp(actor.data, operator, size) != 0) {
+        return actor;
+    }
+    const struct slice name = {.data = (const char *)actor.data + size, .size = actor.size - size};
+    return slice_equal(name, slice_of(STORE_CLOUD_ACTOR)) ? actor : name;
+}
+
+struct status case_parse_id(struct slice text, uint64_t *out)
+{
+    char digits[RPC_CASE_ID_SIZE_MAX + 1];
+    char *end = digits;
+    *out = 0;
+    if (slice_to_text(text, digits, sizeof digits) && digits[0] >= '0' && digits[0] <= '9') {
+        *out = strtoull(digits, &end, 10);
+    }
+    return *end == '\0' && *out != 0
+               ? OK
+               : fail(STATUS_NOT_FOUND,
+                      "there is no such case\nSee all of them: muster case list.");
+}
+
+struct status case_find(struct call *call, struct slice name, uint64_t *out)
+{
+    if (name.size > 0) {
+        return case_parse_id(name, out);
+    }
+    struct status status =
+        store_case_current(call->daemon->store, &call->arena, slice_of(call->caller.actor), out);
+    return status.code == STATUS_NOT_FOUND
+               ? fail(STATUS_NOT_FOUND,
+                      "%s has no current case\nOpen one (muster case new), or "
+                      "choose one: muster case use CASE.",
+                      call->caller.actor)
+               : status;
+}
+
+static const char *const tlps[] = {
+    [TLP_WHITE] = "white", [TLP_GREEN] = "green", [TLP_AMBER] = "amber", [TLP_RED] = "red"};
+
+const char *case_view_tlp(uint64_t tlp)
+{
+    return tlp >= TLP_WHITE && tlp <= TLP_RED ? tlps[tlp] : "amber";
+}
+
+bool case_view_tlp_parse(struct slice name, uint64_t *out)
+{
+    for (uint64_t tlp = TLP_WHITE; tlp <= TLP_RED; tlp++) {
+        if (slice_equal(name, slice_of(tlps[tlp]))) {
+            *out = tlp;
+            return true;
+        }
+    }
+    return false;
+}
+
+static const char *deed_name(uint64_t deed)
+{
+    switch ((enum case_deed)deed) {
+    case CASE_OPENED: return "opened";
+    case CASE_ADDED: return "added";
+    case CASE_DROPPED: return "dropped";
+    case CASE_EDITED: return "edited";
+    case CASE_NOTED: return "noted";
+    case CASE_CLOUD_ADDED: return "cloud_added";
+    case CASE_CLOUD_DROPPED: return "cloud_dropped";
+    case CASE_CLOUD_EDITED: return "cloud_edited";
+    }
+    return "changed";
+}
+
+static bool view_observables(struct arena *arena, const struct case_view *view,
+                             struct codec_list *out)
+{
+    const struct case_observable *items = view->observables.items;
+    struct rpc_case_observable *rows = arena_alloc(arena, view->observables.count, sizeof *rows);
+    for (size_t i = 0; rows != NULL && i < view->observables.count; i++) {
+        const struct observable *observable = &items[i].observable;
+        bool address = slice_equal(observable->type, slice_of("ip")) ||
+                       slice_equal(observable->type, slice_of("ipv6"));
+        rows[i] = (struct rpc_case_observable){
+            .type = observable->type,
+            .value = observable->value,
+            .internal = address && record_ip_is_internal(observable->value),
+            .by = case_view_name(items[i].by),
+            .at_ms = items[i].at_ms,
+            .messages = UINT64_MAX,
+        };
+    }
+    *out = (struct codec_list){.items = rows, .count = view->observables.count};
+    return rows != NULL;
+}
+
+static bool view_notes(struct arena *arena, const struct case_view *view, struct codec_list *out)
+{
+    const struct case_note_view *items = view->notes.items;
+    struct rpc_case_remark *rows = arena_alloc(arena, view->notes.count, sizeof *rows);
+    for (size_t i = 0; rows != NULL && i < view->notes.count; i++) {
+        rows[i] = (struct rpc_case_remark){
+            .id = view_text(arena, "%llu", (unsigned long long)items[i].id),
+            .by = case_view_name(items[i].by),
+            .at_ms = items[i].at_ms,
+            .text = items[i].text.text,
+        };
+    }
+    *out = (struct codec_list){.items = rows, .count = view->notes.count};
+    return rows != NULL;
+}
+
+static bool view_activity(struct arena *arena, const struct case_view *view, struct codec_list *out)
+{
+    const struct case_activity *items = view->activity.items;
+    struct rpc_case_activity *rows = arena_alloc(arena, view->activity.count, sizeof *rows);
+    for (size_t i = 0; rows != NULL && i < view->activity.count; i++) {
+        rows[i] = (struct rpc_case_activity){
+            .at_ms = items[i].at_ms,
+            .by = case_view_name(items[i].by),
+            .what = slice_of(deed_name(items[i].deed)),
+            .count = items[i].count,
+        };
+    }
+    *out = (struct codec_list){.items = rows, .count = view->activity.count};
+    return rows != NULL;
+}
+
+static struct status view_related(struct call *call, const struct case_view *view,
+                                  struct codec_list *out)
+{
+    struct codec_list related;
+    struct status status =
+        store_case_related(call->daemon->store, &call->arena, view, RPC_CASE_RELATED_MAX, &related);
+    const struct case_relative *items = related.items;
+    struct rpc_case_relative *rows =
+        failed(status) ? NULL : arena_alloc(&call->arena, related.count, sizeof *rows);
+    if (rows == NULL) {
+        return failed(status) ? status : fail(STATUS_NO_MEMORY, "show a case");
+    }
+    for (size_t i = 0; i < related.count; i++) {
+        rows[i] = (struct rpc_case_relative){
+            .id = view_text(&call->arena, "%llu", (unsigned long long)items[i].id),
+            .title = items[i].title,
+            .value = items[i].value,
+        };
+    }
+    *out = (struct codec_list){.items = rows, .count = related.count};
+    return OK;
+}
+
+/* ---- The cloud ---- */
+
+/* What the cloud has of it is shown there by its id; what it has not yet, by the observables themselves. */
+static struct slice view_investigation(struct call *call, const struct case_view *view,
+                                       enum region region)
+{
+    const struct case_observable *items = view->observables.items;
+    struct investigated *all = arena_alloc(&call->arena, view->observables.count, sizeof *all);
+    struct slice url = {0};
+    if (view->saved_revision == view->revision && view->fault == CASE_FAULT_NONE) {
+        url = investigate_casebook(region, view->cloud_id, &call->arena);
+    }
+    if (url.size > 0 || all == NULL) {
+        return url;
+    }
+    for (size_t i = 0; i < view->observables.count; i++) {
+        all[i] = (struct investigated){items[i].observable.type, items[i].observable.value};
+    }
+    return investigate_observables(region, all, view->observables.count, &call->arena);
+}
+
+static const char *cloud_word(const struct case_view *view)
+{
+    switch ((enum case_fault)view->fault) {
+    case CASE_FAULT_REFUSED: return "failed";
+    case CASE_FAULT_DELETED: return "deleted";
+    case CASE_FAULT_FOREIGN: return "foreign";
+    case CASE_FAULT_NONE: break;
+    }
+    return view->saved_revision == view->revision ? "saved" : "waiting";
+}
+
+static struct status view_cloud(struct call *call, const struct case_view *view,
+                                struct rpc_case *out)
+{
+    struct credential_view credential = {0};
+    struct registration_view registration = {0};
+    enum region region = REGION_AMERICAS;
+    struct status status =
+        store_credential(call->daemon->store, &call->arena, (struct slice){0}, &credential);
+    bool has_client = !failed(status);
+    if (status.code == STATUS_NOT_FOUND) {
+        status = store_registration(call->daemon->store, &call->arena, &registration);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    if (has_client || view->saved_revision != 0) {
+        out->cloud = slice_of(cloud_word(view));
+    }
+    if (call->daemon->cloud != NULL && out->cloud.size > 0 && out->error.size == 0 &&
+        view->saved_revision != view->revision) {
+        char reason[STATUS_MESSAGE_SIZE];
+        cloud_case_explain(call->daemon->cloud, reason);
+        out->error = arena_copy(&call->arena, slice_of(reason));
+    }
+    const struct slice name = has_client ? credential.region : registration.region;
+    if (name.size > 0 && failed(region_parse(name, &region))) {
+        return OK; /* No page to lead to. */
+    }
+    out->investigate_url = view_investigation(call, view, region);
+    return OK;
+}
+
+struct status case_view(struct call *call, uint64_t id, struct rpc_case *out)
+{
+    struct case_view view;
+    uint64_t current = 0;
+    struct store *store = call->daemon->store;
+    struct status status = store_case(store, &call->arena, id, &view);
+    if (failed(status)) {
+        return status;
+    }
+    (void)!failed(store_case_current(store, &call->arena, slice_of(call->caller.actor), &current));
+    *out = (struct rpc_case){
+        .id = view_text(&call->arena, "%llu", (unsigned long long)id),
+        .title = view.title,
+        .description = view.description,
+        .tlp = slice_of(case_view_tlp(view.tlp)),
+        .revision = view.revision,
+        .created_ms = view.created_ms,
+        .created_by = case_view_name(view.created_by),
+        .changed_ms = view.changed_ms,
+        .saved_ms = view.saved_ms,
+        .saved_revision = view.saved_revision,
+        .error = view.error,
+        .current = current == id,
+        .freshness = daemon_freshness(call->daemon, call->options.stale),
+    };
+    if (!view_observables(&call->arena, &view, &out->observables) ||
+        !view_notes(&call->arena, &view, &out->notes) ||
+        !view_activity(&call->arena, &view, &out->activity)) {
+        return fail(STATUS_NO_MEMORY, "show a case");
+    }
+    status = view_related(call, &view, &out->related);
+    return failed(status) ? status : view_cloud(call, &view, out);
+}

@@ -1,0 +1,28 @@
+/*
+ * A case in the words of the RPC.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_CASE_VIEW_H
+#define SERVER_CASE_VIEW_H
+
+#include "protocol/cases.h"
+
+struct call;
+
+/* Whoever did it: operators by their names, which is how the page knows them. */
+struct slice case_view_name(struct slice actor);
+
+/* The named case, or the caller's current one. STATUS_NOT_FOUND says what helps. */
+MUST_USE struct status case_find(struct call *call, struct slice name, uint64_t *out);
+
+/* The number of a case or a note. */
+MUST_USE struct status case_parse_id(struct slice text, uint64_t *out);
+
+/* For the caller, in its arena. STATUS_NOT_FOUND. */
+MUST_USE struct status case_view(struct call *call, uint64_t id, struct rpc_case *out);
+
+const char *case_view_tlp(uint64_t tlp);
+bool case_view_tlp_parse(struct slice name, uint64_t *out);
+
+#endif

@@ -1,0 +1,199 @@
+/*
+ * Handlers of case.find, case.mirror and case.refresh: what people ask the cloud about casebooks, through the
+ * leader. Saving cases there needs no call: see server/cloud/casebook.h.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/random.h"
+#include "case_view.h"
+#include "cloud/casebook_json.h"
+#include "cloud/cloud_pivot.h"
+#include "handlers.h"
+#include "https/json_read.h"
+#include "node/call.h"
+#include "node/daemon.h"
+#include "reports/case_trend.h"
+
+#define FIND_TEXT_MAX 200U /* Bytes; each may take three in the address. */
+
+/* ---- case.refresh ---- */
+
+static void reply_case(struct call *call, struct rpc_case *casebook)
+{
+    call_reply(call, casebook);
+}
+
+static void on_refreshed(void *argument, struct status status)
+{
+    struct call *call = argument;
+    struct rpc_case *casebook = arena_alloc(&call->arena, 1, sizeof *casebook);
+    if (!failed(status)) {
+        status = casebook == NULL ? fail(STATUS_NO_MEMORY, "show a case")
+                                  : case_view(call, *(const uint64_t *)call->state, casebook);
+    }
+    if (!call->answered && failed(status)) {
+        call_fail(call, status);
+    } else if (!call->answered) {
+        case_trend_begin(call, casebook, reply_case);
+    }
+    call_release(call);
+}
+
+void handle_case_refresh(struct call *call)
+{
+    struct rpc_case_id params;
+    uint64_t *id = arena_alloc(&call->arena, 1, sizeof *id);
+    if (!asks_leader(call) || !call_params(call, &params)) {
+        return;
+    }
+    struct status status = id == NULL ? fail(STATUS_NO_MEMORY, "refresh a case")
+                                      : case_find(call, params.casebook, id);
+    if (!failed(status) && call->caller.role == RPC_ROLE_VIEWER) {
+        status = cloud_open_to_viewers(call->daemon->cloud);
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+        return;
+    }
+    call->state = id;
+    call_hold(call);
+    cloud_case_refresh(call->daemon->cloud, *id, on_refreshed, call);
+}
+
+/* ---- case.find ---- */
+
+static struct status view_found(struct call *call, const json_t *found, struct rpc_cloud_cases *out)
+{
+    size_t count = json_array_size(found);
+    struct rpc_cloud_case *rows = arena_alloc(&call->arena, count, sizeof *rows);
+    if (rows == NULL) {
+        return fail(STATUS_NO_MEMORY, "list casebooks");
+    }
+    out->cases.items = rows;
+    for (size_t i = 0; i < count && out->cases.count < RPC_CLOUD_CASES_MAX; i++) {
+        const json_t *one = json_array_get(found, i);
+        struct case_content content;
+        if (failed(casebook_read(one, &call->arena, &content))) {
+            continue; /* It could not be mirrored. */
+        }
+        struct slice owner = json_text(one, "owner");
+        rows[out->cases.count++] = (struct rpc_cloud_case){
+            .cloud_id = content.cloud_id,
+            .title = content.title,
+            .count = content.observables.count,
+            .by = owner.size > RPC_ACTOR_SIZE_MAX ? (struct slice){0}
+                                                  : arena_copy(&call->arena, owner),
+        };
+    }
+    return OK;
+}
+
+static void on_found(void *argument, struct status status, struct slice body)
+{
+    struct call *call = argument;
+    struct rpc_cloud_cases view = {0};
+    json_t *found = failed(status) ? NULL : json_read(body);
+    if (!failed(status)) {
+        status = json_is_array(found)
+                     ? view_found(call, found, &view)
+                     : fail(STATUS_UNREACHABLE, "the cloud's answer is incomplete");
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        call_reply(call, &view);
+    }
+    json_decref(found);
+    call_release(call);
+}
+
+void handle_case_find(struct call *call)
+{
+    struct rpc_case_find params;
+    char path[CTIA_PATH_SIZE] = "/ctia/casebook/search?limit=20&simple_query=";
+    if (!call_params(call, &params)) {
+        return;
+    }
+    if (params.text.size == 0 || params.text.size > FIND_TEXT_MAX) {
+        call_fail(call, fail(STATUS_INVALID, "text: expected 1 to %u bytes", FIND_TEXT_MAX));
+        return;
+    }
+    size_t size = strlen(path);
+    const unsigned char *bytes = params.text.data;
+    for (size_t i = 0; i < params.text.size; i++) {
+        size += (size_t)snprintf(path + size, sizeof path - size,
+                                 isalnum(bytes[i]) ? "%c" : "%%%02X", bytes[i]);
+    }
+    call_hold(call);
+    cloud_ask_casebooks(call->daemon->cloud, path, on_found, call);
+}
+
+/* ---- case.mirror ---- */
+
+static void reply_change(struct call *call, struct rpc_case *casebook)
+{
+    const struct rpc_case_change change = {.casebook = *casebook};
+    call_reply(call, &change);
+}
+
+static void on_mirrored(struct call *call, struct apply_outcome outcome)
+{
+    struct rpc_case *casebook = arena_alloc(&call->arena, 1, sizeof *casebook);
+    struct status status = casebook == NULL ? fail(STATUS_NO_MEMORY, "show a case")
+                                            : case_view(call, outcome.value, casebook);
+    if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        case_trend_begin(call, casebook, reply_change);
+    }
+}
+
+static void on_read(void *argument, struct status status, struct slice body)
+{
+    struct call *call = argument;
+    struct rpc_case_mirror params;
+    uint8_t key[STORE_REQUEST_SIZE_MAX];
+    struct command command = {.type = COMMAND_CASE_MIRROR};
+    struct case_mirror *mirror = &command.body.case_mirror;
+    json_t *root = failed(status) ? NULL : json_read(body);
+    random_bytes(key, sizeof key);
+    if (!failed(status)) {
+        status = casebook_read(root, &call->arena, &mirror->content);
+    }
+    if (call->answered) {
+        /* Its deadline passed meanwhile. */
+    } else if (failed(status)) {
+        call_fail(call, status);
+    } else if (call_params(call, &params)) {
+        mirror->request = params.request_id;
+        mirror->key = (struct slice){.data = key, .size = sizeof key};
+        call_propose(call, &command, on_mirrored);
+    }
+    json_decref(root);
+    call_release(call);
+}
+
+void handle_case_mirror(struct call *call)
+{
+    struct rpc_case_mirror params;
+    char path[CTIA_PATH_SIZE];
+    char id[RPC_ID_SIZE_MAX + 1];
+    if (!call_params(call, &params)) {
+        return;
+    }
+    bool is_id = slice_to_text(params.cloud_id, id, sizeof id) && strncmp(id, "casebook-", 9) == 0;
+    for (const char *at = id; is_id && *at != '\0'; at++) {
+        is_id = isalnum((unsigned char)*at) != 0 || *at == '-';
+    }
+    if (!is_id) {
+        call_fail(call, fail(STATUS_INVALID, "cloud_id: expected an id returned by case.find"));
+        return;
+    }
+    (void)snprintf(path, sizeof path, "/ctia/casebook/%s", id);
+    call_hold(call);
+    cloud_ask_casebooks(call->daemon->cloud, path, on_read, call);
+}

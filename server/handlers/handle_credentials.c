@@ -1,0 +1,335 @@
+/*
+ * Handlers of credentials.*: API clients shared by the cluster. A password comes in once, is sealed
+ * before it is proposed, and never goes out again.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "base/random.h"
+#include "base/secret.h"
+#include "handlers.h"
+#include "health/views.h"
+#include "https/region.h"
+#include "https/scopes.h"
+#include "node/call.h"
+#include "node/daemon.h"
+#include "node/view_text.h"
+#include "store/seal.h"
+
+static bool view_features(struct call *call, const struct credential_view *credential,
+                          struct codec_list *out)
+{
+    struct rpc_feature *features = arena_alloc(&call->arena, FEATURE_COUNT, sizeof *features);
+    if (features == NULL) {
+        return false;
+    }
+    for (int feature = 0; feature < FEATURE_COUNT; feature++) {
+        char missing[FEATURE_MISSING_SIZE] = ""; /* Of those that are refused it is not known. */
+        bool available = credential->verified &&
+                         feature_available((enum feature)feature, credential->scopes, missing);
+        features[feature] = (struct rpc_feature){
+            .feature = slice_of(feature_name((enum feature)feature)),
+            .available = available,
+            .missing = arena_copy(&call->arena, slice_of(missing)),
+        };
+    }
+    *out = (struct codec_list){.items = features, .count = FEATURE_COUNT};
+    return true;
+}
+
+static struct status view_credential(struct call *call, const struct credential_view *view,
+                                     struct rpc_credential *out)
+{
+    *out = (struct rpc_credential){
+        .name = view->name,
+        .client_id = view->client_id,
+        .region = view->region,
+        .selected = view->selected,
+        .verified = view->verified,
+        .verified_at_ms = view->verified_at_ms,
+        .scopes = view->scopes,
+        .error = view->error,
+        .put_at_ms = view->put_at_ms,
+    };
+    if (view->verified_at_ms != 0 && !view_features(call, view, &out->features)) {
+        return fail(STATUS_NO_MEMORY, "describe credentials");
+    }
+    return OK;
+}
+
+void handle_credentials_list(struct call *call)
+{
+    struct codec_list credentials;
+    struct status status = store_credentials(call->daemon->store, &call->arena, &credentials);
+    struct rpc_credential *rows =
+        failed(status) ? NULL : arena_alloc(&call->arena, credentials.count, sizeof *rows);
+    if (!failed(status) && rows == NULL) {
+        status = fail(STATUS_NO_MEMORY, "list credentials");
+    }
+    for (size_t i = 0; !failed(status) && i < credentials.count; i++) {
+        const struct credential_view *all = credentials.items;
+        status = view_credential(call, &all[i], &rows[i]);
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+        return;
+    }
+    const struct rpc_credentials view = {
+        .credentials = {.items = rows, .count = credentials.count},
+        .freshness = daemon_freshness(call->daemon, call->options.stale),
+    };
+    call_reply(call, &view);
+}
+
+/* Answer with the credentials of this name as they are now. */
+static void reply_credential(struct call *call, struct slice name)
+{
+    struct credential_view view;
+    struct rpc_credential answer;
+    struct status status = store_credential(call->daemon->store, &call->arena, name, &view);
+    if (!failed(status)) {
+        status = view_credential(call, &view, &answer);
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        call_reply(call, &answer);
+    }
+}
+
+static void on_verified(void *argument, struct status status)
+{
+    struct call *call = argument;
+    struct rpc_name params;
+    if (call->answered) {
+        /* Its deadline passed meanwhile. */
+    } else if (failed(status)) {
+        call_fail(call, status);
+    } else if (call_params(call, &params)) {
+        reply_credential(call, params.name);
+    }
+    call_release(call);
+}
+
+/* ---- Adding and replacing ---- */
+
+/* What is to be stored, from what was asked for and what is there. */
+struct addition {
+    struct rpc_credential_add params;
+    struct credential_view present; /* Generation 0: none of this name. */
+    struct credential_view next;
+    struct buffer sealed;
+};
+
+static struct status choose_region(struct call *call, struct addition *addition)
+{
+    struct registration_view registration;
+    struct slice wanted = addition->params.region;
+    enum region region;
+    struct status status = OK;
+    if (wanted.size == 0) {
+        wanted = addition->present.region;
+    }
+    if (wanted.size == 0) {
+        status = store_registration(call->daemon->store, &call->arena, &registration);
+        wanted = registration.region;
+    }
+    if (!failed(status) && wanted.size == 0) {
+        status = fail(STATUS_INVALID, "no region was given and none is set: specify one, or enable "
+                                      "the registration in a region first");
+    }
+    if (!failed(status)) {
+        status = region_parse(wanted, &region);
+    }
+    if (!failed(status)) {
+        addition->next.region = slice_of(region_name(region));
+    }
+    return status;
+}
+
+static struct status find_present(struct call *call, struct addition *addition)
+{
+    const struct rpc_credential_add *params = &addition->params;
+    struct status status =
+        store_credential(call->daemon->store, &call->arena, params->name, &addition->present);
+    if (status.code == STATUS_NOT_FOUND) {
+        addition->present = (struct credential_view){0};
+        return OK;
+    }
+    if (!failed(status) && !params->replace) {
+        return fail(STATUS_REFUSED,
+                    "an API client called %.*s already exists\n"
+                    "To replace it: `muster credentials add %.*s --replace`. Or give another name.",
+                    SLICE_ARG(params->name), SLICE_ARG(params->name));
+    }
+    return status;
+}
+
+static struct status seal_password(struct call *call, struct addition *addition)
+{
+    const struct keyring *keys = &call->daemon->identity.keys;
+    const struct credential_view *next = &addition->next;
+    uint8_t nonce[SEAL_NONCE_SIZE];
+    random_bytes(nonce, sizeof nonce);
+    struct seal_purpose purpose = seal_purpose_of_credential(next->name, next->generation);
+    return seal_close(secret_slice(&keys->key), (uint32_t)keys->epoch, &purpose, nonce,
+                      addition->params.password, &addition->sealed);
+}
+
+/* False if the call was answered. The password, sealed, is to be released in any case. */
+static bool prepare(struct call *call, struct addition *addition)
+{
+    *addition = (struct addition){0};
+    struct rpc_credential_add *params = &addition->params;
+    if (!call_params(call, params)) {
+        return false;
+    }
+    struct status status = params->name.size == 0 ? fail(STATUS_INVALID, "the name is empty")
+                                                  : find_present(call, addition);
+    if (!failed(status)) {
+        addition->next = (struct credential_view){
+            .name = params->name,
+            .client_id =
+                params->client_id.size > 0 ? params->client_id : addition->present.client_id,
+            .generation = addition->present.generation + 1,
+        };
+        status = choose_region(call, addition);
+    }
+    if (!failed(status) && (addition->next.client_id.size == 0 || params->password.size == 0)) {
+        status = fail(STATUS_INVALID, "client id and password cannot be empty");
+    }
+    if (!failed(status)) {
+        status = seal_password(call, addition);
+        addition->next.sealed_password = buffer_slice(&addition->sealed);
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+    }
+    return !failed(status);
+}
+
+static void on_added(struct call *call, struct apply_outcome outcome)
+{
+    struct rpc_credential_add params;
+    (void)outcome;
+    if (call_params(call, &params)) {
+        reply_credential(call, params.name);
+    }
+}
+
+static void store_addition(struct call *call, const struct addition *addition)
+{
+    const struct credential_view *next = &addition->next;
+    struct command command = {
+        .type = COMMAND_CREDENTIAL_PUT,
+        .body.credential_put =
+            {
+                .name = next->name,
+                .client_id = next->client_id,
+                .sealed_password = next->sealed_password,
+                .region = next->region,
+                .generation = next->generation,
+                .key_epoch = call->daemon->identity.keys.epoch,
+            },
+    };
+    call_propose(call, &command, on_added);
+}
+
+/* The one in use stays: say why, and what else can be done. */
+static void keep_present(struct call *call, struct status status)
+{
+    bool refused = status.code == STATUS_REFUSED;
+    struct slice words =
+        view_text(&call->arena, "%s: %s; the present API client stays in use\n%s",
+                  refused ? "the cloud refuses the new API client" : "the cloud could not be asked",
+                  status.message,
+                  refused ? "Check its id and its password, and repeat the command."
+                          : "Repeat the command later. With --force it is replaced untested.");
+    call_error(call, refused ? RPC_REFUSED : RPC_UNREACHABLE, words);
+}
+
+static void on_tried(void *argument, struct status status)
+{
+    struct call *call = argument;
+    struct addition addition;
+    if (call->answered) {
+        /* Its deadline passed meanwhile. */
+    } else if (failed(status)) {
+        keep_present(call, status);
+    } else {
+        if (prepare(call, &addition)) { /* Anew: the present one may be another by now. */
+            store_addition(call, &addition);
+        }
+        buffer_release(&addition.sealed);
+    }
+    call_release(call);
+}
+
+static void try_addition(struct call *call, struct addition *addition)
+{
+    call_hold(call);
+    struct status status = cloud_try(call->daemon->cloud, &addition->next, on_tried, call);
+    if (failed(status)) {
+        on_tried(call, status);
+    }
+}
+
+void handle_credentials_add(struct call *call)
+{
+    struct addition addition;
+    if (prepare(call, &addition)) {
+        if (addition.present.verified && !addition.params.force) {
+            try_addition(call, &addition);
+        } else {
+            store_addition(call, &addition);
+        }
+    }
+    buffer_release(&addition.sealed);
+}
+
+void handle_credentials_verify(struct call *call)
+{
+    struct rpc_name params;
+    if (!call_params(call, &params)) {
+        return;
+    }
+    call_hold(call);
+    cloud_verify(call->daemon->cloud, params.name, on_verified, call);
+}
+
+static void on_selected(struct call *call, struct apply_outcome outcome)
+{
+    (void)outcome;
+    call_done(call, "selected");
+}
+
+void handle_credentials_select(struct call *call)
+{
+    struct rpc_name params;
+    if (!call_params(call, &params)) {
+        return;
+    }
+    struct command command = {
+        .type = COMMAND_CREDENTIAL_SELECT,
+        .body.credential_select = {.name = params.name},
+    };
+    call_propose(call, &command, on_selected);
+}
+
+static void on_removed(struct call *call, struct apply_outcome outcome)
+{
+    (void)outcome;
+    call_done(call, "removed");
+}
+
+void handle_credentials_remove(struct call *call)
+{
+    struct rpc_name params;
+    if (!call_params(call, &params)) {
+        return;
+    }
+    struct command command = {
+        .type = COMMAND_CREDENTIAL_REMOVE,
+        .body.credential_remove = {.name = params.name},
+    };
+    call_propose(call, &command, on_removed);
+}

@@ -1,0 +1,321 @@
+/*
+ * Handlers of operator.* and audit.*.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <string.h>
+
+#include "base/clock.h"
+#include "base/hex.h"
+#include "base/secret.h"
+#include "base/x509.h"
+#include "handlers.h"
+#include "health/deep_read.h"
+#include "health/views.h"
+#include "node/call.h"
+#include "node/daemon.h"
+#include "node/issue.h"
+
+#define OPERATOR_DAYS_DEFAULT 365
+#define PAGE_LIMIT_DEFAULT 100
+#define DAY_MS UINT64_C(86400000)
+
+static bool role_parse(struct slice name, uint64_t *out)
+{
+    static const enum role roles[] = {ROLE_VIEWER, ROLE_OPERATOR, ROLE_ADMIN};
+    for (size_t i = 0; i < sizeof roles / sizeof roles[0]; i++) {
+        if (slice_equal(name, slice_of(rpc_role_name((enum rpc_role)roles[i])))) {
+            *out = roles[i];
+            return true;
+        }
+    }
+    return false;
+}
+
+static void on_added(struct call *call, struct apply_outcome outcome)
+{
+    const struct rpc_operator_added *added = call->state;
+    (void)outcome;
+    call_reply(call, added);
+}
+
+/*
+ * Whoever has the name has a certificate that is refused as soon as the new one is there. With the same role
+ * that is how a certificate is renewed; with another it is more likely a second person of that name, and
+ * must be asked for.
+ */
+static struct status check_replaced(struct call *call, const struct rpc_operator_add *params,
+                                    uint64_t role, bool *replaced)
+{
+    struct codec_list operators = {0};
+    struct status status = store_operators(call->daemon->store, &call->arena, &operators);
+    const struct operator_view *all = operators.items;
+    *replaced = false;
+    for (size_t i = 0; i < operators.count && !failed(status); i++) {
+        if (!slice_equal(all[i].name, params->name)) {
+            continue;
+        }
+        *replaced = true;
+        if (all[i].role != role && !params->replace) {
+            status = fail(STATUS_REFUSED,
+                          "%.*s is already an operator, with the role %s\n"
+                          "Choose another name, or use --replace.",
+                          SLICE_ARG(params->name), rpc_role_name((enum rpc_role)all[i].role));
+        }
+    }
+    return status;
+}
+
+/* Whose key is at which address, for the tool, which believes no other with a secret. */
+static struct status name_nodes(struct call *call, struct buffer *out)
+{
+    struct codec_list members = {0};
+    struct status status = store_members(call->daemon->store, &call->arena, &members);
+    const struct member *member = members.items;
+    for (size_t i = 0; i < members.count && !failed(status); i++) {
+        uint8_t hash[X509_HASH_SIZE];
+        char key[2 * X509_HASH_SIZE + 1];
+        if (member[i].standing == STANDING_REMOVED || member[i].standing == STANDING_JOINING ||
+            member[i].rpc_address.size == 0 || failed(x509_key_hash(member[i].certificate, hash))) {
+            continue;
+        }
+        hex_encode((struct slice){.data = hash, .size = sizeof hash}, key);
+        status = buffer_print(out, RPC_NODE_LINE "%.*s %s\n", SLICE_ARG(member[i].rpc_address), key)
+                     ? OK
+                     : fail(STATUS_NO_MEMORY, "add operator");
+    }
+    return status;
+}
+
+/* The key is made here, given once, and kept nowhere. */
+static struct status make_operator(struct call *call, const struct rpc_operator_add *params,
+                                   uint8_t fingerprint[X509_HASH_SIZE],
+                                   struct rpc_operator_added *out)
+{
+    struct daemon *daemon = call->daemon;
+    struct secret key = {0};
+    struct buffer request = {0};
+    struct buffer chain = {0};
+    uint64_t days = params->days == 0 ? OPERATOR_DAYS_DEFAULT : params->days;
+    struct status status = x509_make_key(&key);
+    if (!failed(status)) {
+        status = x509_make_request(secret_slice(&key), params->name, &request);
+    }
+    if (!failed(status)) {
+        status = issue_certificate(daemon, ISSUE_OPERATOR, buffer_slice(&request), params->name,
+                                   days, &chain);
+    }
+    if (!failed(status)) {
+        status = x509_fingerprint(buffer_slice(&chain), fingerprint);
+    }
+    if (!failed(status)) {
+        status = x509_not_after_ms(buffer_slice(&chain), &out->not_after_ms);
+    }
+    if (!failed(status)) {
+        const struct buffer *ca = &daemon->identity.ca_certificate;
+        out->key = arena_copy(&call->arena, secret_slice(&key));
+        status =
+            buffer_append(&chain, ca->data, ca->size) ? OK : fail(STATUS_NO_MEMORY, "add operator");
+        if (!failed(status)) {
+            status = name_nodes(call, &chain);
+        }
+        out->certificate = arena_copy(&call->arena, buffer_slice(&chain));
+    }
+    secret_release(&key);
+    buffer_release(&request);
+    buffer_release(&chain);
+    return status;
+}
+
+void handle_operator_add(struct call *call)
+{
+    struct rpc_operator_add params;
+    uint8_t fingerprint[X509_HASH_SIZE];
+    uint64_t role = ROLE_NONE;
+    struct rpc_operator_added *added = arena_alloc(&call->arena, 1, sizeof *added);
+    if (!call_params(call, &params)) {
+        return;
+    }
+    struct status status = added == NULL ? fail(STATUS_NO_MEMORY, "add operator") : OK;
+    if (!failed(status) && !role_parse(params.role, &role)) {
+        status = fail(STATUS_INVALID, "the role must be viewer, operator or admin");
+    }
+    if (!failed(status)) {
+        status = check_replaced(call, &params, role, &added->replaced);
+    }
+    if (!failed(status) && params.web.size > 0) {
+        add_web_operator(call, &params, role, added->replaced);
+        return;
+    }
+    if (!failed(status)) {
+        status = make_operator(call, &params, fingerprint, added);
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+        return;
+    }
+    call->state = added;
+    struct command command = {
+        .type = COMMAND_OPERATOR_PUT,
+        .body.operator_put =
+            {
+                .name = params.name,
+                .role = role,
+                .fingerprint = {.data = fingerprint, .size = sizeof fingerprint},
+                .not_after_ms = added->not_after_ms,
+            },
+    };
+    call_propose(call, &command, on_added);
+}
+
+static struct slice hex_text(struct call *call, struct slice bytes)
+{
+    char *text = arena_alloc(&call->arena, 2 * bytes.size + 1, 1);
+    if (text == NULL) {
+        return (struct slice){0};
+    }
+    hex_encode(bytes, text);
+    return slice_of(text);
+}
+
+void handle_operator_list(struct call *call)
+{
+    struct codec_list operators = {0};
+    struct status status = store_operators(call->daemon->store, &call->arena, &operators);
+    struct rpc_operator *rows =
+        failed(status) ? NULL : arena_alloc(&call->arena, operators.count, sizeof *rows);
+    if (failed(status) || rows == NULL) {
+        call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "list operators"));
+        return;
+    }
+    const struct operator_view *all = operators.items;
+    for (size_t i = 0; i < operators.count; i++) {
+        rows[i] = (struct rpc_operator){
+            .name = all[i].name,
+            .role = slice_of(rpc_role_name((enum rpc_role)all[i].role)),
+            .fingerprint = hex_text(call, all[i].fingerprint),
+            .not_after_ms = all[i].not_after_ms,
+            .web = all[i].password.size > 0,
+        };
+    }
+    const struct rpc_operators view = {
+        .operators = {.items = rows, .count = operators.count},
+        .freshness = daemon_freshness(call->daemon, call->options.stale),
+    };
+    call_reply(call, &view);
+}
+
+static void on_removed(struct call *call, struct apply_outcome outcome)
+{
+    (void)outcome;
+    call_done(call, "removed; each member refuses the certificate as soon as it hears of this");
+}
+
+void handle_operator_remove(struct call *call)
+{
+    struct rpc_name params;
+    if (!call_params(call, &params)) {
+        return;
+    }
+    struct command command = {
+        .type = COMMAND_OPERATOR_REMOVE,
+        .body.operator_remove = {.name = params.name},
+    };
+    call_propose(call, &command, on_removed);
+}
+
+/* ---- Audit ---- */
+
+static bool is_audited(struct slice method)
+{
+    for (unsigned type = 1; type < COMMAND_TYPE_COUNT; type++) {
+        if (!command_exists((enum command_type)type)) {
+            continue;
+        }
+        if (slice_equal(method, slice_of(command_name((enum command_type)type)))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void handle_audit_list(struct call *call)
+{
+    struct rpc_audit_query params;
+    struct codec_list lines = {0};
+    uint64_t next = 0;
+    if (!call_params(call, &params)) {
+        return;
+    }
+    if (params.method.size > 0 && !is_audited(params.method)) {
+        call_fail(call,
+                  fail(STATUS_INVALID,
+                       "the audit has no method %.*s\n`muster audit list` shows them under WHAT, "
+                       "such as registration_begin or export_pause.",
+                       SLICE_ARG(params.method)));
+        return;
+    }
+    const struct audit_filter filter = {
+        .after_sequence = params.after,
+        .newest_first = params.newest_first,
+        .before_sequence = params.before,
+        .since_ms = params.since_ms,
+        .until_ms = params.until_ms,
+        .actor = params.actor,
+        .command = params.method,
+    };
+    struct status status =
+        store_audit_find(call->daemon->store, &call->arena, &filter,
+                         params.limit == 0 ? PAGE_LIMIT_DEFAULT : params.limit, &lines, &next);
+    struct rpc_audit_line *rows =
+        failed(status) ? NULL : arena_alloc(&call->arena, lines.count, sizeof *rows);
+    if (failed(status) || rows == NULL) {
+        call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "list the audit"));
+        return;
+    }
+    const struct audit_view *all = lines.items;
+    for (size_t i = 0; i < lines.count; i++) {
+        rows[i] = (struct rpc_audit_line){
+            .sequence = all[i].sequence,
+            .at_ms = all[i].at_ms,
+            .actor = all[i].actor,
+            .origin = all[i].origin,
+            .command = all[i].command,
+            .target = all[i].target,
+            .outcome = all[i].outcome,
+            .comment = all[i].comment,
+            .hash = hex_text(call, (struct slice){.data = all[i].hash, .size = STORE_HASH_SIZE}),
+        };
+    }
+    const struct rpc_audit view = {
+        .lines = {.items = rows, .count = lines.count},
+        .next = next,
+        .freshness = daemon_freshness(call->daemon, call->options.stale),
+    };
+    call_reply(call, &view);
+}
+
+static void on_verified(struct call *call, const struct deep_read *read)
+{
+    if (failed(read->status) && read->status.code != STATUS_CORRUPT) {
+        call_fail(call, read->status);
+        return;
+    }
+    const struct rpc_audit_verified verified = {
+        .lines = read->audit.line_count,
+        .good = !failed(read->status),
+        .error = slice_of(read->status.message),
+        .trimmed = read->audit.trimmed,
+        .anchor = read->audit.trimmed == 0
+                      ? (struct slice){0}
+                      : hex_text(call, (struct slice){.data = read->audit.anchor,
+                                                      .size = STORE_HASH_SIZE}),
+        .freshness = daemon_freshness(call->daemon, call->options.stale),
+    };
+    call_reply(call, &verified);
+}
+
+void handle_audit_verify(struct call *call)
+{
+    deep_read_begin(call, DEEP_READ_AUDIT, on_verified);
+}

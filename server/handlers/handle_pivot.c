@@ -1,0 +1,381 @@
+/*
+ * Handlers of pivot.*: the verdicts and menu of an observable. Texts are searched on the node that
+ * is asked; the cloud is asked by the leader alone, and never about internal addresses.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <string.h>
+
+#include "base/clock.h"
+#include "cloud/cloud_pivot.h"
+#include "handlers.h"
+#include "https/investigate.h"
+#include "node/call.h"
+#include "node/daemon.h"
+#include "protocol/pivot.h"
+
+#define SPARE_MS 500U /* Before the call's deadline, so that a partial answer still arrives. */
+#define INTERNAL "this is an internal address: the cloud is never asked about it"
+
+/* ---- pivot.find ---- */
+
+bool is_found_here(const struct call *call)
+{
+    struct arena arena = {0};
+    struct rpc_pivot_find params;
+    bool here = call->row == &rpc_methods[RPC_PIVOT_FIND];
+    if (here) { /* What does not decode is answered here, too. */
+        here = failed(codec_decode(&rpc_pivot_find_codec, CODEC_NAMES, buffer_slice(&call->params),
+                                   &arena, &params)) ||
+               !params.cloud;
+    }
+    arena_release(&arena);
+    return here;
+}
+
+bool asks_leader(struct call *call)
+{
+    bool leads = call->daemon->cloud != NULL && daemon_leads(call->daemon);
+    if (!leads) {
+        call_fail(call, fail(STATUS_UNREACHABLE, "only the leader asks the cloud\nAsk without "
+                                                 "--stale."));
+    }
+    return leads;
+}
+
+static bool is_viewer(const struct call *call)
+{
+    return call->caller.role == RPC_ROLE_VIEWER;
+}
+
+struct find_state {
+    struct rpc_pivot_found found;
+    struct rpc_pivot_found theirs;
+    struct cloud_ask ask;
+};
+
+static bool is_listed(const struct codec_list *list, const struct rpc_found *wanted)
+{
+    const struct rpc_found *rows = list->items;
+    for (size_t i = 0; i < list->count; i++) {
+        if (slice_equal(rows[i].type, wanted->type) && slice_equal(rows[i].value, wanted->value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Ours, then what only the cloud found. */
+static struct status join_found(struct call *call, struct find_state *state)
+{
+    const struct rpc_found *theirs = state->theirs.found.items;
+    size_t count = state->found.found.count;
+    struct rpc_found *rows = arena_alloc(&call->arena, PIVOT_FOUND_MAX, sizeof *rows);
+    if (rows == NULL) {
+        return fail(STATUS_NO_MEMORY, "list observables");
+    }
+    if (count > 0) {
+        memcpy(rows, state->found.found.items, count * sizeof *rows);
+    }
+    for (size_t i = 0; i < state->theirs.found.count && count < PIVOT_FOUND_MAX; i++) {
+        if (!is_listed(&state->found.found, &theirs[i])) {
+            rows[count++] = theirs[i];
+        }
+    }
+    state->found.found = (struct codec_list){.items = rows, .count = count};
+    return OK;
+}
+
+static void on_inspected(struct cloud_ask *ask, struct status status)
+{
+    struct call *call = ask->argument;
+    struct find_state *state = call->state;
+    if (!failed(status)) {
+        status = join_found(call, state);
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        call_reply(call, &state->found);
+    }
+    call_release(call);
+}
+
+void handle_pivot_find(struct call *call)
+{
+    struct rpc_pivot_find params;
+    if (!call_params(call, &params)) {
+        return;
+    }
+    struct find_state *state = arena_alloc(&call->arena, 1, sizeof *state);
+    struct status status = state == NULL ? fail(STATUS_NO_MEMORY, "find observables")
+                                         : pivot_find(params.text, &call->arena, &state->found);
+    if (failed(status)) {
+        call_fail(call, status);
+        return;
+    }
+    if (!params.cloud) {
+        call_reply(call, &state->found);
+        return;
+    }
+    if (!asks_leader(call)) {
+        return;
+    }
+    call->state = state;
+    state->ask = (struct cloud_ask){.topic = CLOUD_INSPECT,
+                                    .text = params.text,
+                                    .arena = &call->arena,
+                                    .result = &state->theirs,
+                                    .done = on_inspected,
+                                    .viewer = is_viewer(call),
+                                    .argument = call};
+    call_hold(call);
+    cloud_ask(call->daemon->cloud, &state->ask);
+}
+
+/* ---- pivot.verdicts ---- */
+
+static void on_verdicts(struct verdict_question *question, struct status status)
+{
+    struct call *call = question->argument;
+    struct rpc_verdict *rows = arena_alloc(&call->arena, question->count, sizeof *rows);
+    if (!failed(status) && rows == NULL) {
+        status = fail(STATUS_NO_MEMORY, "answer with verdicts");
+    }
+    for (size_t i = 0; !failed(status) && i < question->count; i++) {
+        rows[i] = question->wants[i].verdict;
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        const struct rpc_verdicts view = {.verdicts = {rows, question->count}};
+        call_reply(call, &view);
+    }
+    call_release(call);
+}
+
+static struct status read_wants(struct call *call, const struct codec_list *observables,
+                                struct verdict_question *question)
+{
+    const struct record_observable *asked = observables->items;
+    struct status status = OK;
+    question->wants = arena_alloc(&call->arena, observables->count, sizeof *question->wants);
+    if (question->wants == NULL) {
+        return fail(STATUS_NO_MEMORY, "ask for verdicts");
+    }
+    for (size_t i = 0; i < observables->count && !failed(status); i++) {
+        struct verdict_want *want = &question->wants[question->count++];
+        status = pivot_normalise(asked[i].type, asked[i].value, &call->arena, &want->observable);
+        want->verdict.type = asked[i].type;
+        want->verdict.value = asked[i].value;
+    }
+    return status;
+}
+
+void handle_pivot_verdicts(struct call *call)
+{
+    struct rpc_pivot_ask params;
+    if (!asks_leader(call) || !call_params(call, &params)) {
+        return;
+    }
+    struct verdict_question *question = arena_alloc(&call->arena, 1, sizeof *question);
+    struct status status = question == NULL ? fail(STATUS_NO_MEMORY, "ask for verdicts")
+                                            : read_wants(call, &params.observables, question);
+    if (failed(status)) {
+        call_fail(call, status);
+        return;
+    }
+    question->wish = !params.again ? WISH_ROW : is_viewer(call) ? WISH_VIEWER : WISH_OPERATOR;
+    question->answer_by_ms = call->deadline_at_ms - SPARE_MS;
+    question->arena = &call->arena;
+    question->done = on_verdicts;
+    question->argument = call;
+    call_hold(call);
+    cloud_verdicts(call->daemon->cloud, question);
+}
+
+/* ---- pivot.menu and pivot.observe ---- */
+
+/* Where the browser goes on. */
+static struct slice investigate_url(struct call *call, const struct record_observable *observable)
+{
+    const struct investigated one = {observable->type, observable->value};
+    struct credential_view client;
+    enum region region;
+    return !failed(
+               store_credential(call->daemon->store, &call->arena, (struct slice){0}, &client)) &&
+                   !failed(region_parse(client.region, &region))
+               ? investigate_observables(region, &one, 1, &call->arena)
+               : (struct slice){0};
+}
+
+struct menu_state {
+    struct rpc_pivot_menu links;
+    struct rpc_pivot_menu actions;
+    struct cloud_ask asks[2];
+    struct status failures[2]; /* Of links, of actions. */
+    unsigned left;
+    struct record_observable observable;
+};
+
+/* Without what helps, which stands on a line of its own. */
+static struct slice sentence_of(const struct status *status)
+{
+    return (struct slice){status->message, strcspn(status->message, "\n")};
+}
+
+static bool is_told(const struct codec_list *faults, const struct rpc_pivot_fault *fault)
+{
+    const struct rpc_pivot_fault *rows = faults->items;
+    for (size_t i = 0; i < faults->count; i++) {
+        if (slice_equal(rows[i].module, fault->module) && slice_equal(rows[i].what, fault->what)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_fault(struct codec_list *faults, const struct rpc_pivot_fault *fault)
+{
+    struct rpc_pivot_fault *rows = faults->items;
+    if (faults->count < PIVOT_ROWS_MAX && !is_told(faults, fault)) {
+        rows[faults->count++] = *fault;
+    }
+}
+
+/* Of both questions, each once, after what went wrong with the first as a whole. */
+static struct status join_faults(struct call *call, const struct menu_state *state,
+                                 struct codec_list *out)
+{
+    const struct codec_list *lists[] = {&state->links.faults, &state->actions.faults};
+    struct rpc_pivot_fault *rows = arena_alloc(&call->arena, PIVOT_ROWS_MAX, sizeof *rows);
+    if (rows == NULL) {
+        return fail(STATUS_NO_MEMORY, "answer with a menu");
+    }
+    *out = (struct codec_list){.items = rows};
+    if (failed(state->failures[0])) {
+        const struct rpc_pivot_fault whole = {.module = slice_of("Threat Response"),
+                                              .what = sentence_of(&state->failures[0])};
+        add_fault(out, &whole);
+    }
+    for (size_t i = 0; i < 2; i++) {
+        const struct rpc_pivot_fault *faults = lists[i]->items;
+        for (size_t j = 0; j < lists[i]->count; j++) {
+            add_fault(out, &faults[j]);
+        }
+    }
+    return OK;
+}
+
+static void reply_menu(struct call *call, struct menu_state *state)
+{
+    struct rpc_pivot_menu menu = {
+        .links = state->links.links,
+        .actions = state->actions.actions,
+        .no_actions = sentence_of(&state->failures[1]),
+        .investigate_url = investigate_url(call, &state->observable),
+    };
+    struct status status = join_faults(call, state, &menu.faults);
+    if (state->failures[0].code == STATUS_UNREACHABLE ||
+        state->failures[0].code == STATUS_NOT_FOUND) {
+        status = state->failures[0]; /* Another leader answers; or there is no API client. */
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        call_reply(call, &menu);
+    }
+}
+
+static void on_part(struct cloud_ask *ask, struct status status)
+{
+    struct call *call = ask->argument;
+    struct menu_state *state = call->state;
+    state->failures[ask - state->asks] = status;
+    if (failed(status)) { /* Nothing half read. */
+        *(struct rpc_pivot_menu *)ask->result = (struct rpc_pivot_menu){0};
+    }
+    if (--state->left == 0) {
+        reply_menu(call, state);
+    }
+    call_release(call);
+}
+
+/* The one observable of a call; false if it was answered. */
+static bool read_one(struct call *call, struct record_observable *out)
+{
+    struct rpc_pivot_one params;
+    if (!asks_leader(call) || !call_params(call, &params)) {
+        return false;
+    }
+    struct status status =
+        pivot_normalise(params.observable.type, params.observable.value, &call->arena, out);
+    if (!failed(status) && out->internal) {
+        status = fail(STATUS_INVALID, INTERNAL);
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+    }
+    return !failed(status);
+}
+
+void handle_pivot_menu(struct call *call)
+{
+    struct record_observable observable;
+    if (!read_one(call, &observable)) {
+        return;
+    }
+    struct menu_state *state = arena_alloc(&call->arena, 1, sizeof *state);
+    if (state == NULL) {
+        call_fail(call, fail(STATUS_NO_MEMORY, "make a menu"));
+        return;
+    }
+    call->state = state;
+    state->observable = observable;
+    state->left = 2;
+    for (unsigned i = 0; i < 2; i++) {
+        state->asks[i] = (struct cloud_ask){.topic = i == 0 ? CLOUD_LINKS : CLOUD_ACTIONS,
+                                            .observable = observable,
+                                            .arena = &call->arena,
+                                            .result = i == 0 ? &state->links : &state->actions,
+                                            .done = on_part,
+                                            .viewer = is_viewer(call),
+                                            .argument = call};
+        call_hold(call);
+        cloud_ask(call->daemon->cloud, &state->asks[i]);
+    }
+}
+
+static void on_report(struct cloud_ask *ask, struct status status)
+{
+    struct call *call = ask->argument;
+    if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        call_reply(call, ask->result);
+    }
+    call_release(call);
+}
+
+void handle_pivot_observe(struct call *call)
+{
+    struct record_observable observable;
+    if (!read_one(call, &observable)) {
+        return;
+    }
+    struct cloud_ask *ask = arena_alloc(&call->arena, 1, sizeof *ask);
+    void *report = arena_alloc(&call->arena, 1, sizeof(struct rpc_pivot_report));
+    if (ask == NULL || report == NULL) {
+        call_fail(call, fail(STATUS_NO_MEMORY, "ask the sources"));
+        return;
+    }
+    *ask = (struct cloud_ask){.topic = CLOUD_REPORT,
+                              .observable = observable,
+                              .arena = &call->arena,
+                              .result = report,
+                              .done = on_report,
+                              .viewer = is_viewer(call),
+                              .argument = call};
+    call_hold(call);
+    cloud_ask(call->daemon->cloud, ask);
+}

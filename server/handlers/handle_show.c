@@ -1,0 +1,175 @@
+/*
+ * Handler of records.show: the whole story of a message. That includes the messages it came from
+ * (by a split, rewrite or bounce) and those derived from it.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/clock.h"
+#include "handlers.h"
+#include "search/record_page.h"
+
+#define SHOW_MESSAGES_MAX 64
+
+struct show {
+    struct record_page page; /* First. */
+    struct rpc_message asked;
+    uint64_t end_at_ms; /* Monotonic. */
+};
+
+static bool is_shown(const struct show *show, const struct message_story *story)
+{
+    const struct rpc_record *rows = show->page.view.records.items;
+    for (size_t i = 0; i < show->page.view.records.count; i++) {
+        if (rows[i].sequence == story->place) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static uint64_t distance(uint64_t one, uint64_t other)
+{
+    return one > other ? one - other : other - one;
+}
+
+/* Messages of this id: all, or, of an appliance that gave its numbers out anew, the one nearest to `near`. */
+static struct status add_messages(struct show *show, uint64_t kind, struct slice serial,
+                                  struct slice id, const struct message_record *near)
+{
+    struct arena arena = {0};
+    struct codec_list list;
+    const struct story_query query = {.kind = kind, .serial = serial, .id = id};
+    struct status status = message_stories(show->page.store, &arena, &query, &list);
+    const struct message_story *stories = list.items;
+    size_t first = 0;
+    for (size_t i = 1; near != NULL && i < list.count; i++) {
+        if (distance(stories[i].whole.start_ms, near->start_ms) <
+            distance(stories[first].whole.start_ms, near->start_ms)) {
+            first = i;
+        }
+    }
+    size_t end = near == NULL || list.count == 0 ? list.count : first + 1;
+    for (size_t i = first; i < end && !failed(status); i++) {
+        if (!is_shown(show, &stories[i])) {
+            status = record_page_add(&show->page, &stories[i]);
+        }
+    }
+    arena_release(&arena);
+    return status;
+}
+
+/* Messages of all records that have this key. */
+static struct status add_found(struct show *show, enum record_key_kind kind, uint64_t mid,
+                               struct slice serial, const struct message_record *near)
+{
+    char text[RECORD_ID_SIZE];
+    (void)snprintf(text, sizeof text, "%llu", (unsigned long long)mid);
+    struct record_query query = {
+        .keys = {{.kind = kind, .value = slice_of(text)}}, .key_count = 1, .serial = serial};
+    struct status status;
+    do {
+        struct arena arena = {0};
+        struct codec_list found = {0};
+        if (clock_monotonic_ms() > show->end_at_ms) {
+            return fail(STATUS_TIMEOUT, "the deadline passed before all records were searched");
+        }
+        status = store_find(show->page.store, &arena, &query, SHOW_MESSAGES_MAX, &found,
+                            &query.before_sequence);
+        const struct record_view *records = found.items;
+        for (size_t i = 0; i < found.count && !failed(status); i++) {
+            status = add_messages(show, records[i].kind, records[i].serial, records[i].id, near);
+        }
+        arena_release(&arena);
+    } while (!failed(status) && query.before_sequence != 0 && !show->page.view.more);
+    return status;
+}
+
+static struct status add_asked(struct show *show)
+{
+    const struct rpc_message *asked = &show->asked;
+    if (asked->serial.size == 0) {
+        return add_found(show, RECORD_KEY_MID, asked->mid, asked->serial, NULL);
+    }
+    struct status status = OK;
+    for (size_t i = 0; i < RECORD_FORM_COUNT && !failed(status); i++) {
+        const struct message_record named = {.mid = asked->mid,
+                                             .icid = asked->icid,
+                                             .direction = slice_of(record_forms[i].direction)};
+        char id[RECORD_ID_SIZE];
+        status = add_messages(show, record_forms[i].kind, asked->serial,
+                              slice_of(message_record_id(&named, id)), NULL);
+    }
+    return status;
+}
+
+static struct status add_relatives(struct show *show, const struct message_record *record)
+{
+    const struct message_relation *relations = record->relations.items;
+    struct status status = OK;
+    for (size_t i = 0; i < record->relations.count && !failed(status); i++) {
+        const struct message_record named = {.mid = relations[i].mid};
+        char id[RECORD_ID_SIZE];
+        status = add_messages(show, RECORD_MESSAGE, record->serial,
+                              slice_of(message_record_id(&named, id)), record);
+    }
+    return failed(status) || record->mid == 0
+               ? status
+               : add_found(show, RECORD_KEY_ORIGIN, record->mid, record->serial, record);
+}
+
+static int compare(const void *left, const void *right)
+{
+    const struct message_record *l = &((const struct rpc_record *)left)->record;
+    const struct message_record *r = &((const struct rpc_record *)right)->record;
+    int by_serial = slice_compare(l->serial, r->serial);
+    if (by_serial != 0) {
+        return by_serial;
+    }
+    if (l->start_ms != r->start_ms) {
+        return l->start_ms < r->start_ms ? -1 : 1;
+    }
+    return l->mid < r->mid ? -1 : l->mid > r->mid;
+}
+
+static struct status read_messages(struct record_page *page)
+{
+    struct show *show = (struct show *)page;
+    struct codec_list *list = &page->view.records;
+    const struct rpc_record *rows = list->items;
+    struct status status = add_asked(show);
+    if (!failed(status) && list->count == 0) {
+        return fail(STATUS_NOT_FOUND, "no such message is stored");
+    }
+    for (size_t i = 0; i < list->count && !failed(status) && !page->view.more; i++) {
+        status = add_relatives(show, &rows[i].record);
+    }
+    qsort(list->items, list->count, sizeof *rows, compare);
+    page->view.next = 0; /* There is no other page. */
+    return status;
+}
+
+void handle_records_show(struct call *call)
+{
+    struct rpc_message asked;
+    if (!call_params(call, &asked)) {
+        return;
+    }
+    struct show *show = record_page_create(call, sizeof *show, SHOW_MESSAGES_MAX);
+    if (show == NULL) {
+        return;
+    }
+    struct status status = OK;
+    show->page.tells_history = true;
+    show->end_at_ms = call->deadline_at_ms;
+    show->asked = asked;
+    show->asked.serial = arena_copy(&show->page.arena, asked.serial);
+    if (asked.mid == 0 && (asked.icid == 0 || asked.serial.size == 0)) {
+        status = fail(STATUS_INVALID, "specify a MID, or an ICID and the appliance's serial");
+    } else if (show->asked.serial.data == NULL) {
+        status = fail(STATUS_NO_MEMORY, "show a message");
+    }
+    record_page_begin(&show->page, status, read_messages);
+}

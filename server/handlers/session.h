@@ -1,0 +1,88 @@
+/*
+ * Sessions: operators who signed in to the web page on this node. In memory only; whoever was signed in
+ * when musterd restarts signs in again.
+ *
+ * The browser holds 32 random bytes, this table their SHA-256. Who the operator is, and what he may do, is
+ * looked up in the state at each call: a removed operator, another role or another password counts at
+ * once.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_SESSION_H
+#define SERVER_SESSION_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "password.h"
+#include "protocol/protocol.h"
+#include "store/store.h"
+
+#define SESSION_IDLE_MS UINT64_C(1800000)
+#define SESSION_LIFE_MS UINT64_C(43200000)
+#define SESSION_CONFIRMED_MS UINT64_C(600000) /* How long a password that was given is good. */
+#define SESSION_PER_NAME_MAX 16               /* The one used least recently makes room. */
+#define SESSION_STRIKES_MAX 1024              /* Wrong passwords that are remembered. */
+
+struct call;
+
+struct session {
+    bool open;
+    uint8_t hash[STORE_HASH_SIZE];     /* Of what the browser holds. */
+    uint8_t password[STORE_HASH_SIZE]; /* Of the hash in the state when it began. */
+    char name[RPC_NAME_SIZE_MAX + 1];
+    char origin[64];
+    uint64_t since_ms;        /* Wall clock; the others are monotonic. */
+    uint64_t began_at_ms;     /* */
+    uint64_t used_at_ms;      /* */
+    uint64_t confirmed_at_ms; /* When the password was given last. */
+};
+
+/* Wrong passwords of one name from one source, or of one source. */
+struct strike {
+    uint64_t key;
+    uint64_t count;
+    uint64_t at_ms;
+    uint64_t before_ms; /* When the one before was: it counts again if this one was none. */
+};
+
+struct sessions {
+    struct session all[RPC_SESSIONS_MAX];
+    struct strike strikes[SESSION_STRIKES_MAX];
+    struct passwords passwords;
+};
+
+/* Begin one for an operator whose password was right; `bytes` are for the browser. */
+struct session *session_begin(struct sessions *sessions, const struct operator_view *found,
+                              struct slice origin, uint64_t now_ms, uint8_t bytes[RPC_SECRET_SIZE]);
+
+/* The open session of these bytes, and its operator in the state; NULL if there is none, or not any more. */
+struct session *session_find(struct sessions *sessions, struct store *store, struct arena *arena,
+                             struct slice bytes, uint64_t now_ms, struct operator_view *found);
+
+/* Whether one that was open has not ended by itself. */
+bool session_lives(const struct session *session, uint64_t now_ms);
+
+void session_end(struct session *session);
+
+/* A call with the option `session` becomes that of its operator. False: answered, for there is no such
+ * session, or the password is wanted again. */
+bool session_take_call(struct call *call);
+
+/* Blank the option in the call's params, which go to another node. */
+void session_strip_call(struct call *call);
+
+/*
+ * Somebody tries a password: counted as wrong until session_forgive(). Returns how many ms he has to wait
+ * first; 0: go on. After wrong ones it is 1, 2, 4 ... 60 s for that name from that source; a source
+ * may have SESSION_FREE_TRIES wrong in all before it waits whatever the name.
+ */
+#define SESSION_FREE_TRIES 10
+uint64_t session_try(struct sessions *sessions, struct slice name, struct slice origin,
+                     uint64_t now_ms);
+void session_forgive(struct sessions *sessions, struct slice name, struct slice origin);
+
+/* The password was never looked at: this try does not count. */
+void session_untry(struct sessions *sessions, struct slice name, struct slice origin);
+
+#endif

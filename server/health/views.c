@@ -1,0 +1,319 @@
+/*
+ * Views of members, registration, export and the whole cluster.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "views.h"
+
+#include "base/clock.h"
+#include "base/x509.h"
+#include "node/names.h"
+#include "problems.h"
+#include "protocol/sighting.h"
+
+struct slice view_recovery(const struct cluster_view *cluster, struct arena *arena)
+{
+    char at[CLOCK_TEXT_SIZE];
+    return view_text(
+        arena,
+        "the cluster was recovered at %s by %.*s on %.*s as lineage %llu, without this "
+        "node",
+        clock_format(cluster->recovered_at_ms, at), SLICE_ARG(cluster->recovered_by),
+        SLICE_ARG(cluster->recovered_on), (unsigned long long)cluster->lineage);
+}
+
+static void view_raft_member(struct daemon *daemon, const struct consensus_status *raft,
+                             struct rpc_member *out)
+{
+    out->role = slice_of("none");
+    out->heard_ms_ago = UINT64_MAX;
+    for (size_t i = 0; i < raft->member_count; i++) {
+        const struct consensus_member *node = &raft->members[i];
+        if (node->node_id != out->node_id) {
+            continue;
+        }
+        bool leads = daemon->event.role == CONSENSUS_LEADER;
+        out->role = slice_of(member_role_name(node->role));
+        out->connected = out->self || node->connected;
+        out->heard_ms_ago = out->self ? 0 : node->heard_ms_ago;
+        if (out->self) {
+            out->lag = raft->last_index - raft->applied_index;
+        } else if (leads && raft->last_index > node->match_index) {
+            out->lag = raft->last_index - node->match_index;
+        }
+    }
+}
+
+/* What is sent goes to that member, what is fetched comes here. */
+static void view_transfer(const struct consensus_status *raft, struct rpc_member *out)
+{
+    for (size_t i = 0; i < raft->transfer_count; i++) {
+        const struct consensus_transfer *transfer = &raft->transfers[i];
+        if (transfer->sending ? transfer->node_id == out->node_id : out->self) {
+            out->catching_up = true;
+            out->image_done = transfer->done_size;
+            out->image_size = transfer->total_size;
+            out->image_rate = transfer->rate;
+        }
+    }
+}
+
+struct status view_members(struct daemon *daemon, struct arena *arena,
+                           const struct consensus_status *raft, struct codec_list *out)
+{
+    struct codec_list members;
+    struct status status = store_members(daemon->store, arena, &members);
+    if (failed(status)) {
+        return status;
+    }
+    const struct member *all = members.items;
+    struct rpc_member *rows = arena_alloc(arena, members.count, sizeof *rows);
+    if (rows == NULL) {
+        return fail(STATUS_NO_MEMORY, "list members");
+    }
+    for (size_t i = 0; i < members.count; i++) {
+        rows[i] = (struct rpc_member){
+            .node_id = all[i].node_id,
+            .name = all[i].name,
+            .serial = all[i].serial,
+            .standing = slice_of(standing_name(all[i].standing)),
+            .leader = all[i].node_id == daemon->event.leader_id,
+            .self = all[i].node_id == daemon->identity.node_id,
+            .version = all[i].version,
+            .level = all[i].level,
+            .peer_address = all[i].peer_address,
+            .rpc_address = all[i].rpc_address,
+            .quarantine = slice_of(quarantine_name(all[i].quarantine)),
+            .damage = all[i].quarantine_reason,
+        };
+        view_raft_member(daemon, raft, &rows[i]);
+        view_transfer(raft, &rows[i]);
+        if (failed(x509_not_after_ms(all[i].certificate, &rows[i].certificate_not_after_ms))) {
+            rows[i].certificate_not_after_ms = 0;
+        }
+    }
+    *out = (struct codec_list){.items = rows, .count = members.count};
+    return OK;
+}
+
+struct status view_member_named(struct daemon *daemon, struct arena *arena, struct slice name,
+                                struct member *out)
+{
+    struct codec_list members;
+    struct status status = store_members(daemon->store, arena, &members);
+    if (failed(status)) {
+        return status;
+    }
+    const struct member *all = members.items;
+    for (size_t i = 0; i < members.count; i++) {
+        if (all[i].standing != STANDING_REMOVED && slice_equal(all[i].name, name)) {
+            *out = all[i];
+            return OK;
+        }
+    }
+    return fail(STATUS_NOT_FOUND, "no member is called %.*s; `muster cluster members` lists them",
+                (int)(name.size > RPC_NAME_SIZE_MAX ? RPC_NAME_SIZE_MAX : name.size),
+                (const char *)name.data);
+}
+
+struct status view_registration(struct daemon *daemon, struct arena *arena,
+                                struct rpc_registration *out)
+{
+    struct registration_view view;
+    struct status status = store_registration(daemon->store, arena, &view);
+    if (failed(status)) {
+        return status;
+    }
+    *out = (struct rpc_registration){
+        .state = slice_of(registration_state_name(view.state)),
+        .region = view.region,
+        .mode = view.mode,
+        .machine = daemon_name_of(daemon, arena, view.node_id),
+        .serial = view.serial,
+        .device_id = view.device_id,
+        .tenant = view.tenant,
+        .epoch = view.epoch,
+        .since_ms = view.since_ms,
+        .attempt = view.attempt,
+        .next_try_ms = view.next_try_ms,
+        .error_code = view.error_code,
+        .error = view.error,
+        .not_after_ms = view.not_after_ms,
+        .through = view.through,
+        .unconfirmed = view.unconfirmed,
+        .url = view.url,
+    };
+    return OK;
+}
+
+static struct slice export_enabled_words(const struct export_view *export,
+                                         const struct registration_view *registration)
+{
+    if (export->consent != CONSENT_UNSAID) {
+        return slice_of(export->consent == CONSENT_GIVEN ? "yes" : "no");
+    }
+    return slice_of(cloud_may_export(export, registration) ? "by registration" : "no");
+}
+
+struct status view_export(struct daemon *daemon, struct arena *arena, bool stale,
+                          struct rpc_export *out)
+{
+    struct export_view view;
+    struct cloud_export_state state;
+    char omitted[SIGHTING_OMITTED_SIZE];
+    struct status status = store_export(daemon->store, arena, &view);
+    if (failed(status)) {
+        return status;
+    }
+    if (daemon->cloud == NULL) {
+        state = (struct cloud_export_state){.state = "suspended", .quota_remaining = UINT64_MAX};
+    } else {
+        cloud_export_state(daemon->cloud, &state);
+    }
+    bool waits = view.cloud_pause_until_ms > clock_now_ms();
+    struct registration_view registration;
+    status = store_registration(daemon->store, arena, &registration);
+    if (failed(status)) {
+        return status;
+    }
+    *out = (struct rpc_export){
+        .produced = view.produced,
+        .delivered = view.delivered,
+        .pending = view.pending,
+        .dead_lettered = view.dead_lettered,
+        .discarded = view.discarded,
+        .duplicates = view.duplicates,
+        .paused = view.paused,
+        .pause_reason = view.pause_reason,
+        .delivered_at_ms = view.delivered_at_ms,
+        .cloud_pause_until_ms = waits ? view.cloud_pause_until_ms : 0,
+        .cloud_pause_reason = waits ? view.cloud_pause_reason : (struct slice){0},
+        .outbox_max = view.outbox_max,
+        .exporter = daemon_name_of(daemon, arena, daemon->event.leader_id),
+        .state = slice_of(state.state),
+        .last_error = arena_copy(arena, slice_of(state.last_error)),
+        .bundles_sent = state.bundles_sent,
+        .quota_remaining = state.quota_remaining,
+        .quota_limit = state.quota_limit,
+        .calls_last_hour = state.calls_last_hour,
+        .enabled = export_enabled_words(&view, &registration),
+        .omitted = arena_copy(arena, slice_of(sighting_omitted_words(view.omitted, omitted))),
+        .freshness = daemon_freshness(daemon, stale),
+    };
+    return OK;
+}
+
+/* Voters that may fail, from those that are heard now, until no quorum is left. */
+static uint64_t can_lose(const struct consensus_status *raft, uint64_t self_id, uint64_t silence_ms)
+{
+    uint64_t voters = 0;
+    uint64_t heard = 0;
+    for (size_t i = 0; i < raft->member_count; i++) {
+        const struct consensus_member *node = &raft->members[i];
+        if (node->role == MEMBER_VOTER) {
+            voters++;
+            heard += node->node_id == self_id || node->heard_ms_ago <= silence_ms;
+        }
+    }
+    uint64_t quorum = voters / 2 + 1;
+    return heard > quorum ? heard - quorum : 0;
+}
+
+/* All that a suspended node knows that cannot read its state. */
+static void view_closed(struct daemon *daemon, const struct consensus_status *raft,
+                        struct rpc_cluster_status *out)
+{
+    *out = (struct rpc_cluster_status){
+        .cluster_id = slice_of(daemon->identity.cluster_id),
+        .node_name = slice_of(daemon->config.name),
+        .node_id = daemon->identity.node_id,
+        .library = slice_of(raft->library),
+        .version = slice_of(MUSTER_VERSION),
+        .freshness = daemon_freshness(daemon, true),
+    };
+}
+
+/* Does this node's state still tell of a removal that was before its present life? It left, has joined again,
+ * and catches up with a leader that takes it. */
+static bool is_past(const struct daemon *daemon, const struct member *own)
+{
+    uint64_t for_ms = clock_monotonic_ms() - daemon->started_at_ms;
+    return own->standing == STANDING_REMOVED && daemon->event.leader_id != 0 &&
+           own->since_ms + for_ms < clock_now_ms();
+}
+
+struct slice view_standing(struct daemon *daemon, struct arena *arena)
+{
+    struct cluster_view cluster;
+    struct member own;
+    if (daemon->store == NULL || failed(store_cluster(daemon->store, arena, &cluster))) {
+        /* Before the first entry arrives, only the identity tells. */
+        uint64_t standing = daemon->identity.bootstrap ? STANDING_STANDALONE : STANDING_JOINING;
+        return slice_of(daemon->store == NULL ? "" : standing_name(standing));
+    }
+    if (cluster.name.size == 0 ||
+        failed(store_member(daemon->store, arena, daemon->identity.node_id, &own))) {
+        return slice_of(standing_name(cluster.standing));
+    }
+    return slice_of(standing_name(daemon->removed         ? (uint64_t)STANDING_REMOVED
+                                  : is_past(daemon, &own) ? (uint64_t)STANDING_JOINING
+                                                          : own.standing));
+}
+
+struct status view_cluster(struct daemon *daemon, struct arena *arena, bool stale,
+                           struct rpc_cluster_status *out)
+{
+    struct consensus_status *raft = arena_alloc(arena, 1, sizeof *raft);
+    struct cluster_view cluster = {0};
+    struct store_digest digest;
+    struct store_size size;
+    if (raft == NULL) {
+        return fail(STATUS_NO_MEMORY, "describe the cluster");
+    }
+    consensus_status(daemon->consensus, raft);
+    if (daemon->store == NULL) {
+        view_closed(daemon, raft, out);
+        return problems_list(daemon, arena, raft, out);
+    }
+    store_digest(daemon->store, &digest);
+    store_size(daemon->store, &size);
+    struct status status = store_cluster(daemon->store, arena, &cluster);
+    if (failed(status) && status.code != STATUS_NOT_FOUND) {
+        return status;
+    }
+    *out = (struct rpc_cluster_status){
+        .cluster_id = slice_of(daemon->identity.cluster_id),
+        .name = cluster.name,
+        .standing = view_standing(daemon, arena),
+        .node_name = slice_of(daemon->config.name),
+        .node_id = daemon->identity.node_id,
+        .leader = daemon_name_of(daemon, arena, daemon->event.leader_id),
+        .term = raft->event.term,
+        .quorum = raft->quorum,
+        .can_lose = daemon_leads(daemon) ? can_lose(raft, daemon->identity.node_id,
+                                                    2 * daemon->config.election_timeout_ms)
+                                         : 0,
+        .commit_index = raft->commit_index,
+        .applied_index = raft->applied_index,
+        .last_index = raft->last_index,
+        .library = slice_of(raft->library),
+        .version = slice_of(MUSTER_VERSION),
+        .digest = view_digest(&digest, arena),
+        .store_used = size.used,
+        .store_max = size.max,
+        .log_size = raft->log_size,
+        .freshness = daemon_freshness(daemon, stale),
+        .voters = daemon_voters(daemon, &cluster),
+        .lineage = cluster.lineage,
+        .recovered_at_ms = cluster.recovered_at_ms,
+        .level = cluster.level,
+    };
+    status = view_members(daemon, arena, raft, &out->members);
+    if (!failed(status)) {
+        status = view_registration(daemon, arena, &out->registration);
+    }
+    if (!failed(status)) {
+        status = view_export(daemon, arena, stale, &out->export);
+    }
+    return failed(status) ? status : problems_list(daemon, arena, raft, out);
+}

@@ -1,0 +1,32 @@
+/*
+ * Views: what the store and consensus know, in the words of the RPC. Used by the handlers of reads.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_VIEWS_H
+#define SERVER_VIEWS_H
+
+#include "node/daemon.h"
+#include "node/view_text.h"
+#include "protocol/protocol.h"
+
+MUST_USE struct status view_members(struct daemon *daemon, struct arena *arena,
+                                    const struct consensus_status *raft, struct codec_list *out);
+MUST_USE struct status view_registration(struct daemon *daemon, struct arena *arena,
+                                         struct rpc_registration *out);
+MUST_USE struct status view_export(struct daemon *daemon, struct arena *arena, bool stale,
+                                   struct rpc_export *out);
+MUST_USE struct status view_cluster(struct daemon *daemon, struct arena *arena, bool stale,
+                                    struct rpc_cluster_status *out);
+
+/* What this node is, by all that it knows: standalone, joining, member, removed. Empty without a state. */
+struct slice view_standing(struct daemon *daemon, struct arena *arena);
+
+/* The member of that name that was not removed. STATUS_NOT_FOUND says where names are listed. */
+MUST_USE struct status view_member_named(struct daemon *daemon, struct arena *arena,
+                                         struct slice name, struct member *out);
+
+/* What a node is told that a recovery left behind, in the arena. */
+struct slice view_recovery(const struct cluster_view *cluster, struct arena *arena);
+
+#endif

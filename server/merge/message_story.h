@@ -1,0 +1,29 @@
+/*
+ * Messages as the state knows them: the stored revisions of one, put together.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_MESSAGE_STORY_H
+#define SERVER_MESSAGE_STORY_H
+
+#include "protocol/record.h"
+#include "store/store.h"
+
+/* Of a message that has more, the newest are read: each tells most of what was before. */
+#define STORY_REVISIONS_MAX 100
+
+struct message_story {
+    struct message_record whole;
+    struct codec_list history; /* Of struct message_outcome: those that later ones replaced, at most
+                                  MESSAGE_OUTCOMES_MAX. */
+    struct record_view newest; /* Of its revisions. */
+    uint64_t place; /* Lowest sequence of a revision that fits the query; 0: none does. */
+    size_t revision_count;
+};
+
+/* The messages that a serial and an id have stood for, oldest first: more than one if the appliance gave its
+ * numbers out anew. A list of struct message_story. From any thread, of what was flushed last. */
+MUST_USE struct status message_stories(struct store *store, struct arena *arena,
+                                       const struct story_query *query, struct codec_list *out);
+
+#endif

@@ -1,0 +1,67 @@
+/*
+ * Applying one command: the switch over all of them, and the audit line beside what they do.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "apply.h"
+
+#include <assert.h>
+
+#include "audit.h"
+#include "rows/rows.h"
+
+static enum refusal dispatch(struct apply *apply, const struct command *command)
+{
+    switch (command->type) {
+#define ROW(type, number, name, level, target, field)                                              \
+    case type: return apply_##name(apply, &command->body.name);
+        COMMANDS(ROW)
+#undef ROW
+    }
+    return REFUSAL_FIELD; /* Not reached: command_decode() lets no other type through. */
+}
+
+/* Nothing can be done to a store that no cluster_init has opened. Records ask for no row: the head
+ * of an initialised store has an audit line. */
+static bool initialised(const struct txn *txn)
+{
+    return txn->head->audit_sequence > 0;
+}
+
+/* Members of an older version refuse such a command by not knowing it: nobody may carry it out. */
+static bool above_level(struct apply *apply, enum command_type type)
+{
+    struct cluster_view cluster = {0};
+    return command_level(type) > 1 &&
+           (!cluster_row_get(apply->txn, &cluster) || command_level(type) > cluster.level);
+}
+
+static enum refusal carry_out(struct apply *apply, const struct command *command)
+{
+    if (!initialised(apply->txn) && command->type != COMMAND_CLUSTER_INIT) {
+        return REFUSAL_NOT_IN_CLUSTER;
+    }
+    return above_level(apply, command->type) ? REFUSAL_LEVEL : dispatch(apply, command);
+}
+
+void apply_command(struct txn *txn, uint64_t index, uint64_t outbox_max,
+                   const struct command *command, struct apply_outcome *out)
+{
+    struct apply apply = {.txn = txn, .stamp = &command->stamp, .outbox_max = outbox_max};
+    bool audited =
+        audit_covers(command->type) && (initialised(txn) || command->type == COMMAND_CLUSTER_INIT);
+    char target[AUDIT_TARGET_SIZE];
+    if (audited) {
+        audit_target(txn, command, target);
+    }
+
+    size_t written_before = txn->written;
+    enum refusal refusal = carry_out(&apply, command);
+    assert(refusal == REFUSAL_NONE ||
+           txn->written == written_before); /* A refusal changes nothing. */
+    if (audited && (initialised(txn) || refusal == REFUSAL_NONE)) {
+        audit_write(txn, index, command, target, refusal);
+    }
+    mix_u64(&txn->head->mix, (uint64_t)command->type << 32U | (uint64_t)refusal);
+    *out = (struct apply_outcome){.refusal = (uint32_t)refusal, .value = apply.value};
+}

@@ -1,0 +1,53 @@
+/*
+ * What each command does to the store.
+ *
+ * Every function here is a function of the transaction, the stamp and the command alone, so that
+ * all replicas come to the same state. Each checks first and writes after: a refusal has
+ * written nothing.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_APPLY_H
+#define STORE_APPLY_H
+
+#include "db/txn.h"
+#include "rows/command_fields.h"
+#include "store/command.h"
+#include "store/store.h"
+
+/* What apply needs beside the command. */
+struct apply {
+    struct txn *txn;
+    const struct stamp *stamp;
+    uint64_t outbox_max;
+    uint32_t value; /* For the outcome. */
+};
+
+/* Apply one command; a failure is latched in the transaction. */
+void apply_command(struct txn *txn, uint64_t index, uint64_t outbox_max,
+                   const struct command *command, struct apply_outcome *out);
+
+/* Carry out one command; in apply_*.c and checkpoint.c. */
+#define ROW(type, number, name, level, target, field)                                              \
+    enum refusal apply_##name(struct apply *apply, const struct name *command);
+COMMANDS(ROW)
+#undef ROW
+
+/* In apply_registration.c. They change the view; the caller stores it. */
+void registration_enter(struct apply *apply, struct registration_view *registration,
+                        enum registration_state state);
+void registration_clear_device(struct registration_view *registration);
+
+/* In apply_key.c. */
+
+/* A secret that is sealed by another key than the present one would open for nobody later. */
+bool key_is_present(struct apply *apply, uint64_t key_epoch);
+
+/* Who knew the key and what it seals is no member any more: a rotation is due, and the credentials
+ * should be renewed. */
+void key_was_exposed(struct apply *apply, const struct member *member);
+
+/* The recovered cluster's members are others than those of the rotation under way: it is over. */
+void key_rotation_drop(struct apply *apply);
+
+#endif

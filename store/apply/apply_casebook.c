@@ -1,0 +1,310 @@
+/*
+ * Cases, as people change them. What the cloud says is in apply_case_cloud.c.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "apply.h"
+#include "case_change.h"
+#include "rows/case_difference.h"
+#include "rows/case_row.h"
+
+/* The request was made before: it has its outcome already. */
+static bool is_repeated(struct apply *apply, enum command_type type, struct slice request)
+{
+    return case_request_get(apply->txn, type, request, &apply->value);
+}
+
+static enum refusal done(struct apply *apply, enum command_type type, struct slice request,
+                         uint64_t value)
+{
+    apply->value = (uint32_t)value;
+    case_request_put(apply->txn, type, request, apply->value);
+    return REFUSAL_NONE;
+}
+
+/* Of a case that people still see. */
+static bool find(struct apply *apply, uint64_t id, struct case_view *out)
+{
+    return case_row_get(apply->txn, id, out) && !out->removing;
+}
+
+/* One more revision. What the cloud refused is tried again; what it deleted is not. */
+static void revise(struct apply *apply, struct case_view *row, enum case_deed deed, uint64_t count)
+{
+    row->revision++;
+    row->changed_ms = apply->stamp->at_ms;
+    if (row->fault == CASE_FAULT_REFUSED) {
+        row->fault = CASE_FAULT_NONE;
+        row->error = (struct slice){0};
+    }
+    case_tell(apply, row, deed, count, apply->stamp->actor);
+}
+
+static bool are_good(const struct codec_list *observables)
+{
+    const struct observable *items = observables->items;
+    for (size_t i = 0; i < observables->count; i++) {
+        if (items[i].type.size == 0 || items[i].value.size == 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void make_current(struct apply *apply, uint64_t id)
+{
+    const struct case_person person = {
+        .actor = apply->stamp->actor, .casebook = id, .since_ms = apply->stamp->at_ms};
+    case_person_put(apply->txn, &person);
+}
+
+static const struct codec_field case_new_fields[] = {
+    CODEC_OPTIONAL(struct case_new, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
+    CODEC_FIELD(struct case_new, 2, key, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
+    CODEC_FIELD(struct case_new, 3, title, CODEC_TEXT, STORE_TITLE_SIZE_MAX),
+    CODEC_OPTIONAL(struct case_new, 4, description, CODEC_TEXT, STORE_MARKDOWN_SIZE_MAX),
+    CODEC_FIELD(struct case_new, 5, tlp, CODEC_U64, STORE_ENUM_MAX),
+    CODEC_NESTED_OPTIONAL(struct case_new, 6, observables, CODEC_LIST, STORE_CASE_CHANGE_MAX,
+                          &observable_codec),
+    CODEC_OPTIONAL(struct case_new, 7, current, CODEC_BOOL, 1),
+};
+COMMAND_CODEC(case_new);
+
+enum refusal apply_case_new(struct apply *apply, const struct case_new *new)
+{
+    struct case_counters counters;
+    const struct case_view nothing = {0};
+    if (is_repeated(apply, COMMAND_CASE_NEW, new->request)) {
+        return REFUSAL_NONE;
+    }
+    if (new->title.size == 0 || new->key.size == 0 || new->tlp < TLP_WHITE || new->tlp > TLP_RED ||
+        !are_good(&new->observables)) {
+        return REFUSAL_FIELD;
+    }
+    case_counters_get(apply->txn, &counters);
+    if (counters.count >= STORE_CASES_MAX) {
+        return REFUSAL_CASES_FULL;
+    }
+    struct case_view row = {
+        .id = counters.last_id + 1,
+        .key = new->key,
+        .title = new->title,
+        .description = new->description,
+        .tlp = new->tlp,
+        .created_ms = apply->stamp->at_ms,
+        .created_by = apply->stamp->actor,
+    };
+    size_t added = case_add_observables(apply, &row, &new->observables, apply->stamp->actor);
+    revise(apply, &row, CASE_OPENED, added);
+    row.edited = row.revision;
+    if (!case_fits(apply, &row)) {
+        return REFUSAL_CASE_FULL;
+    }
+    counters.last_id++;
+    counters.count++;
+    case_counters_put(apply->txn, &counters);
+    case_write(apply, &nothing, &row);
+    if (new->current) {
+        make_current(apply, row.id);
+    }
+    return done(apply, COMMAND_CASE_NEW, new->request, row.id);
+}
+
+static const struct codec_field case_add_fields[] = {
+    CODEC_OPTIONAL(struct case_add, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
+    CODEC_FIELD(struct case_add, 2, casebook, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED(struct case_add, 3, observables, CODEC_LIST, STORE_CASE_CHANGE_MAX,
+                 &observable_codec),
+};
+COMMAND_CODEC(case_add);
+
+enum refusal apply_case_add(struct apply *apply, const struct case_add *add)
+{
+    struct case_view before;
+    if (is_repeated(apply, COMMAND_CASE_ADD, add->request)) {
+        return REFUSAL_NONE;
+    }
+    if (!are_good(&add->observables)) {
+        return REFUSAL_FIELD;
+    }
+    if (!find(apply, add->casebook, &before)) {
+        return REFUSAL_CASE_UNKNOWN;
+    }
+    struct case_view row = before;
+    size_t added = case_add_observables(apply, &row, &add->observables, apply->stamp->actor);
+    if (!case_fits(apply, &row)) {
+        return REFUSAL_CASE_FULL;
+    }
+    if (added > 0) {
+        revise(apply, &row, CASE_ADDED, added);
+        case_write(apply, &before, &row);
+    }
+    return done(apply, COMMAND_CASE_ADD, add->request, added);
+}
+
+static const struct codec_field case_drop_fields[] = {
+    CODEC_OPTIONAL(struct case_drop, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
+    CODEC_FIELD(struct case_drop, 2, casebook, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED(struct case_drop, 3, observables, CODEC_LIST, STORE_CASE_CHANGE_MAX,
+                 &observable_codec),
+};
+COMMAND_CODEC(case_drop);
+
+enum refusal apply_case_drop(struct apply *apply, const struct case_drop *drop)
+{
+    struct case_view before;
+    if (is_repeated(apply, COMMAND_CASE_DROP, drop->request)) {
+        return REFUSAL_NONE;
+    }
+    if (!find(apply, drop->casebook, &before)) {
+        return REFUSAL_CASE_UNKNOWN;
+    }
+    struct case_view row = before;
+    size_t dropped = case_drop_observables(apply, &row, &drop->observables);
+    if (dropped > 0) {
+        revise(apply, &row, CASE_DROPPED, dropped);
+        case_write(apply, &before, &row);
+    }
+    return done(apply, COMMAND_CASE_DROP, drop->request, dropped);
+}
+
+static const struct codec_field case_edit_fields[] = {
+    CODEC_OPTIONAL(struct case_edit, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
+    CODEC_FIELD(struct case_edit, 2, casebook, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct case_edit, 3, revision, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct case_edit, 4, title, CODEC_TEXT, STORE_TITLE_SIZE_MAX),
+    CODEC_OPTIONAL(struct case_edit, 5, description, CODEC_TEXT, STORE_MARKDOWN_SIZE_MAX),
+    CODEC_OPTIONAL(struct case_edit, 6, tlp, CODEC_U64, STORE_ENUM_MAX),
+};
+COMMAND_CODEC(case_edit);
+
+enum refusal apply_case_edit(struct apply *apply, const struct case_edit *edit)
+{
+    struct case_view before;
+    if (is_repeated(apply, COMMAND_CASE_EDIT, edit->request)) {
+        return REFUSAL_NONE;
+    }
+    if (edit->tlp > TLP_RED) {
+        return REFUSAL_FIELD;
+    }
+    if (!find(apply, edit->casebook, &before)) {
+        return REFUSAL_CASE_UNKNOWN;
+    }
+    if (edit->revision < before.edited) {
+        return REFUSAL_CASE_CHANGED;
+    }
+    struct case_view row = before;
+    row.title = edit->title.size > 0 ? edit->title : before.title;
+    row.description = edit->description;
+    row.tlp = edit->tlp != 0 ? edit->tlp : before.tlp;
+    if (!case_fits(apply, &row)) {
+        return REFUSAL_CASE_FULL;
+    }
+    revise(apply, &row, CASE_EDITED, 0);
+    row.edited = row.revision;
+    case_write(apply, &before, &row);
+    return done(apply, COMMAND_CASE_EDIT, edit->request, 0);
+}
+
+static void drop_note(struct case_view *row, uint64_t id)
+{
+    const struct case_note_view *notes = row->notes.items;
+    for (size_t i = 0; i < row->notes.count; i++) {
+        if (notes[i].id == id) {
+            case_drop_note(row, i);
+            return;
+        }
+    }
+}
+
+static const struct codec_field case_note_fields[] = {
+    CODEC_OPTIONAL(struct case_note, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
+    CODEC_FIELD(struct case_note, 2, casebook, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct case_note, 3, text, CODEC_TEXT, STORE_MARKDOWN_SIZE_MAX),
+    CODEC_OPTIONAL(struct case_note, 4, remove, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(case_note);
+
+enum refusal apply_case_note(struct apply *apply, const struct case_note *note)
+{
+    struct case_view before;
+    const struct case_text text = {.type = slice_of("text"), .text = note->text};
+    if (is_repeated(apply, COMMAND_CASE_NOTE, note->request)) {
+        return REFUSAL_NONE;
+    }
+    if (!find(apply, note->casebook, &before)) {
+        return REFUSAL_CASE_UNKNOWN;
+    }
+    struct case_view row = before;
+    if (note->remove != 0) {
+        drop_note(&row, note->remove);
+    }
+    if (note->text.size > 0 && case_note_find(&row.notes, &text) == row.notes.count) {
+        case_add_note(apply, &row, text, apply->stamp->actor);
+    }
+    if (!case_fits(apply, &row)) {
+        return REFUSAL_CASE_FULL;
+    }
+    revise(apply, &row, CASE_NOTED, 0);
+    case_write(apply, &before, &row);
+    return done(apply, COMMAND_CASE_NOTE, note->request, 0);
+}
+
+static const struct codec_field case_current_fields[] = {
+    CODEC_OPTIONAL(struct case_current, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
+    CODEC_FIELD(struct case_current, 2, casebook, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(case_current);
+
+enum refusal apply_case_current(struct apply *apply, const struct case_current *current)
+{
+    struct case_view row;
+    if (is_repeated(apply, COMMAND_CASE_CURRENT, current->request)) {
+        return REFUSAL_NONE;
+    }
+    if (!find(apply, current->casebook, &row)) {
+        return REFUSAL_CASE_UNKNOWN;
+    }
+    make_current(apply, current->casebook);
+    return done(apply, COMMAND_CASE_CURRENT, current->request, 0);
+}
+
+/* What the leader needs to remove it in the cloud, and no more. */
+static struct case_view remains_of(const struct case_view *row)
+{
+    return (struct case_view){
+        .id = row->id,
+        .key = row->key,
+        .title = slice_of("removed"),
+        .tlp = row->tlp,
+        .revision = row->revision,
+        .cloud_id = row->cloud_id,
+        .begun_ms = row->begun_ms,
+        .removing = true,
+    };
+}
+
+static const struct codec_field case_remove_fields[] = {
+    CODEC_OPTIONAL(struct case_remove, 1, request, CODEC_BYTES, STORE_REQUEST_SIZE_MAX),
+    CODEC_FIELD(struct case_remove, 2, casebook, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct case_remove, 3, in_cloud, CODEC_BOOL, 1),
+};
+COMMAND_CODEC(case_remove);
+
+enum refusal apply_case_remove(struct apply *apply, const struct case_remove *remove)
+{
+    struct case_view row;
+    if (is_repeated(apply, COMMAND_CASE_REMOVE, remove->request)) {
+        return REFUSAL_NONE;
+    }
+    if (!find(apply, remove->casebook, &row)) {
+        return REFUSAL_CASE_UNKNOWN;
+    }
+    if (remove->in_cloud && row.begun_ms != 0 && row.fault != CASE_FAULT_DELETED) {
+        const struct case_view remains = remains_of(&row);
+        case_write(apply, &row, &remains);
+    } else {
+        case_forget(apply, &row);
+    }
+    return done(apply, COMMAND_CASE_REMOVE, remove->request, 0);
+}

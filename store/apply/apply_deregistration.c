@@ -1,0 +1,86 @@
+/*
+ * Ending the registration, with the cloud or without it. apply_registration.c has the drawing of all states.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "apply.h"
+#include "rows/rows.h"
+
+static const struct codec_field deregistration_begin_fields[] = {
+    CODEC_FIELD(struct deregistration_begin, 1, epoch, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(deregistration_begin);
+
+enum refusal apply_deregistration_begin(struct apply *apply,
+                                        const struct deregistration_begin *begin)
+{
+    struct registration_view registration;
+    registration_row_get(apply->txn, &registration);
+    if (!registration_exists(&registration)) {
+        return REFUSAL_NOT_REGISTERED;
+    }
+    if (begin->epoch != registration.epoch) {
+        return REFUSAL_EPOCH;
+    }
+    if (registration.state != REGISTRATION_REGISTERED) {
+        return REFUSAL_REGISTRATION_IN_DOUBT;
+    }
+    if (registration_is_through(&registration, REGISTRATION_THROUGH_APPLIANCE)) {
+        /* Done there: nobody is asked. */
+        registration_clear_device(&registration);
+        registration_enter(apply, &registration, REGISTRATION_ENABLED);
+        registration_row_put(apply->txn, &registration);
+        return REFUSAL_NONE;
+    }
+    registration_enter(apply, &registration, REGISTRATION_DEREGISTERING);
+    registration_row_put(apply->txn, &registration);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field deregistration_complete_fields[] = {
+    CODEC_FIELD(struct deregistration_complete, 1, epoch, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct deregistration_complete, 2, forgotten, CODEC_BOOL, 1),
+};
+COMMAND_CODEC(deregistration_complete);
+
+enum refusal apply_deregistration_complete(struct apply *apply,
+                                           const struct deregistration_complete *complete)
+{
+    struct registration_view registration;
+    registration_row_get(apply->txn, &registration);
+    if (complete->epoch != registration.epoch) {
+        return REFUSAL_EPOCH;
+    }
+    if (registration.state != REGISTRATION_DEREGISTERING) {
+        return REFUSAL_NOT_REGISTERED;
+    }
+    registration_clear_device(&registration);
+    registration_enter(apply, &registration, REGISTRATION_ENABLED);
+    registration_row_put(apply->txn, &registration);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field registration_forget_fields[] = {
+    CODEC_FIELD(struct registration_forget, 1, epoch, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(registration_forget);
+
+enum refusal apply_registration_forget(struct apply *apply,
+                                       const struct registration_forget *forget)
+{
+    struct registration_view registration;
+    registration_row_get(apply->txn, &registration);
+    if (forget->epoch != registration.epoch) {
+        return REFUSAL_EPOCH;
+    }
+    if (!registration_exists(&registration)) {
+        return REFUSAL_NOT_REGISTERED;
+    }
+    if (registration.device_id.size > 0) {
+        registration.former_device_id = registration.device_id;
+    }
+    registration_clear_device(&registration);
+    registration_enter(apply, &registration, REGISTRATION_ENABLED);
+    registration_row_put(apply->txn, &registration);
+    return REFUSAL_NONE;
+}

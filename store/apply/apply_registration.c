@@ -1,0 +1,442 @@
+/*
+ * The registration.
+ *
+ *            enable            begin                complete
+ *   DISABLED ------> ENABLED --------> REGISTERING ----------> REGISTERED
+ *      ^  disable    |  ^  ^               | fail                  | deregistration_begin
+ *      +-------------+  |  |               v                       v
+ *      +----------------|--|----------- FAILED               DEREGISTERING
+ *        disable        +--|-- enable ---' | begin: as ENABLED      | deregistration_complete
+ *                          +----------------------------------------+
+ *
+ * forget leads from REGISTERING, REGISTERED and DEREGISTERING to ENABLED. A note changes no state, but
+ * its code, while REGISTERED, is reported (docs/registration.md has all of it as a table).
+ *
+ * Where the appliance registers itself, `record` leads from ENABLED and FAILED straight to REGISTERED, and
+ * deregistration_begin straight back to ENABLED: a person did it, and no cloud is asked. Through a connector
+ * program it goes as above, but the machine's keys are the program's own, and nobody can take them over.
+ * A relay goes as above, without token and keys.
+ *
+ * The epoch rises by one with each begin and record; an answer that names another epoch is refused.
+ * From begin to complete or fail the sealed token, key and request stay, so that whoever leads asks
+ * the cloud again with the same ones.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "apply.h"
+#include "rows/rows.h"
+
+void registration_enter(struct apply *apply, struct registration_view *registration,
+                        enum registration_state state)
+{
+    registration->state = state;
+    registration->since_ms = apply->stamp->at_ms;
+    registration->attempt = 0;
+    registration->next_try_ms = 0;
+    registration->error_code = (struct slice){0};
+    registration->error = (struct slice){0};
+}
+
+/* Forget everything about the device but the region, the way, the epoch, which only rises, and the id of
+ * one that a person gave up. */
+void registration_clear_device(struct registration_view *registration)
+{
+    *registration = (struct registration_view){
+        .state = registration->state,
+        .region = registration->region,
+        .epoch = registration->epoch,
+        .former_device_id = registration->former_device_id,
+        .through = registration->through,
+        .url = registration->url,
+    };
+}
+
+static bool joining(struct apply *apply)
+{
+    struct cluster_view cluster = {0};
+    return cluster_row_get(apply->txn, &cluster) && cluster.standing == STANDING_JOINING;
+}
+
+static enum refusal enable(struct apply *apply, const struct registration_choose *chosen)
+{
+    struct registration_view registration;
+    registration_row_get(apply->txn, &registration);
+    if (chosen->region.size == 0) {
+        return REFUSAL_FIELD;
+    }
+    if (joining(apply)) {
+        return REFUSAL_STANDING_JOINING;
+    }
+    bool same = slice_equal(chosen->region, registration.region);
+    bool same_way = slice_equal(chosen->through, registration.through) &&
+                    slice_equal(chosen->url, registration.url);
+    if (registration_exists(&registration)) {
+        if (!same) {
+            return REFUSAL_REGION_FIXED;
+        }
+        /* What 0.1.0 could ask gets the answer of 0.1.0. */
+        return same_way || chosen->through.size == 0 || registration.through.size == 0
+                   ? REFUSAL_ALREADY_ENABLED
+                   : REFUSAL_REGISTRATION_EXISTS;
+    }
+    if (registration.state == REGISTRATION_ENABLED && same && same_way) {
+        return REFUSAL_ALREADY_ENABLED;
+    }
+    registration.region = chosen->region;
+    registration.through = chosen->through;
+    registration.url = chosen->url;
+    registration_enter(apply, &registration, REGISTRATION_ENABLED);
+    registration_row_put(apply->txn, &registration);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field registration_enable_fields[] = {
+    CODEC_FIELD(struct registration_enable, 1, region, CODEC_TEXT, STORE_REGION_SIZE_MAX),
+};
+COMMAND_CODEC(registration_enable);
+
+enum refusal apply_registration_enable(struct apply *apply,
+                                       const struct registration_enable *enabled)
+{
+    return enable(apply, &(struct registration_choose){.region = enabled->region});
+}
+
+static const struct codec_field registration_choose_fields[] = {
+    CODEC_FIELD(struct registration_choose, 1, region, CODEC_TEXT, STORE_REGION_SIZE_MAX),
+    CODEC_FIELD(struct registration_choose, 2, through, CODEC_TEXT, STORE_MODE_SIZE_MAX),
+    CODEC_OPTIONAL(struct registration_choose, 3, url, CODEC_TEXT, STORE_URL_SIZE_MAX),
+};
+COMMAND_CODEC(registration_choose);
+
+enum refusal apply_registration_choose(struct apply *apply,
+                                       const struct registration_choose *chosen)
+{
+    bool relay = slice_equal(chosen->through, slice_of(REGISTRATION_THROUGH_RELAY));
+    if (!relay && !slice_equal(chosen->through, slice_of(REGISTRATION_THROUGH_APPLIANCE)) &&
+        !slice_equal(chosen->through, slice_of(REGISTRATION_THROUGH_CONNECTOR))) {
+        return REFUSAL_FIELD;
+    }
+    return relay == (chosen->url.size > 0) ? enable(apply, chosen) : REFUSAL_FIELD;
+}
+
+static const struct codec_field registration_disable_fields[] = {
+    CODEC_OPTIONAL(struct registration_disable, 1, reserved, CODEC_U64, 0),
+};
+COMMAND_CODEC(registration_disable);
+
+enum refusal apply_registration_disable(struct apply *apply,
+                                        const struct registration_disable *disable)
+{
+    (void)disable;
+    struct registration_view registration;
+    registration_row_get(apply->txn, &registration);
+    if (registration_exists(&registration)) {
+        return REFUSAL_REGISTRATION_EXISTS;
+    }
+    if (registration.state == REGISTRATION_DISABLED) {
+        return REFUSAL_DISABLED;
+    }
+    registration_enter(apply, &registration, REGISTRATION_DISABLED);
+    registration_row_put(apply->txn, &registration);
+    return REFUSAL_NONE;
+}
+
+/* The machine must be a full member and carry that serial. */
+static enum refusal check_machine(struct apply *apply, uint64_t node_id, struct slice serial)
+{
+    struct member member;
+    if (!member_row_get(apply->txn, node_id, &member) ||
+        (member.standing != STANDING_STANDALONE && member.standing != STANDING_MEMBER)) {
+        return REFUSAL_MEMBER_UNKNOWN;
+    }
+    return slice_equal(member.serial, serial) ? REFUSAL_NONE : REFUSAL_OTHER_MACHINE;
+}
+
+static enum refusal check_begin(struct apply *apply, const struct registration_view *registration,
+                                const struct registration_begin *begin)
+{
+    if (joining(apply)) {
+        return REFUSAL_STANDING_JOINING;
+    }
+    if (!slice_equal(begin->mode, slice_of("machine"))) {
+        return REFUSAL_NOT_MACHINE_MODE;
+    }
+    if (registration->state == REGISTRATION_DISABLED) {
+        return REFUSAL_DISABLED;
+    }
+    if (registration_exists(registration)) {
+        return REFUSAL_REGISTRATION_EXISTS;
+    }
+    if (registration_is_through(registration, REGISTRATION_THROUGH_APPLIANCE)) {
+        return REFUSAL_FIELD; /* Somebody else carries it out. */
+    }
+    if (begin->epoch != registration->epoch + 1) {
+        return REFUSAL_EPOCH;
+    }
+    bool keyless = registration->through.size > 0;
+    bool tokenless = registration_is_through(registration, REGISTRATION_THROUGH_RELAY);
+    if (tokenless != (begin->sealed_token.size == 0) ||
+        (!keyless && (begin->sealed_key.size == 0 || begin->csr.size == 0))) {
+        return REFUSAL_FIELD;
+    }
+    if (!key_is_present(apply, begin->key_epoch)) {
+        return REFUSAL_KEY_CHANGED;
+    }
+    return check_machine(apply, begin->node_id, begin->serial);
+}
+
+static const struct codec_field registration_begin_fields[] = {
+    CODEC_FIELD(struct registration_begin, 1, mode, CODEC_TEXT, STORE_MODE_SIZE_MAX),
+    CODEC_FIELD(struct registration_begin, 2, node_id, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct registration_begin, 3, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
+    CODEC_FIELD(struct registration_begin, 4, sealed_token, CODEC_BYTES, STORE_SEALED_SIZE_MAX),
+    CODEC_FIELD(struct registration_begin, 5, sealed_key, CODEC_BYTES, STORE_SEALED_SIZE_MAX),
+    CODEC_FIELD(struct registration_begin, 6, csr, CODEC_TEXT, STORE_PEM_SIZE_MAX),
+    CODEC_FIELD(struct registration_begin, 7, epoch, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct registration_begin, 8, key_epoch, CODEC_U64, UINT32_MAX),
+};
+COMMAND_CODEC(registration_begin);
+
+enum refusal apply_registration_begin(struct apply *apply, const struct registration_begin *begin)
+{
+    struct registration_view registration;
+    registration_row_get(apply->txn, &registration);
+    enum refusal refusal = check_begin(apply, &registration, begin);
+    if (refusal != REFUSAL_NONE) {
+        return refusal;
+    }
+    registration_clear_device(&registration);
+    registration_enter(apply, &registration, REGISTRATION_REGISTERING);
+    registration.mode = begin->mode;
+    registration.node_id = begin->node_id;
+    registration.serial = begin->serial;
+    registration.epoch = begin->epoch;
+    registration.sealed_token = begin->sealed_token;
+    registration.sealed_key = begin->sealed_key;
+    registration.csr = begin->csr;
+    registration.key_epoch = begin->key_epoch;
+    registration_row_put(apply->txn, &registration);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field registration_record_fields[] = {
+    CODEC_FIELD(struct registration_record, 1, node_id, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct registration_record, 2, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
+    CODEC_FIELD(struct registration_record, 3, epoch, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(registration_record);
+
+enum refusal apply_registration_record(struct apply *apply,
+                                       const struct registration_record *record)
+{
+    struct registration_view registration;
+    registration_row_get(apply->txn, &registration);
+    if (joining(apply)) {
+        return REFUSAL_STANDING_JOINING;
+    }
+    if (registration.state == REGISTRATION_DISABLED) {
+        return REFUSAL_DISABLED;
+    }
+    if (registration_exists(&registration)) {
+        return REFUSAL_REGISTRATION_EXISTS;
+    }
+    if (!registration_is_through(&registration, REGISTRATION_THROUGH_APPLIANCE)) {
+        return REFUSAL_FIELD;
+    }
+    if (record->epoch != registration.epoch + 1) {
+        return REFUSAL_EPOCH;
+    }
+    enum refusal refusal = check_machine(apply, record->node_id, record->serial);
+    if (refusal != REFUSAL_NONE) {
+        return refusal;
+    }
+    registration_clear_device(&registration);
+    registration_enter(apply, &registration, REGISTRATION_REGISTERED);
+    registration.mode = slice_of("machine");
+    registration.node_id = record->node_id;
+    registration.serial = record->serial;
+    registration.epoch = record->epoch;
+    registration_row_put(apply->txn, &registration);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field registration_note_fields[] = {
+    CODEC_FIELD(struct registration_note, 1, epoch, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct registration_note, 2, registration_id, CODEC_TEXT, STORE_ID_SIZE_MAX),
+    CODEC_OPTIONAL(struct registration_note, 3, attempt, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct registration_note, 4, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct registration_note, 5, next_try_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct registration_note, 6, code, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+};
+COMMAND_CODEC(registration_note);
+
+enum refusal apply_registration_note(struct apply *apply, const struct registration_note *note)
+{
+    struct registration_view registration;
+    registration_row_get(apply->txn, &registration);
+    if (note->epoch != registration.epoch) {
+        return REFUSAL_EPOCH;
+    }
+    if (!registration_exists(&registration)) {
+        return REFUSAL_NOT_REGISTERED;
+    }
+    if (note->registration_id.size > 0) {
+        registration.registration_id = note->registration_id;
+    }
+    registration.attempt = note->attempt;
+    registration.error = note->error;
+    registration.error_code = note->code;
+    registration.next_try_ms = note->next_try_ms;
+    registration_row_put(apply->txn, &registration);
+    return REFUSAL_NONE;
+}
+
+/* The certificate of a device that is registered already was renewed. */
+static enum refusal renew(struct apply *apply, struct registration_view *registration,
+                          const struct registration_complete *complete)
+{
+    if (!slice_equal(registration->device_id, complete->device_id)) {
+        return REFUSAL_REGISTRATION_EXISTS;
+    }
+    registration->certificate = complete->certificate;
+    registration->not_after_ms = complete->not_after_ms;
+    registration->renewed_ms = apply->stamp->at_ms;
+    registration->error_code = (struct slice){0};
+    registration->error = (struct slice){0};
+    if (registration->renewal_csr.size > 0) {
+        registration->sealed_key = registration->sealed_renewal_key;
+        registration->csr = registration->renewal_csr;
+        registration->renewal_csr = (struct slice){0};
+        registration->sealed_renewal_key = (struct slice){0};
+    }
+    registration_row_put(apply->txn, registration);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field registration_renew_fields[] = {
+    CODEC_FIELD(struct registration_renew, 1, epoch, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct registration_renew, 2, sealed_key, CODEC_BYTES, STORE_SEALED_SIZE_MAX),
+    CODEC_FIELD(struct registration_renew, 3, csr, CODEC_TEXT, STORE_PEM_SIZE_MAX),
+    CODEC_FIELD(struct registration_renew, 4, key_epoch, CODEC_U64, UINT32_MAX),
+};
+COMMAND_CODEC(registration_renew);
+
+enum refusal apply_registration_renew(struct apply *apply, const struct registration_renew *renewal)
+{
+    struct registration_view registration;
+    registration_row_get(apply->txn, &registration);
+    if (renewal->epoch != registration.epoch) {
+        return REFUSAL_EPOCH;
+    }
+    if (registration.state != REGISTRATION_REGISTERED) {
+        return REFUSAL_NOT_REGISTERED;
+    }
+    if (registration.renewal_csr.size > 0) {
+        return REFUSAL_REGISTRATION_IN_DOUBT;
+    }
+    if (renewal->sealed_key.size == 0 || renewal->csr.size == 0) {
+        return REFUSAL_FIELD;
+    }
+    if (!key_is_present(apply, renewal->key_epoch)) {
+        return REFUSAL_KEY_CHANGED;
+    }
+    registration.renewal_csr = renewal->csr;
+    registration.sealed_renewal_key = renewal->sealed_key;
+    registration.key_epoch = renewal->key_epoch;
+    registration_row_put(apply->txn, &registration);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field registration_complete_fields[] = {
+    CODEC_FIELD(struct registration_complete, 1, epoch, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct registration_complete, 2, device_id, CODEC_TEXT, STORE_ID_SIZE_MAX),
+    CODEC_OPTIONAL(struct registration_complete, 3, tenant, CODEC_TEXT, STORE_ID_SIZE_MAX),
+    CODEC_FIELD(struct registration_complete, 4, certificate, CODEC_TEXT, STORE_PEM_SIZE_MAX),
+    CODEC_OPTIONAL(struct registration_complete, 5, not_after_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct registration_complete, 6, unconfirmed, CODEC_BOOL, 1),
+};
+COMMAND_CODEC(registration_complete);
+
+enum refusal apply_registration_complete(struct apply *apply,
+                                         const struct registration_complete *complete)
+{
+    struct registration_view registration;
+    registration_row_get(apply->txn, &registration);
+    if (complete->epoch != registration.epoch) {
+        return REFUSAL_EPOCH;
+    }
+    if (complete->device_id.size == 0) {
+        return REFUSAL_FIELD;
+    }
+    if (registration.state == REGISTRATION_REGISTERED) {
+        return renew(apply, &registration, complete);
+    }
+    if (registration.state != REGISTRATION_REGISTERING) {
+        return REFUSAL_NOT_REGISTERED;
+    }
+    registration_enter(apply, &registration, REGISTRATION_REGISTERED);
+    registration.device_id = complete->device_id;
+    registration.tenant = complete->tenant;
+    registration.certificate = complete->certificate;
+    registration.not_after_ms = complete->not_after_ms;
+    registration.unconfirmed = complete->unconfirmed;
+    registration.sealed_token = (struct slice){0}; /* Used: wiped. */
+    registration.former_device_id = (struct slice){0};
+    registration_row_put(apply->txn, &registration);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field registration_fail_fields[] = {
+    CODEC_FIELD(struct registration_fail, 1, epoch, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct registration_fail, 2, code, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct registration_fail, 3, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+};
+COMMAND_CODEC(registration_fail);
+
+enum refusal apply_registration_fail(struct apply *apply, const struct registration_fail *failure)
+{
+    struct registration_view registration;
+    registration_row_get(apply->txn, &registration);
+    if (failure->epoch != registration.epoch) {
+        return REFUSAL_EPOCH;
+    }
+    if (registration.state != REGISTRATION_REGISTERING) {
+        return REFUSAL_NOT_REGISTERED;
+    }
+    registration_clear_device(&registration);
+    registration_enter(apply, &registration, REGISTRATION_FAILED);
+    registration.error_code = failure->code;
+    registration.error = failure->error;
+    registration_row_put(apply->txn, &registration);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field registration_hand_over_fields[] = {
+    CODEC_FIELD(struct registration_hand_over, 1, epoch, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct registration_hand_over, 2, node_id, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct registration_hand_over, 3, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
+};
+COMMAND_CODEC(registration_hand_over);
+
+enum refusal apply_registration_hand_over(struct apply *apply,
+                                          const struct registration_hand_over *hand_over)
+{
+    struct registration_view registration;
+    registration_row_get(apply->txn, &registration);
+    if (hand_over->epoch != registration.epoch) {
+        return REFUSAL_EPOCH;
+    }
+    if (registration.state != REGISTRATION_REGISTERED) {
+        return REFUSAL_NOT_REGISTERED;
+    }
+    if (!registration_is_movable(&registration)) {
+        return REFUSAL_OWN_REGISTRATION;
+    }
+    enum refusal refusal = check_machine(apply, hand_over->node_id, hand_over->serial);
+    if (refusal != REFUSAL_NONE) {
+        return refusal;
+    }
+    registration_move(&registration, hand_over->node_id, hand_over->serial);
+    registration_row_put(apply->txn, &registration);
+    return REFUSAL_NONE;
+}

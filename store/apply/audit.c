@@ -1,0 +1,431 @@
+/*
+ * Writing and verifying audit lines.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "audit.h"
+
+#include <openssl/evp.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/hex.h"
+#include "rows/command_fields.h"
+#include "rows/rows.h"
+
+/* Bytes of a recovery's source that fit beside lineage and name; the row of the cluster has it
+ * whole. It is plain ASCII, so that a cut is never within a character. */
+#define AUDIT_SOURCE_MAX 140
+
+#define FAILURES_LEVEL 2 /* The cluster's level from which on the audit says "failed". */
+
+static const struct codec_field audit_fields[] = {
+    CODEC_FIELD(struct audit_view, 1, sequence, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct audit_view, 2, index, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct audit_view, 3, at_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct audit_view, 4, actor, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
+    CODEC_OPTIONAL(struct audit_view, 5, origin, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
+    CODEC_FIELD(struct audit_view, 6, command, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct audit_view, 7, target, CODEC_TEXT, AUDIT_TARGET_SIZE),
+    CODEC_FIELD(struct audit_view, 8, outcome, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct audit_view, 9, comment, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct audit_view, 10, evidence, CODEC_BYTES, STORE_PEM_SIZE_MAX),
+};
+static const struct codec audit_codec = CODEC(struct audit_view, "audit", audit_fields);
+
+static void print_text(char out[AUDIT_TARGET_SIZE], struct slice text, const char *note)
+{
+    (void)snprintf(out, AUDIT_TARGET_SIZE, "%.*s%s", (int)text.size,
+                   text.size == 0 ? "" : (const char *)text.data, note);
+}
+
+static void print_number(char out[AUDIT_TARGET_SIZE], const char *what, uint64_t number)
+{
+    (void)snprintf(out, AUDIT_TARGET_SIZE, "%s %llu", what, (unsigned long long)number);
+}
+
+/* "key epoch 3", of the field key_epoch. */
+static void print_field(char out[AUDIT_TARGET_SIZE], const char *field, uint64_t number)
+{
+    print_number(out, field, number);
+    for (char *at = strchr(out, '_'); at != NULL; at = strchr(at, '_')) {
+        *at = ' ';
+    }
+}
+
+static void print_member(struct txn *txn, uint64_t node_id, const char *note,
+                         char out[AUDIT_TARGET_SIZE])
+{
+    struct member member;
+    if (member_row_get(txn, node_id, &member)) {
+        print_text(out, member.name, note);
+    } else {
+        print_number(out, "node", node_id);
+    }
+}
+
+/* ---- What the table calls OWN: print_NAME() ---- */
+
+static void print_standing_set(struct txn *txn, const struct command *command,
+                               char out[AUDIT_TARGET_SIZE])
+{
+    (void)txn;
+    print_text(out,
+               slice_of(command->body.standing_set.standing == STANDING_JOINING ? "joining"
+                                                                                : "standalone"),
+               "");
+}
+
+static void print_export_pause(struct txn *txn, const struct command *command,
+                               char out[AUDIT_TARGET_SIZE])
+{
+    (void)txn;
+    print_text(out, slice_of(command->body.export_pause.paused ? "pause" : "resume"), "");
+}
+
+/* A title may be longer than a line of the audit. */
+static void print_title(char out[AUDIT_TARGET_SIZE], struct slice title)
+{
+    print_text(out, slice_cut(title, AUDIT_TARGET_SIZE - 1), "");
+}
+
+static void print_case_new(struct txn *txn, const struct command *command,
+                           char out[AUDIT_TARGET_SIZE])
+{
+    (void)txn;
+    print_title(out, command->body.case_new.title);
+}
+
+static void print_case_mirror(struct txn *txn, const struct command *command,
+                              char out[AUDIT_TARGET_SIZE])
+{
+    (void)txn;
+    print_title(out, command->body.case_mirror.content.title);
+}
+
+static void print_export_consent(struct txn *txn, const struct command *command,
+                                 char out[AUDIT_TARGET_SIZE])
+{
+    bool given = command->body.export_consent.consent == CONSENT_GIVEN;
+    (void)txn;
+    print_text(out, slice_of(given ? "enable" : "disable"), "");
+}
+
+/* "Block this domain: sender.example", cut at a character. */
+static void print_action_ask(struct txn *txn, const struct command *command,
+                             char out[AUDIT_TARGET_SIZE])
+{
+    const struct action_ask *ask = &command->body.action_ask;
+    (void)txn;
+    (void)snprintf(out, AUDIT_TARGET_SIZE, "%.*s: %.*s", SLICE_ARG(ask->title),
+                   SLICE_ARG(ask->value));
+    for (size_t size = strlen(out); size > 0 && !slice_is_text(slice_of(out));) {
+        out[--size] = '\0';
+    }
+}
+
+static void print_action_settle(struct txn *txn, const struct command *command,
+                                char out[AUDIT_TARGET_SIZE])
+{
+    static const char *const words[] = {
+        [ACTION_DONE] = "done", [ACTION_FAILED] = "failed", [ACTION_UNKNOWN] = "outcome unknown"};
+    const struct action_settle *settle = &command->body.action_settle;
+    bool known = settle->state >= ACTION_DONE && settle->state <= ACTION_UNKNOWN;
+    (void)txn;
+    (void)snprintf(out, AUDIT_TARGET_SIZE, "action %llu: %s", (unsigned long long)settle->number,
+                   known ? words[settle->state] : "");
+}
+
+static void print_dead_letter_retry(struct txn *txn, const struct command *command,
+                                    char out[AUDIT_TARGET_SIZE])
+{
+    (void)txn;
+    print_number(out, "record", command->body.dead_letter_retry.sequence);
+}
+
+static void print_dead_letter_discard(struct txn *txn, const struct command *command,
+                                      char out[AUDIT_TARGET_SIZE])
+{
+    (void)txn;
+    print_number(out, "record", command->body.dead_letter_discard.sequence);
+}
+
+static void print_key_reseal(struct txn *txn, const struct command *command,
+                             char out[AUDIT_TARGET_SIZE])
+{
+    (void)txn;
+    print_number(out, "key epoch", command->body.key_reseal.epoch);
+}
+
+static void print_member_remove(struct txn *txn, const struct command *command,
+                                char out[AUDIT_TARGET_SIZE])
+{
+    const struct member_remove *remove = &command->body.member_remove;
+    struct registration_view registration;
+    registration_row_get(txn, &registration);
+    const char *note = "";
+    if (remove->rollback) {
+        note = " (admission rolled back)";
+    } else if (remove->force && registration_exists(&registration) &&
+               registration.node_id == remove->node_id) {
+        note = " (forced; the registration stays with the cluster)";
+    } else if (remove->force) {
+        note = " (forced)";
+    }
+    print_member(txn, remove->node_id, note, out);
+}
+
+static void print_member_admit(struct txn *txn, const struct command *command,
+                               char out[AUDIT_TARGET_SIZE])
+{
+    const struct member_admit *admit = &command->body.member_admit;
+    (void)txn;
+    print_text(out, admit->member.name,
+               admit->cloud_check == CLOUD_CHECK_UNREACHABLE
+                   ? " (the cloud could not be asked for its serial)"
+                   : "");
+}
+
+static void print_cluster_recover(struct txn *txn, const struct command *command,
+                                  char out[AUDIT_TARGET_SIZE])
+{
+    const struct cluster_recover *recover = &command->body.cluster_recover;
+    (void)txn;
+    (void)snprintf(
+        out, AUDIT_TARGET_SIZE, "lineage %llu on %.*s from %.*s",
+        (unsigned long long)recover->lineage, (int)recover->member.name.size,
+        recover->member.name.size == 0 ? "" : (const char *)recover->member.name.data,
+        (int)(recover->source.size > AUDIT_SOURCE_MAX ? AUDIT_SOURCE_MAX : recover->source.size),
+        recover->source.size == 0 ? "" : (const char *)recover->source.data);
+}
+
+static void print_key_rotate(struct txn *txn, const struct command *command,
+                             char out[AUDIT_TARGET_SIZE])
+{
+    const struct key_rotate *rotate = &command->body.key_rotate;
+    (void)txn;
+    int size = (int)(rotate->reason.size > AUDIT_SOURCE_MAX ? 0 : rotate->reason.size);
+    (void)snprintf(out, AUDIT_TARGET_SIZE, "key epoch %llu%s%.*s",
+                   (unsigned long long)rotate->epoch, size == 0 ? "" : ": ", size,
+                   size == 0 ? "" : (const char *)rotate->reason.data);
+}
+
+uint64_t audit_trim_last(const struct head *head, uint64_t sequence)
+{
+    uint64_t last = head->audit_trimmed + STORE_AUDIT_TRIM_MAX;
+    last = sequence < last ? sequence : last;
+    last = last < head->audit_sequence ? last : head->audit_sequence - 1;
+    return last > head->audit_trimmed ? last : head->audit_trimmed;
+}
+
+bool audit_hash_of(struct txn *txn, uint64_t sequence, uint8_t out[STORE_HASH_SIZE])
+{
+    uint64_t key;
+    struct slice stored;
+    if (!txn_get(txn, TABLE_AUDIT, u64_key(sequence, &key), &stored) ||
+        stored.size < STORE_HASH_SIZE) {
+        return false;
+    }
+    memcpy(out, stored.data, STORE_HASH_SIZE);
+    return true;
+}
+
+static void print_audit_trim(struct txn *txn, const struct command *command,
+                             char out[AUDIT_TARGET_SIZE])
+{
+    uint8_t hash[STORE_HASH_SIZE];
+    char hex[2 * STORE_HASH_SIZE + 1] = "nothing";
+    uint64_t last = audit_trim_last(txn->head, command->body.audit_trim.sequence);
+    if (last > txn->head->audit_trimmed && audit_hash_of(txn, last, hash)) {
+        hex_encode((struct slice){.data = hash, .size = sizeof hash}, hex);
+    }
+    (void)snprintf(out, AUDIT_TARGET_SIZE, "up to line %llu, whose hash is %s",
+                   (unsigned long long)last, hex);
+}
+
+static const char *quarantine_note(uint64_t step)
+{
+    switch ((enum quarantine)step) {
+    case QUARANTINE_NONE: return " (back)";
+    case QUARANTINE_TOLD: return " (damaged data)";
+    case QUARANTINE_ASKED: return " (damaged data, to be rebuilt)";
+    case QUARANTINE_OUT: return " (out of the configuration)";
+    }
+    return "";
+}
+
+static void print_member_quarantine(struct txn *txn, const struct command *command,
+                                    char out[AUDIT_TARGET_SIZE])
+{
+    const struct member_quarantine *quarantine = &command->body.member_quarantine;
+    print_member(txn, quarantine->node_id, quarantine_note(quarantine->step), out);
+}
+
+/* ---- The table's columns on the audit ---- */
+
+struct column {
+    enum {
+        TARGET_NONE, /* No line. */
+        TARGET_ALONE,
+        TARGET_TEXT,
+        TARGET_NUMBER,
+        TARGET_MEMBER,
+        TARGET_OWN,
+    } kind;
+    size_t offset;    /* Of the field in the command's body. */
+    const char *what; /* Its name. */
+    void (*print)(struct txn *txn, const struct command *command, char out[AUDIT_TARGET_SIZE]);
+};
+
+/* A field of another type than the column says does not compile. */
+#define TEXT_AT(name, field)                                                                       \
+    _Generic(((struct name *)NULL)->field, struct slice : offsetof(struct name, field))
+#define NUMBER_AT(name, field)                                                                     \
+    _Generic(((struct name *)NULL)->field, uint64_t : offsetof(struct name, field))
+#define COLUMN_NONE(name, field) .offset = 0
+#define COLUMN_ALONE(name, field) .offset = 0
+#define COLUMN_TEXT(name, field) .offset = TEXT_AT(name, field)
+#define COLUMN_NUMBER(name, field) .offset = NUMBER_AT(name, field), .what = #field
+#define COLUMN_MEMBER(name, field) .offset = NUMBER_AT(name, field)
+#define COLUMN_OWN(name, field) .print = print_##name
+
+static const struct column columns[COMMAND_TYPE_COUNT] = {
+#define ROW(type, number, name, level, target, field)                                              \
+    [type] = {.kind = TARGET_##target, COLUMN_##target(name, field)},
+    COMMANDS(ROW)
+#undef ROW
+};
+
+bool audit_covers(enum command_type type)
+{
+    return columns[type].kind != TARGET_NONE;
+}
+
+void audit_target(struct txn *txn, const struct command *command, char out[AUDIT_TARGET_SIZE])
+{
+    const struct column *column = &columns[command->type];
+    const void *field = (const char *)&command->body + column->offset;
+    out[0] = '\0';
+    switch (column->kind) {
+    case TARGET_NONE:
+    case TARGET_ALONE: return;
+    case TARGET_TEXT: print_text(out, *(const struct slice *)field, ""); return;
+    case TARGET_NUMBER: print_field(out, column->what, *(const uint64_t *)field); return;
+    case TARGET_MEMBER: print_member(txn, *(const uint64_t *)field, "", out); return;
+    case TARGET_OWN: column->print(txn, command, out); return;
+    }
+}
+
+static bool hash_line(const uint8_t before[STORE_HASH_SIZE], struct slice line,
+                      uint8_t out[STORE_HASH_SIZE])
+{
+    EVP_MD_CTX *context = EVP_MD_CTX_new();
+    bool good = context != NULL && EVP_DigestInit_ex(context, EVP_sha256(), NULL) == 1 &&
+                EVP_DigestUpdate(context, before, STORE_HASH_SIZE) == 1 &&
+                EVP_DigestUpdate(context, line.data, line.size) == 1 &&
+                EVP_DigestFinal_ex(context, out, NULL) == 1;
+    EVP_MD_CTX_free(context);
+    return good;
+}
+
+/* A command that notes a refusal by the cloud succeeds, but its line says "failed". Below FAILURES_LEVEL some
+ * members may run a program that does not write that, and all must write the same line. */
+static const char *outcome_of(struct txn *txn, const struct command *command, enum refusal refusal)
+{
+    struct cluster_view cluster = {0};
+    bool bad = (command->type == COMMAND_CREDENTIAL_VERIFIED &&
+                !command->body.credential_verified.valid) ||
+               command->type == COMMAND_REGISTRATION_FAIL;
+    return bad && refusal == REFUSAL_NONE && cluster_row_get(txn, &cluster) &&
+                   cluster.level >= FAILURES_LEVEL
+               ? "failed"
+               : refusal_name(refusal);
+}
+
+void audit_write(struct txn *txn, uint64_t index, const struct command *command,
+                 const char target[AUDIT_TARGET_SIZE], enum refusal refusal)
+{
+    if (failed(txn->status)) {
+        return;
+    }
+    const struct audit_view line = {
+        .sequence = txn->head->audit_sequence + 1,
+        .index = index,
+        .at_ms = command->stamp.at_ms,
+        .actor = command->stamp.actor,
+        .origin = command->stamp.origin,
+        .command = slice_of(command_name(command->type)),
+        .target = slice_of(target),
+        .outcome = slice_of(outcome_of(txn, command, refusal)),
+        .comment = command->stamp.comment,
+        .evidence = command->type == COMMAND_MEMBER_ADMIT ? command->body.member_admit.statement
+                                                          : (struct slice){0},
+    };
+    uint8_t hash[STORE_HASH_SIZE] = {0};
+    struct buffer *row = &txn->scratch;
+    buffer_clear(row);
+    struct status status = buffer_append(row, hash, sizeof hash)
+                               ? codec_encode(&audit_codec, CODEC_TAGS, &line, row)
+                               : fail(STATUS_NO_MEMORY, "write the audit");
+    if (failed(status)) {
+        txn_fail(txn, wrap(status, "write the audit"));
+        return;
+    }
+    struct slice encoded = {.data = row->data + sizeof hash, .size = row->size - sizeof hash};
+    if (!hash_line(txn->head->audit_hash, encoded, hash)) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "hash the audit"));
+        return;
+    }
+    memcpy(row->data, hash, sizeof hash);
+    uint64_t key;
+    txn_append(txn, TABLE_AUDIT, u64_key(line.sequence, &key), buffer_slice(row));
+    txn->head->audit_sequence = line.sequence;
+    memcpy(txn->head->audit_hash, hash, sizeof hash);
+}
+
+void audit_decode(struct txn *txn, struct slice stored, struct audit_view *out)
+{
+    if (stored.size < STORE_HASH_SIZE) {
+        txn_fail(txn, fail(STATUS_CORRUPT, "an audit line of %zu bytes", stored.size));
+        return;
+    }
+    struct slice line = {.data = (const char *)stored.data + STORE_HASH_SIZE,
+                         .size = stored.size - STORE_HASH_SIZE};
+    row_decode(txn, line, &audit_codec, out);
+    memcpy(out->hash, stored.data, STORE_HASH_SIZE);
+}
+
+struct status audit_verify(struct txn *txn)
+{
+    uint8_t before[STORE_HASH_SIZE];
+    uint8_t hash[STORE_HASH_SIZE];
+    uint64_t expected = txn->head->audit_trimmed + 1;
+    memcpy(before, txn->head->audit_anchor, sizeof before);
+    struct scan scan;
+    scan_open(&scan, txn, TABLE_AUDIT);
+    for (bool more = scan_first(&scan); more; more = scan_next(&scan), expected++) {
+        uint64_t sequence = u64_of_key(txn, scan.key);
+        struct slice line = {.data = (const char *)scan.value.data + STORE_HASH_SIZE,
+                             .size = scan.value.size - STORE_HASH_SIZE};
+        if (sequence != expected) {
+            txn_fail(txn, fail(STATUS_CORRUPT, "audit line %llu is missing",
+                               (unsigned long long)expected));
+        } else if (scan.value.size < STORE_HASH_SIZE) {
+            txn_fail(txn, fail(STATUS_CORRUPT, "audit line %llu is cut short",
+                               (unsigned long long)expected));
+        } else if (!hash_line(before, line, hash)) {
+            txn_fail(txn, fail(STATUS_NO_MEMORY, "hash the audit"));
+        } else if (memcmp(hash, scan.value.data, sizeof hash) != 0) {
+            txn_fail(txn, fail(STATUS_CORRUPT, "audit line %llu was changed or moved",
+                               (unsigned long long)expected));
+        }
+        memcpy(before, hash, sizeof before);
+    }
+    scan_close(&scan);
+    if (!failed(txn->status) && (expected - 1 != txn->head->audit_sequence ||
+                                 memcmp(before, txn->head->audit_hash, sizeof before) != 0)) {
+        txn_fail(txn,
+                 fail(STATUS_CORRUPT, "audit line %llu is missing", (unsigned long long)expected));
+    }
+    return txn->status;
+}

@@ -1,0 +1,80 @@
+/*
+ * Records as they are stored: packed by hand, for they are most of what is written.
+ *
+ *   record    flags 1, kind 1, serial size 1, id size 1, keys 2, body size 4, revision 8,
+ *             observed 8, stored 8; serial, id, body; then the keys (packed_keys.h)
+ *   identity  kind 1, serial size 1, serial, id size 1, id, revision 8
+ *
+ * All numbers big-endian. Sizes stand before ids so that decimal ids sort as numbers: rows of one
+ * appliance are inserted side by side, and few pages are touched.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_RECORD_ROW_H
+#define STORE_RECORD_ROW_H
+
+#include "db/txn.h"
+#include "packed_keys.h"
+#include "store/store.h"
+
+#define RECORD_IDENTITY_SIZE_MAX (11 + STORE_SERIAL_SIZE_MAX + STORE_RECORD_ID_SIZE_MAX)
+
+enum record_flag {
+    RECORD_FLAG_DISCARDED = 1, /* An operator gave up its export. */
+    RECORD_FLAG_MOVED = 2,     /* The search index has it under its earlier sequence, too. */
+};
+
+/* A stored record, borrowing from the bytes it was read from. */
+struct record_row {
+    unsigned flags;
+    uint64_t kind;
+    uint64_t revision;
+    uint64_t observed_at_ms;
+    uint64_t stored_at_ms;
+    struct slice serial;
+    struct slice id;
+    struct slice body;
+    size_t key_count;
+    struct packed_keys keys;
+};
+
+/* Replace what `out` holds. False when memory runs out. */
+bool record_row_pack(struct buffer *out, const struct record_put *put, uint64_t stored_at_ms);
+
+/* False if the bytes are no record. */
+bool record_row_parse(struct slice stored, struct record_row *out);
+
+/* Does the record have this key? */
+bool record_row_has(const struct record_row *row, const struct index_key *key);
+
+/* Set the flags of packed bytes. */
+void record_row_flag(struct buffer *packed, unsigned flags);
+
+/* The identity of a record as a key; `storage` holds its bytes. */
+struct slice record_identity(uint64_t kind, struct slice serial, struct slice id, uint64_t revision,
+                             uint8_t storage[RECORD_IDENTITY_SIZE_MAX]);
+
+/* Are these two identities, as keys, of the same message? Only their revisions differ. */
+bool record_is_message(struct slice identity, struct slice other);
+
+/* Revisions of one message that are looked at: ten times the hourly retries of four days. */
+#define RECORD_REVISIONS_MAX 1024
+
+/* The sequences below `below` of this row's message, in the order of revisions. Returns how many. */
+size_t record_revisions(struct txn *txn, const struct record_row *row, uint64_t below,
+                        uint64_t out[RECORD_REVISIONS_MAX]);
+
+/* The sequence of the current record (see STORE_KEY_LATE) of this row's message, among those below a sequence;
+ * 0 if there is none. */
+uint64_t record_current(struct txn *txn, const struct record_row *row, uint64_t below);
+
+/* Does a record of this row's message have RECORD_FLAG_MOVED? */
+bool record_any_moved(struct txn *txn, const struct record_row *row);
+
+/* See STORE_KEY_KIND_BARE_MAX. */
+bool record_row_is_bare(const struct record_row *row);
+
+/* Read the record of this sequence; false if there is none. STATUS_CORRUPT is latched. */
+bool record_row_get(struct txn *txn, uint64_t sequence, struct record_row *out);
+
+#endif

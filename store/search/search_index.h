@@ -1,0 +1,88 @@
+/*
+ * The search index: what happens to its runs as sequences are given out and trimmed
+ * (docs/adr/0011-search-index.md).
+ *
+ * The rule knows only how far the index is. When 256 more sequences are full:
+ *
+ *     always                      their records make a run of level 0, and their times a row
+ *     at a multiple of 4,096      the last 16 runs of level 0 become one of level 1
+ *     1,280 sequences after it    one of 16 steps that merge 16 runs of level 1
+ *     2,560 sequences after it    one of 256 steps that merge 16 runs of level 2
+ *
+ * So no step grows with what is stored, and all replicas have the same rows.
+ *
+ * Released clusters have blocks instead (search_block.h), and go on having them until index_convert
+ * begins the runs at the oldest record: they then follow through the blocks, which are deleted as they
+ * are passed, until they have caught up. A search uses runs below `unindexed` and blocks above it.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_SEARCH_INDEX_H
+#define STORE_SEARCH_INDEX_H
+
+#include "rows/record_row.h"
+#include "search_run.h"
+
+#define INDEX_STEP ((uint64_t)256) /* Sequences. */
+
+/* How far the runs are. */
+struct search_state {
+    uint64_t
+        unindexed; /* The first sequence that they do not hold; 1 more than a multiple of 256. */
+    uint64_t seed; /* Of the hashes: who sends mail cannot choose keys that collide. */
+};
+
+/* False when there are no runs. */
+bool search_state_get(struct txn *txn, struct search_state *out);
+
+/* 40 bits. Each key has a second hash: under it stand the records that came to replace one with this key,
+ * so that counting revisions of a message once is a subtraction, too. */
+uint64_t search_hash(const struct search_state *state, const struct index_key *key, bool replaced);
+
+/* After the record of this sequence was appended. */
+void search_index_add(struct txn *txn, uint64_t sequence);
+
+/* After all up to this sequence was trimmed. */
+void search_index_trim(struct txn *txn, uint64_t sequence);
+
+/* A dead letter at or below `trimmed` stays when its run goes: it is kept by rows of its own, until it is
+ * retried or discarded. */
+void search_letter_keep(struct txn *txn, uint64_t sequence);
+void search_letter_release(struct txn *txn, uint64_t sequence, const struct record_row *row);
+
+/* Was this sequence taken into the runs? */
+bool search_index_has(struct txn *txn, uint64_t sequence);
+
+/* Go some steps of 256 sequences through the blocks, beginning the runs if there are none. Returns how many
+ * sequences are left. */
+uint64_t search_index_convert(struct txn *txn, uint64_t seed, uint64_t steps);
+
+/* The record that stopped being current when this one arrived, and its sequence: itself if it never was
+ * current, or had another sequence before. 0 if it is the message's first. */
+uint64_t search_replaced(struct txn *txn, uint64_t sequence, const struct record_row *row,
+                         struct record_row *out);
+
+/* The index lists bare records under this key. No record has a key of kind 0. */
+#define SEARCH_KEY_BARE ((struct index_key){.value = {"bare", 4}})
+
+/*
+ * A count subtracts a replaced record at the sequence and time of its successor. That is wrong if an edge of the
+ * count lies between the two. So the successor is also listed under the smallest cell that holds both, on each
+ * axis where they differ, and a count checks the few that are listed in the cells around its edges.
+ */
+enum search_axis { SEARCH_AXIS_SEQUENCE, SEARCH_AXIS_TIME };
+#define SEARCH_CELL_LEVELS 4U /* The last has one cell. */
+
+/* The hash of the cell of this level around a sequence or a time. */
+uint64_t search_cell(const struct search_state *state, enum search_axis axis, unsigned level,
+                     uint64_t at);
+
+/* Runs of a level when `indexed` sequences are: those that are begun, and of them those that are whole. */
+struct run_extent {
+    uint64_t begun;
+    uint64_t whole;
+};
+
+struct run_extent search_extent(unsigned level, uint64_t indexed);
+
+#endif

@@ -1,0 +1,152 @@
+/*
+ * Observables in pasted texts: what is found, defanged or not, and what is left alone.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/pivot.h"
+#include "scratch.h"
+
+#define DIGEST "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"
+#define QUOTED "Content-Transfer-Encoding: quoted-printable\n\n"
+#define BASE64 "Content-Transfer-Encoding: base64\n\n"
+#define BROKEN "http://bank.test=\n.evil.example/a\n"
+#define MENDED "url http://bank.test.evil.example/a;domain bank.test.evil.example;"
+
+static const struct row {
+    const char *text;
+    const char *found; /* "type value;" of each, "!" after an internal one. */
+} rows[] = {
+    {"", ""},
+    {"nothing here, e.g. this; and 12:30 or v1.2.3", ""},
+    {"192.0.2.1", "ip 192.0.2.1;"},
+    {"from 192.0.2.1:443, then 10.0.0.5/24.", "ip 192.0.2.1;ip 10.0.0.5!;"},
+    {"192[.]0[.]2[.]1 and 198.51.100[.]7", "ip 192.0.2.1;ip 198.51.100.7;"},
+    {"[2001:DB8::1]:443 ::1", "ipv6 2001:db8::1;ipv6 ::1!;"},
+    {"Sender.EXAMPLE sender.example sender[.]example", "domain sender.example;"},
+    {"evil(dot)example evil[dot]test evil{.}invalid evil[.org",
+     "domain evil.example;domain evil.test;domain evil.invalid;domain evil.org;"},
+    {"hxxp://Evil[.]example/Path?a=1&b=(2)",
+     "url http://evil.example/Path?a=1&b=(2);domain evil.example;"},
+    {"hXXps[:]//evil[.]example/x.", "url https://evil.example/x;domain evil.example;"},
+    {"(see https://evil.example/a), <http://192.0.2.9/b>",
+     "url https://evil.example/a;domain evil.example;url http://192.0.2.9/b;ip 192.0.2.9;"},
+    {"href=\"http://evil.example/a\"", "url http://evil.example/a;domain evil.example;"},
+    {"http://10.1.2.3/admin", "url http://10.1.2.3/admin!;ip 10.1.2.3!;"},
+    {"ann@sender.example, from:mx.sender.example",
+     "domain sender.example;domain mx.sender.example;"},
+    {"ann[at]sender[.]example", "domain sender.example;"},
+    {"SHA256=" DIGEST ";", "sha256 " DIGEST ";"},
+    {"invoice.pdf setup.exe notes.txt but invoice.zip", "domain invoice.zip;"},
+    {"「evil.example」、192.0.2.1。", "domain evil.example;ip 192.0.2.1;"},
+    {"d41d8cd98f00b204e9800998ecf8427e", ""},
+    {"Content-Transfer-Encoding: Quoted-Printable\r\nContent-Type: text/html\r\n\r\n"
+     "<a href=3D\"http://evil.exa=\r\nmple/?id=3D41\">=E9other=2Eexample=00=4",
+     "url http://evil.example/?id=41;domain evil.example;domain other.example;"},
+    {"Content-Transfer-Encoding: quoted-printable\nX: http://evil.example/?a=41\n\ntext\n"
+     "--next\nContent-Type: text/plain\n\nhttp://evil.example/?b=41",
+     "url http://evil.example/?a=41;domain evil.example;url http://evil.example/?b=41;"},
+    {QUOTED "go=C2=A0a.example=E2=80=89b.example=E2=80=AFnow",
+     "domain a.example;domain b.example;"},
+    {"&lt;http://evil.example/?a=1&amp;b=2&gt; http://evil.example/c&nbsp;now",
+     "url http://evil.example/?a=1&b=2;domain evil.example;url http://evil.example/c;"},
+    {"Content-Transfer-Encoding:\n quoted-printable\n\n" BROKEN, MENDED},
+    {QUOTED "Content-Type: x\nContent-Transfer-Encoding: 7bit\n-- \n" BROKEN, MENDED},
+    {"MIME-Version: 1.0\n" QUOTED "--b\nContent-Type: x\n\n" BROKEN, MENDED},
+    {"--b\r\n" QUOTED "--bb\nContent-Type: x\n\n" BROKEN "--b--\na.example=41",
+     MENDED "domain a.example;"},
+    {"--b\nContent-Type:\n text/html\n" BASE64 "ZXZpbC\r\n5leGF!tcGxl\n--b\n" BASE64 "YS50ZXN0Lg==",
+     "domain evil.example;domain a.test;"},
+    {BASE64 "ZXZpbC5leGFtcGxl\nother.example", "domain evil.example;domain other.example;"},
+    {"Content-Type: image/png\n" BASE64 "ZXZpbC5leGFtcGxl\n", ""},
+    {"://", ""},
+    {"http://", ""},
+    {"[.][.][.]", ""},
+};
+
+static void test_rows(void **state)
+{
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct arena arena = {0};
+        struct buffer said = {0};
+        struct rpc_pivot_found found;
+        check_row(rows[i].text);
+        CHECK_OK(pivot_find(slice_of(rows[i].text), &arena, &found));
+        const struct rpc_found *one = found.found.items;
+        for (size_t j = 0; j < found.found.count; j++) {
+            CHECK(buffer_print(&said, "%.*s %.*s%s;", SLICE_ARG(one[j].type),
+                               SLICE_ARG(one[j].value), one[j].internal ? "!" : ""));
+        }
+        CHECK_SLICE(buffer_slice(&said), slice_of(rows[i].found));
+        CHECK(!found.more);
+        buffer_release(&said);
+        arena_release(&arena);
+    }
+}
+
+/* What stood there is the text's own words, so that a person finds it again. */
+static void test_stood(void **state)
+{
+    struct arena arena = {0};
+    struct rpc_pivot_found found;
+    (void)state;
+    CHECK_OK(pivot_find(slice_of("see hxxp://evil[.]example/x, 192[.]0.2.1!"), &arena, &found));
+    const struct rpc_found *one = found.found.items;
+    CHECK_U64(found.found.count, 3);
+    CHECK_SLICE(one[0].stood, slice_of("hxxp://evil[.]example/x"));
+    CHECK_SLICE(one[1].stood, slice_of("hxxp://evil[.]example/x"));
+    CHECK_SLICE(one[2].stood, slice_of("192[.]0.2.1"));
+    arena_release(&arena);
+}
+
+/* The largest texts: many values, one endless word, only brackets. */
+static void test_limits(void **state)
+{
+    static const char *const parts[] = {"many hosts", "a", "[(.", "http://a.example/"};
+    (void)state;
+    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
+        struct arena arena = {0};
+        struct buffer text = {0};
+        struct rpc_pivot_found found;
+        check_row(parts[i]);
+        for (unsigned number = 0; text.size < PIVOT_TEXT_SIZE_MAX; number++) {
+            CHECK(i == 0 ? buffer_print(&text, "host%05u.example ", number)
+                         : buffer_print(&text, "%s", parts[i]));
+        }
+        CHECK_OK(pivot_find(buffer_slice(&text), &arena, &found));
+        CHECK(found.found.count <= PIVOT_FOUND_MAX);
+        CHECK_U64(found.more, i == 0);
+        struct buffer encoded = {0};
+        CHECK_OK(codec_encode(&rpc_pivot_found_codec, CODEC_NAMES, &found, &encoded));
+        buffer_release(&encoded);
+        buffer_release(&text);
+        arena_release(&arena);
+    }
+}
+
+static void test_normalise(void **state)
+{
+    struct arena arena = {0};
+    struct record_observable one;
+    (void)state;
+    CHECK_OK(pivot_normalise(slice_of("ip"), slice_of("FE80::1"), &arena, &one));
+    CHECK_SLICE(one.type, slice_of("ipv6"));
+    CHECK(one.internal);
+    CHECK_OK(pivot_normalise(slice_of("url"), slice_of("HTTP://Evil.example/A"), &arena, &one));
+    CHECK_SLICE(one.value, slice_of("http://evil.example/A"));
+    CHECK(!one.internal);
+    CHECK_CODE(pivot_normalise(slice_of("mid"), slice_of("5"), &arena, &one), STATUS_INVALID);
+    CHECK_CODE(pivot_normalise(slice_of("sha256"), slice_of("5"), &arena, &one), STATUS_INVALID);
+    arena_release(&arena);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_rows),
+        cmocka_unit_test(test_stood),
+        cmocka_unit_test(test_limits),
+        cmocka_unit_test(test_normalise),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
