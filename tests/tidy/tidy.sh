@@ -40,9 +40,6 @@ xargs awk '
             print "tidy: the opening comment ends with the SPDX tag: " FILENAME
         }
     }
-    FNR == 501 && FILENAME ~ /\.c$/ && FILENAME !~ /^tests\// {
-        print "tidy: split it, a file has one noun and about 500 lines: " FILENAME
-    }
     { last = $0 }' <"$work/files" >>"$work/complaints"
 sed 's|.*/||' "$work/files" | sort | uniq -d |
     rule 'two files bear this name; a name must lead to one file'

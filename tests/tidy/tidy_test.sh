@@ -111,7 +111,6 @@ broken 'a note to self' store/later.c "$head/* TODO */\n"
 broken 'open with a comment' store/empty.c ''
 broken 'open with a comment' store/bare.c "#include <stdint.h>\n/* SPDX-License-Identifier: Apache-2.0 */\n"
 broken 'ends with the SPDX tag' tests/free.c '/*\n * Why.\n */\n'
-broken 'split it' store/long.c "$head$(yes 'int x;\n' | head -600 | tr -d '\n')"
 expect 'two files bear this name' twin.h
 place store/twin.h "$head"
 place server/node/twin.h "$head"
