@@ -1,5 +1,5 @@
 /*
- * Hexadecimal and base64url.
+ * Hexadecimal and base64.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -46,7 +46,10 @@ bool hex_decode(struct slice text, uint8_t *out, size_t out_size)
     return true;
 }
 
-static const char alphabet[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+#define LETTERS_AND_DIGITS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
+
+static const char url_alphabet[] = LETTERS_AND_DIGITS "-_";
+static const char standard_alphabet[] = LETTERS_AND_DIGITS "+/";
 
 bool base64url_encode(struct slice bytes, struct buffer *out)
 {
@@ -61,11 +64,28 @@ bool base64url_encode(struct slice bytes, struct buffer *out)
         bit_count += 8;
         while (bit_count >= 6) {
             bit_count -= 6;
-            out->data[out->size++] = alphabet[bits >> bit_count & 0x3FU];
+            out->data[out->size++] = url_alphabet[bits >> bit_count & 0x3FU];
         }
     }
     if (bit_count > 0) {
-        out->data[out->size++] = alphabet[bits << (6 - bit_count) & 0x3FU];
+        out->data[out->size++] = url_alphabet[bits << (6 - bit_count) & 0x3FU];
+    }
+    return true;
+}
+
+/* Add one digit; a completed byte goes to `out[(*size)++]`. False if `c` is not in the alphabet. */
+static bool decode_digit(struct base64_decoder *decoder, const char *alphabet, char c, uint8_t *out,
+                         size_t *size)
+{
+    const char *found = c == '\0' ? NULL : strchr(alphabet, c);
+    if (found == NULL) {
+        return false;
+    }
+    decoder->bits = (decoder->bits & 0xFFU) << 6U | (uint32_t)(found - alphabet);
+    decoder->bit_count += 6;
+    if (decoder->bit_count >= 8) {
+        decoder->bit_count -= 8;
+        out[(*size)++] = (uint8_t)(decoder->bits >> decoder->bit_count);
     }
     return true;
 }
@@ -73,28 +93,36 @@ bool base64url_encode(struct slice bytes, struct buffer *out)
 struct status base64url_decode(struct slice text, struct buffer *out)
 {
     const char *at = text.data;
-    size_t size_before = out->size;
-    uint32_t bits = 0;
-    unsigned bit_count = 0;
+    struct base64_decoder decoder = {0};
+    size_t size = out->size;
     if (!buffer_reserve(out, text.size / 4 * 3 + 3)) {
         return fail(STATUS_NO_MEMORY, "decode base64");
     }
     for (size_t i = 0; i < text.size; i++) {
-        const char *found = at[i] == '\0' ? NULL : strchr(alphabet, at[i]);
-        if (found == NULL) {
-            out->size = size_before;
+        if (!decode_digit(&decoder, url_alphabet, at[i], (uint8_t *)out->data, &size)) {
             return fail(STATUS_INVALID, "character %zu is not of the base64url alphabet", i + 1);
         }
-        bits = bits << 6U | (uint32_t)(found - alphabet);
-        bit_count += 6;
-        if (bit_count >= 8) {
-            bit_count -= 8;
-            out->data[out->size++] = (char)(bits >> bit_count & 0xFFU);
-        }
     }
-    if (bit_count >= 6 || (bits & ((1U << bit_count) - 1)) != 0) {
-        out->size = size_before;
+    if (decoder.bit_count >= 6 || (decoder.bits & ((1U << decoder.bit_count) - 1)) != 0) {
         return fail(STATUS_INVALID, "base64 text is cut short or has stray bits at its end");
     }
+    out->size = size;
     return OK;
+}
+
+bool base64_is_digit(char c)
+{
+    return c != '\0' && strchr(standard_alphabet, c) != NULL;
+}
+
+size_t base64_decode_mime(struct base64_decoder *decoder, struct slice text, uint8_t *out)
+{
+    const char *at = text.data;
+    size_t size = 0;
+    for (size_t i = 0; i < text.size; i++) {
+        if (!decode_digit(decoder, standard_alphabet, at[i], out, &size) && at[i] == '=') {
+            decoder->bit_count = 0;
+        }
+    }
+    return size;
 }

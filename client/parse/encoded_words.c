@@ -14,6 +14,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/hex.h"
 #include "line_reader.h"
 
 #define CHARSET_SIZE_MAX 40
@@ -131,23 +132,14 @@ static bool parse_word(struct slice text, struct word *out)
     return true;
 }
 
-static int hex_value(char c)
-{
-    static const char digits[] = "0123456789ABCDEF0123456789abcdef";
-    const char *found = c == '\0' ? NULL : strchr(digits, c);
-    return found == NULL ? -1 : (int)((found - digits) % 16);
-}
-
 static bool append_quoted(struct buffer *out, struct slice text)
 {
     const char *bytes = text.data;
     bool done = buffer_reserve(out, text.size + 1);
     for (size_t i = 0; done && i < text.size; i++) {
-        char byte = bytes[i];
-        int high = byte == '=' && i + 2 < text.size ? hex_value(bytes[i + 1]) : -1;
-        int low = high >= 0 ? hex_value(bytes[i + 2]) : -1;
-        if (low >= 0) {
-            byte = (char)(unsigned char)(high * 16 + low);
+        uint8_t byte = (uint8_t)bytes[i];
+        if (byte == '=' && i + 2 < text.size &&
+            hex_decode((struct slice){bytes + i + 1, 2}, &byte, 1)) {
             i += 2;
         } else if (byte == '_') {
             byte = ' ';
@@ -157,34 +149,14 @@ static bool append_quoted(struct buffer *out, struct slice text)
     return done;
 }
 
-static int base64_value(char c)
-{
-    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    const char *found = c == '\0' ? NULL : strchr(digits, c);
-    return found == NULL ? -1 : (int)(found - digits);
-}
-
-/* Signs that are no digits, padding among them, are passed over. */
 static bool append_base64(struct buffer *out, struct slice text)
 {
-    const char *bytes = text.data;
-    unsigned bits = 0;
-    unsigned count = 0;
-    bool done = buffer_reserve(out, text.size + 1);
-    for (size_t i = 0; done && i < text.size; i++) {
-        int value = base64_value(bytes[i]);
-        if (value < 0) {
-            continue;
-        }
-        bits = bits << 6U | (unsigned)value;
-        count += 6;
-        if (count >= 8) {
-            count -= 8;
-            char byte = (char)(unsigned char)(bits >> count & 0xFFU);
-            done = buffer_append(out, &byte, 1);
-        }
+    struct base64_decoder decoder = {0};
+    if (!buffer_reserve(out, text.size + 1)) {
+        return false;
     }
-    return done;
+    out->size += base64_decode_mime(&decoder, text, (uint8_t *)out->data + out->size);
+    return true;
 }
 
 static bool open_conversion(struct text_decoder *decoder, const char *charset)

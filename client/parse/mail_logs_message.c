@@ -5,6 +5,7 @@
  */
 #include <string.h>
 
+#include "base/hex.h"
 #include "line_reader.h"
 #include "mail_logs_parse.h"
 #include "protocol/record.h"
@@ -390,24 +391,14 @@ bool mail_message_parse(struct slice text, struct mail_event *out)
     return shape != NULL && shape->parse(text, out);
 }
 
-static bool hex_digit(char c, unsigned *out)
-{
-    static const char digits[] = "0123456789abcdef";
-    const char *found = c == '\0' ? NULL : strchr(digits, c >= 'A' && c <= 'F' ? c - 'A' + 'a' : c);
-    *out = found == NULL ? 0 : (unsigned)(found - digits);
-    return found != NULL;
-}
-
 /* One escape at `bytes`, a backslash. How many bytes it took, at least one; its byte in `*out`. */
 static size_t unescape_one(const char *bytes, size_t size, char *out)
 {
     static const char plain[] = "\\'\"nrt";
     static const char meant[] = "\\'\"   "; /* Line ends and tabs become blanks. */
-    unsigned high = 0;
-    unsigned low = 0;
     *out = '\\';
-    if (size >= 4 && bytes[1] == 'x' && hex_digit(bytes[2], &high) && hex_digit(bytes[3], &low)) {
-        *out = (char)(unsigned char)(high << 4U | low);
+    if (size >= 4 && bytes[1] == 'x' &&
+        hex_decode((struct slice){bytes + 2, 2}, (uint8_t *)out, 1)) {
         return 4;
     }
     const char *found = size >= 2 && bytes[1] != '\0' ? strchr(plain, bytes[1]) : NULL;

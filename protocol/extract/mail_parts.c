@@ -14,9 +14,6 @@
 #include "base/hex.h"
 #include "base/typed_text.h"
 
-static const char base64_digits[] =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
 enum encoding { ENCODING_NONE, ENCODING_QUOTED, ENCODING_BASE64 };
 
 struct part {
@@ -25,8 +22,7 @@ struct part {
     bool whole_mail;
     bool binary;
     bool in_body;
-    unsigned bits; /* Of base64: the lowest `bit_count` are not written yet. */
-    unsigned bit_count;
+    struct base64_decoder base64;
 };
 
 /* If the line begins with the word, in any case: takes it off, with the blanks after it. */
@@ -83,8 +79,7 @@ static bool is_base64(struct slice line)
 {
     const char *bytes = line.data;
     for (size_t at = 0; at < line.size; at++) {
-        if (bytes[at] != '=' &&
-            memchr(base64_digits, bytes[at], sizeof base64_digits - 1) == NULL) {
+        if (bytes[at] != '=' && !base64_is_digit(bytes[at])) {
             return false;
         }
     }
@@ -110,27 +105,6 @@ static bool ends_body(const struct part *part, struct slice line, struct slice r
     }
     struct slice next = {(const char *)rest.data + line.size, rest.size - line.size};
     return !part->whole_mail && skip(&line, "--") && skip(&next, "Content-");
-}
-
-/* As mail programs do, and strict decoders do not: other characters are ignored, and the end may be missing. */
-static size_t decode_base64(struct part *part, struct slice line, uint8_t *out)
-{
-    const char *bytes = line.data;
-    size_t size = 0;
-    for (size_t at = 0; at < line.size; at++) {
-        const char *digit = memchr(base64_digits, bytes[at], sizeof base64_digits - 1);
-        if (digit != NULL) {
-            part->bits = (part->bits & 0xFFU) << 6U | (unsigned)(digit - base64_digits);
-            part->bit_count += 6;
-        } else if (bytes[at] == '=') {
-            part->bit_count = 0;
-        }
-        if (part->bit_count >= 8) {
-            part->bit_count -= 8;
-            out[size++] = (uint8_t)(part->bits >> part->bit_count);
-        }
-    }
-    return size;
 }
 
 static size_t decode_quoted(struct slice line, uint8_t *out)
@@ -170,8 +144,9 @@ struct slice mail_parts_decode(struct arena *arena, struct slice text)
             out[size++] = '\n';
         }
         if (part.in_body) {
-            size += part.encoding == ENCODING_BASE64 ? decode_base64(&part, line, out + size)
-                                                     : decode_quoted(line, out + size);
+            size += part.encoding == ENCODING_BASE64
+                        ? base64_decode_mime(&part.base64, line, out + size)
+                        : decode_quoted(line, out + size);
         } else {
             read_header(&part, line, rest);
             memcpy(out + size, line.data, line.size);
