@@ -7,9 +7,7 @@ add_room(protocol
         record/record_answer.c
         record/record_class.c
         record/record_derived.c
-        record/record_fold.c
         record/record_form.c
-        record/record_inherit.c
         record/record_key.c
         record/record_outcome.c
         record/record_verdict.c

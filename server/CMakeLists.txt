@@ -98,6 +98,8 @@ add_room(server
         repair/sealed_snapshot.c
         repair/snapshotter.c
         repair/succession.c
+        merge/message_inherit.c
+        merge/message_merge.c
         merge/message_story.c
         merge/record_puts.c
         merge/record_recall.c

@@ -16,7 +16,7 @@
  * silent first), or by mail_logs_finish(). It is remembered then, as long as there is room: a line
  * that comes later, a second delivery or a release from quarantine, gives another record of the
  * whole message with a higher revision. Of a message that was forgotten the new record tells what
- * came last; message_record_fold() joins both.
+ * came last; the leader merges both.
  *
  * A connection that was refused before there was a message is given out as a record without a MID.
  *

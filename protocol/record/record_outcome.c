@@ -283,9 +283,9 @@ static struct message_outcome overall_of(const struct message_record *record)
                                               .at_ms = record->last_ms};
 }
 
-struct status message_outcomes_fold(const struct message_record *one,
-                                    const struct message_record *other, struct arena *arena,
-                                    struct message_record *out)
+struct status message_outcomes_merge(const struct message_record *one,
+                                     const struct message_record *other, struct arena *arena,
+                                     struct message_record *out)
 {
     size_t second = one->outcomes.count;
     size_t count = second + other->outcomes.count;

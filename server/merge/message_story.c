@@ -5,6 +5,8 @@
  */
 #include "message_story.h"
 
+#include "message_merge.h"
+
 static bool still_holds(const struct message_record *record, const struct message_outcome *outcome)
 {
     const struct message_outcome *outcomes = record->outcomes.items;
@@ -52,9 +54,9 @@ static struct status add_revision(const struct record_view *view, struct arena *
     if (failed(status)) {
         return wrap(status, "record %llu", (unsigned long long)view->sequence);
     }
-    if (stories->count > 0 && message_record_continues(&story[-1].whole, &record)) {
+    if (stories->count > 0 && message_continues(&story[-1].whole, &record)) {
         struct message_record earlier = (--story)->whole;
-        status = message_record_fold(&earlier, &record, arena, &story->whole);
+        status = message_merge(&earlier, &record, arena, &story->whole);
         status = failed(status) ? status : remember(&earlier, arena, story);
     } else {
         stories->count++;
@@ -68,21 +70,26 @@ static struct status add_revision(const struct record_view *view, struct arena *
     return status;
 }
 
+struct status message_stories_group(const struct codec_list *revisions, struct arena *arena,
+                                    struct codec_list *out)
+{
+    const struct record_view *views = revisions->items;
+    *out = (struct codec_list){
+        .items = arena_alloc(arena, revisions->count, sizeof(struct message_story))};
+    struct status status = out->items != NULL ? OK : fail(STATUS_NO_MEMORY, "merge messages");
+    for (size_t i = 0; i < revisions->count && !failed(status); i++) {
+        status = add_revision(&views[i], arena, out);
+    }
+    return status;
+}
+
 struct status message_stories(struct store *store, struct arena *arena,
                               const struct story_query *query, struct codec_list *out)
 {
     struct story_query newest = *query;
     struct codec_list revisions = {0};
+    *out = (struct codec_list){0};
     newest.below = UINT64_MAX;
     struct status status = store_story(store, arena, &newest, STORY_REVISIONS_MAX, &revisions);
-    const struct record_view *views = revisions.items;
-    *out = (struct codec_list){
-        .items = arena_alloc(arena, revisions.count, sizeof(struct message_story))};
-    if (!failed(status) && out->items == NULL) {
-        status = fail(STATUS_NO_MEMORY, "put messages together");
-    }
-    for (size_t i = 0; i < revisions.count && !failed(status); i++) {
-        status = add_revision(&views[i], arena, out);
-    }
-    return status;
+    return failed(status) ? status : message_stories_group(&revisions, arena, out);
 }

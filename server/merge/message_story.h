@@ -26,4 +26,8 @@ struct message_story {
 MUST_USE struct status message_stories(struct store *store, struct arena *arena,
                                        const struct story_query *query, struct codec_list *out);
 
+/* The same of revisions that were read already: struct record_view, oldest first. */
+MUST_USE struct status message_stories_group(const struct codec_list *revisions,
+                                             struct arena *arena, struct codec_list *out);
+
 #endif

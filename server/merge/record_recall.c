@@ -7,6 +7,9 @@
 
 #include <string.h>
 
+#include "message_inherit.h"
+#include "message_merge.h"
+
 /* This runs on the loop. Other records that one record is compared with: a supplement for each file, and as many
  * again. And the bytes that one batch reads of the state, or copies. */
 #define OTHERS_MAX ((size_t)2 * MESSAGE_ATTACHMENTS_MAX)
@@ -52,8 +55,8 @@ static struct status join(struct arena *arena, const struct record_put *put,
                           const struct message_record *other, const struct message_record **whole)
 {
     const struct message_record *known = *whole;
-    if (other->revision > put->revision ? !message_record_continues(known, other)
-                                        : !message_record_continues(other, known)) {
+    if (other->revision > put->revision ? !message_continues(known, other)
+                                        : !message_continues(other, known)) {
         return OK;
     }
     struct message_record *both = arena_alloc(arena, 1, sizeof *both);
@@ -61,7 +64,7 @@ static struct status join(struct arena *arena, const struct record_put *put,
         return fail(STATUS_NO_MEMORY, "put a message together");
     }
     *whole = both;
-    return message_record_fold(other, known, arena, both);
+    return message_merge(other, known, arena, both);
 }
 
 /* ---- Records that are not applied yet ---- */

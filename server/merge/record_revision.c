@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "message_merge.h"
 #include "record_recall.h"
 
 #define REVISION_STEP 16U  /* Feeds themselves add a few, for lines that follow a message's end. */
@@ -57,9 +58,8 @@ static struct status compare(struct comparison *comparison, const struct message
 {
     struct message_record before; /* Folding also sorts. */
     struct message_record after;
-    struct status status = message_record_fold(stored, stored, &comparison->arena, &before);
-    status =
-        failed(status) ? status : message_record_fold(stored, record, &comparison->arena, &after);
+    struct status status = message_merge(stored, stored, &comparison->arena, &before);
+    status = failed(status) ? status : message_merge(stored, record, &comparison->arena, &after);
     if (failed(status)) {
         return status;
     }
@@ -95,7 +95,7 @@ static struct status find_highest(struct comparison *comparison,
         comparison->effort += view.body.size;
         status =
             codec_decode(&message_record_codec, CODEC_SHORT, view.body, &comparison->arena, out);
-        if (failed(status) || (!out->supplement && message_record_continues(record, out))) {
+        if (failed(status) || (!out->supplement && message_continues(record, out))) {
             return status;
         }
         if (!out->supplement || !supplement->supplement) {
@@ -120,7 +120,7 @@ static struct status choose_revision(struct comparison *comparison, struct messa
     struct status status = find_highest(comparison, record, &highest, &above);
     if (!failed(status) && highest.revision < highest.last_ms + RAISE_MAX_MS) {
         status = compare(comparison, &highest, record, &adds);
-        bool is_topped = above.supplement && message_record_continues(&highest, &above);
+        bool is_topped = above.supplement && message_continues(&highest, &above);
         uint64_t top = is_topped ? above.revision : highest.revision;
         record->revision = adds ? top + REVISION_STEP : record->revision;
     }

@@ -1,6 +1,6 @@
 /*
  * Fuzzing logs: any bytes, cut anywhere, give sound records, and the same however they are cut. Two
- * revisions fold into a sound record.
+ * revisions merge into a sound record.
  *
  * The first byte chooses the kind of log and the size of the chunks.
  *
@@ -10,6 +10,7 @@
 
 #include "base/crc32c.h"
 #include "input.h"
+#include "merge/message_merge.h"
 
 #define OPEN_MAX 8 /* Few, so that the limit is met. */
 
@@ -31,8 +32,8 @@ static bool is_sound(const struct message_record *record, struct buffer *body)
 }
 
 /* Whatever two records say: of one message or not. */
-static void fold_with_last(const struct message_record *record, const struct buffer *last,
-                           struct arena *arena)
+static void merge_with_last(const struct message_record *record, const struct buffer *last,
+                            struct arena *arena)
 {
     struct message_record before;
     struct message_record whole;
@@ -40,7 +41,7 @@ static void fold_with_last(const struct message_record *record, const struct buf
     if (last->size > 0 &&
         (failed(
              codec_decode(&message_record_codec, CODEC_TAGS, buffer_slice(last), arena, &before)) ||
-         failed(message_record_fold(&before, record, arena, &whole)) ||
+         failed(message_merge(&before, record, arena, &whole)) ||
          failed(message_record_check(&whole)) ||
          failed(codec_encode(&message_record_codec, CODEC_TAGS, &whole, &body)))) {
         abort();
@@ -60,7 +61,7 @@ static struct status on_record(void *context, const struct message_record *recor
         keys.count > RECORD_KEYS_MAX) {
         abort();
     }
-    fold_with_last(record, &outcome->last, &arena);
+    merge_with_last(record, &outcome->last, &arena);
     outcome->records++;
     outcome->crc = crc32c(outcome->crc, buffer_slice(&body));
     buffer_release(&outcome->last);

@@ -5,10 +5,9 @@
  * the message, and the revision, which rises when more of the same message becomes known. The same
  * log gives the same identity and the same bytes, whatever the chunking and however often it is
  * read again, so submitting a record twice is harmless: the first one with its identity is kept.
- * The leader raises the revision of one that is really another part of the message.
  *
- * What is known of a message may be spread over several revisions: the reader of a log forgets, the
- * message goes on. message_record_fold() puts them together again.
+ * What is known of a message may be spread over several revisions. server/merge/ingest.h explains
+ * how the cluster merges them.
  *
  * One table serves the dialects of base/codec.h: CODEC_SHORT for the stored body, CODEC_NAMES on
  * the RPC.
@@ -332,34 +331,7 @@ bool record_add_caption(struct message_record *record, struct arena *arena);
 /* Take off what members of a cluster of this level cannot read. */
 void message_record_reduce(struct message_record *record, uint64_t level);
 
-/* ------------------------------------------------------------------- one message, one story */
-
 #define MESSAGE_SILENCE_MAX_MS (UINT64_C(90) * 86400000) /* Beyond any retry, or quarantine. */
-
-/*
- * Whether a later revision goes on with the message of an earlier one of the same serial and MID.
- * Appliances give numbers out anew after a reset. It is another message if it was seen to begin
- * after the last line of the earlier one, or if MESSAGE_SILENCE_MAX_MS lie between them, or if
- * it was scanned after the earlier one had left the appliance.
- */
-bool message_record_continues(const struct message_record *earlier,
-                              const struct message_record *later);
-
-/*
- * Two revisions of one message as one: all that either knows; of what changes with time, the
- * latest. The result is the same in whichever order, and however often, revisions are folded. Items
- * of lists are new, texts are borrowed from both. Fails with STATUS_NO_MEMORY only.
- */
-MUST_USE struct status message_record_fold(const struct message_record *one,
-                                           const struct message_record *other, struct arena *arena,
-                                           struct message_record *out);
-
-/*
- * All revisions of one serial and MID, oldest first, as the messages that they tell of: struct
- * message_record in `*out`, oldest first, usually one. Fails as message_record_fold().
- */
-MUST_USE struct status message_records_fold(const struct message_record *revisions, size_t count,
-                                            struct arena *arena, struct codec_list *out);
 
 /*
  * Whether a decoded record is one that muster-feed could have made: serial not empty, disposition
@@ -405,18 +377,5 @@ struct slice record_verdict_shorten(struct slice verdict, char room[MESSAGE_TEXT
 /* In `passed_on`: a copy was made, but the reader had not seen the message start. The leader then passes on what is
  * stored from before. */
 #define MESSAGE_PASSED_ON_EARLIER "earlier"
-
-/* The MID that a message was split or rewritten from, and the first that it was split or rewritten into; or 0. */
-uint64_t message_original(const struct message_record *record);
-uint64_t message_first_copy(const struct message_record *record);
-
-/* A copy with the connection, content and verdicts of its original; and an original with the findings of an `earlier`
- * record of it noted as passed on. They borrow and fail as message_record_fold() does. */
-MUST_USE struct status message_inherit(const struct message_record *copy,
-                                       const struct message_record *original, struct arena *arena,
-                                       struct message_record *out);
-MUST_USE struct status message_pass_on(const struct message_record *original,
-                                       const struct message_record *earlier, struct arena *arena,
-                                       struct message_record *out);
 
 #endif

@@ -21,13 +21,13 @@ void message_record_settle(struct message_record *record);
 
 /* Cut the outcomes to MESSAGE_OUTCOMES_MAX; false if they fit. Rejections go first, then deliveries, each from the
  * end. One of each disposition stays, so they add up to the same; so does the highest number, which tells a later
- * fold how far the list went. */
+ * merge how far the list went. */
 bool message_outcomes_cut(struct message_record *record);
 
 /* Set `outcomes` and `overall` of `out` to those of both records, neither settled nor cut. Fails with
  * STATUS_NO_MEMORY only. */
-MUST_USE struct status message_outcomes_fold(const struct message_record *one,
-                                             const struct message_record *other,
-                                             struct arena *arena, struct message_record *out);
+MUST_USE struct status message_outcomes_merge(const struct message_record *one,
+                                              const struct message_record *other,
+                                              struct arena *arena, struct message_record *out);
 
 #endif

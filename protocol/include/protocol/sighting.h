@@ -57,8 +57,8 @@ void sighting_external_id(const struct sighting_key *key, char out[SIGHTING_ID_S
 MUST_USE struct status sighting_write(const struct sighting_key *key, uint64_t omitted,
                                       struct slice body, struct buffer *out);
 
-/* The same of a message that is decoded already: of several revisions put together, say, see
- * message_record_fold(). Fails with STATUS_NO_MEMORY only. */
+/* The same of a message that is decoded already: one that was merged from several revisions, say.
+ * Fails with STATUS_NO_MEMORY only. */
 MUST_USE struct status sighting_write_message(const struct sighting_key *key, uint64_t omitted,
                                               const struct message_record *record,
                                               struct buffer *out);

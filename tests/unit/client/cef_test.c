@@ -6,6 +6,7 @@
 #include "cef_line.h"
 #include "input.h"
 #include "mail_logs_harness.h"
+#include "merge_harness.h"
 
 #define DIGEST "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 #define HEAD(release)                                                                              \
@@ -149,8 +150,8 @@ static void test_with_mail_logs(void **state)
     const struct message_record *cef = &harness->records[0].record;
     const struct message_record *log = &harness->records[1].record;
     CHECK(cef->revision != log->revision);
-    CHECK(message_record_continues(log, cef) && message_record_continues(cef, log));
-    CHECK_OK(message_record_fold(cef, log, &arena, &whole));
+    CHECK(message_continues(log, cef) && message_continues(cef, log));
+    CHECK_OK(message_merge(cef, log, &arena, &whole));
     const struct message_outcome *outcomes = whole.outcomes.items;
     CHECK_U64(whole.outcomes.count, 2);
     CHECK_SLICE(outcomes[0].response, slice_of("ok"));

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "mail_logs_harness.h"
+#include "merge_harness.h"
 
 #define DIGEST "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 
@@ -501,9 +502,9 @@ static void check_restart(const struct harness *whole, struct slice text, size_t
             continue; /* The story is told by its last record's turn. */
         }
         size_t count = revisions_of(undisturbed, record, revisions);
-        CHECK_OK(message_records_fold(revisions, count, &arena, &expected));
+        expected = harness_merge(revisions, count, &arena);
         count = revisions_of(disturbed, record, revisions);
-        CHECK_OK(message_records_fold(revisions, count, &arena, &found));
+        found = harness_merge(revisions, count, &arena);
         CHECK_U64(found.count, expected.count);
         for (size_t j = 0; j < found.count; j++) {
             check_same_story(&((struct message_record *)found.items)[j],

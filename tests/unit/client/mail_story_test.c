@@ -11,27 +11,24 @@
 #include "mail_context.h"
 #include "mail_logs.h"
 #include "mail_logs_harness.h"
+#include "merge_harness.h"
 #include "time_zone.h"
 
 #define HEADER                                                                                     \
     "Mon Mar  2 10:00:00 2020 Info: Version: 12.5.0-633 SN: 0A1B\n"                                \
     "Mon Mar  2 10:00:00 2020 Info: Time offset from UTC: 0 seconds\n"
 #define DAY(n) "Mon Mar  " #n " 10:00:01 2020 Info: "
+/* clang-format off */
 #define BEGINS                                                                                     \
     HEADER                                                                                         \
-    DAY(2)                                                                                         \
-    "New SMTP ICID 7 interface D (192.0.2.1) address 203.0.113.7 reverse dns host "                \
-    "mx.example.com "                                                                              \
-    "verified yes\n" DAY(2) "Start MID 5 ICID 7\n" DAY(                                            \
-        2) "MID 5 ICID 7 From: "                                                                   \
-           "<ann@example.com>\n" DAY(2) "MID 5 ICID 7 RID 0 To: <bob@corp.test>\n" DAY(            \
-               2) "MID 5 ICID 7 RID 1 "                                                            \
-                  "To: "                                                                           \
-                  "<eve@corp.test>"                                                                \
-                  "\n" DAY(2) "MID 5 "                                                             \
-                              "Subject "                                                           \
-                              "'Offer'"                                                            \
-                              "\n" DAY(2) "MID 5 attachment 'a.pdf'\n"
+    DAY(2) "New SMTP ICID 7 interface D (192.0.2.1) address 203.0.113.7 reverse dns host mx.example.com verified yes\n" \
+    DAY(2) "Start MID 5 ICID 7\n"                                                                  \
+    DAY(2) "MID 5 ICID 7 From: <ann@example.com>\n"                                                \
+    DAY(2) "MID 5 ICID 7 RID 0 To: <bob@corp.test>\n"                                              \
+    DAY(2) "MID 5 ICID 7 RID 1 To: <eve@corp.test>\n"                                              \
+    DAY(2) "MID 5 Subject 'Offer'\n"                                                               \
+    DAY(2) "MID 5 attachment 'a.pdf'\n"
+/* clang-format on */
 
 static const struct mail_logs_options defaults = {.serial = NULL};
 
@@ -63,74 +60,69 @@ struct story_row {
     const char *response;
 };
 
+/* clang-format off */
 static const struct story_row story_rows[] = {
     {"delivered after four days",
-     DAY(2) "Delayed: DCID 9 MID 5 to RID 0 - 4.3.2 - later\n" DAY(2) "Delayed: DCID 9 MID 5 to "
-                                                                      "RID 1 - 4.3.2 - later\n" DAY(
-                                                                          6) "Message done DCID 10 "
-                                                                             "MID 5 to RID [0, "
-                                                                             "1]\n" DAY(6) "Message"
-                                                                                           " finish"
-                                                                                           "ed MID "
-                                                                                           "5 "
-                                                                                           "done\n",
+     DAY(2) "Delayed: DCID 9 MID 5 to RID 0 - 4.3.2 - later\n"
+     DAY(2) "Delayed: DCID 9 MID 5 to RID 1 - 4.3.2 - later\n"
+     DAY(6) "Message done DCID 10 MID 5 to RID [0, 1]\n"
+     DAY(6) "Message finished MID 5 done\n",
      5, "delivered", "delivered delivered", NULL},
     {"to one, and not yet to the other",
-     DAY(2) "Message done DCID 9 MID 5 to RID [0]\n" DAY(
-         2) "Delayed: DCID 10 MID 5 to RID 1 - 4.3.2 - later\n",
+     DAY(2) "Message done DCID 9 MID 5 to RID [0]\n"
+     DAY(2) "Delayed: DCID 10 MID 5 to RID 1 - 4.3.2 - later\n",
      5, "partial", "delivered pending", "4.3.2 - later"},
     {"one dropped by LDAP",
-     DAY(2) "LDAP: Drop query C.accept MID 5 RID 1 address eve@corp.test\n" DAY(
-         2) "Message done DCID 9 MID 5 to RID [0]\n" DAY(2) "Message finished MID 5 done\n",
+     DAY(2) "LDAP: Drop query C.accept MID 5 RID 1 address eve@corp.test\n"
+     DAY(2) "Message done DCID 9 MID 5 to RID [0]\n"
+     DAY(2) "Message finished MID 5 done\n",
      5, "partial", "delivered dropped", "LDAP: Drop query C.accept"},
     {"released after a week",
-     DAY(2) "MID 5 quarantined to \"Policy\" (x)\n" DAY(
-         9) "MID 5 released from quarantine "
-            "\"Policy\" (manual) t=604800\n" DAY(
-                9) "MID 5 released from all "
-                   "quarantines\n" DAY(9) "Message "
-                                          "done "
-                                          "DCID 9 "
-                                          "MID 5 to "
-                                          "RID [0, "
-                                          "1]\n" DAY(9) "Message finished MID 5 done\n",
+     DAY(2) "MID 5 quarantined to \"Policy\" (x)\n"
+     DAY(9) "MID 5 released from quarantine \"Policy\" (manual) t=604800\n"
+     DAY(9) "MID 5 released from all quarantines\n"
+     DAY(9) "Message done DCID 9 MID 5 to RID [0, 1]\n"
+     DAY(9) "Message finished MID 5 done\n",
      5, "delivered", "delivered delivered", NULL},
     {"in two quarantines, and out of one",
-     DAY(2) "MID 5 quarantined to \"Policy\" (x)\n" DAY(
-         2) "MID 5 quarantined to \"Virus\" (y)\n" DAY(3) "MID 5 released from quarantine "
-                                                          "\"Virus\" (expired)\n",
+     DAY(2) "MID 5 quarantined to \"Policy\" (x)\n"
+     DAY(2) "MID 5 quarantined to \"Virus\" (y)\n"
+     DAY(3) "MID 5 released from quarantine \"Virus\" (expired)\n",
      5, "quarantined", "quarantined quarantined", "quarantined to \"Virus\" (y)"},
     {"deleted from quarantine",
-     DAY(2) "MID 5 quarantined to \"Policy\" (x)\n" DAY(
-         9) "MID 5 deleted from quarantine \"Policy\" (expired)\n" DAY(9) "MID 5 deleted from all "
-                                                                          "quarantines\n",
+     DAY(2) "MID 5 quarantined to \"Policy\" (x)\n"
+     DAY(9) "MID 5 deleted from quarantine \"Policy\" (expired)\n"
+     DAY(9) "MID 5 deleted from all quarantines\n",
      5, "dropped", "dropped dropped", "deleted from all quarantines"},
     {"released as a new message",
-     DAY(2) "ISQ: Quarantined MID 5\n" DAY(2) "Message finished MID 5 done\n" DAY(
-         9) "ISQ: Reinjected MID 5 as MID 6\n" DAY(9) "MID 6 ICID 0 RID 0 To: "
-                                                      "<bob@corp.test>\n" DAY(
-                                                          9) "Message done "
-                                                             "DCID 9 MID 6 to "
-                                                             "RID [0]\n" DAY(
-                                                                 9) "Message finished MID 6 done\n",
+     DAY(2) "ISQ: Quarantined MID 5\n"
+     DAY(2) "Message finished MID 5 done\n"
+     DAY(9) "ISQ: Reinjected MID 5 as MID 6\n"
+     DAY(9) "MID 6 ICID 0 RID 0 To: <bob@corp.test>\n"
+     DAY(9) "Message done DCID 9 MID 6 to RID [0]\n"
+     DAY(9) "Message finished MID 6 done\n",
      6, "delivered", "delivered", NULL},
     {"and the old one knows it",
-     DAY(2) "ISQ: Quarantined MID 5\n" DAY(2) "Message finished MID 5 done\n" DAY(
-         9) "ISQ: Reinjected MID 5 as MID 6\n",
+     DAY(2) "ISQ: Quarantined MID 5\n"
+     DAY(2) "Message finished MID 5 done\n"
+     DAY(9) "ISQ: Reinjected MID 5 as MID 6\n",
      5, "split", "split split", NULL},
     {"split in two",
-     DAY(2) "MID 5 was split creating MID 6 due to a policy for following recipients: "
-            "eve@corp.test\n" DAY(2) "Message done DCID 9 MID 5 to RID [0]\n" DAY(
-                2) "Message finished MID 5 done\n",
+     DAY(2) "MID 5 was split creating MID 6 due to a policy for following recipients: eve@corp.test\n"
+     DAY(2) "Message done DCID 9 MID 5 to RID [0]\n"
+     DAY(2) "Message finished MID 5 done\n",
      5, "delivered", "delivered split", NULL},
     {"one rejected at the door",
-     DAY(2) "MID 5 ICID 7 To: <gone@corp.test> Rejected by RAT\n" DAY(
-         2) "Message done DCID 9 MID 5 to RID [0, 1]\n" DAY(2) "Message finished MID 5 done\n",
+     DAY(2) "MID 5 ICID 7 To: <gone@corp.test> Rejected by RAT\n"
+     DAY(2) "Message done DCID 9 MID 5 to RID [0, 1]\n"
+     DAY(2) "Message finished MID 5 done\n",
      5, "partial", "delivered delivered rejected", "Rejected by RAT"},
     {"bounced by a filter, after its finish",
-     DAY(2) "Message finished MID 5 done\n" DAY(2) "Message aborted MID 5 Bounced by filter 'f'\n",
+     DAY(2) "Message finished MID 5 done\n"
+     DAY(2) "Message aborted MID 5 Bounced by filter 'f'\n",
      5, "bounced", "bounced bounced", "Bounced by filter 'f'"},
 };
+/* clang-format on */
 
 static void test_stories(void **state)
 {
@@ -164,43 +156,16 @@ static void test_stories(void **state)
 static void test_copies_and_letters(void **state)
 {
     (void)state;
-    struct harness *harness =
-        read_log(&defaults, BEGINS DAY(2) "MID 6 was generated based on MID 5 by bcc filter "
-                                          "'f'\n" DAY(2) "Message finished MID 6 done\n" DAY(
-                                              2) "MID 7 was generated for bounce of MID "
-                                                 "5\n" DAY(2) "Message finished MID 7 "
-                                                              "done\n" DAY(2) "MID 8 was "
-                                                                              "generated based "
-                                                                              "on MID 5 by "
-                                                                              "notify filter "
-                                                                              "'f'\n" DAY(2) "M"
-                                                                                             "e"
-                                                                                             "s"
-                                                                                             "s"
-                                                                                             "a"
-                                                                                             "g"
-                                                                                             "e"
-                                                                                             " "
-                                                                                             "f"
-                                                                                             "i"
-                                                                                             "n"
-                                                                                             "i"
-                                                                                             "s"
-                                                                                             "h"
-                                                                                             "e"
-                                                                                             "d"
-                                                                                             " "
-                                                                                             "M"
-                                                                                             "I"
-                                                                                             "D"
-                                                                                             " "
-                                                                                             "8"
-                                                                                             " "
-                                                                                             "d"
-                                                                                             "o"
-                                                                                             "n"
-                                                                                             "e"
-                                                                                             "\n");
+    /* clang-format off */
+    struct harness *harness = read_log(&defaults,
+        BEGINS
+        DAY(2) "MID 6 was generated based on MID 5 by bcc filter 'f'\n"
+        DAY(2) "Message finished MID 6 done\n"
+        DAY(2) "MID 7 was generated for bounce of MID 5\n"
+        DAY(2) "Message finished MID 7 done\n"
+        DAY(2) "MID 8 was generated based on MID 5 by notify filter 'f'\n"
+        DAY(2) "Message finished MID 8 done\n");
+    /* clang-format on */
     for (uint64_t mid = 6; mid <= 8; mid++) {
         const struct message_record *record = harness_get(harness, mid);
         const struct message_relation *relations = record->relations.items;
@@ -217,10 +182,11 @@ static void test_copies_and_letters(void **state)
 static void test_relay(void **state)
 {
     (void)state;
-    struct harness *harness =
-        read_log(&defaults,
-                 BEGINS DAY(2) "MID 5 IncomingRelay(edge): Header Received found, IP 198.51.100.9 "
-                               "being used, SBRS -3.1\n");
+    /* clang-format off */
+    struct harness *harness = read_log(&defaults,
+        BEGINS
+        DAY(2) "MID 5 IncomingRelay(edge): Header Received found, IP 198.51.100.9 being used, SBRS -3.1\n");
+    /* clang-format on */
     const struct message_record *record = harness_get(harness, 5);
     const struct record_observable *observables = record->observables.items;
     CHECK_SLICE(record->sender_ip, slice_of("198.51.100.9"));
@@ -237,18 +203,16 @@ static void test_refused_connections(void **state)
     (void)state;
     /* One log line to a line: the formatter would cut them into syllables. */
     /* clang-format off */
-    static const char text[] = HEADER
-        DAY(2) "New SMTP ICID 7 interface D (192.0.2.1) address 203.0.113.7 reverse dns host "
-               "unknown verified no\n"
+    static const char text[] =
+        HEADER
+        DAY(2) "New SMTP ICID 7 interface D (192.0.2.1) address 203.0.113.7 reverse dns host unknown verified no\n"
         DAY(2) "ICID 7 REJECT SG BLACKLIST match sbrs[-10.0:-3.0] SBRS -9.5\n"
         DAY(2) "ICID 7 Delayed HAT REJECT Message from: ann@example.com (203.0.113.7)\n"
         DAY(2) "ICID 7 Delayed HAT REJECT Message recipient: <bob@corp.test> (203.0.113.7)\n"
         DAY(2) "ICID 7 close\n"
-        DAY(2) "New SMTP ICID 8 interface D (192.0.2.1) address 203.0.113.8 reverse dns host "
-               "unknown verified no\n"
+        DAY(2) "New SMTP ICID 8 interface D (192.0.2.1) address 203.0.113.8 reverse dns host unknown verified no\n"
         DAY(2) "ICID 8 ACCEPT SG G match ALL SBRS None\n"
-        DAY(2) "ICID 8 Address: <x@no.test> sender rejected, envelope sender domain does not "
-               "exist\n"
+        DAY(2) "ICID 8 Address: <x@no.test> sender rejected, envelope sender domain does not exist\n"
         DAY(2) "ICID 8 close\n";
     /* clang-format on */
     struct harness *harness = read_log(&defaults, text);
@@ -279,17 +243,15 @@ static void test_refused_connections(void **state)
 }
 
 #define ESA(n) "<22>Mar 10 09:46:40 esa" #n " mail_logs: Info: "
+/* clang-format off */
 #define TWO_HOSTS                                                                                  \
-    ESA(1)                                                                                         \
-    "Start MID 5 ICID 7\n" ESA(2) "Start MID 5 ICID 7\n" ESA(                                      \
-        1) "MID 5 ICID 7 From: <ann@example.com>\n" ESA(2) "MID 5 ICID 7 From: "                   \
-                                                           "<zoe@example.com>\n" ESA(              \
-                                                               1) "Message "                       \
-                                                                  "finished"                       \
-                                                                  " MID 5 "                        \
-                                                                  "done"                           \
-                                                                  "\n" ESA(2) "Message finished "  \
-                                                                              "MID 5 done\n"
+    ESA(1) "Start MID 5 ICID 7\n"                                                                  \
+    ESA(2) "Start MID 5 ICID 7\n"                                                                  \
+    ESA(1) "MID 5 ICID 7 From: <ann@example.com>\n"                                                \
+    ESA(2) "MID 5 ICID 7 From: <zoe@example.com>\n"                                                \
+    ESA(1) "Message finished MID 5 done\n"                                                         \
+    ESA(2) "Message finished MID 5 done\n"
+/* clang-format on */
 
 static void test_several_appliances(void **state)
 {
@@ -309,8 +271,12 @@ static void test_several_appliances(void **state)
 
     /* Each host's own header says the same. */
     struct mail_logs_options by_header = {.year = 2025};
-    harness = read_log(&by_header, ESA(1) "Version: 14.2.0-620 SN: S1\n" ESA(
-                                       2) "Version: 14.2.0-620 SN: S2\n" TWO_HOSTS);
+    /* clang-format off */
+    harness = read_log(&by_header,
+        ESA(1) "Version: 14.2.0-620 SN: S1\n"
+        ESA(2) "Version: 14.2.0-620 SN: S2\n"
+        TWO_HOSTS);
+    /* clang-format on */
     CHECK_U64(harness->count, 2);
     CHECK_SLICE(harness->records[1].record.serial, slice_of("S2"));
     harness_destroy(harness);
@@ -336,10 +302,12 @@ static void test_contexts(void **state)
     struct buffer bytes = {0};
     struct harness *harness = harness_create();
     CHECK_OK(mail_logs_create(&options, 0, harness, harness_on_record, &logs));
-    CHECK_OK(mail_logs_read(
-        logs,
-        slice_of(ESA(1) "Version: 14.2.0-620 SN: S1\n" ESA(2) "Version: 14.2.0-620 SN: S2\n" ESA(
-            2) "Time offset from UTC: -3600 seconds\n")));
+    /* clang-format off */
+    CHECK_OK(mail_logs_read(logs, slice_of(
+        ESA(1) "Version: 14.2.0-620 SN: S1\n"
+        ESA(2) "Version: 14.2.0-620 SN: S2\n"
+        ESA(2) "Time offset from UTC: -3600 seconds\n")));
+    /* clang-format on */
     (void)mail_logs_checkpoint(logs, UINT64_MAX, &contexts);
     mail_logs_destroy(logs);
     CHECK_U64(contexts.count, 2);
@@ -358,13 +326,15 @@ static void test_contexts(void **state)
 static void test_lines_told_twice(void **state)
 {
     (void)state;
-    struct harness *harness = read_log(
-        &defaults,
-        BEGINS BEGINS DAY(2) "Message done DCID 9 MID 5 to RID [0, 1]\n" DAY(
-            2) "Message done DCID 9 MID 5 to RID [0, 1]\n" DAY(2) "Message finished MID 5 "
-                                                                  "done\n" DAY(2) "Message "
-                                                                                  "finished MID 5 "
-                                                                                  "done\n");
+    /* clang-format off */
+    struct harness *harness = read_log(&defaults,
+        BEGINS
+        BEGINS
+        DAY(2) "Message done DCID 9 MID 5 to RID [0, 1]\n"
+        DAY(2) "Message done DCID 9 MID 5 to RID [0, 1]\n"
+        DAY(2) "Message finished MID 5 done\n"
+        DAY(2) "Message finished MID 5 done\n");
+    /* clang-format on */
     const struct message_record *record = last_of(harness, 5);
     CHECK_SLICE(record->disposition, slice_of("delivered"));
     CHECK_U64(record->recipients.count, 2);
@@ -401,13 +371,17 @@ static void test_quarantine_events(void **state)
 static void test_numbers_given_anew(void **state)
 {
     (void)state;
-    struct harness *harness =
-        read_log(&defaults, BEGINS DAY(2) "MID 5 quarantined to \"Policy\" (x)\n" DAY(
-                                8) "Start MID 5 ICID 0\n" DAY(8) "Message finished MID 5 done\n");
+    /* clang-format off */
+    struct harness *harness = read_log(&defaults,
+        BEGINS
+        DAY(2) "MID 5 quarantined to \"Policy\" (x)\n"
+        DAY(8) "Start MID 5 ICID 0\n"
+        DAY(8) "Message finished MID 5 done\n");
+    /* clang-format on */
     const struct message_record *record = last_of(harness, 5);
     CHECK_SLICE(record->disposition, slice_of("finished"));
     CHECK_SLICE(record->subject, slice_of(NULL));
-    CHECK(!message_record_continues(&harness->records[0].record, record));
+    CHECK(!message_continues(&harness->records[0].record, record));
     harness_destroy(harness);
 }
 
@@ -416,10 +390,14 @@ static void test_once(void **state)
 {
     (void)state;
     struct mail_logs_options options = {.once = true};
-    struct harness *harness = read_log(
-        &options,
-        BEGINS DAY(2) "MID 5 quarantined to \"Policy\" (x)\n" DAY(3) "Start MID 6 ICID 0\n" DAY(
-            3) "Message finished MID 6 done\n" DAY(4) "MID 5 deleted from all quarantines\n");
+    /* clang-format off */
+    struct harness *harness = read_log(&options,
+        BEGINS
+        DAY(2) "MID 5 quarantined to \"Policy\" (x)\n"
+        DAY(3) "Start MID 6 ICID 0\n"
+        DAY(3) "Message finished MID 6 done\n"
+        DAY(4) "MID 5 deleted from all quarantines\n");
+    /* clang-format on */
     CHECK_SLICE(harness_get(harness, 5)->disposition, slice_of("dropped"));
     CHECK_SLICE(harness_get(harness, 6)->disposition, slice_of("finished"));
     harness_destroy(harness);
@@ -517,9 +495,12 @@ static void test_encoded_words(void **state)
     }
     text_decoder_release(&decoder);
 
-    struct harness *harness =
-        read_log(&defaults, HEADER DAY(2) "MID 5 Subject '=?UTF-8?Q?Caf=C3=A9?='\n" DAY(
-                                2) "MID 5 attachment '=?UTF-8?Q?=C3=A9.pdf?='\n");
+    /* clang-format off */
+    struct harness *harness = read_log(&defaults,
+        HEADER
+        DAY(2) "MID 5 Subject '=?UTF-8?Q?Caf=C3=A9?='\n"
+        DAY(2) "MID 5 attachment '=?UTF-8?Q?=C3=A9.pdf?='\n");
+    /* clang-format on */
     const struct message_record *record = harness_get(harness, 5);
     CHECK_SLICE(record->subject, slice_of("Caf\xC3\xA9"));
     CHECK_SLICE(record->subject_raw, slice_of("=?UTF-8?Q?Caf=C3=A9?="));

@@ -5,6 +5,7 @@
  */
 #include "input.h"
 #include "mail_logs_harness.h"
+#include "merge_harness.h"
 
 #define SHA "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 #define AT(day) "Mon Mar  " #day " 10:00:00 2020 Info: "
@@ -87,7 +88,7 @@ static void test_joined(void **state)
         revisions[i] = harness->records[i].record;
     }
     CHECK(revisions[1].revision != revisions[2].revision);
-    CHECK_OK(message_records_fold(revisions, 4, &arena, &list));
+    list = harness_merge(revisions, 4, &arena);
     const struct message_record *stories = list.items;
     CHECK_U64(list.count, 2);
     CHECK_U64(stories[0].attachments.count, 0);

@@ -1,9 +1,11 @@
 /*
- * What a split or rewritten copy takes over from its original, for when no reader of the log has seen both.
+ * What a split or rewritten copy inherits from its original.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "protocol/record.h"
+#include "message_inherit.h"
+
+#include "message_merge.h"
 
 static uint64_t find_related(const struct message_record *record, const char *one,
                              const char *other)
@@ -69,7 +71,7 @@ struct status message_inherit(const struct message_record *copy,
     content.attachments = original->attachments;
     content.names_raw = original->names_raw;
     content.observables = original->observables;
-    return message_record_fold(&content, copy, arena, out);
+    return message_merge(&content, copy, arena, out);
 }
 
 struct status message_pass_on(const struct message_record *original,
@@ -79,7 +81,7 @@ struct status message_pass_on(const struct message_record *original,
     const struct slice *verdicts = earlier->verdicts.items;
     struct slice *findings = arena_alloc(arena, earlier->verdicts.count, sizeof *findings);
     if (findings == NULL) {
-        return fail(STATUS_NO_MEMORY, "put a message together");
+        return fail(STATUS_NO_MEMORY, "merge a message");
     }
     struct message_record note = blank_of(original);
     note.passed_on.items = findings;
@@ -89,5 +91,5 @@ struct status message_pass_on(const struct message_record *original,
             findings[note.passed_on.count++] = finding;
         }
     }
-    return message_record_fold(&note, original, arena, out);
+    return message_merge(&note, original, arena, out);
 }

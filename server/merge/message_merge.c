@@ -1,15 +1,16 @@
 /*
- * One message, one story: what several revisions know of it, put together.
+ * Merging two records of one message, field by field.
  *
- * Each field is joined by a rule that does not care about order: the fuller text, the larger
- * number, the outcome that holds (record_outcome.c), the items that no other item says better.
+ * Each field has a rule that does not depend on order: the longer text, the larger number, the
+ * outcome that holds (record_outcome.c), the list items that no other item includes.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "message_merge.h"
+
 #include <stdlib.h>
 #include <string.h>
 
-#include "protocol/record.h"
 #include "protocol/record_outcome.h"
 
 static bool was_started(const struct message_record *record)
@@ -29,8 +30,7 @@ static bool is_held(const struct message_record *record)
            slice_equal(record->disposition, slice_of("partial"));
 }
 
-bool message_record_continues(const struct message_record *earlier,
-                              const struct message_record *later)
+bool message_continues(const struct message_record *earlier, const struct message_record *later)
 {
     if (later->start_ms <= earlier->last_ms) {
         return true;
@@ -62,8 +62,8 @@ static uint64_t smaller(uint64_t one, uint64_t other)
 }
 
 /* A decoded text and what it was decoded from belong together. */
-static void fold_subject(const struct message_record *one, const struct message_record *other,
-                         struct message_record *out)
+static void merge_subject(const struct message_record *one, const struct message_record *other,
+                          struct message_record *out)
 {
     struct slice subject = fuller(one->subject, other->subject);
     const struct message_record *from = slice_equal(subject, one->subject) ? one : other;
@@ -83,8 +83,8 @@ static bool sees_further(const struct message_record *one, const struct message_
     return slice_equal(fuller(one->sender_ip, other->sender_ip), one->sender_ip);
 }
 
-static void fold_origin(const struct message_record *one, const struct message_record *other,
-                        struct message_record *out)
+static void merge_origin(const struct message_record *one, const struct message_record *other,
+                         struct message_record *out)
 {
     const struct message_record *best = sees_further(one, other) ? one : other;
     const struct message_record *rest = best == one ? other : one;
@@ -100,8 +100,8 @@ static void fold_origin(const struct message_record *one, const struct message_r
     }
 }
 
-static void fold_scalars(const struct message_record *one, const struct message_record *other,
-                         struct message_record *out)
+static void merge_scalars(const struct message_record *one, const struct message_record *other,
+                          struct message_record *out)
 {
     out->serial = one->serial;
     out->mid = one->mid;
@@ -125,8 +125,8 @@ static void fold_scalars(const struct message_record *one, const struct message_
     out->policy = fuller(one->policy, other->policy);
     out->tls = fuller(one->tls, other->tls);
     out->from = fuller(one->from, other->from);
-    fold_subject(one, other, out);
-    fold_origin(one, other, out);
+    merge_subject(one, other, out);
+    merge_origin(one, other, out);
 }
 
 /* ----------------------------------------------------------------------------------------- lists */
@@ -403,7 +403,7 @@ static struct status unite(const struct item_rules *rules, const struct codec_li
     }
     *out = (struct codec_list){.items = arena_alloc(arena, one->count + other->count, rules->size)};
     if (out->items == NULL) {
-        return fail(STATUS_NO_MEMORY, "put a message together");
+        return fail(STATUS_NO_MEMORY, "merge a message");
     }
     add_unsaid(rules, one, other, out);
     add_unsaid(rules, other, one, out);
@@ -417,9 +417,8 @@ static struct status unite(const struct item_rules *rules, const struct codec_li
     return OK;
 }
 
-struct status message_record_fold(const struct message_record *one,
-                                  const struct message_record *other, struct arena *arena,
-                                  struct message_record *out)
+struct status message_merge(const struct message_record *one, const struct message_record *other,
+                            struct arena *arena, struct message_record *out)
 {
     const struct {
         const struct item_rules *rules;
@@ -438,8 +437,8 @@ struct status message_record_fold(const struct message_record *one,
         {&observable_rules, &one->observables, &other->observables, &out->observables},
     };
     *out = (struct message_record){0};
-    fold_scalars(one, other, out);
-    struct status status = message_outcomes_fold(one, other, arena, out);
+    merge_scalars(one, other, out);
+    struct status status = message_outcomes_merge(one, other, arena, out);
     for (size_t i = 0; !failed(status) && i < sizeof(lists) / sizeof(lists[0]); i++) {
         status = unite(lists[i].rules, lists[i].one, lists[i].other, arena, out, lists[i].out);
     }
@@ -450,31 +449,6 @@ struct status message_record_fold(const struct message_record *one,
     message_record_settle(out);
     if (message_outcomes_cut(out)) {
         message_record_settle(out); /* Its response is that of an outcome that is still listed. */
-    }
-    return OK;
-}
-
-struct status message_records_fold(const struct message_record *revisions, size_t count,
-                                   struct arena *arena, struct codec_list *out)
-{
-    struct message_record *stories = arena_alloc(arena, count, sizeof(*stories));
-    *out = (struct codec_list){.items = stories};
-    if (stories == NULL) {
-        return fail(STATUS_NO_MEMORY, "put messages together");
-    }
-    for (size_t i = 0; i < count; i++) {
-        struct message_record *last = out->count > 0 ? &stories[out->count - 1] : NULL;
-        if (last == NULL || !message_record_continues(last, &revisions[i])) {
-            stories[out->count] = revisions[i];
-            out->count++;
-            continue;
-        }
-        struct message_record whole;
-        struct status status = message_record_fold(last, &revisions[i], arena, &whole);
-        if (failed(status)) {
-            return status;
-        }
-        *last = whole;
     }
     return OK;
 }

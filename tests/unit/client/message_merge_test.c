@@ -1,40 +1,34 @@
 /*
- * One message, one story: revisions of a message as one, whatever their order.
+ * Merging the parts that a feed makes of one message, in any order.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "mail_logs_harness.h"
+#include "merge_harness.h"
 #include "protocol/record.h"
 
 #define HEADER "Mon Mar  2 10:00:00 2020 Info: Version: 12.5.0-633 SN: 0A1B\n"
 #define DAY(n) "Mon Mar  " #n " 10:00:01 2020 Info: "
 
 /* One after the other, each read alone, as by a reader that forgot what was before. */
+/* clang-format off */
 static const char *const chapters[] = {
-    HEADER DAY(
-        2) "New SMTP ICID 7 interface D (192.0.2.1) address 203.0.113.7 reverse dns "
-           "host mx.example.com "
-           "verified yes\n" DAY(2) "Start MID 5 ICID 7\n" DAY(
-               2) "MID 5 ICID 7 From: <ann@example.com>\n" DAY(2) "MID 5 ICID 7 RID 0 "
-                                                                  "To: "
-                                                                  "<bob@corp.test>"
-                                                                  "\n" DAY(
-                                                                      2) "MID 5 "
-                                                                         "ICID 7 "
-                                                                         "RID 1 "
-                                                                         "To: "
-                                                                         "<eve@"
-                                                                         "corp."
-                                                                         "test>"
-                                                                         "\n" DAY(
-                                                                             2) "MID 5 Subject "
-                                                                                "'Offer'\n",
+    HEADER
+    DAY(2) "New SMTP ICID 7 interface D (192.0.2.1) address 203.0.113.7 reverse dns host mx.example.com verified yes\n"
+    DAY(2) "Start MID 5 ICID 7\n"
+    DAY(2) "MID 5 ICID 7 From: <ann@example.com>\n"
+    DAY(2) "MID 5 ICID 7 RID 0 To: <bob@corp.test>\n"
+    DAY(2) "MID 5 ICID 7 RID 1 To: <eve@corp.test>\n"
+    DAY(2) "MID 5 Subject 'Offer'\n",
     HEADER DAY(3) "MID 5 quarantined to \"Policy\" (x)\n",
     HEADER DAY(4) "MID 5 released from all quarantines\n",
-    HEADER DAY(5) "Message done DCID 9 MID 5 to RID [0]\n" DAY(5) "MID 5 RID [0] Response 'ok'\n",
+    HEADER
+    DAY(5) "Message done DCID 9 MID 5 to RID [0]\n"
+    DAY(5) "MID 5 RID [0] Response 'ok'\n",
     HEADER DAY(6) "Bounced: DCID 9 MID 5 to RID 1 - 5.1.0 - no such user\n",
     HEADER DAY(7) "Message finished MID 5 done\n",
 };
+/* clang-format on */
 #define CHAPTERS (sizeof(chapters) / sizeof(chapters[0]))
 
 struct story {
@@ -109,8 +103,8 @@ static void test_any_order(void **state)
         struct message_record whole = *chapter(&story, places[0]);
         for (size_t i = 1; i < CHAPTERS; i++) {
             struct message_record next;
-            CHECK_OK(message_record_fold(&whole, chapter(&story, places[i]), &story.arena, &next));
-            CHECK_OK(message_record_fold(&next, chapter(&story, places[i]), &story.arena, &whole));
+            CHECK_OK(message_merge(&whole, chapter(&story, places[i]), &story.arena, &next));
+            CHECK_OK(message_merge(&next, chapter(&story, places[i]), &story.arena, &whole));
         }
         check_whole(&whole);
         encode(&whole, order == 0 ? &expected : &found);
@@ -133,7 +127,7 @@ static void test_day_by_day(void **state)
     read_story(&story);
     for (size_t i = 0; i < CHAPTERS; i++) {
         revisions[i] = *chapter(&story, i);
-        CHECK_OK(message_records_fold(revisions, i + 1, &story.arena, &found));
+        found = harness_merge(revisions, i + 1, &story.arena);
         CHECK_U64(found.count, 1);
         check_row(days[i]);
         CHECK_SLICE(((struct message_record *)found.items)->disposition, slice_of(days[i]));
@@ -152,7 +146,7 @@ static void test_release_told_once(void **state)
     struct quarantine_event event = *(struct quarantine_event *)named.quarantine_events.items;
     event.text = slice_of("released from quarantine \"Policy\" (manual)");
     named.quarantine_events.items = &event;
-    CHECK_OK(message_record_fold(chapter(&story, 2), &named, &story.arena, &both));
+    CHECK_OK(message_merge(chapter(&story, 2), &named, &story.arena, &both));
     CHECK_U64(both.quarantine_events.count, 1);
     CHECK_SLICE(((struct quarantine_event *)both.quarantine_events.items)->text, event.text);
     forget_story(&story);
@@ -180,7 +174,7 @@ static void test_numbers_given_anew(void **state)
     const struct message_record earlier = {.start_ms = 500, .last_ms = 1000, .started = true};
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         check_row(rows[i].name);
-        CHECK(message_record_continues(&earlier, &rows[i].later) == rows[i].continues);
+        CHECK(message_continues(&earlier, &rows[i].later) == rows[i].continues);
     }
 }
 
@@ -206,10 +200,10 @@ static void test_records_of_old(void **state)
                                        .last_ms = 9000,
                                        .disposition = slice_of("delivered"),
                                        .outcomes = {.items = &delivered, .count = 1}};
-    CHECK_OK(message_record_fold(&now, &old, &arena, &whole));
+    CHECK_OK(message_merge(&now, &old, &arena, &whole));
     CHECK_SLICE(whole.disposition, slice_of("delivered"));
     CHECK_SLICE(whole.sender, slice_of("ann@example.com"));
-    CHECK_OK(message_record_fold(&old, &old, &arena, &whole));
+    CHECK_OK(message_merge(&old, &old, &arena, &whole));
     CHECK_SLICE(whole.disposition, slice_of("quarantined"));
     arena_release(&arena);
 }
@@ -222,7 +216,7 @@ static void test_reduced(void **state)
     struct buffer bytes = {0};
     struct message_record record;
     read_story(&story);
-    CHECK_OK(message_record_fold(chapter(&story, 0), chapter(&story, 4), &story.arena, &record));
+    CHECK_OK(message_merge(chapter(&story, 0), chapter(&story, 4), &story.arena, &record));
     message_record_reduce(&record, MESSAGE_RECORD_LEVEL);
     CHECK_U64(record.outcomes.count, 2);
     message_record_reduce(&record, MESSAGE_RECORD_LEVEL - 1);

@@ -1,0 +1,29 @@
+/*
+ * What a split or rewritten copy inherits from its original, when no feed has read both.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_MESSAGE_INHERIT_H
+#define SERVER_MESSAGE_INHERIT_H
+
+#include "protocol/record.h"
+
+/* The MID that a message was split or rewritten from, or 0. */
+uint64_t message_original(const struct message_record *record);
+
+/* The first MID that a message was split or rewritten into, or 0. */
+uint64_t message_first_copy(const struct message_record *record);
+
+/* The copy with the connection, content and verdicts of its original. Borrows and fails as
+ * message_merge() does. */
+MUST_USE struct status message_inherit(const struct message_record *copy,
+                                       const struct message_record *original, struct arena *arena,
+                                       struct message_record *out);
+
+/* The original, with the findings of an `earlier` record of it listed in `passed_on`. Borrows and
+ * fails as message_merge() does. */
+MUST_USE struct status message_pass_on(const struct message_record *original,
+                                       const struct message_record *earlier, struct arena *arena,
+                                       struct message_record *out);
+
+#endif
