@@ -102,17 +102,6 @@ void store_audit_extent(const struct store *store, struct audit_extent *out)
     extent_of(&store->head, out);
 }
 
-struct status store_audit_verify(struct store *store, uint64_t *line_count)
-{
-    struct audit_extent extent;
-    struct txn txn;
-    reader_begin(&txn, store, NULL);
-    txn_fail(&txn, audit_verify(&txn));
-    extent_of(&store->head, &extent);
-    *line_count = extent.line_count;
-    return reader_end(&txn, store, true, "audit");
-}
-
 struct status store_audit_verify_flushed(struct store *store, struct audit_extent *out)
 {
     struct txn txn;

@@ -328,32 +328,3 @@ struct status store_find(struct store *store, struct arena *arena, const struct 
     *next = finding.next;
     return flushed_end(&txn, store);
 }
-
-struct status store_search(struct store *store, struct arena *arena,
-                           const struct record_search *search, struct codec_list *out, bool *more)
-{
-    struct txn txn;
-    const struct record_query query = {
-        .keys = {search->key},
-        .key_count = search->key.kind == 0 ? 0 : 1,
-        .since_ms = search->since_ms,
-        .until_ms = search->until_ms,
-        .before_sequence = search->before_sequence,
-    };
-    struct finding finding = {
-        .txn = &txn,
-        .query = &query,
-        .effort = UINT64_MAX,
-        .wanted = page_count(search->count_max) + 1, /* One more tells that there are more. */
-        .out = out,
-    };
-    reader_begin(&txn, store, arena);
-    if (page_begin(&txn, finding.wanted, sizeof(struct record_view), out)) {
-        find_records(&finding);
-    }
-    *more = out->count == finding.wanted;
-    if (*more) {
-        out->count--;
-    }
-    return reader_end(&txn, store, true, "record");
-}

@@ -182,17 +182,18 @@ static void search(struct store *store, const struct question *question)
 {
     static double times[SEARCHES];
     size_t found = 0;
+    must(store_flush(store));
     for (uint64_t i = 0; i < SEARCHES; i++) {
         struct arena arena = {0};
         struct codec_list list;
-        bool more;
+        uint64_t next;
         char value[64];
         (void)snprintf(value, sizeof value, "%s%" PRIu64 "%s", question->before,
                        question->base + i * 7919 % question->modulus, question->after);
-        const struct record_search wanted = {
-            .key = {.kind = question->kind, .value = slice_of(value)}, .count_max = 50};
+        const struct record_query wanted = {
+            .keys = {{.kind = question->kind, .value = slice_of(value)}}, .key_count = 1};
         double before = seconds(CLOCK_MONOTONIC);
-        must(store_search(store, &arena, &wanted, &list, &more));
+        must(store_find(store, &arena, &wanted, 50, &list, &next));
         times[i] = seconds(CLOCK_MONOTONIC) - before;
         found += list.count;
         arena_release(&arena);

@@ -76,9 +76,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         }
         buffer_release(&bytes);
     }
-    uint64_t lines = 0;
     if (applied) {
-        fuzz_ok(store_audit_verify(store, &lines));
+        fuzz_ok(fuzz_store_verify_audit(store));
     }
     fuzz_store_roll_back(store);
     arena_release(&arena);

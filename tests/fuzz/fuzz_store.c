@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "audit.h"
 #include "command_fields.h"
 #include "search_block.h"
 #include "search_index.h"
@@ -114,6 +115,14 @@ struct store *fuzz_store_begin(void)
     txn->status = OK;
     fuzz_must(mdb_txn_begin(store->env, NULL, 0, &txn->mdb) == MDB_SUCCESS, "a transaction begins");
     return store;
+}
+
+struct status fuzz_store_verify_audit(struct store *store)
+{
+    struct txn txn;
+    reader_begin(&txn, store, NULL);
+    txn_fail(&txn, audit_verify(&txn));
+    return reader_end(&txn, store, true, "audit");
 }
 
 void fuzz_store_roll_back(struct store *store)

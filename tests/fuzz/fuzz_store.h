@@ -13,6 +13,9 @@
 /* The store, made at the first call, with its write transaction open. */
 struct store *fuzz_store_begin(void);
 
+/* As store_audit_verify_flushed(), but in the open transaction. */
+struct status fuzz_store_verify_audit(struct store *store);
+
 /* Forget everything since then, failures and damage that were noted included. */
 void fuzz_store_roll_back(struct store *store);
 

@@ -199,16 +199,12 @@ static void read_records(struct store *store, struct arena *arena)
          .key_count = 1,
          .since_ms = 2000,
          .until_ms = 30000},
-    };
-    static const struct record_search searches[] = {
-        {.count_max = PAGE},
-        {.key = {.kind = 1, .value = {"192.0.2.1", 9}}, .count_max = PAGE},
-        {.key = {.kind = 2, .value = {"x.example", 9}}, .count_max = PAGE},
-        {.before_sequence = 50, .count_max = PAGE},
+        {.keys = {{.kind = 1, .value = {"192.0.2.1", 9}}}, .key_count = 1},
+        {.keys = {{.kind = 2, .value = {"x.example", 9}}}, .key_count = 1},
+        {.before_sequence = 50},
     };
     struct codec_list list;
     struct export_view export;
-    bool more = false;
     for (size_t i = 0; i < sizeof queries / sizeof queries[0]; i++) {
         find(store, arena, &queries[i], false);
         if (queries[i].key_count > 0) { /* Else every record is read. */
@@ -220,11 +216,6 @@ static void read_records(struct store *store, struct arena *arena)
     check(status);
     fuzz_must(failed(status) || list.count <= PAGE, "a page is limited");
     check(store_dead_letters(store, arena, 0, PAGE, &list));
-    for (size_t i = 0; i < sizeof searches / sizeof searches[0]; i++) {
-        status = store_search(store, arena, &searches[i], &list, &more);
-        check(status);
-        fuzz_must(failed(status) || list.count <= PAGE, "a page is limited");
-    }
 }
 
 static void read_audit(struct store *store, struct arena *arena, bool changed)
@@ -232,10 +223,9 @@ static void read_audit(struct store *store, struct arena *arena, bool changed)
     const struct audit_filter filter = {.since_ms = 1, .command = slice_of("records_put")};
     struct codec_list list;
     uint64_t next = 0;
-    uint64_t lines = 0;
     check(store_audit(store, arena, 0, PAGE, &list));
     check(store_audit_find(store, arena, &filter, PAGE, &list, &next));
-    struct status status = store_audit_verify(store, &lines);
+    struct status status = fuzz_store_verify_audit(store);
     fuzz_must(!changed || status.code == STATUS_CORRUPT, "a change of the audit is found");
     check(status);
 }

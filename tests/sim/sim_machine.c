@@ -22,6 +22,7 @@
 
 #include "raft_view.h"
 #include "sim.h"
+#include "store_fixture.h"
 #include "whole.h"
 
 #define MAP_SIZE ((size_t)16 << 20U)
@@ -503,7 +504,7 @@ static void count_records(struct sim_node *node, unsigned char *counts, size_t n
     while (more) {
         struct arena arena = {0};
         struct codec_list list;
-        must(store_search(node->store, &arena, &search, &list, &more), "search");
+        must(flush_and_find(node->store, &arena, &search, &list, &more), "search");
         const struct record_view *records = list.items;
         for (size_t i = 0; i < list.count; i++) {
             search.before_sequence = records[i].sequence;

@@ -8,6 +8,7 @@
 
 #include "names.h"
 #include "raft_view.h"
+#include "store_fixture.h"
 #include "whole_cases.h"
 
 const char *whole_count_name(enum whole_count count)
@@ -239,7 +240,7 @@ static void tally_store(struct world *world, struct store *store, struct tally *
     while (more) {
         struct arena arena = {0};
         struct codec_list list;
-        if (failed(store_search(store, &arena, &search, &list, &more))) {
+        if (failed(flush_and_find(store, &arena, &search, &list, &more))) {
             abort();
         }
         const struct record_view *records = list.items;
@@ -280,7 +281,7 @@ static void check_audits(struct world *world)
     for (unsigned i = 0; i < world->options.node_count; i++) {
         uint64_t lines;
         struct store *store = world->nodes[i].store;
-        struct status status = store != NULL ? store_audit_verify(store, &lines) : OK;
+        struct status status = store != NULL ? flush_and_verify_audit(store, &lines) : OK;
         if (failed(status)) {
             check_fail(world, VERDICT_RULE, "node %u: the audit chain: %s", i, status.message);
         }

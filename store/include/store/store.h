@@ -389,19 +389,6 @@ struct record_view {
 MUST_USE struct status store_outbox(struct store *store, struct arena *arena, uint64_t sequence,
                                     size_t count_max, size_t size_max, struct codec_list *out);
 
-struct record_search {
-    struct index_key key;     /* kind 0: any record. */
-    uint64_t since_ms;        /* On observed_at_ms; 0 from the beginning. */
-    uint64_t until_ms;        /* 0 to the end. */
-    uint64_t before_sequence; /* Newest first, below this; 0 from the newest. For paging. */
-    size_t count_max;
-};
-
-/* Newest first: a list of struct record_view. `*more` tells whether there are further ones. */
-MUST_USE struct status store_search(struct store *store, struct arena *arena,
-                                    const struct record_search *search, struct codec_list *out,
-                                    bool *more);
-
 /* Has index_convert anything to do? */
 bool store_convert_due(struct store *store);
 
@@ -726,10 +713,8 @@ struct audit_extent {
 
 void store_audit_extent(const struct store *store, struct audit_extent *out);
 
-/* Walk the chain. STATUS_CORRUPT names the first line that is changed, missing or out of order. */
-MUST_USE struct status store_audit_verify(struct store *store, uint64_t *line_count);
-
-/* The same of what was flushed last. Any thread, while others apply. */
+/* Walk the chain as it was flushed last. STATUS_CORRUPT names the first line that is changed,
+ * missing or out of order. Any thread, while others apply. */
 MUST_USE struct status store_audit_verify_flushed(struct store *store, struct audit_extent *out);
 
 struct store_size {

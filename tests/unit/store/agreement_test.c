@@ -330,7 +330,7 @@ static void check_fates(const struct model *model, struct fixture *fixture)
     struct arena arena = {0};
     struct codec_list list;
     bool more;
-    CHECK_OK(store_search(fixture->store, &arena, &everything, &list, &more));
+    CHECK_OK(flush_and_find(fixture->store, &arena, &everything, &list, &more));
     const struct record_view *view = list.items;
     for (size_t i = 0; i < list.count; i++) {
         uint64_t number = model->number_of[view[i].sequence];
@@ -388,7 +388,7 @@ static void run_random_commands(uint64_t seed)
     check_fates(&model, &fixture);
     CHECK(done > 300); /* Or the script is no test. */
     uint64_t lines;
-    CHECK_OK(store_audit_verify(fixture.store, &lines));
+    CHECK_OK(flush_and_verify_audit(fixture.store, &lines));
     fixture_close(&fixture);
 }
 

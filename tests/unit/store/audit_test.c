@@ -126,7 +126,7 @@ static void test_verify_fails(void **state)
             break;
         default: break;
         }
-        struct status status = store_audit_verify(fixture.store, &count);
+        struct status status = flush_and_verify_audit(fixture.store, &count);
         CHECK_CODE(status, rows[i].words[0] == '\0' ? STATUS_OK : STATUS_CORRUPT);
         CHECK_SLICE(slice_of(status.message), slice_of(rows[i].words));
         fixture_close(&fixture);
@@ -160,7 +160,7 @@ static void test_trim(void **state)
     CHECK_U64(extent.trimmed, 5);
     CHECK_U64(extent.line_count, 4); /* 6, 7, 8, and its own. */
     assert_memory_equal(extent.anchor, fifth, sizeof fifth);
-    CHECK_OK(store_audit_verify(fixture.store, &count));
+    CHECK_OK(flush_and_verify_audit(fixture.store, &count));
     CHECK_U64(count, 4);
     CHECK_OK(store_audit(fixture.store, &arena, 0, 100, &list));
     const struct audit_view *line = list.items;
@@ -174,14 +174,14 @@ static void test_trim(void **state)
     CHECK_U64(fixture.outcome.value, 0);
     CHECK_OK(store_flush(fixture.store));
     fixture_reopen(&fixture);
-    CHECK_OK(store_audit_verify(fixture.store, &count));
+    CHECK_OK(flush_and_verify_audit(fixture.store, &count));
     CHECK_OK(store_audit_verify_flushed(fixture.store, &extent));
     CHECK_U64(extent.trimmed, 5);
     CHECK_U64(extent.line_count, 5);
 
     CHECK_U64(fixture_apply(&fixture, record_command(1)), REFUSAL_NONE); /* Begins a transaction. */
     delete_line(&fixture, 6); /* What follows the anchor. */
-    struct status status = store_audit_verify(fixture.store, &count);
+    struct status status = flush_and_verify_audit(fixture.store, &count);
     CHECK_CODE(status, STATUS_CORRUPT);
     CHECK_SLICE(slice_of(status.message), slice_of("audit line 6 is missing"));
     arena_release(&arena);
@@ -208,7 +208,7 @@ static void test_trim_under_load(void **state)
             CHECK_U64(fixture_apply(&fixture, trim_command(up_to)), REFUSAL_NONE);
             store_audit_extent(fixture.store, &extent);
             CHECK_U64(extent.line_count, i % 3 == 0 ? 2 : 4); /* And its own. */
-            CHECK_OK(store_audit_verify(fixture.store, &count));
+            CHECK_OK(flush_and_verify_audit(fixture.store, &count));
             CHECK_U64(count, extent.line_count);
         }
     }

@@ -28,7 +28,7 @@ static enum record_fate fate_of(struct fixture *fixture, const char *id)
     struct codec_list list;
     bool more;
     const struct record_search search = {.key = {.kind = 7, .value = slice_of(id)}, .count_max = 1};
-    CHECK_OK(store_search(fixture->store, &fixture->arena, &search, &list, &more));
+    CHECK_OK(flush_and_find(fixture->store, &fixture->arena, &search, &list, &more));
     CHECK_U64(list.count, 1);
     return ((struct record_view *)list.items)[0].fate;
 }

@@ -82,7 +82,7 @@ static uint64_t find(struct fixture *fixture, const struct record_search *search
 {
     struct arena arena = {0};
     struct codec_list list;
-    CHECK_OK(store_search(fixture->store, &arena, search, &list, more));
+    CHECK_OK(flush_and_find(fixture->store, &arena, search, &list, more));
     const struct record_view *view = list.items;
     *first = list.count == 0 ? 0 : view[0].sequence;
     for (size_t i = 1; i < list.count; i++) {
@@ -107,7 +107,7 @@ static enum record_fate fate_of(struct fixture *fixture, const char *id)
     struct codec_list list;
     bool more;
     const struct record_search search = {.key = {.kind = 7, .value = slice_of(id)}, .count_max = 1};
-    CHECK_OK(store_search(fixture->store, &arena, &search, &list, &more));
+    CHECK_OK(flush_and_find(fixture->store, &arena, &search, &list, &more));
     CHECK_U64(list.count, 1);
     enum record_fate fate = ((struct record_view *)list.items)[0].fate;
     arena_release(&arena);

@@ -291,3 +291,39 @@ void fixture_register(struct fixture *fixture)
     CHECK_U64(fixture_apply(fixture, begin_command(NODE_A, "SA", 1)), REFUSAL_NONE);
     CHECK_U64(fixture_apply(fixture, complete_command(1)), REFUSAL_NONE);
 }
+
+struct status flush_and_find(struct store *store, struct arena *arena,
+                             const struct record_search *search, struct codec_list *out, bool *more)
+{
+    struct record_query query = {.keys = {search->key},
+                                 .key_count = search->key.kind != 0,
+                                 .since_ms = search->since_ms,
+                                 .until_ms = search->until_ms,
+                                 .before_sequence = search->before_sequence};
+    const size_t wanted = search->count_max + 1;
+    struct record_view *views = arena_alloc(arena, wanted, sizeof *views);
+    struct status status = views == NULL ? fail(STATUS_NO_MEMORY, "find") : store_flush(store);
+    size_t count = 0;
+    for (uint64_t next = 1; !failed(status) && next != 0 && count < wanted;) {
+        struct codec_list page = {0};
+        status = store_find(store, arena, &query, wanted - count, &page, &next);
+        for (size_t i = 0; !failed(status) && i < page.count; i++) {
+            views[count++] = ((const struct record_view *)page.items)[i];
+        }
+        query.before_sequence = next;
+    }
+    *more = count == wanted;
+    *out = (struct codec_list){.items = views, .count = *more ? count - 1 : count};
+    return status;
+}
+
+struct status flush_and_verify_audit(struct store *store, uint64_t *line_count)
+{
+    struct audit_extent extent = {0};
+    struct status status = store_flush(store);
+    if (!failed(status)) {
+        status = store_audit_verify_flushed(store, &extent);
+    }
+    *line_count = extent.line_count;
+    return status;
+}

@@ -48,6 +48,24 @@ void fixture_write_image(struct fixture *fixture, const char *path);
 
 void check_balance(struct fixture *fixture);
 
+struct record_search {
+    /* Kind 0: any record. */
+    struct index_key key;
+    uint64_t since_ms;
+    uint64_t until_ms;
+    uint64_t before_sequence;
+    size_t count_max;
+};
+
+/* Flush, then call store_find() until the page is full: a list of struct record_view, newest
+ * first. `*more` says whether further records fit. */
+struct status flush_and_find(struct store *store, struct arena *arena,
+                             const struct record_search *search, struct codec_list *out,
+                             bool *more);
+
+/* Flush, then verify the audit's chain. */
+struct status flush_and_verify_audit(struct store *store, uint64_t *line_count);
+
 /* Commands with what a test mostly wants in them. */
 struct command cluster_init_command(void);
 struct command cluster_form_command(void);

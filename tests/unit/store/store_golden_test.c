@@ -438,7 +438,7 @@ static void check_records(struct fixture *fixture)
     check_text(export.cloud_pause_reason, "429");
 
     /* 4085 was sent again, as 4101; 4095 is found by the block of the index. */
-    CHECK_OK(store_search(fixture->store, &fixture->arena, &search, &list, &more));
+    CHECK_OK(flush_and_find(fixture->store, &fixture->arena, &search, &list, &more));
     const struct record_view *record = list.items;
     CHECK_U64(list.count, 2);
     CHECK_U64(record[0].sequence, LAST_RECORD + 1);
@@ -462,7 +462,7 @@ static void check_audit(struct fixture *fixture)
 {
     struct codec_list list;
     uint64_t count = 0;
-    CHECK_OK(store_audit_verify(fixture->store, &count));
+    CHECK_OK(flush_and_verify_audit(fixture->store, &count));
     CHECK_OK(store_audit(fixture->store, &fixture->arena, 0, 1000, &list));
     CHECK_U64(list.count, count);
     const struct audit_view *line = (const struct audit_view *)list.items + 3;

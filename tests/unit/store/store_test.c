@@ -45,7 +45,7 @@ static void test_life(void **state)
     CHECK_U64(list.count, 20);
     CHECK_SLICE(((struct record_view *)list.items)[19].body, slice_of("body of 20"));
     uint64_t lines = 0;
-    CHECK_OK(store_audit_verify(fixture.store, &lines));
+    CHECK_OK(flush_and_verify_audit(fixture.store, &lines));
     CHECK_OK(store_audit(fixture.store, &arena, 0, 1000, &list));
     CHECK_U64(list.count, lines);
     CHECK_U64(lines, 12);

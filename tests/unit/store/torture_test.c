@@ -151,7 +151,7 @@ static void test_open(void **state)
 static struct status run_query(struct store *store, struct arena *arena, int query)
 {
     struct codec_list list = {0};
-    struct record_search search = {.count_max = 10};
+    const struct record_query all = {0};
     const struct record_query query_of = {.keys = {{.kind = 7, .value = slice_of("1")}},
                                           .key_count = 1};
     const struct story_query story = {.kind = 1, .serial = slice_of("SA"), .id = slice_of("1")};
@@ -160,7 +160,6 @@ static struct status run_query(struct store *store, struct arena *arena, int que
     struct record_view record;
     int64_t count;
     uint64_t next;
-    bool more;
     union {
         struct cluster_view cluster;
         struct registration_view registration;
@@ -174,7 +173,7 @@ static struct status run_query(struct store *store, struct arena *arena, int que
     case 3: return store_registration(store, arena, &view.registration);
     case 4: return store_credential(store, arena, slice_of(""), &view.credential);
     case 5: return store_outbox(store, arena, 0, 10, 1000, &list);
-    case 6: return store_search(store, arena, &search, &list, &more);
+    case 6: return store_find(store, arena, &all, 10, &list, &next);
     case 7: return store_find(store, arena, &query_of, 10, &list, &next);
     case 8: return store_count(store, arena, &query_of, &count, &next);
     case 9: return store_story(store, arena, &story, 10, &list);
