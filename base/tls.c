@@ -188,12 +188,8 @@ static struct status load_key(SSL_CTX *ssl, struct slice pem)
 
 static struct status load_identity(struct tls_context *context, const struct tls_options *options)
 {
-    struct status status = x509_not_after_ms(options->certificate_pem, &context->not_after_ms);
-    if (failed(status)) {
-        return status;
-    }
     BIO *bio = NULL;
-    status = open_pem(options->certificate_pem, "certificate", &bio);
+    struct status status = open_pem(options->certificate_pem, "certificate", &bio);
     if (failed(status)) {
         return status;
     }
@@ -352,9 +348,4 @@ void tls_context_destroy(struct tls_context *context)
     }
     SSL_CTX_free(context->ssl);
     free(context);
-}
-
-uint64_t tls_context_not_after_ms(const struct tls_context *context)
-{
-    return context->not_after_ms;
 }

@@ -13,7 +13,6 @@
 struct tls_context {
     SSL_CTX *ssl;
     unsigned references; /* The maker's, and one per stream. */
-    uint64_t not_after_ms;
     uint8_t ca_fingerprint[TLS_FINGERPRINT_SIZE];
     bool (*key_fits)(void *context, const uint8_t key_hash[32]);
     void *context;

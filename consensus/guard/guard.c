@@ -35,11 +35,6 @@ unsigned long long guard_count(const struct guard *guard, unsigned bit)
     return guard->counts[bit];
 }
 
-unsigned guard_writes_in_flight(const struct guard *guard)
-{
-    return guard->append_count;
-}
-
 bool guard_is_writing(const struct guard *guard)
 {
     return guard->append_count > 0 || guard->installing;

@@ -145,9 +145,6 @@ void guard_leader_gone(struct guard *guard, raft_id id);
 /* Leader, and an entry of its own term is applied here. */
 bool guard_is_ready(const struct guard *guard);
 
-/* Writes of entries that libraft waits for. */
-unsigned guard_writes_in_flight(const struct guard *guard);
-
 /* How often each rule stepped in, by bit. */
 unsigned long long guard_count(const struct guard *guard, unsigned bit);
 

@@ -62,7 +62,4 @@ MUST_USE struct status tls_context_create(const struct tls_options *options,
 /* Streams that use it keep what they need. NULL is ignored. Same thread as its streams. */
 void tls_context_destroy(struct tls_context *context);
 
-/* When the own certificate ends, ms since 1970; 0 without one. */
-uint64_t tls_context_not_after_ms(const struct tls_context *context);
-
 #endif
