@@ -68,7 +68,8 @@ const struct config_row config_rows[] = {
     TEXT(visibility_url, CONFIG_URL, "", "URL to use instead of the region's visibility host."),
     TEXT(ctia_url, CONFIG_URL, "", "URL to use instead of the region's private intelligence host."),
     TEXT(sse_url, CONFIG_URL, "",
-         "URL to use instead of the region's Security Services Exchange host."),
+         "Deprecated. Switches on muster's own test protocol for registering, which only its "
+         "simulated cloud answers. Registering this way also allows the export."),
     TEXT(cloud_ca_file, CONFIG_PATH, "",
          "File with CA certificates (PEM) to verify the cloud with. Default: those of the system."),
     TEXT(cloud_proxy, CONFIG_PROXY, "",
