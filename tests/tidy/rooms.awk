@@ -1,4 +1,4 @@
-# The rules of the rooms, as far as the text of the sources shows them (ARCHITECTURE.md, "The rooms").
+# The rules of the rooms, as far as the text of the sources shows them (ARCHITECTURE.md, "Folders").
 #
 #     awk -f rooms.awk order.txt FILES LINES
 #
