@@ -20,10 +20,10 @@
 #include <stdio.h>
 
 #include "base/back_off.h"
+#include "base/state_machine.h"
 #include "casebook_json.h"
 #include "https/json_read.h"
 
-#define TO(state) (1U << (state))
 #define BEGIN                                                                                      \
     (TO(CASEBOOK_BEGINNING) | TO(CASEBOOK_LOOKING) | TO(CASEBOOK_READING) |                        \
      TO(CASEBOOK_DELETING) | TO(CASEBOOK_TELLING))
@@ -40,13 +40,12 @@ static const unsigned moves[CASEBOOK_STATE_COUNT] = {
 };
 
 #undef BEGIN
-#undef TO
 
 static const struct back_off retries = {CASEBOOK_RETRY_MS_MIN, CASEBOOK_RETRY_MS_MAX};
 
 static void become(struct casebook *casebook, enum casebook_state next)
 {
-    assert((moves[casebook->state] & 1U << next) != 0);
+    assert(state_may_move(moves[casebook->state], next));
     casebook->state = next;
 }
 

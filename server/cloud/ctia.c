@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/state_machine.h"
 #include "https/json_read.h"
 #include "protocol/sighting.h"
 
@@ -16,19 +17,15 @@
 #define IMPORT_TIMEOUT_MS 60000
 #define IMPORT_RESPONSE_SIZE_MAX ((size_t)8 << 20) /* 2,000 results of some 300 bytes, and room. */
 
-#define TO(state) (1U << (state))
-
 static const unsigned ctia_moves[CTIA_STATE_COUNT] = {
     [CTIA_IDLE] = TO(CTIA_WAITING) | TO(CTIA_SENDING),
     [CTIA_WAITING] = TO(CTIA_SENDING) | TO(CTIA_IDLE),
     [CTIA_SENDING] = TO(CTIA_WAITING) | TO(CTIA_IDLE),
 };
 
-#undef TO
-
 static void become(struct ctia_import *import, enum ctia_state next)
 {
-    assert((ctia_moves[import->state] & 1U << next) != 0);
+    assert(state_may_move(ctia_moves[import->state], next));
     import->state = next;
 }
 

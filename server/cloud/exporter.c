@@ -21,6 +21,7 @@
 #include <string.h>
 
 #include "base/back_off.h"
+#include "base/state_machine.h"
 
 /* How long to leave the cloud alone when only a person can help. */
 #define UNAUTHORIZED_DELAY_MS 60000
@@ -30,8 +31,6 @@
 
 #define PROPOSE_DELAY_MS 500 /* After a mark that could not be moved. */
 
-#define TO(state) (1U << (state))
-
 static const unsigned slot_moves[SLOT_STATE_COUNT] = {
     [SLOT_EMPTY] = TO(SLOT_READY),
     [SLOT_READY] = TO(SLOT_SENDING) | TO(SLOT_SETTLED) | TO(SLOT_EMPTY),
@@ -40,11 +39,9 @@ static const unsigned slot_moves[SLOT_STATE_COUNT] = {
     [SLOT_ADVANCING] = TO(SLOT_SETTLED) | TO(SLOT_EMPTY),
 };
 
-#undef TO
-
 static void become(struct exporter_slot *slot, enum slot_state next)
 {
-    assert((slot_moves[slot->state] & 1U << next) != 0);
+    assert(state_may_move(slot_moves[slot->state], next));
     slot->state = next;
 }
 

@@ -23,10 +23,9 @@
 #include <string.h>
 
 #include "base/back_off.h"
+#include "base/state_machine.h"
 
 #define PROPOSE_DELAY_MS 1000 /* After a proposal that was not applied. */
-
-#define TO(state) (1U << (state))
 
 static const unsigned registrar_moves[REGISTRAR_STATE_COUNT] = {
     [REGISTRAR_IDLE] = TO(REGISTRAR_CALLING) | TO(REGISTRAR_PROPOSING),
@@ -34,11 +33,9 @@ static const unsigned registrar_moves[REGISTRAR_STATE_COUNT] = {
     [REGISTRAR_PROPOSING] = TO(REGISTRAR_IDLE),
 };
 
-#undef TO
-
 static void become(struct registrar *registrar, enum registrar_state next)
 {
-    assert((registrar_moves[registrar->state] & 1U << next) != 0);
+    assert(state_may_move(registrar_moves[registrar->state], next));
     registrar->state = next;
 }
 

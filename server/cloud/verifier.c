@@ -12,8 +12,7 @@
 #include <string.h>
 
 #include "base/back_off.h"
-
-#define TO(state) (1U << (state))
+#include "base/state_machine.h"
 
 static const unsigned verifier_moves[VERIFIER_STATE_COUNT] = {
     [VERIFIER_IDLE] = TO(VERIFIER_ASKING) | TO(VERIFIER_PROPOSING),
@@ -21,11 +20,9 @@ static const unsigned verifier_moves[VERIFIER_STATE_COUNT] = {
     [VERIFIER_PROPOSING] = TO(VERIFIER_IDLE),
 };
 
-#undef TO
-
 static void become(struct verifier *verifier, enum verifier_state next)
 {
-    assert((verifier_moves[verifier->state] & 1U << next) != 0);
+    assert(state_may_move(verifier_moves[verifier->state], next));
     verifier->state = next;
 }
 

@@ -10,11 +10,10 @@
 #include <string.h>
 
 #include "base/secret.h"
+#include "base/state_machine.h"
 #include "https/json_read.h"
 
 #define RESPONSE_SIZE_MAX ((size_t)4 << 20) /* 100 documents a module are some 100 KB. */
-
-#define TO(state) (1U << (state))
 
 static const unsigned visibility_moves[VISIBILITY_STATE_COUNT] = {
     [VISIBILITY_IDLE] = TO(VISIBILITY_WAITING) | TO(VISIBILITY_SENDING),
@@ -22,11 +21,9 @@ static const unsigned visibility_moves[VISIBILITY_STATE_COUNT] = {
     [VISIBILITY_SENDING] = TO(VISIBILITY_WAITING) | TO(VISIBILITY_IDLE),
 };
 
-#undef TO
-
 static void become(struct visibility_call *call, enum visibility_state next)
 {
-    assert((visibility_moves[call->state] & 1U << next) != 0);
+    assert(state_may_move(visibility_moves[call->state], next));
     call->state = next;
 }
 

@@ -27,6 +27,7 @@
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/log.h"
+#include "base/state_machine.h"
 #include "base/tls.h"
 #include "join_request.h"
 #include "node/ask.h"
@@ -44,8 +45,6 @@ enum joiner_state {
     JOINER_STATE_COUNT,
 };
 
-#define TO(state) (1U << (state))
-
 static const unsigned joiner_moves[JOINER_STATE_COUNT] = {
     [JOINER_IDLE] = TO(JOINER_LOCKING) | TO(JOINER_CHECKING) | TO(JOINER_UNLOCKING),
     [JOINER_LOCKING] = TO(JOINER_ASKING) | TO(JOINER_UNLOCKING) | TO(JOINER_IDLE),
@@ -53,8 +52,6 @@ static const unsigned joiner_moves[JOINER_STATE_COUNT] = {
     [JOINER_CHECKING] = TO(JOINER_IDLE),
     [JOINER_UNLOCKING] = TO(JOINER_IDLE),
 };
-
-#undef TO
 
 struct joiner {
     struct daemon *daemon;
@@ -72,7 +69,7 @@ struct joiner {
 
 static void become(struct joiner *joiner, enum joiner_state next)
 {
-    assert((joiner_moves[joiner->state] & 1U << next) != 0);
+    assert(state_may_move(joiner_moves[joiner->state], next));
     joiner->state = next;
 }
 

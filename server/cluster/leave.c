@@ -27,6 +27,7 @@
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "base/fault.h"
+#include "base/state_machine.h"
 #include "doubt.h"
 #include "join.h"
 #include "membership_worker.h"
@@ -51,8 +52,6 @@ enum leaver_state {
     LEAVER_STATE_COUNT,
 };
 
-#define TO(state) (1U << (state))
-
 static const unsigned leaver_moves[LEAVER_STATE_COUNT] = {
     [LEAVER_IDLE] =
         TO(LEAVER_HANDING_OVER) | TO(LEAVER_WAITING) | TO(LEAVER_REMOVING) | TO(LEAVER_DOUBTING),
@@ -64,8 +63,6 @@ static const unsigned leaver_moves[LEAVER_STATE_COUNT] = {
     [LEAVER_REMOVING] = TO(LEAVER_IDLE),
     [LEAVER_DOUBTING] = TO(LEAVER_IDLE),
 };
-
-#undef TO
 
 struct leaver {
     struct daemon *daemon;
@@ -82,7 +79,7 @@ struct leaver {
 
 static void become(struct leaver *leaver, enum leaver_state next)
 {
-    assert((leaver_moves[leaver->state] & 1U << next) != 0);
+    assert(state_may_move(leaver_moves[leaver->state], next));
     leaver->state = next;
 }
 
