@@ -1,5 +1,6 @@
 add_room(server
     SOURCES
+        https/authorised_call.c
         https/http_client.c
         https/http_headers.c
         https/http_setup.c

@@ -13,15 +13,15 @@
 
 /* ---- Requests ---- */
 
-static struct status ask_ctia(struct cloud *cloud, struct ctia_import *import,
+static struct status ask_ctia(struct cloud *cloud, struct ctia_call *call,
                               const struct ctia_request *request, ctia_done done)
 {
-    struct ctia_target target;
+    struct authorised_target target;
     struct status status = cloud_aim_ctia(cloud, &target);
     if (failed(status)) {
         return status;
     }
-    return ctia_ask(import, &target, request, done);
+    return ctia_ask(call, &target, request, done);
 }
 
 /* Every answer says something about the quota and the credentials that the other callers must know, too. */
@@ -126,9 +126,9 @@ static struct status load(void *context, uint64_t id, struct arena *arena, struc
     return status;
 }
 
-static void on_answer(struct ctia_import *import, const struct ctia_answer *answer)
+static void on_answer(struct ctia_call *call, const struct ctia_answer *answer)
 {
-    struct cloud *cloud = import->context;
+    struct cloud *cloud = call->context;
     note_answer(cloud, answer);
     casebook_on_answer(&cloud->casebook, answer);
 }
@@ -200,7 +200,7 @@ void cloud_case_explain(const struct cloud *cloud, char out[REASON_SIZE])
 struct cloud_question {
     struct cloud_question *next;
     struct cloud *cloud;
-    struct ctia_import import;
+    struct ctia_call call;
     cloud_answered done;
     void *argument;
 };
@@ -216,9 +216,9 @@ static void end_question(struct cloud_question *question, struct status status, 
     free(question);
 }
 
-static void on_question_answered(struct ctia_import *import, const struct ctia_answer *answer)
+static void on_question_answered(struct ctia_call *call, const struct ctia_answer *answer)
 {
-    struct cloud_question *question = import->context;
+    struct cloud_question *question = call->context;
     note_answer(question->cloud, answer);
     struct status status = OK;
     if (answer->result == CTIA_MISROUTED) {
@@ -255,9 +255,9 @@ void cloud_ask_casebooks(struct cloud *cloud, const char *path, cloud_answered d
     }
     *question = (struct cloud_question){
         .next = cloud->questions, .cloud = cloud, .done = done, .argument = argument};
-    question->import.context = question;
+    question->call.context = question;
     cloud->questions = question;
-    status = ask_ctia(cloud, &question->import, &request, on_question_answered);
+    status = ask_ctia(cloud, &question->call, &request, on_question_answered);
     if (failed(status)) {
         end_question(question, status, (struct slice){0});
     }
@@ -266,7 +266,7 @@ void cloud_ask_casebooks(struct cloud *cloud, const char *path, cloud_answered d
 void cloud_end_questions(struct cloud *cloud, const char *reason)
 {
     while (cloud->questions != NULL) {
-        ctia_cancel(&cloud->questions->import);
+        ctia_cancel(&cloud->questions->call);
         end_question(cloud->questions, fail(STATUS_UNREACHABLE, "%s", reason), (struct slice){0});
     }
 }

@@ -283,7 +283,7 @@ static struct status load(void *context, uint64_t sequence, struct bundle *bundl
 
 /* ---- What the exporter does ---- */
 
-static void on_sent(struct ctia_import *import, const struct ctia_answer *answer)
+static void on_sent(struct ctia_call *import, const struct ctia_answer *answer)
 {
     struct cloud *cloud = import->context;
     fault_step(FAULT_EXPORT_ANSWERED);
@@ -294,12 +294,12 @@ static void on_sent(struct ctia_import *import, const struct ctia_answer *answer
     exporter_on_sent(&cloud->exporter, (unsigned)(import - cloud->imports), answer);
 }
 
-struct status cloud_aim_ctia(struct cloud *cloud, struct ctia_target *out)
+struct status cloud_aim_ctia(struct cloud *cloud, struct authorised_target *out)
 {
     struct arena arena = {0};
     struct credential_view credential;
 
-    *out = (struct ctia_target){.http = cloud->http, .oauth = &cloud->oauth};
+    *out = (struct authorised_target){.http = cloud->http, .oauth = &cloud->oauth};
     struct status status =
         store_credential(cloud->context.store, &arena, (struct slice){0}, &credential);
     if (!failed(status)) {
@@ -315,7 +315,7 @@ struct status cloud_aim_ctia(struct cloud *cloud, struct ctia_target *out)
 static struct status send_bundle(void *context, unsigned slot, struct slice body)
 {
     struct cloud *cloud = context;
-    struct ctia_target target;
+    struct authorised_target target;
 
     struct status status = cloud_aim_ctia(cloud, &target);
     if (failed(status)) {
@@ -325,7 +325,7 @@ static struct status send_bundle(void *context, unsigned slot, struct slice body
         return fail(STATUS_NO_MEMORY, "send a bundle");
     }
     cloud->imports[slot].context = cloud;
-    return ctia_start(&cloud->imports[slot], &target, body, on_sent);
+    return ctia_import(&cloud->imports[slot], &target, body, on_sent);
 }
 
 static void cancel_bundle(void *context, unsigned slot)

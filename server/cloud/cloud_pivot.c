@@ -82,7 +82,7 @@ struct status cloud_check_client(struct cloud *cloud, const char *scope, enum re
 struct status cloud_start_call(struct cloud *cloud, struct visibility_call *call, const char *scope,
                                const struct visibility_request *request, visibility_done done)
 {
-    struct visibility_target target = {.http = cloud->http, .oauth = &cloud->oauth};
+    struct authorised_target target = {.http = cloud->http, .oauth = &cloud->oauth};
 
     if (!cloud->leading) {
         return fail(STATUS_UNREACHABLE, "this node is not the leader");

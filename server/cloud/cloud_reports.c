@@ -42,7 +42,7 @@ static struct status check_results(struct slice body, size_t count)
                : fail(STATUS_REFUSED, "the cloud confirmed %zu of %zu reports", stored, count);
 }
 
-static void on_answer(struct ctia_import *import, const struct ctia_answer *answer)
+static void on_answer(struct ctia_call *import, const struct ctia_answer *answer)
 {
     struct cloud *cloud = import->context;
     cloud_count_call(cloud);
@@ -77,7 +77,7 @@ struct status cloud_send_reports(struct cloud *cloud, const struct ctim_report *
                                  size_t count, cloud_verify_done done, void *argument)
 {
     struct cloud_reports *call = &cloud->reports;
-    struct ctia_target target;
+    struct authorised_target target;
     assert(call->done == NULL);
     if (!cloud_takes_reports(cloud)) {
         return fail(STATUS_BUSY, "the export is on hold");
@@ -88,7 +88,7 @@ struct status cloud_send_reports(struct cloud *cloud, const struct ctim_report *
     }
     if (!failed(status)) {
         call->import.context = cloud;
-        status = ctia_start(&call->import, &target, buffer_slice(&call->request), on_answer);
+        status = ctia_import(&call->import, &target, buffer_slice(&call->request), on_answer);
     }
     if (failed(status)) {
         buffer_release(&call->request);

@@ -12,7 +12,7 @@
 
 /* The one call that may be under way. Private to cloud_reports.c. */
 struct cloud_reports {
-    struct ctia_import import;
+    struct ctia_call import;
     struct buffer request;
     size_t count;
     cloud_verify_done done; /* NULL: there is none. */

@@ -157,7 +157,7 @@ struct cloud {
     uint64_t account; /* Which credentials these are, see cloud_account(). */
 
     struct exporter exporter;
-    struct ctia_import imports[EXPORTER_WINDOW];
+    struct ctia_call imports[EXPORTER_WINDOW];
     struct cloud_reports reports;
     struct registrar registrar;
     struct exchange_call exchange;
@@ -174,7 +174,7 @@ struct cloud {
 
     bool exports_drained;
     struct casebook casebook;
-    struct ctia_import casebook_call;
+    struct ctia_call casebook_call;
     struct cloud_question *questions;
 
     void (*drained)(void *context);
@@ -205,7 +205,7 @@ bool cloud_speaks_exchange(const struct cloud *cloud);
 const struct endpoints *cloud_endpoints(const struct cloud *cloud, enum region region);
 
 /* Where calls of CTIA go: to the region of the shared credentials. */
-MUST_USE struct status cloud_aim_ctia(struct cloud *cloud, struct ctia_target *out);
+MUST_USE struct status cloud_aim_ctia(struct cloud *cloud, struct authorised_target *out);
 
 /* The numeric host of "host:port" or "[v6]:port"; empty for a name. */
 struct slice cloud_address_of(struct slice peer_address);

@@ -1,12 +1,6 @@
 /*
- * A request to the cloud's private intelligence store (CTIA): its token included, and what the answer
- * means. It imports bundles and keeps casebooks.
- *
- *              start, no token           token
- *     IDLE ───────────────────► WAITING ───────► SENDING ── answer ──► IDLE, `done`
- *       │      start, token        ▲                ▲ │
- *       └──────────────────────────┼────────────────┘ │ 401, the first
- *                                  └──────────────────┘
+ * A request to the cloud's private intelligence store (CTIA), and what its answer means. muster
+ * imports bundles there and keeps casebooks.
  *
  * Sending again a bundle that was taken is harmless: the cloud dedupes by external ids with our prefix and
  * answers `exists`.
@@ -16,8 +10,7 @@
 #ifndef SERVER_CTIA_H
 #define SERVER_CTIA_H
 
-#include "https/http_client.h"
-#include "https/oauth.h"
+#include "https/authorised_call.h"
 
 #define CTIA_PATH_SIZE 768 /* Bytes, with the zero byte. */
 
@@ -41,33 +34,15 @@ struct ctia_answer {
     char reason[REASON_SIZE]; /* For an operator, unless taken. */
 };
 
-enum ctia_state {
-    CTIA_IDLE,
-    CTIA_WAITING, /* For a token. */
-    CTIA_SENDING,
-    CTIA_STATE_COUNT,
-};
-
-struct ctia_import;
-typedef void (*ctia_done)(struct ctia_import *import, const struct ctia_answer *answer);
+struct ctia_call;
+typedef void (*ctia_done)(struct ctia_call *call, const struct ctia_answer *answer);
 
 /* Allocated by the caller, zeroed, kept until `done` or ctia_cancel(). */
-struct ctia_import {
+struct ctia_call {
     void *context; /* The caller's own. */
 
     /* Private. */
-    enum ctia_state state;
-    bool again; /* A 401 was answered with a fresh token already. */
-    struct oauth *oauth;
-    struct oauth_waiter waiter;
-    struct oauth_token *token;
-    struct http_client *http;
-    struct http_call call;
-    const char *method;
-    struct slice body;
-    unsigned timeout_ms;
-    bool once;
-    struct slice ca_pem;
+    struct authorised_call authorised;
     ctia_done done;
     char url[REGION_URL_SIZE + CTIA_PATH_SIZE];
 };
@@ -80,23 +55,16 @@ struct ctia_request {
     bool once;           /* What it does must not be done twice: see struct http_call. */
 };
 
-struct ctia_target {
-    struct http_client *http;
-    struct oauth *oauth; /* Of credentials of the same region. */
-    enum region region;
-    const struct endpoints *endpoints;
-};
-
 /* A failure to start is a status; `done` then never comes. */
-MUST_USE struct status ctia_ask(struct ctia_import *import, const struct ctia_target *target,
+MUST_USE struct status ctia_ask(struct ctia_call *call, const struct authorised_target *target,
                                 const struct ctia_request *request, ctia_done done);
 
 /* Import the bundle in `body`. */
-MUST_USE struct status ctia_start(struct ctia_import *import, const struct ctia_target *target,
-                                  struct slice body, ctia_done done);
+MUST_USE struct status ctia_import(struct ctia_call *call, const struct authorised_target *target,
+                                   struct slice body, ctia_done done);
 
 /* `done` will not come. Nothing if none is under way. */
-void ctia_cancel(struct ctia_import *import);
+void ctia_cancel(struct ctia_call *call);
 
 /* What a response means; for this file and its test. CTIA_UNAUTHORIZED for any 401. */
 void ctia_answer_read(const struct http_response *response, const char *url,

@@ -1,12 +1,6 @@
 /*
- * One question to the cloud's visibility service (inspect, enrich, respond, modules): the request, its token
- * included, and what the answer means.
- *
- *              start, no token           token
- *     IDLE ───────────────────► WAITING ───────► SENDING ── answer ──► IDLE, `done`
- *       │      start, token        ▲                ▲ │
- *       └──────────────────────────┼────────────────┘ │ 401, the first
- *                                  └──────────────────┘
+ * One question to the cloud's visibility service (inspect, enrich, respond, modules), and what its
+ * answer means.
  *
  * A question may be sent twice by the HTTPS client when a kept connection turns out to be dead. A request
  * that must happen once at most says so (`once`); then an answer that is lost is VISIBILITY_UNKNOWN.
@@ -18,8 +12,7 @@
 
 #include <jansson.h>
 
-#include "https/http_client.h"
-#include "https/oauth.h"
+#include "https/authorised_call.h"
 
 #define VISIBILITY_URL_SIZE 8192 /* Bytes; the values of response actions stand in it. */
 
@@ -44,13 +37,6 @@ struct visibility_answer {
     char reason[REASON_SIZE]; /* For an operator, unless answered. */
 };
 
-enum visibility_state {
-    VISIBILITY_IDLE,
-    VISIBILITY_WAITING, /* For a token. */
-    VISIBILITY_SENDING,
-    VISIBILITY_STATE_COUNT,
-};
-
 struct visibility_call;
 typedef void (*visibility_done)(struct visibility_call *call,
                                 const struct visibility_answer *answer);
@@ -60,27 +46,12 @@ struct visibility_call {
     void *context; /* The caller's own. */
 
     /* Private. */
-    enum visibility_state state;
-    const char *method;
+    struct authorised_call authorised;
     bool once;
-    unsigned calls;
-    unsigned timeout_ms;
-    struct oauth *oauth;
-    struct oauth_waiter waiter;
-    struct oauth_token *token;
-    struct http_client *http;
-    struct http_call call;
+    bool deletes;
     struct buffer body;
-    struct slice ca_pem;
     visibility_done done;
     char url[VISIBILITY_URL_SIZE];
-};
-
-struct visibility_target {
-    struct http_client *http;
-    struct oauth *oauth; /* Of credentials of the same region. */
-    enum region region;
-    const struct endpoints *endpoints;
 };
 
 struct visibility_request {
@@ -93,7 +64,7 @@ struct visibility_request {
 
 /* A failure to start is a status; `done` then never comes. */
 MUST_USE struct status visibility_start(struct visibility_call *call,
-                                        const struct visibility_target *target,
+                                        const struct authorised_target *target,
                                         const struct visibility_request *request,
                                         visibility_done done);
 
