@@ -2,9 +2,9 @@
  * The device side of Security Services Exchange: register, look, heartbeat, renew the certificate,
  * deregister, list.
  *
- * The service's real wire protocol is not public. What is spoken here is our own contract, version
- * 1 (tests/cloudsim/README.md, "Devices, contract v1"), and this file and its tables are all that
- * would change with another one.
+ * Frozen and deprecated. The service's real wire protocol is not public; this is muster's own
+ * (tests/cloudsim/README.md, "Devices, contract v1"), which only the simulated cloud answers. The
+ * option `sse_url` switches it on. It stays because 0.1.0 released it, and gets no new features.
  *
  * A lost reply is never a second registration: the same token with the same CSR is the same
  * registration, and whoever leads next asks again with both, as the store has them.
@@ -19,35 +19,8 @@
 
 #include "base/secret.h"
 #include "https/http_client.h"
-#include "https/reason.h"
 #include "https/region.h"
-
-#define EXCHANGE_CODE_SIZE 64 /* Bytes of an error code, with the zero byte. */
-
-enum exchange_result {
-    EXCHANGE_IN_PROGRESS, /* The registration goes on there. */
-    EXCHANGE_REGISTERED,  /* With device, tenant and certificate; of a renewal: its certificate. */
-    EXCHANGE_DONE,        /* Heartbeat taken; deletion begun; a list came. */
-    EXCHANGE_GONE,        /* The cloud does not know this registration or device (any more). */
-    EXCHANGE_REFUSED,     /* Asking again unchanged does not help: `code` and `reason`. */
-    EXCHANGE_FAILED,      /* May pass. */
-};
-
-struct exchange_answer {
-    enum exchange_result result;
-    char code[EXCHANGE_CODE_SIZE]; /* The contract's, or "http_502", "unreachable". */
-    char reason[REASON_SIZE];      /* What is wrong and what helps. */
-    unsigned retry_after_s;        /* 0: not said. */
-    bool listed;                   /* A list: the serial is in it. */
-    bool unconfirmed;              /* Registered, but perhaps by somebody else. */
-
-    /* Valid during the callback; empty unless said. */
-    struct slice registration_id;
-    struct slice device_id; /* Of "device_registered", too: the one that is in the way. */
-    struct slice tenant;
-    struct slice certificate;
-    uint64_t not_after_ms;
-};
+#include "registrar.h"
 
 /* Whom a call goes to, and as whom. */
 struct exchange_target {
@@ -67,15 +40,6 @@ struct exchange_device {
     struct slice ip;
     struct slice replaces; /* Optional: the device id that this appliance gave up (--forget): if the
                               cloud still has it, it is taken over. */
-};
-
-enum exchange_kind {
-    EXCHANGE_REGISTER,
-    EXCHANGE_POLL,
-    EXCHANGE_HEARTBEAT,
-    EXCHANGE_RENEW,
-    EXCHANGE_DELETE,
-    EXCHANGE_LIST,
 };
 
 struct exchange_call;

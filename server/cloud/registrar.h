@@ -19,7 +19,7 @@
 #include <stdint.h>
 
 #include "base/arena.h"
-#include "exchange.h"
+#include "https/reason.h"
 #include "store/store.h"
 
 #define REGISTRAR_POLL_MS 500         /* While a registration goes on in the cloud, */
@@ -29,6 +29,43 @@
 #define REGISTRAR_RETRY_MS_MAX 60000  /* up to this. */
 #define REGISTRAR_HEARTBEAT_MS 300000 /* Unless the configuration says so; */
 #define REGISTRAR_HELD_MS 30000       /* and while the cloud does not take the device. */
+
+/* What the registrar asks of the cloud, and the answer, whatever the registration method. */
+enum exchange_kind {
+    EXCHANGE_REGISTER,
+    EXCHANGE_POLL,
+    EXCHANGE_HEARTBEAT,
+    EXCHANGE_RENEW,
+    EXCHANGE_DELETE,
+    EXCHANGE_LIST,
+};
+
+#define EXCHANGE_CODE_SIZE 64 /* Bytes of an error code, with the zero byte. */
+
+enum exchange_result {
+    EXCHANGE_IN_PROGRESS, /* The registration goes on there. */
+    EXCHANGE_REGISTERED,  /* With device, tenant and certificate; of a renewal: its certificate. */
+    EXCHANGE_DONE,        /* Heartbeat taken; deletion begun; a list came. */
+    EXCHANGE_GONE,        /* The cloud does not know this registration or device (any more). */
+    EXCHANGE_REFUSED,     /* Asking again unchanged does not help: `code` and `reason`. */
+    EXCHANGE_FAILED,      /* May pass. */
+};
+
+struct exchange_answer {
+    enum exchange_result result;
+    char code[EXCHANGE_CODE_SIZE]; /* The contract's, or "http_502", "unreachable". */
+    char reason[REASON_SIZE];      /* What is wrong and what helps. */
+    unsigned retry_after_s;        /* 0: not said. */
+    bool listed;                   /* A list: the serial is in it. */
+    bool unconfirmed;              /* Registered, but perhaps by somebody else. */
+
+    /* Valid during the callback; empty unless said. */
+    struct slice registration_id;
+    struct slice device_id; /* Of "device_registered", too: the one that is in the way. */
+    struct slice tenant;
+    struct slice certificate;
+    uint64_t not_after_ms;
+};
 
 /* What is in flight. */
 enum registrar_state {
