@@ -1,5 +1,5 @@
 /*
- * CRC-32C: the processor's instruction where there is one, a table of 8 bytes a step elsewhere.
+ * CRC-32C: the processor's instruction where there is one, elsewhere a table, one byte a step.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

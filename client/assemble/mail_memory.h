@@ -63,7 +63,7 @@ MUST_USE struct status mail_memory_learn(struct mail_memory *memory, struct mess
 /* Keep what is known of the message that this one was made of. */
 MUST_USE struct status mail_memory_inherit(struct message *message, const struct mail_facts *facts);
 
-/* What both messages' records need is read again together, as far as the log still is. */
+/* Move the message's restart offset back to `position`, but not before the last checkpoint. */
 void mail_memory_hold(struct mail_memory *memory, struct message *message, uint64_t position);
 
 /* Give out what is new of an open message, and let it settle or rest. `reason` counts incomplete

@@ -70,7 +70,7 @@ static void leave(struct casebook *casebook, struct status status)
     }
 }
 
-/* It may pass. The case keeps its place; those who wait for it are told. */
+/* A transient failure: fail the waiting requests, and retry the case after a back-off. */
 static void pause_after(struct casebook *casebook, const char *reason, unsigned retry_after_s)
 {
     casebook->failures++;

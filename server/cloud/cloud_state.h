@@ -210,9 +210,10 @@ MUST_USE struct status cloud_aim_ctia(struct cloud *cloud, struct authorised_tar
 /* The numeric host of "host:port" or "[v6]:port"; empty for a name. */
 struct slice cloud_address_of(struct slice peer_address);
 
-/* The leader asks the registered machine's connector program; and does not want the answer. */
+/* On the leader: call the registered machine's connector. */
 MUST_USE struct status cloud_call_connector(struct cloud *cloud,
                                             const struct registration_view *intent);
+/* Cancel that call. */
 void cloud_cancel_connector(struct cloud *cloud);
 void cloud_answer_connector(
     struct cloud *cloud); /* At the end of a turn: when it is this machine. */

@@ -52,8 +52,8 @@ bool rpc_doors_has_room(struct rpc_doors *doors);
 void rpc_doors_enter_local(struct rpc_doors *doors, struct door_pass *pass);
 bool rpc_doors_user(struct rpc_doors *doors, struct door_pass *pass, enum rpc_role role, uid_t uid);
 
-/* What a certificate was found to be worth. False: from a member's address, but none, and one too many: it
- * is to go. */
+/* Note the role that the certificate gives. Returns false if a non-member at a member's address
+ * exceeds the limits; the caller then closes the connection. */
 bool rpc_doors_note(struct rpc_doors *doors, struct door_pass *pass, enum rpc_role role);
 
 /* One request more? */

@@ -1,7 +1,6 @@
 /*
  * Skimming: deciding, without allocating, whether bytes from outside are one complete msgpack
- * value within limits. msgpack-c itself reserves memory from a header's word alone (five bytes can
- * ask for gigabytes), so nothing untrusted reaches it unskimmed.
+ * value within limits. Size, depth and count are checked here before anything is decoded.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
