@@ -177,7 +177,7 @@ static void give_up(struct joiner *joiner, struct status status, uint64_t error,
 
 /* ---- What the cluster answered ---- */
 
-static struct status stage_and_switch(struct daemon *daemon, struct identity *staged)
+struct status join_switch_lineage(struct daemon *daemon, struct identity *staged)
 {
     struct status status =
         identity_stage(daemon->config.data_directory, daemon->config.root_secret_file, staged);
@@ -199,7 +199,7 @@ static struct status follow(struct joiner *joiner, const struct rpc_admitted *ad
         status = saved_note_write(joiner->daemon->identity.path, &note);
     }
     if (!failed(status)) {
-        status = stage_and_switch(joiner->daemon, &staged);
+        status = join_switch_lineage(joiner->daemon, &staged);
     }
     identity_release(&staged);
     return failed(status) ? wrap(status, "follow the admission") : OK;
@@ -470,23 +470,3 @@ void joiner_on_applied(struct joiner *joiner)
 }
 
 /* ---- Leaving ---- */
-
-struct status joiner_become_standalone(struct daemon *daemon)
-{
-    struct identity fresh = {0};
-    struct status status = identity_make_standalone(secret_slice(&daemon->identity.node_key),
-                                                    daemon->config.name, clock_now_ms(), &fresh);
-    if (!failed(status)) {
-        (void)snprintf(fresh.left, sizeof fresh.left, "%s", daemon->identity.lineage);
-        status = stage_and_switch(daemon, &fresh);
-    }
-    if (!failed(status) && daemon->identity.aside[0] != '\0') { /* It has the cluster's keys too. */
-        status = identity_remove_later(daemon->loop, daemon->config.data_directory,
-                                       daemon->identity.aside);
-    }
-    identity_release(&fresh);
-    if (!failed(status)) {
-        daemon_stop(daemon, true, "this node left its cluster and is standalone");
-    }
-    return failed(status) ? wrap(status, "become standalone") : OK;
-}

@@ -19,6 +19,7 @@
 
 struct call;
 struct daemon;
+struct identity;
 struct joiner;
 
 MUST_USE struct status joiner_create(struct daemon *daemon, struct joiner **out);
@@ -34,10 +35,7 @@ void joiner_begin(struct joiner *joiner, struct call *call);
 /* Called once a turn when something was applied. */
 void joiner_on_applied(struct joiner *joiner);
 
-/*
- * This node is no longer a member: begin a fresh standalone lineage, wipe the secrets of the
- * cluster, and start again in it.
- */
-MUST_USE struct status joiner_become_standalone(struct daemon *daemon);
+/* Write `staged` as a new lineage, and make it the current one. */
+MUST_USE struct status join_switch_lineage(struct daemon *daemon, struct identity *staged);
 
 #endif

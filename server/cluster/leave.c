@@ -134,7 +134,7 @@ static void go(struct leaver *leaver)
 {
     struct call *call = leaver->call;
     fault_step(FAULT_LEAVE_GONE);
-    struct status status = joiner_become_standalone(leaver->daemon);
+    struct status status = leave_become_standalone(leaver->daemon);
     fault_step(FAULT_LEAVE_LEFT);
     leaver->call = NULL;
     become(leaver, LEAVER_IDLE);
@@ -406,7 +406,7 @@ static void reset(struct leaver *leaver)
     struct rpc_discarded view;
     struct status status = reset_view(leaver->daemon, &call->arena, leaver->check, &view);
     if (!failed(status) && !leaver->check) {
-        status = joiner_become_standalone(leaver->daemon);
+        status = leave_become_standalone(leaver->daemon);
     }
     leaver->call = NULL;
     become(leaver, LEAVER_IDLE);
@@ -460,4 +460,24 @@ void leaver_on_tick(struct leaver *leaver)
     } else if (daemon->event.leader_id != 0) {
         ask_leader(leaver, daemon->event.leader_id);
     }
+}
+
+struct status leave_become_standalone(struct daemon *daemon)
+{
+    struct identity fresh = {0};
+    struct status status = identity_make_standalone(secret_slice(&daemon->identity.node_key),
+                                                    daemon->config.name, clock_now_ms(), &fresh);
+    if (!failed(status)) {
+        (void)snprintf(fresh.left, sizeof fresh.left, "%s", daemon->identity.lineage);
+        status = join_switch_lineage(daemon, &fresh);
+    }
+    if (!failed(status) && daemon->identity.aside[0] != '\0') { /* It has the cluster's keys too. */
+        status = identity_remove_later(daemon->loop, daemon->config.data_directory,
+                                       daemon->identity.aside);
+    }
+    identity_release(&fresh);
+    if (!failed(status)) {
+        daemon_stop(daemon, true, "this node left its cluster and is standalone");
+    }
+    return failed(status) ? wrap(status, "become standalone") : OK;
 }

@@ -30,4 +30,10 @@ void leaver_reset(struct leaver *leaver, struct call *call);
 
 void leaver_on_tick(struct leaver *leaver);
 
+/*
+ * This node is no longer a member: begin a fresh standalone lineage, wipe the secrets of the
+ * cluster, and start again in it.
+ */
+MUST_USE struct status leave_become_standalone(struct daemon *daemon);
+
 #endif

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 #include "base/alloc.h"
-#include "cluster/join.h"
+#include "cluster/leave.h"
 #include "cluster/standing.h"
 #include "node/ask.h"
 #include "node/call.h"
@@ -76,7 +76,7 @@ static void reset(struct resetter *resetter, struct slice reason)
     struct rpc_discarded view;
     struct status status = write_view(resetter, reason, &view);
     if (!failed(status) && !resetter->check) {
-        status = joiner_become_standalone(resetter->daemon);
+        status = leave_become_standalone(resetter->daemon);
     }
     if (failed(status)) {
         call_fail(resetter->call, status);
