@@ -2,8 +2,9 @@
 
     wire_test.py DOCS/rpc.md TYPES.ts
 
-A method that the node lacks is no fault: the page does not show what needs it. Nor is a field of an answer that may be
-absent. But every param must be known: the node ignores others, and would answer another question.
+The page hides what needs a method that the node lacks, so a renamed method would pass unnoticed there: here it is a
+fault. Every param must be known too, because the node ignores others and would answer another question. Only a field of
+an answer that may be absent is no fault.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -76,7 +77,8 @@ def main():
     both = sorted(methods.keys() & page.methods.keys())
     wrong = [line for name in both for kind, message, is_params in zip(page.methods[name], methods[name], (True, False))
              for line in compare(page, messages, kind, message, name, is_params)]
-    print("\n".join(wrong) or f"{len(both)} methods agree, of {len(page.methods)} that the page knows")
+    wrong += [f"{name}: the node has no such method" for name in sorted(page.methods.keys() - methods.keys())]
+    print("\n".join(wrong) or f"{len(both)} methods agree")
     sys.exit(1 if wrong or len(both) < 30 else 0)
 
 
