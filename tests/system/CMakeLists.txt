@@ -142,7 +142,6 @@ add_system_test(report 180 QUICK COST 5)
 add_system_test(search 180 QUICK COST 5)
 add_system_test(discard 180 QUICK COST 2)
 add_system_test(hourly 180 QUICK COST 10)
-set_tests_properties(system.page PROPERTIES SKIP_RETURN_CODE 77)
 add_system_test(storage 240 RELEASED COST 20)
 add_system_test(logs 240 QUICK COST 10)
 add_system_test(foreign 120 QUICK COST 5)
@@ -150,11 +149,14 @@ add_system_test(foreign 120 QUICK COST 5)
 add_test(NAME system.wire
     COMMAND Python3::Interpreter ${PROJECT_SOURCE_DIR}/tests/web/wire_test.py ${PROJECT_SOURCE_DIR}/docs/rpc.md
         ${PROJECT_SOURCE_DIR}/client/web/page/src/wire/types.ts)
+add_test(NAME system.wire_can_fail
+    COMMAND ${PROJECT_SOURCE_DIR}/tests/web/wire_can_fail.sh $<TARGET_FILE:Python3::Interpreter>
+        ${PROJECT_SOURCE_DIR}/tests/web/wire_test.py ${PROJECT_SOURCE_DIR}/docs/rpc.md
+        ${PROJECT_SOURCE_DIR}/client/web/page/src/wire/types.ts)
 
 add_test(NAME system.monitoring
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/monitoring_test.sh ${PROJECT_SOURCE_DIR}/deploy/monitoring
         ${PROJECT_SOURCE_DIR}/client/web/web_metrics.c)
-set_tests_properties(system.monitoring PROPERTIES SKIP_RETURN_CODE 77)
 
 add_test(NAME system.units
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/units_test.sh ${PROJECT_SOURCE_DIR}/deploy

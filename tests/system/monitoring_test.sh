@@ -1,17 +1,10 @@
 #!/bin/sh
-# The alerts fire when they should, and they and the dashboard ask only for metrics that exist. Ends with 77 (skipped)
-# if promtool cannot be had: monitoring_test.sh DEPLOY/monitoring WEB_METRICS.C
+# The alerts fire when they should, and they and the dashboard ask only for metrics that exist.
+#
+#     monitoring_test.sh DEPLOY/monitoring WEB_METRICS.C
 #
 # SPDX-License-Identifier: Apache-2.0
 set -eu
-
-# Installing Debian's package would start a server. It is unpacked here instead, in the build's folder.
-PATH=$PATH:$PWD/prometheus/usr/bin
-if ! command -v promtool >/dev/null; then
-    apt-get download -qq prometheus || { echo 'promtool is missing' >&2; exit 77; }
-    dpkg-deb -x prometheus_*.deb prometheus
-    rm prometheus_*.deb
-fi
 
 names=$(cat "$1/alerts.yml" "$1/grafana.json" | grep -oE 'muster_[a-z_]+' | sort -u)
 for name in $names; do
@@ -66,4 +59,4 @@ tests:
               summary: The data disk of a is nine tenths full
               description: A node whose disk is full is suspended
 END
-promtool test rules "$folder/test.yml"
+"$(dirname "$0")/promtool" test rules "$folder/test.yml"

@@ -2,14 +2,11 @@
 
 What is done there is tests/web/cluster.ts.
 
-Ends with 77, which ctest calls skipped, where chromium, npm or what it fetches is missing.
-
 SPDX-License-Identifier: Apache-2.0
 """
 import json
 import os
 import subprocess
-import sys
 import time
 
 from muster_cluster import Cluster, World
@@ -17,7 +14,6 @@ from muster_rpc import RpcError
 from muster_wait import PATIENCE, Failure, check, wait_for
 from web_test import begin
 
-SKIPPED = 77
 RUN = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "web", "run")
 PASSWORD = "a long one for the page, 77ae"
 RECORD = {"mid": 4711, "revision": 1, "disposition": "delivered", "direction": "incoming", "sender": "eve@example.com",
@@ -29,9 +25,6 @@ RECORD = {"mid": 4711, "revision": 1, "disposition": "delivered", "direction": "
 def compile_test():
     """The program's path."""
     done = subprocess.run([RUN, "--cluster"], capture_output=True, text=True, check=False)
-    if done.returncode == SKIPPED:
-        print(f"skipped: {done.stderr}", file=sys.stderr)
-        sys.exit(SKIPPED)
     check(done.returncode == 0, done.stdout + done.stderr)
     return done.stdout.strip()
 

@@ -8,7 +8,6 @@ import gzip
 import http.client
 import json
 import os
-import shutil
 import signal
 import socket
 import ssl
@@ -305,9 +304,9 @@ def monitoring(browser, node):
                  f'muster_member_connected{{node="{node.name}"}} 1'):
         check(line + "\n" in text, f"{line} in the metrics")
     check(not any(name in text for name in PEOPLE), "no names of people in the metrics")
-    if shutil.which("promtool"):
-        said = subprocess.run(["promtool", "check", "metrics"], input=text, capture_output=True, text=True, check=False)
-        expect("what Prometheus says of them", (said.returncode, said.stdout + said.stderr), (0, ""))
+    promtool = os.path.join(os.path.dirname(os.path.abspath(__file__)), "promtool")
+    said = subprocess.run([promtool, "check", "metrics"], input=text, capture_output=True, text=True, check=False)
+    expect("what Prometheus says of them", (said.returncode, said.stdout + said.stderr), (0, ""))
 
 
 def ends(everything, node, world):
