@@ -47,11 +47,20 @@ def bad_links(page: pathlib.Path, text: str) -> Iterator[str]:
             yield f"links to {target}, which has no such heading"
 
 
+@functools.cache
+def source_names(tree: pathlib.Path) -> frozenset[str]:
+    """The names of C files are unique in the tree, so a page may leave out the folder."""
+    return frozenset(path.name for folder in FOLDERS.split("|") for path in (tree / folder).rglob("*.[ch]"))
+
+
 def bad_paths(tree: pathlib.Path, text: str) -> Iterator[str]:
     for path in re.findall(rf"`((?:{FOLDERS})/[\w./*-]+)`", text):
         as_included = f"{path.partition('/')[0]}/include/{path}"
         if not any(tree.glob(path.rstrip("/"))) and not (tree / as_included).exists():
             yield f"names {path}, which does not exist"
+    for name in re.findall(r"`(\w+\.[ch])`", text):
+        if name not in source_names(tree):
+            yield f"names {name}, which does not exist"
 
 
 class Program:
