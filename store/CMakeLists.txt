@@ -54,6 +54,7 @@ add_room(store
         query_cluster.c
         query_count.c
         query_records.c
+        query_rekey.c
         query_search.c
         query_story.c
         reader.c

@@ -25,7 +25,7 @@ static bool may_have(const struct record_row *row, uint64_t kind)
 static bool has_loose_keys(const struct record_query *query, const struct record_row *row)
 {
     for (size_t i = 0; i < query->key_count; i++) {
-        if (query->loose[i] && !record_row_has(row, &query->keys[i])) {
+        if (query_key_is_loose(query, i) && !record_row_has(row, &query->keys[i])) {
             return false;
         }
     }
@@ -42,7 +42,8 @@ bool query_fits(const struct record_query *query, const struct record_row *row)
     }
     for (size_t i = 0; i < query->key_count; i++) {
         if (!record_row_has(row, &query->keys[i]) &&
-            !(query->loose[i] && may_have(row, query->keys[i].kind))) {
+            !(query->loose[i] && may_have(row, query->keys[i].kind)) &&
+            !record_row_has_older(row, query->keys[i].kind, query->older[i])) {
             return false;
         }
     }
@@ -133,7 +134,7 @@ static void read_tail(struct finding *finding, uint64_t first, uint64_t last)
 static const struct index_key *find_firm_key(const struct record_query *query)
 {
     for (size_t i = 0; i < query->key_count; i++) {
-        if (!query->loose[i]) {
+        if (!query_key_is_loose(query, i)) {
             return &query->keys[i];
         }
     }

@@ -250,7 +250,8 @@ static unsigned moved_flags(struct apply *apply, uint64_t sequence, unsigned fla
     if (!search_index_has(apply->txn, sequence)) {
         return flags;
     }
-    return sequence > apply->txn->head->export.trimmed ? RECORD_FLAG_MOVED : 0;
+    return (flags & RECORD_FLAG_KEYED) |
+           (sequence > apply->txn->head->export.trimmed ? RECORD_FLAG_MOVED : 0);
 }
 
 static const struct codec_field dead_letter_retry_fields[] = {
@@ -265,6 +266,10 @@ enum refusal apply_dead_letter_retry(struct apply *apply, const struct dead_lett
     struct record_row row;
     if (!take_dead_letter(apply, retry->sequence, &row)) {
         return REFUSAL_DEAD_LETTER_UNKNOWN;
+    }
+    /* RECORD_FLAG_MOVED could be true of the old runs and false of the new ones. */
+    if (search_rekey_phase(txn) == REKEY_UNDER_WAY) {
+        return REFUSAL_REINDEXING;
     }
     if (export->last_sequence - export->mark >= apply->outbox_max) {
         return REFUSAL_OUTBOX_FULL;

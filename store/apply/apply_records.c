@@ -1,5 +1,5 @@
 /*
- * Records: taking them in once each, and dropping the settled ones.
+ * Records: taking them in once each, giving them new keys, and dropping the settled ones.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -53,7 +53,7 @@ static bool fits_outbox(struct apply *apply, const struct codec_list *records)
 }
 
 /* False if the record is known. */
-static bool take_in(struct apply *apply, const struct record_put *put)
+static bool take_in(struct apply *apply, const struct record_put *put, unsigned flags)
 {
     struct txn *txn = apply->txn;
     struct export_counters *export = &txn->head->export;
@@ -67,6 +67,7 @@ static bool take_in(struct apply *apply, const struct record_put *put)
         txn_fail(txn, fail(STATUS_NO_MEMORY, "pack a record"));
         return false;
     }
+    record_row_flag(&txn->scratch, flags);
     txn_append(txn, TABLE_RECORD, u64_key(sequence, &key), buffer_slice(&txn->scratch));
     export->last_sequence = sequence;
     export->produced++;
@@ -86,8 +87,10 @@ enum refusal apply_records_put(struct apply *apply, const struct records_put *pu
     if (!fits_outbox(apply, &put->records)) {
         return REFUSAL_OUTBOX_FULL;
     }
+    /* A put that was made at an earlier level stands in the log before the first index_rekey. */
+    unsigned flags = search_rekey_phase(apply->txn) == REKEY_NOT_BEGUN ? 0 : RECORD_FLAG_KEYED;
     for (size_t i = 0; i < put->records.count; i++) {
-        if (take_in(apply, &record[i])) {
+        if (take_in(apply, &record[i], flags)) {
             apply->value++;
         } else {
             apply->txn->head->export.duplicates++;
@@ -142,5 +145,80 @@ enum refusal apply_index_convert(struct apply *apply, const struct index_convert
     }
     uint64_t left = search_index_convert(apply->txn, convert->seed, convert->steps);
     apply->value = left < UINT32_MAX ? (uint32_t)left : UINT32_MAX;
+    return REFUSAL_NONE;
+}
+
+static struct record_put put_of_row(const struct record_row *row, struct slice packed_keys)
+{
+    return (struct record_put){.kind = row->kind,
+                               .serial = row->serial,
+                               .id = row->id,
+                               .revision = row->revision,
+                               .observed_at_ms = row->observed_at_ms,
+                               .body = row->body,
+                               .packed_keys = packed_keys};
+}
+
+/* Ascending, within what the command covers, and with keys that fit their records. */
+static bool rekeys_are_sound(struct txn *txn, const struct index_rekey *rekey)
+{
+    const struct record_rekey *records = rekey->records.items;
+    uint64_t before = rekey->after;
+    for (size_t i = 0; i < rekey->records.count; i++) {
+        struct record_row row;
+        if (records[i].sequence <= before || records[i].sequence > rekey->through) {
+            return false;
+        }
+        before = records[i].sequence;
+        if (record_row_get(txn, before, &row)) {
+            const struct record_put put = put_of_row(&row, records[i].packed_keys);
+            if (packed_keys_count(&put) > STORE_RECORD_KEYS_MAX) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+static void replace_keys(struct txn *txn, const struct record_rekey *rekey)
+{
+    struct record_row row;
+    uint64_t key;
+    if (!record_row_get(txn, rekey->sequence, &row)) {
+        return; /* It was trimmed after the leader read it. */
+    }
+    const struct record_put put = put_of_row(&row, rekey->packed_keys);
+    if (!record_row_pack(&txn->scratch, &put, row.stored_at_ms)) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "pack a record"));
+        return;
+    }
+    /* The new runs do not have a retried record under its earlier sequence. */
+    record_row_flag(&txn->scratch, (row.flags & ~(unsigned)RECORD_FLAG_MOVED) | RECORD_FLAG_KEYED);
+    bool is_letter =
+        rekey->sequence <= txn->head->export.trimmed && search_index_has(txn, rekey->sequence);
+    if (is_letter) {
+        search_letter_forget(txn, rekey->sequence);
+    }
+    txn_put(txn, TABLE_RECORD, u64_key(rekey->sequence, &key), buffer_slice(&txn->scratch));
+    if (is_letter) {
+        search_letter_keep(txn, rekey->sequence);
+    }
+}
+
+enum refusal apply_index_rekey(struct apply *apply, const struct index_rekey *rekey)
+{
+    const struct record_rekey *records = rekey->records.items;
+    struct search_state state;
+    if (!search_rekey_due(apply->txn, &state) || rekey->after != state.keyed) {
+        return REFUSAL_NONE;
+    }
+    if (rekey->steps == 0 || rekey->through < rekey->after ||
+        rekey->through > state.outdated_last || !rekeys_are_sound(apply->txn, rekey)) {
+        return REFUSAL_FIELD;
+    }
+    for (size_t i = 0; i < rekey->records.count; i++) {
+        replace_keys(apply->txn, &records[i]);
+    }
+    apply->value = search_index_rebuild(apply->txn, &state, rekey->through, rekey->steps);
     return REFUSAL_NONE;
 }

@@ -47,3 +47,19 @@ static const struct codec_field index_convert_fields[] = {
 };
 const struct codec index_convert_codec =
     CODEC(struct index_convert, "index_convert", index_convert_fields);
+
+static const struct codec_field record_rekey_fields[] = {
+    CODEC_FIELD(struct record_rekey, 1, sequence, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct record_rekey, 2, packed_keys, CODEC_BYTES, PACKED_KEYS_SIZE_MAX),
+};
+static const struct codec record_rekey_codec =
+    CODEC(struct record_rekey, "record_rekey", record_rekey_fields);
+
+static const struct codec_field index_rekey_fields[] = {
+    CODEC_OPTIONAL(struct index_rekey, 1, after, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct index_rekey, 2, through, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED_OPTIONAL(struct index_rekey, 3, records, CODEC_LIST, STORE_REKEY_MAX,
+                          &record_rekey_codec),
+    CODEC_FIELD(struct index_rekey, 4, steps, CODEC_U64, STORE_CONVERT_MAX),
+};
+COMMAND_CODEC(index_rekey);

@@ -179,6 +179,10 @@ static const struct refusal_row {
     [REFUSAL_CASES_FULL] = {"cases_full", "The cluster has the maximum number of cases.",
                             "Remove one that is closed: muster case remove CASE. Its copy in the "
                             "cloud stays."},
+    [REFUSAL_REINDEXING] = {"reindexing",
+                            "Dead letters cannot be retried while older records are indexed again "
+                            "after an upgrade.",
+                            "Try again in a few minutes."},
 };
 
 static const struct refusal_row *row_of(enum refusal refusal)

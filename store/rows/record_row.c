@@ -123,6 +123,13 @@ bool record_row_has(const struct record_row *row, const struct index_key *key)
     return false;
 }
 
+bool record_row_has_older(const struct record_row *row, uint64_t kind, struct slice older)
+{
+    const struct index_key key = {.kind = kind, .value = older};
+    return older.size > 0 && (row->flags & RECORD_FLAG_KEYED) == 0 &&
+           (slice_equal(older, slice_of(STORE_KEY_OVERFLOW)) || record_row_has(row, &key));
+}
+
 void record_row_flag(struct buffer *packed, unsigned flags)
 {
     packed->data[0] = (char)flags;

@@ -22,6 +22,7 @@
 enum record_flag {
     RECORD_FLAG_DISCARDED = 1, /* An operator gave up its export. */
     RECORD_FLAG_MOVED = 2,     /* The search index has it under its earlier sequence, too. */
+    RECORD_FLAG_KEYED = 4,     /* It has the keys of STORE_LEVEL_REKEY. */
 };
 
 /* A stored record, borrowing from the bytes it was read from. */
@@ -46,6 +47,15 @@ bool record_row_parse(struct slice stored, struct record_row *out);
 
 /* Does the record have this key? */
 bool record_row_has(const struct record_row *row, const struct index_key *key);
+
+/* Does the record fit by a value of record_query.older? */
+bool record_row_has_older(const struct record_row *row, uint64_t kind, struct slice older);
+
+/* Can a record fit this key of the query without having it? */
+static inline bool query_key_is_loose(const struct record_query *query, size_t key)
+{
+    return query->loose[key] || query->older[key].size > 0;
+}
 
 /* Set the flags of packed bytes. */
 void record_row_flag(struct buffer *packed, unsigned flags);

@@ -7,6 +7,8 @@
 
 #include "search_index.h"
 
+#define KEY_OUTDATED ((struct index_key){.value = {"outdated", 8}})
+
 static uint64_t hash_of(const struct index_key *key)
 {
     return mix_hash(key->kind, key->value);
@@ -38,6 +40,9 @@ void key_filter_add(struct key_filter filter, const struct record_row *row)
     if (record_row_is_bare(row)) {
         add(filter, &SEARCH_KEY_BARE);
     }
+    if ((row->flags & RECORD_FLAG_KEYED) == 0) {
+        add(filter, &KEY_OUTDATED);
+    }
 }
 
 void key_probe_make(const struct record_query *query, struct key_probe *out)
@@ -47,7 +52,11 @@ void key_probe_make(const struct record_query *query, struct key_probe *out)
     for (size_t i = 0; i < query->key_count; i++) {
         const struct index_key overflow = {.kind = query->keys[i].kind,
                                            .value = slice_of(STORE_KEY_OVERFLOW)};
+        const struct index_key older = {.kind = query->keys[i].kind, .value = query->older[i]};
         out->hashes[i] = hash_of(&query->keys[i]);
+        out->olders[i] = older.value.size == 0                      ? out->hashes[i]
+                         : slice_equal(older.value, overflow.value) ? hash_of(&KEY_OUTDATED)
+                                                                    : hash_of(&older);
         out->overflows[i] = hash_of(&overflow);
     }
 }
@@ -55,7 +64,7 @@ void key_probe_make(const struct record_query *query, struct key_probe *out)
 bool key_filter_passes(struct key_filter filter, const struct key_probe *probe)
 {
     for (size_t i = 0; i < probe->count; i++) {
-        if (!has(filter, probe->hashes[i]) &&
+        if (!has(filter, probe->hashes[i]) && !has(filter, probe->olders[i]) &&
             !(probe->loose[i] && (has(filter, probe->overflows[i]) || has(filter, probe->bare)))) {
             return false;
         }

@@ -19,6 +19,8 @@ struct key_probe {
     size_t count;
     uint64_t hashes[STORE_QUERY_KEYS_MAX];
     uint64_t overflows[STORE_QUERY_KEYS_MAX]; /* With `bare`, what stands in for a loose key. */
+    /* Of record_query.older; without one, the key itself. */
+    uint64_t olders[STORE_QUERY_KEYS_MAX];
     uint64_t bare;
     const bool *loose;
 };

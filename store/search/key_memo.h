@@ -1,6 +1,7 @@
 /*
  * Which sequences have one key, a bit for each: what struct search_memo keeps. It is filled span by span, as walks
- * pass. An indexed sequence never gets other keys, so the bits hold in later transactions, too.
+ * pass. Only index_rekey gives an indexed sequence other keys; otherwise the bits hold in later
+ * transactions, too.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

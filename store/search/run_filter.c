@@ -27,15 +27,10 @@ struct run_filter {
     struct part parts[];
 };
 
-static unsigned level_of(uint64_t run)
-{
-    return (unsigned)(run >> SEARCH_ROW_SHIFT) - SEARCH_ROW_RUN;
-}
-
 /* The bits of a hash that differ within a part. A part has about as many entries as a run of level 1. */
 static unsigned part_bits(uint64_t run)
 {
-    unsigned level = level_of(run);
+    unsigned level = run_level(run);
     return level == 0 ? RUN_HASH_BITS : RUN_HASH_BITS - (run_bits(level) - run_bits(1));
 }
 
@@ -51,7 +46,8 @@ static uint64_t *word_of(const struct part *part, unsigned bits, uint64_t hash)
 
 static struct run_filter **place_of(struct run_filters *filters, uint64_t run)
 {
-    return &filters->places[level_of(run)][run % RUN_FILTER_PLACES];
+    unsigned list = run_level(run) + ((run & RUN_REKEYED) != 0 ? RUN_LEVELS : 0);
+    return &filters->places[list][run % RUN_FILTER_PLACES];
 }
 
 static struct run_filter *filter_of(struct run_filters *filters, uint64_t run)
@@ -113,7 +109,7 @@ static void replace(struct run_filters *filters, struct run_filter **place,
 /* Drop those that are not marked as wanted, and take the marks off. */
 static void sweep(struct run_filters *filters)
 {
-    for (size_t i = 0; i < (size_t)RUN_LEVELS * RUN_FILTER_PLACES; i++) {
+    for (size_t i = 0; i < (size_t)2 * RUN_LEVELS * RUN_FILTER_PLACES; i++) {
         struct run_filter **place = &filters->places[i / RUN_FILTER_PLACES][i % RUN_FILTER_PLACES];
         if (*place != NULL && (*place)->is_wanted) {
             (*place)->is_wanted = false;
@@ -223,7 +219,7 @@ static size_t mark_wanted(struct run_filters *filters, struct stretches stretche
     size_t count = 0;
     for (size_t size = 0; count < stretches.count && size < size_max; count++) {
         struct run_filter *filter = filter_of(filters, stretches.items[count].run);
-        if (++of_level[level_of(stretches.items[count].run)] > RUN_FILTER_PLACES) {
+        if (++of_level[run_level(stretches.items[count].run)] > RUN_FILTER_PLACES) {
             break;
         }
         if (filter != NULL) {

@@ -23,7 +23,8 @@ struct run_filter;
 /* Zero, and an initialised lock, is empty. */
 struct run_filters {
     pthread_mutex_t lock; /* For reading, and for the one thread that changes them. */
-    struct run_filter *places[RUN_LEVELS][RUN_FILTER_PLACES];
+    /* By level; then the same for runs with RUN_REKEYED. */
+    struct run_filter *places[2 * RUN_LEVELS][RUN_FILTER_PLACES];
 };
 
 /* Drop the filters of runs that are out of use or beyond `size_max`, and make the newest one that is missing.

@@ -47,28 +47,56 @@ struct run_extent search_extent(unsigned level, uint64_t indexed)
 
 /* ---- How far it is ---- */
 
+/* Words of the stored state: until index_rekey begins, and from then on. */
+#define STATE_WORDS_RELEASED 2
+#define STATE_WORDS 6
+
+static bool state_parse(struct slice stored, struct search_state *out)
+{
+    uint64_t words[STATE_WORDS] = {0};
+    if (stored.size != STATE_WORDS_RELEASED * sizeof words[0] && stored.size != sizeof words) {
+        return false;
+    }
+    memcpy(words, stored.data, stored.size);
+    for (size_t i = 0; i < STATE_WORDS; i++) {
+        words[i] = be64toh(words[i]);
+    }
+    if (words[0] % INDEX_STEP != 1 || words[2] > REKEY_DONE || words[3] % INDEX_STEP != 0) {
+        return false;
+    }
+    *out = (struct search_state){.unindexed = words[0],
+                                 .seed = words[1],
+                                 .phase = (enum rekey_phase)words[2],
+                                 .rebuilt = words[3],
+                                 .keyed = words[4],
+                                 .outdated_last = words[5]};
+    return true;
+}
+
 bool search_state_get(struct txn *txn, struct search_state *out)
 {
     struct slice stored;
     uint64_t key;
-    uint64_t words[2];
     if (!txn_get(txn, TABLE_SEARCH, u64_key(search_row_word(SEARCH_ROW_STATE, 0), &key), &stored)) {
         return false;
     }
-    if (!search_row_words(stored, words) || words[0] % INDEX_STEP != 1) {
+    if (!state_parse(stored, out)) {
         txn_fail(txn, fail(STATUS_CORRUPT, "the state of the search index does not parse"));
         return false;
     }
-    *out = (struct search_state){.unindexed = words[0], .seed = words[1]};
     return true;
 }
 
 static void state_put(struct txn *txn, const struct search_state *state)
 {
     uint64_t key;
-    uint64_t words[2];
+    const uint64_t words[STATE_WORDS] = {
+        htobe64(state->unindexed), htobe64(state->seed),  htobe64(state->phase),
+        htobe64(state->rebuilt),   htobe64(state->keyed), htobe64(state->outdated_last),
+    };
+    size_t count = state->phase == REKEY_NOT_BEGUN ? STATE_WORDS_RELEASED : STATE_WORDS;
     txn_put(txn, TABLE_SEARCH, u64_key(search_row_word(SEARCH_ROW_STATE, 0), &key),
-            search_row_pair(state->unindexed, state->seed, words));
+            (struct slice){.data = words, .size = count * sizeof words[0]});
 }
 
 bool search_index_has(struct txn *txn, uint64_t sequence)
@@ -239,14 +267,14 @@ static void index_records(struct txn *txn, const struct search_state *state)
         return;
     }
     const uint64_t *entries = (const uint64_t *)(const void *)txn->words.data;
-    run_append(txn, run_word(0, (reading.first - 1) / INDEX_STEP), 0, entries,
-               txn->words.size / sizeof *entries);
+    run_append(txn, run_word(0, (reading.first - 1) / INDEX_STEP) | search_run_mark(state), 0,
+               entries, txn->words.size / sizeof *entries);
     search_time_put(txn, reading.first, reading.times_ms);
 }
 
 /* ---- The rule ---- */
 
-static void merge(struct txn *txn, unsigned level, uint64_t indexed)
+static void merge(struct txn *txn, uint64_t mark, unsigned level, uint64_t indexed)
 {
     uint64_t rounds = indexed / ROUND;
     if (indexed % ROUND != levels[level].offset ||
@@ -257,22 +285,28 @@ static void merge(struct txn *txn, unsigned level, uint64_t indexed)
     uint64_t number = rounds / levels[level].steps - 1;
     if ((number + 1) << run_bits(level) >
         txn->head->export.trimmed) { /* Else nobody asks for it. */
-        run_merge(txn, level, number, levels[level].steps - rounds % levels[level].steps);
+        run_merge(txn, run_word(level, number) | mark,
+                  levels[level].steps - rounds % levels[level].steps);
+    }
+}
+
+static void extend_runs(struct txn *txn, struct search_state *state)
+{
+    index_records(txn, state);
+    state->unindexed += INDEX_STEP;
+    for (unsigned level = 1; level < RUN_LEVELS; level++) {
+        merge(txn, search_run_mark(state), level, state->unindexed - 1);
     }
 }
 
 static void step(struct txn *txn, struct search_state *state)
 {
-    uint64_t indexed = state->unindexed + INDEX_STEP - 1;
     uint64_t key;
-    index_records(txn, state);
-    for (unsigned level = 1; level < RUN_LEVELS; level++) {
-        merge(txn, level, indexed);
-    }
+    extend_runs(txn, state);
+    uint64_t indexed = state->unindexed - 1;
     if (indexed % SEARCH_BLOCK_COUNT == 0) { /* There may be a block that is converted now. */
         txn_delete(txn, TABLE_SEARCH, u64_key(search_block_of(indexed), &key));
     }
-    state->unindexed += INDEX_STEP;
     state_put(txn, state);
 }
 
@@ -330,48 +364,124 @@ uint64_t search_index_convert(struct txn *txn, uint64_t seed, uint64_t steps)
 
 /* ---- Trimming ---- */
 
-/* The first row of this kind, if all that it is about was trimmed. */
-static bool find_trimmed(struct txn *txn, enum search_row row, unsigned bits, uint64_t storage[2],
-                         struct slice *out)
+/* Rows that are numbered by the sequences that they are about. */
+struct row_series {
+    /* Of row number 0. */
+    uint64_t word;
+    /* Of the sequences of one number. */
+    unsigned bits;
+};
+
+/* The first row of the series, if it is about no sequence above `through`. */
+static bool find_below(struct txn *txn, struct row_series series, uint64_t through,
+                       uint64_t storage[2], struct slice *out)
 {
     uint64_t key;
     uint64_t word = 0;
     struct scan scan;
     scan_open(&scan, txn, TABLE_SEARCH);
-    bool found = scan_seek(&scan, u64_key(search_row_word(row, 0), &key)) &&
-                 scan.key.size >= sizeof word && scan.key.size <= 2 * sizeof word;
+    bool found = scan_seek(&scan, u64_key(series.word, &key)) && scan.key.size >= sizeof word &&
+                 scan.key.size <= 2 * sizeof word;
     if (found) {
         memcpy(storage, scan.key.data, scan.key.size);
         *out = (struct slice){.data = storage, .size = scan.key.size};
         word = u64_of_key(txn, (struct slice){.data = storage, .size = sizeof word});
     }
     scan_close(&scan);
-    return found && word >> SEARCH_ROW_SHIFT == (uint64_t)row &&
-           ((word & SEARCH_ROW_NUMBER) + 1) << bits <= txn->head->export.trimmed;
+    return found && (word & ~RUN_NUMBER) == series.word &&
+           (word & RUN_NUMBER) < through >> series.bits;
+}
+
+/* Each row takes 1 from `*left`. */
+static void delete_below(struct txn *txn, struct row_series series, uint64_t through, int *left)
+{
+    uint64_t storage[2];
+    struct slice key;
+    while (*left > 0 && find_below(txn, series, through, storage, &key)) {
+        txn_delete(txn, TABLE_SEARCH, key);
+        (*left)--;
+    }
+}
+
+static void delete_runs(struct txn *txn, uint64_t mark, uint64_t through, int *left)
+{
+    for (unsigned level = 0; level < RUN_LEVELS; level++) {
+        delete_below(txn, (struct row_series){run_word(level, 0) | mark, run_bits(level)}, through,
+                     left);
+    }
 }
 
 void search_index_trim(struct txn *txn, uint64_t sequence)
 {
-    static const struct {
-        enum search_row row;
-        unsigned bits; /* Of the sequences it is about. */
-    } kinds[] = {
-        {SEARCH_ROW_TIMES, 8},    {SEARCH_ROW_SPAN, 16},    {SEARCH_ROW_RUN, 8},
-        {SEARCH_ROW_RUN + 1, 12}, {SEARCH_ROW_RUN + 2, 16}, {SEARCH_ROW_RUN + 3, 20},
-    };
+    const struct row_series times = {search_row_word(SEARCH_ROW_TIMES, 0), 8};
+    const struct row_series spans = {search_row_word(SEARCH_ROW_SPAN, 0), 16};
+    const uint64_t trimmed = txn->head->export.trimmed;
     int left = TRIM_ROWS_MAX;
     if (sequence % ROUND != 0) {
         return;
     }
     search_block_release(txn, sequence);
-    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
-        uint64_t storage[2];
-        struct slice key;
-        while (left > 0 && find_trimmed(txn, kinds[i].row, kinds[i].bits, storage, &key)) {
-            txn_delete(txn, TABLE_SEARCH, key);
-            left--;
-        }
+    delete_below(txn, times, trimmed, &left);
+    delete_below(txn, spans, trimmed, &left);
+    delete_runs(txn, 0, trimmed, &left);
+    delete_runs(txn, RUN_REKEYED, trimmed, &left);
+}
+
+/* ---- Rebuilding ---- */
+
+enum rekey_phase search_rekey_phase(struct txn *txn)
+{
+    struct search_state state;
+    return search_state_get(txn, &state) ? state.phase : REKEY_NOT_BEGUN;
+}
+
+bool search_rekey_due(struct txn *txn, struct search_state *out)
+{
+    uint64_t last = txn->head->export.last_sequence;
+    if (!search_state_get(txn, out) || out->phase == REKEY_DONE ||
+        last + 1 >= out->unindexed + INDEX_STEP) {
+        return false;
     }
+    if (out->phase == REKEY_NOT_BEGUN) {
+        out->phase = REKEY_UNDER_WAY;
+        out->outdated_last = last;
+    }
+    return true;
+}
+
+static void extend_new_runs(struct txn *txn, struct search_state *state, uint64_t steps)
+{
+    struct search_state next = {
+        .unindexed = state->rebuilt + 1, .seed = state->seed, .phase = REKEY_DONE};
+    const bool all_keyed = state->keyed == state->outdated_last;
+    const uint64_t last = all_keyed ? state->unindexed - 1 : state->keyed;
+    for (; steps > 0 && !failed(txn->status); steps--) {
+        pass_trimmed(txn, &next);
+        if (next.unindexed + INDEX_STEP - 1 > last) {
+            break;
+        }
+        extend_runs(txn, &next);
+    }
+    state->rebuilt = next.unindexed - 1;
+    if (all_keyed && next.unindexed >= state->unindexed) {
+        state->phase = REKEY_CLEARING;
+    }
+}
+
+bool search_index_rebuild(struct txn *txn, struct search_state *state, uint64_t keyed,
+                          uint64_t steps)
+{
+    int left = TRIM_ROWS_MAX;
+    if (state->phase == REKEY_UNDER_WAY) {
+        state->keyed = keyed;
+        extend_new_runs(txn, state, steps);
+    }
+    delete_runs(txn, 0, state->phase == REKEY_CLEARING ? UINT64_MAX : state->rebuilt, &left);
+    if (state->phase == REKEY_CLEARING && left > 0) {
+        state->phase = REKEY_DONE;
+    }
+    state_put(txn, state);
+    return state->phase == REKEY_DONE;
 }
 
 /* ---- Dead letters below the trimmed ---- */
@@ -399,7 +509,7 @@ static void change_letter(struct txn *txn, uint64_t sequence, const struct recor
     }
 }
 
-void search_letter_keep(struct txn *txn, uint64_t sequence)
+static void change_stored_letter(struct txn *txn, uint64_t sequence, bool keep)
 {
     struct buffer copy = {0};
     struct record_row row;
@@ -414,9 +524,19 @@ void search_letter_keep(struct txn *txn, uint64_t sequence)
         txn_fail(txn,
                  fail(STATUS_CORRUPT, "record %llu does not parse", (unsigned long long)sequence));
     } else {
-        change_letter(txn, sequence, &row, true);
+        change_letter(txn, sequence, &row, keep);
     }
     buffer_release(&copy);
+}
+
+void search_letter_keep(struct txn *txn, uint64_t sequence)
+{
+    change_stored_letter(txn, sequence, true);
+}
+
+void search_letter_forget(struct txn *txn, uint64_t sequence)
+{
+    change_stored_letter(txn, sequence, false);
 }
 
 void search_letter_release(struct txn *txn, uint64_t sequence, const struct record_row *row)

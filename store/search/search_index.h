@@ -15,6 +15,17 @@
  * begins the runs at the oldest record: they then follow through the blocks, which are deleted as they
  * are passed, until they have caught up. A search uses runs below `unindexed` and blocks above it.
  *
+ * Records from before level 3 lack some keys and have others in an older form. A run cannot be
+ * changed, so index_rekey replaces the keys in the records, oldest first, and builds a second
+ * generation of runs (RUN_REKEYED) behind them, by the same rule and with the same seed:
+ *
+ *     1 ........ rebuilt ........ keyed ........ outdated_last ........ unindexed
+ *     |  new runs  |                     old runs                          |
+ *     |   records have new keys     |   old keys   |   stored with new keys
+ *
+ * The old runs go on growing, and are deleted as the new ones pass them. When the new runs reach
+ * `unindexed`, they take over.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef STORE_SEARCH_INDEX_H
@@ -25,12 +36,33 @@
 
 #define INDEX_STEP ((uint64_t)256) /* Sequences. */
 
+/* Stored: never renumbered. */
+enum rekey_phase {
+    REKEY_NOT_BEGUN = 0,
+    REKEY_UNDER_WAY = 1,
+    /* The new runs have taken over; rows of the old ones are left. */
+    REKEY_CLEARING = 2,
+    REKEY_DONE = 3,
+};
+
 /* How far the runs are. */
 struct search_state {
     uint64_t
         unindexed; /* The first sequence that they do not hold; 1 more than a multiple of 256. */
     uint64_t seed; /* Of the hashes: who sends mail cannot choose keys that collide. */
+
+    /* Of index_rekey, see above. `rebuilt` is a multiple of 256. */
+    enum rekey_phase phase;
+    uint64_t rebuilt;
+    uint64_t keyed;
+    uint64_t outdated_last;
 };
+
+/* What is added to the word of each run that holds the newest sequences. */
+static inline uint64_t search_run_mark(const struct search_state *state)
+{
+    return state->phase >= REKEY_CLEARING ? RUN_REKEYED : 0;
+}
 
 /* False when there are no runs. */
 bool search_state_get(struct txn *txn, struct search_state *out);
@@ -50,12 +82,26 @@ void search_index_trim(struct txn *txn, uint64_t sequence);
 void search_letter_keep(struct txn *txn, uint64_t sequence);
 void search_letter_release(struct txn *txn, uint64_t sequence, const struct record_row *row);
 
+/* The same as search_letter_release(), while the record is still in its place. */
+void search_letter_forget(struct txn *txn, uint64_t sequence);
+
 /* Was this sequence taken into the runs? */
 bool search_index_has(struct txn *txn, uint64_t sequence);
 
 /* Go some steps of 256 sequences through the blocks, beginning the runs if there are none. Returns how many
  * sequences are left. */
 uint64_t search_index_convert(struct txn *txn, uint64_t seed, uint64_t steps);
+
+enum rekey_phase search_rekey_phase(struct txn *txn);
+
+/* False if index_rekey is done, or must wait for index_convert. Otherwise `*out` is the state, as it
+ * is once index_rekey has begun. */
+bool search_rekey_due(struct txn *txn, struct search_state *out);
+
+/* After the records up to `keyed` got their new keys: go some steps of 256 sequences with the new
+ * runs. `state` is of search_rekey_due(). True if the work is done now. */
+bool search_index_rebuild(struct txn *txn, struct search_state *state, uint64_t keyed,
+                          uint64_t steps);
 
 /* The record that stopped being current when this one arrived, and its sequence: itself if it never was
  * current, or had another sequence before. 0 if it is the message's first. */

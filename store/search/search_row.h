@@ -9,7 +9,7 @@
  *     5      a dead letter that outlived its run (search_index.h): hash, sequence
  *     6      the times of 256 records (search_time.h): sequences / 256
  *     7      the lowest and highest time of 65,536 records: sequences / 65,536
- *     8      how far the index is (search_index.h)
+ *     8      how far the index is, and how far index_rekey is (search_index.h)
  *
  * SPDX-License-Identifier: Apache-2.0
  */

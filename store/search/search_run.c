@@ -425,10 +425,10 @@ static void drop(struct txn *txn, uint64_t run, uint64_t through)
     }
 }
 
-void run_merge(struct txn *txn, unsigned level, uint64_t number, uint64_t steps_left)
+void run_merge(struct txn *txn, uint64_t run, uint64_t steps_left)
 {
-    const uint64_t run = run_word(level, number);
-    const uint64_t first_run = run_word(level - 1, number * RUN_FAN);
+    const uint64_t first_run =
+        run_word(run_level(run) - 1, (run & RUN_NUMBER) * RUN_FAN) | (run & RUN_REKEYED);
     struct merge merge;
     struct run_page done = {0};
     struct scan scan;

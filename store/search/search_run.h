@@ -30,10 +30,19 @@ static inline unsigned run_bits(unsigned level)
     return 8 + 4 * level;
 }
 
-/* The first word of its rows' keys. */
+/* In the word of a run that index_rekey has built, or that came after those. */
+#define RUN_REKEYED (UINT64_C(1) << 48U)
+#define RUN_NUMBER (RUN_REKEYED - 1)
+
+/* The first word of its rows' keys; the caller adds RUN_REKEYED. */
 static inline uint64_t run_word(unsigned level, uint64_t number)
 {
     return search_row_word(SEARCH_ROW_RUN + level, number);
+}
+
+static inline unsigned run_level(uint64_t run)
+{
+    return (unsigned)(run >> SEARCH_ROW_SHIFT) - SEARCH_ROW_RUN;
 }
 
 static inline uint64_t run_entry(uint64_t hash, uint64_t sequence)
@@ -84,6 +93,6 @@ void run_append(struct txn *txn, uint64_t run, uint64_t before, const uint64_t *
  * One of `steps_left` steps that merge the 16 runs below it into this one: the smallest entries move, an
  * equal share each step. How far the merge is, is the last entry of the new run.
  */
-void run_merge(struct txn *txn, unsigned level, uint64_t number, uint64_t steps_left);
+void run_merge(struct txn *txn, uint64_t run, uint64_t steps_left);
 
 #endif

@@ -36,10 +36,16 @@ size_t search_tail_sift(struct search_tail *tail, struct txn *txn, const struct 
                         uint64_t first, uint64_t last, uint64_t out[INDEX_STEP])
 {
     struct key_probe probe;
+    struct search_state state = {0};
     size_t count = 0;
     assert(first > 0 && last - first < INDEX_STEP);
     key_probe_make(query, &probe);
+    (void)search_state_get(txn, &state);
     (void)pthread_mutex_lock(&tail->lock);
+    if (tail->keyed != state.keyed) {
+        search_tail_forget(tail);
+        tail->keyed = state.keyed;
+    }
     for (uint64_t sequence = last; sequence >= first; sequence--) {
         if (may_fit(tail, txn, &probe, sequence)) {
             out[count++] = sequence;

@@ -1,7 +1,7 @@
 /*
  * The tail: the newest records, which are in no run yet. Instead of reading all of them for every search, the
- * searches share a filter of each one's keys. A sequence never gets other keys, so a filter is made once, by the first
- * search that needs it.
+ * searches share a filter of each one's keys. It is made by the first search that needs it, and
+ * holds until index_rekey gives records other keys.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -16,6 +16,8 @@
 
 struct search_tail {
     pthread_mutex_t lock;
+    /* Of struct search_state, when the filters were made. */
+    uint64_t keyed;
     uint64_t sequences[INDEX_STEP]; /* Whose filter stands at this place; 0: nobody's. */
     uint64_t filters[INDEX_STEP][TAIL_FILTER_WORDS];
 };

@@ -15,23 +15,42 @@ static void open_trail(struct search_walk *walk, struct trail *trail, uint64_t h
     scan_open(&trail->scan, walk->txn, TABLE_SEARCH);
 }
 
+static void open_stand_ins(struct search_walk *walk, const struct search_state *state,
+                           const struct record_query *query, size_t key, bool replaced)
+{
+    struct stand_ins *out = &walk->stand_ins[key];
+    const struct index_key overflow = {.kind = query->keys[key].kind,
+                                       .value = slice_of(STORE_KEY_OVERFLOW)};
+    const struct index_key older = {.kind = overflow.kind, .value = query->older[key]};
+    if (query->loose[key]) {
+        open_trail(walk, &out->trails[out->count++], search_hash(state, &overflow, replaced));
+        open_trail(walk, &out->trails[out->count++],
+                   search_hash(state, &SEARCH_KEY_BARE, replaced));
+    }
+    if (older.value.size == 0 || state->phase >= REKEY_CLEARING) {
+        return;
+    }
+    out->all_outdated = slice_equal(older.value, overflow.value);
+    if (!out->all_outdated) {
+        open_trail(walk, &out->trails[out->count++], search_hash(state, &older, replaced));
+    }
+}
+
 void search_walk_open(struct search_walk *walk, struct txn *txn, struct run_filters *filters,
                       const struct search_state *state, const struct record_query *query,
                       bool replaced)
 {
-    *walk = (struct search_walk){.txn = txn,
-                                 .filters = filters,
-                                 .stretches = stretches_find(txn, state),
-                                 .trail_count = query->key_count};
+    *walk = (struct search_walk){
+        .txn = txn,
+        .filters = filters,
+        .stretches = stretches_find(txn, state),
+        .trail_count = query->key_count,
+        .outdated_above = state->rebuilt,
+        .outdated_last = state->phase == REKEY_NOT_BEGUN ? UINT64_MAX : state->outdated_last,
+    };
     for (size_t i = 0; i < query->key_count; i++) {
         open_trail(walk, &walk->trails[i], search_hash(state, &query->keys[i], replaced));
-        walk->loose[i] = query->loose[i];
-        if (walk->loose[i]) {
-            const struct index_key overflow = {.kind = query->keys[i].kind,
-                                               .value = slice_of(STORE_KEY_OVERFLOW)};
-            open_trail(walk, &walk->overflows[i], search_hash(state, &overflow, replaced));
-            open_trail(walk, &walk->bare[i], search_hash(state, &SEARCH_KEY_BARE, replaced));
-        }
+        open_stand_ins(walk, state, query, i, replaced);
     }
 }
 
@@ -58,9 +77,8 @@ void search_walk_close(struct search_walk *walk)
 {
     for (size_t i = 0; i < walk->trail_count; i++) {
         scan_close(&walk->trails[i].scan);
-        if (walk->loose[i]) {
-            scan_close(&walk->overflows[i].scan);
-            scan_close(&walk->bare[i].scan);
+        for (size_t k = 0; k < walk->stand_ins[i].count; k++) {
+            scan_close(&walk->stand_ins[i].trails[k].scan);
         }
     }
 }
@@ -183,16 +201,35 @@ static uint64_t follow(struct search_walk *walk, struct trail *trail, uint64_t s
     return find_letter(trail, sequence < trimmed ? sequence : trimmed);
 }
 
-/* The same for a loose key: the highest that has it or may have it. */
+/* The highest sequence at or below this one that the runs know by older keys only; 0: none. */
+static uint64_t find_outdated(const struct search_walk *walk, uint64_t sequence)
+{
+    struct txn *txn = walk->txn;
+    uint64_t found = sequence < walk->outdated_last ? sequence : walk->outdated_last;
+    if (found > walk->outdated_above && found <= txn->head->export.trimmed) {
+        /* Only a few dead letters are left there. */
+        uint64_t key;
+        struct scan scan;
+        scan_open(&scan, txn, TABLE_RECORD);
+        bool exists =
+            scan_seek(&scan, u64_key(found + 1, &key)) ? scan_previous(&scan) : scan_last(&scan);
+        found = exists ? u64_of_key(txn, scan.key) : 0;
+        scan_close(&scan);
+    }
+    return found > walk->outdated_above ? found : 0;
+}
+
+/* As follow(), for a loose key: the highest that has it or may have it. */
 static uint64_t follow_loosely(struct search_walk *walk, size_t key, uint64_t sequence)
 {
-    struct trail *trails[] = {&walk->trails[key], &walk->overflows[key], &walk->bare[key]};
-    uint64_t highest = 0;
-    for (size_t i = 0; i < sizeof trails / sizeof trails[0]; i++) {
-        if (trails[i]->found > sequence) {
-            trails[i]->found = follow(walk, trails[i], sequence);
+    struct stand_ins *stand_ins = &walk->stand_ins[key];
+    uint64_t highest = stand_ins->all_outdated ? find_outdated(walk, sequence) : 0;
+    for (size_t i = 0; i <= stand_ins->count; i++) {
+        struct trail *trail = i == 0 ? &walk->trails[key] : &stand_ins->trails[i - 1];
+        if (trail->found > sequence) {
+            trail->found = follow(walk, trail, sequence);
         }
-        highest = trails[i]->found > highest ? trails[i]->found : highest;
+        highest = trail->found > highest ? trail->found : highest;
     }
     return highest;
 }
@@ -244,8 +281,9 @@ bool search_walk_next(struct search_walk *walk, uint64_t *sequence, uint64_t *ef
             return false;
         }
         (*effort)--;
-        uint64_t found = walk->loose[i] ? follow_loosely(walk, i, *sequence)
-                                        : recall(walk, &walk->trails[i], *sequence, effort);
+        bool is_loose = walk->stand_ins[i].count > 0 || walk->stand_ins[i].all_outdated;
+        uint64_t found = is_loose ? follow_loosely(walk, i, *sequence)
+                                  : recall(walk, &walk->trails[i], *sequence, effort);
         agreed = found == *sequence ? agreed + 1 : 1;
         *sequence = found;
         if (found <= walk->floor) {

@@ -26,6 +26,14 @@ struct trail {
     struct key_memo *memo; /* May be NULL. */
 };
 
+/* What lists the records that may fit a key without having it. */
+struct stand_ins {
+    /* Overflows, bare records, and an older value. */
+    struct trail trails[3];
+    size_t count;
+    bool all_outdated;
+};
+
 struct search_walk {
     struct txn *txn;
     struct run_filters *filters; /* May be NULL. */
@@ -33,9 +41,10 @@ struct search_walk {
     struct trail trails[STORE_QUERY_KEYS_MAX + 1];
     size_t trail_count;
     uint64_t floor; /* The walk stops at or below this sequence. The caller may lower it. */
-    bool loose[STORE_QUERY_KEYS_MAX + 1]; /* Then the two below stand in for the trail. */
-    struct trail overflows[STORE_QUERY_KEYS_MAX];
-    struct trail bare[STORE_QUERY_KEYS_MAX];
+    struct stand_ins stand_ins[STORE_QUERY_KEYS_MAX + 1];
+    /* The sequences whose new keys the runs lack: above the first, up to the second. */
+    uint64_t outdated_above;
+    uint64_t outdated_last;
 };
 
 /* Begin to walk; with `replaced`, over the records that replaced one that had these keys. The walk holds

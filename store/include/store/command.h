@@ -51,6 +51,7 @@
 #define STORE_AUDIT_TRIM_MAX 2000   /* Lines that one audit_trim lets go. */
 #define STORE_TRIM_MAX 10000        /* Sequences that one records_trim passes. */
 #define STORE_CONVERT_MAX 64        /* Steps of one index_convert. */
+#define STORE_REKEY_MAX 1000        /* Records in one index_rekey. */
 #define STORE_MEMBERS_MAX 50
 #define STORE_CREDENTIALS_MAX 16
 #define STORE_TOKENS_MAX 64 /* Join tokens that exist at once. */
@@ -500,6 +501,29 @@ struct index_convert {
     uint64_t steps; /* Of 256 sequences; 1 to STORE_CONVERT_MAX. */
 };
 
+#define STORE_LEVEL_REKEY 3
+
+struct record_rekey {
+    uint64_t sequence;
+    /* All keys that the record has from now on: record_put_pack_key(). */
+    struct slice packed_keys;
+};
+
+/*
+ * Give new keys to the records above `after` and up to `through`, which were stored before the
+ * cluster had STORE_LEVEL_REKEY, and rebuild the index behind them (search_index.h). A command
+ * whose `after` is not where the previous one ended changes nothing. The outcome's value is 1 from
+ * the command that finishes the work.
+ */
+struct index_rekey {
+    uint64_t after;
+    uint64_t through;
+    /* Of struct record_rekey, ascending. */
+    struct codec_list records;
+    /* Of 256 sequences that are indexed again; 1 to STORE_CONVERT_MAX. */
+    uint64_t steps;
+};
+
 struct export_reject {
     uint64_t sequence;
     struct slice reason;
@@ -854,6 +878,7 @@ enum refusal {
     REFUSAL_CASE_CHANGED = 53, /* Edited meanwhile. */
     REFUSAL_CASE_FULL = 54,
     REFUSAL_CASES_FULL = 55,
+    REFUSAL_REINDEXING = 56,
     REFUSAL_COUNT,
 };
 

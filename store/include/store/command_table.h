@@ -86,6 +86,7 @@
     ROW(COMMAND_PENDING_DISCARD,           50, pending_discard,         2, NUMBER, up_to)          \
     /* 56 to 59: the search index. */                                                              \
     ROW(COMMAND_INDEX_CONVERT,             56, index_convert,           2, NONE,   -)              \
+    ROW(COMMAND_INDEX_REKEY,               57, index_rekey,             3, NONE,   -)              \
     /* 60 to 69: members and join tokens. */                                                       \
     /* 70 to 89: the casebook and its pivots. */                                                   \
     ROW(COMMAND_CASE_NEW,                  70, case_new,                2, OWN,    -)              \

@@ -392,6 +392,35 @@ MUST_USE struct status store_outbox(struct store *store, struct arena *arena, ui
 /* Has index_convert anything to do? */
 bool store_convert_due(struct store *store);
 
+/* Whether records may lack the keys of STORE_LEVEL_REKEY, or the index may: true until index_rekey
+ * has finished, and then never again. Of what was flushed last, from any thread. */
+bool store_keys_outdated(struct store *store);
+
+/* A record that index_rekey has not reached. */
+struct outdated_record {
+    struct record_view view;
+    /* Of struct index_key, as they are stored. */
+    struct codec_list keys;
+    /* See STORE_KEY_KIND_BARE_MAX. */
+    bool is_bare;
+    /* Other records have the same kind, serial and id; and one of those is the current one. */
+    bool has_others;
+    bool is_replaced;
+};
+
+struct rekey_work {
+    /* As in struct index_rekey, for a command that has all of `records`. */
+    uint64_t after;
+    uint64_t through;
+    /* Of struct outdated_record, ascending; empty when only the index is left to do. */
+    struct codec_list records;
+};
+
+/* What the next index_rekey has to do: at most `count_max` records, and none after `size_max` bytes
+ * were read. STATUS_NOT_FOUND if it has nothing to do, or must wait for index_convert. */
+MUST_USE struct status store_rekey_work(struct store *store, struct arena *arena, size_t count_max,
+                                        size_t size_max, struct rekey_work *out);
+
 /* False while there are too few records for an index. */
 bool store_needs_filters(const struct store *store);
 
@@ -433,6 +462,9 @@ struct record_query {
     bool newest_only;    /* Only the current record of each message, see STORE_KEY_LATE. */
     /* For each key: bare records and those with an overflow of its kind fit, too. Not for counts. */
     bool loose[STORE_QUERY_KEYS_MAX];
+    /* For each key, if not empty: records that index_rekey has not reached fit, too, if they have
+     * this value instead; with STORE_KEY_OVERFLOW all of them do. Not for counts. */
+    struct slice older[STORE_QUERY_KEYS_MAX];
     struct search_memo *memo; /* For counts; may be NULL. */
 };
 

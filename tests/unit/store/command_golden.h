@@ -128,6 +128,11 @@
   .body.index_convert = {
       .seed = 7, .steps = 16}},
     "013884010102a26d6503a56c6f63616c04a37768798201070210"},
+{{.type = COMMAND_INDEX_REKEY,
+  .body.index_rekey = {
+      .after = 7, .through = 9, .steps = 16,
+      .records = {.items = (struct record_rekey[]){{8, TEXT("keys")}}, .count = 1}}},
+    "013984010102a26d6503a56c6f63616c04a37768798401070209039182010802c4046b6579730410"},
 {{.type = COMMAND_EXPORT_ADVANCE,
   .body.export_advance = {
       .from = 7, .to = 9, .rejects = {.items = rejects, .count = 1}}},

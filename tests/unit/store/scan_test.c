@@ -281,7 +281,7 @@ static void test_row_lost_from_run(void **state)
         read_run(&scan, number);
     }
     scan_close(&scan);
-    run_merge(&txn, 1, 0, 1);
+    run_merge(&txn, run_word(1, 0), 1);
     judge(&txn, false);
     txn_abort(&txn);
     buffer_release(&txn.words);

@@ -1,7 +1,7 @@
 /*
  * The search index against a plain model: what is found and counted is what a look at every record finds, while
  * records come in with several revisions, are exported, refused, retried, discarded and trimmed, and while
- * the blocks of the released format are converted.
+ * the blocks of the released format are converted, and while records get new keys.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -44,6 +44,11 @@ static struct {
     uint64_t trimmed;
     uint64_t messages;
     uint64_t random;
+    /* At level 3 the last kind of key changes its form from "v7" to "w7". */
+    bool rekeys;
+    bool rekey_begun;
+    bool rekey_done;
+    uint64_t outdated_last;
     struct arena arena;
     struct search_memo memo; /* One for all counts, whatever happens between them. */
 } model;
@@ -110,7 +115,8 @@ static void put_some(struct fixture *fixture, size_t count)
         struct entry entry = make_entry();
         (void)snprintf(texts[i][0], sizeof texts[i][0], "%u", entry.message);
         for (size_t kind = 1; kind < KINDS; kind++) {
-            (void)snprintf(texts[i][kind], sizeof texts[i][kind], "v%u", entry.values[kind]);
+            (void)snprintf(texts[i][kind], sizeof texts[i][kind], "%c%u",
+                           model.rekey_begun && kind == KINDS - 1 ? 'w' : 'v', entry.values[kind]);
             keys[i][kind] = (struct index_key){.kind = kind, .value = slice_of(texts[i][kind])};
         }
         records[i] = (struct record_put){
@@ -189,6 +195,10 @@ static void handle_letter(struct fixture *fixture)
     struct command command = {.type =
                                   retry ? COMMAND_DEAD_LETTER_RETRY : COMMAND_DEAD_LETTER_DISCARD};
     command.body.dead_letter_retry.sequence = sequence;
+    if (retry && model.rekey_begun && !model.rekey_done) {
+        CHECK_U64(fixture_apply(fixture, command), REFUSAL_REINDEXING);
+        return;
+    }
     CHECK_U64(fixture_apply(fixture, command), REFUSAL_NONE);
     letter->dead = false;
     if (retry) {
@@ -205,6 +215,7 @@ static void handle_letter(struct fixture *fixture)
 struct wanted {
     struct record_query query;
     char texts[KINDS][16];
+    char new_form[16];
     uint32_t values[KINDS]; /* Of the keys asked for; UINT32_MAX: of any. */
 };
 
@@ -221,6 +232,11 @@ static void make_query(struct wanted *wanted)
             query->keys[query->key_count++] =
                 (struct index_key){.kind = kind, .value = slice_of(wanted->texts[kind])};
         }
+    }
+    if (model.rekeys && wanted->values[KINDS - 1] != UINT32_MAX) {
+        (void)snprintf(wanted->new_form, sizeof wanted->new_form, "w%u", wanted->values[KINDS - 1]);
+        query->older[query->key_count - 1] = query->keys[query->key_count - 1].value;
+        query->keys[query->key_count - 1].value = slice_of(wanted->new_form);
     }
     if (draw(2) == 0) {
         query->since_ms = draw(100 * model.last + 1);
@@ -312,6 +328,10 @@ static void check_count(struct fixture *fixture, const struct wanted *wanted)
     struct record_query query = wanted->query;
     uint64_t expected = 0;
     uint64_t cut = 0;
+    if (wanted->new_form[0] != '\0' && !model.rekey_done) {
+        return; /* The index cannot count by a key that only some records have. */
+    }
+    memset(query.older, 0, sizeof query.older);
     query.before_sequence = 0;
     for (uint64_t at = model.last + 1; (at = next_of_model(wanted, at, true)) != 0;) {
         expected++;
@@ -346,18 +366,23 @@ static void check_all(struct fixture *fixture, int count)
     }
 }
 
-static void open_store(struct fixture *fixture)
+static void open_at_level(struct fixture *fixture, uint64_t level)
 {
     fixture_open(fixture);
     fixture->options.map_size_max = MAP_SIZE;
     fixture->options.outbox_max = MODEL_MAX;
     fixture_reopen(fixture);
     struct command init = cluster_init_command();
-    init.body.cluster_init.member.level = 2;
+    init.body.cluster_init.member.level = level;
     CHECK_U64(fixture_apply(fixture, init), REFUSAL_NONE);
     arena_release(&model.arena);
     memset(&model, 0, sizeof model);
     model.memo = (struct search_memo){.arena = &model.arena, .kinds = 1U << 1U | 1U << 2U};
+}
+
+static void open_store(struct fixture *fixture)
+{
+    open_at_level(fixture, 2);
 }
 
 /* The open transaction, as the first command after a flush opens it. */
@@ -454,6 +479,131 @@ static void test_model(void **state)
     for (uint64_t seed = 1; seed <= 2; seed++) {
         run_model(seed);
     }
+}
+
+static struct slice new_keys(struct arena *arena, const struct outdated_record *record)
+{
+    const struct index_key *keys = record->keys.items;
+    const struct record_put put = {
+        .serial = record->view.serial, .id = record->view.id, .body = record->view.body};
+    struct buffer packed = {0};
+    char text[16];
+    CHECK_U64(record->keys.count, KINDS - 1);
+    (void)snprintf(text, sizeof text, "w%u",
+                   model.entries[record->view.sequence].values[KINDS - 1]);
+    CHECK(record_put_pack_key(&put, &keys[0], &packed));
+    CHECK(record_put_pack_key(&put, &keys[1], &packed));
+    CHECK(record_put_pack_key(&put, &(struct index_key){KINDS - 1, slice_of(text)}, &packed));
+    struct slice kept = arena_copy(arena, buffer_slice(&packed));
+    buffer_release(&packed);
+    return kept;
+}
+
+/* Each command is applied twice, as after a change of leaders. */
+static void rekey_some(struct fixture *fixture)
+{
+    static struct record_rekey rekeys[STORE_REKEY_MAX];
+    struct arena arena = {0};
+    struct rekey_work work;
+    CHECK_OK(store_rekey_work(fixture->store, &arena, 1 + (size_t)draw(STORE_REKEY_MAX), SIZE_MAX,
+                              &work));
+    const struct outdated_record *records = work.records.items;
+    for (size_t i = 0; i < work.records.count; i++) {
+        const struct entry *entry = &model.entries[records[i].view.sequence];
+        CHECK(entry->there && records[i].is_replaced == !is_newest(entry));
+        rekeys[i] = (struct record_rekey){records[i].view.sequence, new_keys(&arena, &records[i])};
+    }
+    const struct command command = {
+        .type = COMMAND_INDEX_REKEY,
+        .body.index_rekey = {.after = work.after,
+                             .through = work.through,
+                             .records = {.items = rekeys, .count = work.records.count},
+                             .steps = 1 + draw(8)},
+    };
+    for (int i = 0; i < 2; i++) {
+        CHECK_U64(fixture_apply(fixture, command), REFUSAL_NONE);
+        model.rekey_done = model.rekey_done || fixture->outcome.value == 1;
+    }
+    model.rekey_begun = true;
+    arena_release(&arena);
+}
+
+/* With "*" as the older value, exactly the records that lack their new keys come up unsure. */
+static void check_outdated(struct fixture *fixture)
+{
+    struct record_query query = {.keys = {{KINDS, slice_of("nobody has it")}},
+                                 .older = {slice_of(STORE_KEY_OVERFLOW)},
+                                 .key_count = 1};
+    struct arena arena = {0};
+    struct rekey_work work = {0};
+    uint64_t expected = 0;
+    uint64_t found = 0;
+    CHECK(store_keys_outdated(fixture->store) == !model.rekey_done);
+    CHECK(failed(store_rekey_work(fixture->store, &arena, 1, 0, &work)) == model.rekey_done);
+    for (uint64_t at = work.after + 1; !model.rekey_done && at <= model.outdated_last; at++) {
+        expected += model.entries[at].there;
+    }
+    do {
+        struct codec_list list;
+        CHECK_OK(store_find(fixture->store, &arena, &query, PAGE, &list, &query.before_sequence));
+        CHECK(list.count == 0 || !((const struct record_view *)list.items)->fits);
+        found += list.count;
+        arena_release(&arena);
+    } while (query.before_sequence != 0);
+    CHECK_U64(found, expected);
+}
+
+static void check_no_old_runs(struct fixture *fixture)
+{
+    struct scan scan;
+    uint64_t words[2];
+    size_t pages = 0;
+    scan_open(&scan, writer(fixture), TABLE_SEARCH);
+    for (bool more = scan_first(&scan); more; more = scan_next(&scan)) {
+        if (search_row_words(scan.key, words) && run_level(words[0]) < RUN_LEVELS) {
+            CHECK((words[0] & RUN_REKEYED) != 0);
+            pages++;
+        }
+    }
+    scan_close(&scan);
+    CHECK(pages > 0);
+}
+
+static void test_rekey(void **state)
+{
+    struct fixture fixture;
+    (void)state;
+    open_at_level(&fixture, STORE_LEVEL_REKEY);
+    model.random = 5;
+    model.rekeys = true;
+    while (model.last < 70000) {
+        put_some(&fixture, STORE_RECORDS_MAX);
+    }
+    for (int i = 0; i < 30; i++) {
+        do_something(&fixture, false, DISTURB_NOTHING);
+    }
+    while (convert(&fixture) > 0) {
+    }
+    model.outdated_last = model.last;
+    check_all(&fixture, 5);
+    check_outdated(&fixture);
+    for (int i = 0; !model.rekey_done; i++) {
+        rekey_some(&fixture);
+        if (draw(3) == 0) {
+            do_something(&fixture, false, DISTURB_RESTART);
+        }
+        if (i % 30 == 0) {
+            check_all(&fixture, 6);
+            check_outdated(&fixture);
+        }
+    }
+    for (int i = 0; i < 20; i++) {
+        do_something(&fixture, false, DISTURB_FLUSH);
+    }
+    check_all(&fixture, 25);
+    check_outdated(&fixture);
+    check_no_old_runs(&fixture);
+    fixture_close(&fixture);
 }
 
 static void test_same_rows(void **state)
@@ -918,6 +1068,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_model),
+        cmocka_unit_test(test_rekey),
         cmocka_unit_test(test_same_rows),
         cmocka_unit_test(test_readers),
         cmocka_unit_test(test_revised),
