@@ -9,6 +9,7 @@ add_room(protocol
         record/record_derived.c
         record/record_form.c
         record/record_key.c
+        record/record_names.c
         record/record_outcome.c
         record/record_verdict.c
         record/unicode_fold.c
@@ -48,6 +49,7 @@ add_room(protocol
         pivot.h
         protocol.h
         record.h
+        record_names.h
         record_outcome.h
         recovery.h
         relay.h

@@ -1,0 +1,32 @@
+/*
+ * The names of the threats, policies, filters and quarantines that a record mentions.
+ *
+ * Records keep the appliance's own sentences, so the names are read out of those. That works for
+ * records of every release.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_RECORD_NAMES_H
+#define PROTOCOL_RECORD_NAMES_H
+
+#include "protocol/record.h"
+
+enum record_name_kind {
+    /* As a scanner names it: "Troj/Agent-A". */
+    RECORD_NAME_THREAT,
+    /* The mail policy, or the access policy of a web request. */
+    RECORD_NAME_POLICY,
+    /* A content or message filter that quarantined, dropped, bounced, rewrote or copied it. */
+    RECORD_NAME_FILTER,
+    /* One that holds the message or once did. The spam quarantine is "Spam". */
+    RECORD_NAME_QUARANTINE,
+};
+
+#define RECORD_NAMES_MAX 16
+
+/* Write the first RECORD_NAMES_MAX distinct names, as logged, and return their number. They borrow
+ * from the record, are never empty, and have at most MESSAGE_TEXT_SIZE_MAX bytes. */
+size_t record_names(const struct message_record *record, enum record_name_kind kind,
+                    struct slice out[RECORD_NAMES_MAX]);
+
+#endif

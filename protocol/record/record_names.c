@@ -1,0 +1,184 @@
+/*
+ * Reading names out of a record's verdicts, outcomes and relations.
+ *
+ * Senders and remote hosts choose parts of these texts. So a text counts only if it begins as one
+ * of the appliance's own sentences does.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/record_names.h"
+
+#include <string.h>
+#include <strings.h>
+
+struct names {
+    enum record_name_kind kind;
+    struct slice *items;
+    size_t count;
+};
+
+static void add(struct names *names, enum record_name_kind kind, struct slice name)
+{
+    if (kind != names->kind || name.size == 0 || names->count == RECORD_NAMES_MAX) {
+        return;
+    }
+    for (size_t i = 0; i < names->count; i++) {
+        if (slice_equal(names->items[i], name)) {
+            return;
+        }
+    }
+    names->items[names->count++] = name;
+}
+
+/* Move past `prefix` if the text begins with it, in any letter case. */
+static bool skip_prefix(struct slice *text, const char *prefix)
+{
+    size_t size = strlen(prefix);
+    if (text->size < size || strncasecmp(text->data, prefix, size) != 0) {
+        return false;
+    }
+    *text = (struct slice){(const char *)text->data + size, text->size - size};
+    return true;
+}
+
+/* Take off and return the text before `mark`, and move past the mark. Without one, take all. */
+static struct slice take_until(struct slice *text, const char *mark)
+{
+    const char *first = text->data;
+    const char *found = text->size == 0 ? NULL : memmem(first, text->size, mark, strlen(mark));
+    struct slice before = {first, found == NULL ? text->size : (size_t)(found - first)};
+    size_t taken = found == NULL ? text->size : before.size + strlen(mark);
+    *text = (struct slice){taken == 0 ? first : first + taken, text->size - taken};
+    return before;
+}
+
+/* Take a name in either kind of quotes or, without quotes, up to `end`. */
+static struct slice take_name(struct slice *text, const char *end)
+{
+    if (skip_prefix(text, "'")) {
+        return take_until(text, "'");
+    }
+    return take_until(text, skip_prefix(text, "\"") ? "\"" : end);
+}
+
+/* "antivirus positive 'A', 'B'", "MALICIOUS W32.A (file analysis)" */
+static void read_threats(struct names *names, struct slice verdict)
+{
+    if (skip_prefix(&verdict, "antivirus positive ") ||
+        skip_prefix(&verdict, "antivirus repaired ")) {
+        /* The anti-virus log says: Result 'VIRAL' ('A', 'B') */
+        if (skip_prefix(&verdict, "Result ")) {
+            (void)take_until(&verdict, "(");
+        }
+        while (verdict.size > 0 && *(const char *)verdict.data != ')') {
+            add(names, RECORD_NAME_THREAT, take_name(&verdict, " ("));
+            if (!skip_prefix(&verdict, ", ")) {
+                break;
+            }
+        }
+    } else if (skip_prefix(&verdict, "MALICIOUS ") && !skip_prefix(&verdict, "(")) {
+        add(names, RECORD_NAME_THREAT, take_name(&verdict, " ("));
+    }
+}
+
+/* "by content filter 'name' in the inbound table", "by add-footer filter 'name'" */
+static void read_filter(struct names *names, struct slice text)
+{
+    if (skip_prefix(&text, "by")) {
+        (void)take_until(&text, " filter ");
+        add(names, RECORD_NAME_FILTER, take_name(&text, " "));
+    }
+}
+
+/* quarantined to "Policy" (content filter:name) */
+static bool read_quarantine(struct names *names, struct slice text)
+{
+    static const char *const prefixes[] = {
+        "quarantined to ",
+        "quarantine ",
+        "released from quarantine ",
+        "deleted from quarantine ",
+        "enqueued for transfer to centralized quarantine ",
+        "enqueued for transfer to centralized policy quarantine ",
+    };
+    for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++) {
+        if (skip_prefix(&text, prefixes[i])) {
+            add(names, RECORD_NAME_QUARANTINE, take_name(&text, " ("));
+            (void)take_until(&text, "filter:");
+            (void)skip_prefix(&text, " ");
+            add(names, RECORD_NAME_FILTER, take_name(&text, ")"));
+            return true;
+        }
+    }
+    if (skip_prefix(&text, "spam quarantine") ||
+        skip_prefix(&text, "released from the spam quarantine")) {
+        add(names, RECORD_NAME_QUARANTINE, slice_of("Spam"));
+        return true;
+    }
+    return false;
+}
+
+static void read_outcome(struct names *names, struct slice disposition, struct slice response)
+{
+    if (slice_equal(disposition, slice_of("delivered"))) {
+        return;
+    }
+    if (skip_prefix(&response, "dropped ") || skip_prefix(&response, "bounced ")) {
+        read_filter(names, response);
+        return;
+    }
+    if (read_quarantine(names, response) || !slice_equal(disposition, slice_of("quarantined"))) {
+        return;
+    }
+    /* CEF says "To POLICY". An external spam quarantine answers "ok: Message 7 accepted". */
+    if (skip_prefix(&response, "To SPAM") || skip_prefix(&response, "ok")) {
+        add(names, RECORD_NAME_QUARANTINE, slice_of("Spam"));
+    } else if (skip_prefix(&response, "To ")) {
+        add(names, RECORD_NAME_QUARANTINE, response);
+    } else if (skip_prefix(&response, "Message held temporarily in ")) {
+        add(names, RECORD_NAME_QUARANTINE, take_until(&response, " Quarantine"));
+    }
+}
+
+static void read_actions(struct names *names, const struct message_record *record)
+{
+    const struct slice *verdicts = record->verdicts.items;
+    const struct quarantine_event *events = record->quarantine_events.items;
+    const struct message_outcome *outcomes = record->outcomes.items;
+    const struct message_relation *relations = record->relations.items;
+    for (size_t i = 0; i < record->quarantine_events.count; i++) {
+        (void)read_quarantine(names, events[i].text);
+    }
+    for (size_t i = 0; i < record->verdicts.count; i++) {
+        if (verdicts[i].size > 0 && *(const char *)verdicts[i].data == 'q') {
+            (void)read_quarantine(names, verdicts[i]);
+        }
+    }
+    read_outcome(names, record->disposition, record->response);
+    read_outcome(names, record->overall.disposition, record->overall.response);
+    for (size_t i = 0; i < record->outcomes.count; i++) {
+        read_outcome(names, outcomes[i].disposition, outcomes[i].response);
+    }
+    for (size_t i = 0; i < record->relations.count; i++) {
+        read_filter(names, relations[i].reason);
+    }
+}
+
+size_t record_names(const struct message_record *record, enum record_name_kind kind,
+                    struct slice out[RECORD_NAMES_MAX])
+{
+    struct names names = {.kind = kind, .items = out};
+    const struct slice *verdicts = record->verdicts.items;
+    switch (kind) {
+    case RECORD_NAME_THREAT:
+        add(&names, kind, record->request.threat);
+        for (size_t i = 0; i < record->verdicts.count; i++) {
+            read_threats(&names, verdicts[i]);
+        }
+        break;
+    case RECORD_NAME_POLICY: add(&names, kind, record->policy); break;
+    case RECORD_NAME_FILTER:
+    case RECORD_NAME_QUARANTINE: read_actions(&names, record); break;
+    }
+    return names.count;
+}
