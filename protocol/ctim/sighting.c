@@ -336,9 +336,9 @@ static bool put_message(struct json_writer *json, const char *external_id, uint6
     bool is_connection = record->mid == 0; /* Refused before there was a message to relate to. */
     enum record_kind kind = record_form_of(record)->kind;
     (void)snprintf(number, sizeof number, "%" PRIu64, is_connection ? record->icid : record->mid);
-    (void)snprintf(title, sizeof title, "%s %s of %.*s: %.*s",
-                   is_connection ? reporters[kind].noun : "Message", number,
-                   SLICE_ARG(record->serial), SLICE_ARG(state_of(record)));
+    const char *noun = record_is_file_verdict(record) ? "File verdict" : reporters[kind].noun;
+    (void)snprintf(title, sizeof title, "%s %s of %.*s: %.*s", is_connection ? noun : "Message",
+                   number, SLICE_ARG(record->serial), SLICE_ARG(state_of(record)));
     struct mail mail = {record,
                         {"cisco_mid", is_connection ? (struct slice){0} : slice_of(number)},
                         omitted,

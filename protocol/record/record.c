@@ -80,60 +80,62 @@ static const struct codec request_codec =
 #define RECORD_LIST(tag, member, limit, of)                                                        \
     CODEC_NESTED_OPTIONAL(struct message_record, tag, member, CODEC_LIST, limit, of)
 
+#define MESSAGE_FIELDS                                                                             \
+    RECORD_FIELD(1, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),                                   \
+        RECORD_FIELD(2, mid, CODEC_U64, RECORD_NUMBER_MAX),                                        \
+        RECORD_FIELD(3, revision, CODEC_U64, RECORD_NUMBER_MAX),                                   \
+        RECORD_FIELD(4, start_ms, CODEC_U64, RECORD_TIME_MAX_MS),                                  \
+        RECORD_FIELD(5, last_ms, CODEC_U64, RECORD_TIME_MAX_MS),                                   \
+        RECORD_OPTIONAL(6, complete, CODEC_BOOL, 1),                                               \
+        RECORD_FIELD(7, disposition, CODEC_TEXT, RECORD_WORD_SIZE_MAX),                            \
+        RECORD_OPTIONAL(8, response, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),                           \
+        RECORD_OPTIONAL(9, direction, CODEC_TEXT, RECORD_WORD_SIZE_MAX),                           \
+        RECORD_OPTIONAL(10, icid, CODEC_U64, RECORD_NUMBER_MAX),                                   \
+        RECORD_OPTIONAL(11, sender, CODEC_TEXT, MESSAGE_ADDRESS_SIZE_MAX),                         \
+        RECORD_OPTIONAL(12, recipients, CODEC_TEXTS, MESSAGE_RECIPIENTS_MAX),                      \
+        RECORD_OPTIONAL(13, recipient_count, CODEC_U64, RECORD_NUMBER_MAX),                        \
+        RECORD_OPTIONAL(14, subject, CODEC_TEXT, MESSAGE_SUBJECT_SIZE_MAX),                        \
+        RECORD_OPTIONAL(15, message_id, CODEC_TEXT, MESSAGE_ID_SIZE_MAX),                          \
+        RECORD_OPTIONAL(16, size, CODEC_U64, RECORD_NUMBER_MAX),                                   \
+        RECORD_OPTIONAL(17, sender_ip, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),                         \
+        RECORD_OPTIONAL(18, sender_host, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),                       \
+        RECORD_OPTIONAL(19, sender_host_verified, CODEC_BOOL, 1),                                  \
+        RECORD_OPTIONAL(20, sbrs, CODEC_TEXT, RECORD_WORD_SIZE_MAX),                               \
+        RECORD_OPTIONAL(21, sender_group, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),                      \
+        RECORD_OPTIONAL(22, sender_action, CODEC_TEXT, RECORD_WORD_SIZE_MAX),                      \
+        RECORD_OPTIONAL(23, policy, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),                            \
+        RECORD_OPTIONAL(24, tls, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),                               \
+        RECORD_OPTIONAL(25, verdicts, CODEC_TEXTS, MESSAGE_VERDICTS_MAX),                          \
+        RECORD_LIST(26, attachments, MESSAGE_ATTACHMENTS_MAX, &message_attachment_codec),          \
+        RECORD_LIST(27, deliveries, MESSAGE_DELIVERIES_MAX, &message_delivery_codec),              \
+        RECORD_LIST(28, relations, MESSAGE_RELATIONS_MAX, &message_relation_codec),                \
+        RECORD_LIST(29, observables, RECORD_OBSERVABLES_MAX, &record_observable_codec),            \
+        RECORD_OPTIONAL(30, cut, CODEC_BOOL, 1),                                                   \
+        RECORD_LIST(31, outcomes, MESSAGE_OUTCOMES_MAX, &message_outcome_codec),                   \
+        CODEC_NESTED_OPTIONAL(struct message_record, 32, overall, CODEC_MESSAGE, 0,                \
+                              &message_outcome_codec),                                             \
+        RECORD_OPTIONAL(33, started, CODEC_BOOL, 1), RECORD_OPTIONAL(34, finished, CODEC_BOOL, 1), \
+        RECORD_OPTIONAL(35, subject_raw, CODEC_TEXT, MESSAGE_SUBJECT_SIZE_MAX),                    \
+        RECORD_OPTIONAL(36, from, CODEC_TEXT, MESSAGE_SUBJECT_SIZE_MAX),                           \
+        RECORD_OPTIONAL(37, relay_ip, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),                          \
+        RECORD_OPTIONAL(38, names_raw, CODEC_TEXTS, MESSAGE_ATTACHMENTS_MAX),                      \
+        RECORD_OPTIONAL(39, supplement, CODEC_BOOL, 1),                                            \
+        RECORD_LIST(41, quarantine_events, MESSAGE_QUARANTINE_EVENTS_MAX,                          \
+                    &quarantine_event_codec),                                                      \
+        RECORD_OPTIONAL(42, passed_on, CODEC_TEXTS, MESSAGE_VERDICTS_MAX)
+
 static const struct codec_field message_fields[] = {
-    RECORD_FIELD(1, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
-    RECORD_FIELD(2, mid, CODEC_U64, RECORD_NUMBER_MAX),
-    RECORD_FIELD(3, revision, CODEC_U64, RECORD_NUMBER_MAX),
-    RECORD_FIELD(4, start_ms, CODEC_U64, RECORD_TIME_MAX_MS),
-    RECORD_FIELD(5, last_ms, CODEC_U64, RECORD_TIME_MAX_MS),
-    RECORD_OPTIONAL(6, complete, CODEC_BOOL, 1),
-    RECORD_FIELD(7, disposition, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
-    RECORD_OPTIONAL(8, response, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
-    RECORD_OPTIONAL(9, direction, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
-    RECORD_OPTIONAL(10, icid, CODEC_U64, RECORD_NUMBER_MAX),
-    RECORD_OPTIONAL(11, sender, CODEC_TEXT, MESSAGE_ADDRESS_SIZE_MAX),
-    RECORD_OPTIONAL(12, recipients, CODEC_TEXTS, MESSAGE_RECIPIENTS_MAX),
-    RECORD_OPTIONAL(13, recipient_count, CODEC_U64, RECORD_NUMBER_MAX),
-    RECORD_OPTIONAL(14, subject, CODEC_TEXT, MESSAGE_SUBJECT_SIZE_MAX),
-    RECORD_OPTIONAL(15, message_id, CODEC_TEXT, MESSAGE_ID_SIZE_MAX),
-    RECORD_OPTIONAL(16, size, CODEC_U64, RECORD_NUMBER_MAX),
-    RECORD_OPTIONAL(17, sender_ip, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
-    RECORD_OPTIONAL(18, sender_host, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
-    RECORD_OPTIONAL(19, sender_host_verified, CODEC_BOOL, 1),
-    RECORD_OPTIONAL(20, sbrs, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
-    RECORD_OPTIONAL(21, sender_group, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
-    RECORD_OPTIONAL(22, sender_action, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
-    RECORD_OPTIONAL(23, policy, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
-    RECORD_OPTIONAL(24, tls, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
-    RECORD_OPTIONAL(25, verdicts, CODEC_TEXTS, MESSAGE_VERDICTS_MAX),
-    RECORD_LIST(26, attachments, MESSAGE_ATTACHMENTS_MAX, &message_attachment_codec),
-    RECORD_LIST(27, deliveries, MESSAGE_DELIVERIES_MAX, &message_delivery_codec),
-    RECORD_LIST(28, relations, MESSAGE_RELATIONS_MAX, &message_relation_codec),
-    RECORD_LIST(29, observables, RECORD_OBSERVABLES_MAX, &record_observable_codec),
-    RECORD_OPTIONAL(30, cut, CODEC_BOOL, 1),
-    RECORD_LIST(31, outcomes, MESSAGE_OUTCOMES_MAX, &message_outcome_codec),
-    CODEC_NESTED_OPTIONAL(struct message_record, 32, overall, CODEC_MESSAGE, 0,
-                          &message_outcome_codec),
-    RECORD_OPTIONAL(33, started, CODEC_BOOL, 1),
-    RECORD_OPTIONAL(34, finished, CODEC_BOOL, 1),
-    RECORD_OPTIONAL(35, subject_raw, CODEC_TEXT, MESSAGE_SUBJECT_SIZE_MAX),
-    RECORD_OPTIONAL(36, from, CODEC_TEXT, MESSAGE_SUBJECT_SIZE_MAX),
-    RECORD_OPTIONAL(37, relay_ip, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),
-    RECORD_OPTIONAL(38, names_raw, CODEC_TEXTS, MESSAGE_ATTACHMENTS_MAX),
-    RECORD_OPTIONAL(39, supplement, CODEC_BOOL, 1),
-    RECORD_LIST(41, quarantine_events, MESSAGE_QUARANTINE_EVENTS_MAX, &quarantine_event_codec),
-    RECORD_OPTIONAL(42, passed_on, CODEC_TEXTS, MESSAGE_VERDICTS_MAX),
-    /* Stays last: message_view_codec ends before it. */
+    MESSAGE_FIELDS,
     CODEC_NESTED_OPTIONAL(struct message_record, 40, request, CODEC_MESSAGE, 0, &request_codec),
 };
 const struct codec message_record_codec =
     CODEC(struct message_record, "message_record", message_fields);
-const struct codec message_view_codec = {
-    .name = "message",
-    .size = sizeof(struct message_record),
-    .fields = message_fields,
-    .field_count = sizeof(message_fields) / sizeof(message_fields[0]) - 1,
+
+static const struct codec_field view_fields[] = {
+    MESSAGE_FIELDS,
+    {.name = "user", .offset = offsetof(struct message_record, request.user), .kind = CODEC_TEXT},
 };
+const struct codec message_view_codec = CODEC(struct message_record, "message", view_fields);
 
 const char *message_disposition_name(enum message_disposition disposition)
 {

@@ -21,7 +21,7 @@ static enum record_class class_of_verdict(struct slice verdict)
     } rows[] = {
         {"virus", CLASS_THREAT},       {"malware", CLASS_THREAT}, {"phishing", CLASS_THREAT},
         {"outbreak", CLASS_THREAT},    {"spam", CLASS_SPAM},      {"suspect", CLASS_SPAM},
-        {"marketing", CLASS_GRAYMAIL},
+        {"marketing", CLASS_GRAYMAIL}, {"link", CLASS_THREAT},
     };
     struct slice found = slice_of(record_verdict_class(verdict));
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -88,4 +88,9 @@ bool record_is_replaced(const struct message_record *record)
                       record_has_passed_on(record, slice_of(record_verdict_class(verdicts[i])));
     }
     return is_replaced;
+}
+
+bool record_is_counted(const struct message_record *record)
+{
+    return !record_is_file_verdict(record) && !record_is_replaced(record);
 }

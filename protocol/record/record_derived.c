@@ -292,7 +292,7 @@ static void derive(struct collector *to, const struct message_record *stored)
     const struct slice *recipients = record->recipients.items;
     const struct message_outcome *outcomes = record->outcomes.items;
     collect_results(to, record);
-    if (!record_is_replaced(record)) {
+    if (record_is_counted(record)) {
         collect_class(to, record); /* Reports count by these, so they come first. */
     }
     collect(to, RECORD_KEY_SERIAL, record->serial);

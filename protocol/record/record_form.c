@@ -41,6 +41,7 @@ static const struct codec web_view_codec = CODEC(struct message_record, "web req
 
 const struct record_form record_forms[RECORD_FORM_COUNT] = {
     {RECORD_WEB, RECORD_DIRECTION_WEB, "request ", MESSAGE_RECORD_LEVEL, &web_view_codec},
+    {RECORD_MESSAGE, RECORD_DIRECTION_FILE, "verdict ", 0, &message_view_codec},
     {RECORD_MESSAGE, NULL, "icid ", 0, &message_view_codec},
 };
 
@@ -53,10 +54,18 @@ const struct record_form *record_form_of(const struct message_record *record)
     return form;
 }
 
+bool record_is_file_verdict(const struct message_record *record)
+{
+    return record->mid == 0 && slice_equal(record->direction, slice_of(RECORD_DIRECTION_FILE));
+}
+
 bool record_add_caption(struct message_record *record, struct arena *arena)
 {
     const struct proxy_request *request = &record->request;
     char text[MESSAGE_TEXT_SIZE_MAX + RECORD_KEY_SIZE_MAX + 2];
+    if (record_is_file_verdict(record) && record->verdicts.count > 0) {
+        record->subject = *(const struct slice *)record->verdicts.items;
+    }
     if (request->url.size == 0) {
         return true;
     }

@@ -12,12 +12,23 @@
 
 /* The first row that fits counts. */
 static const struct {
-    const char *begins; /* "*" is any one word. */
+    /* In any letter case. "*" is the rest of a word, and "#" a score from -6 to -10: the range
+     * that appliances call malicious. */
+    const char *begins;
     const char *class;
 } rows[] = {
     {"antivirus positive", "virus"},
     {"antivirus repaired", "virus"},
     {"anti-virus: POSITIVE", "virus"},
+    {"anti-virus: REPAIRED", "virus"},
+    {"antivirus unscannable", "unscanned"},
+    {"antivirus encrypted", "unscanned"},
+    {"anti-virus: UNSCANNABLE", "unscanned"},
+    {"anti-virus: ENCRYPTED", "unscanned"},
+    {"AMP: UNSCANNABLE", "unscanned"},
+    {"AMP file reputation verdict : UNSCANNABLE", "unscanned"},
+    {"not scanned", "unscanned"},
+    {"not completely scanned", "unscanned"},
     {"anti-spam: POSITIVE", "spam"},
     {"anti-spam: SUSPECT", "suspect"},
     {"Brightmail positive", "spam"},
@@ -31,30 +42,50 @@ static const struct {
     {"decision BLOCK_AMW", "malware"},
     {"decision BLOCK_AMP", "malware"},
     {"decision MONITOR_AMW", "malware"},
+    {"category", NULL},
+    {"site reputation phish", "phishing"},
+    {"site reputation", "link"},
     {"Threat feeds source * detected malicious", "malware"},
     {"outbreak filter: POSITIVE", "outbreak"},
     {"Outbreak Filters: verdict positive", "outbreak"},
+    {"Threat Level=0", NULL},
+    {"Threat Level=* Category=Phish", "phishing"},
+    {"Threat Level=", "outbreak"},
+    {"Forged Email Detection", "forged"},
     {"SDR: Consolidated Sender Threat Level: * Threat Category: Phishing", "phishing"},
     {"SDR: Consolidated Sender Reputation: * Threat Category: Phishing", "phishing"},
     {"SDR: Consolidated Sender Threat Level: Untrusted", "sender"},
     {"SDR: Consolidated Sender Threat Level: Questionable", "sender"},
+    {"SDR: Consolidated Sender Reputation: Awful", "sender"},
+    {"SDR: Consolidated Sender Reputation: Poor", "sender"},
     {"DLP: VIOLATION", "dlp"},
     {"DLP violation", "dlp"},
     {"DKIM: fail", "dkim"},
     {"DKIM: permfail", "dkim"},
     {"DKIM: hardfail", "dkim"},
     {"DMARC: fail", "dmarc"},
+    {"DMARC: reject", "dmarc"},
     {"DMARC: Verification failed", "dmarc"},
     {"DMARC: Message from domain * DMARC fail", "dmarc"},
     {"SPF: * identity * Fail", "spf"},
     {"SPF: * identity * SoftFail", "spf"},
+    {"SPF: Fail", "spf"},
+    {"SPF: SoftFail", "spf"},
     {"URL * has category Phishing", "phishing"},
+    {"URL * has category Malware", "link"},
+    {"URL * has category Malicious", "link"},
+    {"URL * has reputation #", "link"},
+    {"URL: * , URL reputation: #", "link"},
     {"URL: * , URL category: Phishing", "phishing"},
     {"URL", NULL}, /* Not the name of an engine, as the first word is below. */
     {"* spam positive", "spam"},
     {"* spam suspect", "suspect"},
     {"* marketing", "marketing"},
+    {"* bulk", "marketing"},
+    {"* social_mail", "marketing"},
+    {"CASE social", "marketing"},
     {"* VIRAL", "virus"},
+    {"* REPAIRED", "virus"},
 };
 
 /* Blanks in quotes do not end a word. */
@@ -67,12 +98,26 @@ static const char *skip_word(const char *at, const char *end)
     return blank != NULL ? blank : end;
 }
 
+static bool is_malicious_score(const char *at, const char *end)
+{
+    return end - at >= 2 && at[0] == '-' &&
+           ((at[1] >= '6' && at[1] <= '9') || (end - at >= 3 && at[1] == '1' && at[2] == '0'));
+}
+
+static char lower(char letter)
+{
+    return letter >= 'A' && letter <= 'Z' ? (char)(letter - 'A' + 'a') : letter;
+}
+
 static bool fits(struct slice verdict, const char *pattern)
 {
     const char *at = verdict.data;
     const char *end = at + verdict.size;
     for (; *pattern != '\0'; pattern++) {
-        if (at == end || (*pattern != '*' && *pattern != *at)) {
+        if (*pattern == '#') {
+            return is_malicious_score(at, end);
+        }
+        if (at == end || (*pattern != '*' && lower(*pattern) != lower(*at))) {
             return false;
         }
         at = *pattern == '*' ? skip_word(at, end) : at + 1;
@@ -82,8 +127,13 @@ static bool fits(struct slice verdict, const char *pattern)
 
 const char *record_verdict_class(struct slice verdict)
 {
-    for (size_t i = 0; verdict.size > 0 && i < sizeof(rows) / sizeof(rows[0]); i++) {
-        if (fits(verdict, rows[i].begins)) {
+    if (verdict.size == 0) {
+        return NULL;
+    }
+    char first = lower(*(const char *)verdict.data);
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        const char *begins = rows[i].begins;
+        if ((*begins == '*' || lower(*begins) == first) && fits(verdict, begins)) {
             return rows[i].class;
         }
     }

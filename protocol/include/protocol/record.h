@@ -265,12 +265,13 @@ struct message_record {
     struct codec_list passed_on;
 
     /* RECORD_WEB only. Of the fields above it uses serial, revision, times, disposition, direction, icid (its
-     * number), sender_ip (the client), size, policy, verdicts, attachments and observables. */
+     * number), sender_ip (the client), size, policy, verdicts, attachments and observables.
+     * Mail uses `request.user` for the account that logged in by SMTP AUTH. */
     struct proxy_request request;
 };
 
 extern const struct codec message_record_codec;
-extern const struct codec message_view_codec; /* The same without `request`. */
+extern const struct codec message_view_codec; /* The same, with only the user of `request`. */
 extern const struct codec message_attachment_codec;
 extern const struct codec message_delivery_codec;
 extern const struct codec message_relation_codec;
@@ -301,11 +302,18 @@ bool message_disposition_parse(struct slice name, enum message_disposition *out)
 
 /*
  * What the state knows a record by, beside its serial and revision: the MID. A connection that was
- * refused before there was a message has MID 0 and is "icid N"; a web request is "request N".
+ * refused before there was a message has MID 0 and is "icid N"; a web request is "request N", and a
+ * verdict on a file "verdict N".
  */
 const char *message_record_id(const struct message_record *record, char out[RECORD_ID_SIZE]);
 
 #define RECORD_DIRECTION_WEB "web" /* The `direction` of every web request. */
+
+/* The `direction` of a verdict that came after the scan of a file. Such a record has no MID: `icid`
+ * is its number, its one attachment has the digest, and its one verdict names the threat. */
+#define RECORD_DIRECTION_FILE "file"
+
+bool record_is_file_verdict(const struct message_record *record);
 
 /* What differs between kinds of records. All kinds travel and are stored as struct message_record. */
 struct record_form {
@@ -316,14 +324,15 @@ struct record_form {
     const struct codec *view; /* The fields that it uses, under the names that users see. */
 };
 
-#define RECORD_FORM_COUNT 2
+#define RECORD_FORM_COUNT 3
 extern const struct record_form record_forms[RECORD_FORM_COUNT];
 
 /* Never NULL. */
 const struct record_form *record_form_of(const struct message_record *record);
 
 /* For lists of mixed kinds: fill `from`, `subject`, `response`, `sbrs` and `sender_group` of a web request with its
- * user, URL, result, reputation and identity. False when memory runs out. */
+ * user, URL, result, reputation and identity, and `subject` of a verdict on a file with that
+ * verdict. False when memory runs out. */
 bool record_add_caption(struct message_record *record, struct arena *arena);
 
 #define MESSAGE_RECORD_LEVEL 2 /* Of the cluster, from which on all fields can be stored. */
@@ -361,8 +370,12 @@ bool record_has_passed_on(const struct message_record *record, struct slice find
  * it accepted, and all the findings that decide a class. Such a record has no class keys. */
 bool record_is_replaced(const struct message_record *record);
 
+/* Whether reports count it, by its class keys: it is neither replaced nor a verdict on a file. */
+bool record_is_counted(const struct message_record *record);
+
 /* What a verdict, as logged, found: "spam", "suspect", "marketing", "virus", "malware", "phishing",
- * "outbreak", "dlp", "spf", "dkim", "dmarc" or "sender". NULL: nothing. */
+ * "outbreak", "link" (of bad reputation), "dlp", "spf", "dkim", "dmarc", "sender", "forged" or
+ * "unscanned". NULL: nothing. */
 const char *record_verdict_class(struct slice verdict);
 
 /* Whether one of the verdicts has this record_verdict_class(), which is not NULL. */
