@@ -18,6 +18,7 @@
 #define MAGIC_SIZE (sizeof(MAGIC) - 1)
 #define CRC_SIZE 8 /* Hex digits. */
 #define FILE_SIZE_MAX ((size_t)1 << 20)
+#define GROWTH_SIZE 32768 /* Bytes allocated beyond the last checkpoint: 500 more files. */
 
 static const struct codec_field identity_fields[] = {
     CODEC_FIELD(struct log_file_identity, 1, device, CODEC_U64, UINT64_MAX),
@@ -116,6 +117,7 @@ struct status log_checkpoint_load(const char *path, struct arena *arena, struct 
 
 static struct status write_whole(int file, struct slice bytes, const char *path)
 {
+    off_t size = (off_t)bytes.size;
     while (bytes.size > 0) {
         ssize_t put = write(file, bytes.data, bytes.size);
         if (put < 0) {
@@ -124,7 +126,9 @@ static struct status write_whole(int file, struct slice bytes, const char *path)
         bytes.data = (const char *)bytes.data + put;
         bytes.size -= (size_t)put;
     }
-    return fsync(file) == 0 ? OK : fail_errno(errno, "sync checkpoint %s", path);
+    return ftruncate(file, size) == 0 && fsync(file) == 0
+               ? OK
+               : fail_errno(errno, "sync checkpoint %s", path);
 }
 
 /* The rename itself must survive a power cut too. */
@@ -143,22 +147,38 @@ static struct status sync_folder(const char *path)
     return status;
 }
 
+/* A failure shows when the space is needed. */
+static void preallocate(const char *path, size_t size)
+{
+    int file = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+    if (file >= 0) {
+        (void)fallocate(file, FALLOC_FL_KEEP_SIZE, 0, (off_t)size);
+        close(file);
+    }
+}
+
 static struct status replace(const char *path, struct slice bytes)
 {
     char temporary[PATH_MAX];
     if (snprintf(temporary, sizeof(temporary), "%s.new", path) >= (int)sizeof(temporary)) {
         return fail(STATUS_INVALID, "checkpoint path is too long");
     }
-    int file = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    int file = open(temporary, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
     if (file < 0) {
         return fail_errno(errno, "create %s", temporary);
     }
     struct status status = write_whole(file, bytes, temporary);
     close(file);
-    if (!failed(status) && rename(temporary, path) != 0) {
-        status = fail_errno(errno, "rename %s", temporary);
+    if (failed(status)) {
+        return status;
     }
-    return failed(status) ? status : sync_folder(path);
+    /* The first checkpoint has nothing to change places with, and not every file system can. */
+    if (renameat2(AT_FDCWD, temporary, AT_FDCWD, path, RENAME_EXCHANGE) != 0 &&
+        rename(temporary, path) != 0) {
+        return fail_errno(errno, "rename %s", temporary);
+    }
+    preallocate(temporary, bytes.size + GROWTH_SIZE);
+    return sync_folder(path);
 }
 
 struct status log_checkpoint_save(const char *path, const struct log_checkpoint *checkpoint)
