@@ -222,18 +222,26 @@ static struct status check_listener(int fd, const char *path)
                 path, (unsigned)listener.uid);
 }
 
+static struct status socket_address_of(const char *path, struct sockaddr_un *out)
+{
+    *out = (struct sockaddr_un){.sun_family = AF_UNIX};
+    return slice_to_text(slice_of(path), out->sun_path, sizeof(out->sun_path))
+               ? OK
+               : fail(STATUS_INVALID, "a socket's path has at most %zu bytes",
+                      sizeof(out->sun_path) - 1);
+}
+
 static struct status open_unix(const char *path, uint64_t deadline_ms, struct transport **out)
 {
-    struct sockaddr_un address = {.sun_family = AF_UNIX};
-    if (!slice_to_text(slice_of(path), address.sun_path, sizeof(address.sun_path))) {
-        return fail(STATUS_INVALID, "a socket's path has at most %zu bytes",
-                    sizeof(address.sun_path) - 1);
+    struct sockaddr_un address;
+    struct status status = socket_address_of(path, &address);
+    if (failed(status)) {
+        return status;
     }
     int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (fd < 0) {
         return fail_errno(errno, "make a socket");
     }
-    struct status status = OK;
     uint64_t now_ms = clock_monotonic_ms();
     uint64_t left_ms = deadline_ms > now_ms ? deadline_ms - now_ms : 0;
     struct timeval patience = {.tv_sec = (time_t)(left_ms / 1000 + 1)};
@@ -453,6 +461,26 @@ static struct status open_tls(const struct connection_options *options, uint64_t
     }
     *out = transport;
     return OK;
+}
+
+struct status connection_options_check(const struct connection_options *options)
+{
+    char host[HOST_SIZE];
+    char port[PORT_SIZE];
+    struct sockaddr_un local;
+    SSL_CTX *context = NULL;
+    if (options->address != NULL) {
+        struct status status = split_address(options->address, host, port);
+        status = failed(status) ? status : make_context(options, &context);
+        SSL_CTX_free(context);
+        return status;
+    }
+    if (options->ca_path != NULL || options->certificate_path != NULL ||
+        options->key_path != NULL) {
+        return fail(STATUS_INVALID, "--ca, --certificate and --key have no effect without "
+                                    "--address: on the socket, your UNIX user decides the role");
+    }
+    return options->socket_path != NULL ? socket_address_of(options->socket_path, &local) : OK;
 }
 
 struct status transport_open(const struct connection_options *options, uint64_t deadline_ms,

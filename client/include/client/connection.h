@@ -58,6 +58,10 @@ struct connection_error {
     char message[RPC_ERROR_SIZE_MAX + 1];
 };
 
+/* What can be found wrong without connecting: STATUS_INVALID for a malformed address or path, for a
+ * file that cannot be used, and for files without an address, which would have no effect. */
+MUST_USE struct status connection_options_check(const struct connection_options *options);
+
 /*
  * Connect and verify. STATUS_UNREACHABLE, STATUS_TIMEOUT, STATUS_UNAUTHORIZED (not a node of this
  * cluster, or it refuses us), STATUS_INVALID (options, or a file they name), STATUS_NO_MEMORY.
