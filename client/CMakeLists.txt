@@ -95,6 +95,7 @@ add_program(muster
 
 add_program(muster-feed
     SOURCES
+        feed/feed_losses.c
         feed/feed_main.c
         feed/feed_options.c
         feed/feed_summary.c

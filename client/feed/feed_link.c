@@ -11,20 +11,45 @@
 #include "base/back_off.h"
 #include "base/clock.h"
 
+#define REFUSALS_REPORTED_MAX 100 /* The summary counts all. */
+
 void feed_link_close(struct feed_link *link)
 {
     connection_close(link->connection);
     link->connection = NULL;
 }
 
+static const char *node_name(const struct feed_link *link)
+{
+    const struct connection_options *node = &link->nodes[link->node];
+    if (node->address != NULL) {
+        return node->address;
+    }
+    return node->socket_path != NULL ? node->socket_path : CONNECTION_SOCKET_DEFAULT;
+}
+
 static struct status connect_again(struct feed_link *link)
 {
-    if (link->connection == NULL) {
-        return connection_open(link->options, &link->connection);
+    if (link->connection != NULL && !connection_is_broken(link->connection)) {
+        return OK;
     }
-    return connection_is_broken(link->connection)
-               ? connection_reopen(link->connection, RPC_DEADLINE_DEFAULT_MS)
-               : OK;
+    feed_link_close(link);
+    struct status status = connection_open(&link->nodes[link->node], &link->connection);
+    /* An unreadable certificate must not be taken for an invalid record, which would be left out. */
+    status.code = status.code == STATUS_INVALID ? STATUS_UNREACHABLE : status.code;
+    return status;
+}
+
+static void report_recovery(struct feed_link *link)
+{
+    if (link->node != link->accepting_node) {
+        (void)fprintf(stderr, "muster-feed: now submitting to %s, after: %s\n", node_name(link),
+                      link->last_problem.message);
+    } else if (link->stalled) {
+        (void)fprintf(stderr, "muster-feed: the cluster accepts records again\n");
+    }
+    link->accepting_node = link->node;
+    link->stalled = false;
 }
 
 static struct status try_once(struct feed_link *link, const struct feed_batch *batch, size_t from,
@@ -40,10 +65,7 @@ static struct status try_once(struct feed_link *link, const struct feed_batch *b
         status = connection_call(link->connection, &request, &arena, &submitted, NULL);
     }
     if (!failed(status)) {
-        if (link->stalled) {
-            link->stalled = false;
-            (void)fprintf(stderr, "muster-feed: the cluster accepts records again\n");
-        }
+        report_recovery(link);
         link->accepted += submitted.accepted;
         link->duplicates += submitted.duplicates;
     }
@@ -76,6 +98,29 @@ static bool may_pass(const struct feed_link *link, enum status_code code)
     return false;
 }
 
+/* Try each node once, beginning with the one in use. Of several failures, one that may pass is
+ * returned. */
+static struct status try_each_node(struct feed_link *link, const struct feed_batch *batch,
+                                   size_t from, size_t to)
+{
+    struct status outcome = OK;
+    for (size_t i = 0; i < link->node_count && (i == 0 || *link->stop == 0); i++) {
+        struct status status = try_once(link, batch, from, to);
+        if (!failed(status) || status.code == STATUS_INVALID) {
+            return status;
+        }
+        link->last_problem = status;
+        if (!failed(outcome) || !may_pass(link, outcome.code)) {
+            outcome = status;
+        }
+        if (link->node_count > 1) {
+            feed_link_close(link);
+            link->node = (link->node + 1) % link->node_count;
+        }
+    }
+    return outcome;
+}
+
 /* Ends early when a signal comes. */
 static void pause_ms(unsigned ms)
 {
@@ -97,7 +142,7 @@ static struct status try_until_safe(struct feed_link *link, const struct feed_ba
     uint64_t since_ms = clock_monotonic_ms();
     unsigned wait_ms = FEED_PAUSE_MIN_MS;
     for (;;) {
-        struct status status = try_once(link, batch, from, to);
+        struct status status = try_each_node(link, batch, from, to);
         if (!failed(status) || !may_pass(link, status.code)) {
             return status;
         }
@@ -130,7 +175,10 @@ struct status feed_link_submit(struct feed_link *link, const struct feed_batch *
     for (size_t i = 0; i < batch->count; i++) {
         status = try_until_safe(link, batch, i, i + 1);
         if (status.code == STATUS_INVALID) {
-            link->rejected++;
+            if (link->rejected++ < REFUSALS_REPORTED_MAX) {
+                (void)fprintf(stderr, "muster-feed: the cluster refused a record: %s\n",
+                              status.message);
+            }
             link->last_problem = status;
         } else if (failed(status)) {
             return status;

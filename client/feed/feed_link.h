@@ -7,6 +7,9 @@
  * authorised) is returned. A record that the node calls invalid is left out, counted, and does not hold up
  * the others.
  *
+ * A feed may know several nodes. It stays with one until a call fails, and then tries the next at
+ * once. It pauses when all have failed, and gives up only if none of the failures may pass.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef FEED_LINK_H
@@ -22,7 +25,10 @@
 #define FEED_PAUSE_TOLD_MS 3000 /* Before such a pause the reason goes to standard error. */
 
 struct feed_link {
-    const struct connection_options *options;
+    const struct connection_options *nodes;
+    size_t node_count;
+    size_t node;                       /* The one in use. */
+    size_t accepting_node;             /* The one that accepted records last. */
     struct connection *connection;     /* NULL: not yet connected. */
     struct slice feed;                 /* What the records come from. */
     uint64_t give_up_after_ms;         /* Of fruitless tries, one after the other; 0: never. */
@@ -30,7 +36,7 @@ struct feed_link {
 
     uint64_t accepted;
     uint64_t duplicates;
-    uint64_t rejected; /* Invalid in the eyes of the node. */
+    uint64_t rejected; /* Refused by the node as invalid. */
     uint64_t retries;
     struct status last_problem; /* Of the last try that failed. */
     bool stalled;               /* It was told, and nothing has been accepted since. */

@@ -29,6 +29,7 @@
 #include "client/json_view.h"
 #include "feed_batch.h"
 #include "feed_link.h"
+#include "feed_losses.h"
 #include "feed_options.h"
 #include "feed_summary.h"
 #include "feed_unnamed.h"
@@ -42,6 +43,7 @@
 #define PROGRESS_EVERY_MS 200
 #define POLL_EVERY_MS 1000   /* Besides inotify, which network file systems do not have. */
 #define ARRIVAL_MAX_MS 30000 /* A file that others write to for longer is left to the next run. */
+#define STUCK_MAX_MS 3000    /* The syslog thread notices free space much sooner. */
 #define HELD_FILES (LOG_CHECKPOINT_FILES_MAX / 2)
 #define EXIT_NO_SUCH_LOG 7 /* The file is another one than was said. */
 
@@ -49,20 +51,25 @@ static volatile sig_atomic_t stop;
 
 struct feed {
     struct feed_options options;
-    struct syslog_server *syslog; /* NULL: nothing is listened to. */
-    struct log_follow *follow;    /* NULL: standard input. */
+    struct syslog_server *syslog;       /* NULL: nothing is listened to. */
+    struct syslog_counts syslog_counts; /* Once it has stopped. */
+    struct log_follow *follow;          /* NULL: standard input. */
     struct input *input;
     struct feed_batch batch;
+    uint64_t batch_last; /* No record of the batch has a line beyond this position. */
     struct feed_link link;
     struct feed_unnamed unnamed;
+    struct feed_losses losses;
     int watch; /* inotify, -1: none. */
     uint64_t start_ms;
     uint64_t saved_ms;
     uint64_t position_min;   /* Nothing before it may be read again. */
     uint64_t saved_position; /* In the stream; UINT64_MAX: nothing saved yet. */
     uint64_t progress_ms;
-    uint64_t told_others;
-    uint64_t told_cuts;
+    uint64_t stuck_ms;   /* Since when all is read and the spool is full; 0: not. */
+    bool is_unsaved;     /* The last checkpoint could not be written. */
+    bool has_warned;     /* That the followed file is damaged or no log. */
+    bool is_doubtful;    /* A single file or standard input does not begin like a log. */
     uint64_t waiting_ms; /* Since when, for a file; 0: not. */
     bool is_begun;       /* The first bytes were looked at. */
     bool is_other_log;   /* They are none of the log that was said. */
@@ -83,8 +90,13 @@ static void on_signal(int number)
 static struct status submit(struct feed *feed)
 {
     struct status status = OK;
+    uint64_t rejected = feed->link.rejected;
     if (!feed->options.dry_run) {
         status = feed_link_submit(&feed->link, &feed->batch);
+    }
+    if (!failed(status) && feed->link.rejected > rejected && feed->follow != NULL) {
+        status = log_follow_keep(feed->follow, feed->batch.position, feed->batch_last,
+                                 LOG_KEEP_REJECTED);
     }
     if (!failed(status)) {
         feed_batch_clear(&feed->batch);
@@ -111,14 +123,33 @@ static struct status on_record(void *context, const struct message_record *recor
         return print(feed, record);
     }
     struct status status = feed_batch_add(&feed->batch, record, position);
-    if (status.code != STATUS_FULL) {
-        return status;
+    if (status.code == STATUS_FULL) {
+        status = submit(feed);
+        status = failed(status) ? status : feed_batch_add(&feed->batch, record, position);
     }
-    status = submit(feed);
-    return failed(status) ? status : feed_batch_add(&feed->batch, record, position);
+    feed->batch_last = feed->follow == NULL ? 0 : log_follow_position(feed->follow) - 1;
+    return status;
 }
 
 /* -------------------------------------------------------------------------------- checkpoints */
+
+/* A service outlasts a full disk: without a checkpoint, a restart only reads some lines again. */
+static struct status write_checkpoint(struct feed *feed, uint64_t position, struct slice context)
+{
+    struct status status = feed_unnamed_sync(&feed->unnamed);
+    status = failed(status) ? status : log_follow_save(feed->follow, position, context);
+    if (failed(status) && (status.code != STATUS_FULL || !feed->options.follow)) {
+        return status;
+    }
+    if (failed(status) && !feed->is_unsaved) {
+        (void)fprintf(stderr, "muster-feed: continuing without a checkpoint: %s\n", status.message);
+    } else if (!failed(status) && feed->is_unsaved) {
+        (void)fputs("muster-feed: the checkpoint is saved again\n", stderr);
+    }
+    feed->is_unsaved = failed(status);
+    feed->saved_position = position;
+    return OK;
+}
 
 static struct status save(struct feed *feed)
 {
@@ -132,16 +163,14 @@ static struct status save(struct feed *feed)
         return OK;
     }
     struct status status = input_checkpoint(feed->input, feed->batch.position, &position, &bytes);
-    if (!failed(status) && feed->syslog != NULL && syslog_server_is_full(feed->syslog)) {
-        feed->position_min =
-            feed->batch.count == 0 ? log_follow_position(feed->follow) : feed->position_min;
-    }
     position = position < feed->position_min ? feed->position_min : position;
-    feed->saved_ms = clock_monotonic_ms();
+    uint64_t now_ms = clock_monotonic_ms();
     /* Writing the same again would also wake us up, if it lies in the log's folder. */
-    if (!failed(status) && position != feed->saved_position) {
-        status = log_follow_save(feed->follow, position, buffer_slice(&bytes));
-        feed->saved_position = failed(status) ? feed->saved_position : position;
+    bool is_due = position != feed->saved_position ||
+                  (feed->is_unsaved && now_ms - feed->saved_ms >= SAVE_EVERY_MS);
+    feed->saved_ms = now_ms;
+    if (!failed(status) && is_due) {
+        status = write_checkpoint(feed, position, buffer_slice(&bytes));
     }
     buffer_release(&bytes);
     return status;
@@ -149,15 +178,11 @@ static struct status save(struct feed *feed)
 
 static struct feed_summary summary_of(struct feed *feed, struct status outcome)
 {
-    struct syslog_counts syslog = {0};
-    if (feed->syslog != NULL) {
-        syslog_server_counts(feed->syslog, &syslog);
-    }
     return (struct feed_summary){
         .log = input_counts(feed->input),
         .files = feed->follow != NULL ? log_follow_counts(feed->follow) : NULL,
         .link = feed->options.dry_run ? NULL : &feed->link,
-        .syslog = syslog,
+        .syslog = feed->syslog_counts,
         .outcome = outcome,
         .took_ms = clock_monotonic_ms() - feed->start_ms,
         .zone = input_counts(feed->input)->times_guessed > 0 ? time_zone_name() : NULL,
@@ -181,7 +206,7 @@ static struct status after_chunk(struct feed *feed)
 
 static struct status refuse_log(struct feed *feed, const char *advice)
 {
-    const char *name = strcmp(feed->options.path, "-") == 0 ? "the input" : feed->options.path;
+    const char *name = feed_options_input_name(&feed->options);
     feed->is_other_log = true;
     return fail(STATUS_INVALID, "%s is %s%s", name, log_kind_name(feed->kind), advice);
 }
@@ -192,7 +217,8 @@ static struct status judge(struct feed *feed, struct slice chunk)
     enum input_format format = INPUT_MAIL_LOGS;
     feed->is_begun = true;
     feed->kind = log_kind_of(chunk);
-    if (feed->kind == LOG_KIND_UNKNOWN) {
+    feed->is_doubtful = feed->kind == LOG_KIND_UNKNOWN;
+    if (feed->is_doubtful) {
         return OK; /* It may yet become one. */
     }
     if (input_format_of(feed->kind, &format)) {
@@ -218,9 +244,19 @@ static struct status judge(struct feed *feed, struct slice chunk)
                : OK;
 }
 
+/* The reader has just been given the last `size` bytes that were read. */
+static struct status note_losses(struct feed *feed, size_t size)
+{
+    return feed->follow == NULL
+               ? OK
+               : feed_losses_note(&feed->losses, input_counts(feed->input), feed->follow,
+                                  log_follow_position(feed->follow) - size);
+}
+
 static struct status take_chunk(struct feed *feed, struct slice chunk)
 {
     struct buffer text = {0};
+    size_t size = chunk.size;
     bool is_first = !feed->is_begun;
     struct status status = is_first ? judge(feed, chunk) : OK;
     if (!failed(status) && feed->is_utf16) {
@@ -235,6 +271,7 @@ static struct status take_chunk(struct feed *feed, struct slice chunk)
     }
     buffer_release(&text);
     feed->is_other_log = feed->is_other_log || status.code == STATUS_INVALID;
+    status = failed(status) ? status : note_losses(feed, size);
     return failed(status) ? status : after_chunk(feed);
 }
 
@@ -266,33 +303,51 @@ static void wait_for_more(struct feed *feed)
     }
 }
 
-/* A service runs too long to leave these to the summary at its end. */
-static void tell_troubles(struct feed *feed)
+/* A service runs too long to leave these to its end. A folder reports its files by itself. */
+static void warn_of_file(struct feed *feed)
 {
-    const struct log_follow_counts *files = log_follow_counts(feed->follow);
-    if (files->others > feed->told_others) {
-        (void)fprintf(stderr,
-                      "muster-feed: %llu files in %s are of other formats than %s, and left out\n",
-                      (unsigned long long)(files->others - feed->told_others), feed->options.path,
-                      input_format_name(feed->options.format));
-        feed->told_others = files->others;
+    const struct mail_logs_counts *counts = input_counts(feed->input);
+    /* Lines without a serial number are reported as they come (feed_unnamed.h). */
+    if (feed->has_warned || log_follow_is_folder(feed->follow) || counts->lines_no_serial > 0) {
+        return;
     }
-    if (files->cuts > feed->told_cuts) {
-        (void)fprintf(stderr, "muster-feed: a compressed file in %s is cut or damaged\n",
-                      feed->options.path);
-        feed->told_cuts = files->cuts;
+    struct status status = feed_losses_check(&feed->losses, counts, log_follow_counts(feed->follow),
+                                             feed->is_doubtful);
+    feed->has_warned = failed(status);
+    if (feed->has_warned) {
+        (void)fprintf(stderr, "muster-feed: warning: %s\n", status.message);
     }
+}
+
+/* Open messages hold their spool files, and their last lines cannot arrive while the spool is full.
+ * Submit them as they are, so that the files can be removed. */
+static struct status unblock_spool(struct feed *feed)
+{
+    uint64_t now_ms = clock_monotonic_ms();
+    uint64_t position = log_follow_position(feed->follow);
+    if (feed->syslog == NULL || !syslog_server_is_full(feed->syslog) ||
+        feed->position_min == position) {
+        feed->stuck_ms = 0;
+        return OK;
+    }
+    feed->stuck_ms = feed->stuck_ms == 0 ? now_ms : feed->stuck_ms;
+    if (now_ms - feed->stuck_ms < STUCK_MAX_MS) {
+        return OK;
+    }
+    struct status status = input_flush(feed->input);
+    status = failed(status) ? status : submit(feed);
+    feed->position_min = failed(status) ? feed->position_min : position;
+    return status;
 }
 
 /* All that is there is read: nothing must wait in the batch for more to come. */
 static struct status catch_up(struct feed *feed)
 {
     struct status status = submit(feed);
+    status = failed(status) ? status : unblock_spool(feed);
+    status = failed(status) ? status : save(feed);
     if (!failed(status)) {
-        status = save(feed);
-    }
-    if (!failed(status)) {
-        tell_troubles(feed);
+        warn_of_file(feed);
         wait_for_more(feed);
     }
     return status;
@@ -318,6 +373,7 @@ static struct status read_file(struct feed *feed)
         if (chunk.size == 0 && !feed->options.follow && !may_arrive(feed)) {
             break;
         }
+        feed->stuck_ms = chunk.size > 0 ? 0 : feed->stuck_ms;
         status = chunk.size > 0 ? take_chunk(feed, chunk) : catch_up(feed);
         if (failed(status)) {
             return status;
@@ -326,25 +382,22 @@ static struct status read_file(struct feed *feed)
     return OK;
 }
 
-/* A whole input that gave nothing is an error, not an empty day. */
-static struct status check_sense(struct feed *feed)
+/* A run is a success only if all of its input was a log, and is stored. */
+static struct status check_complete(struct feed *feed)
 {
-    const struct mail_logs_counts *counts = input_counts(feed->input);
-    if (counts->records == 0 && counts->lines_no_serial > 0) {
-        feed->is_other_log = true;
-        return fail(STATUS_INVALID,
-                    "the log says no serial number of its appliance: give --serial");
+    struct status status = feed->follow == NULL ? OK : log_follow_sweep(feed->follow);
+    if (failed(status)) {
+        return status;
     }
-    const struct log_follow_counts *files =
-        feed->follow == NULL ? NULL : log_follow_counts(feed->follow);
-    if (counts->lines == 0 && files != NULL && files->cuts + files->others > 0) {
-        feed->is_other_log = true;
-        return fail(STATUS_INVALID, "%s: %s", feed->options.path,
-                    files->cuts > 0 ? "compressed, and cut or damaged"
-                                    : "all files there are of other kinds, see --format");
+    status = feed_losses_check(&feed->losses, input_counts(feed->input),
+                               feed->follow == NULL ? NULL : log_follow_counts(feed->follow),
+                               feed->is_doubtful);
+    feed->is_other_log = failed(status);
+    if (!failed(status) && feed->link.rejected > 0) {
+        return fail(STATUS_REFUSED, "records that the cluster refused as invalid: %llu",
+                    (unsigned long long)feed->link.rejected);
     }
-    bool is_none = counts->lines > 0 && counts->lines_bad + counts->lines_unknown == counts->lines;
-    return is_none ? refuse_log(feed, ": no line of it is one of the log that was said") : OK;
+    return status;
 }
 
 /* The checkpoint is taken before the open messages are given up: see the top of the file. */
@@ -362,10 +415,9 @@ static struct status finish(struct feed *feed)
         (void)fputs("muster-feed: the last line is incomplete; a later run will read it\n", stderr);
     }
     status = waits ? input_flush(feed->input) : input_finish(feed->input);
-    if (!failed(status)) {
-        status = submit(feed);
-    }
-    return failed(status) ? status : check_sense(feed);
+    status = failed(status) ? status : note_losses(feed, 1);
+    status = failed(status) ? status : submit(feed);
+    return failed(status) ? status : check_complete(feed);
 }
 
 static struct status run(struct feed *feed)
@@ -386,17 +438,23 @@ static void watch_folder(struct feed *feed)
     (void)inotify_add_watch(feed->watch, files.folder, IN_MODIFY | IN_CREATE | IN_MOVED_TO);
 }
 
-static void choose_files(struct feed *feed)
+static struct status choose_files(struct feed *feed)
 {
     bool is_spool = feed->syslog != NULL;
     const struct log_folder_options options = {
         .kind = is_spool ? LOG_KIND_UNKNOWN : input_format_kind(feed->options.format),
         .removes = feed->options.remove && !feed->options.dry_run,
         .is_live = is_spool,
+        .ignores_unknown_lines = feed->options.remove_unknown,
+        .has_serials =
+            feed->options.mail_logs.serial != NULL || feed->options.mail_logs.serial_count > 0,
+        .on_kept = feed_losses_report,
+        .context = &feed->losses,
     };
-    bool is_folder = log_follow_choose(feed->follow, &options);
+    bool is_folder = log_follow_is_folder(feed->follow);
     feed->options.mail_logs.in_turns = is_folder && !is_spool;
     feed->options.mail_logs.is_open = is_spool;
+    return log_follow_choose(feed->follow, &options);
 }
 
 static struct status open_file(struct feed *feed, struct buffer *context, uint64_t *position)
@@ -406,11 +464,14 @@ static struct status open_file(struct feed *feed, struct buffer *context, uint64
     if (failed(status)) {
         return status;
     }
-    *position = log_follow_position(feed->follow);
     if (feed->options.follow) {
         log_follow_series(feed->follow);
     }
-    choose_files(feed);
+    status = choose_files(feed);
+    if (failed(status)) {
+        return status;
+    }
+    *position = log_follow_position(feed->follow);
     return feed_unnamed_open(&feed->unnamed, &feed->options, buffer_slice(context), &feed->link);
 }
 
@@ -425,8 +486,9 @@ static struct status open_log(struct feed *feed)
     if (!failed(status) && strcmp(feed->options.path, "-") != 0) {
         status = open_file(feed, &context, &position);
     }
-    /* A resumed log was checked at its beginning, and the spool is our own: neither is checked now. */
-    feed->is_begun = context.size > 0 || feed->syslog != NULL;
+    /* A resumed log was checked at its beginning, and a folder checks each of its files. */
+    feed->is_begun =
+        context.size > 0 || (feed->follow != NULL && log_follow_is_folder(feed->follow));
     if (!failed(status)) {
         struct input_start start = {feed->options.format, position, buffer_slice(&context)};
         status = input_create(&start, &feed->options.mail_logs, feed, on_record, &feed->input);
@@ -465,19 +527,24 @@ int main(int argc, char **argv)
     sigaction(SIGTERM, &action, NULL);
     (void)signal(SIGPIPE, SIG_IGN);
 
+    feed.losses.options = &feed.options;
     feed_batch_init(&feed.batch, feed.options.batch);
     feed.link = (struct feed_link){
-        .options = &feed.options.connection,
+        .nodes = feed.options.nodes,
+        .node_count = feed.options.node_count,
         .feed = slice_of(input_format_name(feed.options.format)),
         .give_up_after_ms = feed.options.give_up_after_s * 1000,
         .stop = &stop,
     };
     struct status status = open_log(&feed);
-    if (!failed(status)) {
-        if (feed.options.follow) {
-            watch_folder(&feed);
-        }
-        status = run(&feed);
+    bool is_open = !failed(status);
+    if (is_open && feed.options.follow) {
+        watch_folder(&feed);
+    }
+    status = is_open ? run(&feed) : status;
+    /* What it still receives waits in the spool for the next run. */
+    syslog_server_stop(feed.syslog, &feed.syslog_counts);
+    if (is_open) {
         report(&feed, status);
     }
     if (failed(status)) {
@@ -486,7 +553,6 @@ int main(int argc, char **argv)
     feed_link_close(&feed.link);
     feed_batch_release(&feed.batch);
     buffer_release(&feed.text);
-    syslog_server_stop(feed.syslog);
     input_destroy(feed.input);
     feed_unnamed_close(&feed.unnamed);
     log_follow_close(feed.follow);

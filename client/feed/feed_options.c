@@ -44,11 +44,13 @@ enum option_key {
     OPTION_SKIP_REFUSED,
     OPTION_SKIP_ALLOWED,
     OPTION_REMOVE,
+    OPTION_REMOVE_UNKNOWN,
     OPTION_LISTEN,
     OPTION_LISTEN_CERTIFICATE,
     OPTION_LISTEN_KEY,
     OPTION_LISTEN_CA,
     OPTION_SPOOL_MAX,
+    OPTION_DISK_RESERVE,
 };
 
 const char *argp_program_version = "muster-feed " MUSTER_VERSION;
@@ -60,7 +62,9 @@ static const struct argp_option options[] = {
      0},
     {"follow", 'f', NULL, 0, "Keep reading as the log grows and is rotated", 0},
     {"remove", OPTION_REMOVE, NULL, 0,
-     "With a folder: remove each file when the cluster has its records", 0},
+     "With a folder: remove each file once everything in it is stored", 0},
+    {"remove-unknown", OPTION_REMOVE_UNKNOWN, NULL, 0,
+     "Like --remove, but also remove logs in which some lines were not understood", 0},
     {"state", OPTION_STATE, "FILE", 0, "Keep the position in this file, and resume from it", 0},
     {"serial", OPTION_SERIAL, "[HOST=]TEXT", 0,
      "Serial number of the appliance, overriding the log. Add HOST= if several appliances share "
@@ -75,49 +79,54 @@ static const struct argp_option options[] = {
     {"fields", OPTION_FIELDS, "NAMES", 0,
      "Fields of a W3C access log that has no #Fields line, separated by blanks", 0},
     {"flush-after", OPTION_FLUSH_AFTER, "SECONDS", 0,
-     "Submit a message as incomplete if the log is silent about it for this long (600)", 0},
+     "Submit a message as incomplete if the log does not mention it for this long (600)", 0},
     {"year", OPTION_YEAR, "YEAR", 0, "Year for dates that have none (the most recent that fits)",
      0},
     {"batch", OPTION_BATCH, "N", 0, "Records in one request, up to 1000 (500)", 0},
     {"give-up-after", OPTION_GIVE_UP_AFTER, "SECONDS", 0,
      "Stop retrying after this long; 0: never (60, never with --follow)", 0},
     {"skip-refused", OPTION_SKIP_REFUSED, NULL, 0,
-     "Leave out connections that were refused before they sent a message", 0},
+     "Skip SMTP connections that were rejected before they sent a message, and denied web requests",
+     0},
     {"skip-allowed", OPTION_SKIP_ALLOWED, NULL, 0,
-     "Submit only those web requests that were blocked or in which something was found", 0},
-    {"print", OPTION_PRINT, NULL, 0,
-     "Show what the log says, each message as a line of JSON; submit nothing", 0},
+     "Submit only those web requests that were blocked or are threats", 0},
+    {"print", OPTION_PRINT, NULL, 0, "Print each record as a line of JSON; submit nothing", 0},
     {"dry-run", OPTION_DRY_RUN, NULL, 0, "Read and count, submit nothing", 0},
     {"listen", OPTION_LISTEN, "udp|tcp|tls:[ADDRESS:]PORT", 0,
-     "Receive syslog there, and keep it in the folder FILE until the cluster has it; can be "
+     "Receive syslog on this port, and spool it in the folder FILE until it is stored; can be "
      "repeated",
      3},
     {"listen-certificate", OPTION_LISTEN_CERTIFICATE, "FILE", 0,
-     "For tls: our certificate and its chain", 3},
-    {"listen-key", OPTION_LISTEN_KEY, "FILE", 0, "For tls: its key", 3},
+     "For tls: the server certificate and its chain", 3},
+    {"listen-key", OPTION_LISTEN_KEY, "FILE", 0, "For tls: the key of the server certificate", 3},
     {"listen-ca", OPTION_LISTEN_CA, "FILE", 0,
      "For tls: accept only senders with a certificate from this CA", 3},
-    {"spool-max", OPTION_SPOOL_MAX, "MB", 0,
-     "Maximum size of the received syslog in the folder (1024)", 3},
-    {"socket", OPTION_SOCKET, "PATH", 0, "Socket of the node (" CONNECTION_SOCKET_DEFAULT ")", 1},
-    {"address", OPTION_ADDRESS, "HOST:PORT", 0, "A remote node, instead of --socket", 1},
+    {"spool-max", OPTION_SPOOL_MAX, "MB", 0, "Maximum size of the spool (1024)", 3},
+    {"disk-reserve", OPTION_DISK_RESERVE, "MB", 0,
+     "Stop receiving while the spool's disk has less free space (twice the node's "
+     "disk_reserve_mib, at most half of the disk)",
+     3},
+    {"socket", OPTION_SOCKET, "PATH", 0,
+     "Socket of the node ($MUSTER_SOCKET, or " CONNECTION_SOCKET_DEFAULT ")", 1},
+    {"address", OPTION_ADDRESS, "HOST:PORT", 0,
+     "A remote node. Repeat it, or add --socket, to fail over among several nodes", 1},
     {"ca", OPTION_CA, "FILE", 0,
      "With --address: the cluster's CA, if it is not in the certificate's file", 1},
-    {"certificate", OPTION_CERTIFICATE, "FILE", 0, "With --address: our certificate", 1},
-    {"key", OPTION_KEY, "FILE", 0, "With --address: key of our certificate", 1},
-    {"output", 'o', "table|json", 0, "Form of the summary", 2},
+    {"certificate", OPTION_CERTIFICATE, "FILE", 0, "With --address: the client certificate", 1},
+    {"key", OPTION_KEY, "FILE", 0, "With --address: the key of the client certificate", 1},
+    {"output", 'o', "table|json", 0, "Format of the summary", 2},
     {"quiet", 'q', NULL, 0, "No progress and no summary", 2},
     {0},
 };
 
 static const char doc[] =
-    "Read an appliance's log and submit what it says to the cluster."
-    "\vFILE may be a folder that appliances push their logs into, or - for standard input. A "
-    "record that is known already is not stored again, so "
-    "reading a log twice does no harm. Exits with 0 if all is submitted, 1 on an error, 2 on a "
-    "wrong command line, 3 if the file does not exist or the cluster refuses, "
-    "4 if no node could be reached, 5 if not authorised, 7 if the file cannot be read with these "
-    "options.";
+    "Read an appliance's log and submit its records to the cluster."
+    "\vFILE may be a folder that appliances push their logs into, or - for standard input. "
+    "Duplicate records are not stored, so it is safe to read a log twice.\n\n"
+    "Exit codes: 0 success, 1 error, 2 usage, 3 the file does not exist or the cluster refused "
+    "records, 4 no node is reachable, 5 not authorised, 7 the input, or a part of it, cannot be "
+    "read "
+    "with these options.";
 
 /* A number in range, or the end of the program. */
 static uint64_t number_of(struct argp_state *state, const char *text, const char *what,
@@ -192,7 +201,7 @@ static error_t parse_syslog(int key, const char *text, struct argp_state *state,
     switch (key) {
     case OPTION_LISTEN:
         if (syslog->door_count == SYSLOG_DOORS_MAX) {
-            argp_error(state, "--listen can be given %d times", SYSLOG_DOORS_MAX);
+            argp_error(state, "--listen can be given at most %d times", SYSLOG_DOORS_MAX);
         }
         syslog->doors[syslog->door_count] = text;
         syslog->door_count++;
@@ -203,15 +212,24 @@ static error_t parse_syslog(int key, const char *text, struct argp_state *state,
     case OPTION_SPOOL_MAX:
         syslog->spool_size_max = number_of(state, text, "--spool-max", 16, 1 << 20) << 20U;
         return 0;
+    case OPTION_DISK_RESERVE:
+        syslog->disk_reserve = number_of(state, text, "--disk-reserve", 0, 1 << 21) << 20U;
+        return 0;
     default: return ARGP_ERR_UNKNOWN;
     }
 }
 
-static error_t parse_connection(int key, const char *text, struct feed_options *out)
+static error_t parse_connection(int key, const char *text, struct argp_state *state,
+                                struct feed_options *out)
 {
     switch (key) {
     case OPTION_SOCKET: out->connection.socket_path = text; return 0;
-    case OPTION_ADDRESS: out->connection.address = text; return 0;
+    case OPTION_ADDRESS:
+        if (out->address_count == FEED_ADDRESSES_MAX) {
+            argp_error(state, "--address can be given at most %d times", FEED_ADDRESSES_MAX);
+        }
+        out->addresses[out->address_count++] = text;
+        return 0;
     case OPTION_CA: out->connection.ca_path = text; return 0;
     case OPTION_CERTIFICATE: out->connection.certificate_path = text; return 0;
     case OPTION_KEY: out->connection.key_path = text; return 0;
@@ -219,10 +237,48 @@ static error_t parse_connection(int key, const char *text, struct feed_options *
     }
 }
 
-static void check_whole(struct argp_state *state, const struct feed_options *out)
+/* A mistake in a standby node's options must not wait for the night in which it is needed. */
+static void list_nodes(struct argp_state *state, struct feed_options *out)
+{
+    struct connection_options node = out->connection;
+    if (out->address_count == 0) {
+        node.socket_path = node.socket_path != NULL ? node.socket_path : getenv("MUSTER_SOCKET");
+        out->nodes[out->node_count++] = node;
+    } else if (node.socket_path != NULL) {
+        out->nodes[out->node_count++] =
+            (struct connection_options){.socket_path = node.socket_path};
+    }
+    for (size_t i = 0; i < out->address_count; i++) {
+        node.address = out->addresses[i];
+        out->nodes[out->node_count++] = node;
+    }
+    for (size_t i = 0; i < out->node_count; i++) {
+        struct status status = connection_options_check(&out->nodes[i]);
+        if (failed(status)) {
+            argp_error(state, "%s", status.message);
+        }
+    }
+}
+
+static void check_tls(struct argp_state *state, const struct syslog_options *syslog)
+{
+    bool has_files =
+        syslog->ca_path != NULL || syslog->certificate_path != NULL || syslog->key_path != NULL;
+    if (has_files && !syslog_options_have_port(syslog, true)) {
+        argp_error(state, "--listen-ca, --listen-certificate and --listen-key have no effect "
+                          "without --listen tls:PORT");
+    }
+    if (syslog->ca_path != NULL && syslog_options_have_port(syslog, false)) {
+        (void)fputs("muster-feed: warning: --listen-ca does not protect the tcp and udp ports; "
+                    "anybody who can reach them can add records\n",
+                    stderr);
+    }
+}
+
+static void check_whole(struct argp_state *state, struct feed_options *out)
 {
     if (out->path == NULL) {
-        argp_error(state, "which file?");
+        argp_error(state, "no file was given");
         return; /* Not reached; the analyser does not know. */
     }
     if (strcmp(out->path, "-") == 0 && (out->follow || out->checkpoint_path != NULL)) {
@@ -231,6 +287,8 @@ static void check_whole(struct argp_state *state, const struct feed_options *out
     if (out->syslog.door_count > 0 && (strcmp(out->path, "-") == 0 || out->dry_run || out->print)) {
         argp_error(state, "--listen needs a folder, and a node to submit to");
     }
+    check_tls(state, &out->syslog);
+    list_nodes(state, out);
 }
 
 static error_t parse_option(int key, char *text, struct argp_state *state)
@@ -248,6 +306,7 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
     case OPTION_DRY_RUN: out->dry_run = true; return 0;
     case OPTION_STATE: out->checkpoint_path = text; return 0;
     case OPTION_REMOVE: out->remove = true; return 0;
+    case OPTION_REMOVE_UNKNOWN: out->remove = out->remove_unknown = true; return 0;
     case OPTION_PRINT: out->print = true; return 0;
     case OPTION_SERIAL: add_serial(state, text, out); return 0;
     case OPTION_TIMEZONE: set_timezone(state, text, out); return 0;
@@ -269,7 +328,7 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
         return 0;
     case ARGP_KEY_ARG:
         if (out->path != NULL) {
-            argp_error(state, "one file at a time");
+            argp_error(state, "only one file or folder can be given");
         }
         out->path = text;
         return 0;
@@ -277,7 +336,7 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
     default: break;
     }
     error_t outcome = parse_syslog(key, text, state, out);
-    return outcome == 0 ? 0 : parse_connection(key, text, out);
+    return outcome == 0 ? 0 : parse_connection(key, text, state, out);
 }
 
 static uint64_t current_year(void)
@@ -293,6 +352,7 @@ void feed_options_parse(int argc, char **argv, struct feed_options *out)
     static const struct argp argp = {options, parse_option, "FILE", doc, NULL, NULL, NULL};
     *out = (struct feed_options){.batch = FEED_BATCH_DEFAULT,
                                  .syslog.spool_size_max = (uint64_t)FEED_SPOOL_DEFAULT_MB << 20U};
+    out->syslog.disk_reserve = SYSLOG_RESERVE_OF_NODE;
     out->mail_logs.year = current_year();
     out->mail_logs.now_ms = clock_now_ms() - YEARLESS_AGE_MS;
     out->mail_logs.serials = out->serials;
@@ -319,4 +379,9 @@ void feed_options_parse(int argc, char **argv, struct feed_options *out)
     if (!out->give_up_is_given) {
         out->give_up_after_s = out->follow ? 0 : FEED_GIVE_UP_DEFAULT_S;
     }
+}
+
+const char *feed_options_input_name(const struct feed_options *given)
+{
+    return strcmp(given->path, "-") == 0 ? "the input" : given->path;
 }

@@ -17,12 +17,14 @@
 #define FEED_GIVE_UP_DEFAULT_S 60 /* Without --follow; with it, never. */
 #define FEED_SECONDS_MAX 86400
 #define FEED_SPOOL_DEFAULT_MB 1024
+#define FEED_ADDRESSES_MAX 8
 
 struct feed_options {
     const char *path; /* "-": standard input. */
     const char *checkpoint_path;
     bool follow;
-    bool remove; /* Files of a folder, when the cluster has what they say. */
+    bool remove;         /* Files of a folder, when the cluster has what they say. */
+    bool remove_unknown; /* Even logs with lines that were not understood. */
     struct syslog_options syslog;
     char spool_state[PATH_MAX]; /* Checkpoint in the spool. */
     bool dry_run;               /* Read and count; submit nothing. */
@@ -35,10 +37,18 @@ struct feed_options {
     bool give_up_is_given;
     struct mail_serial serials[MAIL_APPLIANCES_MAX]; /* For single hosts. */
     struct mail_logs_options mail_logs;
-    struct connection_options connection;
+    struct connection_options connection; /* As given, but without an address. */
+    const char *addresses[FEED_ADDRESSES_MAX];
+    size_t address_count;
+    /* In the order in which they are tried. */
+    struct connection_options nodes[1 + FEED_ADDRESSES_MAX];
+    size_t node_count;
 };
 
 /* Exits with the program's usage, and code 2, if the command line is none. */
 void feed_options_parse(int argc, char **argv, struct feed_options *out);
+
+/* The path, or "the input", for messages. */
+const char *feed_options_input_name(const struct feed_options *given);
 
 #endif

@@ -18,7 +18,7 @@ struct row {
     bool is_trouble; /* Left out of the table if it is 0. */
 };
 
-#define ROWS_MAX 24
+#define ROWS_MAX 32
 
 static size_t rows_of(const struct feed_summary *summary, struct row rows[ROWS_MAX])
 {
@@ -30,27 +30,30 @@ static size_t rows_of(const struct feed_summary *summary, struct row rows[ROWS_M
     const struct row all[] = {
         {"syslog_messages", "Syslog messages received", summary->syslog.messages, true},
         {"syslog_drops", "  dropped, over UDP", summary->syslog.drops, true},
-        {"syslog_cuts", "  too long, cut", summary->syslog.cuts, true},
+        {"syslog_cuts", "  too long, truncated", summary->syslog.cuts, true},
+        {"syslog_unwritten", "  lost on a full disk", summary->syslog.unwritten, true},
+        {"syslog_broken", "Syslog connections cut", summary->syslog.broken, true},
+        {"syslog_refused", "Syslog connections refused", summary->syslog.refused, true},
         {"lines", "Lines read", log->lines, false},
-        {"lines_bad", "  no log lines", log->lines_bad, true},
-        {"lines_unknown", "  of unknown shape", log->lines_unknown, true},
-        {"lines_cut", "  too long, cut", log->lines_cut, true},
-        {"lines_repaired", "  with bytes that are no text", log->lines_repaired, true},
+        {"lines_bad", "  not log lines", log->lines_bad, true},
+        {"lines_unknown", "  not understood", log->lines_unknown, true},
+        {"lines_cut", "  too long, truncated", log->lines_cut, true},
+        {"lines_repaired", "  with invalid bytes", log->lines_repaired, true},
         {"lines_recoded", "  in a code page (--encoding)", log->lines_recoded, true},
-        {"lines_no_serial", "  before any serial number", log->lines_no_serial, true},
+        {"lines_no_serial", "  without a serial number", log->lines_no_serial, true},
         {"records", "Records", log->records, false},
         {"complete", "  complete", log->complete, false},
         {"incomplete", "  incomplete", log->records - log->complete, false},
-        {"refused", "  of refused connections", log->refused, true},
-        {"accepted", "Accepted by the cluster", link->accepted, false},
-        {"duplicates", "  known already", link->duplicates, false},
-        {"rejected", "  rejected as invalid", link->rejected, true},
-        {"retries", "Tries repeated", link->retries, true},
+        {"refused", "  of rejected connections", log->refused, true},
+        {"accepted", "Stored by the cluster", link->accepted, false},
+        {"duplicates", "  duplicates", link->duplicates, false},
+        {"rejected", "  refused as invalid", link->rejected, true},
+        {"retries", "Retries", link->retries, true},
         {"rotations", "Rotations of the file", files->rotations, true},
         {"truncations", "Truncations of the file", files->truncations, true},
         {"gaps", "Files missing since the last run", files->gaps, true},
-        {"cuts", "Compressed files cut or damaged", files->cuts, true},
-        {"others", "Files of other kinds, left out", files->others, true},
+        {"cuts", "Damaged compressed files", files->cuts, true},
+        {"others", "Files of other formats, skipped", files->others, true},
     };
     size_t count = sizeof(all) / sizeof(all[0]);
     for (size_t i = 0; i < count; i++) {
@@ -70,19 +73,18 @@ void feed_summary_table(const struct feed_summary *summary, FILE *out)
         }
     }
     if (summary->zone != NULL) {
-        (void)fprintf(out, "Times do not say their zone: guessed %s (--timezone).\n",
-                      summary->zone);
+        (void)fprintf(out, "The log has no time zone: assumed %s (--timezone).\n", summary->zone);
     }
     if (summary->log->lines_no_serial > 0 && summary->log->records == 0) {
-        (void)fprintf(out, "The log names no serial number: give --serial.\n");
+        (void)fprintf(out, "The log has no serial number: use --serial.\n");
     }
     for (size_t i = 0; i < samples->count; i++) {
         (void)fprintf(out, "%s%8llu  %s\n",
-                      i == 0 ? "Not understood, masked, and how often:\n" : "",
+                      i == 0 ? "Lines not understood (masked), with their counts:\n" : "",
                       (unsigned long long)samples->items[i].count, samples->items[i].text);
     }
     if (samples->others > 0) {
-        (void)fprintf(out, "%8llu  lines of other shapes\n", (unsigned long long)samples->others);
+        (void)fprintf(out, "%8llu  other lines\n", (unsigned long long)samples->others);
     }
 }
 
@@ -120,7 +122,7 @@ void feed_progress(const struct feed_summary *summary, uint64_t remaining_bytes)
     if (!isatty(STDERR_FILENO)) {
         return;
     }
-    (void)fprintf(stderr, "\r%llu lines, %llu records, %llu accepted, %.1f MB to go \033[K",
+    (void)fprintf(stderr, "\r%llu lines, %llu records, %llu submitted, %.1f MB to go \033[K",
                   (unsigned long long)summary->log->lines,
                   (unsigned long long)summary->log->records,
                   (unsigned long long)(link != NULL ? link->accepted + link->duplicates : 0),

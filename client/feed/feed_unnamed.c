@@ -133,6 +133,17 @@ static struct status submit_kept(const char *path, const struct feed_options *op
     return status;
 }
 
+/* The disk has no space for a second file. The old one stays as it is and takes the new lines. */
+static struct status append_to_old(struct feed_unnamed *unnamed)
+{
+    close(unnamed->file);
+    unnamed->file = open(unnamed->path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+    unnamed->keeps = unnamed->file >= 0;
+    off_t size = unnamed->keeps ? lseek(unnamed->file, 0, SEEK_END) : -1;
+    unnamed->size = (uint64_t)size;
+    return size < 0 ? fail_errno(errno, "open %s", unnamed->path) : OK;
+}
+
 struct status feed_unnamed_open(struct feed_unnamed *unnamed, struct feed_options *options,
                                 struct slice saved, struct feed_link *link)
 {
@@ -155,6 +166,7 @@ struct status feed_unnamed_open(struct feed_unnamed *unnamed, struct feed_option
     unnamed->is_starting = true;
     struct status status = submit_kept(unnamed->path, options, saved, link);
     unnamed->is_starting = false;
+    bool is_submitted = !failed(status);
     status = failed(status) ? status : unnamed->loss;
     if (!failed(status) && (fsync(unnamed->file) != 0 || rename(next, unnamed->path) != 0)) {
         status = fail_errno(errno, "replace %s", unnamed->path);
@@ -162,7 +174,16 @@ struct status feed_unnamed_open(struct feed_unnamed *unnamed, struct feed_option
     if (failed(status)) {
         (void)unlink(next); /* Else the next start empties it. */
     }
-    return status;
+    return is_submitted && status.code == STATUS_FULL ? append_to_old(unnamed) : status;
+}
+
+struct status feed_unnamed_sync(struct feed_unnamed *unnamed)
+{
+    if (unnamed->size != unnamed->synced_size && fsync(unnamed->file) != 0) {
+        return fail_errno(errno, "sync %s", unnamed->path);
+    }
+    unnamed->synced_size = unnamed->size;
+    return OK;
 }
 
 void feed_unnamed_close(struct feed_unnamed *unnamed)

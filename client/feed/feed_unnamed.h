@@ -17,6 +17,7 @@ struct feed_unnamed {
     bool keeps; /* `file` is open. */
     int file;
     uint64_t size;
+    uint64_t synced_size;
     bool is_starting;
     struct status loss; /* Why a line could not be kept. */
     struct number_map
@@ -29,6 +30,9 @@ struct feed_unnamed {
  * now. `saved` is the context of the checkpoint, whose lock must be held. After a failure all are still kept. */
 MUST_USE struct status feed_unnamed_open(struct feed_unnamed *unnamed, struct feed_options *options,
                                          struct slice saved, struct feed_link *link);
+
+/* Kept lines must be on disk before the spool files that they came from are removed. */
+MUST_USE struct status feed_unnamed_sync(struct feed_unnamed *unnamed);
 void feed_unnamed_close(struct feed_unnamed *unnamed);
 
 #endif

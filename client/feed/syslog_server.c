@@ -1,7 +1,8 @@
 /*
  * The syslog server: one loop, in a thread of its own, so that it receives while the cluster is waited for.
  *
- * Lines are collected during a turn of the loop and written at its end.
+ * Lines are collected during a turn of the loop and written at its end. A worker syncs them
+ * after each tick.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -15,6 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <unistd.h>
 #include <uv.h>
 
 #include "base/alloc.h"
@@ -22,10 +24,11 @@
 #include "base/gate.h"
 #include "base/stream.h"
 #include "parse/syslog.h"
+#include "parse/text_scan.h"
 #include "syslog_spool.h"
 #include "syslog_tls.h"
 
-#define TICK_MS 500
+#define TICK_MS 250
 #define REPORT_EVERY_MS 10000
 #define UDP_BUFFER_SIZE (4 << 20)        /* Bytes that the system keeps for us, if it lets us. */
 #define LINES_SIZE_MAX ((size_t)1 << 20) /* Bytes that wait for the end of a turn. */
@@ -35,7 +38,7 @@ struct door {
     struct listener *listener; /* NULL: UDP. */
     bool is_tls;
     uv_udp_t udp;
-    uint64_t system_drops;
+    uint32_t system_drops; /* Wraps, as the system's count does. */
 };
 
 struct sender {
@@ -46,7 +49,18 @@ struct sender {
     struct sender *before;
     uint64_t source;
     bool is_admitted;
+    bool is_open;
+    bool has_sent;      /* A whole message. */
+    uint64_t read_tick; /* When bytes came last. */
     char host[ADDRESS_SIZE];
+};
+
+/* A kind of loss: its count, and how much of that was reported. */
+struct loss {
+    uint64_t count;
+    uint64_t reported;
+    uint64_t reported_ms;
+    struct status last; /* Who and why; may be empty. */
 };
 
 struct syslog_server {
@@ -63,15 +77,49 @@ struct syslog_server {
     struct sender *senders;
     size_t sender_count;
     struct syslog_spool spool;
-    uint64_t reported_ms;
-    uint64_t reported_drops;
+    uv_fs_t sync;
+    int sync_file; /* -1: no sync is in progress. */
+    uint64_t ticks;
+    uint64_t read_tick;      /* When a connection or bytes came last. */
+    uint64_t drain_until_ms; /* 0: not stopping. */
     char datagram[65536];
 
-    atomic_bool is_full;
-    atomic_uint_fast64_t messages;
-    atomic_uint_fast64_t drops;
-    atomic_uint_fast64_t cuts;
+    atomic_bool is_full; /* Read by other threads. */
+    uint64_t messages;
+    uint64_t cuts;
+    uint64_t unwritten;
+    struct loss drops;
+    struct loss broken;
+    struct loss refused;
 };
+
+/* ---------------------------------------------------------------------------------------- losses */
+
+static void count_loss(struct loss *loss, struct status last)
+{
+    loss->count++;
+    loss->last = last;
+}
+
+static void report_loss(struct loss *loss, const char *what, bool is_last)
+{
+    uint64_t count = loss->count;
+    uint64_t now_ms = clock_monotonic_ms();
+    if (count > loss->reported && (is_last || now_ms - loss->reported_ms >= REPORT_EVERY_MS)) {
+        (void)fprintf(stderr, "muster-feed: %llu syslog %s%s%s\n",
+                      (unsigned long long)(count - loss->reported), what,
+                      failed(loss->last) ? "; the last: " : "", loss->last.message);
+        loss->reported = count;
+        loss->reported_ms = now_ms;
+    }
+}
+
+static void report_losses(struct syslog_server *server, bool is_last)
+{
+    report_loss(&server->drops, "messages over UDP were dropped", is_last);
+    report_loss(&server->broken, "connections were cut, and messages may be lost", is_last);
+    report_loss(&server->refused, "connections were refused", is_last);
+}
 
 /* ---------------------------------------------------------------------------------------- the spool */
 
@@ -81,7 +129,7 @@ static void set_full(struct syslog_server *server, bool is_full, const char *why
         return;
     }
     (void)fprintf(stderr, "muster-feed: syslog %s%s\n",
-                  is_full ? "waits, and over UDP is dropped: " : "is taken again", why);
+                  is_full ? "over TCP waits, and over UDP is dropped: " : "is received again", why);
     for (struct sender *sender = server->senders; sender != NULL; sender = sender->next) {
         if (is_full) {
             stream_pause(sender->stream);
@@ -100,14 +148,40 @@ static void write_lines(struct syslog_server *server)
 static void on_turn(uv_prepare_t *prepare)
 {
     struct syslog_server *server = prepare->data;
-    if (!atomic_load(&server->is_full)) {
+    if (!atomic_load(&server->is_full) && server->spool.lines.size > 0) {
         write_lines(server);
+    }
+}
+
+static void on_synced(uv_fs_t *request)
+{
+    struct syslog_server *server = request->data;
+    if (request->result < 0) {
+        (void)fprintf(stderr, "muster-feed: sync the spool %s: %s\n", server->spool.folder,
+                      uv_strerror((int)request->result));
+    }
+    uv_fs_req_cleanup(request);
+    close(server->sync_file);
+    server->sync_file = -1;
+}
+
+/* Not on the loop: datagrams would be dropped meanwhile. */
+static void start_sync(struct syslog_server *server)
+{
+    if (server->sync_file >= 0) {
+        return;
+    }
+    server->sync_file = syslog_spool_take_unsynced(&server->spool);
+    server->sync.data = server;
+    if (server->sync_file >= 0) {
+        /* Fails only without a request. */
+        (void)uv_fs_fdatasync(&server->loop, &server->sync, server->sync_file, on_synced);
     }
 }
 
 static bool take_message(struct syslog_server *server, const char *host, struct slice message)
 {
-    atomic_fetch_add(&server->messages, 1);
+    server->messages++;
     return syslog_write_line(message, host, clock_now_ms(), &server->spool.lines);
 }
 
@@ -139,12 +213,13 @@ static void on_datagram(uv_udp_t *socket, ssize_t size, const uv_buf_t *bytes,
         return;
     }
     host_of(name, host);
+    server->read_tick = server->ticks;
     struct slice message = {.data = bytes->base, .size = (size_t)size};
     if (server->spool.lines.size > LINES_SIZE_MAX) {
         write_lines(server);
     }
     if (atomic_load(&server->is_full) || !take_message(server, host, message)) {
-        atomic_fetch_add(&server->drops, 1);
+        server->drops.count++;
     }
 }
 
@@ -165,7 +240,7 @@ static void count_system_drops(struct door *door)
         getsockopt(file, SOL_SOCKET, SO_MEMINFO, info, &size) != 0) {
         return;
     }
-    atomic_fetch_add(&door->server->drops, info[SK_MEMINFO_DROPS] - door->system_drops);
+    door->server->drops.count += info[SK_MEMINFO_DROPS] - door->system_drops;
     door->system_drops = info[SK_MEMINFO_DROPS];
 }
 
@@ -174,15 +249,14 @@ static void count_system_drops(struct door *door)
 static bool on_message(void *context, struct slice message)
 {
     struct sender *sender = context;
+    sender->has_sent = true;
     return take_message(sender->server, sender->host, message);
 }
 
 static void on_open(struct stream *stream, void *context)
 {
     struct sender *sender = context;
-    char address[ADDRESS_SIZE];
-    stream_peer_address(stream, address);
-    host_of(address, sender->host);
+    sender->is_open = true;
     if (atomic_load(&sender->server->is_full)) {
         stream_pause(stream);
     }
@@ -192,8 +266,9 @@ static void on_read(struct stream *stream, void *context, struct slice bytes)
 {
     struct sender *sender = context;
     uint64_t cuts = sender->reader.cuts;
+    sender->read_tick = sender->server->read_tick = sender->server->ticks;
     bool done = syslog_read(&sender->reader, bytes, sender, on_message);
-    atomic_fetch_add(&sender->server->cuts, sender->reader.cuts - cuts);
+    sender->server->cuts += sender->reader.cuts - cuts;
     if (!done) {
         stream_close_because(stream, fail(STATUS_NO_MEMORY, "receive syslog"));
     } else if (sender->server->spool.lines.size > LINES_SIZE_MAX) {
@@ -211,13 +286,38 @@ static void forget(struct sender *sender)
     free(sender);
 }
 
+/*
+ * The beginning of a cut message is dropped: it would be read as another message ("MID 12" for
+ * "MID 123"), and counted beside the whole one that a second receiver has. Only a sender that makes a
+ * connection for each message need not end it.
+ */
+static struct status finish_sender(struct sender *sender, struct status reason)
+{
+    struct slice rest = scan_trim(buffer_slice(&sender->reader.bytes));
+    struct slice text = rest;
+    uint64_t size = 0;
+    bool is_counted = scan_number(&text, UINT32_MAX, &size) && scan_begins(text, " <");
+    if (failed(reason) || rest.size == 0) {
+        return reason;
+    }
+    if (sender->has_sent || is_counted) {
+        return fail(STATUS_IO, "it ended within a message");
+    }
+    return syslog_finish(&sender->reader, sender, on_message)
+               ? OK
+               : fail(STATUS_NO_MEMORY, "receive syslog");
+}
+
 static void on_close(struct stream *stream, void *context, struct status reason)
 {
     struct sender *sender = context;
     struct syslog_server *server = sender->server;
     (void)stream;
-    (void)reason;
-    (void)syslog_finish(&sender->reader, sender, on_message);
+    reason = finish_sender(sender, reason);
+    if (failed(reason)) {
+        count_loss(sender->is_open ? &server->broken : &server->refused,
+                   wrap(reason, "from %s", sender->host));
+    }
     *(sender->before != NULL ? &sender->before->next : &server->senders) = sender->next;
     if (sender->next != NULL) {
         sender->next->before = sender->before;
@@ -244,6 +344,7 @@ static void on_connection(struct listener *listener, void *context)
     struct sender *sender =
         server->sender_count < SYSLOG_CONNECTIONS_MAX ? alloc_zeroed(1, sizeof(*sender)) : NULL;
     if (sender == NULL) {
+        count_loss(&server->refused, fail(STATUS_FULL, "%zu are open", server->sender_count));
         listener_refuse(listener);
         return;
     }
@@ -253,9 +354,14 @@ static void on_connection(struct listener *listener, void *context)
     struct status status =
         stream_accept_tls(listener, door->is_tls ? server->tls : NULL, &options, &sender->stream);
     if (failed(status)) {
+        count_loss(&server->refused, status);
         forget(sender);
         return;
     }
+    char address[ADDRESS_SIZE];
+    stream_peer_address(sender->stream, address);
+    host_of(address, sender->host);
+    server->read_tick = server->ticks;
     sender->next = server->senders;
     if (sender->next != NULL) {
         sender->next->before = sender;
@@ -266,25 +372,6 @@ static void on_connection(struct listener *listener, void *context)
 
 /* -------------------------------------------------------------------------------------- the loop */
 
-static void on_tick(uv_timer_t *timer)
-{
-    struct syslog_server *server = timer->data;
-    uint64_t now_ms = clock_monotonic_ms();
-    if (atomic_load(&server->is_full)) {
-        write_lines(server);
-    }
-    for (size_t i = 0; i < server->door_count; i++) {
-        count_system_drops(&server->doors[i]);
-    }
-    uint64_t drops = atomic_load(&server->drops);
-    if (drops > server->reported_drops && now_ms - server->reported_ms >= REPORT_EVERY_MS) {
-        (void)fprintf(stderr, "muster-feed: %llu syslog messages over UDP were dropped\n",
-                      (unsigned long long)(drops - server->reported_drops));
-        server->reported_drops = drops;
-        server->reported_ms = now_ms;
-    }
-}
-
 static void close_handle(uv_handle_t *handle)
 {
     if (handle->type != UV_UNKNOWN_HANDLE && !uv_is_closing(handle)) {
@@ -292,9 +379,14 @@ static void close_handle(uv_handle_t *handle)
     }
 }
 
-static void on_stop(uv_async_t *async)
+/* Nothing came for a whole tick, in which the loop has polled every socket. */
+static bool is_idle(const struct syslog_server *server, uint64_t read_tick)
 {
-    struct syslog_server *server = async->data;
+    return server->ticks > read_tick + 1;
+}
+
+static void close_all(struct syslog_server *server)
+{
     for (size_t i = 0; i < server->door_count; i++) {
         struct door *door = &server->doors[i];
         if (door->listener != NULL) {
@@ -303,11 +395,43 @@ static void on_stop(uv_async_t *async)
         close_handle((uv_handle_t *)&door->udp);
     }
     for (struct sender *sender = server->senders; sender != NULL; sender = sender->next) {
-        stream_close(sender->stream);
+        struct status reason = OK;
+        if (atomic_load(&server->is_full)) {
+            reason = fail(STATUS_FULL, "the disk was full when muster-feed stopped");
+        } else if (!is_idle(server, sender->read_tick)) {
+            reason = fail(STATUS_TIMEOUT, "it was still sending when muster-feed stopped");
+        }
+        stream_close_because(sender->stream, reason);
     }
     close_handle((uv_handle_t *)&server->tick);
     close_handle((uv_handle_t *)&server->turn);
     close_handle((uv_handle_t *)&server->stopper);
+}
+
+static void on_tick(uv_timer_t *timer)
+{
+    struct syslog_server *server = timer->data;
+    server->ticks++;
+    write_lines(server);
+    start_sync(server);
+    for (size_t i = 0; i < server->door_count; i++) {
+        count_system_drops(&server->doors[i]);
+    }
+    report_losses(server, false);
+    if (server->drain_until_ms != 0 &&
+        (is_idle(server, server->read_tick) || clock_monotonic_ms() >= server->drain_until_ms)) {
+        close_all(server);
+    }
+}
+
+static void on_stop(uv_async_t *async)
+{
+    struct syslog_server *server = async->data;
+    server->drain_until_ms = clock_monotonic_ms() + SYSLOG_DRAIN_MAX_MS;
+    /* Paused connections are read again only in the turn after this one. */
+    server->read_tick = server->ticks + 1;
+    syslog_spool_relax(&server->spool);
+    write_lines(server);
 }
 
 static void *work(void *context)
@@ -315,9 +439,15 @@ static void *work(void *context)
     struct syslog_server *server = context;
     (void)uv_run(&server->loop, UV_RUN_DEFAULT);
     struct status status = syslog_spool_write(&server->spool); /* What came with the last turn. */
-    if (server->spool.lines.size > 0) {
-        (void)fprintf(stderr, "muster-feed: the last syslog messages are lost: %s\n",
-                      status.message);
+    uint64_t unwritten = 0;
+    for (size_t i = 0; i < server->spool.lines.size; i++) {
+        unwritten += server->spool.lines.data[i] == '\n';
+    }
+    server->unwritten = unwritten;
+    report_losses(server, true);
+    if (unwritten > 0) {
+        (void)fprintf(stderr, "muster-feed: the last %llu syslog messages are lost: %s\n",
+                      (unsigned long long)unwritten, status.message);
     }
     return NULL;
 }
@@ -345,7 +475,7 @@ static struct status open_udp(struct door *door, const char *address)
     if (number < 0 || number > 65535 ||
         (uv_ip4_addr(host, (int)number, (struct sockaddr_in *)&numeric) != 0 &&
          uv_ip6_addr(host, (int)number, (struct sockaddr_in6 *)&numeric) != 0)) {
-        return fail(STATUS_INVALID, "%s is no numeric address and port", address);
+        return fail(STATUS_INVALID, "%s is not a numeric address and port", address);
     }
     int error = uv_udp_init(&door->server->loop, &door->udp);
     door->udp.data = door;
@@ -378,21 +508,28 @@ static struct status open_door(struct syslog_server *server, const char *text)
                   : listener_open_tcp(&server->loop, address, on_connection, door, &door->listener);
 }
 
+bool syslog_options_have_port(const struct syslog_options *options, bool is_tls)
+{
+    for (size_t i = 0; i < options->door_count; i++) {
+        if ((strncmp(options->doors[i], "tls:", 4) == 0) == is_tls) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static struct status open_all(struct syslog_server *server, const struct syslog_options *options,
                               const char *folder)
 {
     const struct gate_options one = {.sources_max = SYSLOG_CONNECTIONS_MAX,
                                      .open_max = SYSLOG_CONNECTIONS_OF_ONE_MAX,
                                      .burst = 1};
-    bool needs_tls = false;
-    struct status status = syslog_spool_open(folder, options->spool_size_max, &server->spool);
-    for (size_t i = 0; i < options->door_count; i++) {
-        needs_tls = needs_tls || strncmp(options->doors[i], "tls:", 4) == 0;
-    }
+    struct status status =
+        syslog_spool_open(folder, options->spool_size_max, options->disk_reserve, &server->spool);
     if (!failed(status)) {
         status = gate_create(&one, &server->gate);
     }
-    if (!failed(status) && needs_tls) {
+    if (!failed(status) && syslog_options_have_port(options, true)) {
         status = syslog_tls_create(options, &server->tls);
     }
     for (size_t i = 0; !failed(status) && i < options->door_count; i++) {
@@ -423,6 +560,7 @@ struct status syslog_server_start(const struct syslog_options *options, const ch
         return fail(STATUS_NO_MEMORY, "receive syslog");
     }
     server->spool.file = -1;
+    server->sync_file = -1;
     (void)uv_timer_init(&server->loop, &server->tick); /* These cannot fail, but for the first. */
     (void)uv_prepare_init(&server->loop, &server->turn);
     int error = uv_async_init(&server->loop, &server->stopper, on_stop);
@@ -437,14 +575,14 @@ struct status syslog_server_start(const struct syslog_options *options, const ch
         status = start_thread(server);
     }
     if (failed(status)) {
-        syslog_server_stop(server);
+        syslog_server_stop(server, &(struct syslog_counts){0});
         return status;
     }
     *out = server;
     return OK;
 }
 
-void syslog_server_stop(struct syslog_server *server)
+void syslog_server_stop(struct syslog_server *server, struct syslog_counts *out)
 {
     if (server == NULL) {
         return;
@@ -453,23 +591,22 @@ void syslog_server_stop(struct syslog_server *server)
         (void)uv_async_send(&server->stopper);
         (void)pthread_join(server->thread, NULL);
     } else {
-        on_stop(&server->stopper);
+        close_all(server);
         (void)uv_run(&server->loop, UV_RUN_DEFAULT);
     }
+    *out = (struct syslog_counts){
+        .messages = server->messages,
+        .drops = server->drops.count,
+        .cuts = server->cuts,
+        .broken = server->broken.count,
+        .refused = server->refused.count,
+        .unwritten = server->unwritten,
+    };
     (void)uv_loop_close(&server->loop);
     syslog_spool_close(&server->spool);
     tls_context_destroy(server->tls);
     gate_destroy(server->gate);
     free(server);
-}
-
-void syslog_server_counts(const struct syslog_server *server, struct syslog_counts *out)
-{
-    *out = (struct syslog_counts){
-        .messages = atomic_load(&server->messages),
-        .drops = atomic_load(&server->drops),
-        .cuts = atomic_load(&server->cuts),
-    };
 }
 
 bool syslog_server_is_full(const struct syslog_server *server)

@@ -10,13 +10,16 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "base/clock.h"
 
 #define PREFIX "syslog.@"
+#define NODE_RESERVE_DEFAULT_MIB 64 /* As in musterd. */
 
 /* Bytes of all files that are there. */
 static struct status measure(struct syslog_spool *spool)
@@ -37,21 +40,68 @@ static struct status measure(struct syslog_spool *spool)
     return OK;
 }
 
-struct status syslog_spool_open(const char *folder, uint64_t size_max, struct syslog_spool *out)
+/* The feed may not ask the node, and needs the number most while the node is down. */
+static uint64_t node_reserve(void)
 {
-    *out = (struct syslog_spool){.folder = folder, .size_max = size_max, .file = -1};
-    if (mkdir(folder, 0700) != 0 && errno != EEXIST) {
-        return fail_errno(errno, "make folder %s", folder);
+    char line[512];
+    char digits[8];
+    uint64_t mib = NODE_RESERVE_DEFAULT_MIB;
+    FILE *config = fopen(SYSLOG_NODE_CONFIG, "re");
+    while (config != NULL && fgets(line, sizeof(line), config) != NULL) {
+        if (sscanf(line, " disk_reserve_mib%*[ \t=\"']%7[0-9]", digits) == 1) {
+            mib = strtoull(digits, NULL, 10);
+        }
+    }
+    if (config != NULL) {
+        (void)fclose(config);
+    }
+    return mib << 20U;
+}
+
+struct status syslog_spool_open(const char *folder, uint64_t size_max, uint64_t reserve,
+                                struct syslog_spool *out)
+{
+    struct statvfs disk;
+    *out = (struct syslog_spool){
+        .folder = folder, .size_max = size_max, .reserve = reserve, .file = -1};
+    if ((mkdir(folder, 0700) != 0 && errno != EEXIST) || statvfs(folder, &disk) != 0) {
+        return fail_errno(errno, "create folder %s", folder);
+    }
+    if (reserve == SYSLOG_RESERVE_OF_NODE) {
+        uint64_t half = (uint64_t)disk.f_blocks * disk.f_frsize / 2;
+        uint64_t wanted = 2 * node_reserve();
+        out->reserve = wanted < half ? wanted : half;
     }
     return measure(out);
 }
 
+static void close_file(struct syslog_spool *spool)
+{
+    if (spool->file < 0) {
+        return;
+    }
+    if (fdatasync(spool->file) != 0) {
+        (void)fprintf(stderr, "muster-feed: %s\n",
+                      fail_errno(errno, "sync the spool %s", spool->folder).message);
+    }
+    close(spool->file);
+    spool->file = -1;
+}
+
 void syslog_spool_close(struct syslog_spool *spool)
 {
-    if (spool->file >= 0) {
-        close(spool->file);
-    }
+    close_file(spool);
     buffer_release(&spool->lines);
+}
+
+/* A new file's name must survive a power cut, too. Not every file system can sync a folder. */
+static void sync_folder(const char *path)
+{
+    int folder = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (folder >= 0) {
+        (void)fsync(folder);
+        close(folder);
+    }
 }
 
 /* Names rise, even if the clock is set back. */
@@ -71,9 +121,8 @@ static struct status begin_file(struct syslog_spool *spool)
     if (file < 0) {
         return fail_errno(errno, "create a file in %s", spool->folder);
     }
-    if (spool->file >= 0) {
-        close(spool->file);
-    }
+    close_file(spool);
+    sync_folder(spool->folder);
     spool->file = file;
     spool->file_size = 0;
     return OK;
@@ -82,29 +131,81 @@ static struct status begin_file(struct syslog_spool *spool)
 static struct status write_lines(struct syslog_spool *spool)
 {
     struct status status = OK;
-    if (spool->file < 0 || spool->file_size >= SYSLOG_FILE_SIZE) {
+    if (spool->file < 0 || (spool->file_size >= SYSLOG_FILE_SIZE && !spool->is_in_line)) {
         status = begin_file(spool);
     }
     if (failed(status)) {
         return status;
     }
-    ssize_t put = write(spool->file, spool->lines.data, spool->lines.size);
+    /* All or nothing, where the file system can promise it: half a line would be misread. */
+    bool fits = fallocate(spool->file, FALLOC_FL_KEEP_SIZE, (off_t)spool->file_size,
+                          (off_t)spool->lines.size) == 0 ||
+                (errno != ENOSPC && errno != EDQUOT);
+    ssize_t put = fits ? write(spool->file, spool->lines.data, spool->lines.size) : -1;
     if (put < 0) {
         return fail_errno(errno, "write to %s", spool->folder);
     }
     spool->size += (uint64_t)put;
     spool->file_size += (uint64_t)put;
+    spool->is_unsynced = true;
     buffer_consume(&spool->lines, (size_t)put);
-    return spool->lines.size == 0 ? OK : fail(STATUS_FULL, "no space left for %s", spool->folder);
+    spool->is_in_line = spool->lines.size > 0;
+    return spool->is_in_line ? fail_errno(ENOSPC, "write to %s", spool->folder) : OK;
+}
+
+static struct status check_reserve(const struct syslog_spool *spool)
+{
+    struct statvfs disk;
+    if (statvfs(spool->folder, &disk) != 0) {
+        return fail_errno(errno, "check the disk of %s", spool->folder);
+    }
+    return (uint64_t)disk.f_bavail * disk.f_frsize >= spool->reserve
+               ? OK
+               : fail(STATUS_FULL, "the disk of %s has less than %llu MiB free (--disk-reserve)",
+                      spool->folder, (unsigned long long)(spool->reserve >> 20U));
+}
+
+/* The last file may hold just the space that is missing. A new one with an empty line lets the
+ * reader remove it. A failure is retried with the next write. */
+static void release_last_file(struct syslog_spool *spool)
+{
+    bool holds_space = spool->file < 0 ? spool->size > 0 : spool->file_size > 1;
+    if (holds_space && failed(begin_file(spool))) {
+        return;
+    }
+    if (spool->file >= 0 && spool->file_size == 0 && write(spool->file, "\n", 1) == 1) {
+        spool->file_size = 1;
+        spool->size++;
+    }
 }
 
 struct status syslog_spool_write(struct syslog_spool *spool)
 {
     struct status status = spool->lines.size == 0 ? OK : write_lines(spool);
+    if (failed(status)) {
+        return status;
+    }
+    status = check_reserve(spool);
+    if (status.code == STATUS_FULL) {
+        release_last_file(spool);
+    }
     if (!failed(status) && spool->size > spool->size_max) {
         status = measure(spool);
     }
     return failed(status) || spool->size <= spool->size_max
                ? status
-               : fail(STATUS_FULL, "%s is full until the cluster takes more", spool->folder);
+               : fail(STATUS_FULL, "the spool %s is full (--spool-max)", spool->folder);
+}
+
+void syslog_spool_relax(struct syslog_spool *spool)
+{
+    spool->size_max = UINT64_MAX;
+    spool->reserve /= 2;
+}
+
+int syslog_spool_take_unsynced(struct syslog_spool *spool)
+{
+    int copy = spool->is_unsynced ? fcntl(spool->file, F_DUPFD_CLOEXEC, 0) : -1;
+    spool->is_unsynced = spool->is_unsynced && copy < 0;
+    return copy;
 }

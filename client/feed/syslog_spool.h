@@ -1,11 +1,14 @@
 /*
- * Where received syslog waits until the cluster has it: files in a folder, which is then read as any
+ * Where received syslog waits until the cluster has stored it: files in a folder, which is then read as any
  * folder that appliances push into.
  *
  *     syslog.@20260302T100000.123    up to SYSLOG_FILE_SIZE; then the next one is begun
  *
- * The reader removes the files that it is done with. That is all both sides know of each other. Belongs to
- * one thread.
+ * The reader removes the files that it is done with, but never the last one. That is all both sides
+ * know of each other. Belongs to one thread.
+ *
+ * The spool is full at its maximum size, and while its disk has less than the reserve free. What was
+ * received by then is still written, if the disk can take it.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -19,24 +22,41 @@
 #include "base/status.h"
 
 #define SYSLOG_FILE_SIZE (UINT64_C(8) << 20U) /* Bytes. */
+#define SYSLOG_RESERVE_OF_NODE UINT64_MAX
+#define SYSLOG_NODE_CONFIG "/etc/muster/musterd.conf"
 
 struct syslog_spool {
     const char *folder;
     uint64_t size_max; /* Bytes of all files. */
+    uint64_t reserve;  /* Bytes of the disk that stay free. */
     uint64_t size;     /* At most so many are there. */
     int file;          /* -1: none. */
     uint64_t file_size;
+    bool is_in_line;     /* The file ends within a line. */
+    bool is_unsynced;    /* Written to since syslog_spool_take_unsynced(). */
     uint64_t last_ms;    /* In the last file's name. */
     struct buffer lines; /* Not yet written. */
 };
 
-/* Make the folder if it is not there. Fails as fail_errno() says. */
-MUST_USE struct status syslog_spool_open(const char *folder, uint64_t size_max,
+/*
+ * Make the folder if it is not there. `reserve` may be SYSLOG_RESERVE_OF_NODE: twice the
+ * disk_reserve_mib of SYSLOG_NODE_CONFIG, where the node begins to warn, but at most half of the
+ * disk. Fails as fail_errno() says.
+ */
+MUST_USE struct status syslog_spool_open(const char *folder, uint64_t size_max, uint64_t reserve,
                                          struct syslog_spool *out);
+
+/* Syncs what was written. */
 void syslog_spool_close(struct syslog_spool *spool);
 
-/* Write `lines`. STATUS_FULL: no more must be taken until it succeeds. What the disk had no room for stays in
+/* Write `lines`. STATUS_FULL: no more must be taken until it succeeds. What the disk had no space for stays in
  * `lines`. Else as fail_errno() says. */
 MUST_USE struct status syslog_spool_write(struct syslog_spool *spool);
+
+/* For the last messages before the program stops: no maximum size, and half the reserve. */
+void syslog_spool_relax(struct syslog_spool *spool);
+
+/* A descriptor for the caller to sync and close, in any thread; -1 if there is nothing to sync. */
+int syslog_spool_take_unsynced(struct syslog_spool *spool);
 
 #endif

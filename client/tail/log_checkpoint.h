@@ -4,6 +4,9 @@
  * Written whole, to a temporary file that is synced and renamed, so that it is always either the
  * old or the new one. Sealed by a checksum: a damaged one is an error, not a fresh start.
  *
+ * The temporary file, "NAME.new", stays between saves with its disk space allocated, and the two
+ * files change places. So a checkpoint can be saved on a full disk.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef LOG_CHECKPOINT_H
@@ -32,10 +35,18 @@ struct log_file_identity {
 /* A file of a folder, as it was when we read to its end. */
 struct log_read_file {
     struct log_file_identity identity;
+    /* 0: the file was not read to its end yet. */
     uint64_t size;
     uint64_t mtime_ns;
-    uint64_t offset; /* Of its text, where it goes on if it grows: of a compressed file unpacked. */
-    bool stays;      /* It was not read, or not whole: it must not be removed. */
+    /* Where reading continues if the file grows; of a compressed file, in the unpacked text.
+     * 0 in a file that stays: a run with other options may be able to store it. */
+    uint64_t offset;
+    /* Not all of it is stored: it must not be removed. */
+    bool stays;
+
+    /* Not saved: sets of enum log_keep (log_folder.h). */
+    unsigned reasons;
+    unsigned reported;
 };
 
 struct log_checkpoint {

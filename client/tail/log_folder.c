@@ -6,6 +6,7 @@
  */
 #include "log_folder.h"
 
+#include <assert.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -58,33 +59,41 @@ static size_t place_of(const struct log_folder *folder, uint64_t device, uint64_
     return low;
 }
 
-static struct log_read_file *find(struct log_folder *folder, const struct stat *info)
+static struct log_read_file *find(struct log_folder *folder, uint64_t device, uint64_t inode)
 {
-    size_t place = place_of(folder, info->st_dev, info->st_ino);
+    size_t place = place_of(folder, device, inode);
     struct log_read_file *file = &folder->files[place];
-    return place < folder->count && file->identity.device == info->st_dev &&
-                   file->identity.inode == info->st_ino
+    return place < folder->count && file->identity.device == device && file->identity.inode == inode
                ? file
                : NULL;
 }
 
-struct status log_folder_note(struct log_folder *folder, const struct log_read_file *file)
+struct status log_folder_entry(struct log_folder *folder, const struct log_file_identity *identity,
+                               struct log_read_file **out)
 {
-    const struct log_file_identity *identity = &file->identity;
     size_t place = place_of(folder, identity->device, identity->inode);
     struct log_read_file *at = &folder->files[place];
-    bool is_known = place < folder->count && at->identity.device == identity->device &&
-                    at->identity.inode == identity->inode;
-    if (!is_known && folder->count == LOG_FOLDER_FILES_MAX) {
-        return fail(STATUS_FULL, "the folder has more than %d files: remove those that were read",
-                    LOG_FOLDER_FILES_MAX);
-    }
-    if (!is_known) {
+    if (find(folder, identity->device, identity->inode) == NULL) {
+        if (folder->count == LOG_FOLDER_FILES_MAX) {
+            return fail(STATUS_FULL,
+                        "the folder has more than %d files: remove those that were read",
+                        LOG_FOLDER_FILES_MAX);
+        }
         memmove(at + 1, at, (folder->count - place) * sizeof(*at));
         folder->count++;
+        *at = (struct log_read_file){0};
     }
-    *at = *file;
+    at->identity = *identity;
+    *out = at;
     return OK;
+}
+
+void log_folder_reset(struct log_folder *folder, const struct log_file_identity *identity)
+{
+    struct log_read_file *known = find(folder, identity->device, identity->inode);
+    if (known != NULL) {
+        *known = (struct log_read_file){.identity = known->identity};
+    }
 }
 
 /* ----------------------------------------------------------------------------------- the folder */
@@ -132,14 +141,44 @@ static bool is_needed(const struct look *look, const struct stat *info)
     return false;
 }
 
+static bool move_kept(int folder, const char *name)
+{
+    (void)mkdirat(folder, LOG_FOLDER_KEPT_NAME, 0770);
+    int kept =
+        openat(folder, LOG_FOLDER_KEPT_NAME, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+    if (kept < 0) {
+        return false;
+    }
+    bool is_moved = renameat2(folder, name, kept, name, RENAME_NOREPLACE) == 0;
+    close(kept);
+    return is_moved;
+}
+
 /* If it fails, the next look does it. A new file may get the inode at once, and begin with the same bytes:
  * nothing of that one has been read. */
 static void remove_read(const struct look *look, int folder, const char *name,
                         struct log_read_file *known, const struct stat *info)
 {
-    if (look->folder->options.removes && !known->stays && !is_needed(look, info) &&
-        unlinkat(folder, name, 0) == 0) {
+    if (!look->folder->options.removes || is_needed(look, info)) {
+        return;
+    }
+    bool is_gone = known->stays
+                       ? look->folder->count > LOG_FOLDER_KEPT_MAX && move_kept(folder, name)
+                       : unlinkat(folder, name, 0) == 0;
+    if (is_gone) {
         *known = (struct log_read_file){.identity = known->identity};
+    }
+}
+
+static void report_kept(const struct log_folder_options *options, const char *name,
+                        struct log_read_file *known)
+{
+    unsigned unreported = known->reasons & ~known->reported;
+    known->reported |= unreported;
+    for (unsigned reason = 1; options->on_kept != NULL && reason <= unreported; reason <<= 1U) {
+        if ((unreported & reason) != 0) {
+            options->on_kept(options->context, name, (enum log_keep)reason);
+        }
     }
 }
 
@@ -151,15 +190,20 @@ static void consider(struct look *look, int folder, const char *name)
         info.st_size == 0) {
         return;
     }
-    struct log_read_file *known = find(look->folder, &info);
+    struct log_read_file *known = find(look->folder, info.st_dev, info.st_ino);
     if (known != NULL) {
         look->seen[known - look->folder->files] = true;
     }
-    if (info.st_dev == look->current.st_dev && info.st_ino == look->current.st_ino) {
+    bool is_current = info.st_dev == look->current.st_dev && info.st_ino == look->current.st_ino;
+    bool is_read = known != NULL && known->size == (uint64_t)info.st_size &&
+                   known->mtime_ns == mtime_ns(&info);
+    if (known != NULL && (is_current || is_read)) {
+        report_kept(&look->folder->options, name, known);
+    }
+    if (is_current) {
         return;
     }
-    if (known != NULL && known->size == (uint64_t)info.st_size &&
-        known->mtime_ns == mtime_ns(&info)) {
+    if (is_read) {
         remove_read(look, folder, name, known, &info);
         return;
     }
@@ -204,7 +248,7 @@ static struct status look_through(struct look *look, DIR *folder)
 
 /* -------------------------------------------------------------------------------------- one file */
 
-static struct status kind_of(int file, enum log_kind *out)
+struct status log_folder_kind_of(int file, enum log_kind *out)
 {
     struct log_unpack *unpack = NULL;
     char *head = alloc_bytes(HEAD_SIZE);
@@ -225,35 +269,47 @@ static struct status kind_of(int file, enum log_kind *out)
     return status;
 }
 
+static bool is_log(enum log_kind kind)
+{
+    return kind == LOG_KIND_MAIL || kind == LOG_KIND_CEF || kind == LOG_KIND_ACCESS ||
+           kind == LOG_KIND_SCANNER;
+}
+
 /* Whether there is something to be read in a file that is whole; if not, it is noted. */
 static struct status judge(struct log_folder *folder, int file, const struct stat *info,
                            uint64_t *offset, bool *is_next)
 {
-    const struct log_read_file *known = find(folder, info);
-    struct log_read_file now = {.size = (uint64_t)info->st_size, .mtime_ns = mtime_ns(info)};
+    struct log_read_file *known = find(folder, info->st_dev, info->st_ino);
+    struct log_file_identity identity;
     enum log_kind kind = LOG_KIND_UNKNOWN;
-    *offset = 0;
-    *is_next = true;
-    if (known != NULL && log_identity_head_matches(file, &known->identity)) {
-        now = *known;
-        now.size = (uint64_t)info->st_size;
-        now.mtime_ns = mtime_ns(info);
-        *offset = known->offset;
-        *is_next = now.size > known->size;
+    if (known != NULL && !log_identity_head_matches(file, &known->identity)) {
+        /* Another file has got the inode. */
+        log_folder_reset(folder, &known->identity);
     }
-    struct status status =
-        *offset == 0 && folder->options.kind != LOG_KIND_UNKNOWN ? kind_of(file, &kind) : OK;
-    if (!failed(status) && kind != LOG_KIND_UNKNOWN && kind != folder->options.kind) {
-        folder->others++;
-        folder->other_kind = kind;
-        now.stays = true;
-        *is_next = false;
-    }
-    if (failed(status) || *is_next) {
+    *offset = known == NULL || known->size == 0 ? 0 : known->offset;
+    *is_next = known == NULL || (uint64_t)info->st_size > known->size;
+    struct status status = *offset == 0 && folder->options.kind != LOG_KIND_UNKNOWN
+                               ? log_folder_kind_of(file, &kind)
+                               : OK;
+    bool is_other = kind != LOG_KIND_UNKNOWN && kind != folder->options.kind;
+    if (failed(status) || (*is_next && !is_other)) {
         return status;
     }
-    status = log_identity_read(file, LOG_HEAD_SIZE_MAX, &now.identity);
-    return failed(status) ? status : log_folder_note(folder, &now);
+    *is_next = false;
+    status = log_identity_read(file, LOG_HEAD_SIZE_MAX, &identity);
+    status = failed(status) ? status : log_folder_entry(folder, &identity, &known);
+    if (failed(status)) {
+        return status;
+    }
+    assert(known != NULL);
+    known->size = (uint64_t)info->st_size;
+    known->mtime_ns = mtime_ns(info);
+    if (is_other) {
+        folder->others++;
+        known->stays = true;
+        known->reasons |= is_log(kind) ? LOG_KEEP_OTHER_FORMAT : LOG_KEEP_NO_LOG;
+    }
+    return OK;
 }
 
 static bool is_being_written(const struct stat *info)

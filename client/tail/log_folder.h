@@ -5,6 +5,11 @@
  * last change. It is whole when it did not change for LOG_FOLDER_QUIET_MS; those after it wait for it. If
  * it grows all the same, what came is read later. Files of another kind of log are left out.
  *
+ * A file is removed only if it was read to its end, lies before the checkpoint, and has no reason
+ * to be kept (enum log_keep). Each kept file is reported once a run for each reason. Kept files
+ * must not use up LOG_FOLDER_FILES_MAX: beyond LOG_FOLDER_KEPT_MAX files they are moved into the
+ * subfolder LOG_FOLDER_KEPT_NAME, which is not read.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef LOG_FOLDER_H
@@ -14,11 +19,31 @@
 #include "parse/log_kind.h"
 
 #define LOG_FOLDER_QUIET_MS 5000
+#define LOG_FOLDER_KEPT_MAX (LOG_FOLDER_FILES_MAX / 2)
+#define LOG_FOLDER_KEPT_NAME "kept"
+
+/* Why not all of a file is stored. */
+enum log_keep {
+    LOG_KEEP_EARLIER = 1 << 0, /* An earlier run found a reason. */
+    LOG_KEEP_OTHER_FORMAT = 1 << 1,
+    LOG_KEEP_NO_LOG = 1 << 2,
+    LOG_KEEP_UNKNOWN_LINES = 1 << 3,
+    LOG_KEEP_NO_SERIAL = 1 << 4,
+    LOG_KEEP_REJECTED = 1 << 5,
+    LOG_KEEP_CUT = 1 << 6,        /* Compressed, and truncated or damaged. */
+    LOG_KEEP_UNFINISHED = 1 << 7, /* It ends within a line: its upload may continue. */
+};
 
 struct log_folder_options {
     enum log_kind kind; /* Of the files to be read; LOG_KIND_UNKNOWN: all of them. */
     bool removes;       /* Files that nobody needs any more. */
     bool is_live; /* Files are only ever appended to, and one after the other: nothing waits. */
+    bool ignores_unknown_lines; /* They are no reason to keep a log. */
+    bool has_serials;           /* Files that were kept for lack of one are read again. */
+
+    /* `name` is printable. May be NULL. */
+    void (*on_kept)(void *context, const char *name, enum log_keep reason);
+    void *context;
 };
 
 /* An open file, and where in its text to begin. */
@@ -31,18 +56,26 @@ struct log_folder {
     struct log_folder_options options;
     bool waits;      /* A file is still being written. */
     uint64_t others; /* Files of other kinds, left out. */
-    enum log_kind other_kind;
 
     struct log_read_file files[LOG_FOLDER_FILES_MAX]; /* By device and inode. */
     size_t count;
 };
 
-/* A file was read to its end. STATUS_FULL if there are more than LOG_FOLDER_FILES_MAX of them. */
-MUST_USE struct status log_folder_note(struct log_folder *folder, const struct log_read_file *file);
+/* The entry of a file, which is added if there is none. STATUS_FULL if there are more than
+ * LOG_FOLDER_FILES_MAX of them. `*out` is valid until the next call on the folder. */
+MUST_USE struct status log_folder_entry(struct log_folder *folder,
+                                        const struct log_file_identity *identity,
+                                        struct log_read_file **out);
+
+/* Count a file as not read, if it has an entry. */
+void log_folder_reset(struct log_folder *folder, const struct log_file_identity *identity);
+
+/* What the first lines of an open file are. Moves the offset of the open file. */
+MUST_USE struct status log_folder_kind_of(int file, enum log_kind *out);
 
 /*
  * Open the file to be read after the open file `current`, if there is one now. The `needed` files may have to
- * be read again, and stay. Fails as log_folder_note() does, or as fail_errno() says.
+ * be read again, and stay. Fails as log_folder_entry() does, or as fail_errno() says.
  */
 MUST_USE struct status log_folder_next(struct log_folder *folder, const struct log_files *files,
                                        int current, const struct log_file_identity *needed,

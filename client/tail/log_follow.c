@@ -34,6 +34,7 @@ struct segment {
     struct log_file_identity identity;
     uint64_t base;  /* Stream position of the file's first byte; wraps for the first one. */
     uint64_t begin; /* Of the first byte that was read here: not the same where a file had grown. */
+    enum log_kind kind; /* Of a file in a folder. */
 };
 
 struct log_follow {
@@ -105,6 +106,9 @@ static struct status begin_segment(struct log_follow *follow, int file, uint64_t
     }
     struct segment next = {0};
     struct status status = log_identity_read(file, LOG_HEAD_SIZE_MAX, &next.identity);
+    if (!failed(status) && follow->folder != NULL) {
+        status = log_folder_kind_of(file, &next.kind);
+    }
     if (!failed(status)) {
         status = log_unpack_open(file, &unpack);
     }
@@ -152,6 +156,15 @@ static bool is_live(const struct log_follow *follow)
            ours.st_ino == live.st_ino;
 }
 
+static size_t list_held(const struct log_follow *follow,
+                        struct log_file_identity out[LOG_CHECKPOINT_FILES_MAX])
+{
+    for (size_t i = 0; i < follow->segment_count; i++) {
+        out[i] = follow->segments[i].identity;
+    }
+    return follow->segment_count;
+}
+
 /* The file after the one that is read to its end, -1 if there is none yet, and where it begins. */
 static struct status next_file(struct log_follow *follow, struct log_folder_file *out)
 {
@@ -170,14 +183,11 @@ static struct status next_file(struct log_follow *follow, struct log_folder_file
     if (is_live(follow)) {
         return OK;
     }
-    for (size_t i = 0; i < follow->segment_count; i++) {
-        known[i] = follow->segments[i].identity;
-    }
+    size_t count = list_held(follow, known);
     if (follow->folder != NULL) {
-        return log_folder_next(follow->folder, &follow->files, follow->file, known,
-                               follow->segment_count, out);
+        return log_folder_next(follow->folder, &follow->files, follow->file, known, count, out);
     }
-    int file = log_files_next(&follow->files, follow->file, known, follow->segment_count);
+    int file = log_files_next(&follow->files, follow->file, known, count);
     struct stat info;
     if (file >= 0 && fstat(file, &info) == 0 && info.st_size == 0) {
         close(file); /* Whoever writes the log may not have moved on to it yet. */
@@ -190,18 +200,89 @@ static struct status next_file(struct log_follow *follow, struct log_folder_file
 /* A folder remembers which of its files were read to their end, as they were before that was seen. */
 static struct status leave_file(struct log_follow *follow, const struct stat *before)
 {
-    struct log_read_file file = {
-        .identity = last_segment(follow)->identity,
-        .size = (uint64_t)before->st_size,
-        .mtime_ns =
-            (uint64_t)before->st_mtim.tv_sec * 1000000000U + (uint64_t)before->st_mtim.tv_nsec,
-        .offset = follow->offset,
-        .stays = follow->unpack != NULL && log_unpack_is_cut(follow->unpack),
-    };
-    follow->cuts += file.stays;
-    return follow->folder == NULL || !S_ISREG(before->st_mode)
-               ? OK
-               : log_folder_note(follow->folder, &file);
+    const unsigned of_the_end = LOG_KEEP_CUT | LOG_KEEP_UNFINISHED;
+    struct log_read_file *file = NULL;
+    bool is_cut = follow->unpack != NULL && log_unpack_is_cut(follow->unpack);
+    follow->cuts += is_cut;
+    if (follow->folder == NULL || !S_ISREG(before->st_mode)) {
+        return OK;
+    }
+    struct status status = log_folder_entry(follow->folder, &last_segment(follow)->identity, &file);
+    if (failed(status)) {
+        return status;
+    }
+    file->size = (uint64_t)before->st_size;
+    file->mtime_ns =
+        (uint64_t)before->st_mtim.tv_sec * 1000000000U + (uint64_t)before->st_mtim.tv_nsec;
+    file->offset = file->stays && file->offset == 0 ? 0 : follow->offset;
+    file->reasons &= ~of_the_end;
+    if (is_cut) {
+        file->reasons |= LOG_KEEP_CUT;
+    } else if (follow->in_line && !follow->folder->options.is_live) {
+        file->reasons |= LOG_KEEP_UNFINISHED;
+    }
+    file->stays = file->reasons != 0;
+    return OK;
+}
+
+static struct status keep_file(struct log_folder *folder, const struct segment *segment,
+                               enum log_keep reason)
+{
+    struct log_read_file *file = NULL;
+    if (reason == LOG_KEEP_UNKNOWN_LINES && segment->kind == LOG_KIND_UNKNOWN) {
+        reason = LOG_KEEP_NO_LOG;
+    }
+    if (reason == LOG_KEEP_UNKNOWN_LINES && folder->options.ignores_unknown_lines) {
+        return OK;
+    }
+    struct status status = log_folder_entry(folder, &segment->identity, &file);
+    if (failed(status)) {
+        return status;
+    }
+    if (reason == LOG_KEEP_NO_SERIAL) {
+        file->offset = 0;
+    } else if (!file->stays && file->offset == 0) {
+        /* Any offset but 0; leave_file() sets the true one. */
+        file->offset = 1;
+    }
+    file->stays = true;
+    file->reasons |= reason;
+    return OK;
+}
+
+struct status log_follow_keep(struct log_follow *follow, uint64_t first, uint64_t last,
+                              enum log_keep reason)
+{
+    struct status status = OK;
+    /* The spool would fill up: anybody can send a line that is not understood. */
+    if (follow->folder == NULL || follow->folder->options.is_live) {
+        return OK;
+    }
+    for (size_t i = 0; !failed(status) && i < follow->segment_count; i++) {
+        const struct segment *segment = &follow->segments[i];
+        uint64_t end =
+            i + 1 < follow->segment_count ? segment[1].begin : log_follow_position(follow);
+        if (segment->begin < end && segment->begin <= last && first < end) {
+            status = keep_file(follow->folder, segment, reason);
+        }
+    }
+    return status;
+}
+
+struct status log_follow_sweep(struct log_follow *follow)
+{
+    struct log_file_identity held[LOG_CHECKPOINT_FILES_MAX];
+    struct log_folder_file next = {.file = -1};
+    if (follow->folder == NULL) {
+        return OK;
+    }
+    size_t count = list_held(follow, held);
+    struct status status =
+        log_folder_next(follow->folder, &follow->files, follow->file, held, count, &next);
+    if (next.file >= 0) {
+        close(next.file);
+    }
+    return status;
 }
 
 /* ------------------------------------------------------------------------------------- reading */
@@ -299,11 +380,8 @@ struct status log_follow_save(struct log_follow *follow, uint64_t position, stru
     if (follow->checkpoint_path[0] == '\0') {
         return OK;
     }
-    for (size_t i = 0; i < follow->segment_count; i++) {
-        files[i] = follow->segments[i].identity;
-    }
     struct log_checkpoint checkpoint = {
-        .files = {.items = files, .count = follow->segment_count},
+        .files = {.items = files, .count = list_held(follow, files)},
         .offset = position - follow->segments[0].base,
         .context = context,
     };
@@ -350,16 +428,38 @@ static struct status open_live(struct log_follow *follow)
     return OK;
 }
 
+static bool is_same_file(const struct log_file_identity *one, const struct log_file_identity *other)
+{
+    return one->device == other->device && one->inode == other->inode;
+}
+
+/* The files after the checkpoint's first one count as not read. Otherwise a checkpoint that is
+ * saved before they are read again would say that they are stored. */
+static void resume_folder(struct log_folder *folder, const struct log_checkpoint *checkpoint)
+{
+    const struct log_file_identity *held = checkpoint->files.items;
+    const struct log_read_file *read = checkpoint->read.items;
+    folder->count = checkpoint->read.count;
+    for (size_t i = 0; i < folder->count; i++) {
+        folder->files[i] = read[i];
+        folder->files[i].reasons = read[i].stays ? LOG_KEEP_EARLIER : 0;
+        folder->files[i].reported = 0;
+    }
+    for (size_t i = 1; i < checkpoint->files.count; i++) {
+        if (!is_same_file(&held[i], &held[0])) {
+            log_folder_reset(folder, &held[i]);
+        }
+    }
+}
+
 /* Go to where the checkpoint says; if its file is gone, to the oldest one of those after it that is
  * there, or to the live one's beginning. */
 static struct status resume(struct log_follow *follow, const struct log_checkpoint *checkpoint)
 {
     const struct log_file_identity *files = checkpoint->files.items;
     bool is_unread = follow->folder != NULL && files[0].head_size == 0; /* /dev/null */
-    if (follow->folder != NULL && checkpoint->read.count > 0) {
-        memcpy(follow->folder->files, checkpoint->read.items,
-               checkpoint->read.count * sizeof(follow->folder->files[0]));
-        follow->folder->count = checkpoint->read.count;
+    if (follow->folder != NULL) {
+        resume_folder(follow->folder, checkpoint);
     }
     follow->successor_count = checkpoint->files.count - 1;
     memcpy(follow->successors, files + 1, follow->successor_count * sizeof(*files));
@@ -403,6 +503,18 @@ static struct status open_at(struct log_follow *follow, const char *checkpoint_p
     return status;
 }
 
+/* The open file is the first of the stream. */
+static struct status begin_stream(struct log_follow *follow)
+{
+    struct segment *first = &follow->segments[0];
+    follow->segment_count = 1;
+    struct status status = log_identity_read(follow->file, LOG_HEAD_SIZE_MAX, &first->identity);
+    if (!failed(status) && follow->folder != NULL) {
+        status = log_folder_kind_of(follow->file, &first->kind);
+    }
+    return failed(status) ? status : log_unpack_open(follow->file, &follow->unpack);
+}
+
 static struct status open_all(struct log_follow *follow, const char *path,
                               const char *checkpoint_path, struct buffer *context)
 {
@@ -415,14 +527,7 @@ static struct status open_all(struct log_follow *follow, const char *path,
     if (!failed(status)) {
         status = open_at(follow, checkpoint_path, context);
     }
-    if (!failed(status)) {
-        status = log_unpack_open(follow->file, &follow->unpack);
-    }
-    if (!failed(status)) {
-        follow->segment_count = 1;
-        status = log_identity_read(follow->file, LOG_HEAD_SIZE_MAX, &follow->segments[0].identity);
-    }
-    return status;
+    return failed(status) ? status : begin_stream(follow);
 }
 
 struct status log_follow_open(const char *path, const char *checkpoint_path, struct buffer *context,
@@ -448,12 +553,39 @@ void log_follow_series(struct log_follow *follow)
     follow->in_series = follow->in_series || follow->files.is_series;
 }
 
-bool log_follow_choose(struct log_follow *follow, const struct log_folder_options *options)
+bool log_follow_is_folder(const struct log_follow *follow)
 {
-    if (follow->folder != NULL) {
-        follow->folder->options = *options;
-    }
     return follow->folder != NULL;
+}
+
+/* Forget the checkpoint's position: all files that are not read come in their order. */
+static struct status rewind_folder(struct log_follow *follow)
+{
+    log_unpack_close(follow->unpack);
+    close(follow->file);
+    follow->unpack = NULL;
+    follow->offset = 0;
+    follow->successor_count = 0;
+    struct status status = open_live(follow);
+    return failed(status) ? status : begin_stream(follow);
+}
+
+struct status log_follow_choose(struct log_follow *follow, const struct log_folder_options *options)
+{
+    struct log_folder *folder = follow->folder;
+    bool rewinds = false;
+    if (folder == NULL) {
+        return OK;
+    }
+    folder->options = *options;
+    for (size_t i = 0; options->has_serials && i < folder->count; i++) {
+        const struct log_read_file *file = &folder->files[i];
+        if (file->stays && file->offset == 0) {
+            rewinds = rewinds || is_same_file(&file->identity, &follow->segments[0].identity);
+            log_folder_reset(folder, &file->identity);
+        }
+    }
+    return rewinds ? rewind_folder(follow) : OK;
 }
 
 bool log_follow_waits(const struct log_follow *follow)

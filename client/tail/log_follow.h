@@ -58,9 +58,20 @@ void log_follow_close(struct log_follow *follow); /* Takes NULL. Saves nothing. 
  */
 void log_follow_series(struct log_follow *follow);
 
-/* How to read the log if it is a folder; to be said before the first read. False if it is none: then nothing
- * happens. */
-bool log_follow_choose(struct log_follow *follow, const struct log_folder_options *options);
+bool log_follow_is_folder(const struct log_follow *follow);
+
+/* How to read the log if it is a folder, else nothing happens. To be called before the first read.
+ * Fails as fail_errno() says. */
+MUST_USE struct status log_follow_choose(struct log_follow *follow,
+                                         const struct log_folder_options *options);
+
+/* The bytes of the stream from `first` to `last` are not all stored: the files of a folder that
+ * hold them must stay. `first` must not lie before the checkpoint. Fails as log_folder_entry(). */
+MUST_USE struct status log_follow_keep(struct log_follow *follow, uint64_t first, uint64_t last,
+                                       enum log_keep reason);
+
+/* Report and remove files of a folder as a read does, without reading. */
+MUST_USE struct status log_follow_sweep(struct log_follow *follow);
 
 /* Whether the next file of a folder is still being written. */
 bool log_follow_waits(const struct log_follow *follow);
@@ -77,7 +88,8 @@ uint64_t log_follow_position(const struct log_follow *follow);
 MUST_USE struct status log_follow_read(struct log_follow *follow, struct slice *out);
 
 /* Remember that reading must go on at `position`, which must not be before that of the last call.
- * Nothing happens if there is no checkpoint file. */
+ * Nothing is written if there is no checkpoint file. Earlier files may be removed even if writing
+ * fails: on a full disk, that is what makes the next call succeed. */
 MUST_USE struct status log_follow_save(struct log_follow *follow, uint64_t position,
                                        struct slice context);
 

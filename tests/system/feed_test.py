@@ -13,6 +13,7 @@ import gzip
 import json
 import os
 import random
+import re
 import shutil
 import signal
 import socket
@@ -27,6 +28,7 @@ import time
 from muster_cluster import Share
 
 DEADLINE_S = 90
+INVALID_MID = 666666666  # The node refuses a record with it.
 
 
 class Reader:
@@ -132,6 +134,8 @@ class Node:
                 return [[8, "outbox full"], None]
             if kind < 0.25:
                 return "hang up"
+            if any(record["mid"] == INVALID_MID for record in params["records"]):
+                return [[1, "not a record"], None]
             accepted, duplicates = self.store(params["records"])
             if kind < 0.35:
                 return "hang up"  # Stored, but nobody hears of it.
@@ -171,6 +175,14 @@ def terminate(process: subprocess.Popen, node: Node) -> None:
         node.trouble = False
     wait_until("an answer", lambda: catches() and not node.owes_answer, process)
     process.send_signal(signal.SIGTERM)
+
+
+def message(mid: int) -> bytes:
+    """A whole message of a mail log, each at a time of its own."""
+    at = time.strftime("%a %b %e %H:%M:%S %Y", time.gmtime(1767323045 + mid % 1000 * 60))
+    return "".join(f"{at} Info: {line}\n" for line in (
+        f"Start MID {mid} ICID 0", f"MID {mid} ICID 0 From: <a@example.com>",
+        f"Message finished MID {mid} done")).encode()
 
 
 class Test:
@@ -290,7 +302,7 @@ class Test:
                 process.kill()
                 process.wait()
         wait_until("all pushed records", lambda: len(node.records) >= expected, process)
-        wait_until("the removal", lambda: len(os.listdir(self.path("pushed"))) == 3, process)
+        wait_until("the removal", lambda: sum("@" in name for name in os.listdir(self.path("pushed"))) == 1, process)
         terminate(process, node)
         check(process.wait(DEADLINE_S) == 0, f"exit {process.returncode} after SIGTERM")
         self.books(node, {"records": expected, "complete": complete})
@@ -330,10 +342,11 @@ class Test:
                 stream.sendall(first + open_for_ever + filler * 1000 + last)
         sender = threading.Thread(target=send)
         sender.start()
-        check(b"waits" in process.stderr.readline(), "a full spool was not told")
+        told = (line for line in process.stderr if b"refused; the last" not in line and b"waiting:" not in line)
+        check(b"waits" in next(told), "a full spool was not told")
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as datagrams:
             datagrams.sendto(b"<166>lost", ("127.0.0.1", ports["udp"]))
-        check(b"1 syslog messages over UDP were dropped" in process.stderr.readline(), "a loss was not told")
+        check(b"1 syslog messages over UDP were dropped" in next(told), "a loss was not told")
         check(sender.is_alive(), "50 MB fit into 16")
         threading.Thread(target=process.stderr.read, daemon=True).start()
         node = Node(self.path("socket"), False)
@@ -433,12 +446,78 @@ class Test:
                                  ("CEF", b"CEF:0|Cisco|C390|14|X|Y|5|a=b\n", ()),
                                  ("carriage returns", two.replace(b"\n", b"\r"), ()),
                                  ("--format cef", "CEF:0|Cisco|C390|14|X|Y|5|a=b\n".encode("utf-16"), ()),
+                                 ("truncated", gzip.compress(b"".join(map(message, range(1, 99))))[:-20],
+                                  ("--serial", "S")),
+                                 ("unknown kind", b"Notes\n\nCall the vendor.\n\n", ()),
                                  ("unknown kind", b"name,value\na,1\n", ()), ("esa2", two, ("--serial", "S"))]:
             with open(self.path("other"), "wb") as file:
                 file.write(data)
             done = subprocess.run([self.feed, "--dry-run", *args, self.path("other")], capture_output=True,
                                   timeout=DEADLINE_S, check=False)
             check(done.returncode == 7 and word in done.stderr.decode(), f"{word}: {done}")
+
+    def push(self, folder: str, files: dict[str, bytes]) -> None:
+        """Old enough to be read at once, and in this order."""
+        os.makedirs(self.path(folder), exist_ok=True)
+        for age, (name, data) in enumerate(files.items(), 1):
+            with open(self.path(f"{folder}/{name}"), "wb") as file:
+                file.write(data)
+            os.utime(file.name, (age, age))
+
+    def remove(self, folder: str, *args: str) -> tuple[int, list[str], dict[str, str]]:
+        """Exit code of a run with --remove, the files that are left, and what it says of each."""
+        done = subprocess.run(self.command(folder, "--remove", "--state", self.path(folder + ".state"), *args),
+                              capture_output=True, text=True, timeout=DEADLINE_S, check=False)
+        return (done.returncode, sorted(os.listdir(self.path(folder))),
+                dict(re.findall(r"/([^/]+) is not removed: (.*)", done.stderr)))
+
+    def kept(self) -> None:
+        """Only files of which everything is stored are removed; the others are named, by every run."""
+        node = Node(self.path("socket"), False)
+        reasons = {"notes": "not a log", "auth": "not a log", "binary": "not a log", "cef": "another format",
+                   "strange": "not understood", "cut": "truncated", "unfinished": "incomplete", "invalid": "refused"}
+        self.push("mixed", {
+            "whole": message(1), "notes": b"Call the vendor.\n", "binary": b"\x7fELF\0\0\1\n",
+            "auth": b"Jan  2 03:04:05 host sshd[7]: Accepted publickey for ann\n",
+            "cef": b"CEF:0|Cisco|C390|14|X|Y|5|a=b\n", "strange": message(2) + b"???\n" + message(3),
+            "cut": gzip.compress(message(4))[:-4], "unfinished": message(5)[:-1], "whole2": message(6),
+            "invalid": message(INVALID_MID), "last": message(700)})
+        options = ("--serial", "S", "--serial", "host=H", "--batch", "1")
+        code, left, said = self.remove("mixed", *options)
+        check((code, left) == (7, sorted([*reasons, "last"])), f"exit {code}, left {left}")
+        check(all(word in said.get(name, "") for name, word in reasons.items()), f"{said}")
+        _, left, said = self.remove("mixed", *options)
+        check(left == sorted([*reasons, "last"]) and sorted(said) == sorted(reasons), f"again: {left}, {said}")
+
+        self.push("lenient", {"strange": message(11) + b"???\n", "notes": b"Call the vendor.\n", "last": message(12)})
+        check(self.remove("lenient", "--serial", "S", "--remove-unknown")[:2] == (7, ["last", "notes"]), "lenient")
+
+        node.records.clear()
+        self.push("nameless", {name: message(mid) for mid, name in enumerate("abc", 21)})
+        for _ in range(2):
+            _, left, said = self.remove("nameless")
+            check(left == sorted(said) == list("abc") and not node.records, f"without a serial: {left}, {said}")
+        check(self.remove("nameless", "--serial", "S") == (0, ["c"], {}), "with a serial")
+        check(sorted(key[1] for key in node.records) == [21, 22, 23], f"{list(node.records)}")
+        self.push(".", {"one": message(INVALID_MID)})
+        check(self.run("one", "--serial", "S")[0] == 3, "a refused record is no success")
+        os.unlink(self.path("socket"))
+
+    def options(self) -> None:
+        """Security options that would have no effect are refused; MUSTER_SOCKET is obeyed."""
+        self.push(".", {"one": message(1)})
+        for word, *args in [("tls:PORT", "--listen=tcp:127.0.0.1:0", "--listen-ca=ca"),
+                            ("tls:PORT", "--listen=udp:127.0.0.1:0", "--listen-certificate=c", "--listen-key=k"),
+                            ("tls:PORT", "--listen-ca=ca"), ("--address", "--ca=ca"),
+                            ("--address", "--certificate=c", "--key=k"),
+                            ("no-file", "--address=127.0.0.1:0", "--certificate=no-file", "--key=no-file")]:
+            done = subprocess.run(self.command("one", *args), capture_output=True, text=True, timeout=DEADLINE_S,
+                                  check=False)
+            check(done.returncode == 2 and word in done.stderr, f"{done}")
+        node = Node(self.path("other.socket"), False)
+        subprocess.run([self.feed, "-q", "--serial", "S", self.path("one")], timeout=DEADLINE_S, check=True,
+                       env=dict(os.environ, MUSTER_SOCKET=self.path("other.socket")))
+        check(len(node.records) == 1, "MUSTER_SOCKET")
 
 
 def main():
@@ -450,6 +529,8 @@ def main():
         test.nobody_there()
         test.shown()
         test.other_files()
+        test.kept()
+        test.options()
         test.followed()
         test.pushed()
         test.listened()

@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -62,15 +63,21 @@ static void write_packed(const struct place *place, const char *name, struct sli
           0);
 }
 
-static struct log_follow *open_folder(const struct place *place, bool removes)
+static struct log_follow *open_with(const struct place *place,
+                                    const struct log_folder_options *options)
 {
     struct log_follow *follow = NULL;
     struct buffer context = {0};
     CHECK_OK(log_follow_open(place->folder, place->checkpoint, &context, &follow));
-    const struct log_folder_options options = {.kind = LOG_KIND_MAIL, .removes = removes};
-    CHECK(log_follow_choose(follow, &options));
+    CHECK_OK(log_follow_choose(follow, options));
     buffer_release(&context);
     return follow;
+}
+
+static struct log_follow *open_folder(const struct place *place, bool removes)
+{
+    return open_with(place,
+                     &(struct log_folder_options){.kind = LOG_KIND_MAIL, .removes = removes});
 }
 
 /* Everything there is now, as one text. */
@@ -255,6 +262,108 @@ static void test_inode_used_again(void **state)
     scratch_remove(place.folder);
 }
 
+static void on_kept(void *context, const char *name, enum log_keep reason)
+{
+    CHECK(buffer_print(context, "%s:%d ", name, (int)reason));
+}
+
+/* The lost line lies before the checkpoint, in a file that was not read to its end. */
+static void test_kept_across_restart(void **state)
+{
+    (void)state;
+    struct place place;
+    struct buffer named = {0};
+    const struct log_folder_options options = {
+        .kind = LOG_KIND_MAIL, .removes = true, .on_kept = on_kept, .context = &named};
+    place_make(&place);
+    write_file(&place, FIRST, slice_of("?\n" LINE("Start MID 1 ICID 1")), 100);
+    struct log_follow *follow = open_with(&place, &options);
+    check_reads(follow, "?\n" LINE("Start MID 1 ICID 1"));
+    CHECK_OK(log_follow_keep(follow, 0, 0, LOG_KEEP_UNKNOWN_LINES));
+    save_all(follow);
+    log_follow_close(follow);
+
+    write_file(&place, SECOND, slice_of("two\n"), 100);
+    write_file(&place, THIRD, slice_of("three\n"), 100);
+    follow = open_with(&place, &options);
+    check_reads(follow, "two\nthree\n");
+    save_all(follow);
+    check_reads(follow, "");
+    CHECK(exists(&place, FIRST) && !exists(&place, SECOND));
+    CHECK_SLICE(buffer_slice(&named), slice_of(FIRST ":1 "));
+    log_follow_close(follow);
+    buffer_release(&named);
+    scratch_remove(place.folder);
+}
+
+/* The second run saves a checkpoint and is killed before it has come to the second file again. */
+static void test_two_crashes(void **state)
+{
+    (void)state;
+    struct place place;
+    struct slice chunk;
+    place_make(&place);
+    write_file(&place, FIRST, slice_of("one\n"), 100);
+    write_file(&place, SECOND, slice_of("two\n"), 100);
+    write_file(&place, THIRD, slice_of("three\n"), 100);
+    struct log_follow *follow = open_folder(&place, true);
+    check_reads(follow, "one\ntwo\nthree\n");
+    CHECK_OK(log_follow_save(follow, 0, slice_of("context")));
+    log_follow_close(follow);
+
+    follow = open_folder(&place, true);
+    CHECK_OK(log_follow_read(follow, &chunk));
+    save_all(follow);
+    log_follow_close(follow);
+
+    follow = open_folder(&place, true);
+    check_reads(follow, "two\nthree\n");
+    log_follow_close(follow);
+    scratch_remove(place.folder);
+}
+
+static int compare_inodes(const void *left, const void *right)
+{
+    uint64_t one = ((const struct log_read_file *)left)->identity.inode;
+    uint64_t other = ((const struct log_read_file *)right)->identity.inode;
+    return (one > other) - (one < other);
+}
+
+static void test_too_many_kept(void **state)
+{
+    (void)state;
+    struct place place;
+    struct log_follow *follow = NULL;
+    struct arena arena = {0};
+    struct log_file_identity none = {0};
+    struct log_read_file *files = arena_alloc(&arena, LOG_FOLDER_KEPT_MAX + 1, sizeof(*files));
+    place_make(&place);
+    int folder = open(place.folder, O_RDONLY | O_DIRECTORY);
+    for (size_t i = 0; i <= LOG_FOLDER_KEPT_MAX; i++) {
+        char name[16];
+        struct stat info;
+        (void)snprintf(name, sizeof(name), "%zu", i);
+        write_file(&place, name, slice_of("?"), 100);
+        CHECK(fstatat(folder, name, &info, 0) == 0);
+        files[i] = (struct log_read_file){.identity = {.device = info.st_dev, .inode = info.st_ino},
+                                          .size = 1,
+                                          .mtime_ns = UINT64_C(100000000000),
+                                          .offset = 1,
+                                          .stays = true};
+    }
+    qsort(files, LOG_FOLDER_KEPT_MAX + 1, sizeof(*files), compare_inodes);
+    const struct log_checkpoint checkpoint = {.files = {&none, 1},
+                                              .read = {files, LOG_FOLDER_KEPT_MAX + 1}};
+    CHECK_OK(log_checkpoint_save(place.checkpoint, &checkpoint));
+    follow = open_folder(&place, true);
+    check_reads(follow, "");
+    CHECK(!exists(&place, "7") && exists(&place, LOG_FOLDER_KEPT_NAME "/7"));
+    log_follow_close(follow);
+    close(folder);
+    arena_release(&arena);
+    scratch_remove(place.folder);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -264,6 +373,9 @@ int main(void)
         cmocka_unit_test(test_bomb),
         cmocka_unit_test(test_other_kinds_and_removal),
         cmocka_unit_test(test_inode_used_again),
+        cmocka_unit_test(test_kept_across_restart),
+        cmocka_unit_test(test_two_crashes),
+        cmocka_unit_test(test_too_many_kept),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

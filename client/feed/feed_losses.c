@@ -1,0 +1,83 @@
+/*
+ * Finding and reporting what was not stored.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "feed_losses.h"
+
+#include <stdio.h>
+
+static const char *explain(enum log_keep reason)
+{
+    switch (reason) {
+    case LOG_KEEP_EARLIER:
+        return "an earlier run did not store all of it; `muster-feed --dry-run FILE` shows why";
+    case LOG_KEEP_OTHER_FORMAT: return "it is a log of another format; see --format";
+    case LOG_KEEP_NO_LOG: return "it is not a log that muster-feed can read";
+    case LOG_KEEP_UNKNOWN_LINES:
+        return "some of its lines were not understood; see --remove-unknown";
+    case LOG_KEEP_NO_SERIAL: return "it has lines without a serial number; restart with --serial";
+    case LOG_KEEP_REJECTED: return "the cluster refused a record that may come from it";
+    case LOG_KEEP_CUT: return "it is compressed, and truncated or damaged";
+    case LOG_KEEP_UNFINISHED: return "its last line is incomplete";
+    }
+    return "not all of it is stored";
+}
+
+void feed_losses_report(void *context, const char *name, enum log_keep reason)
+{
+    const unsigned only_for_removal =
+        LOG_KEEP_EARLIER | LOG_KEEP_UNKNOWN_LINES | LOG_KEEP_UNFINISHED;
+    struct feed_losses *losses = context;
+    bool removes = losses->options->remove;
+    losses->no_logs += reason == LOG_KEEP_NO_LOG;
+    if (removes || (reason & only_for_removal) == 0) {
+        (void)fprintf(stderr, "muster-feed: %s/%s%s: %s\n", losses->options->path, name,
+                      removes ? " is not removed" : "", explain(reason));
+    }
+}
+
+struct status feed_losses_note(struct feed_losses *losses, const struct mail_logs_counts *counts,
+                               struct log_follow *follow, uint64_t position)
+{
+    struct status status = OK;
+    uint64_t unknown = counts->lines_bad + counts->lines_unknown + counts->lines_cut;
+    if (unknown > losses->lines_unknown) {
+        status = log_follow_keep(follow, position, position, LOG_KEEP_UNKNOWN_LINES);
+    }
+    if (!failed(status) && counts->lines_no_serial > losses->lines_no_serial) {
+        status = log_follow_keep(follow, position, position, LOG_KEEP_NO_SERIAL);
+    }
+    losses->lines_unknown = unknown;
+    losses->lines_no_serial = counts->lines_no_serial;
+    return status;
+}
+
+struct status feed_losses_check(const struct feed_losses *losses,
+                                const struct mail_logs_counts *counts,
+                                const struct log_follow_counts *files, bool is_doubtful)
+{
+    const char *name = feed_options_input_name(losses->options);
+    uint64_t unknown = counts->lines_bad + counts->lines_unknown;
+    if (files != NULL && files->cuts > 0) {
+        return fail(STATUS_INVALID,
+                    "%.100s: compressed data is truncated or damaged; the rest was not read", name);
+    }
+    if (counts->lines_no_serial > 0) {
+        return fail(STATUS_INVALID,
+                    "lines skipped for lack of a serial number: %llu; read the log with --serial",
+                    (unsigned long long)counts->lines_no_serial);
+    }
+    if (losses->no_logs > 0) {
+        return fail(STATUS_INVALID, "%.100s: files that are not logs: %llu", name,
+                    (unsigned long long)losses->no_logs);
+    }
+    if (files != NULL && files->others > 0 && counts->lines == 0) {
+        return fail(STATUS_INVALID, "%.100s: all files are of other formats; see --format", name);
+    }
+    if (unknown > 0 && (unknown == counts->lines || (is_doubtful && counts->records == 0))) {
+        return fail(STATUS_INVALID, "%.100s is %s: it has no line of the format %s", name,
+                    log_kind_name(LOG_KIND_UNKNOWN), input_format_name(losses->options->format));
+    }
+    return OK;
+}

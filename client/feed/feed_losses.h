@@ -1,0 +1,43 @@
+/*
+ * What a feed has read but could not store: lines that were not understood or have no serial
+ * number, records that the cluster refused, damaged files.
+ *
+ * The files that hold them are kept from removal and named on standard error, and a single run
+ * ends with a failure. Lines of unknown shape in a log are no failure: every release of an
+ * appliance has some.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef FEED_LOSSES_H
+#define FEED_LOSSES_H
+
+#include "feed_options.h"
+#include "tail/log_follow.h"
+
+/* Zero-initialised but for `options`. */
+struct feed_losses {
+    const struct feed_options *options;
+    /* The reader's counts at the last call of feed_losses_note(). */
+    uint64_t lines_unknown;
+    uint64_t lines_no_serial;
+    /* Files of the folder that were found to be no log. */
+    uint64_t no_logs;
+};
+
+/* For log_folder_options.on_kept; `context` is a struct feed_losses. */
+void feed_losses_report(void *context, const char *name, enum log_keep reason);
+
+/* Keep the file that holds `position`, if the reader has lost lines since the last call. */
+MUST_USE struct status feed_losses_note(struct feed_losses *losses,
+                                        const struct mail_logs_counts *counts,
+                                        struct log_follow *follow, uint64_t position);
+
+/*
+ * At the end of the input: STATUS_INVALID, with the cause, if it is no log or a part of it could not
+ * be read. `files` is NULL for standard input. `is_doubtful`: its first lines were of no known log.
+ */
+MUST_USE struct status feed_losses_check(const struct feed_losses *losses,
+                                         const struct mail_logs_counts *counts,
+                                         const struct log_follow_counts *files, bool is_doubtful);
+
+#endif

@@ -1,0 +1,180 @@
+"""The syslog spool of muster-feed on a small disk: full, below the reserve, stopped, restarted.
+
+The node is played as in feed_test.py. Needs root: it mounts, in a mount namespace of its own.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import contextlib
+import json
+import os
+import pathlib
+import shutil
+import socket
+import struct
+import subprocess
+import threading
+
+from disk_test import own_mounts
+from feed_test import Node
+from muster_cluster import World
+from muster_wait import check, check_equal, wait_for
+
+MIB = 1 << 20
+DISK_MIB = 20
+PADDING = b"<14>Fri Jan  2 03:04:05 2026 Info: " + b"x" * 1000 + b"\n"
+
+
+def messages(first: int, count: int, padding: int = 0) -> bytes:
+    return b"".join(b"<14>Fri Jan  2 03:04:05 2026 Info: Start MID %d ICID 0\n%s"
+                    b"<14>Fri Jan  2 03:04:05 2026 Info: Message finished MID %d done\n" % (mid, PADDING * padding, mid)
+                    for mid in range(first, first + count))
+
+
+class Receiver:
+    """muster-feed with its spool on a disk of its own. The node is away until `node()` is called."""
+
+    def __init__(self, world: World, name: str) -> None:
+        self.world, self.port, self.runs = world, world.free_port(), 0
+        self.disk = pathlib.Path(world.directory, name)
+        self.disk.mkdir()
+        subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={DISK_MIB}m", "tmpfs", self.disk], check=True)
+
+    def start(self, *options: str) -> None:
+        self.runs += 1
+        self.log = self.disk.with_suffix(f".{self.runs}.log")
+        self.process = self.world.spawn([
+            self.world.program("muster-feed"), "--socket", f"{self.disk}.socket", "-o", "json", "--serial=127.0.0.1=S",
+            f"--listen=tcp:127.0.0.1:{self.port}", f"--listen=udp:127.0.0.1:{self.port}", *options,
+            str(self.disk / "spool")], str(self.log))
+
+    def connect(self) -> socket.socket:
+        return wait_for("the port is open", lambda: socket.create_connection(("127.0.0.1", self.port)),
+                        ignore=(ConnectionError,))
+
+    def send(self, data: bytes) -> threading.Thread:
+        def run(link: socket.socket) -> None:
+            with link:
+                link.sendall(data)
+        thread = threading.Thread(target=run, args=(self.connect(),), daemon=True)
+        thread.start()
+        return thread
+
+    def says(self, words: str) -> None:
+        wait_for(f"the feed says '{words}'", lambda: words in self.log.read_text())
+
+    def stop(self) -> dict:
+        self.process.terminate()
+        wait_for("the feed ends", lambda: self.process.poll() is not None)
+        text = self.log.read_text()
+        return json.JSONDecoder().raw_decode(text, text.index("{\n"))[0]
+
+    def node(self) -> Node:
+        return Node(f"{self.disk}.socket", False)
+
+    def fill(self, free_mib: int = 0) -> None:
+        with open(self.disk / "ballast", "wb") as file:
+            os.posix_fallocate(file.fileno(), 0, shutil.disk_usage(self.disk).free - free_mib * MIB)
+
+    def close(self) -> None:
+        subprocess.run(["umount", "--lazy", self.disk], check=True)
+
+
+def has_all(node: Node, count: int) -> None:
+    wait_for(f"{count} messages are stored",
+             lambda: len({key[1] for key, record in list(node.records.items()) if record.get("finished")}) == count)
+
+
+def reserve(feed: Receiver) -> None:
+    """More is sent than the disk holds while the node is away. Half of a small disk stays free."""
+    feed.start()
+    feed.send(b"<14>Fri Jan  2 03:04:05 2026 Info: Start MID 99999 ICID 0\n" + messages(1, 1000, 30))
+    feed.says("less than 10 MiB free")
+    check(shutil.disk_usage(feed.disk).free > 8 * MIB, "the reserve was used up")
+    has_all(feed.node(), 1000)
+    feed.says("is received again")
+    check_equal("cut connections", feed.stop()["syslog_broken"], 0)
+
+
+def full(feed: Receiver) -> None:
+    """Another program takes the last byte, and the feed is restarted. It frees space without needing any."""
+    feed.start("--disk-reserve=0")
+    feed.send(b"<14>Jan  2 03:04:05 other mail_logs: Info: Start MID 1 ICID 0\n" + messages(1, 1000, 9)).join()
+    feed.stop()
+    feed.fill()
+    feed.start("--disk-reserve=0")
+    feed.send(messages(1001, 100, 9))
+    feed.says("No space left")
+    has_all(feed.node(), 1100)
+    feed.stop()
+    check_equal("exit code", feed.process.returncode, 0)
+
+
+def checkpoint(feed: Receiver) -> None:
+    """On a full disk a checkpoint is saved, and the next start keeps the lines without a serial number."""
+    node, state = feed.node(), feed.disk / "spool" / "state"
+    feed.start("--disk-reserve=0")
+    feed.send(b"<14>Jan  2 03:04:05 other mail_logs: Info: Start MID 1 ICID 0\n")
+    feed.says("other has no serial number")
+    feed.stop()
+    feed.start("--disk-reserve=0")
+    feed.send(PADDING)
+    wait_for("a new spool file", lambda: any(b"xxx" in path.read_bytes() for path in feed.disk.glob("spool/syslog*")),
+             ignore=(FileNotFoundError,))
+    wait_for("the first one is removed", lambda: len(list(feed.disk.glob("spool/syslog*"))) == 1)
+    feed.fill()
+    before = state.read_bytes()
+    feed.send(messages(1, 1).replace(b"03:04:05", b"03:05:05") + PADDING.replace(b"03:04:05", b"04:04:05"))
+    has_all(node, 1)
+    wait_for("a new checkpoint", lambda: state.read_bytes() != before)
+    feed.stop()
+    check("without a checkpoint" not in feed.log.read_text(), "the checkpoint needed space")
+    feed.fill()
+    feed.start("--disk-reserve=0")
+    feed.says("other has no serial number")
+    feed.stop()
+    check_equal("exit code and kept lines",
+                (feed.process.returncode, (feed.disk / "spool/.no-serial").read_text().count(" other ")), (0, 1))
+
+
+def drained(feed: Receiver) -> None:
+    """What the system has acknowledged while the spool was full is there after a restart."""
+    feed.fill(7)
+    feed.start("--disk-reserve=8")
+    feed.says("less than 8 MiB free")
+    with feed.connect() as link, socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as datagrams:
+        link.sendall(messages(1, 300))
+        datagrams.sendto(PADDING, ("127.0.0.1", feed.port))
+        feed.says("1 syslog messages over UDP were dropped")
+        told = feed.stop()
+    check_equal("received, dropped, cut", (told["syslog_messages"], told["syslog_drops"], told["syslog_broken"]),
+                (600, 1, 0))
+    feed.start("--disk-reserve=8")
+    has_all(feed.node(), 300)
+    feed.stop()
+
+
+def cut(feed: Receiver) -> None:
+    """A connection that breaks, or ends within a message, is counted. Half a message is not read."""
+    node = feed.node()
+    feed.start()
+    feed.send(messages(1, 1) + b"<14>Fri Jan  2 03:04:05 2026 Info: Start MID 12").join()
+    feed.says("from 127.0.0.1: it ended within a message")
+    with feed.connect() as link:
+        link.sendall(messages(2, 1))
+        has_all(node, 2)
+        link.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+    told = feed.stop()
+    check_equal("received and cut", (told["syslog_messages"], told["syslog_broken"]), (4, 2))
+
+
+def main() -> None:
+    own_mounts()
+    with World("spool") as world:
+        for scenario in (reserve, full, checkpoint, drained, cut):
+            print(scenario.__name__, flush=True)
+            with contextlib.closing(Receiver(world, scenario.__name__)) as feed:
+                scenario(feed)
+
+
+if __name__ == "__main__":
+    main()
