@@ -75,7 +75,7 @@ test('a message is found by its sender, and tells what happened', async () => {
   await page.keyboard.insertText(cluster.sender);
   await page.keyboard.press('Enter');
   await page.getByRole('cell', { name: cluster.subject }).click();
-  await page.getByRole('heading', { name: 'What happened' }).waitFor();
+  await page.getByRole('heading', { name: 'Timeline' }).waitFor();
   await answered();
 });
 
@@ -93,7 +93,7 @@ test('a report names who sent it, and its number opens the message', async () =>
 test('the cluster is registered', async () => {
   await open('Cloud service');
   await page.getByRole('button', { name: 'Enable' }).click();
-  await page.getByText('in its own interface').waitFor();
+  await page.getByText('in the appliance’s web interface').waitFor();
   await page.getByRole('button', { name: 'Register', exact: true }).click();
   await page.getByText('machine mode').waitFor();
   await answered();
@@ -109,7 +109,7 @@ test('an API client is added', async () => {
 });
 
 test('after signing out nobody is signed in', async () => {
-  await page.getByRole('button', { name: /account and settings of/ }).click();
+  await page.getByRole('button', { name: /account and settings for/ }).click();
   await page.getByRole('menuitem', { name: 'Sign out' }).click();
   await page.getByLabel('Password').waitFor();
   const answer = await page.context().request.get(`${cluster.at}/api/v1/session`);

@@ -13,7 +13,7 @@ for (const { name: by, press, write } of hands) {
   test(`an administrator registers the cluster, by ${by}`, async () => {
     await stage.visit({ state: 'not registered' }, async page => {
       await press(page.getByRole('link', { name: 'Cloud service' }));
-      await page.getByText('This also allows the export').waitFor();
+      await page.getByText('This also enables the export').waitFor();
       await write(page.getByLabel('Registration token'), 'a1b2c3d4e5f6a7b8c9d0a1b2c3d4e5f6');
       await press(page.getByRole('button', { name: 'Register', exact: true }));
       await page.getByText('mx1, serial 0123456789ABCDEF0123-1, machine mode').waitFor();
@@ -26,7 +26,7 @@ for (const { name: by, press, write } of hands) {
   test(`an administrator registers a relay, by ${by}`, async () => {
     await stage.visit({ at: 'cloud', state: 'fresh cluster' }, async page => {
       const url = 'https://relay.example';
-      await page.getByLabel('Way to register').selectOption('relay');
+      await page.getByLabel('Registration method').selectOption('relay');
       await write(page.getByLabel('Public URL of the relay'), url);
       await press(page.getByRole('button', { name: 'Enable' }));
       await page.getByText('4 checks passed on mx1').waitFor();
@@ -46,7 +46,7 @@ for (const { name: by, press, write } of hands) {
       await write(page.getByLabel('Client ID'), 'client-1');
       await write(page.getByLabel('Client password'), 'wrong');
       await press(page.getByRole('button', { name: 'Authenticate' }));
-      await page.getByRole('alert').getByText('invalid_client').waitFor();
+      await page.getByRole('alert').getByText('invalid_client. Check the client ID').waitFor();
       assert.equal(await page.getByLabel('Client ID').inputValue(), 'client-1', 'what was typed stays');
       await page.getByLabel('Client password').fill('');
       await write(page.getByLabel('Client password'), 'right');
@@ -78,22 +78,22 @@ for (const { name: by, press, write } of hands) {
 
   test(`an administrator adds a machine, by ${by}`, async () => {
     await stage.visit({}, async page => {
-      await press(page.getByRole('button', { name: 'Add a machine' }));
-      await write(page.getByLabel('Name of the machine'), 'mx4');
-      await press(page.getByRole('button', { name: 'Make the command' }));
+      await press(page.getByRole('button', { name: 'Add a node' }));
+      await write(page.getByLabel('Node name'), 'mx4');
+      await press(page.getByRole('button', { name: 'Create join command' }));
       await page.getByText('muster cluster join --yes --token-file -').waitFor();
       await page.getByText('muster registration deregister').waitFor();
       assert.equal(stage.calls('cluster.token.create')[0]?.for_name, 'mx4');
       const members = stage.mock.world.status.members;
       members.push({ ...(members[2] as (typeof members)[0]), name: 'mx4', node_id: '4' });
       stage.mock.moved('cluster');
-      await page.getByText('mx4 is a member.').waitFor();
+      await page.getByText('mx4 has joined the cluster.').waitFor();
     });
   });
 
   test(`an analyst takes up a threat, by ${by}`, async () => {
     await stage.visit({ who: 'analyst', state: 'an old case' }, async page => {
-      await press(page.getByRole('button', { name: `Pivot menu of ${wave.domain}` }).first());
+      await press(page.getByRole('button', { name: `Pivot menu for ${wave.domain}` }).first());
       await press(page.getByRole('button', { name: 'Add to current case' }));
       const casebook = page.getByRole('complementary', { name: 'Casebook' });
       await casebook.getByText(wave.domain).waitFor();
@@ -110,11 +110,11 @@ for (const { name: by, press, write } of hands) {
 
   test(`an analyst stops a threat, by ${by}`, async () => {
     await stage.visit({ who: 'analyst' }, async page => {
-      await press(page.getByRole('button', { name: `Pivot menu of ${wave.domain}` }).first());
+      await press(page.getByRole('button', { name: `Pivot menu for ${wave.domain}` }).first());
       await press(page.getByRole('button', { name: /Block this domain/ }));
-      await page.getByText(/In the last 24 hours \d+ messages named it/).waitFor();
+      await page.getByText(/Seen in \d+ messages in the last 24 hours/).waitFor();
       await press(page.getByRole('button', { name: 'Block this domain', exact: true }));
-      await page.getByText('Umbrella: Block this domain. Done.').waitFor();
+      await page.getByText('Umbrella: “Block this domain” completed.').waitFor();
       assert.equal(stage.mock.world.actions.length, 1);
       assert.equal(stage.mock.world.actions[0]?.reason, 'Invoice phishing, 18 Dec');
     });
@@ -147,7 +147,7 @@ test('help desk: where a message went, with its timeline beside the list', async
     await page.locator('a.row-link').first().focus();
     await page.keyboard.press('ArrowDown');
     await page.keyboard.press('Enter');
-    await page.getByRole('heading', { name: 'What happened' }).waitFor();
+    await page.getByRole('heading', { name: 'Timeline' }).waitFor();
     await page.getByText(/^Connection from/).waitFor();
     assert.match(page.url(), /address=hr%40example\.com&open=\d+/);
   });
@@ -155,11 +155,11 @@ test('help desk: where a message went, with its timeline beside the list', async
 
 test('the pivot menu of a row opens with Shift+F10, works by letters, and gives the focus back', async () => {
   await stage.visit({ who: 'analyst' }, async page => {
-    const button = page.getByRole('button', { name: `Pivot menu of ${wave.domain}` }).first();
+    const button = page.getByRole('button', { name: `Pivot menu for ${wave.domain}` }).first();
     await button.waitFor();
     await page.locator('section.panel tr', { has: button }).getByRole('link').first().focus();
     await page.keyboard.press('Shift+F10');
-    const menu = page.getByRole('dialog', { name: `Pivot menu of ${wave.domain}` });
+    const menu = page.getByRole('dialog', { name: `Pivot menu for ${wave.domain}` });
     await menu.waitFor();
     await page.keyboard.press('Escape');
     await menu.waitFor({ state: 'detached' });
@@ -221,7 +221,7 @@ test('web requests have a report of their own, and are not shown as mail', async
   await stage.visit({ who: 'analyst', state: 'web requests' }, async page => {
     await page.getByRole('link', { name: 'Web', exact: true }).click();
     await page
-      .getByRole('region', { name: 'Blocked categories' })
+      .getByRole('region', { name: 'Top blocked categories' })
       .getByRole('link', { name: '2', exact: true })
       .click();
     await page.getByText('2 found, newest first').waitFor();
@@ -274,23 +274,23 @@ test('a case: paste text, add what was found, note, rename', async () => {
 test('people: a protected change asks for the password once', async () => {
   await stage.visit({ at: 'people' }, async page => {
     stage.mock.world.faults.confirm = true;
-    await page.getByRole('button', { name: 'Add a person' }).click();
+    await page.getByRole('button', { name: 'Add a user' }).click();
     await page.getByLabel('Name').fill('night shift');
     await page.getByLabel('Password').fill('a long enough one');
     await page.getByRole('button', { name: 'Add', exact: true }).click();
-    await page.getByLabel('Password of admin').fill('correct horse');
+    await page.getByLabel('Password for admin').fill('correct horse');
     await page.getByRole('button', { name: 'Continue' }).click();
-    await page.getByText('night shift can sign in now.').waitFor();
+    await page.getByText('night shift can now sign in.').waitFor();
     await page.getByRole('cell', { name: 'night shift', exact: true }).waitFor();
   });
 });
 
 test('anybody changes their own password', async () => {
   await stage.visit({ who: 'helpdesk' }, async page => {
-    await page.getByRole('button', { name: /account and settings of helpdesk/ }).click();
-    await page.getByRole('menuitem', { name: 'New password …' }).click();
+    await page.getByRole('button', { name: /account and settings for helpdesk/ }).click();
+    await page.getByRole('menuitem', { name: 'Change password …' }).click();
     await page.getByLabel('Password', { exact: true }).fill('another long one');
     await page.keyboard.press('Enter');
-    await page.getByText('helpdesk has a new password.').waitFor();
+    await page.getByText('The password for helpdesk was changed.').waitFor();
   });
 });

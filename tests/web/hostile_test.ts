@@ -55,7 +55,7 @@ test('a message with a subject of 10 KB, marks in place of what cannot be seen',
     await isHarmless(page, 'message');
     const title = await message.getByText('xn--bcher-kva.example').getAttribute('title');
     assert.equal(title, 'bücher.example', 'the decoded name is in the tooltip, the name itself is as it was');
-    await message.getByRole('button', { name: /^Pivot menu of javascript:/ }).click();
+    await message.getByRole('button', { name: /^Pivot menu for javascript:/ }).click();
     await page.getByRole('button', { name: 'Add to current case' }).waitFor();
     await isHarmless(page, 'pivot menu');
   });

@@ -40,17 +40,17 @@ try {
   await page.getByText('12 found, newest first').waitFor();
   await shown('a search shows who else got it');
 
-  await casebook.getByRole('button', { name: `Pivot menu of ${domain}` }).click();
+  await casebook.getByRole('button', { name: `Pivot menu for ${domain}` }).click();
   const block = page.getByRole('button', { name: /Block this domain/ });
   await block.waitFor();
   await shown('the pivot menu has verdicts, links and actions');
 
   await block.click();
-  await page.getByText(/12 messages named it/).waitFor();
+  await page.getByText(/Seen in 12 messages/).waitFor();
   await shown('the page asks before it blocks');
 
   await page.getByRole('button', { name: 'Block this domain', exact: true }).click();
-  await page.getByText('Umbrella: Block this domain. Done.').waitFor();
+  await page.getByText('Umbrella: “Block this domain” completed.').waitFor();
   await shown('the domain is blocked');
   assert.deepEqual(complaints.get(page), []);
 } finally {

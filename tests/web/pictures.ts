@@ -19,7 +19,7 @@ interface Picture extends Look {
 }
 
 const openPivot = (page: Page) =>
-  page.getByRole('button', { name: 'Pivot menu of invoice-portal.example' }).first().click();
+  page.getByRole('button', { name: 'Pivot menu for invoice-portal.example' }).first().click();
 
 const pictures: Record<string, Picture> = {
   'sign-in': { at: '', who: '' },

@@ -15,7 +15,7 @@ test('who has no password is told how to get one, and a wrong one is refused wit
     await page.getByLabel('Name').fill('nobody');
     await page.getByLabel('Password').fill('guess');
     await page.keyboard.press('Enter');
-    await page.getByText('Name or password is wrong.').waitFor();
+    await page.getByText('Incorrect name or password.').waitFor();
     await page.getByLabel('Name').fill('admin');
     await page.getByLabel('Password').fill('correct horse');
     await page.keyboard.press('Enter');
@@ -25,7 +25,7 @@ test('who has no password is told how to get one, and a wrong one is refused wit
 
 test('a fresh cluster lists what is left to do', async () => {
   await stage.visit({ state: 'fresh cluster' }, async page => {
-    for (const name of ['Add machines', 'Register with the cloud', 'Add an API client']) {
+    for (const name of ['Add nodes', 'Register with the cloud', 'Add an API client']) {
       await page.getByRole('link', { name }).waitFor();
     }
   });
@@ -33,7 +33,7 @@ test('a fresh cluster lists what is left to do', async () => {
 
 test('without mail records the pages name the command that sends some', async () => {
   await stage.visit({ state: 'no mail records', at: 'reports' }, async page => {
-    await page.getByText('No feed has sent anything yet.').waitFor();
+    await page.getByText('No logs have been received yet.').waitFor();
     await page.getByText('muster-feed --format mail_logs').waitFor();
     await page.getByRole('link', { name: 'Messages' }).click();
     await page.getByText('muster-feed --format mail_logs').waitFor();
@@ -72,14 +72,14 @@ test('with a slow cloud the pivot menu opens at once, and a module that failed i
   await stage.visit({ state: 'a module fails', who: 'analyst', at: 'reports' }, async page => {
     const release = stage.mock.hold(/^pivot\./);
     await page
-      .getByRole('button', { name: `Pivot menu of ${wave.domain}` })
+      .getByRole('button', { name: `Pivot menu for ${wave.domain}` })
       .first()
       .click();
     await page.getByRole('button', { name: 'Add to current case' }).waitFor();
-    await page.getByText('Asking the modules …').waitFor();
+    await page.getByText('Querying modules …').waitFor();
     const before = await page.getByRole('button', { name: 'Add to current case' }).boundingBox();
     release();
-    await page.getByText('VirusTotal did not answer').waitFor();
+    await page.getByText('VirusTotal did not respond').waitFor();
     const after = await page.getByRole('button', { name: 'Add to current case' }).boundingBox();
     assert.equal(after?.y, before?.y, 'nothing moves under the pointer');
     await page.getByRole('link', { name: /Talos Intelligence/ }).waitFor();
@@ -95,7 +95,7 @@ test('with the quota used up the page says until when, and does not call anythin
     assert.equal(await page.getByText('Unknown', { exact: true }).count(), 0);
     await page.getByRole('link', { name: 'Cases' }).click();
     await page.getByRole('link', { name: 'Invoice phishing, 18 Dec' }).click();
-    await page.getByText(/will be saved in the cloud at \d\d:\d\d/).waitFor();
+    await page.getByText(/will be saved to the cloud at \d\d:\d\d/).waitFor();
   });
 });
 
@@ -126,7 +126,7 @@ test('when no leader is found within 5 s the page says so', async () => {
 
 test('without a quorum all can be read, as of when, and what changes things is off with the reason', async () => {
   await stage.visit({ state: 'no quorum' }, async page => {
-    await page.getByText(/No answer from: mx2, mx3. What you see is the state of mx1 as of \d\d:\d\d/).waitFor();
+    await page.getByText(/Unreachable: mx2, mx3. Showing data from mx1 as of \d\d:\d\d/).waitFor();
     await page.getByText(/^as of \d\d:\d\d$/).waitFor();
     const button = page.getByRole('button', { name: 'Pause export' });
     await until('it is off', async () => (await button.getAttribute('aria-disabled')) === 'true');
@@ -152,7 +152,7 @@ test('an answer that was lost is looked for under the same request id: one case,
     const before = stage.mock.world.cases.length;
     stage.mock.world.faults.loseAnswers = 1;
     await page.getByRole('button', { name: 'New case' }).click();
-    await page.getByText(/^Opened “Casebook /).waitFor();
+    await page.getByText(/^Created “Casebook /).waitFor();
     const ids = stage.calls('case.new').map(call => call.request_id);
     assert.equal(ids.length, 2);
     assert.equal(ids[0], ids[1]);
@@ -164,12 +164,12 @@ test('an action whose outcome is unknown says so, and is not tried again', async
   await stage.visit({ who: 'analyst', at: 'reports' }, async page => {
     stage.mock.world.faults.actions = 'unknown';
     await page
-      .getByRole('button', { name: `Pivot menu of ${wave.domain}` })
+      .getByRole('button', { name: `Pivot menu for ${wave.domain}` })
       .first()
       .click();
     await page.getByRole('button', { name: /Block this domain/ }).click();
     await page.getByRole('button', { name: 'Block this domain', exact: true }).click();
-    await page.getByText('Umbrella may have done it').waitFor();
+    await page.getByText('is unknown. Check in Umbrella').waitFor();
     assert.equal(stage.calls('pivot.act').length, 1);
   });
 });
@@ -179,13 +179,13 @@ test('when the session is over the password is asked above the page, and the not
     await page.getByRole('textbox', { name: 'Write a note' }).fill('An hour of thought.');
     stage.mock.endSessions();
     await page.keyboard.press('Enter');
-    await page.getByRole('heading', { name: 'Your session is over' }).waitFor();
-    await page.getByLabel('Password of analyst').fill('wrong');
+    await page.getByRole('heading', { name: 'Your session has expired' }).waitFor();
+    await page.getByLabel('Password for analyst').fill('wrong');
     await page.keyboard.press('Enter');
-    await page.getByText('Name or password is wrong.').waitFor();
-    await page.getByLabel('Password of analyst').fill('correct horse');
+    await page.getByText('Incorrect name or password.').waitFor();
+    await page.getByLabel('Password for analyst').fill('correct horse');
     await page.keyboard.press('Enter');
-    await page.getByRole('heading', { name: 'Your session is over' }).waitFor({ state: 'detached' });
+    await page.getByRole('heading', { name: 'Your session has expired' }).waitFor({ state: 'detached' });
     await until('the note is in the case', () =>
       Boolean(stage.mock.world.cases[0]?.notes.some(note => note.text === 'An hour of thought.')),
     );
@@ -194,9 +194,9 @@ test('when the session is over the password is asked above the page, and the not
 
 test('who lacks the role sees no button, and is told which role a page takes', async () => {
   await stage.visit({ who: 'helpdesk', at: 'people' }, async page => {
-    await page.getByText('“People” is for administrators.').waitFor();
+    await page.getByText('“Users” is for administrators.').waitFor();
     await page.getByRole('link', { name: 'Overview' }).click();
-    await page.getByText('Export balance').waitFor();
+    await page.getByText('Export totals').waitFor();
     assert.equal(await page.getByRole('button', { name: 'Pause export' }).count(), 0);
     assert.equal(await page.getByRole('link', { name: 'Cloud service' }).count(), 0);
   });
@@ -206,7 +206,7 @@ test('the page names the machine that serves it, whoever leads', async () => {
   await stage.visit({ state: 'led by another', at: 'members' }, async page => {
     await page.getByText('Connected to mx1').waitFor();
     await page.getByRole('button', { name: 'Actions for mx1' }).click();
-    await page.getByRole('menuitem', { name: 'Let it lead' }).waitFor();
+    await page.getByRole('menuitem', { name: 'Make leader' }).waitFor();
     assert.equal(await page.getByRole('menuitem').count(), 1, 'it is not removed from here');
   });
 });
@@ -220,10 +220,10 @@ test('what the cluster has no methods for is not shown, nor asked for', async ()
       assert.equal(await page.getByText(name, { exact: true }).count(), 0, name);
     }
     await page
-      .getByRole('button', { name: /^Pivot menu of/ })
+      .getByRole('button', { name: /^Pivot menu for/ })
       .first()
       .click();
-    await page.getByRole('button', { name: 'Show its messages' }).waitFor();
+    await page.getByRole('button', { name: 'Show matching messages' }).waitFor();
     assert.deepEqual(
       stage.mock.calls.filter(call => stage.mock.world.faults.lacks.test(call.method)),
       [],

@@ -11,6 +11,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { keyFor, refanged } from '../../client/web/page/src/pages/search_key';
 import { decodeHost } from '../../client/web/page/src/show/punycode';
+import { actorName, auditSentence } from '../../client/web/page/src/words/audit_text';
+import { sentences } from '../../client/web/page/src/words/sentences';
 import { dist, quick } from './harness';
 
 const page = join(dist, '..');
@@ -48,6 +50,29 @@ test('punycode is decoded for tooltips, and what is none stays', () => {
   for (const [host, decoded] of rows) {
     assert.equal(decodeHost(host), decoded);
   }
+});
+
+test('entries of the audit log read as sentences', () => {
+  const rows: [string, string, string][] = [
+    ['export_consent', 'enable', 'enabled the export'],
+    ['export_consent', 'disable', 'disabled the export'],
+    ['export_pause', 'resume', 'resumed the export'],
+    ['export_omit', 'omitted 9', 'set the export to omit subjects,web-urls'],
+    ['export_omit', 'omitted 0', 'set the export to omit nothing'],
+    ['action_settle', 'action 1: done', 'Response action 1 completed'],
+    ['action_settle', 'action 2: failed', 'Response action 2 failed'],
+    ['action_settle', 'action 3: outcome unknown', 'Response action 3 has an unknown outcome'],
+    ['case_add', 'casebook 7', 'added observables to case 7'],
+    ['case_new', 'wave 2', 'created the case “wave 2”'],
+    ['pending_discard', 'up to 40', 'discarded the pending records up to 40'],
+    ['member_quarantine', 'mx2 (back)', 'returned the member mx2 to service'],
+  ];
+  for (const [command, target, expected] of rows) {
+    const [name, text] = auditSentence(command, target);
+    assert.equal(sentences[`did_${name}` as 'did_case_add'][0].replace('{target}', text), expected);
+  }
+  const actors = ['uid 0', 'uid 1000', 'operator admin', 'operator root', 'operator muster', 'muster'];
+  assert.deepEqual(actors.map(actorName), ['root', 'uid 1000', 'admin', 'operator root', 'operator muster', 'muster']);
 });
 
 test('lock files name no registry', () => {

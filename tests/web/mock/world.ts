@@ -288,9 +288,9 @@ export function makeWorld(messages = 4000): World {
       line('muster', 'registration_complete', 'mx1', 36 * DAY_MS - 20_000, 'local'),
       line('admin', 'credential_put', 'main', 5 * 60 * MINUTE_MS, web),
       line('muster', 'credential_verified', 'main', 5 * 60 * MINUTE_MS - 900, 'local'),
-      line('uid 0', 'export_pause', '', 100 * MINUTE_MS, 'local on mx1'),
+      line('uid 0', 'export_pause', 'pause', 100 * MINUTE_MS, 'local on mx1'),
       line('admin', 'join_token_create', '3239b0163ac051c0', 90 * MINUTE_MS, web),
-      line('admin', 'member_set', 'mx3', 80 * MINUTE_MS, web),
+      line('operator admin', 'member_set', 'mx3', 80 * MINUTE_MS, web),
     ],
     mail,
     dead: Array.from({ length: 8 }, (_, i) => ({

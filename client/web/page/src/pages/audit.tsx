@@ -11,6 +11,7 @@ import { rangeOf } from '../show/range';
 import { refine, route } from '../show/route';
 import { Moment } from '../show/time';
 import type { AuditLine, Time } from '../wire/types';
+import { actorName, auditSentence } from '../words/audit_text';
 import { parts, sentenceFor, t } from '../words/words';
 import { Failed, Freshness } from './freshness';
 import { TimeMenu, useRange } from './time_menu';
@@ -59,10 +60,11 @@ export function useLatest(count: number): Reply<AuditLine[]> {
 
 const done = (line: AuditLine) => line.outcome === 'done' || line.outcome === '';
 
-/* "stored the API client main"; a command without a sentence is named as it is. */
+/* "saved the API client main"; a command without a sentence is named as it is. */
 export function Deed({ line }: { line: AuditLine }) {
-  const sentence = sentenceFor('did', line.command) as 'did_credential_put' | undefined;
-  const target = <Foreign text={line.target} max={200} />;
+  const [name, text] = auditSentence(line.command, line.target ?? '');
+  const sentence = sentenceFor('did', name) as 'did_credential_put' | undefined;
+  const target = <Foreign text={text} max={200} />;
   return (
     <>
       {sentence ? (
@@ -110,7 +112,7 @@ export function Deeds({ lines, briefly }: { lines: AuditLine[]; briefly?: boolea
               <Moment at={line.at} briefly={briefly ?? false} />
             </td>
             <td class="nowrap">
-              <Foreign text={line.actor} max={64} />
+              <Foreign text={actorName(line.actor)} max={64} />
             </td>
             <td>
               <Deed line={line} />

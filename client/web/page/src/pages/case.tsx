@@ -22,6 +22,7 @@ import { call } from '../wire/call';
 import { caseFile } from '../wire/files';
 import { mayCall } from '../wire/session';
 import type { Case, CaseObservable } from '../wire/types';
+import { actorName } from '../words/audit_text';
 import { number, t } from '../words/words';
 import { Trend } from './charts';
 import { Failed } from './freshness';
@@ -101,7 +102,7 @@ function Saved({ of, put }: { of: Case; put: (value: Case) => void }) {
   return (
     <p class="dim row wrap">
       <span>
-        {t('opened_by', { time: of.created ? moment(of.created) : '', by: plain(of.created_by, 64) })} ·{' '}
+        {t('opened_by', { time: of.created ? moment(of.created) : '', by: plain(actorName(of.created_by), 64) })} ·{' '}
         {texts[of.cloud]}
       </span>
       {has('casebook') && of.cloud === 'saved' && (
@@ -142,7 +143,9 @@ function ObservableRow({ of, ticked, tick }: { of: CaseObservable; ticked: boole
         <Moment at={of.last_seen} briefly />
       </td>
       <td class="dim wide">
-        <span title={of.at ? moment(of.at) : undefined}>{of.by === 'cloud' ? t('the_cloud') : plain(of.by, 64)}</span>
+        <span title={of.at ? moment(of.at) : undefined}>
+          {of.by === 'cloud' ? t('the_cloud') : plain(actorName(of.by), 64)}
+        </span>
       </td>
     </tr>
   );
@@ -270,7 +273,7 @@ function Notes({ of, put }: { of: Case; put: (value: Case) => void }) {
           <div key={note.id}>
             <div class="row dim">
               <span>
-                {note.by === 'cloud' ? t('the_cloud') : plain(note.by, 64)}, <Moment at={note.at} />
+                {note.by === 'cloud' ? t('the_cloud') : plain(actorName(note.by), 64)}, <Moment at={note.at} />
               </span>
               <span class="sp" />
               <Button
@@ -347,7 +350,7 @@ function ActivityList({ of }: { of: Case }) {
       <ul class="tl body">
         {of.activity.map(one => {
           const what = deeds.find(deed => deed === one.what);
-          const values = { by: plain(one.by, 64), n: one.count ?? 0, detail: plain(one.detail ?? '', 200) };
+          const values = { by: plain(actorName(one.by), 64), n: one.count ?? 0, detail: plain(one.detail ?? '', 200) };
           return (
             <li>
               <Moment at={one.at} />
@@ -388,7 +391,7 @@ function Remove({ of, onClose }: { of: Case; onClose: () => void }) {
     <Dialog
       title={t('remove_case')}
       about={<Foreign text={of.title} />}
-      ok={t('remove')}
+      ok={t('delete')}
       danger
       does="case.remove"
       onOk={async () => {
@@ -468,7 +471,7 @@ function Head({ of, put }: { of: Case; put: (value: Case) => void }) {
               act: () => navigator.clipboard.writeText(location.href).then(() => tell({ text: t('copied') })),
             },
             ...(mayCall('case.remove')
-              ? [{ name: <span class="danger">{t('remove_menu')}</span>, act: () => setRemoving(true) }]
+              ? [{ name: <span class="danger">{t('delete_menu')}</span>, act: () => setRemoving(true) }]
               : []),
           ]}
         >

@@ -11,6 +11,7 @@ import { Foreign, plain } from '../show/foreign';
 import { address, go } from '../show/route';
 import { Moment } from '../show/time';
 import { session } from '../wire/session';
+import { actorName } from '../words/audit_text';
 import { number, t, word } from '../words/words';
 import { Failed, Freshness } from './freshness';
 
@@ -32,7 +33,7 @@ function ActionLog() {
                 {plain(one.module)}: {plain(one.title ?? one.action)} <Foreign text={one.value} short />
               </td>
               <td class="dim">
-                {one.by} – <Foreign text={one.reason} />
+                {actorName(one.by)} – <Foreign text={one.reason} />
               </td>
               <td class="num">
                 <span

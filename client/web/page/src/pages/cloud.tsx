@@ -12,7 +12,7 @@ import { type Reply, useReply } from '../live/reply';
 import { Button, Dialog, Field, Menu, Problem, Select } from '../show/controls';
 import { Foreign } from '../show/foreign';
 import { Icon, ShapeMark } from '../show/icon';
-import { attempt, failure, type Notice, tell } from '../show/notice';
+import { attempt, beforeAdvice, failure, type Notice, tell } from '../show/notice';
 import { ago, fullDay, Moment } from '../show/time';
 import { call } from '../wire/call';
 import { here, mayCall } from '../wire/session';
@@ -177,7 +177,7 @@ function WayStep({ region, open }: { region: Region | undefined; open: boolean }
         <p class="problem" lang="en">
           <Icon name="warn" />
           <span>
-            {one.subject}: {one.what} <span class="dim">{one.remedy}</span>
+            {one.subject}: {beforeAdvice(one.what, one.remedy)} <span class="dim">{one.remedy}</span>
           </span>
         </p>
       ))}

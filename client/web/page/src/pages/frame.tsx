@@ -13,7 +13,7 @@ import { silent } from '../live/events';
 import { useReply } from '../live/reply';
 import { Dialog, Menu } from '../show/controls';
 import { Brand, Icon, type IconName } from '../show/icon';
-import { notice } from '../show/notice';
+import { beforeAdvice, notice } from '../show/notice';
 import { address, go, type Page, route } from '../show/route';
 import { choose, language, type Theme, theme } from '../show/settings';
 import { looking, slow } from '../wire/call';
@@ -212,7 +212,7 @@ function NoticeLine() {
       {news && (
         <div class={`notice ${news.bad ? 'wrong' : ''}`}>
           <span>
-            {news.text} {news.helps}
+            {beforeAdvice(news.text, news.helps)} {news.helps}
           </span>
           {news.undo && (
             <button

@@ -6,7 +6,7 @@
 import { knownUntil, silent } from '../live/events';
 import type { Reply } from '../live/reply';
 import { Icon } from '../show/icon';
-import { reasonOf } from '../show/notice';
+import { beforeAdvice, reasonOf } from '../show/notice';
 import { ago, moment } from '../show/time';
 import { t } from '../words/words';
 
@@ -35,7 +35,7 @@ export function Failed({ reply }: { reply: Asked }) {
     <div class="note bad" role="alert">
       <Icon name="warn" />
       <span>
-        {reasonOf(error)} <span class="dim">{error.helps}</span>
+        {beforeAdvice(reasonOf(error), error.helps)} <span class="dim">{error.helps}</span>
       </span>
       <span class="sp" />
       <button type="button" class="link" onClick={() => reply.again()}>

@@ -320,7 +320,7 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
           <th class="w-24">{t('from')}</th>
           <th class="w-20">{t('to')}</th>
           <th>{t('subject')}</th>
-          <th class="w-s">{t('on')}</th>
+          <th class="w-m">{t('on')}</th>
           <th class="w-l">{t('outcome')}</th>
         </tr>
       </thead>

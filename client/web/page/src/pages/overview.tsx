@@ -284,6 +284,8 @@ function LeftToDo({ status }: { status: ClusterStatus }) {
   );
 }
 
+const tolerance = (n: number) => (n > 0 ? t('can_lose', { n }) : t('no_redundancy'));
+
 export function OverviewPage() {
   const reply = useReply('cluster.status', {}, ['cluster', 'registration', 'export']);
   const latest = useLatest(6).value;
@@ -310,7 +312,7 @@ export function OverviewPage() {
         <div class="panel">
           <header>
             <h2>{t('page_members')}</h2>
-            <span class="dim">{status.quorum ? t('can_lose', { n: status.can_lose }) : t('lost_quorum')}</span>
+            <span class="dim">{status.quorum ? tolerance(status.can_lose) : t('lost_quorum')}</span>
             <span class="sp" />
             <Button icon="plus" does="cluster.token.create" onPress={() => setAdding(true)}>
               {t('add_machine')}

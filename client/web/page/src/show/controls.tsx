@@ -10,7 +10,7 @@ import { mayCall } from '../wire/session';
 import { type Method, roleNeeded } from '../wire/types';
 import { t } from '../words/words';
 import { Icon, type IconName } from './icon';
-import { attempt, failure, type Notice } from './notice';
+import { attempt, beforeAdvice, failure, type Notice } from './notice';
 
 interface ButtonProps {
   does?: Method /* Who may not call it does not see the button; without a quorum it tells why it waits. */;
@@ -219,7 +219,7 @@ export function Problem({ text, helps }: Partial<Notice>) {
         <p class="problem">
           <Icon name="warn" />
           <span>
-            {text} {helps && <span class="dim">{helps}</span>}
+            {beforeAdvice(text, helps)} {helps && <span class="dim">{helps}</span>}
           </span>
         </p>
       )}

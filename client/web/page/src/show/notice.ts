@@ -31,6 +31,11 @@ export function tell(news: Notice): void {
   }
 }
 
+/* The daemon's messages have no full stop. One is added where advice follows on the same line. */
+export function beforeAdvice(text: string | undefined, advice: string | undefined): string | undefined {
+  return text && advice && !/[.!?…。]$/.test(text) ? `${text}.` : text;
+}
+
 export function reasonOf(error: CallError): string {
   if (error.code === code.unknown) {
     return t('outcome_unknown');

@@ -1,0 +1,43 @@
+/*
+ * Entries of the audit log in words. What is stored is hash-chained and must be the same on every version, so it is
+ * reworded here. The terminal has the same sentences in client/muster/audit_text.c.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+
+/* Commands whose target selects another sentence: the command, the target, the sentence after did_. */
+const variants: [string, RegExp, string][] = [
+  ['export_consent', /^disable$/, 'export_disable'],
+  ['export_pause', /^resume$/, 'export_resume'],
+  ['member_quarantine', /^(.*) \(back\)$/, 'member_return'],
+  ['action_settle', /^action (\d+): done$/, 'action_settle'],
+  ['action_settle', /^action (\d+): failed$/, 'action_failed'],
+  ['action_settle', /^action (\d+): .*$/, 'action_unknown'],
+];
+
+/* Commands whose target is a labelled number, such as "casebook 3"; their sentences have the label. */
+const numbered =
+  /^(case_(add|drop|edit|note|remove)|dead_letter_.*|key_(rotate|reseal)|level_raise|pending_discard|recovery_key_take|settings_set)$/;
+
+/* By bit, from the lowest. */
+const omissions = ['subjects', 'recipients', 'internal', 'web-urls'];
+
+/* The name of an entry's sentence, without did_, and the text for its hole. */
+export function auditSentence(command: string, target: string): [string, string] {
+  for (const [of, pattern, sentence] of variants) {
+    const match = of === command ? pattern.exec(target) : null;
+    if (match) {
+      return [sentence, match[1] ?? ''];
+    }
+  }
+  if (command === 'export_omit') {
+    const bits = Number(target.replace('omitted ', ''));
+    return [command, omissions.filter((_, bit) => bits & (1 << bit)).join(',') || 'nothing'];
+  }
+  return [command, numbered.test(command) ? target.replace(/^[a-z ]+(?=\d)/, '') : target];
+}
+
+/* "root" for "uid 0", "anna" for "operator anna". A user named root or muster keeps the prefix, to be told apart. */
+export function actorName(actor: string): string {
+  return actor === 'uid 0' ? 'root' : actor.replace(/^operator (?!(root|muster)$)/, '');
+}
