@@ -16,11 +16,14 @@
 #include "life.h"
 
 #include <assert.h>
+#include <errno.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/signalfd.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/alloc.h"
 #include "base/clock.h"
@@ -143,14 +146,48 @@ static void on_tick(uv_timer_t *timer)
     }
 }
 
-static void on_signal(uv_signal_t *signal, int number)
+/*
+ * Signals stay blocked for as long as the process lives, and the loop reads them from a signalfd. A
+ * signal that no run has read stays pending for the next. A handler would lose it when a run
+ * closes before its loop has looked.
+ */
+static sigset_t handled_signals(void)
 {
-    struct life *life = signal->data;
-    if (number == SIGHUP) {
-        daemon_retry(&life->daemon);
+    sigset_t signals;
+    (void)sigemptyset(&signals);
+    (void)sigaddset(&signals, SIGTERM);
+    (void)sigaddset(&signals, SIGINT);
+    (void)sigaddset(&signals, SIGHUP);
+    return signals;
+}
+
+void life_hold_signals(void)
+{
+    const sigset_t signals = handled_signals();
+    (void)pthread_sigmask(SIG_BLOCK, &signals, NULL);
+}
+
+static bool is_stop_pending(void)
+{
+    sigset_t pending;
+    return sigpending(&pending) == 0 &&
+           (sigismember(&pending, SIGTERM) == 1 || sigismember(&pending, SIGINT) == 1);
+}
+
+static void on_signal(uv_poll_t *poll, int status, int events)
+{
+    struct life *life = poll->data;
+    struct signalfd_siginfo signal;
+    (void)status;
+    (void)events;
+    if (read(life->signal_fd, &signal, sizeof signal) != (ssize_t)sizeof signal) {
         return;
     }
-    daemon_stop(&life->daemon, false, number == SIGTERM ? "SIGTERM" : "SIGINT");
+    if (signal.ssi_signo == SIGHUP) {
+        daemon_retry(&life->daemon);
+    } else {
+        daemon_stop(&life->daemon, false, signal.ssi_signo == SIGTERM ? "SIGTERM" : "SIGINT");
+    }
 }
 
 /* ---- Stopping ---- */
@@ -166,29 +203,13 @@ static void on_handle_closed(uv_handle_t *handle)
     on_part_closed(handle->data);
 }
 
-static sigset_t end_signals(void)
-{
-    sigset_t ends;
-    (void)sigemptyset(&ends);
-    (void)sigaddset(&ends, SIGTERM);
-    (void)sigaddset(&ends, SIGINT);
-    return ends;
-}
-
-void life_hold_signals(void)
-{
-    const sigset_t ends = end_signals();
-    (void)pthread_sigmask(SIG_BLOCK, &ends, NULL);
-}
-
-/* From here on a signal is for the next life, which may begin at once. */
 static void close_handles(struct life *life)
 {
-    life_hold_signals();
     uv_handle_t *const handles[] = {
-        (uv_handle_t *)&life->daemon.flush_timer, (uv_handle_t *)&life->tick_timer,
-        (uv_handle_t *)&life->applied_check,      (uv_handle_t *)&life->signals[0],
-        (uv_handle_t *)&life->signals[1],         (uv_handle_t *)&life->signals[2],
+        (uv_handle_t *)&life->daemon.flush_timer,
+        (uv_handle_t *)&life->tick_timer,
+        (uv_handle_t *)&life->applied_check,
+        (uv_handle_t *)&life->signal_poll,
     };
     for (size_t i = 0; i < sizeof handles / sizeof handles[0]; i++) {
         life->parts_open++;
@@ -312,24 +333,29 @@ static void life_stop(struct daemon *daemon, bool restart, const char *reason)
 
 /* ---- Starting ---- */
 
-static void open_handles(struct life *life)
+/* If this fails, no handle is open. */
+static struct status open_handles(struct life *life)
 {
     struct daemon *daemon = &life->daemon;
+    const sigset_t signals = handled_signals();
+    life_hold_signals();
+    life->signal_fd = signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC);
+    if (life->signal_fd < 0) {
+        return fail_errno(errno, "listen for signals");
+    }
+    int rv = uv_poll_init(daemon->loop, &life->signal_poll, life->signal_fd);
+    if (rv != 0) {
+        return fail_errno(-rv, "listen for signals");
+    }
     (void)uv_timer_init(daemon->loop, &daemon->flush_timer);
     (void)uv_timer_init(daemon->loop, &life->tick_timer);
     (void)uv_check_init(daemon->loop, &life->applied_check);
-    (void)uv_signal_init(daemon->loop, &life->signals[0]);
-    (void)uv_signal_init(daemon->loop, &life->signals[1]);
-    (void)uv_signal_init(daemon->loop, &life->signals[2]);
     daemon->flush_timer.data = daemon;
     life->tick_timer.data = life;
     life->applied_check.data = life;
-    life->signals[0].data = life;
-    life->signals[1].data = life;
-    life->signals[2].data = life;
-    (void)uv_signal_start(&life->signals[0], on_signal, SIGTERM);
-    (void)uv_signal_start(&life->signals[1], on_signal, SIGINT);
-    (void)uv_signal_start(&life->signals[2], on_signal, SIGHUP);
+    life->signal_poll.data = life;
+    (void)uv_poll_start(&life->signal_poll, UV_READABLE, on_signal);
+    return OK;
 }
 
 static void release(struct daemon *daemon)
@@ -392,22 +418,6 @@ static void start(struct life *life)
     }
 }
 
-/* Opening takes its time, and if it fails the handles are closed before the loop has looked: a signal that
- * came meanwhile, or before, is waited for here, or it would be lost, and the node start again suspended. */
-static void start_signalled(struct life *life)
-{
-    life_hold_signals();
-    open_handles(life);
-    start(life);
-    const sigset_t ends = end_signals();
-    if (sigtimedwait(&ends, NULL, &(const struct timespec){0}) > 0) {
-        daemon_stop(&life->daemon, false, "a signal");
-    }
-    if (life->daemon.phase < DAEMON_CLOSING) { /* Then the loop takes them. */
-        (void)pthread_sigmask(SIG_UNBLOCK, &ends, NULL);
-    }
-}
-
 /* Everything is closed: now, if ever. */
 static void succeed(struct life *life, struct life_next *next)
 {
@@ -420,6 +430,8 @@ static void succeed(struct life *life, struct life_next *next)
         }
     }
     secret_release(&life->succession.cluster_key);
+    /* A run that fails while it opens never reads a signal, and might follow itself for ever. */
+    next->restart = next->restart && !is_stop_pending();
 }
 
 static const struct daemon_ops daemon_ops = {
@@ -459,8 +471,17 @@ int life_run(const struct config *config, struct life_next *next)
     daemon->leaderless_since_ms = daemon->started_at_ms;
     disk_watch_init(&daemon->disk, config->disk_reserve_mib << 20U, config->disk_alarm_percent);
     life_look_at_disk(life);
-    start_signalled(life);
+    struct status status = open_handles(life);
+    if (failed(status)) {
+        log_event(LOG_LEVEL_ERROR, "cannot start", log_text("reason", status.message));
+        life->exit_code = 1;
+    } else {
+        start(life);
+    }
     (void)uv_run(&loop, UV_RUN_DEFAULT);
+    if (life->signal_fd >= 0) {
+        (void)close(life->signal_fd);
+    }
     assert(daemon->calls == NULL && life->parts_open + life->workers_open == 0);
     release(daemon);
     int busy = uv_loop_close(&loop);

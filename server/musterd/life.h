@@ -42,7 +42,8 @@ struct life {
 
     uv_timer_t tick_timer;    /* Every DAEMON_TICK_MS. */
     uv_check_t applied_check; /* Tells the workers once per turn of the loop. */
-    uv_signal_t signals[3];
+    int signal_fd;
+    uv_poll_t signal_poll;
     struct probe *probe;       /* Of the data folder, under way; or NULL. */
     struct ask *connector_ask; /* To the registered machine, or NULL. */
     uint64_t connector_node_id;
@@ -76,7 +77,7 @@ struct life_next {
     char setback[STATUS_MESSAGE_SIZE]; /* For the operator, who asked for what did not come. */
 };
 
-/* SIGTERM and SIGINT wait until a life has begun that can end in good order. */
+/* Block SIGTERM, SIGINT and SIGHUP, which life_run() then reads. Call before any thread is made. */
 void life_hold_signals(void);
 
 /* Run until stopped. Returns the exit code. */
