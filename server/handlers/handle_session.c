@@ -188,7 +188,8 @@ void handle_session_list(struct call *call)
         const struct session *session = &sessions->all[i];
         struct operator_view found;
         if (session_lives(session, now_ms) &&
-            find_operator(call, slice_of(session->name), &found)) {
+            find_operator(call, slice_of(session->name), &found) &&
+            session_has_password(session, &found)) {
             rows[view.sessions.count++] =
                 view_of(call, session, slice_of(rpc_role_name((enum rpc_role)found.role)));
         }

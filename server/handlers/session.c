@@ -39,6 +39,13 @@ bool session_lives(const struct session *session, uint64_t now_ms)
            now_ms < session->used_at_ms + SESSION_IDLE_MS;
 }
 
+bool session_has_password(const struct session *session, const struct operator_view *found)
+{
+    uint8_t hash[STORE_HASH_SIZE];
+    hash_of(found->password, hash);
+    return found->password.size > 0 && same_hash(hash, session->password);
+}
+
 void session_end(struct session *session)
 {
     secret_wipe(session, sizeof *session);
@@ -101,11 +108,8 @@ struct session *session_find(struct sessions *sessions, struct store *store, str
         return NULL;
     }
     bool good = session_lives(session, now_ms) &&
-                !failed(store_operator(store, arena, slice_of(session->name), found));
-    if (good) {
-        hash_of(found->password, hash);
-        good = found->password.size > 0 && same_hash(hash, session->password);
-    }
+                !failed(store_operator(store, arena, slice_of(session->name), found)) &&
+                session_has_password(session, found);
     if (!good) {
         session_end(session);
         return NULL;

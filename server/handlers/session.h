@@ -63,6 +63,9 @@ struct session *session_find(struct sessions *sessions, struct store *store, str
 /* Whether one that was open has not ended by itself. */
 bool session_lives(const struct session *session, uint64_t now_ms);
 
+/* Whether its operator's password is still the one that it began with. */
+bool session_has_password(const struct session *session, const struct operator_view *found);
+
 void session_end(struct session *session);
 
 /* A call with the option `session` becomes that of its operator. False: answered, for there is no such

@@ -313,6 +313,8 @@ def ends(everything, node, world):
     vera, oscar, adam = (everything[name] for name in ("vera", "oscar", "adam"))
     expect("somebody else's password", vera.call("operator.password", {"name": "adam", "password": "x" * 20})[0], 403)
     expect("her own", vera.call("operator.password", {"name": "vera", "password": "another long one"})[0], 200)
+    listed = [session["name"] for session in adam.call("session.list")[1]["sessions"]]
+    check("adam" in listed and "vera" not in listed, f"the sessions that her new password ended are listed: {listed}")
     expect("the old session", vera.call("cluster.status")[0], 401)
     expect("with the new one", vera.sign_in("vera", "another long one")[0], 200)
     new = {"name": "wendy", "role": "viewer"}
@@ -358,6 +360,16 @@ def renewal(world: World, node: Node, cookie: str) -> None:
     expect("the session", browser.call("cluster.status")[0], 200)
 
 
+def both_families(world: World, node: Node) -> None:
+    """An IPv6 socket takes IPv4, too. A mapped loopback address shows that without listening on [::]."""
+    port = world.free_port()
+    world.spawn([world.program("muster-web"), "--listen", f"[::ffff:127.0.0.1]:{port}", "--socket", node.socket,
+                 "--certificate", os.path.join(world.directory, "web.crt"),
+                 "--key", os.path.join(world.directory, "web.key")], os.path.join(world.directory, "web6.log"))
+    browser = Browser(f"127.0.0.1:{port}")
+    wait_for("it answers over IPv4", lambda: browser.ask("GET", "/livez")[0] == 200, 30, (OSError,))
+
+
 def main():
     with World("web") as world:
         cluster = Cluster(world, 1, web_user="nobody")
@@ -375,6 +387,7 @@ def main():
         expect("TLS 1.1, 1.2", [speaks(browser, ssl.TLSVersion[one]) for one in ("TLSv1_1", "TLSv1_2")], [False, True])
         stream_limit(world, node, browser.cookie)
         renewal(world, node, browser.cookie)
+        both_families(world, node)
         events(browser, node)
         download(browser, node)
         cases(everything)
