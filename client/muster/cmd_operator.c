@@ -100,8 +100,11 @@ static int write_identity(struct cli *cli, const struct rpc_operator_added *adde
                  certificate_path, key_path, output_time(added->not_after_ms, until),
                  certificate_path, key_path);
     if (added->replaced) {
-        (void)printf("The certificate that %s had before is refused from now on.\n",
-                     cli->arguments[0]);
+        (void)printf(
+            "The certificate that %s had before is refused from now on.\n"
+            "Unless the role changed, a password for the web page stays valid, even one that was\n"
+            "set with the old certificate. If that was stolen: `muster operator password %s`.\n",
+            cli->arguments[0], cli->arguments[0]);
     }
     return 0;
 }
