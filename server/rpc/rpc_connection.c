@@ -271,6 +271,16 @@ static bool is_question(struct slice method)
     return found == RPC_METHOD_COUNT || rpc_methods[found].routing != RPC_LEADER;
 }
 
+/* Whether anybody who reaches muster-web can make it send this request. */
+static bool is_anonymous(const struct connection *connection, struct slice method)
+{
+    if (connection->caller.role != RPC_ROLE_GATEWAY) {
+        return false;
+    }
+    enum rpc_method found = rpc_method_find(method);
+    return found == RPC_RELAY_ASK || found == RPC_SESSION_OPEN;
+}
+
 static void take_frame(struct connection *connection, struct slice bytes)
 {
     struct rpc_frame frame;
@@ -287,7 +297,8 @@ static void take_frame(struct connection *connection, struct slice bytes)
         connection->active_at_ms > connection->identified_at_ms + IDENTITY_AGE_MS) {
         rpc_connection_identify(connection); /* Its time may be over. */
     }
-    if (!rpc_doors_let_ask(connection->server->doors, &connection->pass)) {
+    if (!rpc_doors_let_ask(connection->server->doors, &connection->pass,
+                           is_anonymous(connection, frame.method))) {
         tell_to_wait(connection, frame.id);
         return;
     }

@@ -35,6 +35,7 @@ struct rpc_doors {
     uint64_t connections_max;
     struct gate *connections;
     struct gate *requests;
+    struct gate *anonymous_requests;
     struct gate *strangers; /* Their requests. */
     struct rpc_server_counts counts;
     uint64_t stranger_count;
@@ -95,6 +96,9 @@ struct status rpc_doors_create(struct daemon *daemon, struct rpc_doors **out)
         status = gate_create(&requests, &doors->requests);
     }
     if (!failed(status)) {
+        status = gate_create(&requests, &doors->anonymous_requests);
+    }
+    if (!failed(status)) {
         status = gate_create(&strangers, &doors->strangers);
     }
     if (failed(status)) {
@@ -110,6 +114,7 @@ void rpc_doors_destroy(struct rpc_doors *doors)
     if (doors != NULL) {
         gate_destroy(doors->connections);
         gate_destroy(doors->requests);
+        gate_destroy(doors->anonymous_requests);
         gate_destroy(doors->strangers);
         free(doors);
     }
@@ -210,12 +215,13 @@ bool rpc_doors_note(struct rpc_doors *doors, struct door_pass *pass, enum rpc_ro
     return true;
 }
 
-bool rpc_doors_let_ask(struct rpc_doors *doors, const struct door_pass *pass)
+bool rpc_doors_let_ask(struct rpc_doors *doors, const struct door_pass *pass, bool anonymous)
 {
+    struct gate *requests = anonymous ? doors->anonymous_requests : doors->requests;
     uint64_t now_ms = clock_monotonic_ms();
     if (!pass->limited ||
         ((!pass->stranger || gate_pass(doors->strangers, pass->source, now_ms) == GATE_OPEN) &&
-         gate_pass(doors->requests, pass->source, now_ms) == GATE_OPEN)) {
+         gate_pass(requests, pass->source, now_ms) == GATE_OPEN)) {
         return true;
     }
     doors->counts.requests_refused++;

@@ -56,8 +56,9 @@ bool rpc_doors_user(struct rpc_doors *doors, struct door_pass *pass, enum rpc_ro
  * exceeds the limits; the caller then closes the connection. */
 bool rpc_doors_note(struct rpc_doors *doors, struct door_pass *pass, enum rpc_role role);
 
-/* One request more? */
-bool rpc_doors_let_ask(struct rpc_doors *doors, const struct door_pass *pass);
+/* One request more? Requests that muster-web makes for callers who are not signed in, `anonymous`,
+ * have a budget of their own, so that they cannot use up that of the page. */
+bool rpc_doors_let_ask(struct rpc_doors *doors, const struct door_pass *pass, bool anonymous);
 
 /* The connection is gone. A pass that was not taken is left without harm. */
 void rpc_doors_leave(struct rpc_doors *doors, struct door_pass *pass);
