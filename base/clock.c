@@ -28,6 +28,13 @@ uint64_t clock_monotonic_ms(void)
     return read_clock(CLOCK_MONOTONIC);
 }
 
+struct timespec clock_monotonic_after(uint64_t span_ms)
+{
+    uint64_t at_ms = clock_monotonic_ms() + span_ms;
+    return (struct timespec){.tv_sec = (time_t)(at_ms / 1000),
+                             .tv_nsec = (long)(at_ms % 1000) * 1000000};
+}
+
 const char *clock_format(uint64_t at_ms, char out[CLOCK_TEXT_SIZE])
 {
     if (at_ms > LAST_MS) {

@@ -15,8 +15,6 @@
 #include "base/clock.h"
 #include "base/secret.h"
 
-#define MS_PER_S 1000
-#define NS_PER_MS 1000000L
 #define FNV_BASIS UINT64_C(14695981039346656037)
 #define FNV_PRIME UINT64_C(1099511628211)
 
@@ -128,15 +126,8 @@ static void take_news(struct web_events *events, const uint64_t hashes[TOPIC_COU
 
 static void wait_ms(struct web_events *events, uint64_t span_ms)
 {
-    struct timespec until;
-    (void)clock_gettime(CLOCK_REALTIME, &until);
-    until.tv_sec += (time_t)(span_ms / MS_PER_S);
-    until.tv_nsec += (long)(span_ms % MS_PER_S) * NS_PER_MS;
-    if (until.tv_nsec >= MS_PER_S * NS_PER_MS) {
-        until.tv_sec++;
-        until.tv_nsec -= MS_PER_S * NS_PER_MS;
-    }
-    (void)pthread_cond_timedwait(&events->moved, &events->lock, &until);
+    const struct timespec until = clock_monotonic_after(span_ms);
+    (void)pthread_cond_clockwait(&events->moved, &events->lock, CLOCK_MONOTONIC, &until);
 }
 
 static void look_once(struct web_events *events)

@@ -177,7 +177,10 @@ static struct status serve(struct web_options *web, const sigset_t *signals, boo
 {
     struct web_api api = {.ready.lock = PTHREAD_MUTEX_INITIALIZER};
     struct status status = web_node_create(web->socket_path, &api.node);
-    web_relay_init(&api.relay, api.node);
+    struct status relay_status = web_relay_init(&api.relay, api.node);
+    if (!failed(status)) {
+        status = relay_status;
+    }
     if (!failed(status)) {
         status = web_events_create(api.node, &api.events);
     }

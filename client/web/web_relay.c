@@ -11,11 +11,15 @@
 #include <time.h>
 
 #include "base/clock.h"
+#include "base/secret.h"
 #include "protocol/relay.h"
 #include "protocol/sighting.h"
 
 #define PLACES 8
-#define PLACE_WAIT_S 2
+#define PLACE_WAIT_MS 2000
+#define TRIES_PER_S 1
+#define TRIES_BURST 30
+#define SOURCES_MAX 4096
 #define ANSWER_MS 4000U /* INFERRED: the cloud's time limit is not published. */
 #define OBSERVABLES_MAX 1000
 #define ANSWER_SIZE_MAX ((size_t)4 << 20U) /* Beyond it, no further observable is looked up. */
@@ -46,15 +50,19 @@ struct inquiry {
     size_t size; /* Of what the node gave. */
 };
 
-void web_relay_init(struct web_relay *relay, struct web_node *node)
+struct status web_relay_init(struct web_relay *relay, struct web_node *node)
 {
-    *relay = (struct web_relay){.node = node};
+    const struct gate_options tries = {
+        .sources_max = SOURCES_MAX, .open_max = 1, .per_s = TRIES_PER_S, .burst = TRIES_BURST};
+    *relay = (struct web_relay){.node = node, .lock = PTHREAD_MUTEX_INITIALIZER};
     (void)sem_init(&relay->places, 0, PLACES);
+    return gate_create(&tries, &relay->tries);
 }
 
 void web_relay_release(struct web_relay *relay)
 {
     (void)sem_destroy(&relay->places);
+    gate_destroy(relay->tries);
 }
 
 bool web_relay_print_metrics(const struct web_relay *relay, struct buffer *out)
@@ -232,6 +240,27 @@ static struct status observe(struct inquiry *inquiry, struct slice body, struct 
 
 /* ---- Requests ---- */
 
+static bool may_try(struct web_relay *relay, const struct web_request *request,
+                    const uint8_t hash[SHA256_DIGEST_LENGTH])
+{
+    /* An IPv6 network fills the first half of a source, an IPv4 address the second. */
+    uint64_t halves[2];
+    memcpy(halves, request->source, sizeof halves);
+    (void)pthread_mutex_lock(&relay->lock);
+    bool may = secret_equal((struct slice){hash, SHA256_DIGEST_LENGTH},
+                            (struct slice){relay->accepted_hash, SHA256_DIGEST_LENGTH}) ||
+               gate_pass(relay->tries, halves[0] ^ halves[1], clock_monotonic_ms()) == GATE_OPEN;
+    (void)pthread_mutex_unlock(&relay->lock);
+    return may;
+}
+
+static void note_accepted(struct web_relay *relay, const uint8_t hash[SHA256_DIGEST_LENGTH])
+{
+    (void)pthread_mutex_lock(&relay->lock);
+    memcpy(relay->accepted_hash, hash, SHA256_DIGEST_LENGTH);
+    (void)pthread_mutex_unlock(&relay->lock);
+}
+
 static struct status serve(struct web_relay *relay, const struct route *route,
                            const struct web_request *request, struct buffer *out)
 {
@@ -240,19 +269,23 @@ static struct status serve(struct web_relay *relay, const struct route *route,
                               .end_at_ms = clock_monotonic_ms() + ANSWER_MS};
     struct arena arena = {0};
     struct rpc_relay_answer nothing = {0};
-    struct timespec until;
+    const struct timespec until = clock_monotonic_after(PLACE_WAIT_MS);
+    uint8_t hash[SHA256_DIGEST_LENGTH];
     if (request->authorization.size != RELAY_AUTHORIZATION_SIZE ||
         !slice_is_text(request->authorization)) {
         return fail(STATUS_REFUSED, "not a secret");
     }
-    (void)clock_gettime(CLOCK_REALTIME, &until);
-    until.tv_sec += PLACE_WAIT_S;
-    if (sem_timedwait(&relay->places, &until) != 0) {
+    (void)SHA256(request->authorization.data, request->authorization.size, hash);
+    if (!may_try(relay, request, hash)) {
+        return fail(STATUS_BUSY, "too many secrets were tried");
+    }
+    if (sem_clockwait(&relay->places, CLOCK_MONOTONIC, &until) != 0) {
         return fail(STATUS_BUSY, "no place");
     }
     struct status status = ask(&inquiry, (struct rpc_relay_question){0}, &arena, &nothing);
     arena_release(&arena);
     if (!failed(status)) {
+        note_accepted(relay, hash);
         status = route->fixed != NULL ? unless_out_of_memory(buffer_print(out, "%s", route->fixed))
                                       : observe(&inquiry, request->body, out);
     }

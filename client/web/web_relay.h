@@ -4,14 +4,20 @@
  * KNOWN, from the vendor's published relays: the routes, and that every error is a 200 with "errors". The gateway does
  * not know the secret. It has the node check the caller before it parses a body, and again with each observable.
  *
+ * Each such check costs the node a call, so an address may try only a few secrets a second. The secret that the node
+ * accepted last is exempt: strangers behind the same proxy cannot lock the cloud out. Only its hash is kept.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef WEB_RELAY_H
 #define WEB_RELAY_H
 
+#include <openssl/sha.h>
+#include <pthread.h>
 #include <semaphore.h>
 #include <stdatomic.h>
 
+#include "base/gate.h"
 #include "web_node.h"
 #include "web_server.h"
 
@@ -26,9 +32,15 @@ struct web_relay {
     struct web_node *node;
     sem_t places; /* For requests at the node: most of its connections stay free for the page. */
     atomic_ullong requests[WEB_RELAY_RESULT_COUNT];
+
+    /* Guards the two below. */
+    pthread_mutex_t lock;
+    struct gate *tries;
+    uint8_t accepted_hash[SHA256_DIGEST_LENGTH];
 };
 
-void web_relay_init(struct web_relay *relay, struct web_node *node);
+/* STATUS_NO_MEMORY. Release it in any case. */
+MUST_USE struct status web_relay_init(struct web_relay *relay, struct web_node *node);
 void web_relay_release(struct web_relay *relay);
 
 /* Answer one request. Any thread; blocks. */

@@ -24,7 +24,6 @@
 #include "base/log.h"
 #include "base/secret.h"
 #include "web_guests.h"
-#include "web_hosts.h"
 
 #define COOKIE "__Host-muster"
 #define COOKIE_FLAGS "; Path=/; Secure; HttpOnly; SameSite=Strict"
@@ -65,11 +64,9 @@ static void *watch(void *context)
     struct web_server *server = context;
     (void)pthread_mutex_lock(&server->lock);
     while (!server->stopping) {
-        struct timespec until;
+        const struct timespec until = clock_monotonic_after(1000);
         web_guests_cut_late(&server->guests, clock_monotonic_ms());
-        (void)clock_gettime(CLOCK_REALTIME, &until);
-        until.tv_sec++;
-        (void)pthread_cond_timedwait(&server->wake, &server->lock, &until);
+        (void)pthread_cond_clockwait(&server->wake, &server->lock, CLOCK_MONOTONIC, &until);
     }
     (void)pthread_mutex_unlock(&server->lock);
     return NULL;
@@ -304,6 +301,7 @@ static enum MHD_Result handle(struct web_server *server, struct MHD_Connection *
         !web_host_address(info->client_addr, request.address)) {
         return MHD_NO;
     }
+    web_host_source(info->client_addr, request.source);
     request.local = web_host_is_loopback(request.address);
     request.params =
         slice_of(MHD_lookup_connection_value(connection, MHD_GET_ARGUMENT_KIND, "params"));
@@ -400,7 +398,7 @@ static struct status start_daemon(struct web_server *server)
     }
     unsigned flags = MHD_USE_THREAD_PER_CONNECTION | MHD_USE_POLL_INTERNAL_THREAD | MHD_USE_ITC |
                      MHD_USE_TLS | MHD_USE_ERROR_LOG |
-                     (address->ai_family == AF_INET6 ? MHD_USE_IPv6 : 0U);
+                     (address->ai_family == AF_INET6 ? MHD_USE_DUAL_STACK : 0U);
     server->daemon = MHD_start_daemon(
         flags, 0, admit, server, on_request, server, MHD_OPTION_EXTERNAL_LOGGER, on_log, NULL,
         MHD_OPTION_SOCK_ADDR, address->ai_addr, MHD_OPTION_HTTPS_MEM_CERT, server->certificate_text,

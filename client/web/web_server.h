@@ -19,6 +19,7 @@
 
 #include "base/slice.h"
 #include "base/status.h"
+#include "web_hosts.h"
 
 #define WEB_BODY_SIZE_MAX ((size_t)1 << 20U)
 #define WEB_HEADERS_SIZE_MAX                                                                       \
@@ -35,9 +36,10 @@ struct web_request {
     const char *path;
     struct slice params; /* Of a download: the argument `params` of its address, JSON. */
     struct slice body;
-    struct slice authorization; /* The value of that header. */
-    char address[64];           /* The browser's, without its port. */
-    bool local;                 /* It is on this machine. */
+    struct slice authorization;      /* The value of that header. */
+    char address[64];                /* The browser's, without its port. */
+    uint8_t source[WEB_SOURCE_SIZE]; /* web_host_source() of it. */
+    bool local;                      /* It is on this machine. */
     struct slice session; /* What the cookie holds, decoded; empty: nothing that could be one. */
 };
 

@@ -56,7 +56,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     };
     struct web_relay relay;
     struct web_answer answer = {0};
-    web_relay_init(&relay, &node);
+    fuzz_ok(web_relay_init(&relay, &node));
     web_relay_handle(&relay, &request, &answer);
     json_t *said = json_loadb(answer.body.data, answer.body.size, 0, NULL);
     fuzz_must(answer.status == 200 && json_object_size(said) > 0, "the answer is a 200 with JSON");

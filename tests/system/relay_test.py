@@ -82,7 +82,10 @@ class Relay:
         return wait_for("a whole answer", whole, 60)["data"].get("sightings", {}).get("docs", [])
 
     def is_denied(self, secret: str | None) -> bool:
-        answer = self.ask(OBSERVE, [{"type": "cisco_mid", "value": "1"}], secret)
+        def checked() -> dict[str, Any] | None:
+            answer = self.ask(OBSERVE, [{"type": "cisco_mid", "value": "1"}], secret)
+            return None if "too many requests" in json.dumps(answer) else answer
+        answer = wait_for("the secret is checked", checked, 60)
         return "data" not in answer and answer["errors"][0]["code"] == "authorization error"
 
     def expect(self, words: str, *arguments: str, code: int = EXIT_REFUSED, secret: str | None = None) -> None:
@@ -206,6 +209,14 @@ class Relay:
         check_equal("on the page's port", self.page.ask("POST", "/health", [], {"Authorization": secret})[0], 405)
         check(re.search('relay_requests_total{result="denied"} [1-9]', self.page.ask("GET", "/metrics")[2]), "counted")
 
+    def guessing(self) -> None:
+        """Wrong secrets are soon turned away without asking the node; the right one, from the same address, is not."""
+        secret = self.secret()
+        wait_for("guesses are slowed down", lambda: any(
+            self.ask("/health", [], "0" * len(secret))["errors"][0]["code"] == "too many requests" for _ in range(50)))
+        for _ in range(5):
+            check_equal("the right secret", self.ask("/health", [], secret), {"data": {"status": "ok"}})
+
     # ---- Keeping it ----
 
     def changed_in_the_portal(self) -> None:
@@ -297,6 +308,7 @@ def main() -> None:
         test.sightings()
         test.omissions()
         test.bad_requests()
+        test.guessing()
         test.changed_in_the_portal()
         test.members()
         test.forgotten_and_found()

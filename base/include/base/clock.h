@@ -8,11 +8,15 @@
 
 #include <stddef.h>
 #include <stdint.h>
+#include <time.h>
 
 #include "base/slice.h"
 
 uint64_t clock_now_ms(void);       /* Wall clock, ms since 1970-01-01 UTC. May jump. */
 uint64_t clock_monotonic_ms(void); /* Never goes back; its zero means nothing. */
+
+/* `span_ms` from now on CLOCK_MONOTONIC, for pthread_cond_clockwait() and sem_clockwait(). */
+struct timespec clock_monotonic_after(uint64_t span_ms);
 
 #define CLOCK_TEXT_SIZE 32
 
