@@ -99,12 +99,14 @@ add_room(server
         repair/sealed_snapshot.c
         repair/snapshotter.c
         repair/succession.c
+        merge/ingest.c
         merge/message_inherit.c
         merge/message_merge.c
         merge/message_story.c
+        merge/record_lookup.c
         merge/record_puts.c
-        merge/record_recall.c
         merge/record_revision.c
+        merge/revision_walk.c
         search/reads.c
         search/record_page.c
         reports/case_trend.c

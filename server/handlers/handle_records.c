@@ -1,195 +1,104 @@
 /*
- * Handler of records.submit: taking what producers saw.
- *
- * A request of RPC_FRAME_SIZE_MAX becomes a command of at most thrice that, for each search key
- * repeats a part of the body: within CONSENSUS_COMMAND_SIZE_MAX. What is left is for what the state knows of
- * the messages from earlier.
+ * Handler of records.submit. It connects a call to merge/ingest.h, which does the work.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "handlers.h"
-#include "merge/record_puts.h"
-#include "merge/record_revision.h"
+#include "merge/ingest.h"
 #include "node/call.h"
 #include "node/daemon.h"
 
-_Static_assert(CONSENSUS_COMMAND_SIZE_MAX >= 3 * RPC_FRAME_SIZE_MAX, "a full frame is taken");
+_Static_assert(RPC_RECORDS_MAX <= STORE_RECORDS_MAX, "ingest takes a full request");
 
-/* Of one submission. Beyond them, records are stored without what was known earlier, or count as duplicates. */
-#define SPLITS_MAX 16U
-#define REPEATS_MAX 32U
-
-/* All records are proposed in the first round. Only if some were duplicates or late do further rounds follow
- * (record_revision.h). A round is one command, unless what is known of its messages needs more room. */
-struct submission {
-    struct rpc_submit params;
-    uint64_t level;
-    size_t first;              /* This round covers the records from here */
-    size_t next;               /* to before here. */
-    struct codec_list left;    /* What it has yet to store; */
-    struct record_batch batch; /* the first of those, which are in flight. */
-    bool needs_comparing;
-    unsigned splits;
-    unsigned repeats;
-    size_t accepted;
-};
-
-static void on_stored(struct call *call, struct apply_outcome outcome);
-static void on_rested(struct read_barrier *barrier, struct status status);
-
-/* Link the batches that are proposed and not applied yet, if one of these records needs them. Returns the oldest. */
-static const struct record_batch *find_in_flight(const struct call *own,
-                                                 const struct codec_list *records)
+/* The call has its answer already: the reason why a proposal failed, or that the deadline passed. */
+static struct status answered(void)
 {
-    const struct message_record *record = records->items;
-    const struct record_batch *oldest = NULL;
-    bool needed = false;
-    for (size_t i = 0; i < records->count && !needed; i++) {
-        needed = record_needs_recall(&record[i]);
-    }
-    for (struct call *call = own->daemon->calls; needed && call != NULL; call = call->next) {
-        if (call != own && call->applied == on_stored && call->changing) {
-            struct submission *submission = call->state;
-            submission->batch.newer = oldest;
-            oldest = &submission->batch;
-        }
-    }
-    return oldest;
+    return fail(STATUS_UNKNOWN, "the call was answered");
 }
 
-static void propose(struct call *call)
+static struct status leadership_lost(void)
 {
-    struct submission *submission = call->state;
-    const struct codec_list *records = &submission->left;
-    size_t own = 2 * call->params.size + records->count * RECORD_DERIVED_KEYS_SIZE_MAX;
-    size_t earlier_room = own < CONSENSUS_COMMAND_SIZE_MAX ? CONSENSUS_COMMAND_SIZE_MAX - own : 0;
-    struct buffer bodies = {0};
-    struct command command = {.type = COMMAND_RECORDS_PUT,
-                              .body.records_put.feed = submission->params.feed};
-    const struct record_taking taking = {.store = call->daemon->store,
-                                         .level = submission->level,
-                                         .earlier_room = &earlier_room,
-                                         .arena = &call->arena,
-                                         .bodies = &bodies,
-                                         .in_flight = find_in_flight(call, records),
-                                         .made = &submission->batch,
-                                         .recalls_all = submission->repeats > 0,
-                                         .may_stop = submission->splits < SPLITS_MAX};
-    struct status status = record_puts_make(&taking, records, &command.body.records_put.records);
-    if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        call_propose(call, &command, on_stored);
-    }
-    buffer_release(&bodies);
+    return fail(STATUS_UNKNOWN,
+                "leadership was lost before all records were compared; submit them again");
 }
 
-/* Did a record come after a higher revision of its message? */
-static bool has_late(const struct record_batch *batch)
+static void on_not_applied(struct call *call)
 {
-    for (size_t i = 0; i < batch->count; i++) {
-        if (batch->wholes[i] != NULL && batch->wholes[i]->revision > batch->records[i].revision) {
-            return true;
-        }
-    }
-    return false;
+    ingest_on_failed(call->state, answered());
 }
 
-static void fail_midway(struct call *call)
+static void on_applied(struct call *call, struct apply_outcome outcome)
 {
-    call_fail(call,
-              fail(STATUS_UNKNOWN,
-                   "leadership was lost before all records were compared; submit them again"));
-}
-
-/* Let the loop serve others before more is compared. */
-static void rest(struct call *call)
-{
-    call->barrier.context = call;
-    if (failed(consensus_read(call->daemon->consensus, &call->barrier, on_rested))) {
-        fail_midway(call);
-    } else {
-        call_hold(call);
-    }
-}
-
-static void next_round(struct call *call)
-{
-    struct submission *submission = call->state;
-    const struct codec_list *records = &submission->params.records;
     if (call->answered) {
-        return;
-    }
-    submission->batch.count = 0;
-    submission->first = submission->next;
-    struct status status = record_revisions_raise(call->daemon->store, &call->arena, records,
-                                                  &submission->next, &submission->left);
-    if (failed(status)) {
-        call_fail(call, status);
-    } else if (submission->left.count > 0) {
-        propose(call);
-    } else if (submission->next < records->count) {
-        rest(call);
+        ingest_on_failed(call->state, answered());
     } else {
-        size_t accepted =
-            submission->accepted < records->count ? submission->accepted : records->count;
-        call_reply(call, &(struct rpc_submitted){.accepted = accepted,
-                                                 .duplicates = records->count - accepted});
+        ingest_on_applied(call->state, outcome.value);
     }
 }
 
-static void on_rested(struct read_barrier *barrier, struct status status)
+static void on_resumed(struct read_barrier *barrier, struct status status)
 {
     struct call *call = barrier->context;
-    if (failed(status)) {
-        fail_midway(call);
+    if (failed(status) || call->answered) {
+        ingest_on_failed(call->state, leadership_lost());
     } else {
-        next_round(call);
+        ingest_on_resumed(call->state);
     }
     call_release(call);
 }
 
-static void on_stored(struct call *call, struct apply_outcome outcome)
+static struct status propose(void *context, struct command *command)
 {
-    struct submission *submission = call->state;
-    const struct record_batch *batch = &submission->batch;
-    submission->accepted += outcome.value;
-    submission->needs_comparing = submission->needs_comparing || outcome.value < batch->count ||
-                                  (submission->repeats == 0 && has_late(batch));
-    submission->left.items = (struct message_record *)submission->left.items + batch->count;
-    submission->left.count -= batch->count;
-    if (submission->left.count > 0 && !call->answered) {
-        submission->splits++;
-        propose(call);
+    struct call *call = context;
+    call->not_applied = on_not_applied;
+    call_propose(call, command, on_applied);
+    return call->answered ? answered() : OK;
+}
+
+/* A read barrier returns in a later turn of the loop, and only if this node still leads. */
+static struct status yield(void *context)
+{
+    struct call *call = context;
+    call->barrier.context = call;
+    if (failed(consensus_read(call->daemon->consensus, &call->barrier, on_resumed))) {
+        return leadership_lost();
+    }
+    call_hold(call);
+    return OK;
+}
+
+static void reply(void *context, struct status status, size_t accepted)
+{
+    struct call *call = context;
+    const struct ingest *ingest = call->state;
+    if (failed(status)) {
+        call_fail(call, status);
         return;
     }
-    /* At a lower level the stored bodies lack fields, so they cannot be compared. */
-    if (submission->needs_comparing && submission->level >= MESSAGE_RECORD_LEVEL &&
-        submission->repeats < REPEATS_MAX) {
-        submission->repeats++;
-        submission->next = submission->first;
-    }
-    submission->needs_comparing = false;
-    next_round(call);
+    size_t duplicates = ingest->request.records.count - accepted;
+    call_reply(call, &(struct rpc_submitted){.accepted = accepted, .duplicates = duplicates});
 }
 
 void handle_records_submit(struct call *call)
 {
-    struct submission *submission = arena_alloc(&call->arena, 1, sizeof *submission);
-    if (submission == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "take records"));
+    static const struct ingest_ops ops = {.propose = propose, .yield = yield, .done = reply};
+    struct rpc_submit params;
+    if (call->answered || !call_params(call, &params)) {
         return;
     }
-    if (!call_params(call, &submission->params)) {
-        return;
-    }
-    call->state = submission;
-    submission->next = submission->params.records.count;
-    submission->left = submission->params.records;
-    struct status status = store_level(call->daemon->store, &submission->level);
+    const struct ingest_request request = {
+        .store = call->daemon->store,
+        .list = call->daemon->ingests,
+        .feed = params.feed,
+        .records = params.records,
+        .size = call->params.size,
+        .ops = &ops,
+        .context = call,
+    };
+    call->state = arena_alloc(&call->arena, 1, sizeof(struct ingest));
+    struct status status = call->state != NULL ? ingest_start(call->state, &request)
+                                               : fail(STATUS_NO_MEMORY, "take records");
     if (failed(status)) {
         call_fail(call, status);
-    } else {
-        propose(call);
     }
 }

@@ -23,11 +23,24 @@ static bool was_finished(const struct message_record *record)
     return record->finished || record->complete;
 }
 
-/* Whether a quarantine may still have it for somebody. It is scanned again when it is released. */
-static bool is_held(const struct message_record *record)
+enum message_disposition disposition_of_name(struct slice name)
 {
-    return slice_equal(record->disposition, slice_of("quarantined")) ||
-           slice_equal(record->disposition, slice_of("partial"));
+    enum message_disposition disposition = MESSAGE_PENDING;
+    return message_disposition_parse(name, &disposition) ? disposition : MESSAGE_PENDING;
+}
+
+/* Whether a quarantine may still hold the message. It is scanned again when it is released. */
+static bool may_be_held(enum message_disposition disposition)
+{
+    return disposition == MESSAGE_QUARANTINED || disposition == MESSAGE_PARTIAL;
+}
+
+bool message_may_change(const struct message_record *record)
+{
+    enum message_disposition disposition = disposition_of_name(record->disposition);
+    return !record->complete || record->relations.count > 0 ||
+           record->quarantine_events.count > 0 || may_be_held(disposition) ||
+           disposition == MESSAGE_PENDING;
 }
 
 bool message_continues(const struct message_record *earlier, const struct message_record *later)
@@ -35,7 +48,8 @@ bool message_continues(const struct message_record *earlier, const struct messag
     if (later->start_ms <= earlier->last_ms) {
         return true;
     }
-    if (later->supplement && was_finished(earlier) && !is_held(earlier)) {
+    if (later->supplement && was_finished(earlier) &&
+        !may_be_held(disposition_of_name(earlier->disposition))) {
         return false;
     }
     return !was_started(later) && later->start_ms - earlier->last_ms <= MESSAGE_SILENCE_MAX_MS;
@@ -43,7 +57,7 @@ bool message_continues(const struct message_record *earlier, const struct messag
 
 /* --------------------------------------------------------------------------------------- scalars */
 
-static struct slice fuller(struct slice one, struct slice other)
+static struct slice longer(struct slice one, struct slice other)
 {
     if (one.size != other.size) {
         return one.size > other.size ? one : other;
@@ -65,22 +79,22 @@ static uint64_t smaller(uint64_t one, uint64_t other)
 static void merge_subject(const struct message_record *one, const struct message_record *other,
                           struct message_record *out)
 {
-    struct slice subject = fuller(one->subject, other->subject);
+    struct slice subject = longer(one->subject, other->subject);
     const struct message_record *from = slice_equal(subject, one->subject) ? one : other;
     const struct message_record *rest = from == one ? other : one;
     out->subject = subject;
     out->subject_raw = slice_equal(rest->subject, subject)
-                           ? fuller(from->subject_raw, rest->subject_raw)
+                           ? longer(from->subject_raw, rest->subject_raw)
                            : from->subject_raw;
 }
 
-/* Who knows better where it came from: the one that saw behind a relay. */
+/* Whether `one` knows the origin better; a part that saw behind a relay does. */
 static bool sees_further(const struct message_record *one, const struct message_record *other)
 {
     if ((one->relay_ip.size > 0) != (other->relay_ip.size > 0)) {
         return one->relay_ip.size > 0;
     }
-    return slice_equal(fuller(one->sender_ip, other->sender_ip), one->sender_ip);
+    return slice_equal(longer(one->sender_ip, other->sender_ip), one->sender_ip);
 }
 
 static void merge_origin(const struct message_record *one, const struct message_record *other,
@@ -94,9 +108,9 @@ static void merge_origin(const struct message_record *one, const struct message_
     out->sender_host_verified = best->sender_host_verified;
     out->sbrs = best->sbrs;
     if (slice_equal(best->sender_ip, rest->sender_ip)) {
-        out->sender_host = fuller(best->sender_host, rest->sender_host);
+        out->sender_host = longer(best->sender_host, rest->sender_host);
         out->sender_host_verified = best->sender_host_verified || rest->sender_host_verified;
-        out->sbrs = fuller(best->sbrs, rest->sbrs);
+        out->sbrs = longer(best->sbrs, rest->sbrs);
     }
 }
 
@@ -113,18 +127,21 @@ static void merge_scalars(const struct message_record *one, const struct message
     out->complete = out->started && out->finished;
     out->supplement = one->supplement && other->supplement;
     out->request = one->revision >= other->revision ? one->request : other->request;
+    if (record_form_of(one)->kind == RECORD_MESSAGE) {
+        out->request.user = longer(one->request.user, other->request.user);
+    }
     out->cut = one->cut || other->cut;
     out->icid = larger(one->icid, other->icid);
     out->size = larger(one->size, other->size);
     out->recipient_count = larger(one->recipient_count, other->recipient_count);
-    out->direction = fuller(one->direction, other->direction);
-    out->sender = fuller(one->sender, other->sender);
-    out->message_id = fuller(one->message_id, other->message_id);
-    out->sender_group = fuller(one->sender_group, other->sender_group);
-    out->sender_action = fuller(one->sender_action, other->sender_action);
-    out->policy = fuller(one->policy, other->policy);
-    out->tls = fuller(one->tls, other->tls);
-    out->from = fuller(one->from, other->from);
+    out->direction = longer(one->direction, other->direction);
+    out->sender = longer(one->sender, other->sender);
+    out->message_id = longer(one->message_id, other->message_id);
+    out->sender_group = longer(one->sender_group, other->sender_group);
+    out->sender_action = longer(one->sender_action, other->sender_action);
+    out->policy = longer(one->policy, other->policy);
+    out->tls = longer(one->tls, other->tls);
+    out->from = longer(one->from, other->from);
     merge_subject(one, other, out);
     merge_origin(one, other, out);
 }
@@ -136,7 +153,8 @@ struct item_rules {
     size_t size;
     size_t count_max;
     int (*compare)(const void *left, const void *right);
-    bool (*says)(const void *item, const void *less); /* All that `less` says, the item says. */
+    /* Whether the item has all the information that `less` has. */
+    bool (*includes)(const void *item, const void *less);
     /* Whether an item of a sorted list that is too long is among the last to go. May be NULL. */
     bool (*matters)(const struct message_record *record, size_t at);
 };
@@ -154,12 +172,12 @@ static int compare_verdicts(const void *left, const void *right)
     return by_finding != 0 ? by_finding : compare_texts(left, right);
 }
 
-static bool text_says(const void *item, const void *less)
+static bool text_includes(const void *item, const void *less)
 {
     return compare_texts(item, less) == 0;
 }
 
-static bool is_or_was_not_said(struct slice text, struct slice less)
+static bool is_equal_or_unknown(struct slice text, struct slice less)
 {
     return less.size == 0 || slice_equal(text, less);
 }
@@ -172,11 +190,11 @@ static int compare_attachments(const void *left, const void *right)
     return by_name != 0 ? by_name : slice_compare(l->sha256, r->sha256);
 }
 
-static bool attachment_says(const void *item, const void *less)
+static bool attachment_includes(const void *item, const void *less)
 {
     const struct message_attachment *l = less;
     const struct message_attachment *i = item;
-    return is_or_was_not_said(i->name, l->name) && is_or_was_not_said(i->sha256, l->sha256);
+    return is_equal_or_unknown(i->name, l->name) && is_equal_or_unknown(i->sha256, l->sha256);
 }
 
 static int compare_deliveries(const void *left, const void *right)
@@ -190,12 +208,12 @@ static int compare_deliveries(const void *left, const void *right)
     return by_address != 0 ? by_address : slice_compare(l->response, r->response);
 }
 
-static bool delivery_says(const void *item, const void *less)
+static bool delivery_includes(const void *item, const void *less)
 {
     const struct message_delivery *l = less;
     const struct message_delivery *i = item;
-    return i->dcid == l->dcid && is_or_was_not_said(i->address, l->address) &&
-           is_or_was_not_said(i->response, l->response);
+    return i->dcid == l->dcid && is_equal_or_unknown(i->address, l->address) &&
+           is_equal_or_unknown(i->response, l->response);
 }
 
 static int compare_relations(const void *left, const void *right)
@@ -209,12 +227,12 @@ static int compare_relations(const void *left, const void *right)
     return by_name != 0 ? by_name : slice_compare(l->reason, r->reason);
 }
 
-static bool relation_says(const void *item, const void *less)
+static bool relation_includes(const void *item, const void *less)
 {
     const struct message_relation *l = less;
     const struct message_relation *i = item;
     return i->mid == l->mid && slice_equal(i->relation, l->relation) &&
-           is_or_was_not_said(i->reason, l->reason);
+           is_equal_or_unknown(i->reason, l->reason);
 }
 
 static int compare_observables(const void *left, const void *right)
@@ -225,7 +243,7 @@ static int compare_observables(const void *left, const void *right)
     return by_type != 0 ? by_type : slice_compare(l->value, r->value);
 }
 
-static bool observable_says(const void *item, const void *less)
+static bool observable_includes(const void *item, const void *less)
 {
     return compare_observables(item, less) == 0;
 }
@@ -242,7 +260,7 @@ static int compare_events(const void *left, const void *right)
 }
 
 /* "released from all quarantines" only repeats the release from a named one. */
-static bool event_says(const void *item, const void *less)
+static bool event_includes(const void *item, const void *less)
 {
     const struct quarantine_event *l = less;
     const struct quarantine_event *i = item;
@@ -287,55 +305,56 @@ static bool observable_matters(const struct message_record *record, size_t at)
 
 static const struct item_rules event_rules = {sizeof(struct quarantine_event),
                                               MESSAGE_QUARANTINE_EVENTS_MAX, compare_events,
-                                              event_says, event_matters};
+                                              event_includes, event_matters};
 static const struct item_rules recipient_rules = {sizeof(struct slice), MESSAGE_RECIPIENTS_MAX,
-                                                  compare_texts, text_says, NULL};
+                                                  compare_texts, text_includes, NULL};
 static const struct item_rules name_rules = {sizeof(struct slice), MESSAGE_ATTACHMENTS_MAX,
-                                             compare_texts, text_says, NULL};
+                                             compare_texts, text_includes, NULL};
 static const struct item_rules verdict_rules = {sizeof(struct slice), MESSAGE_VERDICTS_MAX,
-                                                compare_verdicts, text_says, verdict_matters};
+                                                compare_verdicts, text_includes, verdict_matters};
 static const struct item_rules attachment_rules = {sizeof(struct message_attachment),
                                                    MESSAGE_ATTACHMENTS_MAX, compare_attachments,
-                                                   attachment_says, attachment_matters};
+                                                   attachment_includes, attachment_matters};
 static const struct item_rules delivery_rules = {sizeof(struct message_delivery),
                                                  MESSAGE_DELIVERIES_MAX, compare_deliveries,
-                                                 delivery_says, NULL};
-static const struct item_rules relation_rules = {
-    sizeof(struct message_relation), MESSAGE_RELATIONS_MAX, compare_relations, relation_says, NULL};
+                                                 delivery_includes, NULL};
+static const struct item_rules relation_rules = {sizeof(struct message_relation),
+                                                 MESSAGE_RELATIONS_MAX, compare_relations,
+                                                 relation_includes, NULL};
 static const struct item_rules observable_rules = {sizeof(struct record_observable),
                                                    RECORD_OBSERVABLES_MAX, compare_observables,
-                                                   observable_says, observable_matters};
+                                                   observable_includes, observable_matters};
 
 static const char *item_at(const struct item_rules *rules, const struct codec_list *list, size_t i)
 {
     return (const char *)list->items + i * rules->size;
 }
 
-static bool list_says(const struct item_rules *rules, const struct codec_list *list,
-                      const void *less)
+static bool list_includes(const struct item_rules *rules, const struct codec_list *list,
+                          const void *less)
 {
     for (size_t i = 0; i < list->count; i++) {
-        if (rules->says(item_at(rules, list, i), less)) {
+        if (rules->includes(item_at(rules, list, i), less)) {
             return true;
         }
     }
     return false;
 }
 
-static bool list_says_all(const struct item_rules *rules, const struct codec_list *list,
-                          const struct codec_list *less)
+static bool list_includes_all(const struct item_rules *rules, const struct codec_list *list,
+                              const struct codec_list *less)
 {
     for (size_t i = 0; i < less->count; i++) {
-        if (!list_says(rules, list, item_at(rules, less, i))) {
+        if (!list_includes(rules, list, item_at(rules, less, i))) {
             return false;
         }
     }
     return true;
 }
 
-/* Of two lists that say the same, one is chosen by its items, so that both orders give it: the
- * greatest, for a list that had to be sorted is the smallest there is. */
-static bool stands_first(const struct item_rules *rules, const struct codec_list *one,
+/* Choose between two lists that include each other, whichever is passed first. The greater wins:
+ * a sorted list is the smallest of its permutations, so the order of the log is kept. */
+static bool is_preferred(const struct item_rules *rules, const struct codec_list *one,
                          const struct codec_list *other)
 {
     if (one->count != other->count) {
@@ -350,20 +369,20 @@ static bool stands_first(const struct item_rules *rules, const struct codec_list
     return true;
 }
 
-/* Add the items of a list that none of `out` says. */
-static void add_unsaid(const struct item_rules *rules, const struct codec_list *list,
-                       const struct codec_list *other, struct codec_list *out)
+/* Add the items of a list that neither `out` nor a better item of `other` includes. */
+static void add_missing(const struct item_rules *rules, const struct codec_list *list,
+                        const struct codec_list *other, struct codec_list *out)
 {
     for (size_t i = 0; i < list->count; i++) {
         const char *item = item_at(rules, list, i);
-        bool is_new = !list_says(rules, out, item);
-        bool is_said_better = false;
+        bool is_new = !list_includes(rules, out, item);
+        bool is_superseded = false;
         for (size_t j = 0; is_new && j < other->count; j++) {
             const char *rival = item_at(rules, other, j);
-            is_said_better =
-                is_said_better || (rules->says(rival, item) && !rules->says(item, rival));
+            is_superseded =
+                is_superseded || (rules->includes(rival, item) && !rules->includes(item, rival));
         }
-        if (is_new && !is_said_better) {
+        if (is_new && !is_superseded) {
             memcpy((char *)out->items + out->count * rules->size, item, rules->size);
             out->count++;
         }
@@ -386,18 +405,18 @@ static void cut_list(const struct item_rules *rules, struct message_record *reco
     record->cut = true;
 }
 
-/* A list that says all that the other does stays as it is, in the order of the log. */
+/* A list that includes the other stays as it is, in the order of the log. */
 static struct status unite(const struct item_rules *rules, const struct codec_list *one,
                            const struct codec_list *other, struct arena *arena,
                            struct message_record *record, struct codec_list *out)
 {
-    bool one_says_all = list_says_all(rules, one, other);
-    bool other_says_all = list_says_all(rules, other, one);
-    if (one_says_all && (!other_says_all || stands_first(rules, one, other))) {
+    bool one_includes_all = list_includes_all(rules, one, other);
+    bool other_includes_all = list_includes_all(rules, other, one);
+    if (one_includes_all && (!other_includes_all || is_preferred(rules, one, other))) {
         *out = *one;
         return OK;
     }
-    if (other_says_all) {
+    if (other_includes_all) {
         *out = *other;
         return OK;
     }
@@ -405,14 +424,14 @@ static struct status unite(const struct item_rules *rules, const struct codec_li
     if (out->items == NULL) {
         return fail(STATUS_NO_MEMORY, "merge a message");
     }
-    add_unsaid(rules, one, other, out);
-    add_unsaid(rules, other, one, out);
+    add_missing(rules, one, other, out);
+    add_missing(rules, other, one, out);
     qsort(out->items, out->count, rules->size, rules->compare);
     if (out->count > rules->count_max) {
         cut_list(rules, record, out);
-        *out = list_says_all(rules, one, out)     ? *one
-               : list_says_all(rules, other, out) ? *other
-                                                  : *out;
+        *out = list_includes_all(rules, one, out)     ? *one
+               : list_includes_all(rules, other, out) ? *other
+                                                      : *out;
     }
     return OK;
 }

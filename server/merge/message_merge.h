@@ -8,6 +8,13 @@
 
 #include "protocol/record.h"
 
+/* The enum of a checked record's or outcome's disposition; MESSAGE_PENDING for any other text. */
+enum message_disposition disposition_of_name(struct slice name);
+
+/* Whether further parts are to be expected: the record lacks the message's start or end, its result
+ * is not final, or it has relatives. */
+bool message_may_change(const struct message_record *record);
+
 /*
  * Whether two records with the same serial and MID are parts of one message. Appliances reuse MIDs
  * after a reset. `later` is another message if it was seen to start after the last line of

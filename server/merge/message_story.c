@@ -1,5 +1,5 @@
 /*
- * Messages as the state knows them.
+ * Reading messages: grouping stored revisions by message, and merging each group.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -19,15 +19,15 @@ static bool still_holds(const struct message_record *record, const struct messag
     return false;
 }
 
-/* Keep what the next revision replaced; that nothing had happened yet is no history. */
-static struct status remember(const struct message_record *earlier, struct arena *arena,
-                              struct message_story *story)
+/* Add the outcomes that the next revision replaced to the history, except a bare "pending". */
+static struct status add_history(const struct message_record *earlier, struct arena *arena,
+                                 struct message_story *story)
 {
     const struct message_outcome *outcomes = earlier->outcomes.items;
     struct codec_list *history = &story->history;
     for (size_t i = 0; i < earlier->outcomes.count; i++) {
         bool happened = outcomes[i].response.size > 0 ||
-                        !slice_equal(outcomes[i].disposition, slice_of("pending"));
+                        disposition_of_name(outcomes[i].disposition) != MESSAGE_PENDING;
         if (!happened || still_holds(&story->whole, &outcomes[i]) ||
             history->count == MESSAGE_OUTCOMES_MAX) {
             continue;
@@ -36,7 +36,7 @@ static struct status remember(const struct message_record *earlier, struct arena
             history->items = arena_alloc(arena, MESSAGE_OUTCOMES_MAX, sizeof *outcomes);
         }
         if (history->items == NULL) {
-            return fail(STATUS_NO_MEMORY, "put messages together");
+            return fail(STATUS_NO_MEMORY, "merge messages");
         }
         ((struct message_outcome *)history->items)[history->count++] = outcomes[i];
     }
@@ -57,7 +57,7 @@ static struct status add_revision(const struct record_view *view, struct arena *
     if (stories->count > 0 && message_continues(&story[-1].whole, &record)) {
         struct message_record earlier = (--story)->whole;
         status = message_merge(&earlier, &record, arena, &story->whole);
-        status = failed(status) ? status : remember(&earlier, arena, story);
+        status = failed(status) ? status : add_history(&earlier, arena, story);
     } else {
         stories->count++;
         *story = (struct message_story){.whole = record};

@@ -1,15 +1,16 @@
 /*
- * Records as the state takes them.
+ * Turning submitted records into the puts of one command.
  *
- * Keys are taken from all that a record says; what members of an older level could not read is left out of its
- * body only afterwards.
+ * Keys are taken from all that a record says. Fields that members of an older level cannot read are
+ * left out of the body only.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "record_puts.h"
 
-#include "protocol/record.h"
-#include "store/store.h"
+/* Bytes of msgpack around the texts of a put and of a key, at most. */
+#define PUT_OVERHEAD_SIZE 64U
+#define KEY_OVERHEAD_SIZE 8U
 
 _Static_assert(RECORD_KEY_PARENT_DOMAIN == STORE_KEY_KIND_BARE_MAX + 1, "the first derived kind");
 _Static_assert(RECORD_KEYS_MAX < STORE_RECORD_KEYS_MAX, "there is room for STORE_KEY_LATE");
@@ -36,7 +37,7 @@ static struct status index_record(const struct message_record *record, bool is_l
     return OK;
 }
 
-/* The same in the form that takes less room, for a put that has its body. */
+/* The same keys as references into the body, which the put must have already. */
 static struct status pack_keys(const struct message_record *record, bool is_late,
                                struct arena *arena, struct record_put *put)
 {
@@ -54,132 +55,157 @@ static struct status pack_keys(const struct message_record *record, bool is_late
     return done && put->packed_keys.data != NULL ? status : fail(STATUS_NO_MEMORY, "take a record");
 }
 
-/* Take room in the command for what the whole message adds to a record: in the body, and once more in the
- * keys. False if there is none. */
-static bool take_room(const struct record_taking *taking, struct record_recall *recall,
-                      const struct message_record *record, const struct message_record *whole)
+/* STATUS_INVALID if the record exceeds the limits of a body. */
+static struct status write_body(const struct record_puts_options *options,
+                                struct message_record body)
 {
-    struct buffer bytes = {0};
-    bool fits = !failed(codec_encode(&message_record_codec, CODEC_TAGS, record, &bytes));
-    size_t own_size = bytes.size;
-    buffer_clear(&bytes);
-    fits = fits && !failed(codec_encode(&message_record_codec, CODEC_TAGS, whole, &bytes));
-    size_t added = bytes.size > own_size ? 2 * (bytes.size - own_size) : 0;
-    fits = fits && bytes.size <= STORE_RECORD_SIZE_MAX;
-    if (fits && added > *taking->earlier_room) {
-        recall->is_spent = true;
-        fits = false;
-    }
-    *taking->earlier_room -= fits ? added : 0;
-    buffer_release(&bytes);
-    return fits;
-}
-
-static struct status write_body(const struct record_taking *taking, struct message_record body)
-{
-    size_t start = taking->bodies->size;
-    message_record_reduce(&body, taking->level);
-    if (taking->level >= MESSAGE_RECORD_LEVEL) {
-        struct status status =
-            codec_encode(&message_record_codec, CODEC_SHORT, &body, taking->bodies);
-        if (taking->bodies->size - start <= STORE_RECORD_SIZE_MAX - CODEC_SHORT_GAIN_MAX) {
+    struct buffer *bodies = options->bodies;
+    size_t start = bodies->size;
+    message_record_reduce(&body, options->level);
+    if (options->level >= MESSAGE_RECORD_LEVEL) {
+        struct status status = codec_encode(&message_record_codec, CODEC_SHORT, &body, bodies);
+        if (bodies->size - start <= STORE_RECORD_SIZE_MAX - CODEC_SHORT_GAIN_MAX) {
             return status;
         }
-        taking->bodies->size = start; /* The limit holds for a record that is spelled out. */
+        /* The limit is on the size without references. */
+        bodies->size = start;
     }
-    return codec_encode(&message_record_codec, CODEC_TAGS, &body, taking->bodies);
-}
-
-/* `*whole` is the record, and becomes all that is known of its message if there is room. */
-static struct status find_whole(const struct record_taking *taking, struct record_recall *recall,
-                                size_t index, const struct record_put *put,
-                                const struct message_record **whole)
-{
-    if (!taking->recalls_all && !record_needs_recall(*whole)) {
-        return OK;
-    }
-    struct status status = record_recall(recall, index, put);
-    const struct message_record *known = recall->batch->wholes[index];
-    if (!failed(status) && known != *whole && take_room(taking, recall, *whole, known)) {
-        *whole = known;
+    struct status status = codec_encode(&message_record_codec, CODEC_TAGS, &body, bodies);
+    if (!failed(status) && bodies->size - start > STORE_RECORD_SIZE_MAX) {
+        return fail(STATUS_INVALID, "the record has more than %d bytes", STORE_RECORD_SIZE_MAX);
     }
     return status;
 }
 
-static struct status make_put(const struct record_taking *taking, struct record_recall *recall,
-                              size_t index, struct record_put *out)
+/* `merged` is all that is known of the record's message, or the record itself. */
+static struct status make_put(const struct record_puts_options *options,
+                              const struct message_record *record,
+                              const struct message_record *merged, struct record_put *out)
 {
-    const struct message_record *record = &recall->batch->records[index];
-    const struct message_record *whole = record;
     char id[RECORD_ID_SIZE];
-    size_t start = taking->bodies->size;
-    struct status status = message_record_check(record);
+    size_t start = options->bodies->size;
+    bool is_late = merged->revision > record->revision;
     *out = (struct record_put){
         .kind = record_form_of(record)->kind,
         .serial = record->serial,
-        .id = arena_copy(taking->arena, slice_of(message_record_id(record, id))),
+        .id = arena_copy(options->arena, slice_of(message_record_id(record, id))),
         .revision = record->revision,
+        .observed_at_ms = merged->start_ms,
     };
-    if (!failed(status) && out->id.data == NULL) {
-        status = fail(STATUS_NO_MEMORY, "take a record");
+    if (out->id.data == NULL) {
+        return fail(STATUS_NO_MEMORY, "take a record");
     }
-    if (!failed(status) && taking->level < record_form_of(record)->level) {
-        status = fail(STATUS_BUSY, "this kind of record can be stored once all nodes are upgraded");
-    }
-    if (!failed(status)) {
-        status = find_whole(taking, recall, index, out, &whole);
-    }
-    bool is_late = whole->revision > record->revision;
-    out->observed_at_ms = whole->start_ms;
-    if (!failed(status)) {
-        /* A message's history is read from its bodies in order, so none may tell what came after it. */
-        status = write_body(taking, is_late || record->supplement ? *record : *whole);
-    }
+    struct status status = write_body(options, is_late || record->supplement ? *record : *merged);
     if (failed(status)) {
         return status;
     }
-    /* The buffer may still move: the caller sets where the body lies when all are written. */
-    out->body =
-        (struct slice){.data = taking->bodies->data + start, .size = taking->bodies->size - start};
-    return taking->level >= STORE_LEVEL_PACKED_KEYS
-               ? pack_keys(whole, is_late, taking->arena, out)
-               : index_record(whole, is_late, taking->arena, &out->keys);
+    /* The buffer may still move; record_puts_make() sets `data` again at the end. */
+    out->body = (struct slice){.data = options->bodies->data + start,
+                               .size = options->bodies->size - start};
+    return options->level >= STORE_LEVEL_PACKED_KEYS
+               ? pack_keys(merged, is_late, options->arena, out)
+               : index_record(merged, is_late, options->arena, &out->keys);
 }
 
-struct status record_puts_make(const struct record_taking *taking, const struct codec_list *records,
+/* An upper bound of the bytes that the put takes in a command. */
+static size_t size_of(const struct record_put *put)
+{
+    const struct index_key *keys = put->keys.items;
+    size_t size = PUT_OVERHEAD_SIZE + put->serial.size + put->id.size + put->body.size +
+                  put->packed_keys.size;
+    for (size_t i = 0; i < put->keys.count; i++) {
+        size += KEY_OVERHEAD_SIZE + keys[i].value.size;
+    }
+    return size;
+}
+
+/* Look the record up if it needs that, and make its put: merged, unless that takes more than
+ * `size_max` bytes or more than a body may have. */
+static struct status make_merged_put(const struct record_puts_options *options,
+                                     struct record_lookup *lookup, size_t index, size_t size_max,
+                                     struct record_put *out)
+{
+    const struct message_record *record = &lookup->batch->records[index];
+    if (!options->looks_up_all && !record_needs_lookup(record)) {
+        return make_put(options, record, record, out);
+    }
+    struct status status = record_lookup(lookup, index);
+    if (failed(status)) {
+        return status;
+    }
+    size_t start = options->bodies->size;
+    const struct message_record *merged = lookup->batch->found[index].merged;
+    status = make_put(options, record, merged, out);
+    bool is_too_large = failed(status) ? status.code == STATUS_INVALID : size_of(out) > size_max;
+    if (!is_too_large || merged == record) {
+        return status;
+    }
+    options->bodies->size = start;
+    return make_put(options, record, record, out);
+}
+
+static struct status check_record(const struct message_record *record, uint64_t level)
+{
+    struct status status = message_record_check(record);
+    if (!failed(status) && level < record_form_of(record)->level) {
+        return fail(STATUS_BUSY, "this kind of record can be stored once all nodes are upgraded");
+    }
+    return status;
+}
+
+/* Fill `puts`; `*count` gets how many records the command takes. */
+static struct status make_puts(const struct record_puts_options *options,
+                               const struct record_batch *batch, struct record_put *puts,
+                               size_t *count)
+{
+    struct record_lookup lookup;
+    size_t size = 0;
+    record_lookup_init(&lookup, options->store, options->arena, batch, options->in_flight);
+    *count = batch->count;
+    for (size_t i = 0; i < batch->count; i++) {
+        /* Records after a split are checked, too, so that a bad one refuses the whole batch. */
+        struct status status = check_record(&batch->records[i], options->level);
+        size_t space = size < options->merged_size_max ? options->merged_size_max - size : 0;
+        if (!failed(status) && i < *count) {
+            status = make_merged_put(options, &lookup, i, options->may_split ? SIZE_MAX : space,
+                                     &puts[i]);
+            size += size_of(&puts[i]);
+        }
+        if (failed(status)) {
+            return wrap(status, "record %zu of %zu", i + 1, batch->count);
+        }
+        bool is_full = size > options->size_max ||
+                       (options->may_split && revision_reader_is_spent(&lookup.reader));
+        if (is_full && i > 0 && i < *count) {
+            *count = i;
+        }
+    }
+    return OK;
+}
+
+struct status record_puts_make(const struct record_puts_options *options,
+                               const struct codec_list *records, struct record_batch *batch,
                                struct codec_list *out)
 {
-    const struct record_batch batch = {
+    struct record_put *puts = arena_alloc(options->arena, records->count, sizeof *puts);
+    size_t offset = options->bodies->size;
+    *out = (struct codec_list){.items = puts};
+    *batch = (struct record_batch){
         .records = records->items,
-        .wholes = arena_alloc(taking->arena, records->count, sizeof(struct message_record *)),
-        .count = records->count};
-    struct record_recall recall = {.store = taking->store,
-                                   .arena = taking->arena,
-                                   .batch = &batch,
-                                   .in_flight = taking->in_flight};
-    struct record_put *puts = arena_alloc(taking->arena, records->count, sizeof *puts);
-    size_t offset = taking->bodies->size;
-    *out = (struct codec_list){.items = puts, .count = records->count};
-    if (puts == NULL || batch.wholes == NULL) {
+        .found = arena_alloc(options->arena, records->count, sizeof *batch->found),
+        .count = records->count,
+    };
+    if (puts == NULL || batch->found == NULL) {
         return fail(STATUS_NO_MEMORY, "take records");
     }
-    for (size_t i = 0; i < records->count; i++) {
-        struct status status = i < out->count ? make_put(taking, &recall, i, &puts[i])
-                                              : message_record_check(&batch.records[i]);
-        if (failed(status)) {
-            return wrap(status, "record %zu of %zu", i + 1, records->count);
-        }
-        if (recall.is_spent && taking->may_stop && i > 0 && i < out->count) {
-            out->count = i;
-        }
+    struct status status = make_puts(options, batch, puts, &out->count);
+    if (failed(status)) {
+        return status;
     }
+    batch->count = out->count;
     for (size_t i = 0; i < out->count; i++) {
-        puts[i].body.data = taking->bodies->data + offset;
+        puts[i].body.data = options->bodies->data + offset;
         offset += puts[i].body.size;
-    }
-    if (taking->made != NULL) {
-        *taking->made = batch;
-        taking->made->count = out->count;
     }
     return OK;
 }

@@ -8,25 +8,31 @@
 #include <string.h>
 
 #include "message_merge.h"
-#include "record_recall.h"
+#include "revision_walk.h"
 
-#define REVISION_STEP 16U  /* Feeds themselves add a few, for lines that follow a message's end. */
-#define RAISE_MAX_MS 2000U /* Above the time of the last line. */
-#define LATER_USES_MAX 16U /* Records of later messages with the same MID that are passed over. */
+/* How far above the time of its last line a message is raised. */
+#define RAISE_MAX_MS 2000U
 
-#define EFFORT_MAX ((size_t)512 << 10U) /* Bytes that one call compares. It runs on the loop. */
+/* Supplements, and revisions of later messages with the same MID, that are skipped. */
+#define SKIPPED_MAX 16U
 
-struct comparison {
-    struct store *store;
-    struct arena arena; /* For one record. */
-    size_t effort;
-};
-
-/* A settled message is not stored again for a detail, such as a field that an earlier feed did not know. Where lists are
- * cut, details may never agree. */
-static bool takes_details(const struct message_record *stored)
+/* The message has ended, but the part with a recipient's result has not arrived. */
+static bool lacks_result(const struct message_record *record)
 {
-    return !stored->cut && record_may_go_on(stored);
+    const struct message_outcome *outcomes = record->outcomes.items;
+    for (size_t i = 0; i < record->outcomes.count; i++) {
+        if (disposition_of_name(outcomes[i].disposition) == MESSAGE_FINISHED) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A settled message is not stored again for a detail, such as a field that an older feed did not
+ * know. Nor is one whose lists are cut: its details might never agree. */
+static bool accepts_details(const struct message_record *stored)
+{
+    return !stored->cut && (message_may_change(stored) || lacks_result(stored));
 }
 
 static bool differ_in_substance(const struct message_record *one,
@@ -37,7 +43,7 @@ static bool differ_in_substance(const struct message_record *one,
            strcmp(record_class(one), record_class(other)) != 0;
 }
 
-static struct status compare_details(struct comparison *comparison,
+static struct status compare_details(struct revision_reader *reader,
                                      const struct message_record *one,
                                      const struct message_record *other, bool *differ)
 {
@@ -47,108 +53,108 @@ static struct status compare_details(struct comparison *comparison,
         status = codec_encode(&message_record_codec, CODEC_TAGS, other, &bytes[1]);
     }
     *differ = !slice_equal(buffer_slice(&bytes[0]), buffer_slice(&bytes[1]));
-    comparison->effort += bytes[1].size;
+    reader->read_size += bytes[1].size;
     buffer_release(&bytes[0]);
     buffer_release(&bytes[1]);
     return status;
 }
 
-static struct status compare(struct comparison *comparison, const struct message_record *stored,
+static struct status compare(struct revision_reader *reader, const struct message_record *stored,
                              const struct message_record *record, bool *adds)
 {
-    struct message_record before; /* Folding also sorts. */
+    /* Merging also sorts lists, so the stored record is merged with itself. */
+    struct message_record before;
     struct message_record after;
-    struct status status = message_merge(stored, stored, &comparison->arena, &before);
-    status = failed(status) ? status : message_merge(stored, record, &comparison->arena, &after);
+    struct status status = message_merge(stored, stored, reader->arena, &before);
+    if (!failed(status)) {
+        status = message_merge(stored, record, reader->arena, &after);
+    }
     if (failed(status)) {
         return status;
     }
-    if (!record->started) { /* MESSAGE_PASSED_ON_EARLIER says nothing new about the message. */
+    /* MESSAGE_PASSED_ON_EARLIER says nothing new about the message. */
+    if (!record->started) {
         after.passed_on = before.passed_on;
     }
     *adds = differ_in_substance(&before, &after);
-    return *adds || !takes_details(stored) ? OK
-                                           : compare_details(comparison, &before, &after, adds);
+    return *adds || !accepts_details(stored) ? OK : compare_details(reader, &before, &after, adds);
 }
 
-/* The highest revision of the record's message, but for supplements: `*supplement` gets the highest of those
- * above it. STATUS_NOT_FOUND. */
-static struct status find_highest(struct comparison *comparison,
+/* The highest revision of the record's message that is no supplement. `*top` is its revision, or
+ * that of the message's highest supplement above it. STATUS_NOT_FOUND. */
+static struct status find_highest(struct revision_reader *reader,
                                   const struct message_record *record, struct message_record *out,
-                                  struct message_record *supplement)
+                                  uint64_t *top)
 {
-    char id[RECORD_ID_SIZE];
-    struct story_query query = {.kind = RECORD_MESSAGE,
-                                .serial = record->serial,
-                                .id = slice_of(message_record_id(record, id)),
-                                .below = UINT64_MAX};
-    for (size_t i = 0; i < LATER_USES_MAX; i++) {
-        struct record_view view;
-        struct status status = store_earlier(comparison->store, &comparison->arena, &query, &view);
-        if (failed(status)) {
-            return status;
+    struct revision_walk walk;
+    struct message_record above = {0};
+    revision_walk_init(&walk, reader, record, SKIPPED_MAX);
+    struct status status = revision_walk_next(&walk, out);
+    while (!failed(status) && out->revision >= record->revision) {
+        if (!out->supplement && message_continues(record, out)) {
+            bool is_below = above.supplement && message_continues(out, &above);
+            *top = is_below ? above.revision : out->revision;
+            return OK;
         }
-        if (view.revision < record->revision) {
-            break;
+        if (!out->supplement || !above.supplement) {
+            above = *out;
         }
-        query.below = view.revision;
-        comparison->effort += view.body.size;
-        status =
-            codec_decode(&message_record_codec, CODEC_SHORT, view.body, &comparison->arena, out);
-        if (failed(status) || (!out->supplement && message_continues(record, out))) {
-            return status;
-        }
-        if (!out->supplement || !supplement->supplement) {
-            *supplement = *out;
-        }
+        status = revision_walk_next(&walk, out);
     }
-    return fail(STATUS_NOT_FOUND, "there is no such revision");
+    return failed(status) ? status : fail(STATUS_NOT_FOUND, "there is no such revision");
 }
 
-/* Above the highest one, if the record adds to that. Otherwise it keeps its own. */
-static struct status choose_revision(struct comparison *comparison, struct message_record *record)
+/* The outcome of a command only counts the new records. This one was among them if the row with its
+ * identity is newer than the submission and includes it. */
+static struct status check_stored(struct revision_reader *reader, uint64_t sequence_before,
+                                  const struct message_record *record, bool *was_stored)
 {
-    struct message_record highest;
-    struct message_record above = {0};
-    bool adds = false;
-    bool is_time = record->revision >= record->last_ms;      /* Other programs may count 1, 2, 3. */
-    bool has_number = record->mid != 0 || record->icid != 0; /* ICID 0 stands for many. */
-    if (record_form_of(record)->kind != RECORD_MESSAGE || record->supplement || !is_time ||
-        !has_number) {
+    struct revision_walk walk;
+    struct message_record stored;
+    bool adds = true;
+    revision_walk_init(&walk, reader, record, 1);
+    walk.query.below = record->revision + 1;
+    struct status status = revision_walk_next(&walk, &stored);
+    if (!failed(status) && stored.revision == record->revision && walk.sequence > sequence_before) {
+        status = compare(reader, &stored, record, &adds);
+    }
+    *was_stored = !adds;
+    return status;
+}
+
+static bool may_be_raised(const struct message_record *record)
+{
+    /* Programs other than muster-feed may count revisions 1, 2, 3. */
+    bool revision_is_time = record->revision >= record->last_ms;
+    /* Many refused connections share ICID 0. */
+    bool has_number = record->mid != 0 || record->icid != 0;
+    return record_form_of(record)->kind == RECORD_MESSAGE && !record->supplement &&
+           revision_is_time && has_number;
+}
+
+struct status record_revision_choose(struct revision_check *check,
+                                     const struct message_record *record,
+                                     struct revision_choice *out)
+{
+    *out = (struct revision_choice){.revision = record->revision};
+    if (!may_be_raised(record)) {
         return OK;
     }
-    struct status status = find_highest(comparison, record, &highest, &above);
+    struct arena arena = {0};
+    struct revision_reader reader = {
+        .store = check->store, .arena = &arena, .read_size_max = SIZE_MAX};
+    struct message_record highest;
+    uint64_t top = 0;
+    bool adds = false;
+    struct status status = find_highest(&reader, record, &highest, &top);
     if (!failed(status) && highest.revision < highest.last_ms + RAISE_MAX_MS) {
-        status = compare(comparison, &highest, record, &adds);
-        bool is_topped = above.supplement && message_continues(&highest, &above);
-        uint64_t top = is_topped ? above.revision : highest.revision;
-        record->revision = adds ? top + REVISION_STEP : record->revision;
+        status = compare(&reader, &highest, record, &adds);
     }
+    if (!failed(status) && adds) {
+        out->revision = top + REVISION_STEP;
+        status = check_stored(&reader, check->sequence_before, record, &out->was_stored);
+    }
+    check->work_size += reader.read_size;
+    arena_release(&arena);
     return status.code == STATUS_NOT_FOUND ? OK : status;
-}
-
-struct status record_revisions_raise(struct store *store, struct arena *arena,
-                                     const struct codec_list *records, size_t *next,
-                                     struct codec_list *out)
-{
-    const struct message_record *given = records->items;
-    struct comparison comparison = {.store = store};
-    struct buffer raised = {0};
-    struct status status = OK;
-    for (; !failed(status) && *next < records->count && comparison.effort < EFFORT_MAX; ++*next) {
-        struct message_record record = given[*next];
-        status = choose_revision(&comparison, &record);
-        if (record.revision != given[*next].revision &&
-            !buffer_append(&raised, &record, sizeof record)) {
-            status = fail(STATUS_NO_MEMORY, "take records");
-        }
-        arena_release(&comparison.arena);
-    }
-    out->count = raised.size / sizeof *given;
-    out->items = arena_alloc(arena, out->count, sizeof *given);
-    if (out->items != NULL && out->count > 0) {
-        memcpy(out->items, raised.data, raised.size);
-    }
-    buffer_release(&raised);
-    return out->items == NULL ? fail(STATUS_NO_MEMORY, "take records") : status;
 }

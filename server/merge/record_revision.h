@@ -1,10 +1,6 @@
 /*
- * Telling a duplicate from another part of the same message.
- *
- * A revision is the time of a record's last line, and logs count whole seconds. If a log is cut within a message, by a
- * rotation or because it is read while it grows, both parts and the whole can have the same revision. Parts can also
- * come in the wrong order, yet the cloud must get the final state last. So when a batch had duplicates or late records, those
- * that add to their message's highest revision are proposed again, just above it.
+ * Choosing the revision of a submitted record: is it a duplicate, or another part of its message?
+ * See "Which revision?" in ingest.h.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -14,10 +10,28 @@
 #include "protocol/record.h"
 #include "store/store.h"
 
-/* List such parts among the checked `records`, with their new revisions. One call does a bounded amount of work: it begins
- * at `*next` and moves that on. On the thread that applies. */
-MUST_USE struct status record_revisions_raise(struct store *store, struct arena *arena,
-                                              const struct codec_list *records, size_t *next,
-                                              struct codec_list *out);
+/* How far a revision is raised. Feeds add less than this, for lines that follow a message's end. */
+#define REVISION_STEP 16U
+
+/* For the records of one submission. */
+struct revision_check {
+    struct store *store;
+    /* The store's last sequence when the submission began. */
+    uint64_t sequence_before;
+    /* Bytes that were read and compared so far. */
+    size_t work_size;
+};
+
+struct revision_choice {
+    /* Above the highest stored one if the record adds to that; otherwise the record's own. */
+    uint64_t revision;
+    /* Of a raised record: this submission has stored it already, under its own revision. */
+    bool was_stored;
+};
+
+/* For a checked record, after its command was applied. On the thread that applies. */
+MUST_USE struct status record_revision_choose(struct revision_check *check,
+                                              const struct message_record *record,
+                                              struct revision_choice *out);
 
 #endif

@@ -461,6 +461,7 @@ int life_run(const struct config *config, struct life_next *next)
     daemon->succession = &life->succession;
     daemon->sessions = &life->sessions;
     daemon->reads = &life->reads;
+    daemon->ingests = &life->ingests;
     daemon->inspector = &life->inspector;
     daemon->loop = &loop;
     daemon->config = *config;

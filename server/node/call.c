@@ -234,6 +234,11 @@ static void on_proposed(struct proposal *proposal, struct status status, struct 
     } else {
         call->part_done = true;
         call->applied(call, applied);
+        call_release(call);
+        return;
+    }
+    if (call->not_applied != NULL) {
+        call->not_applied(call);
     }
     call_release(call);
 }

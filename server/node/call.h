@@ -60,6 +60,8 @@ struct call {
     struct read_barrier barrier;
     struct membership_change change;
     void (*applied)(struct call *call, struct apply_outcome outcome);
+    /* Optional: a command that was proposed has failed or was refused. The call is answered. */
+    void (*not_applied)(struct call *call);
     uint32_t forward_id;
     void *state; /* The handler's own, in the arena. */
 };

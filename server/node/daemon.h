@@ -37,6 +37,7 @@ struct key_worker;
 struct leaver;
 struct membership;
 struct neighbours;
+struct ingest_list;
 struct inspector;
 struct reads;
 struct rebuild;
@@ -124,6 +125,7 @@ struct daemon {
     struct succession *succession; /* Ordered for when everything is closed. */
     struct sessions *sessions;     /* Of the web page. Never NULL. */
     struct reads *reads;           /* That callers wait for. Never NULL. */
+    struct ingest_list *ingests;   /* Of submitted records. Never NULL. */
     struct inspector *inspector;
     uint32_t contacts_written; /* What damage_save_contacts() remembers. */
     struct disk_watch disk;

@@ -66,13 +66,14 @@ static void test_levels(void **state)
         struct codec old = message_record_codec;
         struct message_record records[] = {sample(4711), sample(4712)};
         const struct codec_list list = {.items = records, .count = 2};
-        const struct record_taking taking = {
-            .level = rows[i].level, .arena = &arena, .bodies = &bodies};
+        struct record_batch batch;
+        const struct record_puts_options options = {
+            .level = rows[i].level, .arena = &arena, .bodies = &bodies, .size_max = SIZE_MAX};
         struct codec_list puts;
         struct message_record stored;
         old.field_count = OLD_FIELD_COUNT;
         check_row(rows[i].name);
-        CHECK_OK(record_puts_make(&taking, &list, &puts));
+        CHECK_OK(record_puts_make(&options, &list, &batch, &puts));
         CHECK_U64(puts.count, 2);
         const struct record_put *last = (const struct record_put *)puts.items + 1;
         CHECK(!failed(codec_decode(&old, CODEC_TAGS, last->body, &arena, &stored)) ==
@@ -96,15 +97,17 @@ static void test_identities(void **state)
     struct buffer bodies = {0};
     struct message_record records[] = {sample(4711), sample(0)};
     const struct codec_list list = {.items = records, .count = 2};
-    const struct record_taking taking = {.level = 2, .arena = &arena, .bodies = &bodies};
+    struct record_batch batch;
+    const struct record_puts_options options = {
+        .level = 2, .arena = &arena, .bodies = &bodies, .size_max = SIZE_MAX};
     struct codec_list puts;
     (void)state;
-    CHECK_OK(record_puts_make(&taking, &list, &puts));
+    CHECK_OK(record_puts_make(&options, &list, &batch, &puts));
     const struct record_put *put = puts.items;
     CHECK_SLICE(put[0].id, slice_of("4711"));
     CHECK_SLICE(put[1].id, slice_of("icid 7"));
     records[1].serial = (struct slice){0};
-    CHECK_CODE(record_puts_make(&taking, &list, &puts), STATUS_INVALID);
+    CHECK_CODE(record_puts_make(&options, &list, &batch, &puts), STATUS_INVALID);
     arena_release(&arena);
     buffer_release(&bodies);
 }
@@ -121,11 +124,13 @@ static void store_first(struct fixture *fixture)
     struct buffer bodies = {0};
     struct message_record first = sample(4711);
     const struct codec_list list = {.items = &first, .count = 1};
-    const struct record_taking taking = {.level = 2, .arena = &arena, .bodies = &bodies};
+    struct record_batch batch;
+    const struct record_puts_options options = {
+        .level = 2, .arena = &arena, .bodies = &bodies, .size_max = SIZE_MAX};
     struct command command = {.type = COMMAND_RECORDS_PUT, .body.records_put.feed = slice_of("x")};
     first.sender = slice_of("ann@example.com");
     first.subject = slice_of("Offer");
-    CHECK_OK(record_puts_make(&taking, &list, &command.body.records_put.records));
+    CHECK_OK(record_puts_make(&options, &list, &batch, &command.body.records_put.records));
     CHECK_U64(fixture_apply(fixture, command), REFUSAL_NONE);
     arena_release(&arena);
     buffer_release(&bodies);
@@ -152,7 +157,7 @@ static void test_earlier(void **state)
     static const struct {
         const char *name;
         uint64_t days;
-        size_t room;
+        size_t size_max;
         bool is_whole;
     } rows[] = {
         {"three weeks later", 21, 100000, true},
@@ -167,26 +172,26 @@ static void test_earlier(void **state)
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct arena arena = {0};
         struct buffer bodies = {0};
-        size_t room = rows[i].room;
         struct message_record later = sample(4711);
         const struct codec_list list = {.items = &later, .count = 1};
-        const struct record_taking taking = {.store = fixture.store,
-                                             .level = 2,
-                                             .earlier_room = &room,
-                                             .arena = &arena,
-                                             .bodies = &bodies};
+        struct record_batch batch;
+        const struct record_puts_options options = {.store = fixture.store,
+                                                    .level = 2,
+                                                    .size_max = SIZE_MAX,
+                                                    .merged_size_max = rows[i].size_max,
+                                                    .arena = &arena,
+                                                    .bodies = &bodies};
         struct codec_list puts;
         check_row(rows[i].name);
         later.started = later.complete = false;
         later.outcomes = (struct codec_list){0};
         later.start_ms = later.last_ms = later.revision = START_MS + rows[i].days * DAY_MS;
-        CHECK_OK(record_puts_make(&taking, &list, &puts));
+        CHECK_OK(record_puts_make(&options, &list, &batch, &puts));
         const struct record_put *put = puts.items;
         CHECK(is_found_by(put, RECORD_KEY_SENDER, "ann@example.com") == rows[i].is_whole);
         CHECK(is_found_by(put, RECORD_KEY_WORD, "offer") == rows[i].is_whole);
         CHECK(sighting_names_sender(put) == rows[i].is_whole);
         CHECK_U64(put->observed_at_ms, rows[i].is_whole ? START_MS : later.start_ms);
-        CHECK((room < rows[i].room) == rows[i].is_whole);
         arena_release(&arena);
         buffer_release(&bodies);
     }
@@ -200,19 +205,18 @@ static void test_batch_gone(void **state)
     struct fixture fixture;
     struct message_record records[3];
     struct record_batch batches[3];
-    size_t room = SIZE_MAX;
     (void)state;
     fixture_open(&fixture);
     for (size_t i = 0; i < 3; i++) {
         struct buffer bodies = {0};
         struct codec_list puts;
-        const struct record_taking taking = {.store = fixture.store,
-                                             .level = 2,
-                                             .earlier_room = &room,
-                                             .arena = &fixture.arena,
-                                             .bodies = &bodies,
-                                             .in_flight = i == 0 ? NULL : &batches[i - 1],
-                                             .made = &batches[i]};
+        const struct record_puts_options options = {.store = fixture.store,
+                                                    .level = 2,
+                                                    .size_max = SIZE_MAX,
+                                                    .may_split = true,
+                                                    .arena = &fixture.arena,
+                                                    .bodies = &bodies,
+                                                    .in_flight = i == 0 ? NULL : &batches[i - 1]};
         records[i] = sample(4711);
         records[i].revision = records[i].last_ms += i;
         records[i].complete = false;
@@ -221,7 +225,8 @@ static void test_batch_gone(void **state)
         if (i == 2) {
             sender[0] = 'x'; /* The first one's memory is used for something else. */
         }
-        CHECK_OK(record_puts_make(&taking, &(struct codec_list){&records[i], 1}, &puts));
+        CHECK_OK(
+            record_puts_make(&options, &(struct codec_list){&records[i], 1}, &batches[i], &puts));
         CHECK(is_found_by(puts.items, RECORD_KEY_SENDER, "ann@example.com"));
         buffer_release(&bodies);
     }

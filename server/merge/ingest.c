@@ -1,0 +1,264 @@
+/*
+ * The rounds of one submission. ingest.h explains why there is more than one.
+ *
+ *                ┌─ split ─┐            ┌─ split, or another round ─┐
+ *                ▼         │            ▼                           │
+ *     IDLE ──► STORING ────┴───────► RAISING ───────────────────────┘
+ *                │ │    parts add     ▲ │ │
+ *                │ │    something     │ │ │
+ *                │ └────► YIELDING ───┘ │ │     YIELDING: more is left to compare than one turn
+ *                │         │ ▲ ▲ │      │ │     of the loop may take
+ *                │         │ │ └─┘      │ │
+ *                │         │ └──────────┘ │
+ *                └───────► DONE ◄─────────┘     DONE: all is compared, or something failed
+ *
+ * Most submissions are one command: IDLE, STORING, DONE.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "ingest.h"
+
+#include <assert.h>
+
+#include "base/state_machine.h"
+#include "consensus/consensus.h"
+#include "record_puts.h"
+#include "record_revision.h"
+
+/* Of one submission; ingest.h says what happens beyond them. */
+#define SPLITS_MAX 16U
+#define REPEATS_MAX 32U
+
+/* Bytes that are compared in one turn of the loop. */
+#define COMPARE_SIZE_MAX ((size_t)512 << 10U)
+
+/* Bytes of a command that its records may take; the rest is for the feed's name and the stamp. */
+#define PUTS_SIZE_MAX (CONSENSUS_COMMAND_SIZE_MAX - ((size_t)16 << 10U))
+
+#define AFTER_COMPARING (TO(INGEST_RAISING) | TO(INGEST_YIELDING) | TO(INGEST_DONE))
+
+static const unsigned moves[INGEST_STATE_COUNT] = {
+    [INGEST_IDLE] = TO(INGEST_STORING),
+    [INGEST_STORING] = TO(INGEST_STORING) | AFTER_COMPARING,
+    [INGEST_RAISING] = AFTER_COMPARING,
+    [INGEST_YIELDING] = AFTER_COMPARING,
+};
+
+static void become(struct ingest *ingest, enum ingest_state next)
+{
+    assert(state_may_move(moves[ingest->state], next));
+    ingest->state = next;
+}
+
+static void release(struct ingest *ingest)
+{
+    become(ingest, INGEST_DONE);
+    arena_release(&ingest->arena);
+    buffer_release(&ingest->raised);
+    buffer_release(&ingest->raised_from);
+}
+
+static void finish(struct ingest *ingest, struct status status)
+{
+    size_t count = ingest->request.records.count;
+    release(ingest);
+    ingest->request.ops->done(ingest->request.context, status,
+                              ingest->accepted < count ? ingest->accepted : count);
+}
+
+/* ---- Proposing ---- */
+
+/* The link in the list of batches in flight that points to `batch`; for NULL, the list's end. */
+static struct record_batch **link_to(struct ingest_list *list, const struct record_batch *batch)
+{
+    struct record_batch **link = &list->in_flight;
+    while (*link != batch) {
+        link = &(*link)->newer;
+    }
+    return link;
+}
+
+static void unlink_batch(struct ingest *ingest)
+{
+    assert(ingest->state == INGEST_STORING || ingest->state == INGEST_RAISING);
+    *link_to(ingest->request.list, &ingest->batch) = ingest->batch.newer;
+}
+
+/* Propose as much of the rest of the round as one command takes. */
+static struct status propose(struct ingest *ingest, enum ingest_state state)
+{
+    const struct ingest_request *request = &ingest->request;
+    const struct codec_list rest = {
+        .items = (struct message_record *)ingest->round.items + ingest->round_applied,
+        .count = ingest->round.count - ingest->round_applied,
+    };
+    /* Unmerged, a record takes its body, keys that repeat parts of the body, and derived keys. */
+    size_t unmerged_size = 2 * request->size + rest.count * RECORD_DERIVED_KEYS_SIZE_MAX;
+    struct buffer bodies = {0};
+    struct command command = {.type = COMMAND_RECORDS_PUT, .body.records_put.feed = request->feed};
+    const struct record_puts_options options = {
+        .store = request->store,
+        .level = ingest->level,
+        .arena = &ingest->arena,
+        .bodies = &bodies,
+        .in_flight = request->list->in_flight,
+        .size_max = PUTS_SIZE_MAX,
+        .may_split = ingest->split_count < SPLITS_MAX,
+        .merged_size_max = unmerged_size < PUTS_SIZE_MAX ? PUTS_SIZE_MAX - unmerged_size : 0,
+        .looks_up_all = state == INGEST_RAISING,
+    };
+    become(ingest, state);
+    arena_release(&ingest->arena);
+    struct status status =
+        record_puts_make(&options, &rest, &ingest->batch, &command.body.records_put.records);
+    if (!failed(status)) {
+        status = request->ops->propose(request->context, &command);
+    }
+    if (!failed(status)) {
+        *link_to(request->list, NULL) = &ingest->batch;
+    }
+    buffer_release(&bodies);
+    return status;
+}
+
+/* ---- Comparing ---- */
+
+/* Make a round of those records from `next` on that need a higher revision. */
+static struct status collect_raised(struct ingest *ingest)
+{
+    const struct message_record *records = ingest->request.records.items;
+    struct revision_check check = {.store = ingest->request.store,
+                                   .sequence_before = ingest->sequence_before};
+    buffer_clear(&ingest->raised);
+    buffer_clear(&ingest->raised_from);
+    ingest->first = ingest->next;
+    while (ingest->next < ingest->request.records.count && check.work_size < COMPARE_SIZE_MAX) {
+        size_t index = ingest->next++;
+        struct message_record record = records[index];
+        struct revision_choice choice;
+        struct status status = record_revision_choose(&check, &record, &choice);
+        if (failed(status)) {
+            return status;
+        }
+        if (choice.revision == record.revision) {
+            continue;
+        }
+        record.revision = choice.revision;
+        ingest->is_accepted[index] = ingest->is_accepted[index] || choice.was_stored;
+        if (!buffer_append(&ingest->raised, &record, sizeof record) ||
+            !buffer_append(&ingest->raised_from, &index, sizeof index)) {
+            return fail(STATUS_NO_MEMORY, "compare records");
+        }
+    }
+    ingest->round = (struct codec_list){.items = ingest->raised.data,
+                                        .count = ingest->raised.size / sizeof *records};
+    ingest->round_applied = 0;
+    return OK;
+}
+
+static void start_next_round(struct ingest *ingest)
+{
+    struct status status = collect_raised(ingest);
+    if (!failed(status) && ingest->round.count > 0) {
+        status = propose(ingest, INGEST_RAISING);
+    } else if (!failed(status) && ingest->next < ingest->request.records.count) {
+        become(ingest, INGEST_YIELDING);
+        status = ingest->request.ops->yield(ingest->request.context);
+    } else {
+        finish(ingest, status);
+        return;
+    }
+    if (failed(status)) {
+        finish(ingest, status);
+    }
+}
+
+/* ---- Events ---- */
+
+static bool has_late_part(const struct record_batch *batch)
+{
+    for (size_t i = 0; i < batch->count; i++) {
+        const struct message_record *merged = batch->found[i].merged;
+        if (merged != NULL && merged->revision > batch->records[i].revision) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A late part was counted when it was first stored, and does not count again. */
+static void count_raised(struct ingest *ingest)
+{
+    const size_t *from = (const void *)ingest->raised_from.data;
+    for (size_t i = 0; i < ingest->batch.count; i++) {
+        bool *is_accepted = &ingest->is_accepted[from[ingest->round_applied + i]];
+        if (!*is_accepted && !ingest->batch.found[i].is_duplicate) {
+            *is_accepted = true;
+            ingest->accepted++;
+        }
+    }
+}
+
+void ingest_on_applied(struct ingest *ingest, size_t new_count)
+{
+    unlink_batch(ingest);
+    if (ingest->state == INGEST_STORING) {
+        ingest->accepted += new_count;
+        ingest->needs_comparing = ingest->needs_comparing || has_late_part(&ingest->batch);
+    } else {
+        count_raised(ingest);
+    }
+    ingest->needs_comparing = ingest->needs_comparing || new_count < ingest->batch.count;
+    ingest->round_applied += ingest->batch.count;
+    if (ingest->round_applied < ingest->round.count) {
+        ingest->split_count++;
+        struct status status = propose(ingest, ingest->state);
+        if (failed(status)) {
+            finish(ingest, status);
+        }
+        return;
+    }
+    if (ingest->needs_comparing && ingest->level >= MESSAGE_RECORD_LEVEL &&
+        ingest->repeat_count < REPEATS_MAX) {
+        ingest->repeat_count++;
+        ingest->next = ingest->first;
+    }
+    ingest->needs_comparing = false;
+    start_next_round(ingest);
+}
+
+void ingest_on_resumed(struct ingest *ingest)
+{
+    assert(ingest->state == INGEST_YIELDING);
+    start_next_round(ingest);
+}
+
+void ingest_on_failed(struct ingest *ingest, struct status status)
+{
+    if (ingest->state != INGEST_YIELDING) {
+        unlink_batch(ingest);
+    }
+    finish(ingest, status);
+}
+
+struct status ingest_start(struct ingest *ingest, const struct ingest_request *request)
+{
+    assert(request->records.count <= STORE_RECORDS_MAX);
+    *ingest = (struct ingest){
+        .request = *request, .next = request->records.count, .round = request->records};
+    struct export_view export;
+    struct status status = store_level(request->store, &ingest->level);
+    if (!failed(status)) {
+        status = store_export(request->store, &ingest->arena, &export);
+    }
+    if (failed(status)) {
+        arena_release(&ingest->arena);
+        return status;
+    }
+    ingest->sequence_before = export.last_sequence;
+    status = propose(ingest, INGEST_STORING);
+    if (failed(status)) {
+        release(ingest);
+    }
+    return status;
+}

@@ -1,0 +1,169 @@
+/*
+ * Ingest: how the leader stores submitted records, and merges the parts of a message.
+ *
+ * A feed does not remember a message for ever, logs are cut by rotation, and scanners write logs of
+ * their own. So one message can arrive as several records, its parts: in any order, from several
+ * feeds, and more than once. Stored records never change. Each part is stored as one more revision
+ * of the message, and the identity of a record is (kind, serial, MID, revision). The store drops a
+ * record whose identity it has.
+ *
+ * Which revision?
+ *   The feed takes the time of the part's last line. Logs count whole seconds, so two different
+ *   parts can have one identity. A part can also be *late*: it arrives after a higher revision.
+ *   Therefore, if a command had duplicates or late parts, the leader compares the submitted records
+ *   with the highest stored revisions. A part that adds something is proposed again, *raised* just
+ *   above the highest revision (record_revision.c). So no part is lost as a false duplicate, and
+ *   the last revision that the cloud gets has the final state.
+ *
+ * How do parts combine?
+ *   message_merge() has a rule for each field that depends neither on order nor on repetition, and
+ *   message_continues() separates messages for which an appliance reused a MID. Both are used
+ *   twice. On writing, a part is merged with the parts that are stored, in flight, or earlier in
+ *   its batch (record_lookup.c). On reading, all stored revisions are merged (message_story.c).
+ *   The ordinary record, complete and without files or relatives, is stored without a look-up.
+ *
+ * What is stored? (record_puts.c)
+ *   The search keys and the start time are always those of the merged message. So is the body,
+ *   which is what the cloud gets, with two exceptions that keep their own body: a late part,
+ *   because the history is read from the bodies in the order of their revisions, and a
+ *   *supplement*, a part from a scanner's log, which does not know what became of the message.
+ *
+ * What does a copy inherit?
+ *   A split or rewritten copy has a MID of its own, and its log lines do not repeat connection,
+ *   sender, subject, verdicts and files. A feed that has seen the original fills them in
+ *   (is_of_content() in client/assemble/mail_facts.c). Otherwise the leader does, from the
+ *   original's last revision before the copy was made (message_inherit.c). The original lists in
+ *   `passed_on` which findings its copies have, so that reports count the copies in its place.
+ *
+ * Which record is current?
+ *   Counts see one record of each message: the highest revision, unless lower ones with
+ *   STORE_KEY_LATE arrived after it; then the last of those. The leader gives that key to each late
+ *   part, which has the keys of all parts before it. store/rows/record_row.c applies the rule.
+ *
+ * An example. MID 5 goes to Bob and Eve; revisions are in milliseconds.
+ *
+ *   arrives as  part                        revision  stored as
+ *   first       A: from Ann, to Bob, Eve    1000      1000: A
+ *   second      C: bounced for Eve, end     9000      9000: A+C
+ *   third       B: delivered to Bob         5000      5000: body B, keys of A+B+C, STORE_KEY_LATE
+ *                                                     9016: A+B+C, raised
+ *   fourth      B again                     5000      nothing: a duplicate that adds nothing
+ *
+ * Two parts of the same second, from two feeds:
+ *   1. Feed 1 submits A with revision 1000. The leader proposes it.
+ *   2. Feed 2 submits B with revision 1000. A is not applied yet, but it is in the list of batches
+ *      in flight, so the leader proposes A+B, with revision 1000.
+ *   3. A is applied. A+B has the same identity and is dropped.
+ *   4. The outcome counts fewer new records than were proposed, so the leader compares B with the
+ *      stored A, and proposes A+B with revision 1016. Only after that is feed 2 answered.
+ *
+ * A change of leader between steps 3 and 4:
+ *   1. The submission fails with STATUS_UNKNOWN. Nothing of it is kept in memory.
+ *   2. Feed 2 submits B again, to the new leader. B is a duplicate again, and step 4 follows.
+ *
+ * Limits. All of this runs on the loop.
+ *   - A part is merged with at most 64 stored and 64 unapplied parts, and inherits over at most 4
+ *     generations of copies. Usually one revision is read, for it includes the earlier ones.
+ *   - One command reads 4 MiB of stored records and holds 3 MiB. A batch that needs more is split.
+ *     After 16 splits, parts that do not fit are stored unmerged, and so is a part whose merged
+ *     body would exceed 64 KiB. Readers still merge those; counts, and searches that combine facts
+ *     of several parts, can miss the message.
+ *   - 512 KiB are compared in one turn of the loop; then other work goes first.
+ *   - Each round raises one part of a message, and there are at most 32 rounds. A message is raised
+ *     at most 2 s above its last line. Beyond either, a part of the same second is dropped.
+ *   - Below level 2 nothing is raised, because stored bodies lack fields and cannot be compared.
+ *   - An ordinary record that arrives after a later part of its message is not seen to be late,
+ *     unless its command has duplicates or other late parts. The later part stays current.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_INGEST_H
+#define SERVER_INGEST_H
+
+#include "record_lookup.h"
+
+/* What the submissions of one node share. Zero-initialised is empty. */
+struct ingest_list {
+    /* Batches that are proposed and have no outcome yet, the oldest first. */
+    struct record_batch *in_flight;
+};
+
+struct ingest_ops {
+    /* Propose the command, which is not needed after the call. OK: ingest_on_applied() or
+     * ingest_on_failed() follows exactly once, later. */
+    struct status (*propose)(void *context, struct command *command);
+    /* Let the loop do other work. OK: ingest_on_resumed() or ingest_on_failed() follows exactly
+     * once, later. */
+    struct status (*yield)(void *context);
+    /* The end. `accepted` counts the records that added a revision, each once; the others were
+     * duplicates. After a failure some records may be stored: submit all of them again. The struct
+     * ingest may be freed in this call. */
+    void (*done)(void *context, struct status status, size_t accepted);
+};
+
+/* Everything that it points to is borrowed until `done`. */
+struct ingest_request {
+    struct store *store;
+    struct ingest_list *list;
+    struct slice feed;
+    /* 1 to STORE_RECORDS_MAX of struct message_record, not checked yet. */
+    struct codec_list records;
+    /* An upper bound of their bytes in CODEC_NAMES. */
+    size_t size;
+    const struct ingest_ops *ops;
+    void *context;
+};
+
+/* What is in flight; ingest.c has the drawing. */
+enum ingest_state {
+    INGEST_IDLE,
+    INGEST_STORING,
+    INGEST_RAISING,
+    INGEST_YIELDING,
+    INGEST_DONE,
+    INGEST_STATE_COUNT,
+};
+
+/* One submission. The caller allocates it, does not move it, and reads nothing but `request`. */
+struct ingest {
+    struct ingest_request request;
+    enum ingest_state state;
+    uint64_t level;
+    /* The store's last sequence when the submission began. */
+    uint64_t sequence_before;
+
+    /* A round covers the request's records from `first` to before `next`. */
+    size_t first;
+    size_t next;
+    bool needs_comparing;
+    /* What the round proposes: the request's records, or copies of some with raised revisions. */
+    struct codec_list round;
+    size_t round_applied;
+    /* The raised copies, and as size_t the index in the request of each. */
+    struct buffer raised;
+    struct buffer raised_from;
+
+    /* The part of the round that is in flight, and its memory. */
+    struct record_batch batch;
+    struct arena arena;
+
+    unsigned split_count;
+    unsigned repeat_count;
+    size_t accepted;
+    bool is_accepted[STORE_RECORDS_MAX];
+};
+
+/* On the leader's loop. OK: `done` is called exactly once, later. On failure it is never called and
+ * nothing is stored; STATUS_INVALID says which record is not valid, and why. */
+MUST_USE struct status ingest_start(struct ingest *ingest, const struct ingest_request *request);
+
+/* The command was applied, and `new_count` of its records were new. */
+void ingest_on_applied(struct ingest *ingest, size_t new_count);
+
+void ingest_on_resumed(struct ingest *ingest);
+
+/* The command was refused or its outcome is unknown, leadership was lost, or nobody waits for the
+ * result any more. `done` gets this status. */
+void ingest_on_failed(struct ingest *ingest, struct status status);
+
+#endif

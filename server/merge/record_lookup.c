@@ -1,0 +1,318 @@
+/*
+ * Merging a submitted record with the other parts of its message.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "record_lookup.h"
+
+#include <string.h>
+
+#include "message_inherit.h"
+#include "message_merge.h"
+
+/* Parts that one record is merged with: a supplement for each file, and as many again. */
+#define PARTS_MAX ((size_t)2 * MESSAGE_ATTACHMENTS_MAX)
+
+/* Bytes that one batch reads from the store or copies; it runs on the loop. */
+#define READ_SIZE_MAX ((size_t)4 << 20U)
+
+/* Of copies of copies. */
+#define GENERATIONS_MAX 4U
+
+/* A record that is not applied yet. */
+struct lookup_entry {
+    const struct message_record *record;
+    /* With all parts that were submitted before it; NULL if it was not looked up. */
+    const struct message_record *merged;
+    const struct lookup_entry *older;
+};
+
+void record_lookup_init(struct record_lookup *lookup, struct store *store, struct arena *arena,
+                        const struct record_batch *batch, const struct record_batch *in_flight)
+{
+    *lookup = (struct record_lookup){
+        .reader = {.store = store, .arena = arena, .read_size_max = READ_SIZE_MAX},
+        .batch = batch,
+        .in_flight = in_flight,
+    };
+}
+
+/* Whether a scanner's log may have supplements for the message. */
+static bool has_files(const struct message_record *record)
+{
+    static const char amp[] = "AMP file reputation verdict";
+    const struct slice *verdicts = record->verdicts.items;
+    bool found = record->attachments.count > 0;
+    for (size_t i = 0; !found && i < record->verdicts.count; i++) {
+        found = verdicts[i].size > strlen(amp) && memcmp(verdicts[i].data, amp, strlen(amp)) == 0 &&
+                memmem(verdicts[i].data, verdicts[i].size, "SKIPPED", strlen("SKIPPED")) == NULL;
+    }
+    return found && record->mid != 0;
+}
+
+bool record_needs_lookup(const struct message_record *record)
+{
+    return (message_may_change(record) || has_files(record)) &&
+           record_form_of(record)->kind == RECORD_MESSAGE;
+}
+
+static struct message_record *new_record(const struct record_lookup *lookup)
+{
+    return arena_alloc(lookup->reader.arena, 1, sizeof(struct message_record));
+}
+
+/* Merge `part` into what was found for a record, unless it is of another message with the MID. */
+static struct status merge_part(const struct record_lookup *lookup, size_t index,
+                                const struct message_record *part)
+{
+    struct lookup_result *found = &lookup->batch->found[index];
+    const struct message_record *known = found->merged;
+    bool is_later = part->revision > lookup->batch->records[index].revision;
+    if (is_later ? !message_continues(known, part) : !message_continues(part, known)) {
+        return OK;
+    }
+    struct message_record *both = new_record(lookup);
+    if (both == NULL) {
+        return fail(STATUS_NO_MEMORY, "merge a message");
+    }
+    found->merged = both;
+    return message_merge(part, known, lookup->reader.arena, both);
+}
+
+/* ---- Parts that are not applied yet ---- */
+
+static uint64_t number_of(const struct message_record *record)
+{
+    return record->mid != 0 ? record->mid : record->icid;
+}
+
+static struct lookup_entry **bucket_of(const struct record_lookup *lookup,
+                                       const struct message_record *record)
+{
+    return &lookup->buckets[number_of(record) % lookup->batch->count];
+}
+
+static bool have_same_id(const struct message_record *one, const struct message_record *other)
+{
+    return one->mid == other->mid && number_of(one) == number_of(other) &&
+           slice_equal(one->serial, other->serial) && record_form_of(one) == record_form_of(other);
+}
+
+static bool enter_records(struct record_lookup *lookup, const struct record_batch *batch,
+                          size_t first, size_t end)
+{
+    struct lookup_entry *entries = arena_alloc(lookup->reader.arena, end - first, sizeof *entries);
+    for (size_t i = first; entries != NULL && i < end; i++) {
+        struct lookup_entry **bucket = bucket_of(lookup, &batch->records[i]);
+        entries[i - first] = (struct lookup_entry){
+            .record = &batch->records[i], .merged = batch->found[i].merged, .older = *bucket};
+        *bucket = &entries[i - first];
+    }
+    return entries != NULL;
+}
+
+/* Enter all records that were submitted before this one. False when memory runs out. */
+static bool enter_earlier(struct record_lookup *lookup, size_t index)
+{
+    if (lookup->buckets == NULL) {
+        lookup->buckets =
+            arena_alloc(lookup->reader.arena, lookup->batch->count, sizeof(struct lookup_entry *));
+    }
+    bool done = lookup->buckets != NULL;
+    for (; done && lookup->in_flight != NULL; lookup->in_flight = lookup->in_flight->newer) {
+        done = enter_records(lookup, lookup->in_flight, 0, lookup->in_flight->count);
+    }
+    done = done && enter_records(lookup, lookup->batch, lookup->entered_count, index);
+    lookup->entered_count = index;
+    return done;
+}
+
+static bool is_duplicate(const struct record_lookup *lookup, const struct message_record *record)
+{
+    const struct lookup_entry *entry = *bucket_of(lookup, record);
+    for (size_t i = 0; entry != NULL && i < PARTS_MAX; i++, entry = entry->older) {
+        if (entry->record->revision == record->revision && have_same_id(entry->record, record)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A merged record borrows from its parts, but their batch may be freed before this one. */
+static struct status copy_merged(struct record_lookup *lookup, struct lookup_result *found)
+{
+    struct message_record *copy = new_record(lookup);
+    if (copy == NULL) {
+        return fail(STATUS_NO_MEMORY, "merge a message");
+    }
+    size_t size = 0;
+    *copy = *found->merged;
+    found->merged = copy;
+    struct status status = codec_keep(&message_record_codec, copy, lookup->reader.arena, &size);
+    lookup->reader.read_size += size;
+    return status;
+}
+
+/* From the newest to the first that was looked up itself, for that one includes the older ones. */
+static struct status merge_unapplied(struct record_lookup *lookup, size_t index)
+{
+    const struct message_record *record = &lookup->batch->records[index];
+    struct lookup_result *found = &lookup->batch->found[index];
+    const struct lookup_entry *entry = *bucket_of(lookup, record);
+    size_t left = revision_reader_is_spent(&lookup->reader) ? 0 : PARTS_MAX;
+    for (; entry != NULL && left > 0; entry = entry->older) {
+        if (!have_same_id(entry->record, record)) {
+            continue;
+        }
+        const struct message_record *before = found->merged;
+        struct status status =
+            merge_part(lookup, index, entry->merged != NULL ? entry->merged : entry->record);
+        if (failed(status)) {
+            return status;
+        }
+        left = entry->merged != NULL && found->merged != before ? 0 : left - 1;
+    }
+    return found->merged != record ? copy_merged(lookup, found) : OK;
+}
+
+/* ---- Stored parts ---- */
+
+/* A revision that was not late includes all parts that arrived before it, unless it is a
+ * supplement. The walk skips those, so it usually reads one record. */
+static struct status merge_stored(struct record_lookup *lookup, size_t index)
+{
+    const struct lookup_result *found = &lookup->batch->found[index];
+    struct revision_walk walk;
+    struct message_record part;
+    uint64_t lowest_sequence = UINT64_MAX;
+    revision_walk_init(&walk, &lookup->reader, &lookup->batch->records[index], PARTS_MAX);
+    struct status status = revision_walk_next(&walk, &part);
+    while (!failed(status)) {
+        const struct message_record *before = found->merged;
+        status = merge_part(lookup, index, &part);
+        if (failed(status)) {
+            return status;
+        }
+        bool was_late = walk.sequence > lowest_sequence;
+        if (!was_late) {
+            lowest_sequence = walk.sequence;
+            bool includes_earlier = found->merged != before && !part.supplement;
+            walk.query.after_sequence = includes_earlier ? walk.sequence : 0;
+        }
+        status = revision_walk_next(&walk, &part);
+    }
+    return status.code == STATUS_NOT_FOUND ? OK : status;
+}
+
+/* ---- Copies whose original no feed has in memory ---- */
+
+static bool is_related(const struct message_record *record, uint64_t mid)
+{
+    const struct message_relation *relations = record->relations.items;
+    bool found = false;
+    for (size_t i = 0; i < record->relations.count; i++) {
+        found = found || relations[i].mid == mid;
+    }
+    return found;
+}
+
+/* MIDs are reused after a reset, so connection and times must fit. */
+static bool may_precede(const struct message_record *original, const struct message_record *record)
+{
+    return !original->supplement && (record->icid == 0 || record->icid == original->icid) &&
+           original->start_ms <= record->start_ms &&
+           original->last_ms + MESSAGE_SILENCE_MAX_MS >= record->start_ms;
+}
+
+/* The MID that the message `mid` is itself a copy of; 0 if that is not known. */
+static uint64_t original_of(struct record_lookup *lookup, struct slice serial, uint64_t mid)
+{
+    const struct message_record named = {.serial = serial, .mid = mid};
+    const struct lookup_entry *entry = *bucket_of(lookup, &named);
+    for (; entry != NULL; entry = entry->older) {
+        if (have_same_id(entry->record, &named)) {
+            return message_original(entry->merged != NULL ? entry->merged : entry->record);
+        }
+    }
+    struct revision_walk walk;
+    struct message_record stored;
+    revision_walk_init(&walk, &lookup->reader, &named, 1);
+    return failed(revision_walk_next(&walk, &stored)) ? 0 : message_original(&stored);
+}
+
+/* The last revision of the original `mid` from before `copy_mid` was made; later verdicts are the
+ * original's alone. `record` is the part in which the copy is made. STATUS_NOT_FOUND. */
+static struct status find_original(struct record_lookup *lookup,
+                                   const struct message_record *record, uint64_t mid,
+                                   uint64_t copy_mid, struct message_record *out)
+{
+    const struct message_record named = {.serial = record->serial, .mid = mid};
+    struct revision_walk walk;
+    revision_walk_init(&walk, &lookup->reader, &named, PARTS_MAX);
+    struct status status = revision_walk_next(&walk, out);
+    while (!failed(status) && (is_related(out, copy_mid) || !may_precede(out, record))) {
+        status = revision_walk_next(&walk, out);
+    }
+    return status;
+}
+
+/* A part of the copy inherits; a part of the original `mid` notes what the copy has inherited. */
+static struct status merge_original(struct record_lookup *lookup, size_t index, uint64_t mid,
+                                    uint64_t copy_mid)
+{
+    const struct message_record *record = &lookup->batch->records[index];
+    const struct message_record *known = lookup->batch->found[index].merged;
+    struct message_record original;
+    struct status status = find_original(lookup, record, mid, copy_mid, &original);
+    if (failed(status)) {
+        return status;
+    }
+    struct message_record *merged = new_record(lookup);
+    if (merged == NULL) {
+        return fail(STATUS_NO_MEMORY, "merge a message");
+    }
+    lookup->batch->found[index].merged = merged;
+    return record->mid != mid ? message_inherit(known, &original, lookup->reader.arena, merged)
+                              : message_pass_on(known, &original, lookup->reader.arena, merged);
+}
+
+static struct status merge_relatives(struct record_lookup *lookup, size_t index)
+{
+    const struct message_record *record = &lookup->batch->records[index];
+    /* A feed that knows the sender's address saw the original arrive, and has done this. */
+    if (record->sender_ip.size > 0) {
+        return OK;
+    }
+    if (record_has_passed_on(record, slice_of(MESSAGE_PASSED_ON_EARLIER))) {
+        return merge_original(lookup, index, record->mid, message_first_copy(record));
+    }
+    uint64_t copy_mid = record->mid;
+    uint64_t mid = message_original(record);
+    for (size_t i = 0; i < GENERATIONS_MAX && mid != 0 && mid != record->mid; i++) {
+        struct status status = merge_original(lookup, index, mid, copy_mid);
+        if (status.code != STATUS_NOT_FOUND) {
+            return status;
+        }
+        copy_mid = mid;
+        mid = original_of(lookup, record->serial, mid);
+    }
+    return OK;
+}
+
+struct status record_lookup(struct record_lookup *lookup, size_t index)
+{
+    const struct message_record *record = &lookup->batch->records[index];
+    if (!enter_earlier(lookup, index)) {
+        return fail(STATUS_NO_MEMORY, "look up records");
+    }
+    lookup->batch->found[index] =
+        (struct lookup_result){.merged = record, .is_duplicate = is_duplicate(lookup, record)};
+    struct status status = merge_unapplied(lookup, index);
+    if (!failed(status)) {
+        status = merge_stored(lookup, index);
+    }
+    if (!failed(status)) {
+        status = merge_relatives(lookup, index);
+    }
+    return status.code == STATUS_NOT_FOUND ? OK : status;
+}

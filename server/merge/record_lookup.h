@@ -1,0 +1,53 @@
+/*
+ * Merging a submitted record with the other parts of its message: those in the store, those in
+ * batches that are proposed but not applied yet, and those earlier in its own batch. See ingest.h.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_RECORD_LOOKUP_H
+#define SERVER_RECORD_LOOKUP_H
+
+#include "revision_walk.h"
+
+/* What record_lookup() found for one record; zero if the record was not looked up. */
+struct lookup_result {
+    /* All that is known of the message; the record itself if nothing else is. */
+    const struct message_record *merged;
+    /* An earlier record that is not applied yet has the same identity. */
+    bool is_duplicate;
+};
+
+/* The records of one command. */
+struct record_batch {
+    const struct message_record *records;
+    struct lookup_result *found;
+    size_t count;
+    /* In the list of batches in flight. */
+    struct record_batch *newer;
+};
+
+/* For the records of one batch. */
+struct record_lookup {
+    struct revision_reader reader;
+    const struct record_batch *batch;
+    /* The oldest batch in flight that is not in the table yet. */
+    const struct record_batch *in_flight;
+    /* A hash table of the records that are not applied yet, with `batch->count` buckets. */
+    struct lookup_entry **buckets;
+    /* How many records of `batch` are in the table. */
+    size_t entered_count;
+};
+
+/* `in_flight` is the oldest batch in flight, or NULL. Results are allocated from `arena`, and
+ * borrow from nothing but it and `batch`. */
+void record_lookup_init(struct record_lookup *lookup, struct store *store, struct arena *arena,
+                        const struct record_batch *batch, const struct record_batch *in_flight);
+
+/* False for the ordinary record, which has a message from its start to its final result. */
+bool record_needs_lookup(const struct message_record *record);
+
+/* Set `found[index]` of the batch; `index` rises from call to call. Once the reader is spent, the
+ * result may lack parts. On the thread that applies. */
+MUST_USE struct status record_lookup(struct record_lookup *lookup, size_t index);
+
+#endif

@@ -1,0 +1,34 @@
+/*
+ * Reading the stored revisions of one serial and MID, from the highest down.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "revision_walk.h"
+
+void revision_walk_init(struct revision_walk *walk, struct revision_reader *reader,
+                        const struct message_record *record, size_t steps_max)
+{
+    *walk = (struct revision_walk){.reader = reader, .steps_left = steps_max};
+    walk->query = (struct story_query){.kind = record_form_of(record)->kind,
+                                       .serial = record->serial,
+                                       .id = slice_of(message_record_id(record, walk->id)),
+                                       .below = UINT64_MAX};
+}
+
+struct status revision_walk_next(struct revision_walk *walk, struct message_record *out)
+{
+    struct revision_reader *reader = walk->reader;
+    if (walk->steps_left == 0 || walk->query.below == 0 || revision_reader_is_spent(reader)) {
+        return fail(STATUS_NOT_FOUND, "there is no further revision");
+    }
+    struct record_view view;
+    struct status status = store_earlier(reader->store, reader->arena, &walk->query, &view);
+    if (failed(status)) {
+        return status;
+    }
+    walk->steps_left--;
+    walk->query.below = view.revision;
+    walk->sequence = view.sequence;
+    reader->read_size += view.body.size;
+    return codec_decode(&message_record_codec, CODEC_SHORT, view.body, reader->arena, out);
+}

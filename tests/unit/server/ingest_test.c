@@ -1,0 +1,427 @@
+/*
+ * Ingest, driven through its ops over a real store. What a submission asks for is written down as
+ * letters: P for a proposal, Y for yielding, D for done, F for done with a failure.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "ingest.h"
+
+#include <string.h>
+
+#include "consensus/consensus.h"
+#include "message_story.h"
+#include "protocol/protocol.h"
+#include "store_fixture.h"
+
+#define LETTERS_MAX 64
+
+static struct fixture fixture;
+static struct ingest_list list;
+static struct arena arena;
+
+struct submission {
+    struct ingest ingest;
+    char letters[LETTERS_MAX + 1];
+    /* The command in flight, encoded. */
+    struct slice command;
+    /* The op with this letter fails. */
+    char failing;
+    size_t accepted;
+};
+
+static char last_letter(const struct submission *submission)
+{
+    size_t count = strlen(submission->letters);
+    return count > 0 ? submission->letters[count - 1] : '\0';
+}
+
+static struct status write_letter(struct submission *submission, char letter)
+{
+    CHECK(strlen(submission->letters) < LETTERS_MAX && strpbrk(submission->letters, "DF") == NULL);
+    submission->letters[strlen(submission->letters)] = letter;
+    return letter == submission->failing ? fail(STATUS_NOT_LEADER, "not the leader") : OK;
+}
+
+static struct status propose(void *context, struct command *command)
+{
+    struct submission *submission = context;
+    submission->command = arena_copy(&arena, fixture_encode(&fixture, *command));
+    CHECK(submission->command.size <= CONSENSUS_COMMAND_SIZE_MAX);
+    return write_letter(submission, 'P');
+}
+
+static struct status yield(void *context)
+{
+    return write_letter(context, 'Y');
+}
+
+static void done(void *context, struct status status, size_t accepted)
+{
+    struct submission *submission = context;
+    submission->accepted = accepted;
+    CHECK_OK(write_letter(submission, failed(status) ? 'F' : 'D'));
+}
+
+static struct status start(struct submission *submission, struct message_record *records,
+                           size_t count)
+{
+    static const struct ingest_ops ops = {.propose = propose, .yield = yield, .done = done};
+    const struct ingest_request request = {.store = fixture.store,
+                                           .list = &list,
+                                           .feed = slice_of("test"),
+                                           .records = {.items = records, .count = count},
+                                           .size = RPC_FRAME_SIZE_MAX,
+                                           .ops = &ops,
+                                           .context = submission};
+    return ingest_start(&submission->ingest, &request);
+}
+
+/* Apply the command in flight; returns how many of its records were new. */
+static size_t apply(const struct submission *submission)
+{
+    struct command command;
+    CHECK_OK(command_decode(submission->command, &arena, &command));
+    CHECK_U64(fixture_apply(&fixture, command), REFUSAL_NONE);
+    return fixture.outcome.value;
+}
+
+static void run_to_end(struct submission *submission)
+{
+    while (last_letter(submission) == 'P' || last_letter(submission) == 'Y') {
+        if (last_letter(submission) == 'P') {
+            ingest_on_applied(&submission->ingest, apply(submission));
+        } else {
+            ingest_on_resumed(&submission->ingest);
+        }
+    }
+}
+
+static void check_end(const struct submission *submission, const char *letters, size_t accepted)
+{
+    CHECK_SLICE(slice_of(submission->letters), slice_of(letters));
+    CHECK_U64(submission->accepted, accepted);
+}
+
+static void submit(struct message_record *records, size_t count, const char *letters,
+                   size_t accepted)
+{
+    struct submission submission = {0};
+    CHECK_OK(start(&submission, records, count));
+    run_to_end(&submission);
+    check_end(&submission, letters, accepted);
+}
+
+static void open_at_level(uint64_t level)
+{
+    struct command init = cluster_init_command();
+    init.body.cluster_init.member.level = level;
+    fixture_open(&fixture);
+    CHECK_U64(fixture_apply(&fixture, init), REFUSAL_NONE);
+}
+
+static void close_store(void)
+{
+    CHECK(list.in_flight == NULL);
+    fixture_close(&fixture);
+    arena_release(&arena);
+}
+
+/* ---- The parts of the example in ingest.h ---- */
+
+static struct message_record part(uint64_t at_ms, struct message_outcome *outcomes, size_t count)
+{
+    return (struct message_record){.serial = slice_of("S"),
+                                   .mid = 5,
+                                   .revision = at_ms,
+                                   .start_ms = at_ms,
+                                   .last_ms = at_ms,
+                                   .disposition = slice_of("pending"),
+                                   .outcomes = {.items = outcomes, .count = count}};
+}
+
+static struct message_record arrival(uint64_t at_ms)
+{
+    static struct message_outcome outcomes[] = {
+        {.rid = 0, .recipient = {"bob@corp.test", 13}, .disposition = {"pending", 7}},
+        {.rid = 1, .recipient = {"eve@corp.test", 13}, .disposition = {"pending", 7}},
+    };
+    struct message_record record = part(at_ms, outcomes, 2);
+    record.started = true;
+    record.sender = slice_of("ann@example.com");
+    return record;
+}
+
+static struct message_record result(uint64_t at_ms, uint64_t rid, const char *disposition)
+{
+    struct message_outcome *outcome = arena_alloc(&arena, 1, sizeof *outcome);
+    *outcome =
+        (struct message_outcome){.rid = rid, .disposition = slice_of(disposition), .at_ms = at_ms};
+    struct message_record record = part(at_ms, outcome, 1);
+    record.disposition = outcome->disposition;
+    return record;
+}
+
+static struct message_record delivery(uint64_t at_ms)
+{
+    return result(at_ms, 0, "delivered");
+}
+
+static struct message_record bounce_and_end(uint64_t at_ms)
+{
+    struct message_record record = result(at_ms, 1, "bounced");
+    record.finished = true;
+    return record;
+}
+
+/* Each stored revision of MID 5: its number, the sender's name, and the recipients' results. */
+static void check_revisions(const char *expected)
+{
+    const struct story_query query = {
+        .kind = RECORD_MESSAGE, .serial = slice_of("S"), .id = slice_of("5")};
+    struct codec_list revisions;
+    struct buffer text = {0};
+    CHECK_OK(store_flush(fixture.store));
+    CHECK_OK(store_story(fixture.store, &arena, &query, STORY_REVISIONS_MAX, &revisions));
+    for (size_t i = 0; i < revisions.count; i++) {
+        const struct record_view *view = (struct record_view *)revisions.items + i;
+        struct message_record record;
+        CHECK_OK(codec_decode(&message_record_codec, CODEC_SHORT, view->body, &arena, &record));
+        CHECK(buffer_print(&text, "%s%llu%s", i > 0 ? ", " : "", (unsigned long long)view->revision,
+                           record.sender.size > 0 ? " ann" : ""));
+        const struct message_outcome *outcomes = record.outcomes.items;
+        for (size_t j = 0; j < record.outcomes.count; j++) {
+            CHECK(buffer_print(&text, " %.*s", SLICE_ARG(outcomes[j].disposition)));
+        }
+    }
+    CHECK_SLICE(buffer_slice(&text), slice_of(expected));
+    buffer_release(&text);
+}
+
+/* ---- Rounds ---- */
+
+static void test_example(void **state)
+{
+    (void)state;
+    open_at_level(STORE_LEVEL);
+    struct message_record parts[] = {arrival(1000), bounce_and_end(9000), delivery(5000)};
+    submit(&parts[0], 1, "PD", 1);
+    submit(&parts[1], 1, "PD", 1);
+    submit(&parts[2], 1, "PPD", 1);
+    submit(&parts[2], 1, "PD", 0);
+    check_revisions("1000 ann pending pending, 5000 delivered, 9000 ann finished bounced, "
+                    "9016 ann delivered bounced");
+    close_store();
+}
+
+static void test_same_second_in_flight(void **state)
+{
+    (void)state;
+    open_at_level(STORE_LEVEL);
+    struct message_record parts[] = {arrival(1000), delivery(1000), delivery(1000)};
+    struct submission submissions[3] = {0};
+    for (size_t i = 0; i < 3; i++) {
+        CHECK_OK(start(&submissions[i], &parts[i], 1));
+    }
+    for (size_t i = 0; i < 3; i++) {
+        ingest_on_applied(&submissions[i].ingest, apply(&submissions[i]));
+    }
+    run_to_end(&submissions[1]);
+    run_to_end(&submissions[2]);
+    check_end(&submissions[0], "PD", 1);
+    check_end(&submissions[1], "PPD", 1);
+    check_end(&submissions[2], "PPD", 0);
+    check_revisions("1000 ann pending pending, 1016 ann delivered pending");
+    close_store();
+}
+
+/* The middle batch fails and is freed; the last still sees the first. */
+static void test_merged_with_batches_in_flight(void **state)
+{
+    (void)state;
+    open_at_level(STORE_LEVEL);
+    struct message_record parts[] = {arrival(1000), delivery(2000), bounce_and_end(3000)};
+    struct submission submissions[3] = {0};
+    CHECK_OK(start(&submissions[0], &parts[0], 1));
+    CHECK_OK(start(&submissions[1], &parts[1], 1));
+    ingest_on_failed(&submissions[1].ingest, fail(STATUS_REFUSED, "the outbox is full"));
+    check_end(&submissions[1], "PF", 0);
+    CHECK_OK(start(&submissions[2], &parts[2], 1));
+    run_to_end(&submissions[0]);
+    run_to_end(&submissions[2]);
+    check_revisions("1000 ann pending pending, 3000 ann finished bounced");
+    close_store();
+}
+
+/* The first command is applied, but the leader does not learn that. */
+static void test_change_of_leader(void **state)
+{
+    (void)state;
+    open_at_level(STORE_LEVEL);
+    struct message_record parts[] = {arrival(1000), delivery(1000)};
+    struct submission submission = {0};
+    CHECK_OK(start(&submission, parts, 2));
+    CHECK_U64(apply(&submission), 1);
+    ingest_on_failed(&submission.ingest, fail(STATUS_UNKNOWN, "leadership was lost"));
+    check_end(&submission, "PF", 0);
+    submit(parts, 2, "PPD", 1);
+    check_revisions("1000 ann pending pending, 1016 ann delivered pending");
+    close_store();
+}
+
+/* The message looks settled before the result of the same second arrives. */
+static void test_result_after_end(void **state)
+{
+    (void)state;
+    open_at_level(STORE_LEVEL);
+    struct message_record parts[] = {arrival(1000), bounce_and_end(2000), delivery(2000)};
+    submit(parts, 2, "PD", 2);
+    submit(&parts[2], 1, "PPD", 1);
+    check_revisions(
+        "1000 ann pending pending, 2000 ann finished bounced, 2016 ann delivered bounced");
+    close_store();
+}
+
+static void test_accepted(void **state)
+{
+    (void)state;
+    check_row("a late part, which is stored twice, and two duplicates");
+    open_at_level(STORE_LEVEL);
+    struct message_record late[] = {arrival(1000), bounce_and_end(9000), delivery(5000)};
+    submit(late, 2, "PD", 2);
+    submit(late, 3, "PPD", 1);
+    close_store();
+
+    check_row("a part of the same second, twice");
+    open_at_level(STORE_LEVEL);
+    struct message_record twice[] = {arrival(1000), delivery(1000), delivery(1000)};
+    submit(twice, 3, "PPD", 2);
+    close_store();
+
+    check_row("three parts of one second, a round for each");
+    open_at_level(STORE_LEVEL);
+    struct message_record three[] = {arrival(1000), delivery(1000), bounce_and_end(1000)};
+    submit(three, 3, "PPPD", 3);
+    check_revisions(
+        "1000 ann pending pending, 1016 ann delivered pending, 1032 ann delivered bounced");
+    close_store();
+}
+
+static void test_nothing_raised_at_level_1(void **state)
+{
+    (void)state;
+    open_at_level(1);
+    struct message_record parts[] = {arrival(1000), delivery(1000)};
+    submit(parts, 2, "PD", 1);
+    close_store();
+}
+
+/* ---- Failures ---- */
+
+static void test_failures(void **state)
+{
+    (void)state;
+    open_at_level(STORE_LEVEL);
+    struct message_record parts[] = {arrival(1000), delivery(1000)};
+
+    check_row("the first proposal");
+    struct submission submission = {.failing = 'P'};
+    CHECK_CODE(start(&submission, parts, 2), STATUS_NOT_LEADER);
+    check_end(&submission, "P", 0);
+
+    check_row("the second proposal");
+    submission = (struct submission){0};
+    CHECK_OK(start(&submission, parts, 2));
+    submission.failing = 'P';
+    run_to_end(&submission);
+    check_end(&submission, "PPF", 1);
+
+    check_row("a record that is not valid");
+    submission = (struct submission){0};
+    parts[1].serial = slice_of("");
+    struct status status = start(&submission, parts, 2);
+    CHECK_CODE(status, STATUS_INVALID);
+    CHECK(strstr(status.message, "record 2 of 2") != NULL);
+    check_end(&submission, "", 0);
+    close_store();
+}
+
+/* ---- Limits ---- */
+
+/* Arrivals of MIDs 1 to `count`. Each has 25 KB of addresses, and as much again in keys, because
+ * those are in lower case. */
+static struct message_record *large_arrivals(size_t count)
+{
+    struct message_record *records = arena_alloc(&arena, count, sizeof *records);
+    struct slice *recipients = arena_alloc(&arena, 100, sizeof *recipients);
+    for (size_t i = 0; i < 100; i++) {
+        char address[256];
+        (void)snprintf(address, sizeof address, "R%060zu@%060zu.%060zu.%060zu.test", i, i, i, i);
+        recipients[i] = arena_copy(&arena, slice_of(address));
+    }
+    for (size_t i = 0; i < count; i++) {
+        records[i] = arrival(1000);
+        records[i].mid = i + 1;
+        records[i].recipients = (struct codec_list){.items = recipients, .count = 100};
+        records[i].recipient_count = 100;
+    }
+    return records;
+}
+
+static void test_comparing_yields(void **state)
+{
+    (void)state;
+    open_at_level(STORE_LEVEL);
+    struct message_record *records = large_arrivals(15);
+    submit(records, 15, "PD", 15);
+    submit(records, 15, "PYD", 0);
+
+    check_row("yielding fails at once");
+    struct submission submission = {.failing = 'Y'};
+    CHECK_OK(start(&submission, records, 15));
+    run_to_end(&submission);
+    check_end(&submission, "PYF", 0);
+
+    check_row("yielding fails later");
+    submission = (struct submission){0};
+    CHECK_OK(start(&submission, records, 15));
+    ingest_on_applied(&submission.ingest, apply(&submission));
+    ingest_on_failed(&submission.ingest, fail(STATUS_UNKNOWN, "leadership was lost"));
+    check_end(&submission, "PYF", 0);
+    close_store();
+}
+
+/* Small parts of large messages: merged, they do not fit one command. */
+static void test_split(void **state)
+{
+    enum { COUNT = 90, BATCH = 30 };
+    (void)state;
+    open_at_level(STORE_LEVEL);
+    struct message_record *records = large_arrivals(COUNT);
+    for (size_t i = 0; i < COUNT; i += BATCH) {
+        submit(&records[i], BATCH, "PD", BATCH);
+    }
+    for (size_t i = 0; i < COUNT; i++) {
+        records[i] = delivery(2000);
+        records[i].mid = COUNT - i;
+    }
+    submit(records, COUNT, "PPD", COUNT);
+    check_revisions("1000 ann pending pending, 2000 ann delivered pending");
+    close_store();
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_example),
+        cmocka_unit_test(test_same_second_in_flight),
+        cmocka_unit_test(test_merged_with_batches_in_flight),
+        cmocka_unit_test(test_change_of_leader),
+        cmocka_unit_test(test_result_after_end),
+        cmocka_unit_test(test_accepted),
+        cmocka_unit_test(test_nothing_raised_at_level_1),
+        cmocka_unit_test(test_failures),
+        cmocka_unit_test(test_comparing_yields),
+        cmocka_unit_test(test_split),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
