@@ -37,7 +37,8 @@ static struct message_record blank_of(const struct message_record *record)
                                    .mid = record->mid,
                                    .start_ms = record->start_ms,
                                    .last_ms = record->start_ms,
-                                   .disposition = slice_of("pending")};
+                                   .disposition =
+                                       slice_of(message_disposition_name(MESSAGE_PENDING))};
 }
 
 static struct slice or_else(struct slice own, struct slice inherited)
@@ -67,6 +68,7 @@ struct status message_inherit(const struct message_record *copy,
     content.sender_group = original->sender_group;
     content.sender_action = original->sender_action;
     content.tls = original->tls;
+    content.request.user = original->request.user;
     content.verdicts = original->verdicts;
     content.attachments = original->attachments;
     content.names_raw = original->names_raw;

@@ -228,12 +228,92 @@ static void test_reduced(void **state)
     forget_story(&story);
 }
 
+/* ---- What a copy inherits ---- */
+
+/* The original: a line of each kind that is_of_content() names, and some that it does not. */
+/* clang-format off */
+#define ORIGINAL \
+    DAY(2) "New SMTP ICID 7 interface D (192.0.2.1) address 203.0.113.7 reverse dns host mx.example.com verified yes\n" \
+    DAY(2) "ICID 7 ACCEPT SG UNKNOWNLIST match sbrs[-1.0:10.0] SBRS 2.1\n" \
+    DAY(2) "ICID 7 TLS success protocol TLSv1.2 cipher AES128-SHA\n" \
+    DAY(2) "Start MID 5 ICID 7\n" \
+    DAY(2) "MID 5 ICID 7 From: <ann@example.com>\n" \
+    DAY(2) "MID 5 ICID 7 RID 0 To: <bob@corp.test>\n" \
+    DAY(2) "MID 5 ICID 7 RID 1 To: <eve@corp.test>\n" \
+    DAY(2) "MID 5 ICID 7 To: <gone@corp.test> Rejected by RAT\n" \
+    DAY(2) "MID 5 IncomingRelay(edge): Header Received found, IP 198.51.100.9 being used, SBRS -3.1\n" \
+    DAY(2) "MID 5 Message-ID '<m5@example.com>'\n" \
+    DAY(2) "MID 5 Subject '=?UTF-8?Q?Caf=C3=A9?='\n" \
+    DAY(2) "MID 5 SDR: Domains for which SDR is requested: reverse DNS host: mx.example.com, helo: mx.example.com, env-from: example.com, header-from: example.net, reply-to: Not Present\n" \
+    DAY(2) "MID 5 SDR: Consolidated Sender Threat Level: Poor, Suspected Domain(s) : a.test, b.test. Sender Maturity: 2 days\n" \
+    DAY(2) "MID 5 ready 5120 bytes from <ann@example.com>\n" \
+    DAY(2) "MID 5 matched all recipients for per-recipient policy DEFAULT in the inbound table\n" \
+    DAY(2) "MID 5 using engine: CASE spam suspect\n" \
+    DAY(2) "MID 5 attachment '=?UTF-8?Q?=C3=A9.pdf?='\n" \
+    DAY(2) "Response received for file reputation query from Cloud. File Name = 'a.doc', MID = 5, Disposition = FILE UNKNOWN, Malware = None, Analysis Score = 0, sha256 = 00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff, upload_action = 2\n" \
+    DAY(2) "MID 5 URL http://www.example.org/a has reputation -1.5 matched Condition: URL Reputation Rule\n" \
+    DAY(2) "MID 5 quarantined to \"Policy\" (x)\n"
+
+#define COPY_DELIVERED \
+    DAY(3) "Message done DCID 9 MID 6 to RID [0]\n" \
+    DAY(3) "Message finished MID 6 done\n"
+
+#define COPY_ROW(name, lines) {name, HEADER lines COPY_DELIVERED, HEADER ORIGINAL lines COPY_DELIVERED}
+static const struct {
+    const char *name;
+    const char *copy_alone;
+    const char *both;
+} copy_rows[] = {
+    COPY_ROW("split",
+        DAY(3) "MID 5 was split creating MID 6 due to a policy for following recipients: eve@corp.test\n"
+        DAY(3) "MID 6 ICID 0 RID 0 To: <eve@corp.test>\n"),
+    COPY_ROW("rewritten",
+        DAY(3) "MID 5 rewritten to MID 6 by add-footer filter 'f'\n"),
+};
+/* clang-format on */
+
+static struct harness *read_log(const char *text)
+{
+    static const struct mail_logs_options options = {.serial = NULL};
+    struct harness *harness = harness_create();
+    harness_read(harness, &options, slice_of(text), 64);
+    return harness;
+}
+
+/* A feed that has read the original copies its lines; otherwise the leader copies its fields. */
+static void test_feed_and_leader_inherit_alike(void **state)
+{
+    (void)state;
+    struct harness *original = read_log(HEADER ORIGINAL);
+    CHECK_U64(original->counts.samples.count, 0);
+    for (size_t i = 0; i < sizeof copy_rows / sizeof copy_rows[0]; i++) {
+        struct arena arena = {0};
+        struct message_record by_leader;
+        struct harness *alone = read_log(copy_rows[i].copy_alone);
+        struct harness *both = read_log(copy_rows[i].both);
+        check_row(copy_rows[i].name);
+        CHECK_SLICE(harness_get(alone, 6)->sender, slice_of(""));
+        CHECK_OK(
+            message_inherit(harness_get(alone, 6), harness_get(original, 5), &arena, &by_leader));
+        CHECK_SLICE(by_leader.sender, slice_of("ann@example.com"));
+        check_same_story(&by_leader, harness_get(both, 6));
+        arena_release(&arena);
+        harness_destroy(alone);
+        harness_destroy(both);
+    }
+    harness_destroy(original);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_any_order),         cmocka_unit_test(test_day_by_day),
-        cmocka_unit_test(test_release_told_once), cmocka_unit_test(test_numbers_given_anew),
-        cmocka_unit_test(test_records_of_old),    cmocka_unit_test(test_reduced),
+        cmocka_unit_test(test_any_order),
+        cmocka_unit_test(test_day_by_day),
+        cmocka_unit_test(test_release_told_once),
+        cmocka_unit_test(test_numbers_given_anew),
+        cmocka_unit_test(test_records_of_old),
+        cmocka_unit_test(test_reduced),
+        cmocka_unit_test(test_feed_and_leader_inherit_alike),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
