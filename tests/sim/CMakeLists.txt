@@ -27,6 +27,7 @@ add_executable(muster-sim
     whole_key.c
     whole_key_check.c
     whole_lone.c
+    whole_mail.c
     whole_node.c
     whole_operator.c
     whole_reads.c
@@ -108,7 +109,9 @@ add_control(sees_second_exporter "rule: two exporters" --whole --sabotage export
 add_control(sees_registered_joiner "rule: registered joiner" --whole --sabotage admit)
 add_control(sees_secret "rule: secret told" --whole --sabotage secret)
 add_control(sees_wrong_answer "(rule: register-.*cannot be explained|lost: record)" --whole --sabotage answer)
-add_control(sees_other_body "rule: two bodies" --whole --sabotage body --seeds 82..300)
+add_control(sees_other_body "rule: two bodies" --whole --sabotage body --seeds 10..300)
+add_control(sees_lost_part "lost: message [0-9]+ lacks" --whole --sabotage duplicate)
+add_control(sees_unmerged_part "rule: not merged" --whole --sabotage in-flight)
 add_control(sees_second_registration "rule: two devices" --whole --sabotage register)
 add_control(sees_too_many_voters "rule: wrong voters: [0-9]+ voters, and" --machine digest --roles --nodes 9
     --sabotage voters --seeds 2..300)
@@ -119,19 +122,20 @@ add_control(sees_leaver "rule: wrong voters: [0-9]+ of [0-9]+ vote" --machine di
 add_control(sees_haste "rule: no write is accepted, though 4 of 5" --machine digest --roles --nodes 5
     --sabotage haste)
 add_control(sees_haste_of_whole_nodes "rule: no write is accepted, though 4 of 5" --whole --roles --nodes 5
-    --sabotage haste --seeds 66..300)
+    --sabotage haste)
 add_control(sees_unkept_key "rule: wrong key: all is sealed by a key that a member does not keep" --whole
     --sabotage keep)
 add_control(sees_stale_key "rule: wrong key: a secret is sealed by another key" --whole --mutant stale-key
-    --seeds 21..300)
+    --seeds 4..300)
 add_control(sees_exposed_key "rule: wrong key: who was removed can open" --whole --mutant exposed-key)
 add_control(sees_stale_read "rule: register-.: .*cannot be explained" --whole --sabotage read
-    --seeds 41..300)
+    --seeds 31..300)
 add_control(sees_second_casebook "rule: two casebooks" --cases --sabotage lookup)
 add_control(sees_overwritten_case "lost: case [0-9]+ is wrong here" --cases --sabotage overwrite)
-add_control(sees_late_write "(rule: written twice|lost: case)" --cases --sabotage doubt)
+add_control(sees_late_write "(rule: written twice|lost: case)" --cases --sabotage doubt --seeds 10..300)
 add_control(sees_casebook_left "lost: case [0-9]+ is wrong in the cloud" --cases --sabotage delete)
-add_control(sees_repeated_action "rule: action [0-9]+ is carried out twice" --cases --sabotage repeat)
+add_control(sees_repeated_action "rule: action [0-9]+ is carried out twice" --cases --sabotage repeat
+    --seeds 3..300)
 add_control(sees_misreported_action "rule: action [0-9]+ is misreported" --cases --sabotage outcome)
 
 # Each invariant of the log, and of what stands on it, is worth something: without it these seeds

@@ -82,6 +82,8 @@ enum sabotage {
     SABOTAGE_DELETE,    /* A casebook is said to be deleted, and stays. */
     SABOTAGE_REPEAT,    /* The request for a response action may be sent again. */
     SABOTAGE_OUTCOME,   /* An action whose answer was lost is said to have failed. */
+    SABOTAGE_DUPLICATE, /* Ingest is told that duplicates were new, and compares nothing. */
+    SABOTAGE_IN_FLIGHT, /* A submission does not see the others that are in flight. */
     SABOTAGE_COUNT,
 };
 

@@ -10,7 +10,8 @@
  *     whole_vendor.c   the cloud: tokens, imports, quota
  *     whole_device.c   the cloud's devices: registration tokens, registrations, the portal
  *     whole_operator.c who registers, pauses, adds credentials
- *     whole_feed.c     who submits records, and again until they are taken
+ *     whole_feed.c     who submits records through ingest, and again until they are taken
+ *     whole_mail.c     what happened to each message, its parts, and what must be stored of it
  *     whole_register.c who reads and swaps one value, and writes down what was answered
  *     whole_lone.c     appliances that stand alone
  *     whole_join.c     ... and ask to be admitted
@@ -26,6 +27,7 @@
 
 #include "cloud_state.h"
 #include "history.h"
+#include "ingest.h"
 #include "key_rotation.h"
 #include "read_rounds.h"
 #include "sim.h"
@@ -39,6 +41,9 @@
 #define WHOLE_SIGHTINGS_MAX 16384U /* A power of two; a run has some hundreds. */
 #define WHOLE_RECORDS_MAX 8192U
 #define WHOLE_FEEDS 3U
+#define WHOLE_BATCH_MAX 20U
+#define WHOLE_RECIPIENTS_MAX 3U
+#define WHOLE_BACKLOG_MAX 64U /* Parts that wait for a feed. */
 #define WHOLE_REGISTERS 2U
 #define WHOLE_CONTENDERS 4U
 #define WHOLE_LONES 2U
@@ -61,6 +66,7 @@ enum whole_count {
     WHOLE_ORPHANS,      /* ... that had given up waiting by then. */
     WHOLE_ROTATIONS,    /* Of the cluster key, ended. */
     WHOLE_RECORDS,      /* Acknowledged to feeds. */
+    WHOLE_MERGED,       /* Messages of several parts that were checked. */
     WHOLE_READS,        /* Linearizable ones, answered. */
     WHOLE_SWAPS,        /* Answered. */
     WHOLE_UNDECIDED,    /* Histories that took too long to check. */
@@ -91,6 +97,7 @@ struct site {
     raft_term term;
     bool leads; /* As the workers were told: led, with its barrier applied, in `term`. */
     struct reads reads;
+    struct ingest_list ingests;
     struct read_echo echo;                 /* As a follower. */
     struct read_echo heard[SIM_NODES_MAX]; /* As a leader: what each echoed, and in which term. */
     struct keyring keys;                   /* In memory. */
@@ -182,15 +189,38 @@ struct whole_temper { /* Of the cloud and the way to it. */
 
 /* ---- Clients ---- */
 
-struct whole_record {
-    char external_id[SIGHTING_ID_SIZE];
-    bool acknowledged;
+/* The parts of a message, in the order of its log. */
+enum part_kind {
+    PART_ARRIVAL,
+    PART_VERDICT,
+    /* One for each recipient. */
+    PART_RESULT,
+    PART_END = PART_RESULT + WHOLE_RECIPIENTS_MAX,
+    /* The message from its start to its end, as a feed submits it that has read all lines. */
+    PART_WHOLE,
+};
+
+/* What happened to one message; its MID is its index + 1. */
+struct whole_message {
+    bool is_in_parts;
+    bool is_spam;
+    unsigned recipient_count;
+    bool bounces[WHOLE_RECIPIENTS_MAX];
+    uint64_t at_ms[PART_WHOLE];
+    /* Its parts with their repetitions, and how many of those were acknowledged. */
+    unsigned part_count;
+    unsigned acknowledged_count;
+};
+
+struct whole_part {
+    uint64_t mid;
+    enum part_kind kind;
 };
 
 struct feed {
     struct world *world;
     unsigned number;
-    uint64_t first; /* Of the batch at hand; 0: none. */
+    struct whole_part batch[WHOLE_BATCH_MAX];
     unsigned count;
     bool under_way;
     unsigned asked; /* Counts questions: an answer to another one is stale. */
@@ -237,8 +267,11 @@ struct whole {
     uint64_t random;     /* Of its own. */
     bool healed;
     struct feed feeds[WHOLE_FEEDS];
-    struct whole_record records[WHOLE_RECORDS_MAX];
-    uint64_t record_count;
+    struct whole_message messages[WHOLE_RECORDS_MAX];
+    uint64_t message_count;
+    uint64_t part_count;
+    struct whole_part backlog[WHOLE_BACKLOG_MAX];
+    unsigned backlog_count;
     struct contender contenders[WHOLE_CONTENDERS];
     struct history registers[WHOLE_REGISTERS];
     uint64_t moment;
@@ -265,6 +298,7 @@ MUST_USE struct status site_propose(struct site *site, const struct command *com
                                     cloud_proposed done, void *argument);
 struct site *whole_leader(struct world *world);    /* Who thinks so, at random; NULL. */
 struct store *whole_furthest(struct world *world); /* Of the node that has applied most. */
+uint64_t whole_level(const struct world *world);   /* That its members say they know. */
 uint64_t site_now_ms(const struct site *site);     /* Wall clock. */
 /* As consensus_read(). */
 MUST_USE struct status site_read(struct site *site, struct read_barrier *barrier,
@@ -334,6 +368,15 @@ void operator_start(struct world *world);
 void feed_start(struct world *world);
 bool feed_idle(const struct world *world);
 void feed_poke(struct world *world);
+
+/* whole_mail.c */
+/* Decide what happens to one more message, and add its parts to the backlog. False: no space. */
+bool mail_add(struct world *world, bool is_in_parts);
+struct message_record mail_record(const struct whole *whole, struct whole_part part,
+                                  struct arena *arena);
+/* Some messages have no form in the cloud. */
+uint64_t mail_kind(const struct whole *whole, uint64_t mid);
+void mail_check_end(struct world *world, struct store *store);
 
 /* whole_register.c */
 void register_start(struct world *world);

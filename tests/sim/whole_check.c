@@ -29,6 +29,7 @@ const char *whole_count_name(enum whole_count count)
         [WHOLE_ORPHANS] = "of them too late",
         [WHOLE_ROTATIONS] = "rotations of the key",
         [WHOLE_RECORDS] = "records taken",
+        [WHOLE_MERGED] = "messages merged",
         [WHOLE_READS] = "reads",
         [WHOLE_SWAPS] = "swaps",
         [WHOLE_UNDECIDED] = "histories undecided",
@@ -212,70 +213,6 @@ bool whole_is_settled(struct world *world)
            (!world->options.cases || (response_is_settled(site) && case_is_settled(site)));
 }
 
-/* How often each record of the feeds is in the store, by what became of it. */
-struct tally {
-    unsigned char delivered;
-    unsigned char others;
-};
-
-static void tally_record(struct world *world, const struct record_view *record,
-                         struct tally *tallies)
-{
-    char text[32];
-    uint64_t number =
-        slice_to_text(record->id, text, sizeof text) ? strtoull(text, NULL, 10) : WHOLE_RECORDS_MAX;
-    if (number >= world->whole->record_count) {
-        check_fail(world, VERDICT_LOST, "a record that nobody submitted");
-    } else if (record->fate == RECORD_DELIVERED) {
-        tallies[number].delivered++;
-    } else {
-        tallies[number].others++;
-    }
-}
-
-static void tally_store(struct world *world, struct store *store, struct tally *tallies)
-{
-    struct record_search search = {.count_max = 500};
-    bool more = true;
-    while (more) {
-        struct arena arena = {0};
-        struct codec_list list;
-        if (failed(flush_and_find(store, &arena, &search, &list, &more))) {
-            abort();
-        }
-        const struct record_view *records = list.items;
-        for (size_t i = 0; i < list.count; i++) {
-            search.before_sequence = records[i].sequence;
-            tally_record(world, &records[i], tallies);
-        }
-        more = more && list.count > 0;
-        arena_release(&arena);
-    }
-}
-
-static void check_record(struct world *world, uint64_t number, const struct tally *tally)
-{
-    const struct whole_record *record = &world->whole->records[number];
-    const struct sighting *sighting =
-        record->external_id[0] != '\0' ? vendor_sighting(world, record->external_id) : NULL;
-    unsigned long long shown = number;
-    if (tally->delivered + tally->others > 1) {
-        check_fail(world, VERDICT_RULE, "record %llu is in the store %u times", shown,
-                   tally->delivered + tally->others);
-    }
-    if (record->acknowledged && tally->delivered + tally->others == 0) {
-        check_fail(world, VERDICT_LOST, "record %llu was taken and is not in the store", shown);
-    }
-    if (tally->delivered == 1 && sighting == NULL) {
-        check_fail(world, VERDICT_LOST, "record %llu counts as delivered, the cloud has it not",
-                   shown);
-    }
-    if (sighting != NULL && tally->delivered + tally->others == 0) {
-        check_fail(world, VERDICT_RULE, "the cloud has record %llu, the store has not", shown);
-    }
-    world->records_checked += record->acknowledged;
-}
-
 static void check_audits(struct world *world)
 {
     for (unsigned i = 0; i < world->options.node_count; i++) {
@@ -290,17 +227,11 @@ static void check_audits(struct world *world)
 
 void whole_check_end(struct world *world)
 {
-    struct whole *whole = world->whole;
     struct store *store = whole_furthest(world);
-    struct tally *tallies = calloc(WHOLE_RECORDS_MAX, sizeof *tallies);
-    if (store == NULL || tallies == NULL) {
+    if (store == NULL) {
         abort();
     }
-    tally_store(world, store, tallies);
-    for (uint64_t i = 0; i < whole->record_count; i++) {
-        check_record(world, i, &tallies[i]);
-    }
-    free(tallies);
+    mail_check_end(world, store);
     check_audits(world);
     if (world->options.cases) {
         case_check_end(world);

@@ -1,132 +1,150 @@
 /*
- * Feeds: each submits batches of records, and a batch again, under the same identities, until it is
- * taken, as muster-feed does.
+ * Feeds: each takes parts of messages from the backlog, in any order, and submits the batch to the
+ * leader's ingest again and again until it is acknowledged, as muster-feed does.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "whole.h"
 
-#define BATCH_MAX 20U
 #define PATIENCE_MS 5000U
-#define ODD_ONE_OF 53U /* Records that have no form in the cloud. */
+#define IN_PARTS_PERCENT 30U
 
-struct question {
+/* Of a record in CODEC_NAMES; those of whole_mail.c are far smaller. */
+#define RECORD_SIZE_MAX 4096U
+
+/* What handle_records.c keeps in a call. */
+struct submission {
     struct feed *feed;
     unsigned asked;
+    struct site *site;
+    struct arena arena;
+    struct ingest ingest;
+    struct read_barrier barrier;
+    size_t proposed_count;
+    /* For SABOTAGE_IN_FLIGHT. */
+    struct ingest_list own_list;
 };
 
-static void name_record(struct whole *whole, uint64_t number, struct slice serial, struct slice id,
-                        uint64_t revision)
+/* ---- What ingest asks of the node ---- */
+
+static void on_proposed(void *argument, struct status status, struct apply_outcome outcome)
 {
-    const struct sighting_key key = {
-        .cluster_id = slice_of("0123456789abcdef0123456789abcdef"),
-        .kind = RECORD_MESSAGE,
-        .serial = serial,
-        .id = id,
-        .revision = revision,
-    };
-    sighting_external_id(&key, whole->records[number].external_id);
+    struct submission *submission = argument;
+    if (!failed(status) && outcome.refusal != REFUSAL_NONE) {
+        status = fail(STATUS_REFUSED, "%s", refusal_name((enum refusal)outcome.refusal));
+    }
+    if (failed(status)) {
+        ingest_on_failed(&submission->ingest, status);
+        return;
+    }
+    bool lies = submission->feed->world->options.sabotage == SABOTAGE_DUPLICATE;
+    ingest_on_applied(&submission->ingest, lies ? submission->proposed_count : outcome.value);
 }
 
-static struct slice body_of(struct arena *arena, uint64_t number, struct slice serial)
+static struct status propose(void *context, struct command *command)
 {
-    struct buffer body = {0};
-    const struct message_record record = {
-        .serial = serial,
-        .mid = number,
-        .revision = 1,
-        .start_ms = UINT64_C(1767225600000) + number,
-        .last_ms = UINT64_C(1767225600005) + number,
-        .disposition = slice_of("delivered"),
-        .sender = slice_of("somebody@sender.example"),
-    };
-    if (number % ODD_ONE_OF == 0) {
-        return slice_of("not a record");
+    struct submission *submission = context;
+    const struct codec_list *records = &command->body.records_put.records;
+    struct record_put *puts = records->items;
+    for (size_t i = 0; i < records->count; i++) {
+        char id[RECORD_ID_SIZE];
+        if (!slice_to_text(puts[i].id, id, sizeof id)) {
+            abort();
+        }
+        puts[i].kind = mail_kind(submission->feed->world->whole, strtoull(id, NULL, 10));
     }
-    if (failed(codec_encode(&message_record_codec, CODEC_TAGS, &record, &body))) {
-        abort();
-    }
-    struct slice copy = arena_copy(arena, buffer_slice(&body));
-    buffer_release(&body);
-    return copy;
+    submission->proposed_count = records->count;
+    return site_propose(submission->site, command, on_proposed, submission);
 }
 
-static void put_record(struct whole *whole, struct arena *arena, uint64_t number,
-                       struct slice serial, struct record_put *out)
+static void on_resumed(struct read_barrier *barrier, struct status status)
 {
-    char text[24];
-    struct index_key *key = arena_alloc(arena, 1, sizeof *key);
-    (void)snprintf(text, sizeof text, "%llu", (unsigned long long)number);
-    struct slice id = arena_copy(arena, slice_of(text));
-    if (key == NULL || id.data == NULL) {
-        abort();
+    struct submission *submission = barrier->context;
+    if (failed(status)) {
+        ingest_on_failed(&submission->ingest, status);
+    } else {
+        ingest_on_resumed(&submission->ingest);
     }
-    *key = (struct index_key){.kind = RECORD_KEY_MID, .value = id};
-    name_record(whole, number, serial, id, 1);
-    *out = (struct record_put){
-        .kind = RECORD_MESSAGE,
-        .serial = serial,
-        .id = id,
-        .revision = 1,
-        .observed_at_ms = UINT64_C(1767225600000) + number,
-        .body = body_of(arena, number, serial),
-        .keys = {.items = key, .count = 1},
-    };
 }
 
-static void on_submitted(void *argument, struct status status, struct apply_outcome outcome)
+static struct status yield(void *context)
 {
-    struct question *question = argument;
-    struct feed *feed = question->feed;
-    bool is_stale = question->asked != feed->asked;
-    free(question);
+    struct submission *submission = context;
+    submission->barrier.context = submission;
+    return site_read(submission->site, &submission->barrier, on_resumed);
+}
+
+static void submission_destroy(struct submission *submission)
+{
+    arena_release(&submission->arena);
+    free(submission);
+}
+
+static void on_done(void *context, struct status status, size_t accepted)
+{
+    struct submission *submission = context;
+    struct feed *feed = submission->feed;
+    struct whole *whole = feed->world->whole;
+    bool is_stale = submission->asked != feed->asked;
+    submission_destroy(submission);
     if (is_stale) {
         return;
     }
     feed->under_way = false;
-    if (failed(status) || outcome.refusal != REFUSAL_NONE) {
-        world_say(feed->world, "feed %u: not taken: %s", feed->number,
-                  failed(status) ? status.message : refusal_name((enum refusal)outcome.refusal));
+    if (failed(status)) {
+        world_say(feed->world, "feed %u: not taken: %s", feed->number, status.message);
         return;
     }
-    for (uint64_t i = 0; i < feed->count; i++) {
-        feed->world->whole->records[feed->first + i].acknowledged = true;
+    for (unsigned i = 0; i < feed->count; i++) {
+        whole->messages[feed->batch[i].mid - 1].acknowledged_count++;
+        world_say(feed->world, "feed %u: MID %llu: part %u is taken", feed->number,
+                  (unsigned long long)feed->batch[i].mid, (unsigned)feed->batch[i].kind);
     }
-    feed->world->whole->counts[WHOLE_RECORDS] += feed->count;
-    world_say(feed->world, "feed %u: records %llu to %llu are taken", feed->number,
-              (unsigned long long)feed->first, (unsigned long long)feed->first + feed->count - 1);
+    world_say(feed->world, "feed %u: %zu of %u records were new", feed->number, accepted,
+              feed->count);
+    whole->counts[WHOLE_RECORDS] += feed->count;
     feed->count = 0;
 }
 
+/* ---- The feeds ---- */
+
 static void submit(struct feed *feed)
 {
+    static const struct ingest_ops ops = {.propose = propose, .yield = yield, .done = on_done};
     struct world *world = feed->world;
     struct site *site = whole_leader(world);
-    struct arena arena = {0};
-    char serial[32];
-    struct record_put *puts = arena_alloc(&arena, feed->count, sizeof *puts);
-    struct question *question = calloc(1, sizeof *question);
-    if (puts == NULL || question == NULL) {
+    feed->asked++;
+    if (site == NULL) {
+        return;
+    }
+    struct submission *submission = calloc(1, sizeof *submission);
+    struct message_record *records =
+        submission != NULL ? arena_alloc(&submission->arena, feed->count, sizeof *records) : NULL;
+    if (records == NULL) {
         abort();
     }
-    (void)snprintf(serial, sizeof serial, "feed-%u", feed->number);
-    for (uint64_t i = 0; i < feed->count; i++) {
-        put_record(world->whole, &arena, feed->first + i, slice_of(serial), &puts[i]);
+    for (unsigned i = 0; i < feed->count; i++) {
+        records[i] = mail_record(world->whole, feed->batch[i], &submission->arena);
     }
-    const struct command command = {
-        .type = COMMAND_RECORDS_PUT,
-        .body.records_put = {.feed = slice_of(serial),
-                             .records = {.items = puts, .count = feed->count}},
+    submission->feed = feed;
+    submission->asked = feed->asked;
+    submission->site = site;
+    bool is_alone = world->options.sabotage == SABOTAGE_IN_FLIGHT;
+    const struct ingest_request request = {
+        .store = site->node->store,
+        .list = is_alone ? &submission->own_list : &site->ingests,
+        .feed = slice_of("feed"),
+        .records = {.items = records, .count = feed->count},
+        .size = (size_t)feed->count * RECORD_SIZE_MAX,
+        .ops = &ops,
+        .context = submission,
     };
-    *question = (struct question){feed, ++feed->asked};
-    feed->under_way = site != NULL && !failed(site_propose(site, &command, on_submitted, question));
+    feed->under_way = !failed(ingest_start(&submission->ingest, &request));
     if (!feed->under_way) {
-        free(question);
+        submission_destroy(submission);
     }
-    arena_release(&arena);
 }
 
 /* A submission that nobody answers was to a node that is gone: ask another. */
@@ -140,17 +158,39 @@ static void on_patience(void *context, uint64_t asked)
     }
 }
 
+/* Parts are drawn at random, so those of one message overtake each other and meet in flight. */
+static void fill_batch(struct feed *feed, unsigned count)
+{
+    struct whole *whole = feed->world->whole;
+    while (feed->count < count && whole->backlog_count > 0) {
+        unsigned drawn = whole_draw(feed->world, 0, whole->backlog_count - 1);
+        feed->batch[feed->count++] = whole->backlog[drawn];
+        whole->backlog[drawn] = whole->backlog[--whole->backlog_count];
+    }
+}
+
+static void fill_backlog(struct world *world, unsigned count)
+{
+    /* A cluster of level 1 cannot compare parts, and loses those of the same second. */
+    unsigned percent = whole_level(world) >= MESSAGE_RECORD_LEVEL ? IN_PARTS_PERCENT : 0;
+    bool has_space = true;
+    while (has_space && world->whole->backlog_count < count) {
+        has_space = mail_add(world, whole_chance(world, percent));
+    }
+}
+
 static void look(struct feed *feed)
 {
     struct world *world = feed->world;
-    struct whole *whole = world->whole;
     if (feed->under_way) {
         return;
     }
-    if (feed->count == 0 && !whole->healed && whole->record_count + BATCH_MAX < WHOLE_RECORDS_MAX) {
-        feed->first = whole->record_count;
-        feed->count = whole_draw(world, 1, BATCH_MAX);
-        whole->record_count += feed->count;
+    if (feed->count == 0 && world->whole->healed) {
+        fill_batch(feed, WHOLE_BATCH_MAX);
+    } else if (feed->count == 0) {
+        unsigned count = whole_draw(world, 1, WHOLE_BATCH_MAX);
+        fill_backlog(world, 2 * count);
+        fill_batch(feed, count);
     }
     if (feed->count > 0) {
         submit(feed);
@@ -163,7 +203,8 @@ static void wake(void *context, uint64_t argument)
     struct feed *feed = context;
     (void)argument;
     look(feed);
-    unsigned pause_max_ms = feed->world->options.cases ? 60000 : 1500;
+    unsigned pause_max_ms =
+        feed->world->options.cases && !feed->world->whole->healed ? 60000 : 1500;
     whole_later(feed->world, NULL, whole_draw(feed->world, 50, pause_max_ms), wake, feed, 0);
 }
 
@@ -180,9 +221,9 @@ void feed_start(struct world *world)
 void feed_poke(struct world *world)
 {
     struct feed *feed = &world->whole->feeds[0];
-    if (feed->count == 0 && world->whole->record_count < WHOLE_RECORDS_MAX) {
-        feed->first = world->whole->record_count++;
-        feed->count = 1;
+    if (feed->count == 0) {
+        fill_backlog(world, 1);
+        fill_batch(feed, 1);
     }
     look(feed);
 }
@@ -194,5 +235,5 @@ bool feed_idle(const struct world *world)
             return false;
         }
     }
-    return true;
+    return world->whole->backlog_count == 0;
 }

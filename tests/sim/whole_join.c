@@ -170,6 +170,7 @@ static void on_petition(void *context, uint64_t argument)
         .name = slice_of(lone->name),
         .serial = slice_of(lone->serial),
         .registration = slice_of(petition->registration),
+        .level = STORE_LEVEL,
     };
     (void)argument;
     petition->site = whole_leader(lone->node.world);

@@ -223,6 +223,7 @@ void site_open(struct sim_node *node)
     site->look = false;
     site->answer_count = 0;
     site->reads = (struct reads){0};
+    site->ingests = (struct ingest_list){0};
     site->echo = (struct read_echo){0};
     memset(site->heard, 0, sizeof site->heard);
     reads_open(&site->reads);
@@ -293,7 +294,7 @@ static void initialise(struct site *site)
                            .serial = slice_of("serial-1"),
                            .certificate = whole_certificate(site->node->world, &arena, 1),
                            .standing = STANDING_STANDALONE,
-                           .level = site->node->world->options.cases ? STORE_LEVEL : 0,
+                           .level = whole_level(site->node->world),
                            .since_ms = site_now_ms(site)},
             },
     };

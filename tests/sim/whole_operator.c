@@ -113,7 +113,7 @@ static void admit(struct outlook *outlook, const char *token, uint64_t node_id)
                                          .certificate = whole_certificate(outlook->world,
                                                                           &outlook->arena, node_id),
                                          .standing = STANDING_JOINING,
-                                         .level = outlook->world->options.cases ? STORE_LEVEL : 0,
+                                         .level = whole_level(outlook->world),
                                          .since_ms = site_now_ms(outlook->site)},
                               .registration_state = REGISTRATION_DISABLED,
                               .statement = slice_of("signed"),

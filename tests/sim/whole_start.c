@@ -56,6 +56,12 @@ void whole_run_event(void *payload)
 
 /* ---- The whole ---- */
 
+/* Every fourth cluster is one of release 0.1.0, whose members name no level. */
+uint64_t whole_level(const struct world *world)
+{
+    return world->options.cases || world->seed % 4 != 0 ? STORE_LEVEL : 0;
+}
+
 static void on_changed(struct raft_change *request, int status)
 {
     (void)status;

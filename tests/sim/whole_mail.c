@@ -1,0 +1,322 @@
+/*
+ * The mail of a run. What happens to a message is decided first; its parts are made from that, and
+ * at the end the store and the cloud are checked against it, not against the product's merge.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdlib.h>
+
+#include "message_story.h"
+#include "whole.h"
+
+#define START_MS UINT64_C(1767225600000)
+#define SERIAL "appliance"
+#define SENDER "somebody@sender.example"
+#define SENDER_IP "203.0.113.7"
+#define SUBJECT "Offer"
+#define SPAM_VERDICT "CASE spam positive"
+
+/* Each part of a message at most twice. */
+#define PARTS_MAX (2U * (PART_WHOLE + 1U))
+#define REPEAT_PERCENT 15U
+
+/* One message in so many is of a kind that has no form in the cloud. */
+#define ODD_ONE_OF 53U
+#define ODD_KIND 9U
+
+static const char *const recipients[WHOLE_RECIPIENTS_MAX] = {"ann@corp.example", "bob@corp.example",
+                                                             "eve@corp.example"};
+
+/* ---- What happens ---- */
+
+static bool has_part(const struct whole_message *message, unsigned kind)
+{
+    bool is_result = kind >= PART_RESULT && kind < PART_END;
+    return is_result ? kind - PART_RESULT < message->recipient_count
+                     : kind != PART_VERDICT || message->is_spam;
+}
+
+static void add_part(struct whole *whole, uint64_t mid, unsigned kind)
+{
+    whole->backlog[whole->backlog_count++] = (struct whole_part){mid, (enum part_kind)kind};
+    whole->messages[mid - 1].part_count++;
+    whole->part_count++;
+}
+
+bool mail_add(struct world *world, bool is_in_parts)
+{
+    /* Most lines of a message share their second. */
+    static const uint64_t gaps_ms[] = {0, 0, 0, 1000, 86400000};
+    struct whole *whole = world->whole;
+    if (whole->part_count + PARTS_MAX > WHOLE_RECORDS_MAX ||
+        whole->backlog_count + PARTS_MAX > WHOLE_BACKLOG_MAX) {
+        return false;
+    }
+    struct whole_message *message = &whole->messages[whole->message_count++];
+    uint64_t mid = whole->message_count;
+    message->is_in_parts = is_in_parts;
+    message->is_spam = whole_chance(world, 30);
+    message->recipient_count = is_in_parts ? whole_draw(world, 1, WHOLE_RECIPIENTS_MAX) : 1;
+    for (unsigned i = 0; i < message->recipient_count; i++) {
+        message->bounces[i] = whole_chance(world, 30);
+    }
+    uint64_t at_ms = START_MS + mid * 1000;
+    for (unsigned kind = 0; kind < PART_WHOLE; kind++) {
+        message->at_ms[kind] = at_ms;
+        at_ms += is_in_parts ? gaps_ms[whole_draw(world, 0, 4)] : 0;
+        if (is_in_parts && has_part(message, kind)) {
+            add_part(whole, mid, kind);
+            if (whole_chance(world, REPEAT_PERCENT)) {
+                add_part(whole, mid, kind);
+            }
+        }
+    }
+    if (!is_in_parts || whole_chance(world, REPEAT_PERCENT)) {
+        add_part(whole, mid, PART_WHOLE);
+    }
+    return true;
+}
+
+uint64_t mail_kind(const struct whole *whole, uint64_t mid)
+{
+    return mid % ODD_ONE_OF == 0 && !whole->messages[mid - 1].is_in_parts ? ODD_KIND
+                                                                          : RECORD_MESSAGE;
+}
+
+static const char *result_of(const struct whole_message *message, unsigned rid)
+{
+    return message->bounces[rid] ? "bounced" : "delivered";
+}
+
+static const char *disposition_of(const struct whole_message *message)
+{
+    for (unsigned i = 1; i < message->recipient_count; i++) {
+        if (message->bounces[i] != message->bounces[0]) {
+            return "partial";
+        }
+    }
+    return result_of(message, 0);
+}
+
+/* ---- Its parts ---- */
+
+static struct codec_list new_list(struct arena *arena, size_t count, size_t item_size)
+{
+    struct codec_list list = {.items = arena_alloc(arena, count, item_size), .count = count};
+    if (list.items == NULL) {
+        abort();
+    }
+    return list;
+}
+
+static void add_arrival(const struct whole_message *message, struct arena *arena,
+                        struct message_record *record)
+{
+    record->started = true;
+    record->start_ms = message->at_ms[PART_ARRIVAL];
+    record->sender = slice_of(SENDER);
+    record->sender_ip = slice_of(SENDER_IP);
+    record->subject = slice_of(SUBJECT);
+    record->recipient_count = message->recipient_count;
+    record->recipients = new_list(arena, message->recipient_count, sizeof(struct slice));
+    record->outcomes = new_list(arena, message->recipient_count, sizeof(struct message_outcome));
+    for (unsigned i = 0; i < message->recipient_count; i++) {
+        ((struct slice *)record->recipients.items)[i] = slice_of(recipients[i]);
+        ((struct message_outcome *)record->outcomes.items)[i] = (struct message_outcome){
+            .rid = i, .recipient = slice_of(recipients[i]), .disposition = slice_of("pending")};
+    }
+}
+
+static void set_result(const struct whole_message *message, unsigned rid,
+                       struct message_outcome *outcome)
+{
+    outcome->rid = rid;
+    outcome->disposition = slice_of(result_of(message, rid));
+    outcome->at_ms = message->at_ms[PART_RESULT + rid];
+}
+
+struct message_record mail_record(const struct whole *whole, struct whole_part part,
+                                  struct arena *arena)
+{
+    const struct whole_message *message = &whole->messages[part.mid - 1];
+    bool is_whole = part.kind == PART_WHOLE;
+    uint64_t at_ms = message->at_ms[is_whole ? PART_END : part.kind];
+    struct message_record record = {.serial = slice_of(SERIAL),
+                                    .mid = part.mid,
+                                    .revision = at_ms,
+                                    .start_ms = at_ms,
+                                    .last_ms = at_ms,
+                                    .disposition = slice_of("pending")};
+    if (is_whole || part.kind == PART_ARRIVAL) {
+        add_arrival(message, arena, &record);
+    }
+    if (message->is_spam && (is_whole || part.kind == PART_VERDICT)) {
+        record.verdicts = new_list(arena, 1, sizeof(struct slice));
+        *(struct slice *)record.verdicts.items = slice_of(SPAM_VERDICT);
+    }
+    if (part.kind >= PART_RESULT && part.kind < PART_END) {
+        record.outcomes = new_list(arena, 1, sizeof(struct message_outcome));
+        set_result(message, part.kind - PART_RESULT, record.outcomes.items);
+        record.disposition = slice_of(result_of(message, part.kind - PART_RESULT));
+    }
+    for (unsigned i = 0; is_whole && i < message->recipient_count; i++) {
+        set_result(message, i, (struct message_outcome *)record.outcomes.items + i);
+    }
+    if (part.kind >= PART_END) {
+        record.finished = true;
+        record.complete = is_whole;
+        record.disposition = slice_of(is_whole ? disposition_of(message) : "finished");
+    }
+    return record;
+}
+
+/* ---- The end ---- */
+
+/* The first thing in which a record differs from what happened; NULL if there is none. */
+static const char *find_fault(const struct whole_message *message,
+                              const struct message_record *record)
+{
+    const struct message_outcome *outcomes = record->outcomes.items;
+    if (!slice_equal(record->sender, slice_of(SENDER)) ||
+        !slice_equal(record->subject, slice_of(SUBJECT)) ||
+        record->start_ms != message->at_ms[PART_ARRIVAL]) {
+        return "its arrival";
+    }
+    if (record->verdicts.count != message->is_spam) {
+        return "its verdict";
+    }
+    if (!record->complete || record->last_ms != message->at_ms[PART_END]) {
+        return "its end";
+    }
+    bool fits = record->outcomes.count == message->recipient_count;
+    for (unsigned i = 0; fits && i < message->recipient_count; i++) {
+        fits = slice_equal(outcomes[i].recipient, slice_of(recipients[i])) &&
+               slice_equal(outcomes[i].disposition, slice_of(result_of(message, i)));
+    }
+    return fits && slice_equal(record->disposition, slice_of(disposition_of(message)))
+               ? NULL
+               : "a recipient's result";
+}
+
+/* Whether counts see the message: its current record has the keys of its arrival and its result. */
+static bool is_counted(struct store *store, struct arena *arena, const struct record_view *view,
+                       const struct whole_message *message)
+{
+    struct record_query query = {
+        .keys = {{RECORD_KEY_MID, view->id},
+                 {RECORD_KEY_SENDER, slice_of(SENDER)},
+                 {RECORD_KEY_DISPOSITION, slice_of(disposition_of(message))}},
+        .key_count = 3,
+        .newest_only = true,
+    };
+    struct codec_list found;
+    do {
+        if (failed(store_find(store, arena, &query, 1, &found, &query.before_sequence))) {
+            abort();
+        }
+    } while (found.count == 0 && query.before_sequence != 0);
+    return found.count == 1;
+}
+
+/* What readers see, what the cloud got last, and what counts see. */
+static void check_merged(struct world *world, struct store *store, uint64_t mid,
+                         const struct codec_list *revisions, struct arena *arena)
+{
+    const struct whole_message *message = &world->whole->messages[mid - 1];
+    const struct record_view *highest =
+        (struct record_view *)revisions->items + revisions->count - 1;
+    struct codec_list stories;
+    struct message_record last;
+    if (failed(message_stories_group(revisions, arena, &stories)) ||
+        failed(codec_decode(&message_record_codec, CODEC_SHORT, highest->body, arena, &last))) {
+        abort();
+    }
+    const struct message_story *story = stories.items;
+    const char *fault = stories.count == 1 ? find_fault(message, &story->whole) : "its unity";
+    unsigned long long shown = mid;
+    if (fault != NULL) {
+        check_fail(world, VERDICT_LOST, "message %llu lacks %s", shown, fault);
+    } else if (find_fault(message, &last) != NULL) {
+        check_fail(world, VERDICT_RULE, "not merged: the highest revision of message %llu lacks %s",
+                   shown, find_fault(message, &last));
+    } else if (!is_counted(store, arena, highest, message)) {
+        check_fail(world, VERDICT_RULE, "not merged: counts miss message %llu", shown);
+    }
+    world->whole->counts[WHOLE_MERGED]++;
+}
+
+static bool is_in_cloud(const struct world *world, const struct record_view *view)
+{
+    char external_id[SIGHTING_ID_SIZE];
+    const struct sighting_key key = {.cluster_id = slice_of(whole_cluster_id),
+                                     .kind = view->kind,
+                                     .serial = view->serial,
+                                     .id = view->id,
+                                     .revision = view->revision};
+    sighting_external_id(&key, external_id);
+    return vendor_sighting(world, external_id) != NULL;
+}
+
+/* Returns how many of the message's revisions the cloud has; adds all of them to `*stored_count`. */
+static size_t check_message(struct world *world, struct store *store, uint64_t mid,
+                            uint64_t *stored_count)
+{
+    const struct whole_message *message = &world->whole->messages[mid - 1];
+    unsigned long long shown = mid;
+    char id[RECORD_ID_SIZE];
+    const struct story_query query = {
+        .kind = mail_kind(world->whole, mid),
+        .serial = slice_of(SERIAL),
+        .id = slice_of(message_record_id(&(struct message_record){.mid = mid}, id))};
+    struct arena arena = {0};
+    struct codec_list revisions;
+    if (failed(store_story(store, &arena, &query, STORY_REVISIONS_MAX, &revisions))) {
+        abort();
+    }
+    const struct record_view *views = revisions.items;
+    size_t in_cloud_count = 0;
+    for (size_t i = 0; i < revisions.count; i++) {
+        bool in_cloud = is_in_cloud(world, &views[i]);
+        in_cloud_count += in_cloud;
+        if (views[i].fate == RECORD_DELIVERED && !in_cloud) {
+            check_fail(world, VERDICT_LOST, "record %llu counts as delivered, the cloud has it not",
+                       shown);
+        }
+    }
+    /* A late part is stored twice, under its own revision and raised. */
+    if (revisions.count > (message->is_in_parts ? 2 * message->part_count : 1)) {
+        check_fail(world, VERDICT_RULE, "record %llu is in the store %zu times", shown,
+                   revisions.count);
+    }
+    if (message->acknowledged_count > 0 && revisions.count == 0) {
+        check_fail(world, VERDICT_LOST, "record %llu was taken and is not in the store", shown);
+    } else if (message->is_in_parts && message->acknowledged_count == message->part_count) {
+        check_merged(world, store, mid, &revisions, &arena);
+    }
+    world->records_checked += message->acknowledged_count;
+    *stored_count += revisions.count;
+    arena_release(&arena);
+    return in_cloud_count;
+}
+
+void mail_check_end(struct world *world, struct store *store)
+{
+    struct arena arena = {0};
+    struct export_view export;
+    uint64_t stored_count = 0;
+    size_t in_cloud_count = 0;
+    if (failed(store_flush(store)) || failed(store_export(store, &arena, &export))) {
+        abort();
+    }
+    for (uint64_t mid = 1; mid <= world->whole->message_count; mid++) {
+        in_cloud_count += check_message(world, store, mid, &stored_count);
+    }
+    if (stored_count != export.retained) {
+        check_fail(world, VERDICT_LOST, "a record that nobody submitted");
+    }
+    if (in_cloud_count != world->whole->counts[WHOLE_SIGHTINGS]) {
+        check_fail(world, VERDICT_RULE, "the cloud has %zu records, the store only %zu of them",
+                   world->whole->counts[WHOLE_SIGHTINGS], in_cloud_count);
+    }
+    arena_release(&arena);
+}
