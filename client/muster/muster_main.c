@@ -287,6 +287,16 @@ static error_t take_argument(struct cli *cli, const char *value, struct argp_sta
     return 0;
 }
 
+/* Whoever gives a viewer's certificate must not act as root on the socket instead. */
+static void check_socket_options(const struct cli *cli, const struct argp_state *state)
+{
+    struct status status =
+        cli->connect.address == NULL ? connection_options_check(&cli->connect) : OK;
+    if (failed(status)) {
+        argp_error(state, "%s", status.message);
+    }
+}
+
 static error_t parse_command(int key, char *value, struct argp_state *state)
 {
     struct cli *cli = state->input;
@@ -302,6 +312,7 @@ static error_t parse_command(int key, char *value, struct argp_state *state)
         if (cli->argument_count < cli->command->arguments_min) {
             argp_error(state, "%s is missing", cli->command->arguments);
         }
+        check_socket_options(cli, state);
         return 0;
     default: return ARGP_ERR_UNKNOWN;
     }

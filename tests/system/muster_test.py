@@ -157,6 +157,7 @@ def check_usage(c):
     for arguments in ([], ["frob"], ["cluster"], ["cluster", "frob"], ["cluster", "init"],
                       ["cluster", "init", "a", "b"], ["status", "-o", "xml"],
                       ["status", "--timeout", "0"], ["status", "--timeout", "x"],
+                      ["status", "--certificate", "c", "--key", "k"], ["--ca", "ca", "status"],
                       ["status", "--nonsense"], ["records", "search", "ip"],
                       ["records", "search", "colour", "red"],
                       ["records", "search", "--since", "yesterday"],
