@@ -46,7 +46,7 @@ static const struct {
     {"export omit 0", .words = "subjects recipients internal web-urls nothing"},
     {"export dead-letters @(retry|discard) 0", .words = "all"},
     {"operator @(add|remove|password) 0", .method = RPC_OPERATOR_LIST},
-    {"operator add 1", .words = "viewer operator admin"},
+    {"operator add 1", .words = "viewer operator admin feed"},
     {"completion 0", .words = "bash zsh fish"},
 };
 

@@ -60,6 +60,7 @@ const char *rpc_role_name(enum rpc_role role)
     case RPC_ROLE_ADMIN: return "admin";
     case RPC_ROLE_PEER: return "peer";
     case RPC_ROLE_GATEWAY: return "gateway";
+    case RPC_ROLE_FEED: return "feed";
     }
     return "unknown";
 }
@@ -90,6 +91,9 @@ bool rpc_role_allows(enum rpc_role caller, enum rpc_method method)
     }
     if (caller == RPC_ROLE_GATEWAY) {
         return method == RPC_CLUSTER_STATUS || method == RPC_NODE_STATUS;
+    }
+    if (caller == RPC_ROLE_FEED) {
+        return method == RPC_RECORDS_SUBMIT || method == RPC_NODE_VERSION;
     }
     return needed != RPC_ROLE_PEER && caller >= needed;
 }

@@ -22,7 +22,7 @@
 
 static bool role_parse(struct slice name, uint64_t *out)
 {
-    static const enum role roles[] = {ROLE_VIEWER, ROLE_OPERATOR, ROLE_ADMIN};
+    static const enum role roles[] = {ROLE_VIEWER, ROLE_OPERATOR, ROLE_ADMIN, ROLE_FEED};
     for (size_t i = 0; i < sizeof roles / sizeof roles[0]; i++) {
         if (slice_equal(name, slice_of(rpc_role_name((enum rpc_role)roles[i])))) {
             *out = roles[i];
@@ -30,6 +30,28 @@ static bool role_parse(struct slice name, uint64_t *out)
         }
     }
     return false;
+}
+
+static struct status check_added(const struct rpc_operator_add *params, uint64_t *role)
+{
+    if (!role_parse(params->role, role)) {
+        return fail(STATUS_INVALID, "the role must be viewer, operator, admin or feed");
+    }
+    if (params->web.size > 0 && *role == ROLE_FEED) {
+        return fail(STATUS_INVALID, "a feed has a certificate and cannot sign in with a password");
+    }
+    if (params->web.size > 0 && params->days > 0) {
+        return fail(STATUS_INVALID,
+                    "days has no effect without a certificate: a password does not expire");
+    }
+    return OK;
+}
+
+static bool cluster_knows_role(struct call *call, uint64_t role)
+{
+    uint64_t level = 0;
+    return role != ROLE_FEED ||
+           (!failed(store_level(call->daemon->store, &level)) && level >= ROLE_FEED_LEVEL);
 }
 
 static void on_added(struct call *call, struct apply_outcome outcome)
@@ -136,9 +158,11 @@ void handle_operator_add(struct call *call)
     if (!call_params(call, &params)) {
         return;
     }
-    struct status status = added == NULL ? fail(STATUS_NO_MEMORY, "add operator") : OK;
-    if (!failed(status) && !role_parse(params.role, &role)) {
-        status = fail(STATUS_INVALID, "the role must be viewer, operator or admin");
+    struct status status =
+        added == NULL ? fail(STATUS_NO_MEMORY, "add operator") : check_added(&params, &role);
+    if (!failed(status) && !cluster_knows_role(call, role)) {
+        call_refuse(call, REFUSAL_LEVEL);
+        return;
     }
     if (!failed(status)) {
         status = check_replaced(call, &params, role, &added->replaced);

@@ -347,6 +347,16 @@ static struct status connect_to_leader(struct forwarder *forwarder)
     return stream_connect_tls(address, NULL, daemon->tls_client, &options, &forwarder->stream);
 }
 
+static enum rpc_role forwarded_role(enum rpc_role role)
+{
+    /* An older leader does not know the role. This node has checked that a feed may make the call. */
+    if (role == RPC_ROLE_FEED) {
+        return RPC_ROLE_OPERATOR;
+    }
+    /* What a member asks for itself, and not for a caller, anybody may ask. */
+    return role >= RPC_ROLE_PEER ? RPC_ROLE_ANYONE : role;
+}
+
 /* The request that the leader gets, with who really asked. */
 static struct status wrap_call(struct forwarder *forwarder, const struct call *call,
                                struct buffer *out)
@@ -357,8 +367,7 @@ static struct status wrap_call(struct forwarder *forwarder, const struct call *c
         .params = buffer_slice(&call->params),
         .actor = slice_of(call->caller.actor),
         .origin = slice_of(call->caller.origin),
-        /* What a member asks for itself, and not for a caller, anybody may ask. */
-        .role = call->caller.role >= RPC_ROLE_PEER ? RPC_ROLE_ANYONE : call->caller.role,
+        .role = forwarded_role(call->caller.role),
         .node_id = forwarder->daemon->identity.node_id,
         .deadline_ms = call->deadline_at_ms > now_ms ? call->deadline_at_ms - now_ms : 1,
         .binding = {.data = call->caller.binding, .size = sizeof call->caller.binding},

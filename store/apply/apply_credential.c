@@ -149,9 +149,18 @@ static const struct codec_field operator_put_fields[] = {
 };
 COMMAND_CODEC(operator_put);
 
+static bool is_role(struct apply *apply, uint64_t role)
+{
+    struct cluster_view cluster;
+    if (role == ROLE_FEED) {
+        return cluster_row_get(apply->txn, &cluster) && cluster.level >= ROLE_FEED_LEVEL;
+    }
+    return role >= ROLE_VIEWER && role <= ROLE_ADMIN;
+}
+
 enum refusal apply_operator_put(struct apply *apply, const struct operator_put *put)
 {
-    if (put->name.size == 0 || put->role < ROLE_VIEWER || put->role > ROLE_ADMIN ||
+    if (put->name.size == 0 || !is_role(apply, put->role) ||
         put->fingerprint.size != STORE_HASH_SIZE) {
         return REFUSAL_FIELD;
     }
@@ -204,6 +213,10 @@ enum refusal apply_operator_password(struct apply *apply, const struct operator_
     struct operator_view row;
     if (!row_get(apply->txn, TABLE_OPERATOR, change->name, &operator_row_codec, &row)) {
         return REFUSAL_OPERATOR_UNKNOWN;
+    }
+    /* A feed cannot sign in. */
+    if (row.role == ROLE_FEED) {
+        return REFUSAL_FIELD;
     }
     row.password = change->hash;
     row_put(apply->txn, TABLE_OPERATOR, change->name, &operator_row_codec, &row);

@@ -144,6 +144,7 @@ add_system_test(discard 180 QUICK COST 2)
 add_system_test(hourly 180 QUICK COST 10)
 add_system_test(storage 240 RELEASED COST 20)
 add_system_test(logs 240 QUICK COST 10)
+add_system_test(redundancy 240 RELEASED COST 30)
 add_system_test(spool 120 COST 10)
 add_system_test(foreign 120 QUICK COST 5)
 

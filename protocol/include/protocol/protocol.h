@@ -674,7 +674,7 @@ extern const struct codec rpc_lineage_codec;
 
 struct rpc_operator_add {
     struct slice name;
-    struct slice role; /* viewer, operator, admin */
+    struct slice role; /* viewer, operator, admin, feed */
     uint64_t days;     /* 1 to 825; 0: 365. */
     bool replace;      /* Though there is one of this name with another role. */
     struct slice web;  /* A password for the web page in place of a certificate. A secret. */
@@ -964,7 +964,8 @@ enum rpc_role {
     RPC_ROLE_ADMIN = 3,
     RPC_ROLE_PEER = 4, /* Another member's node certificate: may forward and announce. */
     RPC_ROLE_GATEWAY =
-        5, /* muster-web: may open sessions and see how the node is; below a viewer. */
+        5,             /* muster-web: may open sessions and see how the node is; below a viewer. */
+    RPC_ROLE_FEED = 6, /* muster-feed: may only submit records. */
 };
 
 enum rpc_routing {
@@ -1003,7 +1004,8 @@ const char *rpc_routing_name(enum rpc_routing routing);
 /*
  * Whether a caller of that role may call the method. Roles from viewer to admin are each worth the
  * ones below; a peer is none of them: it may forward a call, and compare digests and positions; nor is
- * the gateway, whose own calls open sessions and read counters.
+ * the gateway, whose own calls open sessions and read counters, nor a feed, which submits records and
+ * asks for the version of the node that is to understand them.
  */
 bool rpc_role_allows(enum rpc_role caller, enum rpc_method method);
 

@@ -632,7 +632,10 @@ enum role {
     ROLE_VIEWER = 1,
     ROLE_OPERATOR = 2,
     ROLE_ADMIN = 3,
+    ROLE_FEED = 6, /* The numbers are those of enum rpc_role. From ROLE_FEED_LEVEL on. */
 };
+
+#define ROLE_FEED_LEVEL 3
 
 /* As not_after_ms: has none, only a password; the fingerprint is random. */
 #define OPERATOR_NO_CERTIFICATE UINT64_MAX

@@ -631,6 +631,7 @@ static void test_credentials(void **state)
         {"operator changed", "io", operator_command("op", ROLE_VIEWER, "key 2"), REFUSAL_NONE},
         {"operator without a role", "i", operator_command("op", ROLE_NONE, "k"), REFUSAL_FIELD},
         {"operator of a role that is none", "i", operator_command("op", 4, "k"), REFUSAL_FIELD},
+        {"feed at level 1", "i", operator_command("op", ROLE_FEED, "k"), REFUSAL_FIELD},
         {"operator without a name", "i", operator_command("", ROLE_ADMIN, "k"), REFUSAL_FIELD},
         {"operator with another's certificate", "io", operator_command("two", ROLE_ADMIN, "key 1"),
          REFUSAL_NAME_EXISTS},

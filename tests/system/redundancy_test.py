@@ -1,0 +1,152 @@
+"""Feeds that survive the loss of a node, and appliances that send the same log to two receivers.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import json
+import os
+import pathlib
+import socket
+import subprocess
+
+from make_line_logs import START, access_line, cef_line
+from make_mail_log import stamp
+from muster_cluster import PASSING, Cluster, Node, World
+from muster_wait import check, check_equal, wait_for
+
+COUNT = 12  # Messages or requests in each log.
+NOT_AUTHORISED = 5
+
+
+def mail_lines(mid: int) -> list[str]:
+    """A message that takes three seconds, from a connection of its own."""
+    return [f"{stamp(START + mid * 4 + second)} Info: {text}\n" for second, text in (
+        (0, f"New SMTP ICID {mid} interface Data (192.0.2.1) address 198.51.100.7 reverse dns host a.test verified no"),
+        (0, f"Start MID {mid} ICID {mid}"), (0, f"MID {mid} ICID {mid} From: <ann@a.test>"),
+        (0, f"MID {mid} ICID {mid} RID 0 To: <bob@corp.test>"), (1, f"MID {mid} Subject 'Offer'"),
+        (1, f"ICID {mid} close"), (2, f"Message done DCID {mid} MID {mid} to RID [0]"),
+        (2, f"Message finished MID {mid} done"))]
+
+
+def log_of(form: str, serial: str) -> list[str]:
+    numbers = range(1, COUNT + 1)
+    if form == "mail_logs":
+        return [line for mid in numbers for line in mail_lines(mid)]
+    return [cef_line(serial, number) if form == "cef" else access_line(number) for number in numbers]
+
+
+class Site:
+    def __init__(self, cluster: Cluster) -> None:
+        self.cluster, self.world = cluster, cluster.world
+        self.folder = pathlib.Path(self.world.directory)
+        wait_for("the cluster has level 3", lambda: cluster.leader().status(stale=False)["level"] >= 3, ignore=PASSING)
+        cluster.leader().muster("operator", "add", "feeder", "feed", "--directory", str(self.folder))
+        self.files = ["--certificate", str(self.folder / "feeder.crt"), "--key", str(self.folder / "feeder.key")]
+
+    def start_feed(self, name: str, *options: str) -> tuple[subprocess.Popen, pathlib.Path]:
+        log = self.folder / f"feed-{name}.log"
+        return self.world.spawn([self.world.program("muster-feed"), "--timezone=UTC", "-o", "json", *options],
+                                str(log)), log
+
+    def found(self, serial: str) -> list[dict]:
+        answer = self.cluster.leader().muster("records", "search", "--serial", serial, "-o", "json")
+        return [row["record"] for row in json.loads(answer)["records"]]
+
+    def totals(self) -> tuple[int, int]:
+        """Records stored, and sightings in the cloud, once nothing is pending."""
+        wait_for("all is exported", lambda: self.cluster.export().get("pending", 0) == 0)
+        return self.cluster.export().get("produced", 0), len(set(self.cluster.cloud.external_ids()))
+
+
+def role(site: Site) -> None:
+    """A feed's certificate opens nothing else, on the leader or through a follower."""
+    for node in site.cluster.nodes:
+        def refusal(node: Node = node) -> bool:
+            code, _, said = site.world.muster(node, "--address", node.settings["rpc_listen"], *site.files, "records",
+                                              "search")
+            check_equal(f"a search as a feed: {said}", code, NOT_AUTHORISED)
+            return "has feed" in said
+        wait_for(f"{node.name} knows the feed", refusal)
+    code, _, said = site.world.muster(site.cluster.leader(), "operator", "password", "feeder", "--password-file", "-",
+                                      secret="a long enough password")
+    check(code != 0, f"a feed was given a password: {said}")
+
+
+def failover(site: Site) -> None:
+    """The feed's own node leads and is killed; after its return, so is the one that the feed went to."""
+    own = site.cluster.leader()
+    others = [node for node in site.cluster.nodes if node is not own]
+    path = site.folder / "access.log"
+    path.touch()
+    process, log = site.start_feed("failover", "--follow", "--format=access", "--serial=F", "--batch=2", "--socket",
+                                   own.socket, *(f"--address={node.settings['rpc_listen']}" for node in others),
+                                   *site.files, str(path))
+    for turn, victim in enumerate((None, own, others[0]), 1):
+        with path.open("a") as file:
+            file.writelines(access_line(turn * 100 + number) for number in range(COUNT))
+            if victim is not None:
+                victim.kill()
+        wait_for("the records are stored", lambda: site.cluster.export().get("produced", 0) >= turn * COUNT)
+        site.cluster.restart_dead()
+    process.terminate()
+    check("now submitting to" in log.read_text(), "the failover was not reported")
+    check_equal("records and sightings", site.totals(), (3 * COUNT, 3 * COUNT))
+
+
+def receive(site: Site, node: Node, form: str, serial: str, parts: list[bytes]) -> None:
+    """One receiver gets each part over a connection of its own, and is restarted in between."""
+    port, spool = site.world.free_port(), site.folder / f"spool-{serial}-{node.name}"
+    options = (f"--format={form}", "--socket", node.socket, f"--serial=esa={serial}", f"--serial=127.0.0.1={serial}")
+    for part in parts:
+        process, _ = site.start_feed(f"{serial}-{node.name}", *options, f"--listen=tcp:127.0.0.1:{port}", str(spool))
+        with wait_for("the port is open", lambda: socket.create_connection(("127.0.0.1", port)),
+                      ignore=(ConnectionError,)) as link:
+            link.sendall(part)
+        process.terminate()
+        wait_for("the receiver ends", lambda process=process: process.poll() is not None)
+    # A single run reads the rest of the spool, and submits what a service would after --flush-after.
+    for path in spool.glob("syslog.*"):
+        os.utime(path, (1, 1))
+    process, log = site.start_feed(f"{serial}-{node.name}", *options, f"--state={spool}/state", str(spool))
+    wait_for("the spool is read", lambda: process.poll() is not None)
+    check_equal(log.read_text(), process.returncode, 0)
+
+
+def two_receivers(site: Site, form: str) -> None:
+    """One receiver gets the whole log. The other one gets it later and is restarted in between; or it is cut off within
+    a line and misses a third, before or after the first has submitted it."""
+    for case in ("restart", "cut-last", "cut-first"):
+        serial, before = f"{form}-{case}", site.totals()
+        # Each destination has its own syslog header, with the time at which the line was sent there.
+        whole, lines = ([f"<14>Jan  2 03:{minute}:00 esa log: {line}".encode() for line in log_of(form, serial)]
+                        for minute in (10, 11))
+        cut, back = len(lines) // 3 + 4, 2 * len(lines) // 3 + 3
+        parts = [lines[:cut], lines[cut:]] if case == "restart" else [[*lines[:cut], lines[cut][:-9]], lines[back:]]
+        turns = [[b"".join(whole)], [b"".join(part) for part in parts]]
+        for node, sent in zip(site.cluster.nodes, turns[::-1] if case == "cut-first" else turns):
+            receive(site, node, form, serial, sent)
+        found = site.found(serial)
+        records, sightings = (now - then for now, then in zip(site.totals(), before))
+        check_equal(f"messages and sightings of {serial}", (len(found), sightings), (COUNT, records))
+        # The two messages at the ends of the gap may have an incomplete revision besides.
+        extra = 2 if form == "mail_logs" and case != "restart" else 0
+        check(COUNT <= records <= COUNT + extra, f"{records} records of {serial}")
+        if form == "mail_logs":
+            check_equal(serial, {(one["complete"], one["sender_ip"], one["subject"], one["disposition"])
+                                 for one in found}, {(True, "198.51.100.7", "Offer", "delivered")})
+
+
+def main() -> None:
+    with World("redundancy") as world:
+        cluster = Cluster(world, export_interval_ms=100)
+        cluster.form()
+        cluster.add_credentials()
+        cluster.leader().muster("export", "enable", "--yes")
+        site = Site(cluster)
+        role(site)
+        failover(site)
+        for form in ("mail_logs", "cef", "access"):
+            two_receivers(site, form)
+
+
+if __name__ == "__main__":
+    main()
