@@ -206,7 +206,7 @@ static unsigned count_voters_before(const struct raft *raft, raft_id gone)
     return count;
 }
 
-void guard_leader_gone(struct guard *guard, raft_id id)
+void guard_forget_leader(struct guard *guard, raft_id id)
 {
     struct raft *raft = guard->raft;
     if (guard->failed || guard->closing || raft->state != RAFT_FOLLOWER || id == 0 ||
@@ -223,6 +223,17 @@ void guard_leader_gone(struct guard *guard, raft_id id)
     }
     guard_note(guard, GUARD_SILENCE);
     guard_poll(guard);
+}
+
+void guard_leader_gone(struct guard *guard, raft_id id)
+{
+    const struct raft *raft = guard->raft;
+    if (raft->state == RAFT_FOLLOWER && id != 0 && raft->follower_state.current_leader.id == id) {
+        guard->gone_id = id;
+        guard->gone_term = raft->current_term;
+        guard->gone_at_ms = guard->below->time(guard->below);
+        guard_forget_leader(guard, id);
+    }
 }
 
 /* Hand libraft the text of an error below. */

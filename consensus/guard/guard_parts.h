@@ -64,6 +64,10 @@ struct guard {
     raft_index nudged; /* Rule FLOW: a barrier was appended because of this index. */
 
     raft_time leader_heard_ms; /* Rule SILENCE. */
+    /* The leader that was last reported gone, its term, and when. */
+    raft_id gone_id;
+    raft_term gone_term;
+    raft_time gone_at_ms;
 
     /* Rule ELECTION: a TimeoutNow that came while entries were being written; term 0: none. */
     struct raft_timeout_now handover;
@@ -124,5 +128,8 @@ void guard_conf_started(struct guard *guard);
 void guard_conf_track(struct guard *guard);
 void guard_conf_before_truncate(struct guard *guard, raft_index from);
 void guard_conf_release(struct guard *guard);
+
+/* Rule SILENCE: if `id` is the leader, forget it and stand for election soon. */
+void guard_forget_leader(struct guard *guard, raft_id id);
 
 #endif

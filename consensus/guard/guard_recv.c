@@ -142,6 +142,26 @@ static void note_leader(struct guard *guard, raft_term term)
     }
 }
 
+/*
+ * Rule SILENCE. A leader's death shows on our connection to it, and its entries come on another:
+ *
+ * 1. The leader sends entries and is killed.
+ * 2. We find its port closed, forget it, and will stand for election soon.
+ * 3. We read the entries. libraft takes them for a sign of life: we would refuse to vote, and wait
+ *    for a whole time-out.
+ *
+ * So the leader is forgotten again. Only one that still talks after a quarter of the time-out was
+ * wrongly reported.
+ */
+static void forget_leader_again(struct guard *guard)
+{
+    const struct raft *raft = guard->raft;
+    if (guard->gone_id != 0 && guard->gone_term == raft->current_term &&
+        guard->below->time(guard->below) - guard->gone_at_ms < raft->election_timeout / 4) {
+        guard_forget_leader(guard, guard->gone_id);
+    }
+}
+
 static void receive_entries(struct guard *guard, struct raft_message *message)
 {
     struct raft *raft = guard->raft;
@@ -182,6 +202,7 @@ static void receive_entries(struct guard *guard, struct raft_message *message)
         raft_view_term(raft, end) == end_term) {
         guard_match_note(guard, end);
     }
+    forget_leader_again(guard);
 }
 
 static void receive_snapshot(struct guard *guard, struct raft_message *message)

@@ -36,6 +36,7 @@ struct bench {
     int fatal_code;
     struct raft_io_send *send;
     raft_io_send_cb send_done;
+    raft_time passed_ms;
 };
 
 static struct bench bench;
@@ -56,7 +57,7 @@ static int below_start(struct raft_io *io, unsigned period_ms, raft_io_tick_cb t
 static raft_time below_time(struct raft_io *io)
 {
     (void)io;
-    return 1;
+    return 1 + bench.passed_ms;
 }
 
 static int below_append(struct raft_io *io, struct raft_io_append *request,
@@ -529,6 +530,39 @@ static void test_intruder(void **state)
     }
 }
 
+/* Hand in entries of the leader 2, and return the follower's time-out after them. */
+static unsigned hear_leader_after(raft_time passed_ms)
+{
+    struct raft_message message = conflict();
+    bench.passed_ms = passed_ms;
+    /* What libraft does on such a message. */
+    bench.raft.follower_state.current_leader.id = 2;
+    bench.raft.election_timer_start = below_time(&bench.below);
+    CHECK(hand_in(&message));
+    return bench.raft.follower_state.randomized_election_timeout;
+}
+
+/* The last entries of a dead leader are read after its death was noticed on the other connection. */
+static void test_entries_of_a_dead_leader(void **state)
+{
+    (void)state;
+    bench_make(GUARD_SILENCE);
+    bench.raft.current_term = TERM + 1;
+    bench.raft.election_timeout = bench.raft.follower_state.randomized_election_timeout = 1000;
+    bench.raft.follower_state.current_leader.id = 2;
+    guard_leader_gone(bench.guard, 2);
+
+    check_row("they do not bring it back");
+    CHECK(hear_leader_after(20) < 1000);
+    CHECK_U64(bench.raft.follower_state.current_leader.id, 0);
+    CHECK(hear_leader_after(200) < 1000);
+
+    check_row("a leader that keeps talking was not gone");
+    CHECK(hear_leader_after(300) >= 1000);
+    CHECK_U64(bench.raft.follower_state.current_leader.id, 2);
+    guard_destroy(bench.guard);
+}
+
 /* A follower hurries to replace a leader that is gone, and has its usual patience with the next one. */
 static void test_patience_returns(void **state)
 {
@@ -598,6 +632,7 @@ int main(void)
         cmocka_unit_test(test_election),
         cmocka_unit_test(test_refused_install),
         cmocka_unit_test(test_intruder),
+        cmocka_unit_test(test_entries_of_a_dead_leader),
         cmocka_unit_test(test_patience_returns),
         cmocka_unit_test(test_order_of_candidates),
     };
