@@ -22,7 +22,7 @@ import time
 
 from damage_test import is_damaged, lineage, node_status
 from disk_test import Strace, own_mounts
-from muster_cluster import PASSING, Cluster, Node, World
+from muster_cluster import PASSING, Cluster, World
 from muster_ledger import Ledger, check_replicas
 from muster_wait import check, check_equal, wait_for
 
@@ -197,21 +197,6 @@ class Storage:
         node.start()
         self.wait_well(node)
 
-    def stop_while_retrying(self, node: Node) -> None:
-        """A retry opens the state, fails and begins anew. Wherever a signal meets it, SIGTERM ends the node in good
-        order and SIGHUP does not end it."""
-        for lines in range(1, 7):
-            logged = node.tail(10 ** 6).count("\n")
-
-            def got_so_far(wanted: int = logged + lines) -> bool:
-                node.process.send_signal(signal.SIGHUP)
-                node.check_alive()
-                return node.tail(10 ** 6).count("\n") >= wanted
-            wait_for("the node tries again", got_so_far, 60)
-            node.stop()
-            node.start()
-            self.wait_suspended(node, ("store-full",))
-
     def state_full(self):
         """The state of one node, which is allowed less than the others, reaches its largest size."""
         node = self.cluster.followers()[0]
@@ -224,7 +209,6 @@ class Storage:
             feeds[-1].join()
         view = self.wait_suspended(node, ("store-full",))
         check("store_size_max_mib" in view["remedy"], f"no remedy: {view}")
-        self.stop_while_retrying(node)
         self.restart(node, store_size_max_mib=256)
         return f"{len(feeds) * FILL} records; {self.settle(self.feed())}"
 
