@@ -7,13 +7,29 @@
 
 #include "message_merge.h"
 
-static uint64_t find_related(const struct message_record *record, const char *one,
-                             const char *other)
+static bool is_to_rewritten_original(const struct message_relation *relation)
+{
+    return slice_equal(relation->relation, slice_of("rewritten_from"));
+}
+
+static bool is_to_original(const struct message_relation *relation)
+{
+    return slice_equal(relation->relation, slice_of("split_from")) ||
+           is_to_rewritten_original(relation);
+}
+
+bool message_relation_is_to_copy(const struct message_relation *relation)
+{
+    return slice_equal(relation->relation, slice_of("split_into")) ||
+           slice_equal(relation->relation, slice_of("rewritten_as"));
+}
+
+static uint64_t find_related(const struct message_record *record,
+                             bool (*fits)(const struct message_relation *relation))
 {
     const struct message_relation *relations = record->relations.items;
     for (size_t i = 0; i < record->relations.count; i++) {
-        if (slice_equal(relations[i].relation, slice_of(one)) ||
-            slice_equal(relations[i].relation, slice_of(other))) {
+        if (fits(&relations[i])) {
             return relations[i].mid;
         }
     }
@@ -22,12 +38,12 @@ static uint64_t find_related(const struct message_record *record, const char *on
 
 uint64_t message_original(const struct message_record *record)
 {
-    return find_related(record, "split_from", "rewritten_from");
+    return find_related(record, is_to_original);
 }
 
 uint64_t message_first_copy(const struct message_record *record)
 {
-    return find_related(record, "split_into", "rewritten_as");
+    return find_related(record, message_relation_is_to_copy);
 }
 
 /* A record that adds nothing to this one. */
@@ -44,6 +60,37 @@ static struct message_record blank_of(const struct message_record *record)
 static struct slice or_else(struct slice own, struct slice inherited)
 {
     return own.size > 0 ? own : inherited;
+}
+
+/* The recipients that the original still had, under their numbers. False when memory runs out. */
+static bool inherit_recipients(const struct message_record *original, struct arena *arena,
+                               struct message_record *out)
+{
+    const struct message_outcome *before = original->outcomes.items;
+    struct message_outcome *outcomes =
+        arena_alloc(arena, original->outcomes.count, sizeof *outcomes);
+    struct slice *recipients = arena_alloc(arena, original->outcomes.count, sizeof *recipients);
+    if (outcomes == NULL || recipients == NULL) {
+        return false;
+    }
+    size_t count = 0;
+    for (size_t i = 0; i < original->outcomes.count; i++) {
+        enum message_disposition disposition = disposition_of_name(before[i].disposition);
+        bool is_open = disposition == MESSAGE_PENDING || disposition == MESSAGE_QUARANTINED ||
+                       disposition == MESSAGE_FINISHED;
+        if (is_open && before[i].recipient.size > 0) {
+            recipients[count] = before[i].recipient;
+            outcomes[count++] = (struct message_outcome){.rid = before[i].rid,
+                                                         .recipient = before[i].recipient,
+                                                         .disposition = out->disposition,
+                                                         .at_ms = out->start_ms};
+        }
+    }
+    out->recipients = (struct codec_list){.items = recipients, .count = count};
+    out->outcomes = (struct codec_list){.items = outcomes, .count = count};
+    /* Those that the original does not list were not seen to leave it. */
+    out->recipient_count = count + original->recipient_count - original->recipients.count;
+    return true;
 }
 
 struct status message_inherit(const struct message_record *copy,
@@ -73,6 +120,10 @@ struct status message_inherit(const struct message_record *copy,
     content.attachments = original->attachments;
     content.names_raw = original->names_raw;
     content.observables = original->observables;
+    if (copy->recipient_count == 0 && find_related(copy, is_to_rewritten_original) != 0 &&
+        !inherit_recipients(original, arena, &content)) {
+        return fail(STATUS_NO_MEMORY, "merge a message");
+    }
     return message_merge(&content, copy, arena, out);
 }
 

@@ -267,8 +267,6 @@ static const struct {
     COPY_ROW("split",
         DAY(3) "MID 5 was split creating MID 6 due to a policy for following recipients: eve@corp.test\n"
         DAY(3) "MID 6 ICID 0 RID 0 To: <eve@corp.test>\n"),
-    COPY_ROW("rewritten",
-        DAY(3) "MID 5 rewritten to MID 6 by add-footer filter 'f'\n"),
 };
 /* clang-format on */
 
@@ -304,6 +302,28 @@ static void test_feed_and_leader_inherit_alike(void **state)
     harness_destroy(original);
 }
 
+/* The copy's own lines have only the number of the recipient. */
+static void test_rewritten_copy_inherits_recipients(void **state)
+{
+    (void)state;
+    struct arena arena = {0};
+    struct message_record copy;
+    struct harness *original = read_log(HEADER ORIGINAL);
+    struct harness *alone =
+        read_log(HEADER DAY(3) "MID 5 rewritten to MID 6 by antivirus\n" COPY_DELIVERED);
+    CHECK_OK(message_inherit(harness_get(alone, 6), harness_get(original, 5), &arena, &copy));
+    const struct message_outcome *outcomes = copy.outcomes.items;
+    CHECK_U64(copy.recipient_count, 2);
+    CHECK_U64(copy.outcomes.count, 2);
+    CHECK_SLICE(outcomes[0].recipient, slice_of("bob@corp.test"));
+    CHECK_SLICE(outcomes[0].disposition, slice_of("delivered"));
+    CHECK_SLICE(outcomes[1].recipient, slice_of("eve@corp.test"));
+    CHECK_SLICE(outcomes[1].disposition, slice_of("finished"));
+    arena_release(&arena);
+    harness_destroy(alone);
+    harness_destroy(original);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -313,6 +333,7 @@ int main(void)
         cmocka_unit_test(test_numbers_given_anew),
         cmocka_unit_test(test_records_of_old),
         cmocka_unit_test(test_reduced),
+        cmocka_unit_test(test_rewritten_copy_inherits_recipients),
         cmocka_unit_test(test_feed_and_leader_inherit_alike),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
