@@ -39,7 +39,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: a}
             exp_annotations:
-              summary: 'a sees no quorum: nothing can be changed or exported'
+              summary: 'a has no quorum: changes and the export are blocked'
               description: Bring voters back, or see docs/recovery.md
       - {eval_time: 60m, alertname: MusterNodeSilent, exp_alerts: []}
       - {eval_time: 60m, alertname: MusterMemberSilent, exp_alerts: []}
@@ -49,14 +49,14 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: a}
             exp_annotations:
-              summary: Records wait, and none has reached the cloud for 45 minutes
-              description: muster export status says what the export waits for
+              summary: Records are pending, and none has been exported for 45 minutes
+              description: muster export status shows why the export is stalled
       - eval_time: 15m
         alertname: MusterDiskLow
         exp_alerts:
           - exp_labels: {severity: warning, instance: a}
             exp_annotations:
-              summary: The data disk of a is nine tenths full
+              summary: The data disk of a is over 90% full
               description: A node whose disk is full is suspended
 END
 "$(dirname "$0")/promtool" test rules "$folder/test.yml"

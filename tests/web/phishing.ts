@@ -30,7 +30,7 @@ try {
   await casebook.getByRole('textbox').fill(readFileSync(`${folder}/mail.txt`, 'utf8'));
   const add = casebook.getByRole('button', { name: 'Add 3 observables' });
   await add.waitFor();
-  await shown('the mail is pasted into the casebook');
+  await shown('the email is pasted into the casebook');
 
   await add.click();
   await casebook.getByRole('link', { name: 'Investigate this case' }).waitFor();
@@ -38,7 +38,7 @@ try {
   await page.keyboard.insertText(domain);
   await page.keyboard.press('Enter');
   await page.getByText('12 found, newest first').waitFor();
-  await shown('a search shows who else got it');
+  await shown('a search shows who else received it');
 
   await casebook.getByRole('button', { name: `Pivot menu for ${domain}` }).click();
   const block = page.getByRole('button', { name: /Block this domain/ });
