@@ -54,6 +54,7 @@ add_room(client
 
 add_program(muster
     SOURCES
+        muster/audit_text.c
         muster/cli.c
         muster/cli_ask.c
         muster/cli_commands.c
@@ -61,6 +62,7 @@ add_program(muster
         muster/cli_help.c
         muster/cli_output.c
         muster/cli_pasted.c
+        muster/cli_terms.c
         muster/cmd.c
         muster/cmd_casebook.c
         muster/cmd_cluster.c

@@ -17,11 +17,18 @@ static bool contains(struct slice text, struct slice part)
     return part.size == 0 || memmem(text.data, text.size, part.data, part.size) != NULL;
 }
 
+/* Root is stored as "uid 0", and shown and searched for as "root". */
+static bool is_by(struct slice actor, struct slice wanted)
+{
+    return contains(actor, wanted) ||
+           (slice_equal(wanted, slice_of("root")) && slice_equal(actor, slice_of("uid 0")));
+}
+
 static bool passes(const struct audit_filter *filter, const struct audit_view *line)
 {
     return line->at_ms >= filter->since_ms &&
            (filter->until_ms == 0 || line->at_ms < filter->until_ms) &&
-           contains(line->actor, filter->actor) &&
+           is_by(line->actor, filter->actor) &&
            (filter->command.size == 0 || slice_equal(line->command, filter->command));
 }
 

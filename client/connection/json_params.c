@@ -20,7 +20,7 @@
 
 static struct status wrong(const struct codec_field *field, const char *wanted)
 {
-    return fail(STATUS_INVALID, "%s: %s is wanted", field->name, wanted);
+    return fail(STATUS_INVALID, "%s: expected %s", field->name, wanted);
 }
 
 static struct slice text_of(const json_t *value)
@@ -159,7 +159,7 @@ static struct status read_message(const struct codec *codec, const json_t *objec
     struct status status = OK;
     memset(out, 0, codec->size);
     if (!json_is_object(object)) {
-        return fail(STATUS_INVALID, "%s: a JSON object is wanted", codec->name);
+        return fail(STATUS_INVALID, "%s: expected a JSON object", codec->name);
     }
     for (size_t i = 0; i < codec->field_count && !failed(status); i++) {
         const struct codec_field *field = &codec->fields[i];

@@ -70,8 +70,8 @@ static struct status read_listing(const struct connection_options *options,
         line[size] = '\0';
         if (!is_text || !take_line(out, line, options->address, key)) {
             status = fail(STATUS_INVALID,
-                          "line %u of %.100s is damaged\nCopy the file again, or have `muster "
-                          "operator add` make new files.",
+                          "line %u of %.100s is damaged\nCopy the file again, or create new files "
+                          "with `muster operator add`.",
                           number, path);
         }
     }
@@ -110,13 +110,13 @@ struct status known_nodes_check(const struct connection_options *options,
         return fail(
             STATUS_UNAUTHORIZED,
             "your certificate's file does not list %.60s\nUse an address from its " RPC_NODE_LINE
-            "lines, or have `muster operator add` make new files.",
+            "lines, or create new files with `muster operator add`.",
             options->address);
     }
     if (!listing.names_key) {
         return fail(STATUS_UNAUTHORIZED,
-                    "the node at %.50s has another key than your certificate's file says\nIf that "
-                    "machine was replaced, have `muster operator add` make new files.",
+                    "the node at %.50s does not have the key listed in your certificate's file\nIf "
+                    "that machine was replaced, create new files with `muster operator add`.",
                     options->address);
     }
     return witnesses_confirm(&listing.others, options, key);

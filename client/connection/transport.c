@@ -338,7 +338,7 @@ static struct status split_address(const char *address, char host[HOST_SIZE], ch
     struct slice host_text = {.data = address, .size = host_size};
     if (host_size == 0 || !slice_to_text(host_text, host, HOST_SIZE) ||
         !slice_to_text(slice_of(colon + 1), port, PORT_SIZE) || port[0] == '\0') {
-        return fail(STATUS_INVALID, "\"%.100s\" is not an address: host:port or [v6]:port is",
+        return fail(STATUS_INVALID, "\"%.100s\" is not an address: use host:port or [v6]:port",
                     address);
     }
     return OK;
@@ -402,7 +402,8 @@ static struct status explain_handshake(struct transport *transport, struct statu
 {
     long verified = SSL_get_verify_result(transport->tls);
     if (verified != X509_V_OK) {
-        return fail(STATUS_UNAUTHORIZED, "the node's certificate is not one of this cluster: %s",
+        return fail(STATUS_UNAUTHORIZED,
+                    "the node's certificate does not belong to this cluster: %s",
                     X509_verify_cert_error_string(verified));
     }
     return status;

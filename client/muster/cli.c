@@ -28,7 +28,7 @@ struct explanation {
 
 static const struct explanation explanations[] = {
     {RPC_INVALID, "invalid", NULL},
-    {RPC_UNKNOWN_METHOD, "not known to this node", "update musterd on the node you are asking"},
+    {RPC_UNKNOWN_METHOD, "not supported by this node", "update musterd on the node you are asking"},
     {RPC_NOT_FOUND, "not found", NULL},
     {RPC_UNAUTHORIZED, "not authorised",
      "run it as root on the node (the group muster may read), or with an operator's certificate "
@@ -41,9 +41,9 @@ static const struct explanation explanations[] = {
     {RPC_OUTCOME_UNKNOWN, "outcome unknown",
      "check whether it took effect (`muster status`, `muster audit list`) before you repeat it"},
     {RPC_BUSY, "busy", "try again in a moment"},
-    {RPC_TIMEOUT, "no answer in time", "try again, with a longer --timeout if it is slow"},
+    {RPC_TIMEOUT, "timed out", "try again, with a longer --timeout if it is slow"},
     {RPC_FULL, "no space left", "free space on the node's disk"},
-    {RPC_SUSPENDED, "suspended", "`muster node status` says more"},
+    {RPC_SUSPENDED, "suspended", "see `muster node status`"},
     {RPC_INTERNAL, "error", NULL},
     {RPC_REFUSED, "refused", NULL},
 };
@@ -120,7 +120,7 @@ static void print_error(const struct cli *cli, const struct error_view *view, co
         (void)fprintf(stderr, "muster: %s%s%s\n", repeats ? "" : words, repeats ? "" : ": ",
                       output_safe(&arena, view->message));
         if (view->remedy.size > 0) {
-            (void)fprintf(stderr, "  what helps: %s\n", output_safe(&arena, view->remedy));
+            (void)fprintf(stderr, "  how to fix: %s\n", output_safe(&arena, view->remedy));
         }
     }
     buffer_release(&json);
@@ -162,9 +162,9 @@ int cli_usage(const struct cli *cli, const char *format, ...)
     va_end(arguments);
     (void)fprintf(stderr, "muster: %s\n", text);
     if (cli->command != NULL) {
-        (void)fprintf(stderr, "  what helps: muster %s --help\n", cli->command->words);
+        (void)fprintf(stderr, "  how to fix: muster %s --help\n", cli->command->words);
     } else {
-        (void)fprintf(stderr, "  what helps: muster --help\n");
+        (void)fprintf(stderr, "  how to fix: muster --help\n");
     }
     return CLI_EXIT_USAGE;
 }

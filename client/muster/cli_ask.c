@@ -96,7 +96,7 @@ bool cli_span_s(const struct cli *cli, enum cli_option option, uint64_t otherwis
     if (text == NULL || read_span_s(text, out)) {
         return true;
     }
-    (void)cli_usage(cli, "--%s takes a span of time: 90s, 15m, 2h or 7d", cli_options[option].name);
+    (void)cli_usage(cli, "--%s takes a duration: 90s, 15m, 2h or 7d", cli_options[option].name);
     return false;
 }
 
@@ -141,7 +141,7 @@ bool cli_time_ms(const struct cli *cli, enum cli_option option, uint64_t *out)
         return true;
     }
     (void)cli_usage(
-        cli, "--%s takes a day, 2026-01-31, a time, 2026-01-31T08:00:00Z, or a span before now, 2h",
+        cli, "--%s takes a date (2026-01-31), a time (2026-01-31T08:00:00Z) or a time ago (2h)",
         cli_options[option].name);
     return false;
 }
@@ -162,11 +162,11 @@ bool cli_confirm(const struct cli *cli, int *exit_code, const char *format, ...)
     if (isatty(STDIN_FILENO) == 0) {
         (void)fprintf(stderr,
                       "muster: %s Confirmation is required, but there is no terminal to ask on.\n"
-                      "  what helps: --yes\n",
+                      "  how to fix: --yes\n",
                       text);
         return false;
     }
-    (void)fprintf(stderr, "%s Really? [yes/no] ", text);
+    (void)fprintf(stderr, "%s Continue? [yes/no] ", text);
     char answer[ANSWER_SIZE] = "";
     if (fgets(answer, sizeof(answer), stdin) != NULL &&
         (strcasecmp(answer, "yes\n") == 0 || strcasecmp(answer, "y\n") == 0)) {
@@ -274,7 +274,7 @@ bool cli_secret(const struct cli *cli, enum cli_option file_option, const char *
     secret_wipe(text, sizeof(text));
     if (failed(status)) {
         (void)fprintf(stderr, "muster: read the secret: %s\n", status.message);
-        (void)fprintf(stderr, "  what helps: --%s FILE, or --%s - for standard input\n",
+        (void)fprintf(stderr, "  how to fix: --%s FILE, or --%s - for standard input\n",
                       cli_options[file_option].name, cli_options[file_option].name);
         *exit_code = CLI_EXIT_USAGE;
         return false;

@@ -20,20 +20,20 @@ static const struct {
     const char *word;
     const char *summary;
 } groups[] = {
-    {"status", "Leader, members, registration, export, and what is wrong"},
-    {"doctor", "Check this node, its path to the cloud, and its cluster"},
+    {"status", "Leader, members, registration, export and problems"},
+    {"doctor", "Check this node, its cloud connection and its cluster"},
     {"notify", "Report problems by mail, syslog or a command"},
     {"cluster", "Form, join and leave a cluster; members, tokens and keys"},
     {"registration", "Register the cluster with the cloud"},
     {"credentials", "API clients for the cloud"},
-    {"export", "What is sent to the cloud, and what it refused"},
-    {"records", "Search the records of messages"},
+    {"export", "Export of records to the cloud, and dead letters"},
+    {"records", "Search messages and web requests"},
     {"report", "Mail volume, top senders and web requests"},
-    {"case", "Observables that belong together"},
+    {"case", "Cases: groups of related observables"},
     {"pivot", "Verdicts on an observable, and response actions"},
     {"snapshot", "Save the cluster's state, and restore it"},
-    {"operator", "Who may manage the cluster"},
-    {"audit", "Who changed what"},
+    {"operator", "Users and their roles"},
+    {"audit", "The audit log: who changed what"},
     {"node", "This node: its disk, and records from before it joined"},
 };
 
@@ -68,7 +68,7 @@ void cli_help_groups(FILE *out)
             (void)fprintf(out, "%s %.*s", used++ == 0 ? "" : ",", (int)word_size(words), words);
         }
     }
-    (void)fprintf(out, "\n\nThe commands of a group: muster help cluster\n");
+    (void)fprintf(out, "\n\nTo list the commands of a group: muster help cluster\n");
 }
 
 /* Broken between words. */

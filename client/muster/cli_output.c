@@ -17,6 +17,7 @@
 
 #include "base/alloc.h"
 #include "base/clock.h"
+#include "cli_terms.h"
 #include "client/json_view.h"
 #include "protocol/csv.h"
 
@@ -216,6 +217,15 @@ static const char *cell_text(struct arena *arena, const struct codec *codec, con
     return "";
 }
 
+/* The same in the terms of the screen. */
+static const char *screen_text(struct arena *arena, const struct codec *codec, const void *message,
+                               const struct column *column, char room[OUTPUT_TEXT_SIZE])
+{
+    const char *text = cell_text(arena, codec, message, column, room);
+    struct slice shown = terms_on_screen(column->field, slice_of(text));
+    return shown.data == text ? text : output_safe(arena, shown);
+}
+
 static bool is_right(const struct codec *codec, const struct column *column)
 {
     const struct codec_field *field = field_of(codec, column->field);
@@ -253,7 +263,8 @@ static int print_csv(const struct codec *codec, const struct codec_list *list,
     struct buffer line = {0};
     bool good = buffer_print(&line, CSV_MARK);
     for (size_t i = 0; i < column_count && good; i++) {
-        good = buffer_print(&line, "%s%s", columns[i].title, i + 1 < column_count ? "," : "\r\n");
+        good = buffer_print(&line, "%s%s", terms_csv_title(columns[i].title, columns[i].field),
+                            i + 1 < column_count ? "," : "\r\n");
     }
     for (size_t i = 0; i < list->count && good; i++) {
         const char *message = (const char *)list->items + i * codec->size;
@@ -271,8 +282,9 @@ static int print_csv(const struct codec *codec, const struct codec_list *list,
 
 /* Columns of a table that a narrow terminal does without, the first one first. */
 static const char *const spare[] = {
-    "FINGERPRINT", "ID",      "SERIAL", "PEER ADDRESS", "ORIGIN",  "SINCE",  "CREATED",
-    "CLIENT ID",   "VERSION", "HEARD",  "COMMENT",      "ADDRESS", "REGION", "EXPORT",
+    "FINGERPRINT", "ID",      "SERIAL",    "PEER ADDRESS", "ORIGIN",
+    "SINCE",       "CREATED", "CLIENT ID", "VERSION",      "LAST CONTACT",
+    "COMMAND",     "COMMENT", "ADDRESS",   "REGION",       "EXPORT",
 };
 
 /* How many columns of the terminal a text takes, up to `width_max`; `*size` gets the bytes that fit. */
@@ -304,8 +316,8 @@ static size_t column_width(const struct codec *codec, const struct codec_list *l
         char room[OUTPUT_TEXT_SIZE];
         size_t size;
         size_t needed = text_width(
-            cell_text(&arena, codec, (char *)list->items + i * codec->size, column, room), SIZE_MAX,
-            &size);
+            screen_text(&arena, codec, (char *)list->items + i * codec->size, column, room),
+            SIZE_MAX, &size);
         width = needed > width ? needed : width;
     }
     arena_release(&arena);
@@ -417,7 +429,7 @@ static int add_row(struct libscols_table *table, const struct codec *codec, cons
     int error = line == NULL ? -1 : 0;
     for (size_t i = 0; error == 0 && i < fitting->count; i++) {
         char room[OUTPUT_TEXT_SIZE];
-        const char *text = cell_text(&arena, codec, message, &fitting->columns[i], room);
+        const char *text = screen_text(&arena, codec, message, &fitting->columns[i], room);
         error = fitting->cut[i] ? set_cut(line, i, text, fitting->widths[i])
                                 : scols_line_set_data(line, i, text);
     }
@@ -466,7 +478,7 @@ int output_facts(const struct cli *cli, const struct codec *codec, const void *m
     }
     for (size_t i = 0; i < column_count; i++) {
         char room[OUTPUT_TEXT_SIZE];
-        const char *text = cell_text(&arena, codec, message, &columns[i], room);
+        const char *text = screen_text(&arena, codec, message, &columns[i], room);
         bool empty = text[0] == '\0' || (columns[i].format == COLUMN_TIME && text[0] == '-');
         if (!empty) {
             (void)printf("%s%-*s%s  %s\n", output_colour(cli, COLOUR_FAINT), width,

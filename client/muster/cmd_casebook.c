@@ -155,7 +155,7 @@ static int show_case(struct cli *cli, const struct rpc_case *casebook)
     show_list(cli, "Observables", "observables", casebook, observables,
               sizeof observables / sizeof *observables);
     show_list(cli, "Notes", "notes", casebook, notes, sizeof notes / sizeof *notes);
-    show_list(cli, "Other cases", "related", casebook, related, sizeof related / sizeof *related);
+    show_list(cli, "Related cases", "related", casebook, related, sizeof related / sizeof *related);
     return exit_code;
 }
 
@@ -195,13 +195,12 @@ static int run_case_list(struct cli *cli)
     if (exit_code != 0 || output_json(cli, &rpc_cases_codec, &cases, &exit_code)) {
         return exit_code;
     }
-    exit_code = output_list(cli, &rpc_case_brief_codec, &cases.cases, columns,
-                            sizeof columns / sizeof *columns,
-                            query.text.size > 0 ? "There is no such case."
-                                                : "There are no cases: muster case new TITLE");
+    exit_code = output_list(
+        cli, &rpc_case_brief_codec, &cases.cases, columns, sizeof columns / sizeof *columns,
+        query.text.size > 0 ? "No matching cases." : "There are no cases: muster case new TITLE");
     if (cases.more) {
         const struct rpc_case_brief *all = cases.cases.items;
-        (void)fprintf(stderr, "There are more: --after %s\n",
+        (void)fprintf(stderr, "More results: --after %s\n",
                       output_safe(&cli->arena, all[cases.cases.count - 1].id));
     }
     return exit_code;
@@ -255,14 +254,14 @@ static int run_case_add(struct cli *cli)
     char what[64];
     struct slice id = take_case(cli, &first);
     if (first == cli->argument_count) {
-        return cli_usage(cli, "VALUE is missing; - reads a text from stdin and finds them in it");
+        return cli_usage(cli, "VALUE is missing; use - to extract observables from text on stdin");
     }
     struct status status = take_values(cli, first, &values);
     if (failed(status)) {
         return cli_explain_status(cli, status);
     }
     int exit_code = change_observables(cli, RPC_CASE_ADD, id, &values, &change);
-    (void)snprintf(what, sizeof what, "%llu added, %llu known already",
+    (void)snprintf(what, sizeof what, "%llu added, %llu already in the case",
                    (unsigned long long)change.changed, (unsigned long long)change.known);
     return exit_code != 0 ? exit_code : show_change(cli, &change, what);
 }
@@ -333,7 +332,7 @@ static int run_case_edit(struct cli *cli)
     struct rpc_case casebook = {0};
     struct rpc_case_change change = {0};
     if (!cli_has(cli, CLI_TITLE) && !cli_has(cli, CLI_DESCRIPTION) && !cli_has(cli, CLI_TLP)) {
-        return cli_usage(cli, "say what to change: --title, --description or --tlp");
+        return cli_usage(cli, "specify what to change: --title, --description or --tlp");
     }
     int exit_code = fetch_case(cli, cli_argument(cli, 0), &casebook);
     if (exit_code != 0) {
@@ -396,7 +395,7 @@ static int run_case_remove(struct cli *cli)
     const struct rpc_case_remove params = {.casebook = cli_argument(cli, 0),
                                            .in_cloud = cli_has(cli, CLI_IN_CLOUD)};
     int exit_code = CLI_EXIT_USAGE;
-    if (!cli_confirm(cli, &exit_code, "The case is removed for everybody%s.",
+    if (!cli_confirm(cli, &exit_code, "The case will be deleted for all users%s.",
                      params.in_cloud ? ", here and in the cloud"
                                      : " here; the cloud keeps its copy")) {
         return exit_code;
@@ -446,21 +445,22 @@ const struct cli_command casebook_commands[] = {
     {"case list", "[TEXT]", 0, 1, CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT), NULL,
      "List the cases, or those that have TEXT in the title or as an observable", run_case_list},
     {"case show", "[CASE]", 0, 1, 0, NULL, "Show a case, or the current one", run_case_show},
-    {"case new", "[TITLE]", 0, 1, 0, NULL, "Open a case and make it the current one", run_case_new},
+    {"case new", "[TITLE]", 0, 1, 0, NULL, "Create a case and make it the current one",
+     run_case_new},
     {"case add", "[CASE] VALUE|- ...", 1, CLI_ARGUMENTS_MAX, CLI_TAKES(CLI_TYPE), NULL,
-     "Add observables to a case; - finds them in a text on stdin", run_case_add},
+     "Add observables to a case; - extracts them from text on stdin", run_case_add},
     {"case drop", "[CASE] VALUE ...", 1, CLI_ARGUMENTS_MAX, 0, NULL,
-     "Take observables out of a case", run_case_drop},
+     "Remove observables from a case", run_case_drop},
     {"case edit", "[CASE]", 0, 1,
      CLI_TAKES(CLI_TITLE) | CLI_TAKES(CLI_DESCRIPTION) | CLI_TAKES(CLI_TLP), NULL,
-     "Change title, description or TLP of a case", run_case_edit},
+     "Change the title, description or TLP of a case", run_case_edit},
     {"case note", "[CASE] TEXT", 0, 2, CLI_TAKES(CLI_REMOVE), NULL,
      "Add a note to a case, or remove one", run_case_note},
     {"case use", "CASE", 1, 1, 0, NULL, "Make a case your current one", run_case_use},
     {"case export", "[CASE]", 0, 1, CLI_TAKES(CLI_CSV), NULL,
      "Print a case as a file for other tools", run_case_export},
     {"case remove", "CASE", 1, 1, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_IN_CLOUD), NULL,
-     "Remove a case", run_case_remove},
+     "Delete a case", run_case_remove},
     {"case find", "TEXT", 1, 1, 0, NULL, "Find your organisation's casebooks in the cloud",
      run_case_find},
     {"case mirror", "CASEBOOK", 1, 1, 0, NULL,

@@ -44,14 +44,14 @@ static int hand_over(struct cli *cli)
     }
     if (!slice_equal(registration.machine, node.name)) {
         const char *name = output_safe(&cli->arena, node.name);
-        return refuse(
-            cli,
-            "this is %s, and the registered machine is %s; nothing was changed\nTo make "
-            "another member the registered machine: `muster registration hand-over %.*s`. "
-            "To take %s out of the cluster: `muster cluster leave`.",
-            name,
-            registration.machine.size > 0 ? output_safe(&cli->arena, registration.machine) : "none",
-            SLICE_ARG(heir.name), name);
+        return refuse(cli,
+                      "this is %s, and the registered machine is %s; nothing was changed\nTo make "
+                      "another member the registered machine: `muster registration hand-over "
+                      "%.*s`. To remove %s from the cluster: `muster cluster leave`.",
+                      name,
+                      registration.machine.size > 0 ? output_safe(&cli->arena, registration.machine)
+                                                    : "none",
+                      SLICE_ARG(heir.name), name);
     }
     return cli_call(cli, RPC_REGISTRATION_HAND_OVER, &heir, NULL);
 }
@@ -71,13 +71,13 @@ void cmd_await_return(struct cli *cli)
         back = !failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &status, &error)) &&
                slice_equal(status.standing, slice_of("standalone")) && status.leader.size > 0;
         if (!back) {
-            cmd_progress(last, "Waiting for the node to come back ...");
+            cmd_progress(last, "Waiting for the node to restart ...");
             cmd_pause(RETURN_LOOK_MS);
         }
     }
     cmd_progress_end(last);
     if (!back) {
-        (void)fprintf(stderr, "It has not come back yet; the log of musterd says why.\n");
+        (void)fprintf(stderr, "It has not restarted yet; check the musterd log.\n");
     }
 }
 
@@ -87,7 +87,7 @@ static int run_cluster_leave(struct cli *cli)
     int exit_code = 0;
     if (!cli_confirm(cli, &exit_code,
                      "This node will leave its cluster and become standalone, without the "
-                     "cluster's registration, credentials and records.")) {
+                     "cluster's registration, API clients and records.")) {
         return exit_code;
     }
     if (cli_has(cli, CLI_HAND_OVER)) {
@@ -172,7 +172,7 @@ static int run_cluster_remove(struct cli *cli)
     if (!failed(cli_try(cli, RPC_NODE_STATUS, &empty, &node, &error)) &&
         slice_equal(node.name, removal.name)) {
         return refuse(cli,
-                      "this is %s itself; nothing was changed\nTo take it out of the cluster: "
+                      "this is %s itself; nothing was changed\nTo remove it from the cluster: "
                       "`muster cluster leave`.",
                       cli->arguments[0]);
     }
@@ -259,7 +259,7 @@ static int run_token_revoke(struct cli *cli)
 
 const struct cli_command cluster_commands[] = {
     {"cluster leave", NULL, 0, 0, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_HAND_OVER), NULL,
-     "Take this node out of its cluster", run_cluster_leave},
+     "Remove this node from its cluster", run_cluster_leave},
     {"cluster reset", NULL, 0, 0, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_CHECK), NULL,
      "Make this node standalone after its cluster has removed it", run_cluster_reset},
     {"cluster rebuild", NULL, 0, 0, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_CHECK), NULL,
@@ -267,7 +267,7 @@ const struct cli_command cluster_commands[] = {
     {"cluster remove", "NODE", 1, 1, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_FORCE), NULL,
      "Remove another node from the cluster", run_cluster_remove},
     {"cluster transfer", "[NODE]", 0, 1, 0, NULL,
-     "Transfer the leadership to NODE, or to the best voter", run_cluster_transfer},
+     "Transfer leadership to NODE, or to the best voter", run_cluster_transfer},
     {0},
 };
 

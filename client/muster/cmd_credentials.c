@@ -153,14 +153,14 @@ static int run_credentials_remove(struct cli *cli)
 }
 
 const struct cli_command credentials_commands[] = {
-    {"credentials list", NULL, 0, 0, 0, NULL, "List the API clients and what each may do",
+    {"credentials list", NULL, 0, 0, 0, NULL, "List the API clients and their permissions",
      run_credentials_list},
     {"credentials add", "NAME", 1, 1,
      CLI_TAKES(CLI_CLIENT_ID) | CLI_TAKES(CLI_PASSWORD_FILE) | CLI_TAKES(CLI_REGION) |
          CLI_TAKES(CLI_REPLACE) | CLI_TAKES(CLI_FORCE_UNTESTED),
      "a client password", "Store an API client for all members and test it", run_credentials_add},
     {"credentials verify", "[NAME]", 0, 1, 0, NULL,
-     "Test an API client, or the selected one, and list what it may do", run_credentials_verify},
+     "Test an API client, or the selected one, and list its permissions", run_credentials_verify},
     {"credentials select", "NAME", 1, 1, 0, NULL, "Use another API client", run_credentials_select},
     {"credentials remove", "NAME", 1, 1, CLI_TAKES(CLI_YES), NULL, "Delete an API client",
      run_credentials_remove},

@@ -81,7 +81,7 @@ static void print_finding(const struct doctor *doctor, const struct rpc_finding 
     (void)printf("%-*s  %s\n", width, output_safe(&cli->arena, finding->subject),
                  output_safe(&cli->arena, finding->what));
     if (finding->remedy.size > 0) {
-        (void)printf("           what helps: %s\n", output_safe(&cli->arena, finding->remedy));
+        (void)printf("           how to fix: %s\n", output_safe(&cli->arena, finding->remedy));
     }
 }
 

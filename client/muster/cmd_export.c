@@ -15,20 +15,20 @@ static int show_export(struct cli *cli, const void *result, bool compact)
     static const struct column columns[] = {
         {"state", "state", COLUMN_TEXT},
         {"enabled", "enabled", COLUMN_TEXT},
-        {"left out", "omitted", COLUMN_TEXT},
+        {"omitted", "omitted", COLUMN_TEXT},
         {"exporter", "exporter", COLUMN_TEXT},
         {"paused", "paused", COLUMN_YES_NO},
         {"paused because", "pause_reason", COLUMN_TEXT},
-        {"last delivery", "delivered_at_ms", COLUMN_TIME},
+        {"last export", "delivered_at_ms", COLUMN_TIME},
         {"last error", "last_error", COLUMN_TEXT},
-        {"cloud pause until", "cloud_pause_until_ms", COLUMN_TIME},
-        {"cloud pause because", "cloud_pause_reason", COLUMN_TEXT},
+        {"cloud calls paused until", "cloud_pause_until_ms", COLUMN_TIME},
+        {"cloud calls paused because", "cloud_pause_reason", COLUMN_TEXT},
         {"duplicates", "duplicates", COLUMN_COUNT},
-        {"pending at most", "outbox_max", COLUMN_COUNT},
+        {"pending limit", "outbox_max", COLUMN_COUNT},
         {"bundles sent", "bundles_sent", COLUMN_COUNT},
         {"calls left", "quota_remaining", COLUMN_COUNT},
         {"calls in the last hour", "calls_last_hour", COLUMN_COUNT},
-        {"calls an hour at most", "quota_limit", COLUMN_COUNT},
+        {"hourly call limit", "quota_limit", COLUMN_COUNT},
     };
     const struct rpc_export *export = result;
     if (compact) {
@@ -54,11 +54,11 @@ static int run_export_enable(struct cli *cli)
     struct rpc_empty empty = {0};
     int exit_code = CLI_EXIT_USAGE;
     if (!cli_confirm(cli, &exit_code,
-                     "Of every message that the appliances handle, senders, recipients, subjects, "
-                     "addresses, links and the names and hashes of files are sent to your "
+                     "For every message that the appliances handle, the sender, recipients, "
+                     "subject, addresses, links, and file names and hashes will be sent to your "
                      "organisation's private intelligence store in the cloud. If access logs are "
-                     "read, now or later, so is the full URL of every web request. "
-                     "`muster export omit` leaves some of it out.")) {
+                     "read, now or later, so will the full URL of every web request. `muster "
+                     "export omit` leaves some of it out.")) {
         return exit_code;
     }
     return cli_call(cli, RPC_EXPORT_ENABLE, &empty, NULL);
@@ -96,7 +96,7 @@ static int run_export_discard_pending(struct cli *cli)
     int exit_code = cli_call(cli, RPC_EXPORT_STATUS, &empty, &export);
     if (exit_code != 0 ||
         !cli_confirm(cli, &exit_code,
-                     "The records that are waiting (now %s) will never be exported. They stay "
+                     "The pending records (currently %s) will never be exported. They stay "
                      "searchable until records_max deletes them. This cannot be undone.",
                      output_count(export.pending, count))) {
         return exit_code;
@@ -166,10 +166,10 @@ static int run_dead_letters_discard(struct cli *cli)
 }
 
 const struct cli_command export_commands[] = {
-    {"export status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
-     "Show the state and the counts of the export", run_export_status},
+    {"export status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL, "Show the export's state and totals",
+     run_export_status},
     {"export enable", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
-     "Allow mail metadata to be sent to the cloud", run_export_enable},
+     "Enable the export of mail metadata to the cloud", run_export_enable},
     {"export disable", NULL, 0, 0, 0, NULL,
      "Stop sending records, cases and automatic lookups to the cloud", run_export_disable},
     {"export omit", "WHAT[,WHAT]", 1, 1, 0, NULL,
@@ -179,11 +179,11 @@ const struct cli_command export_commands[] = {
      run_export_pause},
     {"export resume", NULL, 0, 0, 0, NULL, "Resume the export", run_export_resume},
     {"export discard-pending", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
-     "Never export the records that are waiting now; they stay searchable",
+     "Discard the pending records from the export; they stay searchable",
      run_export_discard_pending},
     {"export dead-letters list", NULL, 0, 0, CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT), NULL,
-     "List records that the cloud refused for good, with the reason", run_dead_letters_list},
-    {"export dead-letters retry", "SEQUENCE|all", 1, 1, 0, NULL, "Export dead letters again",
+     "List records that the cloud permanently refused, with the reason", run_dead_letters_list},
+    {"export dead-letters retry", "SEQUENCE|all", 1, 1, 0, NULL, "Retry dead letters",
      run_dead_letters_retry},
     {"export dead-letters discard", "SEQUENCE|all", 1, 1, CLI_TAKES(CLI_YES), NULL,
      "Discard dead letters", run_dead_letters_discard},

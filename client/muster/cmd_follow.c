@@ -255,8 +255,8 @@ static int run_records_follow(struct cli *cli)
 const struct cli_command follow_commands[] = {
     {"records follow", NULL, 0, 0,
      CLI_TAKES(CLI_FROM) | CLI_TAKES(CLI_POSITION_FILE) | CLI_TAKES(CLI_NO_WAIT), NULL,
-     "Print records as lines of JSON, the oldest first, and then new ones as they come; with "
-     "--no-wait only those that are there",
+     "Print records as JSON lines, oldest first, then new ones as they arrive; with --no-wait, "
+     "only those already stored",
      run_records_follow},
     {0},
 };

@@ -44,7 +44,7 @@ static int show_node_status(struct cli *cli, const void *result, bool compact)
     (void)printf("%s %s; its disk has %s free of %s\n", output_safe(&cli->arena, status->name),
                  slice_equal(status->standing, slice_of("removed")) ? "was removed from its cluster"
                  : status->suspended                                ? "is suspended"
-                                                                    : "takes part",
+                                                                    : "is in service",
                  output_size(status->disk_free, free_size), output_size(status->disk_size, size));
     if (!status->suspended || compact) {
         return 0;
@@ -56,8 +56,8 @@ static int show_node_status(struct cli *cli, const void *result, bool compact)
     if (status->last_try.size > 0) {
         (void)printf("  last try   %s\n", output_safe(&cli->arena, status->last_try));
     }
-    (void)printf("  reads      %s\n  what helps %s\n",
-                 status->readable ? "stale ones are answered (--stale)" : "none",
+    (void)printf("  reads      %s\n  how to fix %s\n",
+                 status->readable ? "stale reads only (--stale)" : "none",
                  output_safe(&cli->arena, status->remedy));
     return 0;
 }
@@ -133,7 +133,8 @@ static int run_completion(struct cli *cli)
 
 const struct cli_command node_commands[] = {
     {"node status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
-     "Show whether this node takes part; if not, the reason and the next attempt", run_node_status},
+     "Show whether this node is in service; if not, the reason and the next attempt",
+     run_node_status},
     {"node retry", NULL, 0, 0, 0, NULL, "Make a suspended node check its disk now", run_node_retry},
     {0},
 };

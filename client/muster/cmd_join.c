@@ -45,15 +45,15 @@ static int show_joined(struct cli *cli, const struct rpc_joined *joined)
     }
     if (joined->check && joined->undelivered > 0) {
         (void)fprintf(stderr,
-                      "%llu of its own records were not delivered: they would be kept aside "
-                      "in %s, or submitted to the cluster with --keep-records.\n",
+                      "%llu of its own records were not exported: they would be set aside in %s, "
+                      "or submitted to the cluster with --keep-records.\n",
                       (unsigned long long)joined->undelivered,
                       output_safe(&cli->arena, joined->saved));
     }
     if (joined->message.size > 0) {
         (void)printf("%s\n", output_safe(&cli->arena, joined->message));
     } else if (joined->check) {
-        (void)printf("Nothing stands in the way: this node would join %s.\n",
+        (void)printf("All checks passed: this node would join %s.\n",
                      output_safe(&cli->arena, joined->cluster));
     } else {
         (void)printf("This node is a member of %s.\n", output_safe(&cli->arena, joined->cluster));
@@ -87,8 +87,9 @@ static bool judge_join(struct cli *cli, const struct rpc_cluster_status *status,
     }
     if (watch->joining_seen) {
         *exit_code = cli_explain_status(
-            cli, fail(STATUS_REFUSED, "the join did not finish and was undone; the log of musterd "
-                                      "says why\n" JOIN_AGAIN));
+            cli,
+            fail(STATUS_REFUSED,
+                 "the join did not finish and was undone; check the musterd log\n" JOIN_AGAIN));
         return true;
     }
     if (++watch->standalone_looks < JOIN_STANDALONE_LOOKS) {
@@ -134,7 +135,7 @@ static void tell_saved(struct cli *cli, bool keep, char last[CMD_PROGRESS_SIZE],
     unsigned long long left = life.undelivered - life.given;
     const char *folder = output_safe(&cli->arena, life.folder);
     if (slice_equal(life.state, slice_of("submitted"))) {
-        (void)fprintf(stderr, "All %llu of its own undelivered records are in the cluster.\n",
+        (void)fprintf(stderr, "All %llu of its own unexported records are in the cluster.\n",
                       (unsigned long long)life.undelivered);
     } else if (slice_equal(life.state, slice_of("submitting"))) {
         (void)fprintf(stderr,
@@ -143,9 +144,9 @@ static void tell_saved(struct cli *cli, bool keep, char last[CMD_PROGRESS_SIZE],
                       left);
     } else if (left > 0) {
         (void)fprintf(stderr,
-                      "%llu of its own records were never delivered, and are not in the "
-                      "cluster: they are kept aside in %s.\n"
-                      "  what helps: muster node saved submit, or muster node saved discard\n",
+                      "%llu of its own records were never exported, and are not in the cluster: "
+                      "they are set aside in %s.\n"
+                      "  how to fix: muster node saved submit, or muster node saved discard\n",
                       left, folder);
     } else if (folder[0] != '\0') {
         (void)fprintf(stderr, "Its old data is kept in %s.\n", folder);
@@ -175,7 +176,7 @@ static int look_after_join(struct cli *cli, char last[CMD_PROGRESS_SIZE], uint64
         struct connection_error error;
         int exit_code = 0;
         if (failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &status, &error))) {
-            cmd_progress(last, "Waiting for the node to come back ...");
+            cmd_progress(last, "Waiting for the node to restart ...");
         } else if (judge_join(cli, &status, &watch, &exit_code)) {
             return finish_join(cli, last, deadline_ms, exit_code);
         } else {
@@ -185,7 +186,7 @@ static int look_after_join(struct cli *cli, char last[CMD_PROGRESS_SIZE], uint64
     }
     cmd_progress_end(last);
     return cli_explain_status(
-        cli, fail(STATUS_UNKNOWN, "the node has not said yet whether it is a member"));
+        cli, fail(STATUS_UNKNOWN, "the node has not confirmed its membership yet"));
 }
 
 static int join_with(struct cli *cli, struct slice token)
@@ -268,13 +269,12 @@ static int join_or_rejoin(struct cli *cli, struct slice token)
     }
     bool confirmed =
         old || cli_has(cli, CLI_CHECK) ||
-        cli_confirm(
-            cli, &exit_code,
-            "This node will join the cluster that created the token: its own records and "
-            "credentials are kept aside, and the cluster's take their place.%s" JOIN_CONFIRM,
-            cli_has(cli, CLI_KEEP_RECORDS)
-                ? " Records that were not delivered are submitted to the cluster."
-                : "");
+        cli_confirm(cli, &exit_code,
+                    "This node will join the cluster that created the token: its own records and "
+                    "API clients are set aside, and the cluster's take their place.%s" JOIN_CONFIRM,
+                    cli_has(cli, CLI_KEEP_RECORDS)
+                        ? " Records that were not exported are submitted to the cluster."
+                        : "");
     return confirmed ? join_with(cli, token) : exit_code;
 }
 
@@ -302,7 +302,7 @@ static int run_cluster_init(struct cli *cli)
 }
 
 const struct cli_command join_commands[] = {
-    {"cluster init", "NAME", 1, 1, 0, NULL, "Form a cluster that begins with this node",
+    {"cluster init", "NAME", 1, 1, 0, NULL, "Create a cluster with this node as its first member",
      run_cluster_init},
     {"cluster join", NULL, 0, 0,
      CLI_TAKES(CLI_TOKEN_FILE) | CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_CHECK) |

@@ -25,9 +25,9 @@ static int show_key(struct cli *cli, const void *result, bool compact)
 {
     static const struct column columns[] = {
         {"MEMBER", "name", COLUMN_TEXT},
-        {"GIVEN", "given", COLUMN_YES_NO},
-        {"HOLDS", "held", COLUMN_YES_NO},
-        {"SILENT", "silent", COLUMN_YES_NO},
+        {"KEY SENT", "given", COLUMN_YES_NO},
+        {"KEY CONFIRMED", "held", COLUMN_YES_NO},
+        {"UNREACHABLE", "silent", COLUMN_YES_NO},
     };
     const struct rpc_cluster_key *key = result;
     char at[OUTPUT_TEXT_SIZE];
@@ -44,7 +44,7 @@ static int show_key(struct cli *cli, const void *result, bool compact)
                      key->began_at_ms == 0 ? "" : ", since ",
                      key->began_at_ms == 0 ? "" : output_time(key->began_at_ms, at));
     }
-    (void)printf("sealed     %llu secrets under key %llu\n", (unsigned long long)key->sealed,
+    (void)printf("encrypted  %llu secrets with key %llu\n", (unsigned long long)key->sealed,
                  (unsigned long long)key->key_epoch);
     if (key->next_epoch == 0) { /* Nobody is waited for. */
         return 0;
@@ -110,7 +110,7 @@ static int run_cluster_rotate_key(struct cli *cli)
             return cli_explain_status(cli, status);
         }
         if (!cli->json) {
-            (void)fprintf(stderr, "Take a new recovery key: muster cluster recovery-key FILE\n");
+            (void)fprintf(stderr, "Save a new recovery key: muster cluster recovery-key FILE\n");
         }
     }
     return show_key(cli, &key, false);

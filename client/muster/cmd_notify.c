@@ -107,12 +107,12 @@ static void explain_trouble(struct notifier *notifier, const struct connection_e
 {
     char text[RPC_ERROR_SIZE_MAX + 128];
     (void)snprintf(text, sizeof text, "musterd on %s %s: %.*s", notifier->node,
-                   answers ? "cannot reach a leader" : "gives no status",
+                   answers ? "cannot reach a leader" : "reports no status",
                    (int)strcspn(error->message, "\n"), error->message);
     struct slice what = slice_cut(slice_of(text), RPC_TEXT_SIZE_MAX);
     notifier->trouble = (struct rpc_problem){
         .what = slice_is_text(what) ? arena_copy(&notifier->cli->arena, what)
-                                    : slice_of("musterd gives no status"),
+                                    : slice_of("musterd reports no status"),
         .remedy =
             slice_of(answers ? "`muster status` on that node says what to do."
                              : "On that node: `systemctl status musterd`, then `muster doctor`."),

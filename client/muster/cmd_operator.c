@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "audit_text.h"
 #include "base/secret.h"
 #include "cli_output.h"
 #include "cmd.h"
@@ -68,8 +69,8 @@ static void warn_of_no_nodes(struct slice certificate, const char *path)
         (void)fprintf(stderr,
                       "muster: %s lists no nodes: with it, secrets are sent without checking that "
                       "the node is still a member\n"
-                      "  what helps: Make new files once the cluster is formed and no member runs "
-                      "version 0.1.0.\n",
+                      "  how to fix: Create new files once the cluster is formed and no member "
+                      "runs version 0.1.0.\n",
                       path);
     }
 }
@@ -86,8 +87,9 @@ static int write_identity(struct cli *cli, const struct rpc_operator_added *adde
     }
     if (failed(status)) {
         (void)fprintf(stderr,
-                      "muster: %s\n  The operator was stored, but the new key is lost.%s\n"
-                      "  what helps: Repeat the command; if the certificate was your own, as root "
+                      "muster: %s\n"
+                      "  The operator was stored, but the new key is lost.%s\n"
+                      "  how to fix: Repeat the command; if the certificate was your own, as root "
                       "on a member.\n",
                       status.message,
                       added->replaced ? " The previous certificate is now refused." : "");
@@ -130,7 +132,7 @@ static int run_operator_add(struct cli *cli)
     if (failed(status)) {
         (void)fprintf(stderr,
                       "muster: %s; nothing was changed\n"
-                      "  what helps: With --directory, name an existing folder that you can write "
+                      "  how to fix: With --directory, name an existing folder that you can write "
                       "to and that has no files of this operator.\n",
                       status.message);
         return CLI_EXIT_USAGE;
@@ -151,7 +153,7 @@ static int show_operators(struct cli *cli, const void *result, bool compact)
     (void)compact;
     return output_list(cli, &rpc_operator_codec, &operators->operators, columns,
                        sizeof(columns) / sizeof(columns[0]),
-                       "There are no operators; root on a node may do everything.");
+                       "There are no operators; root on a node has full access.");
 }
 
 static int run_operator_list(struct cli *cli)
@@ -217,7 +219,7 @@ static int read_audit(struct cli *cli, struct rpc_audit_query *query, struct rpc
     struct rpc_audit_line *rows = arena_alloc(&cli->arena, query->limit, sizeof(*rows));
     size_t count = 0;
     if (rows == NULL) {
-        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "read the audit"));
+        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "read the audit log"));
     }
     do {
         struct rpc_audit page = {0};
@@ -249,14 +251,32 @@ static bool asks_old_node(struct cli *cli)
            failed(rpc_check_level_2(&node));
 }
 
-static int run_audit_list(struct cli *cli)
+/* CSV has command and target as they are stored; the screen has a sentence for the target. */
+static int show_audit(struct cli *cli, struct codec_list *lines)
 {
-    static const struct column columns[] = {
+    static const struct column screen[] = {
+        {"SEQUENCE", "sequence", COLUMN_TEXT}, {"TIME", "at_ms", COLUMN_TIME},
+        {"WHO", "actor", COLUMN_TEXT},         {"ORIGIN", "origin", COLUMN_TEXT},
+        {"COMMAND", "command", COLUMN_TEXT},   {"ACTION", "target", COLUMN_TEXT},
+        {"OUTCOME", "outcome", COLUMN_TEXT},   {"COMMENT", "comment", COLUMN_TEXT},
+    };
+    static const struct column csv[] = {
         {"SEQUENCE", "sequence", COLUMN_TEXT}, {"TIME", "at_ms", COLUMN_TIME},
         {"WHO", "actor", COLUMN_TEXT},         {"ORIGIN", "origin", COLUMN_TEXT},
         {"WHAT", "command", COLUMN_TEXT},      {"TARGET", "target", COLUMN_TEXT},
         {"OUTCOME", "outcome", COLUMN_TEXT},   {"COMMENT", "comment", COLUMN_TEXT},
     };
+    _Static_assert(sizeof screen == sizeof csv, "both have as many columns");
+    struct rpc_audit_line *rows = lines->items;
+    for (size_t i = 0; i < lines->count && !cli->csv; i++) {
+        rows[i].target = audit_sentence(&cli->arena, rows[i].command, rows[i].target);
+    }
+    return output_list(cli, &rpc_audit_line_codec, lines, cli->csv ? csv : screen,
+                       sizeof csv / sizeof csv[0], "No matching entries in the audit log.");
+}
+
+static int run_audit_list(struct cli *cli)
+{
     /* Programs read JSON on from where they were; a person wants to know what happened last. */
     struct rpc_audit_query query = {
         .actor = cli_value(cli, CLI_ACTOR),
@@ -275,18 +295,17 @@ static int run_audit_list(struct cli *cli)
         return cli_usage(cli, "--limit must be 1 to %d", RPC_LIST_MAX);
     }
     if (query.newest_first && !cli_has(cli, CLI_BEFORE) && asks_old_node(cli)) {
-        (void)fprintf(stderr, "the node runs version 0.1.0: the oldest lines come first\n");
+        (void)fprintf(stderr, "the node runs version 0.1.0: the oldest entries come first\n");
         query.newest_first = false;
     }
     int exit_code = read_audit(cli, &query, &audit);
     if (exit_code != 0 || output_json(cli, &rpc_audit_codec, &audit, &exit_code)) {
         return exit_code;
     }
-    exit_code = output_list(cli, &rpc_audit_line_codec, &audit.lines, columns,
-                            sizeof(columns) / sizeof(columns[0]), "The audit has no such lines.");
+    exit_code = show_audit(cli, &audit.lines);
     if (audit.next != 0) {
-        (void)fprintf(stderr, "there are more: --%s %llu\n",
-                      query.newest_first ? "before" : "after", (unsigned long long)audit.next);
+        (void)fprintf(stderr, "More results: --%s %llu\n", query.newest_first ? "before" : "after",
+                      (unsigned long long)audit.next);
     }
     return exit_code;
 }
@@ -298,13 +317,13 @@ static int run_audit_verify(struct cli *cli)
     char lines[OUTPUT_TEXT_SIZE];
     int exit_code = cli_call(cli, RPC_AUDIT_VERIFY, &empty, &verified);
     if (exit_code == 0 && !output_json(cli, &rpc_audit_verified_codec, &verified, &exit_code)) {
-        (void)printf("%s lines, %s%s%s\n", output_count(verified.lines, lines),
+        (void)printf("%s entries, %s%s%s\n", output_count(verified.lines, lines),
                      verified.good ? "the chain is intact" : "THE CHAIN IS BROKEN: ",
                      verified.good ? "" : output_safe(&cli->arena, verified.error),
-                     verified.good ? "" : "; somebody changed the audit, or the disk did");
+                     verified.good ? "" : "; the audit log was tampered with or is damaged");
         if (verified.trimmed > 0) {
             (void)printf(
-                "%s earlier lines were deleted (audit_trim); the chain continues from %s\n",
+                "%s earlier entries were deleted (audit_trim); the chain continues from %s\n",
                 output_count(verified.trimmed, lines), output_safe(&cli->arena, verified.anchor));
         }
     }
@@ -326,15 +345,13 @@ const struct cli_command operator_commands[] = {
     {"operator remove", "NAME", 1, 1, CLI_TAKES(CLI_YES), NULL,
      "Remove an operator and close its connections", run_operator_remove},
     {"operator password", "NAME", 1, 1, CLI_TAKES(CLI_PASSWORD_FILE), "a password",
-     "Set the password with which an operator signs in to the web page", run_operator_password},
+     "Set an operator's password for the web page", run_operator_password},
     {"audit list", NULL, 0, 0,
      CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT) | CLI_TAKES(CLI_BEFORE) | CLI_TAKES(CLI_SINCE) |
          CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_ACTOR) | CLI_TAKES(CLI_METHOD),
-     NULL,
-     "Show who changed what, when, and with what outcome: the newest first, but with --after and "
-     "in JSON the oldest",
+     NULL, "Show the audit log, newest first (oldest first with --after and in JSON)",
      run_audit_list},
-    {"audit verify", NULL, 0, 0, 0, NULL, "Check that no line of the audit was changed or removed",
-     run_audit_verify},
+    {"audit verify", NULL, 0, 0, 0, NULL,
+     "Check that no entry of the audit log was changed or removed", run_audit_verify},
     {0},
 };

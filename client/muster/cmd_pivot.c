@@ -36,8 +36,9 @@ static bool read_value(struct cli *cli, size_t index, struct record_observable *
         return false;
     }
     if (found.found.count == 0) {
-        *exit_code = cli_usage(cli, "VALUE is an IP address, a domain, a URL or a SHA-256, not %s",
-                               output_safe(&cli->arena, text));
+        *exit_code =
+            cli_usage(cli, "VALUE must be an IP address, a domain, a URL or a SHA-256, not %s",
+                      output_safe(&cli->arena, text));
         return false;
     }
     const struct rpc_found *first = found.found.items;
@@ -63,7 +64,7 @@ static int run_pivot_find(struct cli *cli)
                                    : cli_call(cli, RPC_PIVOT_FIND, &find, &found);
     if (exit_code == 0 && !output_json(cli, &rpc_pivot_found_codec, &found, &exit_code)) {
         exit_code = output_list(cli, &rpc_found_codec, &found.found, COLUMNS(columns),
-                                "No address, domain, URL or SHA-256 is in this text.");
+                                "No IP address, domain, URL or SHA-256 was found.");
     }
     if (found.more) {
         (void)fprintf(stderr, "The text has more observables than these: split it into parts.\n");
@@ -116,9 +117,12 @@ static struct shown shown_of(struct cli *cli, const struct rpc_verdict *verdict)
 static int show_verdicts(struct cli *cli, const struct codec_list *verdicts)
 {
     static const struct column columns[] = {
-        {"VALUE", "value", COLUMN_TEXT},  {"VERDICT", "disposition", COLUMN_TEXT},
-        {"MODULES", "say", COLUMN_TEXT},  {"ASKED", "at_ms", COLUMN_TIME},
-        {"WHY NONE", "why", COLUMN_TEXT}, {"UNTIL", "until_ms", COLUMN_TIME},
+        {"VALUE", "value", COLUMN_TEXT},
+        {"VERDICT", "disposition", COLUMN_TEXT},
+        {"MODULES", "say", COLUMN_TEXT},
+        {"FETCHED", "at_ms", COLUMN_TIME},
+        {"NO VERDICT BECAUSE", "why", COLUMN_TEXT},
+        {"UNTIL", "until_ms", COLUMN_TIME},
         {"NOTE", "what", COLUMN_TEXT},
     };
     struct shown *rows = arena_alloc(&cli->arena, verdicts->count, sizeof *rows);
@@ -173,7 +177,7 @@ static int run_pivot_menu(struct cli *cli)
     };
     static const struct column actions[] = {
         {"MODULE", "module", COLUMN_TEXT},
-        {"DOES", "title", COLUMN_TEXT},
+        {"DESCRIPTION", "title", COLUMN_TEXT},
         {"ACTION", "action", COLUMN_TEXT},
     };
     struct rpc_pivot_one one = {0};
@@ -251,10 +255,14 @@ static int run_pivot_observe(struct cli *cli)
 /* ---- act and actions ---- */
 
 static const struct column answer_columns[] = {
-    {"ID", "id", COLUMN_TEXT},       {"TIME", "at_ms", COLUMN_TIME},
-    {"BY", "by", COLUMN_TEXT},       {"MODULE", "module", COLUMN_TEXT},
-    {"DOES", "title", COLUMN_TEXT},  {"VALUE", "value", COLUMN_TEXT},
-    {"STATE", "state", COLUMN_TEXT}, {"REASON", "reason", COLUMN_TEXT},
+    {"ID", "id", COLUMN_TEXT},
+    {"TIME", "at_ms", COLUMN_TIME},
+    {"BY", "by", COLUMN_TEXT},
+    {"MODULE", "module", COLUMN_TEXT},
+    {"DESCRIPTION", "title", COLUMN_TEXT},
+    {"VALUE", "value", COLUMN_TEXT},
+    {"STATE", "state", COLUMN_TEXT},
+    {"REASON", "reason", COLUMN_TEXT},
     {"ERROR", "error", COLUMN_TEXT},
 };
 
@@ -295,7 +303,7 @@ static int run_pivot_act(struct cli *cli)
     uint8_t request_id[PIVOT_REQUEST_SIZE];
     int exit_code = 0;
     if (act.reason.size == 0) {
-        return cli_usage(cli, "a response action needs --reason: the audit keeps it");
+        return cli_usage(cli, "a response action needs --reason, for the audit log");
     }
     if (!read_value(cli, 0, &act.observable, &exit_code)) {
         return exit_code;
@@ -335,10 +343,10 @@ static int run_pivot_actions(struct cli *cli)
         return exit_code;
     }
     exit_code = output_list(cli, &rpc_pivot_answer_codec, &answers.actions, COLUMNS(answer_columns),
-                            "No response action was asked for.");
+                            "No response actions have been requested.");
     if (answers.more) {
         const struct rpc_pivot_answer *rows = answers.actions.items;
-        (void)fprintf(stderr, "There are more: --after %s\n",
+        (void)fprintf(stderr, "More results: --after %s\n",
                       output_safe(&cli->arena, rows[answers.actions.count - 1].id));
     }
     return exit_code;
@@ -348,14 +356,14 @@ const struct cli_command pivot_commands[] = {
     {"pivot find", "[FILE]", 0, 1, CLI_TAKES(CLI_CLOUD), NULL,
      "List the addresses, domains, URLs and SHA-256 in a text (default: stdin)", run_pivot_find},
     {"pivot verdicts", "VALUE ...", 1, CLI_ARGUMENTS_MAX, CLI_TAKES(CLI_AGAIN), NULL,
-     "Show what Threat Response says about observables", run_pivot_verdicts},
+     "Show Threat Response's verdicts on observables", run_pivot_verdicts},
     {"pivot menu", "VALUE", 1, 1, 0, NULL, "List links and response actions for an observable",
      run_pivot_menu},
     {"pivot observe", "VALUE", 1, 1, 0, NULL,
      "Show judgements, sightings and indicators of an observable (up to 90 s)", run_pivot_observe},
     {"pivot act", "VALUE ACTION", 2, 2, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_REASON), NULL,
-     "Carry out a response action that `pivot menu` lists", run_pivot_act},
+     "Run a response action that `pivot menu` lists", run_pivot_act},
     {"pivot actions", NULL, 0, 0, CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT), NULL,
-     "List the response actions and what became of them", run_pivot_actions},
+     "List the response actions and their outcomes", run_pivot_actions},
     {0},
 };

@@ -29,8 +29,8 @@
 static void print_losses(struct cli *cli, const struct codec_list *losses)
 {
     const struct slice *items = losses->items;
-    (void)printf("\n%sWhat may be lost, and what follows%s\n", output_colour(cli, COLOUR_BOLD),
-                 output_plain(cli));
+    (void)printf("\n%sPossible data loss and other consequences%s\n",
+                 output_colour(cli, COLOUR_BOLD), output_plain(cli));
     for (size_t i = 0; i < losses->count; i++) {
         (void)printf("- %s\n", output_safe(&cli->arena, items[i]));
     }
@@ -51,7 +51,7 @@ static void print_head(struct cli *cli, const struct rpc_recovery *plan)
     if (plan->taken_at_ms > 0) {
         (void)printf("taken     %s\n", output_time(plan->taken_at_ms, at));
     }
-    (void)printf("records   %s, %s of them not delivered\n", output_count(plan->produced, produced),
+    (void)printf("records   %s, %s of them not exported\n", output_count(plan->produced, produced),
                  output_count(plan->pending, pending));
 }
 
@@ -60,7 +60,7 @@ int recovery_show(struct cli *cli, const struct rpc_recovery *plan)
     static const struct column columns[] = {
         {"NAME", "name", COLUMN_TEXT},        {"ROLE", "role", COLUMN_TEXT},
         {"ENTRY", "last_index", COLUMN_TEXT}, {"TERM", "last_term", COLUMN_TEXT},
-        {"SAYS", "says", COLUMN_TEXT},
+        {"RESPONSE", "says", COLUMN_TEXT},
     };
     int exit_code = 0;
     bool refused = plan->problems.count > 0;
@@ -75,7 +75,8 @@ int recovery_show(struct cli *cli, const struct rpc_recovery *plan)
     }
     print_losses(cli, &plan->losses);
     if (refused) {
-        (void)printf("\n%sWhy not%s\n", output_colour(cli, COLOUR_BOLD), output_plain(cli));
+        (void)printf("\n%sWhy this cannot proceed%s\n", output_colour(cli, COLOUR_BOLD),
+                     output_plain(cli));
         cmd_print_problems(cli, &plan->problems);
         return CLI_EXIT_REFUSED;
     }
@@ -119,8 +120,8 @@ static int tell_outcome(struct cli *cli, const struct rpc_cluster_status *status
                                 .items = (void *)(uintptr_t)problems,
                                 .count = status->problems.count,
                             });
-    return cli_explain_status(cli, fail(STATUS_IO, "the node came back as it was: nothing was "
-                                                   "changed; its log says why"));
+    return cli_explain_status(
+        cli, fail(STATUS_IO, "the node restarted as it was: nothing was changed; check its log"));
 }
 
 /* It has started again since, and says what it is now. */
@@ -146,12 +147,12 @@ int recovery_wait(struct cli *cli, uint64_t lineage, uint64_t patience_ms)
             cmd_progress_end(last);
             return tell_outcome(cli, &status, lineage);
         }
-        cmd_progress(last, "Waiting for the node to come back as lineage %llu ...",
+        cmd_progress(last, "Waiting for the node to restart as lineage %llu ...",
                      (unsigned long long)lineage);
     }
     cmd_progress_end(last);
     return cli_explain_status(
-        cli, fail(STATUS_UNKNOWN, "the node has not come back yet; look at its log"));
+        cli, fail(STATUS_UNKNOWN, "the node has not restarted yet; check its log"));
 }
 
 /* ---- The command ---- */
@@ -185,7 +186,7 @@ static int run_cluster_recover(struct cli *cli)
     }
     if (exit_code != 0 || !asked) {
         if (exit_code == 0 && !cli->json) {
-            (void)printf("\nNothing was changed. To do it: `muster cluster recover --yes`\n");
+            (void)printf("\nNothing was changed. To proceed: `muster cluster recover --yes`\n");
         }
         return exit_code;
     }

@@ -20,8 +20,8 @@
 
 static void print_way(const struct way *way)
 {
-    (void)printf("  gives       %s\n  needs       %s\n  undone by   %s\n  tried with  %s\n  muster "
-                 "sees %s\n",
+    (void)printf("  provides    %s\n  requires    %s\n  to undo     %s\n  tested with %s\n  "
+                 "monitored   %s\n",
                  way->gives, way->needs, way->undone, way->tried, way->watched);
 }
 
@@ -64,7 +64,7 @@ static int show_with_ways(struct cli *cli, const void *result, bool compact)
         return exit_code;
     }
     if (!slice_equal(registration->state, slice_of("disabled"))) {
-        (void)printf("\nThis way to register\n");
+        (void)printf("\nRegistration method\n");
         print_way(chosen);
         return 0;
     }
@@ -157,7 +157,8 @@ static struct status follow(struct cli *cli, uint64_t deadline_ms,
     while (is_under_way(registration)) {
         show_progress(cli, last, registration);
         if (clock_monotonic_ms() >= deadline_ms) {
-            status = fail(STATUS_UNKNOWN, "it is still under way and continues in the background");
+            status =
+                fail(STATUS_UNKNOWN, "it is still in progress and continues in the background");
             break;
         }
         cmd_pause(LOOK_MS);

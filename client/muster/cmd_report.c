@@ -147,7 +147,7 @@ static int run_report_flow(struct cli *cli)
         {"CLEAN", "clean", COLUMN_COUNT},
         {"GRAYMAIL", "graymail", COLUMN_COUNT},
         {"SPAM", "spam", COLUMN_COUNT},
-        {"REFUSED", "refused", COLUMN_COUNT},
+        {"REJECTED", "refused", COLUMN_COUNT},
         {"THREATS", "threat", COLUMN_COUNT},
         {"THREATS DELIVERED", "threat_delivered", COLUMN_COUNT},
     };
@@ -163,7 +163,7 @@ static int run_report_flow(struct cli *cli)
         return exit_code;
     }
     return output_list(cli, &rpc_flow_step_codec, &flow.steps, columns,
-                       sizeof columns / sizeof columns[0], "There was no mail.");
+                       sizeof columns / sizeof columns[0], "No mail in this period.");
 }
 
 static int show_top(struct cli *cli, struct rpc_top_query query, const struct column *columns,
@@ -179,7 +179,7 @@ static int show_top(struct cli *cli, struct rpc_top_query query, const struct co
         return exit_code;
     }
     return output_list(cli, &rpc_top_value_codec, &top.values, columns, count,
-                       "Nothing stands out.");
+                       "No top entries in this period.");
 }
 
 static int run_report_top(struct cli *cli)
@@ -210,7 +210,8 @@ static int run_report_web(struct cli *cli)
     return show_top(cli, query, columns, sizeof columns / sizeof columns[0]);
 }
 
-#define SAMPLED "; candidates come from a sample, so a value that barely stands out can be missed"
+#define SAMPLED                                                                                    \
+    "; candidates are taken from a sample, so entries with similar counts may be missing"
 
 const struct cli_command report_commands[] = {
     {"report flow", NULL, 0, 0, CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL), NULL,

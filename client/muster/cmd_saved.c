@@ -12,14 +12,14 @@ static int show_saved(struct cli *cli, const void *result, bool compact)
 {
     static const struct column columns[] = {
         {"LINEAGE", "lineage", COLUMN_TEXT},   {"STATE", "state", COLUMN_TEXT},
-        {"SAVED", "saved_at_ms", COLUMN_TIME}, {"UNDELIVERED", "undelivered", COLUMN_COUNT},
+        {"SAVED", "saved_at_ms", COLUMN_TIME}, {"UNEXPORTED", "undelivered", COLUMN_COUNT},
         {"SUBMITTED", "given", COLUMN_COUNT},  {"FOLDER", "folder", COLUMN_TEXT},
         {"PROBLEM", "error", COLUMN_TEXT},
     };
     const struct rpc_saved *saved = result;
     (void)compact;
     return output_list(cli, &rpc_saved_life_codec, &saved->lives, columns,
-                       sizeof(columns) / sizeof(columns[0]), "Nothing is kept aside.");
+                       sizeof(columns) / sizeof(columns[0]), "There is no saved data.");
 }
 
 static int run_saved_list(struct cli *cli)
@@ -47,8 +47,8 @@ static int run_saved_discard(struct cli *cli)
 }
 
 const struct cli_command saved_commands[] = {
-    {"node saved list", NULL, 0, 0, 0, NULL,
-     "List undelivered records from before this node joined", run_saved_list},
+    {"node saved list", NULL, 0, 0, 0, NULL, "List unexported records from before this node joined",
+     run_saved_list},
     {"node saved submit", "[LINEAGE]", 0, 1, 0, NULL,
      "Submit them to the cluster: those of one folder, or all", run_saved_submit},
     {"node saved discard", "LINEAGE", 1, 1, CLI_TAKES(CLI_YES), NULL,

@@ -73,7 +73,7 @@ static int show_header(struct cli *cli, const struct snapshot_header *header)
         {"by muster", "version", COLUMN_TEXT},
         {"members", "members", COLUMN_COUNT},
         {"records", "produced", COLUMN_COUNT},
-        {"not delivered", "pending", COLUMN_COUNT},
+        {"not exported", "pending", COLUMN_COUNT},
         {"size of the state", "image_size", COLUMN_COUNT},
         {"digest", "digest", COLUMN_TEXT},
     };
@@ -278,7 +278,8 @@ static int run_snapshot_status(struct cli *cli)
     (void)close(fd);
     exit_code = show_header(cli, &header);
     if (!cli->json) {
-        (void)printf("The checksum matches. Only the recovery key tells whether it is genuine.\n");
+        (void)printf(
+            "The checksum matches. Its authenticity can be verified only with the recovery key.\n");
     }
     return exit_code;
 }
@@ -359,7 +360,7 @@ static int look_and_proceed(struct cli *cli, int fd, struct slice key)
         return exit_code != 0 ? exit_code : proceed(cli, fd, &restore, header.cluster);
     }
     if (!cli->json) {
-        (void)printf("\nNothing was changed. To do it: muster snapshot restore FILE --yes\n");
+        (void)printf("\nNothing was changed. To proceed: muster snapshot restore FILE --yes\n");
     }
     return 0;
 }

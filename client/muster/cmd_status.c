@@ -3,16 +3,16 @@
  *
  *     cluster       mail-eu (3 members), answered by esa1
  *     leader        esa2, term 7
- *     quorum        yes; 1 more voter may fail
+ *     quorum        yes, tolerates 1 failure (3 voters)
  *     registration  registered with AMERICAS as esa1, since 2026-11-22 09:01:12
- *     export        waiting for data, by esa2; 1,234 produced = 1,200 delivered + 34 pending ...
+ *     export        waiting for data, by esa2; 1,234 produced = 1,200 exported + 34 pending ...
  *     storage       12.1 MiB of 1.0 GiB, log 3.0 MiB
  *     catching up   esa3, 412.0 MiB of 1.0 GiB (40 %), 31.9 MiB/s
  *
- *     NAME  ROLE     STATE      LAG  VERSION  HEARD  ADDRESS
+ *     NAME  ROLE     STATE      LAG  VERSION  LAST CONTACT  ADDRESS
  *     esa1  voter    connected    0  0.1.0    ...
  *
- *     What is wrong
+ *     Problems
  *     ! esa3 was not heard for 3 min
  *       Check its power and its network; ...
  *
@@ -22,6 +22,7 @@
 #include <string.h>
 
 #include "cli_output.h"
+#include "cli_terms.h"
 #include "cmd.h"
 
 #define TITLE_WIDTH 14
@@ -75,7 +76,7 @@ static void print_cluster(struct cli *cli, const struct rpc_cluster_status *stat
     char room[OUTPUT_TEXT_SIZE];
     print_title(cli, "cluster");
     if (is_word(status->standing, "standalone")) {
-        (void)printf("none: this node stands alone");
+        (void)printf("none: this node is standalone");
     } else {
         print_coloured(cli, COLOUR_BOLD, status->name);
         size_t count = cmd_count_members(&status->members);
@@ -113,12 +114,13 @@ bool cmd_told_by_leader(const struct rpc_cluster_status *status)
     return !status->freshness.stale || slice_equal(status->leader, status->node_name);
 }
 
-/* "3 of 5 voters wanted" while they are being made as many, or cannot be. */
+/* "configured for 5 voters" while they are being made as many, or cannot be. */
 static void print_voters_wanted(const struct rpc_cluster_status *status, size_t voters)
 {
     if (status->voters != 0 && voters != status->voters &&
         cmd_count_members(&status->members) > voters) {
-        (void)printf("; %zu of %llu wanted vote", voters, (unsigned long long)status->voters);
+        (void)printf("; configured for %llu voter%s", (unsigned long long)status->voters,
+                     status->voters == 1 ? "" : "s");
     }
     (void)printf("\n");
 }
@@ -135,15 +137,17 @@ static void print_quorum(struct cli *cli, const struct rpc_cluster_status *statu
         (void)printf("%sno%s: reads are stale, changes are refused", output_colour(cli, COLOUR_BAD),
                      output_plain(cli));
     } else if (!cmd_told_by_leader(status)) {
-        (void)printf("%syes%s; the leader knows how many of %zu voters may fail",
+        (void)printf("%syes%s (%zu voters); ask the leader for the failure tolerance",
                      output_colour(cli, COLOUR_GOOD), output_plain(cli), voters);
     } else if (status->can_lose == 0) {
-        (void)printf("%syes, but no voter may fail%s (%zu voter%s)",
+        (void)printf("%syes, no redundancy%s (%zu voter%s)",
                      output_colour(cli, voters > 2 ? COLOUR_WARN : COLOUR_NONE), output_plain(cli),
                      voters, voters == 1 ? "" : "s");
     } else {
-        (void)printf("%syes%s, can lose %llu more of %zu voters", output_colour(cli, COLOUR_GOOD),
-                     output_plain(cli), (unsigned long long)status->can_lose, voters);
+        (void)printf("%syes%s, tolerates %llu failure%s (%zu voters)",
+                     output_colour(cli, COLOUR_GOOD), output_plain(cli),
+                     (unsigned long long)status->can_lose, status->can_lose == 1 ? "" : "s",
+                     voters);
     }
     print_voters_wanted(status, voters);
 }
@@ -196,9 +200,9 @@ void cmd_print_balance(const struct rpc_export *export)
     char delivered[OUTPUT_TEXT_SIZE];
     char pending[OUTPUT_TEXT_SIZE];
     char dead[OUTPUT_TEXT_SIZE];
-    (void)printf(
-        "%s produced = %s delivered + %s pending", output_count(export->produced, produced),
-        output_count(export->delivered, delivered), output_count(export->pending, pending));
+    (void)printf("%s produced = %s exported + %s pending", output_count(export->produced, produced),
+                 output_count(export->delivered, delivered),
+                 output_count(export->pending, pending));
     if (export->dead_lettered + export->discarded > 0) {
         (void)printf(" + %s dead letters", output_count(export->dead_lettered, dead));
         (void)printf(" + %s discarded", output_count(export->discarded, dead));
@@ -210,11 +214,11 @@ void cmd_print_export_line(struct cli *cli, const struct rpc_export *export, boo
 {
     char room[OUTPUT_TEXT_SIZE];
     enum colour colour = export->paused || export->last_error.size > 0 ? COLOUR_WARN : COLOUR_NONE;
-    print_coloured(cli, colour, export->state);
+    print_coloured(cli, colour, terms_on_screen("state", export->state));
     if (export->exporter.size > 0) {
         (void)printf(", by %s", output_safe(&cli->arena, export->exporter));
     }
-    (void)printf("; last delivery %s", output_ago(export->delivered_at_ms, room));
+    (void)printf("; last export %s", output_ago(export->delivered_at_ms, room));
     (void)printf(page ? "\n%*s" : "; %*s", page ? TITLE_WIDTH : 0, "");
     cmd_print_balance(export);
     (void)printf("\n");
@@ -256,9 +260,9 @@ static struct slice member_state(const struct rpc_member *member, bool by_leader
         return slice_of("connected");
     }
     if (!by_leader) {
-        return slice_of("not known");
+        return slice_of("unknown");
     }
-    return slice_of(member->connected ? "connected" : "NOT REACHED");
+    return slice_of(member->connected ? "connected" : "UNREACHABLE");
 }
 
 static void fill_member_row(struct cli *cli, const struct rpc_member *member, bool by_leader,
@@ -285,7 +289,7 @@ static int print_members(struct cli *cli, const struct codec_list *list, bool by
     static const struct column columns[] = {
         {"NAME", "name", COLUMN_TEXT},       {"ROLE", "role", COLUMN_TEXT},
         {"STATE", "state", COLUMN_TEXT},     {"LAG", "lag", COLUMN_COUNT},
-        {"VERSION", "version", COLUMN_TEXT}, {"HEARD", "heard", COLUMN_TEXT},
+        {"VERSION", "version", COLUMN_TEXT}, {"LAST CONTACT", "heard", COLUMN_TEXT},
         {"ADDRESS", "address", COLUMN_TEXT},
     };
     struct member_row *rows = arena_alloc(&cli->arena, list->count, sizeof(*rows));
@@ -399,7 +403,7 @@ static int show_status(struct cli *cli, const void *result, bool compact)
     }
     int exit_code = cmd_has_state(status) ? print_state(cli, status) : 0;
     if (status->problems.count > 0) {
-        (void)printf("\n%sWhat is wrong%s\n", output_colour(cli, COLOUR_BOLD), output_plain(cli));
+        (void)printf("\n%sProblems%s\n", output_colour(cli, COLOUR_BOLD), output_plain(cli));
         cmd_print_problems(cli, &status->problems);
     }
     return exit_code;

@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "cli_output.h"
+#include "cli_terms.h"
 #include "cmd.h"
 #include "cmd_records.h"
 
@@ -176,7 +177,7 @@ static void add_steps(struct steps *steps, const struct rpc_record *row)
     add_outcomes(steps, record, &record->outcomes);
     if (record->outcomes.count == 0) { /* A record of 0.1.0, or nobody was to have it. */
         add_step(steps, record, record->last_ms,
-                 (struct step){.what = record->disposition, .why = record->response});
+                 (struct step){.what = terms_result(steps->cli, record), .why = record->response});
     }
 }
 
@@ -245,7 +246,7 @@ static void print_message(struct cli *cli, const struct rpc_record *row)
     (void)printf("%s%s of %s: %s%s\n", output_colour(cli, COLOUR_BOLD),
                  output_safe(&cli->arena, record_name(cli, record)),
                  output_safe(&cli->arena, record->serial),
-                 output_safe(&cli->arena, record->disposition), output_plain(cli));
+                 output_safe(&cli->arena, terms_result(cli, record)), output_plain(cli));
     if (record_form_of(record)->kind == RECORD_WEB) {
         print_request(cli, record);
     } else {
@@ -294,7 +295,7 @@ static int show_stories(struct cli *cli, const struct rpc_message *asked,
         exit_code = show_story(cli, asked, &rows[first], end - first);
     }
     if (records->more) {
-        (void)fprintf(stderr, "More messages belong to it than are shown.\n");
+        (void)fprintf(stderr, "Not all related messages are shown.\n");
     }
     return exit_code;
 }
@@ -316,8 +317,8 @@ static bool read_name(struct cli *cli, struct rpc_message *out)
     unsigned long long number = strtoull(text, &end, 10);
     if (text[0] < '0' || text[0] > '9' || *end != '\0' || number == 0 ||
         number > RECORD_NUMBER_MAX || (!is_connection && cli->argument_count == 2)) {
-        (void)cli_usage(cli, "MID is a number, \"icid NUMBER\" or \"request NUMBER\", as `muster "
-                             "records search` shows it");
+        (void)cli_usage(cli, "MID must be a number, \"icid NUMBER\" or \"request NUMBER\", as "
+                             "`muster records search` shows it");
         return false;
     }
     *out = (struct rpc_message){.mid = is_connection ? 0 : number,

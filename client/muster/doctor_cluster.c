@@ -17,8 +17,8 @@
 #define FEED_SILENCE_WARNING_MS 86400000U
 
 #define QUOTA_REMEDY                                                                               \
-    "At zero the export pauses and resumes later; see which of the organisation's products "       \
-    "uses so many."
+    "At zero the export pauses and resumes later; check which of the organisation's products is "  \
+    "using the quota."
 
 static bool is(struct slice text, const char *word)
 {
@@ -55,9 +55,11 @@ static void look_at_members(struct doctor *doctor, const struct rpc_cluster_stat
     bool hears_members = status->quorum && cmd_told_by_leader(status);
     if (!add_problems(doctor, status, "cluster") && hears_members) {
         add_ok(doctor, "quorum",
-               doctor_text(doctor, "%.*s leads, %llu more voter%s may fail",
-                           SLICE_ARG(status->leader), (unsigned long long)status->can_lose,
-                           status->can_lose == 1 ? "" : "s"));
+               status->can_lose == 0
+                   ? doctor_text(doctor, "leader %.*s, no redundancy", SLICE_ARG(status->leader))
+                   : doctor_text(doctor, "leader %.*s, tolerates %llu failure%s",
+                                 SLICE_ARG(status->leader), (unsigned long long)status->can_lose,
+                                 status->can_lose == 1 ? "" : "s"));
     }
     if (!add_problems(doctor, status, "members") && hears_members) {
         add_ok(doctor, "members",
@@ -99,13 +101,13 @@ static void look_at_quota(struct doctor *doctor, const struct rpc_export *export
                                clock_format(export->cloud_pause_until_ms, until),
                                SLICE_ARG(export->cloud_pause_reason)),
                    slice_of("They resume automatically. The organisation's calls are shared with "
-                            "its other products: see which of them uses so many."));
+                            "its other products: check which of them is using the quota."));
     } else if (export->quota_remaining == UINT64_MAX) {
         estimate_quota(doctor, export);
     } else {
         bool low = export->quota_remaining < QUOTA_WARNING;
         doctor_add(doctor, "quota", low ? DOCTOR_WARNING : DOCTOR_OK, low ? "quota-low" : "ok",
-                   doctor_text(doctor, "%llu calls are left to the organisation in this hour",
+                   doctor_text(doctor, "the organisation has %llu calls left in this hour",
                                (unsigned long long)export->quota_remaining),
                    slice_of(low ? QUOTA_REMEDY : ""));
     }
@@ -123,7 +125,7 @@ static void describe_registration(struct doctor *doctor,
                        !enabled               ? ""
                        : way->name[0] != '\0' ? way->name
                                               : "`sse_url`",
-                       enabled ? ", which was tried with " : "", enabled ? way->tried : ""));
+                       enabled ? ", which was tested with " : "", enabled ? way->tried : ""));
 }
 
 static void look_at_service(struct doctor *doctor, const struct rpc_cluster_status *status)
@@ -134,7 +136,7 @@ static void look_at_service(struct doctor *doctor, const struct rpc_cluster_stat
     }
     if (!add_problems(doctor, status, "export") && takes_part) {
         add_ok(doctor, "export",
-               doctor_text(doctor, "%.*s, %llu records wait", SLICE_ARG(status->export.state),
+               doctor_text(doctor, "%.*s, %llu records pending", SLICE_ARG(status->export.state),
                            (unsigned long long)status->export.pending));
     }
     if (takes_part) {
@@ -163,7 +165,7 @@ static void look_at_feed(struct doctor *doctor)
     if (records.records.count == 0) {
         doctor_add(doctor, "feed", DOCTOR_WARNING, "no-records",
                    slice_of("no record was ever submitted"),
-                   slice_of("Let muster-feed read the appliance's logs on every member."));
+                   slice_of("Run muster-feed on the logs of every appliance."));
         return;
     }
     const struct rpc_record *newest = records.records.items;
@@ -172,16 +174,16 @@ static void look_at_feed(struct doctor *doctor)
     bool behind = lag_ms >= FEED_LAG_WARNING_MS;
     bool silent = newest->stored_at_ms + FEED_SILENCE_WARNING_MS < clock_now_ms();
     const char *remedy = behind
-                             ? "See whether a muster-feed is slow, was stopped, or is blocked by a "
-                               "full export queue, and whether the appliance's clock is right."
-                         : silent ? "See whether muster-feed runs on the members, and whether its "
-                                    "logs are still being written."
+                             ? "Check whether a muster-feed is slow, was stopped, or is blocked by "
+                               "a full export queue, and whether the appliance's clock is right."
+                         : silent ? "Check whether muster-feed runs on the members, and whether "
+                                    "its logs are still being written."
                                   : "";
     doctor_add(doctor, "feed", behind || silent ? DOCTOR_WARNING : DOCTOR_OK,
                behind   ? "feed-lag"
                : silent ? "feed-silent"
                         : "ok",
-               doctor_text(doctor, "the newest record came %s, %s after its message",
+               doctor_text(doctor, "the newest record arrived %s, %s after its message",
                            output_ago(newest->stored_at_ms, ago), output_span(lag_ms, lag)),
                slice_of(remedy));
 }

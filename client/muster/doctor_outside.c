@@ -54,8 +54,8 @@ static const struct socket_words socket_words[] = {
     {EACCES, "not-allowed", "you may not open",
      "Run it as root, or become a member of the group that may open it (muster)."},
     {ENOTDIR, "no-socket", "part of the path is not a folder:", "Correct --socket."},
-    {EAGAIN, "no-room", "musterd is alive but takes no connections at",
-     "It hangs or is very busy: `journalctl -u musterd` and the load of this machine say more."},
+    {EAGAIN, "no-room", "musterd is running but accepts no connections at",
+     "It is hung or very busy: check `journalctl -u musterd` and the system load."},
     {0, "no-answer", "a process is listening, but is not musterd or does not answer, at",
      "See which process has it: `ss -xlp`."},
 };

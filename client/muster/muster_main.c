@@ -57,7 +57,7 @@ static const struct argp_option global_options[] = {
     {NULL, 0, NULL, 0, "Output and audit:", 11},
     {"output", 'o', "FORMAT", 0,
      "table (default), wide (all columns, whatever the terminal), json, or csv for lists", 11},
-    {"comment", KEY_COMMENT, "TEXT", 0, "Comment for the audit", 11},
+    {"comment", KEY_COMMENT, "TEXT", 0, "Comment for the audit log", 11},
     {"token", KEY_SECRET, "", OPTION_HIDDEN, NULL, 11},
     {"password", KEY_SECRET, "", OPTION_HIDDEN, NULL, 11},
     {"secret", KEY_SECRET, "", OPTION_HIDDEN, NULL, 11},
@@ -68,8 +68,8 @@ static _Noreturn void refuse_secret(const char *what)
 {
     (void)fprintf(stderr,
                   "muster: %s is not taken from the command line: every user of this machine could "
-                  "read it in the list of processes, and the shell keeps it in its history\n  what "
-                  "helps: run the command without it to be prompted, or give it in a file "
+                  "read it in the list of processes, and the shell keeps it in its history\n  how "
+                  "to fix: run the command without it to be prompted, or give it in a file "
                   "(--token-file or --password-file FILE, - for standard input)\n",
                   what);
     exit(CLI_EXIT_USAGE);
@@ -190,7 +190,7 @@ static _Noreturn void refuse_word(const char *words, const char *word)
     if (guess[0] != '\0') {
         (void)fprintf(stderr, "  did you mean: muster %s%s%s\n", words, space, guess);
     }
-    (void)fprintf(stderr, "  what helps: muster help%s%s\n", space, words);
+    (void)fprintf(stderr, "  how to fix: muster help%s%s\n", space, words);
     exit(CLI_EXIT_USAGE);
 }
 
@@ -238,7 +238,7 @@ static void read_arguments(struct cli *cli, int argc, char **argv, int first);
 static int find_words(struct cli *cli, int argc, char **argv)
 {
     static const struct argp_option help_options[] = {
-        {"help", KEY_HELP, NULL, 0, "Give this help list", 0},
+        {"help", KEY_HELP, NULL, 0, "Show this help", 0},
         {NULL, 'h', NULL, OPTION_HIDDEN, NULL, 0},
         {"version", KEY_VERSION, NULL, 0, "Print the version of this tool", 0},
         {0},

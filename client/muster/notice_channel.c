@@ -129,7 +129,7 @@ static struct status run(const char *command, int input, uint64_t patience_ms)
     while (waitpid(pid, &how, WNOHANG) == 0) {
         if (clock_monotonic_ms() > deadline_ms) {
             kill_group(pid);
-            return fail(STATUS_IO, "it did not end within %llu s",
+            return fail(STATUS_IO, "it did not finish within %llu s",
                         (unsigned long long)patience_ms / 1000);
         }
         cmd_pause(PROGRAM_LOOK_MS);

@@ -9,9 +9,9 @@
 
 const struct way ways[WAY_COUNT] = {
     {"appliance", "the appliance's reports and tracking in the cloud",
-     "to register in the appliance's own interface, and to confirm it here",
+     "registering in the appliance's own interface, then confirming it here",
      "deregister in the appliance, then `muster registration deregister`",
-     "the vendor's manual only", "nothing: look in the appliance"},
+     "the vendor's manual only", "nothing: check the appliance"},
     {"connector", "the machine in the organisation's list of devices",
      "the vendor's connector program on the machine, and a token from the portal",
      "`muster registration deregister`", "a simulated connector only",

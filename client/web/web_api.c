@@ -162,11 +162,12 @@ static void handle_call(const struct web_api *api, const struct web_request *req
 {
     enum rpc_method method = rpc_method_find(slice_of(request->path + strlen(CALL)));
     if (strcmp(request->verb, "POST") != 0) {
-        say_error(answer, HTTP_NO_SUCH_VERB, RPC_INVALID, "a call is a POST");
+        say_error(answer, HTTP_NO_SUCH_VERB, RPC_INVALID, "calls must use POST");
     } else if (request->session.size == 0) {
         say_error(answer, HTTP_SIGN_IN, RPC_UNAUTHORIZED, "sign in first");
     } else if (method == RPC_METHOD_COUNT || !web_api_offers(method)) {
-        say_error(answer, HTTP_NOT_FOUND, RPC_UNKNOWN_METHOD, "the web has no such method");
+        say_error(answer, HTTP_NOT_FOUND, RPC_UNKNOWN_METHOD,
+                  "this method is not available through the web page");
     } else {
         call(api, request, method, answer);
     }
@@ -286,7 +287,7 @@ static void handle_session(struct web_api *api, const struct web_request *reques
         if (atomic_fetch_add(&api->signing_in, 1) < WEB_SIGNING_IN_MAX) {
             sign_in(api, request, answer);
         } else {
-            say_error(answer, HTTP_WAIT, RPC_BUSY, "many sign in at this moment\nTry again.");
+            say_error(answer, HTTP_WAIT, RPC_BUSY, "too many sign-ins at the moment\nTry again.");
         }
         (void)atomic_fetch_sub(&api->signing_in, 1);
     } else if (strcmp(request->verb, "DELETE") == 0) {
@@ -309,7 +310,7 @@ static void handle_events(const struct web_api *api, const struct web_request *r
     answer->stream = web_events_open(api->events, request->session);
     answer->type = "text/event-stream";
     if (answer->stream == NULL) {
-        say_error(answer, HTTP_WAIT, RPC_BUSY, "too many pages listen already");
+        say_error(answer, HTTP_WAIT, RPC_BUSY, "too many pages are open");
     }
 }
 
@@ -347,8 +348,7 @@ static void handle_download(const struct web_api *api, const struct web_request 
 static void handle_file(const struct web_request *request, struct web_answer *answer)
 {
     static const char no_page[] =
-        "muster-web runs, and was built without its page: npm or a network "
-        "was missing.\n"
+        "muster-web runs, but was built without its page: npm or a network was missing.\n"
         "Install npm (deploy/packages web) and build again.\n";
     for (size_t i = 0; i < page_file_count; i++) {
         const struct page_file *file = &page_files[i];
@@ -379,7 +379,7 @@ static void handle_metrics(const struct web_api *api, const struct web_request *
                            struct web_answer *answer)
 {
     if (!request->local) {
-        say_error(answer, HTTP_FORBIDDEN, RPC_UNAUTHORIZED, "metrics are for this machine");
+        say_error(answer, HTTP_FORBIDDEN, RPC_UNAUTHORIZED, "metrics are served to localhost only");
     } else if (web_metrics_print(api->node, &answer->body) &&
                web_relay_print_metrics(&api->relay, &answer->body)) {
         answer->status = HTTP_OK;
@@ -398,7 +398,7 @@ void web_api_handle(void *context, const struct web_request *request, struct web
     } else if (strncmp(path, CALL, strlen(CALL)) == 0) {
         handle_call(api, request, answer);
     } else if (!reads) {
-        say_error(answer, HTTP_NO_SUCH_VERB, RPC_INVALID, "this can only be read");
+        say_error(answer, HTTP_NO_SUCH_VERB, RPC_INVALID, "only GET and HEAD are allowed here");
     } else if (strcmp(path, "/api/v1/events") == 0) {
         handle_events(api, request, answer);
     } else if (strcmp(path, "/api/v1/file/messages/messages.csv") == 0) {

@@ -80,8 +80,8 @@ static struct status write_messages(struct web_node *node, struct slice session,
     while (!failed(status) && pages.more && pages.rows < WEB_FILE_ROWS_MAX) {
         status = clock_monotonic_ms() < end_at_ms
                      ? add_page(&pages, out, error)
-                     : fail(STATUS_TIMEOUT, "the search takes too long for a file\n"
-                                            "Choose a shorter time.");
+                     : fail(STATUS_TIMEOUT,
+                            "the search takes too long to download\nChoose a shorter period.");
     }
     arena_release(&arena);
     return status;

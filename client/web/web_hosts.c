@@ -91,7 +91,8 @@ struct status web_host_resolve(const char *listen, struct addrinfo **out)
                                    .ai_flags = AI_PASSIVE | AI_NUMERICSERV};
     if (colon == NULL || !web_host_of(listen, host) ||
         getaddrinfo(host, colon + 1, &hints, out) != 0) {
-        return fail(STATUS_INVALID, "an address is host:port or [address]:port, not %s", listen);
+        return fail(STATUS_INVALID, "an address must be host:port or [address]:port, not %s",
+                    listen);
     }
     return OK;
 }
@@ -99,7 +100,8 @@ struct status web_host_resolve(const char *listen, struct addrinfo **out)
 struct status web_hosts_init(struct web_hosts *hosts, const char *listen, struct slice certificate)
 {
     if (!web_host_of(listen, hosts->listen)) {
-        return fail(STATUS_INVALID, "an address is host:port or [address]:port, not %s", listen);
+        return fail(STATUS_INVALID, "an address must be host:port or [address]:port, not %s",
+                    listen);
     }
     BIO *bio = BIO_new_mem_buf(certificate.data, (int)certificate.size);
     hosts->certificate = bio == NULL ? NULL : PEM_read_bio_X509(bio, NULL, NULL, NULL);

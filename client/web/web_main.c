@@ -39,19 +39,20 @@ enum option_key {
 const char *argp_program_version = "muster-web " MUSTER_VERSION;
 
 static const struct argp_option options[] = {
-    {"listen", OPTION_LISTEN, "HOST:PORT", 0, "Where browsers connect (" LISTEN_DEFAULT ")", 0},
+    {"listen", OPTION_LISTEN, "HOST:PORT", 0,
+     "Address to listen on for browsers (" LISTEN_DEFAULT ")", 0},
     {"name", OPTION_NAME, "NAME", 0,
-     "A name that browsers use for this server, beside those of the certificate; may be repeated",
+     "A name that browsers use for this server, besides those in the certificate; may be repeated",
      0},
     {"certificate", OPTION_CERTIFICATE, "FILE", 0,
-     "PEM, with those that issued it. Without one only this machine can be served", 0},
-    {"key", OPTION_KEY, "FILE", 0, "PEM: key of the certificate", 0},
+     "TLS certificate with its chain (PEM). Without it, only localhost is served", 0},
+    {"key", OPTION_KEY, "FILE", 0, "Private key of the certificate (PEM)", 0},
     {"socket", OPTION_SOCKET, "PATH", 0, "Socket of the node (" CONNECTION_SOCKET_DEFAULT ")", 0},
     {"relay-listen", OPTION_RELAY_LISTEN, "HOST:PORT", 0,
-     "Where the cloud connects, if the cluster is registered through the relay", 0},
-    {"relay-certificate", OPTION_RELAY_CERTIFICATE, "FILE", 0, "As --certificate, for the relay",
+     "Address to listen on for the cloud, if the cluster is registered through the relay", 0},
+    {"relay-certificate", OPTION_RELAY_CERTIFICATE, "FILE", 0, "Like --certificate, for the relay",
      0},
-    {"relay-key", OPTION_RELAY_KEY, "FILE", 0, "As --key, for the relay", 0},
+    {"relay-key", OPTION_RELAY_KEY, "FILE", 0, "Like --key, for the relay", 0},
     {0},
 };
 
@@ -82,7 +83,7 @@ static void check_door(const struct argp_state *state, const struct door *door, 
 {
     const char *listen = door->options.listen;
     if ((door->certificate_path == NULL) != (door->key_path == NULL)) {
-        argp_error(state, "%scertificate and %skey go together", prefix, prefix);
+        argp_error(state, "%scertificate and %skey must be given together", prefix, prefix);
     }
     if (door->certificate_path != NULL && listen == NULL) {
         argp_error(state, "%scertificate needs %slisten", prefix, prefix);
@@ -111,7 +112,7 @@ static error_t parse(int key, char *value, struct argp_state *state)
     case OPTION_RELAY_LISTEN: web->relay.options.listen = value; return 0;
     case OPTION_RELAY_CERTIFICATE: web->relay.certificate_path = value; return 0;
     case OPTION_RELAY_KEY: web->relay.key_path = value; return 0;
-    case ARGP_KEY_ARG: argp_error(state, "there are no arguments, only options"); return 0;
+    case ARGP_KEY_ARG: argp_error(state, "muster-web takes options only"); return 0;
     case ARGP_KEY_END:
         check_door(state, &web->page, "--");
         check_door(state, &web->relay, "--relay-");

@@ -69,8 +69,9 @@ static bool print_number(struct buffer *out, const char *name, const char *kind,
 static bool print_members(struct buffer *out, const struct rpc_cluster_status *cluster)
 {
     const struct rpc_member *members = cluster->members.items;
-    bool done = buffer_print(out, "# HELP muster_member_connected The leader hears the member.\n"
-                                  "# TYPE muster_member_connected gauge\n");
+    bool done =
+        buffer_print(out, "# HELP muster_member_connected The leader can reach the member.\n"
+                          "# TYPE muster_member_connected gauge\n");
     for (size_t i = 0; i < cluster->members.count && done; i++) {
         done = buffer_print(out, "muster_member_connected{node=\"%.*s\"} %d\n",
                             SLICE_ARG(members[i].name), members[i].connected || members[i].self);
@@ -94,8 +95,7 @@ static bool print_alarms(struct buffer *out, const struct rpc_cluster_status *cl
     }
     return print_number(out, "alarms", "gauge", "Problems that muster status shows.",
                         cluster->problems.count) &&
-           print_number(out, "alarms_severe", "gauge", "Those of them that stop something.",
-                        severe);
+           print_number(out, "alarms_severe", "gauge", "Severe problems among them.", severe);
 }
 
 static bool print_cluster(struct buffer *out, const struct rpc_cluster_status *cluster)
@@ -108,22 +108,26 @@ static bool print_cluster(struct buffer *out, const struct rpc_cluster_status *c
         const char *help;
         uint64_t number;
     } rows[] = {
-        {"quorum", "gauge", "Most voters are reachable.", cluster->quorum},
+        {"quorum", "gauge", "A majority of the voters is reachable.", cluster->quorum},
         {"has_leader", "gauge", "A leader is known.", cluster->leader.size > 0},
-        {"is_leader", "gauge", "This node leads.", cluster->leader.size > 0 && leads},
+        {"is_leader", "gauge", "This node is the leader.", cluster->leader.size > 0 && leads},
         {"term", "gauge", "Term of the leader.", cluster->term},
         {"applied_index", "gauge", "Last log entry applied here.", cluster->applied_index},
-        {"export_produced_total", "counter", "Records taken for export.", export->produced},
-        {"export_delivered_total", "counter", "Records that the cloud has.", export->delivered},
-        {"export_pending", "gauge", "Records that wait for export.", export->pending},
-        {"export_dead_letters", "gauge", "Records that the cloud refused.", export->dead_lettered},
-        {"export_discarded_total", "counter", "Records given up.", export->discarded},
+        {"export_produced_total", "counter", "Records queued for export.", export->produced},
+        {"export_delivered_total", "counter", "Records exported.", export->delivered},
+        {"export_pending", "gauge", "Records pending export.", export->pending},
+        {"export_dead_letters", "gauge", "Dead letters: records the cloud refused.",
+         export->dead_lettered},
+        {"export_discarded_total", "counter", "Records discarded from the export.",
+         export->discarded},
         {"export_paused", "gauge", "Export is paused by an operator.", export->paused},
-        {"cloud_calls_last_hour", "gauge", "Calls by this cluster.", export->calls_last_hour},
-        {"cloud_quota_limit", "gauge", "Calls an hour; 0: not known.", export->quota_limit},
-        {"cloud_quota_remaining", "gauge", "Calls left.", export->quota_remaining},
+        {"cloud_calls_last_hour", "gauge", "Cloud API calls by this cluster.",
+         export->calls_last_hour},
+        {"cloud_quota_limit", "gauge", "Cloud API calls allowed per hour; 0 if unknown.",
+         export->quota_limit},
+        {"cloud_quota_remaining", "gauge", "Cloud API calls left.", export->quota_remaining},
         {"store_used_bytes", "gauge", "Size of the state.", cluster->store_used},
-        {"store_max_bytes", "gauge", "Its limit.", cluster->store_max},
+        {"store_max_bytes", "gauge", "Size limit of the state.", cluster->store_max},
     };
     bool done = true;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0] && done; i++) {
@@ -140,9 +144,9 @@ bool web_metrics_print(struct web_node *node, struct buffer *out)
     if (done && view.node_known) {
         done = print_number(out, "suspended", "gauge", "The node is suspended.",
                             view.node.suspended) &&
-               print_number(out, "disk_free_bytes", "gauge", "Of the data folder's disk.",
+               print_number(out, "disk_free_bytes", "gauge", "Space on the data folder's disk.",
                             view.node.disk_free) &&
-               print_number(out, "disk_size_bytes", "gauge", "Of the data folder's disk.",
+               print_number(out, "disk_size_bytes", "gauge", "Space on the data folder's disk.",
                             view.node.disk_size);
     }
     if (done && view.cluster_known) {

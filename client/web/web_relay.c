@@ -87,7 +87,7 @@ static struct status ask(const struct inquiry *inquiry, struct rpc_relay_questio
     struct connection_error error;
     uint64_t now_ms = clock_monotonic_ms();
     if (now_ms >= inquiry->end_at_ms) {
-        return fail(STATUS_TIMEOUT, "the time is over");
+        return fail(STATUS_TIMEOUT, "timed out");
     }
     question.authorization = inquiry->authorization;
     const struct connection_request request = {.method = RPC_RELAY_ASK,

@@ -269,11 +269,11 @@ static unsigned check_headers(const struct web_server *server, struct MHD_Connec
 {
     *words = "";
     if (!is_our_host(server, connection)) {
-        *words = "this server does not have that name: see --name of muster-web";
+        *words = "unknown host name: see --name of muster-web";
         return MHD_HTTP_MISDIRECTED_REQUEST;
     }
     if (!is_read(verb) && (!is_own_page(connection) || !is_json(connection, verb))) {
-        *words = "this did not come from the page of this server";
+        *words = "cross-origin request refused";
         return MHD_HTTP_FORBIDDEN;
     }
     return MHD_HTTP_OK;
@@ -343,7 +343,7 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
         return MHD_YES;
     }
     if (exchange->too_large) {
-        return refuse(connection, MHD_HTTP_CONTENT_TOO_LARGE, "a request has at most 1 MiB");
+        return refuse(connection, MHD_HTTP_CONTENT_TOO_LARGE, "the request exceeds 1 MiB");
     }
     set_late(server, connection, 0, true);
     return handle(server, connection, path, verb, exchange);
@@ -409,12 +409,11 @@ static struct status start_daemon(struct web_server *server)
         MHD_OPTION_STRICT_FOR_CLIENT, 1, MHD_OPTION_NOTIFY_CONNECTION, on_connection, server,
         MHD_OPTION_NOTIFY_COMPLETED, on_completed, server, MHD_OPTION_END);
     freeaddrinfo(address);
-    return server->daemon != NULL
-               ? OK
-               : fail(STATUS_IO,
-                      "cannot listen on %s: another program does, or certificate and key do not "
-                      "belong together",
-                      server->options->listen);
+    return server->daemon != NULL ? OK
+                                  : fail(STATUS_IO,
+                                         "cannot listen on %s: the address is in use, or the "
+                                         "certificate and key do not match",
+                                         server->options->listen);
 }
 
 struct status web_server_start(const struct web_server_options *options, struct web_server **out)

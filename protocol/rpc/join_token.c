@@ -149,7 +149,7 @@ static struct status parse_bytes(const uint8_t *bytes, size_t size, struct join_
     uint32_t stated =
         (uint32_t)crc[0] << 24U | (uint32_t)crc[1] << 16U | (uint32_t)crc[2] << 8U | crc[3];
     if (crc32c(0, body) != stated) {
-        return fail(STATUS_INVALID, "join token: it is mistyped or cut; copy the whole line");
+        return fail(STATUS_INVALID, "join token: it is mistyped or truncated; copy the whole line");
     }
     const uint8_t *at = bytes;
     memcpy(out->id, at, sizeof(out->id));
@@ -169,9 +169,10 @@ struct status join_token_parse(struct slice text, struct join_token *out)
     if (text.size < PREFIX_SIZE || (!named && memcmp(text.data, PREFIX_BARE, PREFIX_SIZE) != 0)) {
         bool other_version =
             text.size > sizeof(FAMILY) - 1 && memcmp(text.data, FAMILY, sizeof(FAMILY) - 1) == 0;
-        return fail(STATUS_INVALID, other_version ? "join token: it is of another version of muster"
-                                                  : "join token: it does not begin with \"" PREFIX
-                                                    "\" or \"" PREFIX_BARE "\"");
+        return fail(STATUS_INVALID, other_version
+                                        ? "join token: it is from another version of muster"
+                                        : "join token: it does not begin with \"" PREFIX
+                                          "\" or \"" PREFIX_BARE "\"");
     }
     if (text.size > RPC_JOIN_TOKEN_SIZE_MAX) {
         return fail(STATUS_INVALID, "join token: it is longer than %d bytes",
@@ -185,8 +186,9 @@ struct status join_token_parse(struct slice text, struct join_token *out)
     }
     struct status status = base64url_decode(encoded, &bytes);
     if (status.code == STATUS_INVALID) {
-        status = fail(STATUS_INVALID, "join token: it has a character that no token has, or is "
-                                      "cut; copy the whole line");
+        status =
+            fail(STATUS_INVALID,
+                 "join token: it has an invalid character or is truncated; copy the whole line");
     }
     if (!failed(status)) {
         out->named = named;

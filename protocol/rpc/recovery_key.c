@@ -36,7 +36,7 @@ struct status recovery_key_parse(struct slice text, struct secret *out)
     uint32_t sum = 0;
     if (text.size <= PREFIX_SIZE || text.size > RECOVERY_KEY_TEXT_SIZE_MAX ||
         memcmp(text.data, PREFIX, PREFIX_SIZE) != 0) {
-        return fail(STATUS_INVALID, "it is no recovery key: one begins with " PREFIX);
+        return fail(STATUS_INVALID, "not a recovery key: it must begin with " PREFIX);
     }
     struct slice rest = {.data = (const char *)text.data + PREFIX_SIZE,
                          .size = text.size - PREFIX_SIZE};
@@ -47,7 +47,7 @@ struct status recovery_key_parse(struct slice text, struct secret *out)
     }
     if (failed(status) || bytes.size != RECOVERY_KEY_SIZE + CRC_SIZE ||
         be32toh(sum) != crc32c(0, key)) {
-        status = fail(STATUS_INVALID, "the recovery key is cut or mistyped");
+        status = fail(STATUS_INVALID, "the recovery key is truncated or mistyped");
     } else {
         status = secret_copy(out, key);
     }

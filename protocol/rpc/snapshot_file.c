@@ -84,7 +84,7 @@ struct status snapshot_header_decode(struct slice bytes, struct arena *arena,
         return fail(STATUS_INVALID, "it is not a snapshot of muster");
     }
     if (bytes.size < SNAPSHOT_LEAD_SIZE) {
-        return fail(STATUS_CORRUPT, "the snapshot was cut within its header");
+        return fail(STATUS_CORRUPT, "the snapshot is truncated within its header");
     }
     memcpy(&stored, (const char *)bytes.data + sizeof magic, sizeof stored);
     size_t header_size = be32toh(stored);
@@ -93,7 +93,7 @@ struct status snapshot_header_decode(struct slice bytes, struct arena *arena,
                     header_size);
     }
     if (bytes.size - SNAPSHOT_LEAD_SIZE < header_size) {
-        return fail(STATUS_CORRUPT, "the snapshot was cut within its header");
+        return fail(STATUS_CORRUPT, "the snapshot is truncated within its header");
     }
     struct slice body = {.data = (const char *)bytes.data + SNAPSHOT_LEAD_SIZE,
                          .size = header_size};
@@ -143,7 +143,7 @@ static struct status read_at(int fd, void *out, size_t size, uint64_t offset)
             return fail_errno(errno, "read the snapshot");
         }
         if (count == 0) {
-            return fail(STATUS_CORRUPT, "the snapshot was cut");
+            return fail(STATUS_CORRUPT, "the snapshot is truncated");
         }
         done += (size_t)count;
     }
@@ -211,7 +211,7 @@ struct status snapshot_check(int fd, struct arena *arena, struct snapshot_header
         status = hash_file(fd, due - sizeof stored, computed);
     }
     if (!failed(status) && memcmp(stored, computed, sizeof stored) != 0) {
-        status = fail(STATUS_CORRUPT, "the snapshot was changed: its checksum does not fit");
+        status = fail(STATUS_CORRUPT, "the snapshot was changed: its checksum does not match");
     }
     return status;
 }

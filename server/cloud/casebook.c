@@ -187,7 +187,8 @@ static void go_on(struct casebook *casebook, const struct case_work *work)
     } else if (work->step.kind != CASE_STEP_NONE) {
         look_again_later(casebook, OK);
     } else if (++casebook->steps > CASEBOOK_STEPS_MAX) {
-        settle(casebook, CASE_FAULT_REFUSED, "the cloud's copy keeps differing from what was sent");
+        settle(casebook, CASE_FAULT_REFUSED,
+               "the cloud's copy repeatedly differs from what was sent");
     } else {
         begin_step(casebook);
     }
@@ -374,7 +375,7 @@ static void on_missing(struct casebook *casebook, const struct ctia_answer *answ
     } else if (casebook->state == CASEBOOK_DELETING) {
         settle(casebook, CASE_FAULT_NONE, "");
     } else if (++casebook->missing > 1) {
-        settle(casebook, CASE_FAULT_DELETED, "somebody has deleted it in the cloud");
+        settle(casebook, CASE_FAULT_DELETED, "it was deleted in the cloud");
     } else { /* Once may be an index that lags behind. */
         become(casebook, CASEBOOK_IDLE);
         casebook->steps = 0;

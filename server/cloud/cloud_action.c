@@ -203,7 +203,7 @@ static void settle_inherited(struct cloud *cloud)
     cloud->pivot.inherited = found;
     if (found != 0) {
         propose(cloud, found, ACTION_UNKNOWN,
-                "the leader changed while it was under way: check the result in the module's own "
+                "the leader changed while it was in progress: check the result in the module's own "
                 "product");
     }
 }
@@ -242,9 +242,9 @@ void cloud_end_actions(struct cloud *cloud)
         struct cloud_trigger *trigger = cloud->pivot.triggers;
         cloud->pivot.triggers = trigger->next;
         visibility_cancel(&trigger->call);
-        trigger->done(trigger, fail(STATUS_UNKNOWN,
-                                    "the leader changed while the action was under way; `muster "
-                                    "pivot actions` shows what is known of it"));
+        trigger->done(trigger,
+                      fail(STATUS_UNKNOWN, "the leader changed while the action was in progress; "
+                                           "`muster pivot actions` shows what is known of it"));
     }
     cloud->pivot.inherited = 0;
 }

@@ -77,7 +77,7 @@ static struct status read_gate(struct cloud *cloud, struct arena *arena, struct 
         return status;
     }
     if (export.consent == CONSENT_REFUSED) {
-        reason_say(out->reason, "nothing is sent to the cloud: muster export enable allows it");
+        reason_say(out->reason, "nothing is sent to the cloud: run muster export enable first");
         out->remedy = "`muster case list` searches the cluster's own cases.";
         return OK;
     }

@@ -157,7 +157,7 @@ static struct status choose_region(struct cloud *cloud, enum region *out)
     }
     arena_release(&arena);
     if (status.code == STATUS_NOT_FOUND) {
-        return fail(STATUS_UNREACHABLE, "there are no shared credentials to ask the cloud with");
+        return fail(STATUS_UNREACHABLE, "there is no API client to query the cloud with");
     }
     return status;
 }

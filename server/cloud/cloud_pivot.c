@@ -214,7 +214,7 @@ static void gate(void *context, enum verdict_wish wish, struct verdicts_gate *ou
     struct status status = cloud_check_client(cloud, "enrich/observables/deliberate:read", &region);
     if (cloud->context.verdicts == VERDICTS_OFF) {
         out->why = "off";
-        reason_say(out->what, "verdicts are switched off in the node's configuration");
+        reason_say(out->what, "verdicts are disabled in the node's configuration");
     } else if (failed(status)) {
         out->why = status.code == STATUS_REFUSED     ? "scope"
                    : status.code == STATUS_NOT_FOUND ? "off"

@@ -198,7 +198,7 @@ struct status verifier_request(struct verifier *verifier, struct slice name, ver
     size_t i = 0;
 
     if (!verifier->leading) {
-        return fail(STATUS_NOT_LEADER, "only the leader verifies credentials");
+        return fail(STATUS_NOT_LEADER, "only the leader verifies API clients");
     }
     struct status status = verifier->ops->credentials(verifier->context, &arena, &credentials);
     const struct credential_view *found = failed(status) ? NULL : find(&credentials, name);
@@ -253,7 +253,7 @@ void verifier_on_follower(struct verifier *verifier)
         verifier->ops->cancel(verifier->context);
         become(verifier, VERIFIER_IDLE);
     }
-    tell(verifier, NULL, fail(STATUS_UNKNOWN, "this node is no longer the leader; ask again"));
+    tell(verifier, NULL, fail(STATUS_UNKNOWN, "this node is no longer the leader; try again"));
 }
 
 void verifier_on_change(struct verifier *verifier)
@@ -297,8 +297,8 @@ void verifier_on_proposed(struct verifier *verifier, bool applied)
     } else {
         back_off(verifier, 0);
         tell(verifier, verifier->name,
-             fail(STATUS_UNKNOWN, "the verification may not have been recorded, or the credentials "
-                                  "were replaced in the meantime: try again"));
+             fail(STATUS_UNKNOWN, "the verification may not have been recorded, or the API client "
+                                  "was replaced in the meantime: try again"));
     }
     run(verifier);
 }

@@ -425,7 +425,7 @@ void joiner_begin(struct joiner *joiner, struct call *call)
     }
     if (joiner->state != JOINER_IDLE) {
         status =
-            fail(STATUS_BUSY, "a join is under way on this node; ask again when it has finished");
+            fail(STATUS_BUSY, "a join is in progress on this node; try again when it has finished");
     } else if (!failed(status) && !daemon_leads(joiner->daemon)) {
         status = daemon_no_leader(joiner->daemon);
     }

@@ -27,7 +27,7 @@ static void list_records(const struct export_view *export, uint64_t index, struc
     uint64_t undelivered = export->pending + export->dead_lettered;
     add(list, view_text(list->arena,
                         "its copy of %llu records, as of entry %llu; as far as it knows, %llu of "
-                        "them are undelivered",
+                        "them are unexported",
                         (unsigned long long)export->retained, (unsigned long long)index,
                         (unsigned long long)undelivered));
 }
@@ -48,8 +48,8 @@ static struct status list_shared(struct daemon *daemon, struct discarded *list)
         return status;
     }
     add(list, view_text(list->arena,
-                        "its copy of %zu API clients, %zu operators and the audit; its certificate "
-                        "and the cluster's key",
+                        "its copy of %zu API clients, %zu operators and the audit log; its "
+                        "certificate and the cluster's key",
                         credentials.count, operators.count));
     if (registration.device_id.size > 0) {
         add(list, slice_of("what it knows of the cluster's registration, which stays with the "

@@ -59,7 +59,7 @@ struct status saved_create(struct daemon *daemon, struct saved **out)
 {
     struct saved *saved = alloc_zeroed(1, sizeof *saved);
     if (saved == NULL) {
-        return fail(STATUS_NO_MEMORY, "look after saved lives");
+        return fail(STATUS_NO_MEMORY, "manage the saved data");
     }
     saved->daemon = daemon;
     saved->work.data = saved;
@@ -431,7 +431,7 @@ uint64_t saved_undelivered(struct saved *saved)
 static struct status not_found(struct slice lineage)
 {
     return fail(STATUS_NOT_FOUND,
-                "no saved life is called %.*s; `muster node saved list` shows them",
+                "there is no saved data named %.*s; `muster node saved list` shows them",
                 (int)(lineage.size > IDENTITY_LINEAGE_SIZE ? IDENTITY_LINEAGE_SIZE : lineage.size),
                 lineage.size == 0 ? "" : (const char *)lineage.data);
 }
@@ -466,7 +466,7 @@ struct status saved_discard(struct saved *saved, struct slice lineage)
         return not_found(lineage);
     }
     if (saved->state == SAVED_OPENING) {
-        return fail(STATUS_BUSY, "a saved life is being opened\nAsk again.");
+        return fail(STATUS_BUSY, "the saved data is being opened\nAsk again.");
     }
     if (saved->state == SAVED_GIVING) { /* Of whichever life: its place in the list may change. */
         ask_cancel(saved->ask);

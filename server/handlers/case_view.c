@@ -35,8 +35,7 @@ struct status case_parse_id(struct slice text, uint64_t *out)
     }
     return *end == '\0' && *out != 0
                ? OK
-               : fail(STATUS_NOT_FOUND,
-                      "there is no such case\nSee all of them: muster case list.");
+               : fail(STATUS_NOT_FOUND, "there is no such case\nList them: muster case list.");
 }
 
 struct status case_find(struct call *call, struct slice name, uint64_t *out)
@@ -46,12 +45,11 @@ struct status case_find(struct call *call, struct slice name, uint64_t *out)
     }
     struct status status =
         store_case_current(call->daemon->store, &call->arena, slice_of(call->caller.actor), out);
-    return status.code == STATUS_NOT_FOUND
-               ? fail(STATUS_NOT_FOUND,
-                      "%s has no current case\nOpen one (muster case new), or "
-                      "choose one: muster case use CASE.",
-                      call->caller.actor)
-               : status;
+    return status.code == STATUS_NOT_FOUND ? fail(STATUS_NOT_FOUND,
+                                                  "%s has no current case\nCreate one (muster case "
+                                                  "new), or choose one: muster case use CASE.",
+                                                  call->caller.actor)
+                                           : status;
 }
 
 static const char *const tlps[] = {

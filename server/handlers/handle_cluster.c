@@ -462,7 +462,7 @@ void handle_cluster_transfer(struct call *call)
         params.name.size == 0 ? OK
                               : view_member_named(call->daemon, &call->arena, params.name, &member);
     if (!failed(status) && member.node_id == call->daemon->identity.node_id) {
-        call_done(call, "%s leads already", call->daemon->config.name);
+        call_done(call, "%s is already the leader", call->daemon->config.name);
         return;
     }
     if (!failed(status) && member.node_id != 0) {

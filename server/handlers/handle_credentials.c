@@ -51,7 +51,7 @@ static struct status view_credential(struct call *call, const struct credential_
         .put_at_ms = view->put_at_ms,
     };
     if (view->verified_at_ms != 0 && !view_features(call, view, &out->features)) {
-        return fail(STATUS_NO_MEMORY, "describe credentials");
+        return fail(STATUS_NO_MEMORY, "describe an API client");
     }
     return OK;
 }
@@ -63,7 +63,7 @@ void handle_credentials_list(struct call *call)
     struct rpc_credential *rows =
         failed(status) ? NULL : arena_alloc(&call->arena, credentials.count, sizeof *rows);
     if (!failed(status) && rows == NULL) {
-        status = fail(STATUS_NO_MEMORY, "list credentials");
+        status = fail(STATUS_NO_MEMORY, "list the API clients");
     }
     for (size_t i = 0; !failed(status) && i < credentials.count; i++) {
         const struct credential_view *all = credentials.items;
@@ -239,7 +239,7 @@ static void keep_present(struct call *call, struct status status)
 {
     bool refused = status.code == STATUS_REFUSED;
     struct slice words =
-        view_text(&call->arena, "%s: %s; the present API client stays in use\n%s",
+        view_text(&call->arena, "%s: %s; the current API client stays in use\n%s",
                   refused ? "the cloud refuses the new API client" : "the cloud could not be asked",
                   status.message,
                   refused ? "Check its id and its password, and repeat the command."

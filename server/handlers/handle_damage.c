@@ -31,7 +31,7 @@ void handle_cluster_rebuild(struct call *call)
                   before == DAMAGE_NONE ? "nothing is known to be damaged" : "damaged: ",
                   daemon->damage->reason);
     } else if (before != DAMAGE_NONE && before != DAMAGE_WAITING) {
-        call_done(call, "the rebuild is under way: %s", damage_state_name(before));
+        call_done(call, "the rebuild is in progress: %s", damage_state_name(before));
     } else {
         call_done(call, "the rebuild has begun; `muster status` shows the progress");
     }
@@ -82,7 +82,7 @@ void handle_peer_quarantine(struct call *call)
     struct status status = OK;
     if (!daemon_leads(call->daemon) || call->daemon->stopping) {
         status =
-            fail(STATUS_UNREACHABLE, "this node is not the leader; nothing was changed, ask again");
+            fail(STATUS_UNREACHABLE, "this node is not the leader; nothing was changed, try again");
     } else if (!quarantine_parse(params.step, &state->step) || state->step == QUARANTINE_OUT) {
         status = fail(STATUS_INVALID, "step must be told, asked or none");
     } else {

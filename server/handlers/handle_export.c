@@ -87,7 +87,7 @@ void handle_export_omit(struct call *call)
 static void on_paused(struct call *call, struct apply_outcome outcome)
 {
     (void)outcome;
-    call_done(call, "paused; new records are queued until you run `muster export resume`");
+    call_done(call, "paused; new records stay pending until you run `muster export resume`");
 }
 
 void handle_export_pause(struct call *call)
@@ -170,7 +170,7 @@ static void discard_next(struct call *call, struct apply_outcome outcome)
         };
         call_propose(call, &command, discard_next);
     } else if (state->count == 0) {
-        call_done(call, "no records are waiting");
+        call_done(call, "no records are pending");
     } else {
         call_done(call, "%llu discarded; they stay searchable until records_max deletes them",
                   (unsigned long long)state->count);
@@ -222,7 +222,7 @@ static void on_settled(struct call *call, struct apply_outcome outcome)
         settle_next(call, next->record.sequence);
     } else {
         call_done(call, "%llu %s", (unsigned long long)state->count,
-                  call->row == &rpc_methods[RPC_EXPORT_RETRY] ? "queued to be sent again"
+                  call->row == &rpc_methods[RPC_EXPORT_RETRY] ? "queued for export again"
                                                               : "discarded");
     }
     arena_release(&arena);

@@ -77,7 +77,8 @@ static struct slice words_of(struct call *call, const struct rpc_cluster_key *vi
                          (unsigned long long)view->next_epoch, SLICE_ARG(names));
     }
     if (view->next_epoch != 0) {
-        return view_text(&call->arena, "all members hold key %llu; the secrets are being resealed",
+        return view_text(&call->arena,
+                         "all members hold key %llu; the secrets are being re-encrypted",
                          (unsigned long long)view->next_epoch);
     }
     if (view->reason.size > 0) {
@@ -86,7 +87,7 @@ static struct slice words_of(struct call *call, const struct rpc_cluster_key *vi
     if (names.size > 0) {
         return view_text(&call->arena, "a rotation would wait for %.*s", SLICE_ARG(names));
     }
-    return view_text(&call->arena, "key %llu seals %llu secrets; no rotation is under way",
+    return view_text(&call->arena, "key %llu encrypts %llu secrets; no rotation is in progress",
                      (unsigned long long)view->key_epoch, (unsigned long long)view->sealed);
 }
 

@@ -21,7 +21,7 @@ void handle_node_version(struct call *call)
 {
     struct consensus_status *raft = arena_alloc(&call->arena, 1, sizeof *raft);
     if (raft == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "tell the version"));
+        call_fail(call, fail(STATUS_NO_MEMORY, "report the version"));
         return;
     }
     consensus_status(call->daemon->consensus, raft);

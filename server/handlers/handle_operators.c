@@ -232,7 +232,8 @@ void handle_operator_list(struct call *call)
 static void on_removed(struct call *call, struct apply_outcome outcome)
 {
     (void)outcome;
-    call_done(call, "removed; each member refuses the certificate as soon as it hears of this");
+    call_done(call,
+              "removed; each member refuses the certificate as soon as the change reaches it");
 }
 
 void handle_operator_remove(struct call *call)
@@ -272,11 +273,10 @@ void handle_audit_list(struct call *call)
         return;
     }
     if (params.method.size > 0 && !is_audited(params.method)) {
-        call_fail(call,
-                  fail(STATUS_INVALID,
-                       "the audit has no method %.*s\n`muster audit list` shows them under WHAT, "
-                       "such as registration_begin or export_pause.",
-                       SLICE_ARG(params.method)));
+        call_fail(call, fail(STATUS_INVALID,
+                             "the audit log has no command %.*s\n`muster audit list` shows them "
+                             "under COMMAND, such as registration_begin or export_pause.",
+                             SLICE_ARG(params.method)));
         return;
     }
     const struct audit_filter filter = {
@@ -294,7 +294,7 @@ void handle_audit_list(struct call *call)
     struct rpc_audit_line *rows =
         failed(status) ? NULL : arena_alloc(&call->arena, lines.count, sizeof *rows);
     if (failed(status) || rows == NULL) {
-        call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "list the audit"));
+        call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "list the audit log"));
         return;
     }
     const struct audit_view *all = lines.items;

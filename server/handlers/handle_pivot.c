@@ -15,7 +15,7 @@
 #include "protocol/pivot.h"
 
 #define SPARE_MS 500U /* Before the call's deadline, so that a partial answer still arrives. */
-#define INTERNAL "this is an internal address: the cloud is never asked about it"
+#define INTERNAL "this is an internal address: it is never looked up in the cloud"
 
 /* ---- pivot.find ---- */
 
@@ -37,8 +37,8 @@ bool asks_leader(struct call *call)
 {
     bool leads = call->daemon->cloud != NULL && daemon_leads(call->daemon);
     if (!leads) {
-        call_fail(call, fail(STATUS_UNREACHABLE, "only the leader asks the cloud\nAsk without "
-                                                 "--stale."));
+        call_fail(call, fail(STATUS_UNREACHABLE,
+                             "only the leader asks the cloud\nTry again without --stale."));
     }
     return leads;
 }

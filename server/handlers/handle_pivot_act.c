@@ -193,7 +193,7 @@ static struct status check_act(struct call *call, struct act_state *state)
         return status;
     }
     if (params->reason.size == 0) {
-        return fail(STATUS_INVALID, "a response action needs a reason, for the audit");
+        return fail(STATUS_INVALID, "a response action needs a reason, for the audit log");
     }
     if (state->observable.internal) {
         return fail(STATUS_INVALID, "this is an internal address");

@@ -97,7 +97,7 @@ void handle_records_submit(struct call *call)
     };
     call->state = arena_alloc(&call->arena, 1, sizeof(struct ingest));
     struct status status = call->state != NULL ? ingest_start(call->state, &request)
-                                               : fail(STATUS_NO_MEMORY, "take records");
+                                               : fail(STATUS_NO_MEMORY, "store records");
     if (failed(status)) {
         call_fail(call, status);
     }

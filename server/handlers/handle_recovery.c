@@ -77,7 +77,7 @@ void handle_recovery_key(struct call *call)
 static void on_noted(struct call *call, struct apply_outcome outcome)
 {
     const struct rpc_noted noted = {
-        .message = slice_of("recorded in the audit"),
+        .message = slice_of("recorded in the audit log"),
         .index = store_applied_index(call->daemon->store),
     };
     (void)outcome;

@@ -105,7 +105,7 @@ static const struct {
     const char *next;
 } ways[] = {
     {"", "`muster registration register` takes the token from the portal. Registering this way "
-         "also allows the export, unless you run `muster export disable`"},
+         "also enables the export, unless you run `muster export disable`"},
     {REGISTRATION_THROUGH_APPLIANCE,
      "register the machine in its own interface (Network > Cloud Service "
      "Settings), then run `muster registration register` on it"},

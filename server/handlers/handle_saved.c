@@ -28,7 +28,7 @@ void handle_saved_list(struct call *call)
     const struct saved_life *lives = saved_lives(call->daemon->saved, &count);
     struct rpc_saved_life *rows = arena_alloc(&call->arena, count, sizeof *rows);
     if (rows == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "list saved lives"));
+        call_fail(call, fail(STATUS_NO_MEMORY, "list the saved data"));
         return;
     }
     for (size_t i = 0; i < count; i++) {

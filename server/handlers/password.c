@@ -127,7 +127,7 @@ void password_hash(struct passwords *passwords, struct call *call, struct slice 
         passwords->waiting >= PASSWORD_WAITING_MAX
             ? fail(STATUS_BUSY, "too many passwords are being checked; try again in a few seconds")
         : password.size > PASSWORD_SIZE_MAX
-            ? fail(STATUS_INVALID, "a password has at most %d bytes", PASSWORD_SIZE_MAX)
+            ? fail(STATUS_INVALID, "a password must have at most %d bytes", PASSWORD_SIZE_MAX)
             : make_job(call, password, like, &job);
     if (failed(status)) {
         done(call, status, (struct slice){0});
@@ -154,11 +154,12 @@ struct status password_judge(struct slice password, struct slice name)
         length += ((unsigned char)bytes[i] & 0xC0U) != 0x80U; /* Not within a character. */
     }
     if (length < PASSWORD_LENGTH_MIN || password.size > PASSWORD_SIZE_MAX) {
-        return fail(STATUS_INVALID, "a password has at least %d characters, and at most %d bytes",
+        return fail(STATUS_INVALID,
+                    "a password must have at least %d characters, and at most %d bytes",
                     PASSWORD_LENGTH_MIN, PASSWORD_SIZE_MAX);
     }
     if (password.size == name.size && strncasecmp(password.data, name.data, name.size) == 0) {
-        return fail(STATUS_INVALID, "the name is no password");
+        return fail(STATUS_INVALID, "the password must differ from the name");
     }
     return OK;
 }

@@ -164,8 +164,8 @@ bool session_take_call(struct call *call)
     }
     call->options.session = options.session; /* So that it is wiped, however this ends. */
     if (!failed(status) && daemon->store == NULL) {
-        status =
-            fail(STATUS_UNREACHABLE, "this node's state is closed, and who calls is not known");
+        status = fail(STATUS_UNREACHABLE,
+                      "this node's state is closed, so the caller cannot be identified");
     }
     if (failed(status)) {
         call_fail(call, status);
@@ -174,7 +174,8 @@ bool session_take_call(struct call *call)
     struct session *session = session_find(daemon->sessions, daemon->store, &call->arena,
                                            options.session, now_ms, &found);
     if (session == NULL) {
-        call_fail(call, fail(STATUS_UNAUTHORIZED, "[session] the session is over\nSign in again."));
+        call_fail(call,
+                  fail(STATUS_UNAUTHORIZED, "[session] the session has expired\nSign in again."));
         return false;
     }
     if (call->row != &rpc_methods[RPC_SESSION_SHOW]) { /* A page that is left open asks that. */
@@ -183,7 +184,7 @@ bool session_take_call(struct call *call)
     become_operator(call, session, &found);
     if (wants_password((enum rpc_method)(call->row - rpc_methods)) &&
         now_ms > session->confirmed_at_ms + SESSION_CONFIRMED_MS) {
-        call_fail(call, fail(STATUS_UNAUTHORIZED, "[confirm] your password is needed for this\n"
+        call_fail(call, fail(STATUS_UNAUTHORIZED, "[confirm] this action requires your password\n"
                                                   "Give it with session.confirm."));
         return false;
     }

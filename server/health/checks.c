@@ -342,8 +342,7 @@ void checks_suspension(struct findings *findings, const struct suspension *suspe
     char since[CLOCK_TEXT_SIZE];
     findings->group = "node";
     if (suspension == NULL) {
-        add(findings, "part", VERDICT_OK, "ok", slice_of("this node takes part in its cluster"),
-            slice_of(""));
+        add(findings, "part", VERDICT_OK, "ok", slice_of("this node is in service"), slice_of(""));
         return;
     }
     add(findings, "part", VERDICT_FAILURE, suspension_kind_name(suspension->kind),

@@ -315,7 +315,7 @@ void checkup_stop(struct checkup *checkup)
         return;
     }
     if (!checkup->call->answered) {
-        call_fail(checkup->call, fail(STATUS_BUSY, "this node is stopping; ask again"));
+        call_fail(checkup->call, fail(STATUS_BUSY, "this node is stopping; try again"));
     }
     close_parts(checkup);
 }

@@ -63,9 +63,10 @@ void deep_read_begin(struct call *call, enum deep_read_kind kind, deep_read_done
 {
     struct daemon *daemon = call->daemon;
     if (daemon->deep_reads >= DEEP_READS_MAX) {
-        call_fail(call,
-                  fail(STATUS_BUSY, "this node reads its whole state already, for others; ask "
-                                    "again"));
+        call_fail(
+            call,
+            fail(STATUS_BUSY,
+                 "this node is already reading its whole state for another request; try again"));
         return;
     }
     struct status status = store_flush(daemon->store);

@@ -64,11 +64,12 @@ static void add_name(struct arena *arena, struct name_list *list, struct slice n
 static struct slice sentence(struct arena *arena, const char *what, struct name_list list,
                              const char *command)
 {
-    struct slice more =
-        list.more > 0 ? view_text(arena, " and %zu more in the audit", list.more) : slice_of("");
+    struct slice more = list.more > 0
+                            ? view_text(arena, " and %zu more in the audit log", list.more)
+                            : slice_of("");
     return list.text.size == 0 ? slice_of("")
-                               : view_text(arena, ". %s made on it: %.*s%.*s (`muster %s`)", what,
-                                           SLICE_ARG(list.text), SLICE_ARG(more), command);
+                               : view_text(arena, ". %s created on it: %.*s%.*s (`muster %s`)",
+                                           what, SLICE_ARG(list.text), SLICE_ARG(more), command);
 }
 
 static struct slice name_operators(const struct inquiry *inquiry, struct codec_list operators)
@@ -109,7 +110,8 @@ struct slice made_through(struct store *store, struct arena *arena, struct slice
         failed(store_join_tokens(store, arena, &tokens)) ||
         failed(store_audit_find(store, arena, &newest, STORE_AUDIT_LOOK_MAX, &inquiry.lines,
                                 &older))) {
-        return slice_of(". The audit could not be searched for operators and tokens made on it");
+        return slice_of(
+            ". The audit log could not be searched for operators and tokens created on it");
     }
     struct slice first = name_operators(&inquiry, operators);
     struct slice second = name_tokens(&inquiry, tokens);

@@ -100,7 +100,7 @@ static void look_at_quorum(struct daemon *daemon, struct problem_list *list,
             slice_of(daemon->removed_reason[0] == '\0' ? "the cluster has removed this node"
                                                        : daemon->removed_reason),
             "To bring it back: `muster cluster token create` on a member, then `muster cluster "
-            "join` here. To let it stand alone: `muster cluster reset`.");
+            "join` here. To make it standalone: `muster cluster reset`.");
         severe(list);
     } else if (!daemon_is_suspended(daemon) && (view->leader.size == 0 || !view->quorum)) {
         struct status status = daemon_no_leader(daemon);
@@ -110,9 +110,9 @@ static void look_at_quorum(struct daemon *daemon, struct problem_list *list,
             lost ? "Bring back the nodes that are down, or restore their network; writes are "
                    "refused until then. If this node has just started, wait a minute: it may learn "
                    "that it was removed. If the cluster was restored elsewhere: `muster cluster "
-                   "token create` there, then `muster cluster join` here. If the nodes are lost "
-                   "for good and nothing was restored: `muster cluster recover`."
-                 : "It is usually over in a second.");
+                   "token create` there, then `muster cluster join` here. If the nodes are "
+                   "permanently lost and nothing was restored: `muster cluster recover`."
+                 : "This usually takes about a second.");
         severe(list);
     }
 }
@@ -183,7 +183,7 @@ static void look_at_saved(struct daemon *daemon, struct problem_list *list,
     if (records > 0) {
         add(list,
             view_text(list->arena,
-                      "%llu records from before %.*s joined are not in the cluster, but kept aside "
+                      "%llu records from before %.*s joined are not in the cluster, but set aside "
                       "on that node",
                       (unsigned long long)records, SLICE_ARG(member->name)),
             "On that node, `muster node saved list` shows where they are and whether they are "
@@ -213,7 +213,7 @@ static void look_at_member(struct daemon *daemon, struct problem_list *list,
         /* It answers, and has said why it is silent otherwise. */
     } else if (daemon_leads(daemon) && !member->self &&
                member->heard_ms_ago > 3 * daemon->config.election_timeout_ms) {
-        add_told(list, view_text(list->arena, "%.*s does not answer", SLICE_ARG(member->name)),
+        add_told(list, view_text(list->arena, "%.*s is unreachable", SLICE_ARG(member->name)),
                  view_text(list->arena,
                            "Check that node and its network. If it will not come back: `muster "
                            "cluster remove %.*s --force`.",
@@ -364,10 +364,10 @@ static void look_at_export(struct problem_list *list, const struct rpc_export *v
     topic(list, "outbox");
     if (view->outbox_max > 0 && view->pending >= view->outbox_max / 100 * FILLED_PERCENT) {
         add(list,
-            view_text(list->arena, "%llu records are waiting for export; the limit is %llu",
+            view_text(list->arena, "%llu records are pending export; the limit is %llu",
                       (unsigned long long)view->pending, (unsigned long long)view->outbox_max),
             "At the limit no new records are stored. `muster export status` says why they are "
-            "waiting. If they need not be exported: `muster export discard-pending`.");
+            "pending. If they need not be exported: `muster export discard-pending`.");
     }
 }
 

@@ -60,7 +60,7 @@ static struct status curl_failure(CURLcode code, const char *detail, bool sent)
         return fail(STATUS_CORRUPT, "answer not readable: %s", text);
     }
     if (sent) {
-        return fail(STATUS_UNKNOWN, "no whole answer: %s", text);
+        return fail(STATUS_UNKNOWN, "incomplete answer: %s", text);
     }
     if (code == CURLE_OPERATION_TIMEDOUT) {
         return fail(STATUS_TIMEOUT, "not reachable in time: %s", text);

@@ -130,7 +130,7 @@ void oauth_reset(struct oauth *oauth)
     static const struct oauth_answer answer = {
         .result = OAUTH_FAILED,
         .quota_remaining = UINT64_MAX,
-        .reason = "the credentials were changed",
+        .reason = "the API client was changed",
     };
 
     if (oauth->asking) {

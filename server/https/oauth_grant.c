@@ -64,8 +64,8 @@ static void refuse(struct slice body, enum region region, struct oauth_answer *o
                    region_name(region));
     } else if (slice_equal(error, slice_of("wrong_client_creds"))) {
         reason_say(out->reason,
-                   "wrong client password (region %s): add the credentials again with the "
-                   "password shown when the API client was created",
+                   "wrong client password (region %s): add the API client again with the password "
+                   "shown when it was created",
                    region_name(region));
     } else {
         char text[JSON_ERROR_SIZE];

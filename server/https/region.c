@@ -25,13 +25,13 @@ static const struct region_row rows[REGION_COUNT] = {
                        .urls = {"https://visibility.eu.amp.cisco.com",
                                 "https://private.intel.eu.amp.cisco.com",
                                 "https://api.eu.sse.itd.cisco.com"}},
-    [REGION_APJC] = {.names = {"APJC", "apj", NULL},
-                     .urls = {"https://visibility.apjc.amp.cisco.com",
-                              "https://private.intel.apjc.amp.cisco.com",
-                              "https://api.apj.sse.itd.cisco.com"},
-                     .refusal = "the Asia-Pacific server (visibility.apjc.amp.cisco.com) does not "
-                                "take appliances of this kind; choose AMERICAS or EUROPE, and use "
-                                "an account of that region"},
+    [REGION_APJC] =
+        {.names = {"APJC", "apj", NULL},
+         .urls = {"https://visibility.apjc.amp.cisco.com",
+                  "https://private.intel.apjc.amp.cisco.com", "https://api.apj.sse.itd.cisco.com"},
+         .refusal =
+             "the Asia-Pacific server (visibility.apjc.amp.cisco.com) does not accept appliances "
+             "of this kind; choose AMERICAS or EUROPE, and use an account of that region"},
 };
 
 const char *region_name(enum region region)
@@ -55,13 +55,13 @@ struct status region_parse(struct slice name, enum region *out)
     size_t i = 0;
 
     if (!slice_to_text(name, text, sizeof text)) {
-        return fail(STATUS_INVALID, "not a region; there are AMERICAS and EUROPE");
+        return fail(STATUS_INVALID, "not a region; choose AMERICAS or EUROPE");
     }
     while (i < REGION_COUNT && !row_has(&rows[i], text)) {
         i++;
     }
     if (i == REGION_COUNT) {
-        return fail(STATUS_INVALID, "\"%s\" is not a region; there are AMERICAS and EUROPE", text);
+        return fail(STATUS_INVALID, "\"%s\" is not a region; choose AMERICAS or EUROPE", text);
     }
     if (rows[i].refusal != NULL) {
         return fail(STATUS_REFUSED, "region %s is not supported: %s", rows[i].names[0],

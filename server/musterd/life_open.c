@@ -105,7 +105,7 @@ static struct status open_cloud(struct daemon *daemon)
     };
     if (!verdict_policy_parse(config->verdicts, &context.verdicts)) {
         buffer_release(&ca);
-        return fail(STATUS_INVALID, "verdicts is screen, click or off, not \"%s\"",
+        return fail(STATUS_INVALID, "verdicts must be screen, click or off, not \"%s\"",
                     config->verdicts);
     }
     for (int region = 0; region < REGION_COUNT; region++) {

@@ -76,8 +76,7 @@ static struct argp_option *make_options(char (*names)[CONFIG_TEXT_SIZE])
 {
     static const struct argp_option own[] = {
         {"config", OPTION_FILE, "FILE", 0, "Read this file (" DEFAULT_FILE " if it is there)", 0},
-        {"check-config", OPTION_CHECK, NULL, 0, "Say whether the configuration is good, and exit",
-         0},
+        {"check-config", OPTION_CHECK, NULL, 0, "Check the configuration and exit", 0},
         {"print-example", OPTION_EXAMPLE, NULL, 0, "Print an example file, and exit", 0},
         {"print-markdown", OPTION_MARKDOWN, NULL, OPTION_HIDDEN, "For docs/configuration.md", 0},
     };
@@ -173,9 +172,9 @@ int main(int argc, char **argv)
     const struct argp argp = {
         .options = options,
         .parser = parse_option,
-        .doc = "Give a cluster of security appliances one identity in the cloud.\v"
-               "Options may also stand in the file (name = value, with underscores) or in the "
-               "environment (MUSTER_NAME); the command line wins, then the environment.",
+        .doc = "Give a cluster of security appliances one identity in the cloud.\vOptions can also "
+               "be set in the file (name = value, with underscores) or in the environment "
+               "(MUSTER_NAME); the command line takes precedence, then the environment.",
     };
     /* glibc garbles the help of an option whose name reaches into the column of the texts. */
     (void)setenv("ARGP_HELP_FMT", "opt-doc-col=42", 0);
@@ -197,7 +196,7 @@ int main(int argc, char **argv)
     if (arguments.check) {
         warn_if_foreign("rpc_listen", config.rpc_listen);
         warn_if_foreign("peer_listen", config.peer_listen);
-        (void)printf("the configuration is good\n");
+        (void)printf("the configuration is valid\n");
         return 0;
     }
     enum log_level level = LOG_LEVEL_INFO;

@@ -88,7 +88,7 @@ static struct slice presentable(struct slice message)
         }
         message.size--;
     }
-    return slice_of("the reason cannot be shown, for it is not text; the node's log has it");
+    return slice_of("the reason is not valid text; see the node's log");
 }
 
 void call_error(struct call *call, uint64_t error, struct slice message)
@@ -209,8 +209,8 @@ static void fail_proposal(struct call *call, struct status status)
         status = daemon_no_leader(call->daemon);
     }
     if (call->part_done) {
-        call_fail(call, wrap(fail(STATUS_UNKNOWN, "%s", status.message), "%s: only a part was done",
-                             call->row->name));
+        call_fail(call, wrap(fail(STATUS_UNKNOWN, "%s", status.message),
+                             "%s: only partly completed", call->row->name));
     } else {
         call_fail_unchanged(call, status);
     }
@@ -222,11 +222,10 @@ static void on_proposed(struct proposal *proposal, struct status status, struct 
     const struct apply_outcome applied = {.refusal = outcome.code, .value = outcome.value};
     fault_step(FAULT_CALL_APPLIED);
     if (status.code == STATUS_UNKNOWN) {
-        call_fail(call,
-                  fail(STATUS_UNKNOWN,
-                       "%s: the outcome is not known, for leadership was lost on the way; look "
-                       "at the state before you repeat it",
-                       call->row->name));
+        call_fail(call, fail(STATUS_UNKNOWN,
+                             "%s: the outcome is not known because leadership was lost; check the "
+                             "state before you try again",
+                             call->row->name));
     } else if (failed(status)) {
         fail_proposal(call, status);
     } else if (applied.refusal != REFUSAL_NONE) {
@@ -316,11 +315,10 @@ void call_sweep(struct daemon *daemon, uint64_t now_ms)
             continue;
         }
         if (call->changing) {
-            call_fail(call,
-                      fail(STATUS_UNKNOWN,
-                           "%s: the deadline passed while it was under way; it may still take "
-                           "effect: look at the state before you repeat it",
-                           call->row->name));
+            call_fail(call, fail(STATUS_UNKNOWN,
+                                 "%s: the deadline passed while it was in progress; it may still "
+                                 "take effect: check the state before you try again",
+                                 call->row->name));
         } else {
             call_fail(call, fail(STATUS_TIMEOUT, "%s: the deadline passed; nothing was changed",
                                  call->row->name));

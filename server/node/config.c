@@ -97,7 +97,7 @@ const struct config_row config_rows[] = {
            "later: `muster "
            "cluster set voters`."),
     NUMBER(election_timeout_ms, "1000", 100, 60000, "ms",
-           "Time without a sign of the leader after which another node stands for election."),
+           "Time without contact with the leader after which another node stands for election."),
     NUMBER(heartbeat_ms, "100", 10, 10000, "ms", "Interval between the leader's heartbeats."),
     NUMBER(join_timeout_s, "120", 5, 3600, "s",
            "Time in which an admitted node must fetch the data. After that it is removed."),
@@ -105,15 +105,15 @@ const struct config_row config_rows[] = {
            "Longest time before applied entries are committed to LMDB. They are durable in the log "
            "before."),
     NUMBER(outbox_max, "2000000", 1000, 100000000, "records",
-           "Maximum number of records that wait for export. Beyond it feeds must wait. Use the "
-           "same value on all nodes."),
+           "Maximum number of records pending export. Beyond it feeds must wait. Use the same "
+           "value on all nodes."),
     NUMBER(records_max, "5000000", 1000, 1000000000, "records",
-           "Maximum number of records kept for search. Beyond it the oldest delivered ones are "
+           "Maximum number of records kept for search. Beyond it the oldest exported ones are "
            "deleted."),
     NUMBER(audit_max, "1000000", 100, 100000000, "lines",
-           "Maximum number of audit lines. Beyond it the oldest tenth is deleted."),
+           "Maximum number of audit log entries. Beyond it the oldest tenth is deleted."),
     NUMBER(audit_journal, "0", 0, 1, "",
-           "1: this node also writes each audit line to the journal, or to standard error."),
+           "1: this node also writes each audit log entry to the journal, or to standard error."),
     NUMBER(store_size_max_mib, "16384", 64, 1048576, "MiB", "Maximum size of the state."),
     NUMBER(disk_reserve_mib, "64", 1, 1048576, "MiB",
            "Free disk space that is reserved for entries that were already accepted. With less, "
@@ -138,13 +138,12 @@ const struct config_row config_rows[] = {
            "socket. Members, and "
            "administrators on the socket, are exempt."),
     NUMBER(connections_per_s_max, "50", 0, 100000, "connections/s",
-           "New connections a second from one address, with bursts of twice as many. 0: no limit. "
-           "Members, and "
-           "administrators on the socket, are exempt."),
-    NUMBER(requests_per_s_max, "1000", 0, 1000000, "requests/s",
-           "Requests a second from one address, with bursts of twice as many. Beyond it requests "
-           "are refused as busy. "
-           "0: no limit. Members, and administrators on the socket, are exempt."),
+           "New connections per second from one address, with bursts of twice as many. 0: no "
+           "limit. Members, and administrators on the socket, are exempt."),
+    NUMBER(
+        requests_per_s_max, "1000", 0, 1000000, "requests/s",
+        "Requests per second from one address, with bursts of twice as many. Beyond it requests "
+        "are refused as busy. 0: no limit. Members, and administrators on the socket, are exempt."),
     NUMBER(scrub_mib_per_s, "4", 0, 1024, "MiB/s",
            "Rate at which the state is read again in the background to find damage. 0: never."),
 };
@@ -179,8 +178,9 @@ static struct status set_number(struct config *config, const struct config_row *
     unsigned long long number = strtoull(value, &end, 10);
     if (!isdigit((unsigned char)value[0]) || *end != '\0' || errno != 0 || number < row->min ||
         number > row->max) {
-        return fail(STATUS_INVALID, "%s is a number from %llu to %llu %s, not \"%s\"", row->name,
-                    (unsigned long long)row->min, (unsigned long long)row->max, row->unit, value);
+        return fail(STATUS_INVALID, "%s must be a number from %llu to %llu %s, not \"%s\"",
+                    row->name, (unsigned long long)row->min, (unsigned long long)row->max,
+                    row->unit, value);
     }
     *number_of(config, row) = number;
     return OK;
@@ -232,13 +232,14 @@ static const char *complaint_of_kind(const struct config_row *row, const char *v
         return NULL; /* The others may be unset. */
     }
     switch (row->kind) {
-    case CONFIG_NAME: return is_name(value) ? NULL : "is 1 to 64 letters, digits, '.', '_' or '-'";
-    case CONFIG_PATH: return value[0] == '/' ? NULL : "is an absolute path";
-    case CONFIG_ADDRESS: return is_address(value) ? NULL : "is host:port or [address]:port";
-    case CONFIG_URL: return !failed(region_url_check(value)) ? NULL : "is https://host[:port]";
-    case CONFIG_PROXY: return is_proxy(value) ? NULL : "is http://host:port";
+    case CONFIG_NAME:
+        return is_name(value) ? NULL : "must be 1 to 64 letters, digits, '.', '_' or '-'";
+    case CONFIG_PATH: return value[0] == '/' ? NULL : "must be an absolute path";
+    case CONFIG_ADDRESS: return is_address(value) ? NULL : "must be host:port or [address]:port";
+    case CONFIG_URL: return !failed(region_url_check(value)) ? NULL : "must be https://host[:port]";
+    case CONFIG_PROXY: return is_proxy(value) ? NULL : "must be http://host:port";
     case CONFIG_LOCAL:
-        return is_local(value) ? NULL : "is http://127.0.0.1:port or http://[::1]:port";
+        return is_local(value) ? NULL : "must be http://127.0.0.1:port or http://[::1]:port";
     case CONFIG_TEXT:
     case CONFIG_NUMBER: return NULL;
     }
@@ -249,11 +250,11 @@ static const char *complaint(const struct config_row *row, const char *value)
 {
     for (const char *at = value; *at != '\0'; at++) {
         if (iscntrl((unsigned char)*at)) {
-            return "has a control character in it";
+            return "must not contain control characters";
         }
     }
     if (strlen(value) >= CONFIG_TEXT_SIZE || !slice_is_text(slice_of(value))) {
-        return "is text of at most 255 bytes in UTF-8";
+        return "must be text of at most 255 bytes in UTF-8";
     }
     return complaint_of_kind(row, value);
 }
@@ -395,26 +396,27 @@ struct status config_finish(struct config *config)
 {
     enum log_level level;
     if (config->name[0] == '\0') {
-        return fail(STATUS_INVALID, "name is empty and the host name cannot serve: set name");
+        return fail(STATUS_INVALID,
+                    "name is empty and the host name is not a valid name: set name");
     }
     if (config->serial[0] == '\0') {
         return fail(STATUS_INVALID, "serial is empty: set it to this appliance's serial number");
     }
     if (config->voters % 2 == 0) {
-        return fail(STATUS_INVALID, "voters is odd (1, 3, 5 or 7), not %llu",
+        return fail(STATUS_INVALID, "voters must be odd (1, 3, 5 or 7), not %llu",
                     (unsigned long long)config->voters);
     }
     if (config->heartbeat_ms * 2 > config->election_timeout_ms) {
-        return fail(STATUS_INVALID, "heartbeat_ms is at most half of election_timeout_ms");
+        return fail(STATUS_INVALID, "heartbeat_ms must be at most half of election_timeout_ms");
     }
     if (strcmp(config->respond_role, "operator") != 0 &&
         strcmp(config->respond_role, "admin") != 0) {
-        return fail(STATUS_INVALID, "respond_role is operator or admin, not \"%s\"",
+        return fail(STATUS_INVALID, "respond_role must be operator or admin, not \"%s\"",
                     config->respond_role);
     }
     if (!log_level_parse(config->log_level, &level)) {
         return fail(STATUS_INVALID,
-                    "log_level is error, warning, notice, info or debug, not \"%s\"",
+                    "log_level must be error, warning, notice, info or debug, not \"%s\"",
                     config->log_level);
     }
     if (config->peer_listen[0] == '\0' || config->rpc_listen[0] == '\0') {

@@ -57,5 +57,6 @@ struct status daemon_no_leader(struct daemon *daemon)
     if (voters == 0) {
         return fail(STATUS_NO_QUORUM, "this node has not heard from its cluster yet\nAsk again.");
     }
-    return fail(STATUS_NO_QUORUM, "no leader at the moment: an election is under way\nAsk again.");
+    return fail(STATUS_NO_QUORUM,
+                "no leader at the moment: an election is in progress\nAsk again.");
 }

@@ -88,8 +88,8 @@ static struct status open_under_root(const struct secret *root, const char *what
     struct status status = seal_open(secret_slice(root), &purpose, sealed, out);
     if (status.code == STATUS_CORRUPT) {
         return fail(STATUS_INVALID,
-                    "the %s was not sealed with this root secret: give back the one "
-                    "that was in use (root_secret_file)",
+                    "the %s was not encrypted with this root secret: restore the one that was in "
+                    "use (root_secret_file)",
                     what);
     }
     return status;

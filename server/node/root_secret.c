@@ -72,8 +72,8 @@ static struct status make(const char *data_directory, const char *path, struct s
 {
     if (file_is_there(data_directory, "CURRENT")) {
         return fail(STATUS_INVALID,
-                    "%s is gone, and it seals this node's keys: give it back, or the credential "
-                    "that was in use",
+                    "%s is missing, and it encrypts this node's keys: restore it, or the "
+                    "credential that was in use",
                     path);
     }
     struct status status = secret_reserve(out, ROOT_SECRET_SIZE);

@@ -314,7 +314,7 @@ static void reconcile(struct rebuild *rebuild, const struct member *self, uint64
         take_back(rebuild, self);
     } else {
         struct status reason =
-            fail(STATUS_CORRUPT, "the cluster holds this node's data for damaged");
+            fail(STATUS_CORRUPT, "the cluster considers this node's data damaged");
         rebuild_mark(daemon, reason, 0);
         daemon_suspend(daemon, SUSPENSION_DAMAGED, reason);
     }

@@ -203,7 +203,7 @@ static void judge_losses(struct plan *plan)
                     slice_of("records that the feeds submitted and this node never received are "
                              "exported only if the feeds submit them again"));
     objections_loss(&plan->objections,
-                    slice_of("records that this node does not know were delivered are sent again; "
+                    slice_of("records that this node does not know were exported are sent again; "
                              "their ids are the same, so the cloud keeps one of each"));
     objections_loss(&plan->objections,
                     slice_of("all other members are removed and told so when they come back: they "
@@ -213,7 +213,7 @@ static void judge_losses(struct plan *plan)
                              "from a snapshot elsewhere, two clusters will act as one device: make "
                              "sure that those members are down and stay down; if there is a "
                              "restored cluster, join it instead with `muster cluster join`"));
-    objections_loss(&plan->objections, slice_of("open join tokens are revoked"));
+    objections_loss(&plan->objections, slice_of("unused join tokens are revoked"));
 }
 
 void plan_judge(struct plan *plan)

@@ -41,8 +41,8 @@ static void judge_cluster(struct restore_plan *plan, const struct cluster_view *
                       "the snapshot is from %.*s (%.*s), but this node is in %.*s (%s)",
                       SLICE_ARG(name_or_alone(header->cluster)), SLICE_ARG(header->cluster_id),
                       SLICE_ARG(cluster->name), identity->cluster_id),
-            "Restore it on a fresh node; or take this one out of its cluster: `muster "
-            "cluster leave`.");
+            "Restore it on a fresh node; or remove this one from its cluster: `muster cluster "
+            "leave`.");
     }
     if (cluster->standing == STANDING_JOINING) {
         objections_problem(&plan->objections, slice_of("this node is joining a cluster"),
@@ -81,10 +81,9 @@ static struct status judge_own(struct restore_plan *plan)
     if (export.produced > 0) {
         objections_problem(
             &plan->objections,
-            view_text(
-                plan->arena,
-                "this node has stored %llu records of its own, %llu of them not yet delivered",
-                (unsigned long long)export.produced, (unsigned long long)export.pending),
+            view_text(plan->arena,
+                      "this node has stored %llu records of its own, %llu of them not yet exported",
+                      (unsigned long long)export.produced, (unsigned long long)export.pending),
             "Restore it on a fresh node: a snapshot cannot be merged with existing records.");
     }
     return OK;
@@ -143,14 +142,14 @@ static void judge_losses(struct restore_plan *plan)
 {
     char at[CLOCK_TEXT_SIZE];
     const struct snapshot_header *header = &plan->header;
-    objections_loss(
-        &plan->objections,
-        view_text(plan->arena,
-                  "everything after entry %llu, taken at %s, is lost: changes, members, "
-                  "credentials, operators, records",
-                  (unsigned long long)header->index, clock_format(header->taken_at_ms, at)));
     objections_loss(&plan->objections,
-                    slice_of("records that were delivered since then are sent again; their ids are "
+                    view_text(plan->arena,
+                              "everything after entry %llu, taken at %s, is lost: changes, "
+                              "members, API clients, operators, records",
+                              (unsigned long long)header->index,
+                              clock_format(header->taken_at_ms, at)));
+    objections_loss(&plan->objections,
+                    slice_of("records that were exported since then are sent again; their ids are "
                              "the same, so the cloud keeps one of each"));
     objections_loss(&plan->objections, slice_of("records that were submitted since then are "
                                                 "exported only if the feeds submit them again"));
@@ -165,10 +164,9 @@ static void judge_losses(struct restore_plan *plan)
         &plan->objections,
         slice_of("this node takes over the snapshot's registration, with its device key and "
                  "certificate; if the cluster has been re-registered since then, register again"));
-    objections_loss(
-        &plan->objections,
-        slice_of("open join tokens are revoked; this node's own settings and credentials "
-                 "stay behind in its standalone lineage"));
+    objections_loss(&plan->objections,
+                    slice_of("unused join tokens are revoked; this node's own settings and API "
+                             "clients stay behind in its standalone lineage"));
 }
 
 struct status restore_plan_make(struct restore_plan *plan, struct daemon *daemon,

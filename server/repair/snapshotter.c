@@ -321,7 +321,7 @@ void snapshotter_begin(struct snapshotter *snapshotter, struct call *call, uint6
          now_ms < snapshotter->used_at_ms + LEFT_MS);
     struct status status = raft == NULL ? fail(STATUS_NO_MEMORY, "begin a snapshot") : OK;
     if (in_use) {
-        status = fail(STATUS_BUSY, "a snapshot of this node is being saved; ask again later");
+        status = fail(STATUS_BUSY, "a snapshot of this node is being saved; try again later");
     }
     if (!failed(status)) {
         status = wait_for(snapshotter, index, now_ms);

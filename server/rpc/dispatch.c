@@ -327,7 +327,7 @@ static void find_and_route(struct call *call, struct slice name)
         char message[STATUS_MESSAGE_SIZE];
         (void)snprintf(
             message, sizeof message, "there is no method %.*s; rpc.describe lists them",
-            SLICE_ARG(name.size > RPC_METHOD_SIZE_MAX ? slice_of("of so long a name") : name));
+            SLICE_ARG(name.size > RPC_METHOD_SIZE_MAX ? slice_of("with such a long name") : name));
         call_error(call, RPC_UNKNOWN_METHOD, slice_of(message));
     } else if (method == RPC_PEER_FORWARD && call->caller.role == RPC_ROLE_PEER) {
         call->row = &rpc_methods[method];
@@ -349,8 +349,9 @@ bool dispatch(struct daemon *daemon, const struct rpc_frame *frame, const struct
         return false;
     }
     if (daemon->calls_size > CALLS_SIZE_MAX) {
-        call_fail(call, fail(STATUS_BUSY, "this node holds requests of %u MiB already; ask again",
-                             CALLS_SIZE_MAX >> 20U));
+        call_fail(call,
+                  fail(STATUS_BUSY, "this node is already processing %u MiB of requests; try again",
+                       CALLS_SIZE_MAX >> 20U));
     } else {
         find_and_route(call, frame->method);
     }

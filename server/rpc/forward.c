@@ -92,11 +92,10 @@ static void take_back(struct forwarder *forwarder, struct call *call)
 static void answer_lost(struct call *call, bool was_sent)
 {
     if (was_sent && call->row->routing == RPC_LEADER) {
-        call_fail(call,
-                  fail(STATUS_UNKNOWN,
-                       "%s: the leader was lost on the way and the outcome is not known; look "
-                       "at the state before you repeat it",
-                       call->row->name));
+        call_fail(call, fail(STATUS_UNKNOWN,
+                             "%s: the connection to the leader was lost and the outcome is not "
+                             "known; check the state before you try again",
+                             call->row->name));
     } else {
         call_fail_unchanged(
             call, fail(STATUS_UNREACHABLE, "%s: the leader could not be reached", call->row->name));
@@ -250,7 +249,7 @@ static struct status about_this_node(struct forwarder *forwarder, const struct c
     if (is_newer) {
         return fail(STATUS_UNREACHABLE,
                     "%s: the leader runs an older version, which does not know this\nUpdate "
-                    "musterd on all nodes, then ask again.",
+                    "musterd on all nodes, then try again.",
                     call->row->name);
     }
     /* Of an admission it may be said of the joiner's signature. */
@@ -261,8 +260,8 @@ static struct status about_this_node(struct forwarder *forwarder, const struct c
     return daemon->removed
                ? daemon_no_leader(daemon)
                : fail(STATUS_UNREACHABLE,
-                      "the leader does not take this node for a member\nThe cluster may have "
-                      "removed it: then `muster status` says so in a moment. If not, ask again.");
+                      "the leader does not recognise this node as a member\nThe cluster may have "
+                      "removed it: then `muster status` says so in a moment. If not, try again.");
 }
 
 static void take_answer(struct forwarder *forwarder, const struct rpc_frame *frame)
@@ -393,7 +392,7 @@ static struct status send_call(struct forwarder *forwarder, const struct call *c
         struct slice bytes = buffer_slice(&frame);
         status = stream_write(forwarder->stream, &bytes, 1);
     } else if (!failed(status) && forwarder->unsent.size + frame.size > FORWARD_UNSENT_MAX) {
-        status = fail(STATUS_BUSY, "too much waits for the connection to the leader; ask again");
+        status = fail(STATUS_BUSY, "the connection to the leader is congested; try again");
     } else if (!failed(status) && !buffer_append(&forwarder->unsent, frame.data, frame.size)) {
         status = fail(STATUS_NO_MEMORY, "forward %s", call->row->name);
     }
@@ -410,12 +409,12 @@ void forward_call(struct forwarder *forwarder, struct call *call)
     } else if (forwarder->stream == NULL) {
         status = connect_to_leader(forwarder);
     } else if (forwarder->leader_id != leader_id) {
-        end_stream(forwarder, fail(STATUS_UNREACHABLE, "another node leads now"));
+        end_stream(forwarder, fail(STATUS_UNREACHABLE, "another node is now the leader"));
     }
     if (!failed(status) &&
         forwarder->waiting[(forwarder->last_id + 1) % FORWARD_CALLS_MAX] != NULL) {
-        status =
-            fail(STATUS_BUSY, "%d calls wait for the leader already; ask again", FORWARD_CALLS_MAX);
+        status = fail(STATUS_BUSY, "%d calls are already waiting for the leader; try again",
+                      FORWARD_CALLS_MAX);
     }
     if (!failed(status)) {
         session_strip_call(call); /* The caller is known: the leader needs no secret of his. */
@@ -449,7 +448,7 @@ static bool is_deposed(struct forwarder *forwarder, uint64_t now_ms)
 void forwarder_sweep(struct forwarder *forwarder, uint64_t now_ms)
 {
     if (is_deposed(forwarder, now_ms)) {
-        end_stream(forwarder, fail(STATUS_UNREACHABLE, "another node leads now"));
+        end_stream(forwarder, fail(STATUS_UNREACHABLE, "another node is now the leader"));
         return;
     }
     for (size_t i = 0; forwarder->waiting_count > 0 && i < FORWARD_CALLS_MAX; i++) {

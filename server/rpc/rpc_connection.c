@@ -252,7 +252,7 @@ static void end_with_error(struct connection *connection, uint32_t id, uint64_t 
 
 static void tell_to_wait(struct connection *connection, uint32_t id)
 {
-    static const char words[] = "too many requests a second from this address; ask again in a "
+    static const char words[] = "too many requests per second from this address; try again in a "
                                 "second (requests_per_s_max)";
     struct buffer frame = {0};
     if (rpc_frame_error(&frame, id, RPC_BUSY, slice_of(words))) {
@@ -427,7 +427,7 @@ static void on_open(struct stream *stream, void *context)
         if (!identify_tls(connection)) {
             end_with_error(connection, 0, RPC_BUSY,
                            fail(STATUS_BUSY, "this address has too many connections, or opens them "
-                                             "too fast; ask again in a second"));
+                                             "too fast; try again in a second"));
         }
         return;
     }
@@ -435,7 +435,7 @@ static void on_open(struct stream *stream, void *context)
     if (!rpc_doors_user(server->doors, &connection->pass, connection->caller.role, uid)) {
         end_with_error(connection, 0, RPC_BUSY,
                        fail(STATUS_BUSY, "this user has too many connections, or opens them too "
-                                         "fast; ask again in a second"));
+                                         "fast; try again in a second"));
     }
 }
 

@@ -24,7 +24,8 @@ enum refusal apply_audit_trim(struct apply *apply, const struct audit_trim *trim
         return REFUSAL_NONE;
     }
     if (!audit_hash_of(txn, last, anchor)) {
-        txn_fail(txn, fail(STATUS_CORRUPT, "audit line %llu is missing", (unsigned long long)last));
+        txn_fail(txn,
+                 fail(STATUS_CORRUPT, "audit entry %llu is missing", (unsigned long long)last));
         return REFUSAL_NONE;
     }
     for (uint64_t sequence = head->audit_trimmed + 1; sequence <= last; sequence++) {

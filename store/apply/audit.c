@@ -408,15 +408,15 @@ struct status audit_verify(struct txn *txn)
         struct slice line = {.data = (const char *)scan.value.data + STORE_HASH_SIZE,
                              .size = scan.value.size - STORE_HASH_SIZE};
         if (sequence != expected) {
-            txn_fail(txn, fail(STATUS_CORRUPT, "audit line %llu is missing",
+            txn_fail(txn, fail(STATUS_CORRUPT, "audit entry %llu is missing",
                                (unsigned long long)expected));
         } else if (scan.value.size < STORE_HASH_SIZE) {
-            txn_fail(txn, fail(STATUS_CORRUPT, "audit line %llu is cut short",
+            txn_fail(txn, fail(STATUS_CORRUPT, "audit entry %llu is truncated",
                                (unsigned long long)expected));
         } else if (!hash_line(before, line, hash)) {
             txn_fail(txn, fail(STATUS_NO_MEMORY, "hash the audit"));
         } else if (memcmp(hash, scan.value.data, sizeof hash) != 0) {
-            txn_fail(txn, fail(STATUS_CORRUPT, "audit line %llu was changed or moved",
+            txn_fail(txn, fail(STATUS_CORRUPT, "audit entry %llu was changed or moved",
                                (unsigned long long)expected));
         }
         memcpy(before, hash, sizeof before);
@@ -425,7 +425,7 @@ struct status audit_verify(struct txn *txn)
     if (!failed(txn->status) && (expected - 1 != txn->head->audit_sequence ||
                                  memcmp(before, txn->head->audit_hash, sizeof before) != 0)) {
         txn_fail(txn,
-                 fail(STATUS_CORRUPT, "audit line %llu is missing", (unsigned long long)expected));
+                 fail(STATUS_CORRUPT, "audit entry %llu is missing", (unsigned long long)expected));
     }
     return txn->status;
 }

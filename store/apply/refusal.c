@@ -12,13 +12,13 @@ static const struct refusal_row {
 } refusals[REFUSAL_COUNT] = {
     [REFUSAL_NONE] = {"done", "Nothing was refused.", "Nothing needs to be done."},
     [REFUSAL_ALREADY_INITIALISED] = {"already_initialised",
-                                     "This node belongs to a cluster already.",
-                                     "Take it out of that cluster first: muster cluster leave."},
-    [REFUSAL_ALREADY_MEMBER] = {"already_member", "The node is in a cluster already.",
+                                     "This node already belongs to a cluster.",
+                                     "Leave that cluster first: muster cluster leave."},
+    [REFUSAL_ALREADY_MEMBER] = {"already_member", "The node is already in a cluster.",
                                 "Find out which one: muster cluster status. To join another, leave "
                                 "it first: muster cluster leave."},
     [REFUSAL_NOT_STANDALONE] = {"not_standalone", "The node is not standalone: it is in a cluster.",
-                                "Take it out of its cluster first: muster cluster leave."},
+                                "Leave that cluster first: muster cluster leave."},
     [REFUSAL_NOT_IN_CLUSTER] = {"not_in_cluster", "This node is standalone, not in a cluster.",
                                 "Form a cluster on it first: muster cluster init NAME."},
     [REFUSAL_REGISTERED] = {"registered", "The appliance is registered with the cloud on its own.",
@@ -32,11 +32,12 @@ static const struct refusal_row {
          "Deregister it where it is registered (muster registration deregister), or delete the "
          "device or module in the cloud's portal."},
     [REFUSAL_TOKEN_UNKNOWN] = {"token_unknown", "This cluster has no such join token.",
-                               "See all of them: muster cluster token list. Create a new one on a "
+                               "List them: muster cluster token list. Create a new one on a "
                                "member: muster cluster token create."},
     [REFUSAL_TOKEN_EXPIRED] = {"token_expired", "The join token has expired.",
                                "Create a new one on a member: muster cluster token create."},
-    [REFUSAL_TOKEN_USED] = {"token_used", "The join token was already used; each works once.",
+    [REFUSAL_TOKEN_USED] = {"token_used",
+                            "The join token was already used; each can be used only once.",
                             "Create a new one on a member: muster cluster token create."},
     [REFUSAL_TOKEN_REVOKED] = {"token_revoked", "The join token was revoked.",
                                "Create a new one on a member: muster cluster token create."},
@@ -44,27 +45,27 @@ static const struct refusal_row {
         {"token_for_other", "The join token is for a node with another name.",
          "Create one for this node on a member: muster cluster token create --for NAME."},
     [REFUSAL_TOKENS_FULL] = {"tokens_full",
-                             "The cluster has the maximum number of open join tokens.",
+                             "The cluster has the maximum number of unused join tokens.",
                              "Revoke one that you do not need: muster cluster token revoke ID."},
     [REFUSAL_NODE_EXISTS] = {"node_exists", "The cluster already lists a node with this key.",
-                             "See the members: muster cluster members. A node whose join does not "
+                             "List the members: muster cluster members. A node whose join does not "
                              "finish is removed automatically."},
     [REFUSAL_NAME_EXISTS] = {"name_exists", "This name or key is already in use.",
                              "Choose another one. A node's name is the option `name` in its "
                              "configuration."},
     [REFUSAL_SERIAL_EXISTS] =
         {"serial_exists", "The cluster already has a member with this serial number.",
-         "If that node is lost for good, remove it: muster cluster remove NODE --force."},
+         "If that node is permanently lost, remove it: muster cluster remove NODE --force."},
     [REFUSAL_MEMBERS_FULL] = {"members_full", "The cluster has the maximum number of members.",
                               "Remove one first: muster cluster remove NODE."},
     [REFUSAL_MEMBER_UNKNOWN] = {"member_unknown", "No member of the cluster has this id.",
-                                "See the members: muster cluster members."},
+                                "List the members: muster cluster members."},
     [REFUSAL_LAST_MEMBER_REGISTERED] =
         {"last_member_registered",
          "This is the cluster's last node, and the cluster is registered with the cloud.",
          "Deregister the cluster first: muster registration deregister."},
     [REFUSAL_REGISTERED_MACHINE] = {"registered_machine",
-                                    "The node to be taken out is the cluster's registered machine.",
+                                    "The node to be removed is the cluster's registered machine.",
                                     "Make another member the registered machine first (muster "
                                     "registration hand-over NODE), or "
                                     "deregister the cluster (muster registration deregister)."},
@@ -96,30 +97,28 @@ static const struct refusal_row {
     [REFUSAL_STANDING_JOINING] = {"standing_joining",
                                   "The node is locked: it is joining a cluster.",
                                   "Wait until it has finished: muster cluster status."},
-    [REFUSAL_CREDENTIAL_UNKNOWN] = {"credential_unknown",
-                                    "There are no credentials with this name.",
-                                    "See all of them: muster credentials list."},
+    [REFUSAL_CREDENTIAL_UNKNOWN] = {"credential_unknown", "There is no API client with this name.",
+                                    "List them: muster credentials list."},
     [REFUSAL_CREDENTIAL_SELECTED] = {"credential_selected",
-                                     "These credentials are in use, and others exist.",
-                                     "Select others first: muster credentials select NAME."},
-    [REFUSAL_CREDENTIAL_CHANGED] = {"credential_changed",
-                                    "The credentials were replaced in the meantime.",
-                                    "Check them, and repeat the command if you still need it: "
-                                    "muster credentials list."},
+                                     "This API client is in use, and others exist.",
+                                     "Select another one first: muster credentials select NAME."},
+    [REFUSAL_CREDENTIAL_CHANGED] =
+        {"credential_changed", "The API client was replaced in the meantime.",
+         "Check it, and repeat the command if you still need it: muster credentials list."},
     [REFUSAL_CREDENTIALS_FULL] = {"credentials_full",
-                                  "The cluster has the maximum number of credentials.",
+                                  "The cluster has the maximum number of API clients.",
                                   "Remove one first: muster credentials remove NAME."},
-    [REFUSAL_OUTBOX_FULL] = {"outbox_full", "The export queue is full; no record was accepted.",
-                             "Keep the records and try again later. To see what stops the export: "
-                             "muster export status. If the waiting records need not be exported: "
-                             "muster export discard-pending."},
+    [REFUSAL_OUTBOX_FULL] =
+        {"outbox_full", "The export queue is full; no record was accepted.",
+         "Keep the records and try again later. To see what stops the export: muster export "
+         "status. If the pending records need not be exported: muster export discard-pending."},
     [REFUSAL_MARK_MOVED] = {"mark_moved", "The export has already continued from another position.",
                             "Nothing needs to be done. To check: muster export status."},
     [REFUSAL_DEAD_LETTER_UNKNOWN] = {"dead_letter_unknown",
                                      "There is no dead letter with this sequence number.",
-                                     "See all of them: muster export dead-letters list."},
+                                     "List them: muster export dead-letters list."},
     [REFUSAL_OPERATOR_UNKNOWN] = {"operator_unknown", "There is no operator with this name.",
-                                  "See all of them: muster operator list."},
+                                  "List them: muster operator list."},
     [REFUSAL_OPERATORS_FULL] = {"operators_full",
                                 "The cluster has the maximum number of operators.",
                                 "Remove one first: muster operator remove NAME."},
@@ -147,7 +146,7 @@ static const struct refusal_row {
          "token from there. Otherwise leave normally: muster cluster leave. Only if all other "
          "members are lost and nothing was restored: muster cluster recover."},
     [REFUSAL_SAVED_FULL] =
-        {"saved_full", "The node keeps undelivered records from too many earlier clusters.",
+        {"saved_full", "The node keeps unexported records from too many earlier clusters.",
          "See them: muster node saved list. Then submit them (muster node saved submit) or delete "
          "them (muster node saved discard LINEAGE)."},
     [REFUSAL_OLD_VERSION] = {"old_version",
@@ -157,9 +156,9 @@ static const struct refusal_row {
     [REFUSAL_ROTATION_UNDER_WAY] = {"rotation_under_way",
                                     "The cluster key is already being rotated.",
                                     "See which members it waits for: muster cluster key."},
-    [REFUSAL_KEY_CHANGED] = {"key_changed",
-                             "The cluster key, or a secret that it seals, changed in the meantime.",
-                             "Nothing was changed; repeat the command."},
+    [REFUSAL_KEY_CHANGED] =
+        {"key_changed", "The cluster key, or a secret that it encrypts, changed in the meantime.",
+         "Nothing was changed; repeat the command."},
     [REFUSAL_KEY_NOT_HELD] =
         {"key_not_held", "Not every member holds the new cluster key yet.",
          "Find them with muster cluster key; bring them back, or remove them."},
@@ -169,16 +168,16 @@ static const struct refusal_row {
          "Deregister: muster registration deregister (an appliance that registered itself: in its "
          "own interface first). Then register the other machine, with a new token."},
     [REFUSAL_CASE_UNKNOWN] = {"case_unknown", "There is no such case.",
-                              "See all of them: muster case list."},
+                              "List them: muster case list."},
     [REFUSAL_CASE_CHANGED] = {"case_changed", "Somebody else has edited the case in the meantime.",
-                              "Look at it again (muster case show), then repeat the change."},
+                              "Review it (muster case show), then repeat the change."},
     [REFUSAL_CASE_FULL] = {"case_full",
                            "The case has reached its limit of observables, notes or text.",
-                           "Drop what it no longer needs (muster case drop), or open another case: "
-                           "muster case new."},
+                           "Remove what it no longer needs (muster case drop), or create another "
+                           "case: muster case new."},
     [REFUSAL_CASES_FULL] = {"cases_full", "The cluster has the maximum number of cases.",
-                            "Remove one that is closed: muster case remove CASE. Its copy in the "
-                            "cloud stays."},
+                            "Delete one that you no longer need: muster case remove CASE. Its copy "
+                            "in the cloud stays."},
     [REFUSAL_REINDEXING] = {"reindexing",
                             "Dead letters cannot be retried while older records are indexed again "
                             "after an upgrade.",
@@ -188,7 +187,7 @@ static const struct refusal_row {
 static const struct refusal_row *row_of(enum refusal refusal)
 {
     static const struct refusal_row unknown = {
-        "unknown", "The state refused this for a reason that this version does not know.",
+        "unknown", "The request was refused for a reason that this version does not know.",
         "Upgrade muster on this machine."};
     return (unsigned)refusal < REFUSAL_COUNT ? &refusals[refusal] : &unknown;
 }

@@ -161,7 +161,7 @@ def notices(machines: list[Machine]) -> None:
     dead = next(machine for machine in machines if machine.name == leader)
     for verb, level in (("stop", "FAILURE"), ("start", "RESOLVED")):
         dead.run(f"systemctl {verb} musterd")
-        for words in (f"{level}: {leader} does not answer", f"{level}: musterd on {leader} gives no status"):
+        for words in (f"{level}: {leader} is unreachable", f"{level}: musterd on {leader} reports no status"):
             wait_for(words, lambda: words in subjects(), 60)
         dead.wait(f"journalctl -t muster | grep {level}; grep {level} /var/lib/muster-notify/ran")
     print(subjects(), end="", flush=True)

@@ -34,10 +34,16 @@ def filters(cluster):
     lines = listed(leader, "--method", "export_pause", "--since", "1h")["lines"]
     check([line["target"] for line in lines] == ["pause", "resume"], f"by method: {lines}")
     check(lines[0]["comment"] == "for the test" and lines[0]["outcome"] == "done", f"the comment: {lines[0]}")
+    text = leader.muster("audit", "list")
+    check(all(words in text for words in ("paused the export", "resumed the export", "created the cluster")), text)
+    text = leader.muster("audit", "list", "-o", "csv")
+    check("WHAT,TARGET" in text and '"export_pause","pause"' in text and '"uid ' in text, f"CSV is as stored: {text}")
+    text = leader.muster("audit", "list", "--actor", "root")
+    check((" root " in text) == (os.getuid() == 0), f"uid 0 is shown and found as root: {text}")
     check(not listed(leader, "--actor", "nobody")["lines"], "lines of nobody")
     check(not listed(leader, "--until", "1h")["lines"], "lines of an hour ago")
     text = leader.muster("audit", "list", "--method", "export.pause", expect=USAGE)
-    check("no method export.pause" in text and "WHAT" in text, text)
+    check("no command export.pause" in text and "COMMAND" in text, text)
     first = listed(leader, "--limit", "1")
     check(len(first["lines"]) == 1 and first["next"] == first["lines"][0]["sequence"], f"a page: {first}")
 
@@ -89,7 +95,7 @@ def trimming(cluster):
     lines = listed(leader, "--method", "audit_trim")["lines"]
     check(lines and lines[-1]["actor"] == "muster", f"the trimming itself: {lines}")
     text = leader.muster("audit", "verify")
-    check("the chain is intact" in text and "earlier lines were deleted" in text, f"in words: {text}")
+    check("the chain is intact" in text and "earlier entries were deleted" in text, f"in words: {text}")
 
 
 def journal(cluster):

@@ -53,7 +53,7 @@ def full_queue(cluster: Cluster) -> None:
     check_equal("without a yes", balance(cluster), [0, OUTBOX_MAX, 0])
     check(node.muster(*DISCARD, "--yes").startswith("4500 discarded"), "the answer counts all steps")
     check_equal("with a yes", balance(cluster), [0, 0, OUTBOX_MAX])
-    check("no records are waiting" in node.muster(*DISCARD, "--yes"), "a repeat finds nothing")
+    check("no records are pending" in node.muster(*DISCARD, "--yes"), "a repeat finds nothing")
     check_equal("lines of the audit", node.muster("audit", "list").count("up to 4500"), 2)
     check('"discarded"' in node.muster("records", "search", "mid", "7", "-o", "json"), "search finds the record")
 

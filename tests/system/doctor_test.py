@@ -84,14 +84,14 @@ def all_well(node, cloud):
     expect_code(found, "cloud", "clock", "ok", "the cloud's")
     expect_code(found, "files", "data folder", "ok", "0700")
     expect_code(found, "files", "root secret", "ok", "0600")
-    expect_code(found, "node", "part", "ok", "takes part")
+    expect_code(found, "node", "part", "ok", "is in service")
     expect_code(found, "node", "libraft", "ok", "guarded")
-    expect_code(found, "cluster", "quorum", "ok", "leads")
+    expect_code(found, "cluster", "quorum", "ok", "leader ")
     expect_code(found, "cluster", "feed", "no-records", "muster-feed")
     refused = node.world.muster(node, "doctor", "--region", "APJC")
     check(refused[0] != 0 and "Asia-Pacific" in refused[2], f"APJC: {refused}")
     text = node.muster("doctor", "--region", "EUROPE", expect=WARNING)
-    check("what helps: " in text and "\ncluster\n" in text, f"the tree: {text}")
+    check("how to fix: " in text and "\ncluster\n" in text, f"the tree: {text}")
 
 
 def broken_hosts(node, cloud):
@@ -175,7 +175,7 @@ def from_outside(node):
     os.environ["PATH"] = os.path.dirname(node.binary) + ":" + os.environ["PATH"]
     found = doctor(node, (NO_ANSWER,), "--config", node.config)
     expect_code(found, "musterd", "socket", "not-listening", "systemctl status musterd")
-    expect_code(found, "musterd", "configuration", "ok", "good")
+    expect_code(found, "musterd", "configuration", "ok", "valid")
     os.unlink(node.socket)
     node.settings["cloud_proxy"] = "http://bob:hunter2@192.0.2.1:3128"
     node.write_config()

@@ -313,8 +313,8 @@ def recovered(cluster):
     cluster.nodes = [alone]
     trouble = trouble_of(alone, "no quorum")
     check("may learn that it was removed" in str(trouble), f"nothing warns against a hasty recovery: {trouble}")
-    follow(alone, trouble, when="lost for good")
-    follow(alone, typed(alone, "muster cluster recover"), when="To do it")
+    follow(alone, trouble, when="permanently lost")
+    follow(alone, typed(alone, "muster cluster recover"), when="To proceed")
     for node in lost:
         node.start()
         follow(node, trouble_of(node, "the cluster was recovered"), member=alone)

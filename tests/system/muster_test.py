@@ -238,10 +238,10 @@ def check_errors(c):
     rows = [([1, "bad"], 2, "invalid: bad"), ([3, "no x"], 3, "not found: no x"),
             ([4, "no"], 5, "not authorised"), ([5, "1 of 3"], 4, "no quorum: 1 of 3"),
             ([6, "away"], 4, "not reachable"), ([7, "lost"], 6, "outcome unknown"),
-            ([8, "full"], 1, "busy"), ([9, "late"], 4, "no answer in time"), ([10, "disk"], 1, ""),
+            ([8, "full"], 1, "busy"), ([9, "late"], 4, "timed out"), ([10, "disk"], 1, ""),
             ([11, "bug"], 1, ""), ([999, "new"], 1, "new"),
             ([1005, "[registered] node b is registered\nDeregister it first"], 3,
-             "muster: refused: node b is registered\n  what helps: Deregister it first\n")]
+             "muster: refused: node b is registered\n  how to fix: Deregister it first\n")]
     for answer, code, words in rows:
         c.run(f"error {answer[0]}", ["registration", "status"], code=code,
               answers={"registration.status": answer}, err=[words], not_out=["[registered]"])
@@ -262,9 +262,9 @@ def check_views(c):
                "export.status": EXPORT, "credentials.list": {"credentials": [CREDENTIAL],
                                                              "freshness": FRESH}}
     c.run("status", ["status"], answers=answers, not_out=["\x1b"],
-          out=["mail-eu", "esa2, term 7", "no voter may fail", "registered, region AMERICAS",
-               "1,234,567 produced = 1,234,500 delivered + 60 pending + 5 dead letters + 2 "
-               "discarded", "What is wrong", "Check its power", "NOT REACHED", "never"])
+          out=["mail-eu", "esa2, term 7", "no redundancy", "registered, region AMERICAS",
+               "1,234,567 produced = 1,234,500 exported + 60 pending + 5 dead letters + 2 "
+               "discarded", "Problems", "Check its power", "UNREACHABLE", "never"])
     ran = c.run("status as JSON", ["-o", "json", "cluster", "status"], answers=answers)
     status = json.loads(ran.stdout)
     c.equal("node id", status["members"][0]["node_id"], str(2**62 + 4))
@@ -277,7 +277,7 @@ def check_views(c):
             {"stale": True, "comment": "looking", "deadline_ms": 3000})
     for command in ("registration status", "cloudserviceconfig status"):
         c.run(command, command.split(), answers=answers, out=["2023-11-14 22:13:20", "AMERICAS"])
-    c.run("export", ["export", "status"], answers=answers, out=["calls left", "calls an hour at most   ?"])
+    c.run("export", ["export", "status"], answers=answers, out=["calls left", "hourly call limit           ?"])
     c.run("credentials", ["credentials", "list"], answers=answers,
           out=["client-1", "yes", "main\n  pivot menu: not available; missing scopes: enrich"])
     c.run("empty list", ["export", "dead-letters", "list"], out=["no dead letters"],
@@ -411,11 +411,11 @@ def check_doctor(c):
             c.equal(f"{name}: {subject} in {found}", len(seen), 1)
         c.equal(f"{name}: remedies", [f for f in found if (f["verdict"] == "ok") != (f["remedy"] == "")], [])
 
-    run("all is well", 0, [("quorum", "ok", "ok", "esa2 leads"), ("members", "ok", "ok", "the same version"),
+    run("all is well", 0, [("quorum", "ok", "ok", "leader esa2"), ("members", "ok", "ok", "the same version"),
                            ("feed", "ok", "ok", "after its message"),
                            ("quota", "ok", "ok", "the cloud does not say how many are left")])
-    run("calls left", 0, [("quota", "ok", "ok", "800 calls are left")], {"quota_remaining": 800})
-    run("few calls left", 7, [("quota", "warning", "quota-low", "799 calls are left")], {"quota_remaining": 799})
+    run("calls left", 0, [("quota", "ok", "ok", "has 800 calls left")], {"quota_remaining": 800})
+    run("few calls left", 7, [("quota", "warning", "quota-low", "has 799 calls left")], {"quota_remaining": 799})
     run("calls made", 0, [("quota", "ok", "ok", "7199 calls in the last hour by this cluster, of 8,000")],
         {"calls_last_hour": 7199, "quota_limit": 8000})
     run("many calls made", 7, [("quota", "warning", "quota-low", "7200 calls")],
@@ -447,7 +447,7 @@ def check_changes(c):
                 [call for call in c.node.seen if call[0] != "registration.status"], [])
         if command == "cluster leave":
             alone = {**STATUS, "standing": "standalone"}
-            c.run("leaves", command.split() + ["--yes"], out=["It is done."], err=["Waiting for the node to come back"],
+            c.run("leaves", command.split() + ["--yes"], out=["It is done."], err=["Waiting for the node to restart"],
                   answers={**answers, "cluster.status": (STATUS, Node.CLOSE, alone)})
         elif command != "registration deregister":
             c.run("with --yes: " + command, command.split() + ["--yes"], answers=answers,
@@ -473,7 +473,7 @@ def check_waiting(c, folder):
     c.run("register and go", arguments + ["--no-wait"], stdin=token, out=["registering"],
           answers={"registration.register": moving})
     c.run("patience ends", arguments + ["--timeout", "1"], stdin=token, code=6,
-          err=["still under way"],
+          err=["still in progress"],
           answers={"registration.register": moving, "registration.status": moving})
 
     join_token = os.path.join(folder, "token")

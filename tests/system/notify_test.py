@@ -111,7 +111,7 @@ def check_channels(c: Checker, folder: pathlib.Path) -> None:
     c.equal("its head", head.splitlines()[:2], ["To: anna@example.com", f"Subject: {subject}"])
     c.equal("its body", body.count("FAILURE: é $(echo x)?Bcc: eve\n"), 1)
     c.run("a command that hangs", ["notify", "send", "x", "--run=tail -f /dev/null | cat", "--timeout=1"], code=1,
-          err=["did not end within 1 s"])
+          err=["did not finish within 1 s"])
     c.run("two lines of addresses", ["notify", "send", "x", "--mail=a\nb"], code=2, environment=path)
     c.run("no state file", ["notify", "once"], code=2, err=["--state-file"])
     for text in ("name = 1", "{}"):

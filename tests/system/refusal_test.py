@@ -25,7 +25,7 @@ def refused(node, word, *arguments, secret=None, expect=EXIT_REFUSED):
     text = node.muster(*arguments, secret=secret, expect=expect)
     check(word in text, f"muster {' '.join(arguments)} on {node.name} does not say {word}: {text}")
     if expect == EXIT_REFUSED:
-        check("what helps" in text, f"muster {' '.join(arguments)} on {node.name} says no remedy: {text}")
+        check("how to fix" in text, f"muster {' '.join(arguments)} on {node.name} says no remedy: {text}")
     return text
 
 
@@ -191,7 +191,7 @@ class Refusals:
         self.cluster.wait_member(z)
         self.cluster.nodes.append(z)
         for node in (z, self.a):
-            refused(node, "in a cluster already", "cluster", "join", "--token-file", "-", "--yes", secret=self.token())
+            refused(node, "already in a cluster", "cluster", "join", "--token-file", "-", "--yes", secret=self.token())
         late = self.node("late")
         self.refused_without_trace(late, "was already used", token)
         late.stop()

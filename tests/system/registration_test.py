@@ -176,7 +176,7 @@ class Registration:
         check("hand-over" in text, text)
         text = self.machine.muster("cluster", "join", "--token-file", "-", "--yes",
                                    secret=self.join_token, expect=EXIT_REFUSED)
-        check("in a cluster already" in text and "deregister" not in text, f"a member that joins, registered: {text}")
+        check("already in a cluster" in text and "deregister" not in text, f"a member that joins, registered: {text}")
         self.machine.muster("cluster", "leave", "--hand-over", heir.name, "--yes")
         self.cluster.nodes.remove(self.machine)
         after = self.cluster.registration()

@@ -214,7 +214,7 @@ class Twenty:
     def settings(self):
         """Raised and lowered, on the way there and back."""
         text = self.rng.choice(self.cluster.nodes).muster("cluster", "set", "voters", "4", expect=REFUSED)
-        check("1, 3, 5 or 7" in text and "what helps" in text, f"cluster set voters 4: {text}")
+        check("1, 3, 5 or 7" in text and "how to fix" in text, f"cluster set voters 4: {text}")
         for count in self.rng.sample([1, 5, 7], 2):
             self.set_voters(count)
         self.set_voters(VOTERS)

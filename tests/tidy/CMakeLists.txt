@@ -35,3 +35,6 @@ add_test(NAME tidy.documents
 add_test(NAME tidy.documents_can_fail
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/documents_test.sh $<TARGET_FILE:Python3::Interpreter>
         ${CMAKE_CURRENT_SOURCE_DIR}/documents.py ${PROJECT_BINARY_DIR})
+
+add_test(NAME tidy.terms
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/terms.py ${PROJECT_SOURCE_DIR})

@@ -150,7 +150,7 @@ static void test_explanations(void **state)
         {"muster2.AAAA", "the end is missing"},
         {"muster1.", "the end is missing"},
         {"muster1.AAAA", "the end is missing"},
-        {"muster1.A A", "a character that no token has"},
+        {"muster1.A A", "an invalid character"},
     };
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         struct join_token parsed;

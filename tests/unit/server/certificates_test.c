@@ -255,7 +255,7 @@ static uint64_t ask_by_tls(struct connection *connection, struct connection_erro
 static void check_told(const struct connection_error *error)
 {
     CHECK_U64(error->code, RPC_UNAUTHORIZED);
-    CHECK(strstr(error->message, "the certificate of operator anna ended 2") == error->message);
+    CHECK(strstr(error->message, "the certificate of operator anna expired 2") == error->message);
     CHECK(strstr(error->message, "\nask for another: `muster operator add anna viewer`") != NULL);
 }
 

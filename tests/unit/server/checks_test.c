@@ -409,7 +409,7 @@ static void test_node(void **state)
     check_finding("libx", "warning", "older", "older than");
     begin("it takes part");
     checks_suspension(&findings, NULL);
-    check_finding("part", "ok", "ok", "takes part");
+    check_finding("part", "ok", "ok", "is in service");
     begin("it does not");
     const struct suspension suspension = {
         .active = true, .kind = SUSPENSION_READ_ONLY, .reason = fail(STATUS_IO, "the words")};

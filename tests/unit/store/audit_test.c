@@ -88,13 +88,13 @@ static void test_verify_fails(void **state)
         const char *words;
     } rows[] = {
         {"sound", ' ', 0, ""},
-        {"changed", 'c', 3, "audit line 3 was changed or moved"},
-        {"hash changed", 'h', 3, "audit line 3 was changed or moved"},
-        {"missing", 'd', 3, "audit line 3 is missing"},
-        {"first missing", 'd', 1, "audit line 1 is missing"},
-        {"last missing", 'd', 8, "audit line 8 is missing"},
-        {"reordered", 's', 3, "audit line 3 was changed or moved"},
-        {"cut short", 't', 3, "audit line 3 is cut short"},
+        {"changed", 'c', 3, "audit entry 3 was changed or moved"},
+        {"hash changed", 'h', 3, "audit entry 3 was changed or moved"},
+        {"missing", 'd', 3, "audit entry 3 is missing"},
+        {"first missing", 'd', 1, "audit entry 1 is missing"},
+        {"last missing", 'd', 8, "audit entry 8 is missing"},
+        {"reordered", 's', 3, "audit entry 3 was changed or moved"},
+        {"cut short", 't', 3, "audit entry 3 is truncated"},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -183,7 +183,7 @@ static void test_trim(void **state)
     delete_line(&fixture, 6); /* What follows the anchor. */
     struct status status = flush_and_verify_audit(fixture.store, &count);
     CHECK_CODE(status, STATUS_CORRUPT);
-    CHECK_SLICE(slice_of(status.message), slice_of("audit line 6 is missing"));
+    CHECK_SLICE(slice_of(status.message), slice_of("audit entry 6 is missing"));
     arena_release(&arena);
     fixture_close(&fixture);
 }

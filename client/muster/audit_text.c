@@ -1,0 +1,136 @@
+/*
+ * Entries of the audit log in words.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "audit_text.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "protocol/sighting.h"
+
+/* Room for the longest target and the words around it. */
+#define SENTENCE_SIZE 512
+
+/* The first row that matches is used. What * matches in the target replaces * in the sentence. */
+static const struct {
+    const char *command;
+    const char *target;
+    const char *sentence;
+} rows[] = {
+    {"cluster_init", "*", "initialised the node *"},
+    {"cluster_form", "*", "created the cluster *"},
+    {"cluster_recover", "*", "recovered the cluster as *"},
+    {"standing_set", "*", "set the node's state to *"},
+    {"settings_set", "voters *", "set the number of voters to *"},
+    {"level_raise", "level *", "raised the cluster level to *"},
+    {"join_token_create", "*", "created the join token *"},
+    {"join_token_revoke", "*", "revoked the join token *"},
+    {"member_admit", "*", "added the member *"},
+    {"member_set", "*", "updated the member *"},
+    {"member_remove", "*", "removed the member *"},
+    {"member_quarantine", "* (back)", "returned the member * to service"},
+    {"member_quarantine", "*", "took a member out of service: *"},
+    {"key_rotate", "key epoch *", "started the rotation to cluster key *"},
+    {"key_give", "*", "sent the new cluster key to *"},
+    {"key_hold", "*", "confirmed that * has the new cluster key"},
+    {"key_reseal", "key epoch *", "re-encrypted the secrets with cluster key *"},
+    {"recovery_key_take", "key epoch *", "retrieved the recovery key for cluster key *"},
+    {"snapshot_take", "*", "took a snapshot on *"},
+    {"audit_trim", "*", "trimmed the audit log *"},
+    {"registration_enable", "*", "enabled the cloud service in *"},
+    {"registration_disable", "*", "disabled the cloud service"},
+    {"registration_choose", "*", "set the registration method to *"},
+    {"registration_begin", "*", "started registering *"},
+    {"registration_record", "*", "recorded the registration of *"},
+    {"registration_complete", "*", "registered the cluster as device *"},
+    {"registration_fail", "*", "could not register the cluster (*)"},
+    {"registration_renew", "*", "renewed the device certificate"},
+    {"registration_hand_over", "*", "handed the registration over to *"},
+    {"registration_forget", "*", "removed the registration without contacting the cloud"},
+    {"deregistration_begin", "*", "started deregistering the cluster"},
+    {"deregistration_complete", "*", "deregistered the cluster"},
+    {"credential_put", "*", "saved the API client *"},
+    {"credential_verified", "*", "tested the API client *"},
+    {"credential_select", "*", "selected the API client *"},
+    {"credential_remove", "*", "deleted the API client *"},
+    {"operator_put", "*", "added or updated the user *"},
+    {"operator_password", "*", "set the password for *"},
+    {"operator_remove", "*", "removed the user *"},
+    {"export_consent", "enable", "enabled the export"},
+    {"export_consent", "disable", "disabled the export"},
+    {"export_pause", "pause", "paused the export"},
+    {"export_pause", "resume", "resumed the export"},
+    {"export_omit", "omitted *", "set the export to omit *"},
+    {"pending_discard", "up to *", "discarded the pending records up to *"},
+    {"dead_letter_retry", "record *", "retried dead letter *"},
+    {"dead_letter_discard", "record *", "discarded dead letter *"},
+    {"case_new", "*", "created the case \"*\""},
+    {"case_add", "casebook *", "added observables to case *"},
+    {"case_drop", "casebook *", "removed observables from case *"},
+    {"case_edit", "casebook *", "edited case *"},
+    {"case_note", "casebook *", "added or removed a note in case *"},
+    {"case_remove", "casebook *", "deleted case *"},
+    {"case_mirror", "*", "mirrored the case \"*\" from the cloud"},
+    {"action_ask", "*", "requested the response action \"*\""},
+    {"action_settle", "action *: done", "Response action * completed"},
+    {"action_settle", "action *: failed", "Response action * failed"},
+    {"action_settle", "action *: outcome unknown", "Response action * has an unknown outcome"},
+};
+
+/* Whether the text matches the pattern; `*part` gets what its * stands for. */
+static bool matches(const char *pattern, struct slice text, struct slice *part)
+{
+    const char *bytes = text.size > 0 ? text.data : "";
+    const char *star = strchr(pattern, '*');
+    *part = slice_of("");
+    if (star == NULL) {
+        return slice_equal(text, slice_of(pattern));
+    }
+    size_t before = (size_t)(star - pattern);
+    size_t after = strlen(star + 1);
+    if (text.size < before + after || memcmp(bytes, pattern, before) != 0 ||
+        memcmp(bytes + text.size - after, star + 1, after) != 0) {
+        return false;
+    }
+    *part = (struct slice){.data = bytes + before, .size = text.size - before - after};
+    return true;
+}
+
+/* "subjects,web-urls" for "9". */
+static struct slice omission_names(struct slice number, char out[SIGHTING_OMITTED_SIZE])
+{
+    char digits[24];
+    if (!slice_to_text(number, digits, sizeof digits)) {
+        return number;
+    }
+    return slice_of(sighting_omitted_words(strtoull(digits, NULL, 10), out));
+}
+
+static struct slice fill(struct arena *arena, const char *sentence, struct slice part)
+{
+    char text[SENTENCE_SIZE];
+    const char *star = strchr(sentence, '*');
+    if (star == NULL) {
+        return slice_of(sentence);
+    }
+    (void)snprintf(text, sizeof text, "%.*s%.*s%s", (int)(star - sentence), sentence,
+                   SLICE_ARG(part), star + 1);
+    return arena_copy(arena, slice_of(text));
+}
+
+struct slice audit_sentence(struct arena *arena, struct slice command, struct slice target)
+{
+    char names[SIGHTING_OMITTED_SIZE];
+    struct slice part;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (slice_equal(command, slice_of(rows[i].command)) &&
+            matches(rows[i].target, target, &part)) {
+            bool omits = slice_equal(command, slice_of("export_omit"));
+            return fill(arena, rows[i].sentence, omits ? omission_names(part, names) : part);
+        }
+    }
+    return target;
+}

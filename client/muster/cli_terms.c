@@ -1,0 +1,87 @@
+/*
+ * Where the terms on the screen differ from what programs get.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "cli_terms.h"
+
+#include <string.h>
+
+static const struct {
+    const char *field;
+    const char *value;
+    const char *shown;
+} values[] = {
+    {"fate", "delivered", "exported"},
+    {"fate", "dead", "dead letter"},
+    {"disposition", "partial", "partly delivered"},
+    {"web_disposition", "delivered", "allowed"},
+    {"web_disposition", "dropped", "blocked"},
+    {"web_disposition", "rejected", "denied"},
+    {"state", "asked", "requested"},
+    {"state", "done", "completed"},
+    {"state", "no credentials", "no API client"},
+    {"state", "credentials not verified yet", "API client not verified yet"},
+    {"state", "credentials refused by the cloud", "the cloud refused the API client"},
+    {"state", "the credentials lack the scope private-intel:write",
+     "the API client lacks the scope private-intel:write"},
+};
+
+static const struct {
+    const char *field;
+    const char *title;
+    const char *csv_title;
+} titles[] = {
+    {"heard", "LAST CONTACT", "HEARD"},  {"why", "NO VERDICT BECAUSE", "WHY NONE"},
+    {"at_ms", "FETCHED", "ASKED"},       {"title", "DESCRIPTION", "DOES"},
+    {"refused", "REJECTED", "REFUSED"},  {"undelivered", "UNEXPORTED", "UNDELIVERED"},
+    {"given", "KEY SENT", "GIVEN"},      {"held", "KEY CONFIRMED", "HOLDS"},
+    {"silent", "UNREACHABLE", "SILENT"}, {"says", "RESPONSE", "SAYS"},
+};
+
+/* A user named root or muster keeps the prefix, to be told apart. */
+static struct slice actor_name(struct slice actor)
+{
+    static const char prefix[] = "operator ";
+    const size_t size = sizeof prefix - 1;
+    if (slice_equal(actor, slice_of("uid 0"))) {
+        return slice_of("root");
+    }
+    if (actor.size <= size || memcmp(actor.data, prefix, size) != 0) {
+        return actor;
+    }
+    const struct slice name = {.data = (const char *)actor.data + size, .size = actor.size - size};
+    bool reserved = slice_equal(name, slice_of("root")) || slice_equal(name, slice_of("muster"));
+    return reserved ? actor : name;
+}
+
+struct slice terms_on_screen(const char *field, struct slice value)
+{
+    if (strcmp(field, "actor") == 0 || strcmp(field, "by") == 0 ||
+        strcmp(field, "created_by") == 0) {
+        return actor_name(value);
+    }
+    for (size_t i = 0; i < sizeof values / sizeof values[0]; i++) {
+        if (strcmp(values[i].field, field) == 0 && slice_equal(value, slice_of(values[i].value))) {
+            return slice_of(values[i].shown);
+        }
+    }
+    return value;
+}
+
+struct slice terms_result(const struct cli *cli, const struct message_record *record)
+{
+    bool web = record_form_of(record)->kind == RECORD_WEB;
+    return cli->csv ? record->disposition
+                    : terms_on_screen(web ? "web_disposition" : "disposition", record->disposition);
+}
+
+const char *terms_csv_title(const char *title, const char *field)
+{
+    for (size_t i = 0; i < sizeof titles / sizeof titles[0]; i++) {
+        if (strcmp(titles[i].field, field) == 0 && strcmp(titles[i].title, title) == 0) {
+            return titles[i].csv_title;
+        }
+    }
+    return title;
+}

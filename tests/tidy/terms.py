@@ -1,0 +1,74 @@
+"""Users' texts keep to the glossary's terms, and every audited command has a sentence: terms.py TREE
+
+The checks are first run on texts that are wrong, to show that they can fail.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import pathlib
+import re
+import sys
+from collections.abc import Iterator
+
+RETIRED = {
+    r"what helps": "how to fix",
+    r"under way": "in progress, or pending",
+    r"given up": "discarded",
+    r"\w undelivered|undelivered \w|last delivery|delivered \+": "exported: only mail is delivered",
+    r"may fail|can lose": "tolerates N failures",
+    r"kept aside": "set aside",
+    r"in this time\b": "in this period",
+}
+SOURCES = ("client/muster/*.c", "client/web/*.c", "server/handlers/*.c", "server/health/*.c", "store/apply/refusal.c")
+PAGE = "client/web/page/src/words/sentences.ts"
+C_TOKEN = re.compile(r"""/\*.*?\*/|'(?:\\.|[^'\\])'|((?:"(?:\\.|[^"\\\n])*"[\s\\]*)+)""", re.DOTALL)
+
+
+def c_texts(source: str) -> list[str]:
+    """The string literals, with adjacent ones joined."""
+    return ["".join(re.findall(r'"((?:\\.|[^"\\])*)"', run)) for run in C_TOKEN.findall(source) if run]
+
+
+def page_texts(source: str) -> list[str]:
+    return re.findall(r": \[\s*'([^']*)'", source)
+
+
+def retired(texts: list[str]) -> Iterator[str]:
+    for text in texts:
+        for pattern, instead in RETIRED.items():
+            if re.search(pattern, text, re.IGNORECASE):
+                yield f'"{text}": say "{instead}"'
+
+
+def unworded(commands: str, terminal: str, page: str) -> Iterator[str]:
+    for name, target in re.findall(r"ROW\(COMMAND_\w+, +\d+, (\w+), +\d+, (\w+),", commands):
+        if target == "NONE" or name == "next_probe":
+            continue
+        if f'{{"{name}",' not in terminal:
+            yield f"{name} has no sentence in client/muster/audit_text.c"
+        if f" did_{name}:" not in page:
+            yield f"{name} has no sentence in {PAGE}"
+
+
+def can_fail() -> bool:
+    wrong = c_texts('/* "given up" */ f("it is under "\n  "way", \'"\', "fine");') + page_texts("a: ['What helps', ''],")
+    rows = "ROW(COMMAND_A, 1, a, 1, TEXT, name) ROW(COMMAND_B, 2, b, 1, NONE, -)"
+    return len(list(retired(wrong))) == 2 and len(list(unworded(rows, "", ""))) == 2
+
+
+def main(tree: pathlib.Path) -> int:
+    def read(path: str | pathlib.Path) -> str:
+        return (tree / path).read_text(encoding="utf-8")
+
+    found = [] if can_fail() else ["the checks miss what is wrong"]
+    for pattern in SOURCES:
+        paths = sorted(tree.glob(pattern))
+        found += [] if paths else [f"no file matches {pattern}"]
+        found += [f"{path}: {what}" for path in paths for what in retired(c_texts(read(path)))]
+    found += [f"{PAGE}: {what}" for what in retired(page_texts(read(PAGE)))]
+    found += unworded(read("store/include/store/command_table.h"), read("client/muster/audit_text.c"), read(PAGE))
+    print("\n".join(found))
+    return 1 if found else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(pathlib.Path(sys.argv[1]).resolve()))
