@@ -43,8 +43,8 @@ static struct status connect_again(struct feed_link *link)
 static void report_recovery(struct feed_link *link)
 {
     if (link->node != link->accepting_node) {
-        (void)fprintf(stderr, "muster-feed: now submitting to %s, after: %s\n", node_name(link),
-                      link->last_problem.message);
+        (void)fprintf(stderr, "muster-feed: now submitting to %s; last error: %s\n",
+                      node_name(link), link->last_problem.message);
     } else if (link->stalled) {
         (void)fprintf(stderr, "muster-feed: the cluster accepts records again\n");
     }
@@ -162,6 +162,15 @@ static struct status try_until_safe(struct feed_link *link, const struct feed_ba
     }
 }
 
+static void count_refusal(struct feed_link *link, struct status status)
+{
+    link->rejected++;
+    link->last_problem = status;
+    if (link->rejected <= REFUSALS_REPORTED_MAX) {
+        (void)fprintf(stderr, "muster-feed: the cluster refused a record: %s\n", status.message);
+    }
+}
+
 struct status feed_link_submit(struct feed_link *link, const struct feed_batch *batch)
 {
     if (batch->count == 0) {
@@ -175,11 +184,7 @@ struct status feed_link_submit(struct feed_link *link, const struct feed_batch *
     for (size_t i = 0; i < batch->count; i++) {
         status = try_until_safe(link, batch, i, i + 1);
         if (status.code == STATUS_INVALID) {
-            if (link->rejected++ < REFUSALS_REPORTED_MAX) {
-                (void)fprintf(stderr, "muster-feed: the cluster refused a record: %s\n",
-                              status.message);
-            }
-            link->last_problem = status;
+            count_refusal(link, status);
         } else if (failed(status)) {
             return status;
         }

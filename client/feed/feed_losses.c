@@ -37,6 +37,23 @@ void feed_losses_report(void *context, const char *name, enum log_keep reason)
     }
 }
 
+void feed_losses_report_gaps(struct feed_losses *losses, const struct log_follow_counts *files)
+{
+    const char *path = losses->options->path;
+    if (files->gaps > losses->gaps) {
+        (void)fprintf(
+            stderr,
+            "muster-feed: %s: a file that the last run was reading is gone; lines may be missing\n",
+            path);
+    }
+    if (files->truncations > losses->truncations) {
+        (void)fprintf(stderr, "muster-feed: %s was truncated; its last lines may be missing\n",
+                      path);
+    }
+    losses->gaps = files->gaps;
+    losses->truncations = files->truncations;
+}
+
 struct status feed_losses_note(struct feed_losses *losses, const struct mail_logs_counts *counts,
                                struct log_follow *follow, uint64_t position)
 {

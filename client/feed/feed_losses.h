@@ -22,10 +22,16 @@ struct feed_losses {
     uint64_t lines_no_serial;
     /* Files of the folder that were found to be no log. */
     uint64_t no_logs;
+    /* As last reported. */
+    uint64_t gaps;
+    uint64_t truncations;
 };
 
 /* For log_folder_options.on_kept; `context` is a struct feed_losses. */
 void feed_losses_report(void *context, const char *name, enum log_keep reason);
+
+/* Report files that disappeared or were truncated since the last call. */
+void feed_losses_report_gaps(struct feed_losses *losses, const struct log_follow_counts *files);
 
 /* Keep the file that holds `position`, if the reader has lost lines since the last call. */
 MUST_USE struct status feed_losses_note(struct feed_losses *losses,

@@ -347,6 +347,7 @@ static struct status catch_up(struct feed *feed)
     status = failed(status) ? status : unblock_spool(feed);
     status = failed(status) ? status : save(feed);
     if (!failed(status)) {
+        feed_losses_report_gaps(&feed->losses, log_follow_counts(feed->follow));
         warn_of_file(feed);
         wait_for_more(feed);
     }

@@ -90,7 +90,7 @@ static struct status unseal(const char *path, struct slice whole, struct slice *
     }
     return fail(STATUS_CORRUPT,
                 "checkpoint %s is damaged; remove it to read the log from its beginning "
-                "(records that are known already do no harm)",
+                "(duplicate records are not stored)",
                 path);
 }
 

@@ -55,7 +55,7 @@ struct status log_files_init(struct log_files *files, const char *path, const ch
     files->is_folder = stat(path, &info) == 0 && S_ISDIR(info.st_mode);
     if (strlen(path) >= sizeof(files->path) || strlen(name) >= sizeof(files->name) ||
         (name[0] == '\0' && !files->is_folder)) {
-        return fail(STATUS_INVALID, "log path is too long or names no file");
+        return fail(STATUS_INVALID, "log path is too long or does not name a file");
     }
     if (strlen(own) >= sizeof(files->own) ||
         (checkpoint_path != NULL && strcmp(path, checkpoint_path) == 0)) {
@@ -100,7 +100,7 @@ struct status log_identity_read(int file, uint64_t head_size_max, struct log_fil
     struct stat info;
     uint64_t size = 0;
     if (fstat(file, &info) != 0) {
-        return fail_errno(errno, "look at the log");
+        return fail_errno(errno, "stat the log");
     }
     if (!read_head(file, head, head_size_max < sizeof(head) ? head_size_max : sizeof(head),
                    &size)) {

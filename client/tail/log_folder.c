@@ -253,7 +253,8 @@ struct status log_folder_kind_of(int file, enum log_kind *out)
     struct log_unpack *unpack = NULL;
     char *head = alloc_bytes(HEAD_SIZE);
     size_t size = 0;
-    struct status status = head == NULL ? fail(STATUS_NO_MEMORY, "look at a file") : OK;
+    struct status status =
+        head == NULL ? fail(STATUS_NO_MEMORY, "read the first lines of a file") : OK;
     if (!failed(status)) {
         status = log_unpack_open(file, &unpack);
     }
@@ -275,12 +276,33 @@ static bool is_log(enum log_kind kind)
            kind == LOG_KIND_SCANNER;
 }
 
+/* Note a file in which nothing is to be read. `other_kind` is LOG_KIND_UNKNOWN if it was only touched. */
+static struct status skip_file(struct log_folder *folder, int file, const struct stat *info,
+                               enum log_kind other_kind)
+{
+    struct log_file_identity identity;
+    struct log_read_file *known = NULL;
+    struct status status = log_identity_read(file, LOG_HEAD_SIZE_MAX, &identity);
+    status = failed(status) ? status : log_folder_entry(folder, &identity, &known);
+    if (failed(status)) {
+        return status;
+    }
+    assert(known != NULL);
+    known->size = (uint64_t)info->st_size;
+    known->mtime_ns = mtime_ns(info);
+    if (other_kind != LOG_KIND_UNKNOWN) {
+        folder->others++;
+        known->stays = true;
+        known->reasons |= is_log(other_kind) ? LOG_KEEP_OTHER_FORMAT : LOG_KEEP_NO_LOG;
+    }
+    return OK;
+}
+
 /* Whether there is something to be read in a file that is whole; if not, it is noted. */
 static struct status judge(struct log_folder *folder, int file, const struct stat *info,
                            uint64_t *offset, bool *is_next)
 {
     struct log_read_file *known = find(folder, info->st_dev, info->st_ino);
-    struct log_file_identity identity;
     enum log_kind kind = LOG_KIND_UNKNOWN;
     if (known != NULL && !log_identity_head_matches(file, &known->identity)) {
         /* Another file has got the inode. */
@@ -296,20 +318,7 @@ static struct status judge(struct log_folder *folder, int file, const struct sta
         return status;
     }
     *is_next = false;
-    status = log_identity_read(file, LOG_HEAD_SIZE_MAX, &identity);
-    status = failed(status) ? status : log_folder_entry(folder, &identity, &known);
-    if (failed(status)) {
-        return status;
-    }
-    assert(known != NULL);
-    known->size = (uint64_t)info->st_size;
-    known->mtime_ns = mtime_ns(info);
-    if (is_other) {
-        folder->others++;
-        known->stays = true;
-        known->reasons |= is_log(kind) ? LOG_KEEP_OTHER_FORMAT : LOG_KEEP_NO_LOG;
-    }
-    return OK;
+    return skip_file(folder, file, info, is_other ? kind : LOG_KIND_UNKNOWN);
 }
 
 static bool is_being_written(const struct stat *info)

@@ -101,7 +101,7 @@ static struct status begin_segment(struct log_follow *follow, int file, uint64_t
 {
     struct log_unpack *unpack = NULL;
     if (follow->segment_count == LOG_CHECKPOINT_FILES_MAX) {
-        return fail(STATUS_FULL, "the oldest record not yet safe lies %d log files back",
+        return fail(STATUS_FULL, "the oldest record that is not stored yet is %d log files back",
                     LOG_CHECKPOINT_FILES_MAX);
     }
     struct segment next = {0};
@@ -407,8 +407,7 @@ static struct status lock_checkpoint(struct log_follow *follow, const char *chec
         return fail_errno(errno, "create %s", path);
     }
     if (flock(follow->lock, LOCK_EX | LOCK_NB) != 0) {
-        return fail(STATUS_BUSY, "another process follows a log with checkpoint %s",
-                    checkpoint_path);
+        return fail(STATUS_BUSY, "another process is using the checkpoint %s", checkpoint_path);
     }
     return OK;
 }
@@ -422,7 +421,7 @@ static struct status open_live(struct log_follow *follow)
         return fail_errno(errno, "open %s", path);
     }
     if (!S_ISREG(info.st_mode) && follow->folder == NULL) {
-        return fail(STATUS_INVALID, "%s is not a file; to read a pipe, give - and redirect it",
+        return fail(STATUS_INVALID, "%s is not a file; to read a pipe, use - as the file",
                     follow->files.path);
     }
     return OK;

@@ -503,6 +503,16 @@ class Test:
         check(self.run("one", "--serial", "S")[0] == 3, "a refused record is no success")
         os.unlink(self.path("socket"))
 
+    def warned(self) -> None:
+        """A quiet service says that its file is no log, and that it was truncated."""
+        self.push(".", {"notes": b"Call the vendor.\n"})
+        with subprocess.Popen(self.command("notes", "--follow", "-q"), stderr=subprocess.PIPE) as process:
+            first = process.stderr.readline()
+            os.truncate(self.path("notes"), 0)
+            second = process.stderr.readline()
+            process.terminate()
+        check(b"unknown kind" in first and b"was truncated" in second, f"{first}, {second}")
+
     def options(self) -> None:
         """Security options that would have no effect are refused; MUSTER_SOCKET is obeyed."""
         self.push(".", {"one": message(1)})
@@ -530,6 +540,7 @@ def main():
         test.shown()
         test.other_files()
         test.kept()
+        test.warned()
         test.options()
         test.followed()
         test.pushed()

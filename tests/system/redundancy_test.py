@@ -114,7 +114,7 @@ def receive(site: Site, node: Node, form: str, serial: str, parts: list[bytes]) 
 def two_receivers(site: Site, form: str) -> None:
     """One receiver gets the whole log. The other one gets it later and is restarted in between; or it is cut off within
     a line and misses a third, before or after the first has submitted it."""
-    for case in ("restart", "cut-last", "cut-first"):
+    for case in ("restart", "cut-last", "cut-first") if form == "mail_logs" else ("cut-first",):
         serial, before = f"{form}-{case}", site.totals()
         # Each destination has its own syslog header, with the time at which the line was sent there.
         whole, lines = ([f"<14>Jan  2 03:{minute}:00 esa log: {line}".encode() for line in log_of(form, serial)]

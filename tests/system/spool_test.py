@@ -167,10 +167,27 @@ def cut(feed: Receiver) -> None:
     check_equal("received and cut", (told["syslog_messages"], told["syslog_broken"]), (4, 2))
 
 
+def configured(feed: Receiver) -> None:
+    """The reserve follows the node's configuration, which only this mount namespace sees."""
+    upper, work = feed.disk / "upper", feed.disk / "work"
+    (upper / "muster").mkdir(parents=True)
+    work.mkdir()
+    (upper / "muster/musterd.conf").write_text('# disk_reserve_mib = 1\nserial = "S"\n  disk_reserve_mib = "3"\n')
+    if subprocess.run(["mount", "-t", "overlay", "-o", f"lowerdir=/etc,upperdir={upper},workdir={work}", "overlay",
+                       "/etc"], check=False).returncode != 0:
+        print("skipped: it needs the overlay file system")
+        return
+    feed.fill(5)
+    feed.start()
+    feed.says("less than 6 MiB free")
+    feed.stop()
+    subprocess.run(["umount", "--lazy", "/etc"], check=True)
+
+
 def main() -> None:
     own_mounts()
     with World("spool") as world:
-        for scenario in (reserve, full, checkpoint, drained, cut):
+        for scenario in (reserve, full, checkpoint, drained, cut, configured):
             print(scenario.__name__, flush=True)
             with contextlib.closing(Receiver(world, scenario.__name__)) as feed:
                 scenario(feed)
