@@ -16,7 +16,6 @@ add_room(store
         rows/rows.c
         rows/sealed_rows.c
         search/key_filter.c
-        search/key_memo.c
         search/run_filter.c
         search/search_block.c
         search/search_index.c
@@ -26,6 +25,8 @@ add_room(store
         search/search_tail.c
         search/search_time.c
         search/search_walk.c
+        search/summary_cache.c
+        search/value_table.c
         apply/apply.c
         apply/apply_action.c
         apply/apply_audit.c
@@ -52,17 +53,20 @@ add_room(store
         query_audit.c
         query_casebook.c
         query_cluster.c
-        query_count.c
+        query_newest.c
         query_records.c
         query_rekey.c
         query_search.c
         query_story.c
         reader.c
         scrub.c
+        selection.c
+        selection_current.c
+        selection_top.c
         store.c
         unflushed.c
         verify.c
         verify_child.c
-    DOOR    command.h command_table.h seal.h store.h
+    DOOR    command.h command_table.h seal.h selection.h store.h
     USES    base
     NEEDS   PkgConfig::LMDB OpenSSL::Crypto Threads::Threads)

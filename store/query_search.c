@@ -1,5 +1,5 @@
 /*
- * Search: newest first, through the runs of the index (search_walk.h), and above them, where there are
+ * Search: the last stored first, through the runs of the index (search_walk.h), and above them, where there are
  * none yet, record by record or through the blocks of the released format (search_block.h). So the answer
  * is complete at any time.
  *
@@ -22,7 +22,7 @@ static bool may_have(const struct record_row *row, uint64_t kind)
     return record_row_is_bare(row) || record_row_has(row, &overflow);
 }
 
-static bool has_loose_keys(const struct record_query *query, const struct record_row *row)
+bool query_fits_firmly(const struct record_query *query, const struct record_row *row)
 {
     for (size_t i = 0; i < query->key_count; i++) {
         if (query_key_is_loose(query, i) && !record_row_has(row, &query->keys[i])) {
@@ -65,7 +65,10 @@ static void consider(struct finding *finding, uint64_t sequence, const struct re
         if (finding->out != NULL) {
             struct record_view *view = finding->out->items;
             record_view_fill(finding->txn, sequence, row, view + finding->out->count);
-            view[finding->out->count++].fits = has_loose_keys(query, row);
+            view[finding->out->count++].fits = query_fits_firmly(query, row);
+        }
+        if (finding->visit != NULL) {
+            finding->visit(finding, sequence, row);
         }
         finding->found++;
     }
@@ -164,9 +167,7 @@ static void read_block(struct finding *finding, const struct search_block *block
                        uint64_t last)
 {
     uint64_t block_last = block->first_sequence + SEARCH_BLOCK_COUNT - 1;
-    const struct search_time window = {.since_ms = finding->query->since_ms,
-                                       .until_ms = finding->query->until_ms};
-    if (!search_time_touches(&window, block->observed_min_ms, block->observed_max_ms)) {
+    if (!search_time_touches(&finding->time, block->observed_min_ms, block->observed_max_ms)) {
         return;
     }
     if (find_firm_key(finding->query) == NULL) {
@@ -220,64 +221,76 @@ static void read_unindexed(struct finding *finding, uint64_t first, uint64_t las
 
 /* ---- Through runs ---- */
 
-/* All records there are. */
-static void read_spans(struct finding *finding, struct search_time *time, uint64_t last)
+/* Read the record unless its time rules it out. Returns the next lower sequence to look at. */
+static uint64_t visit_indexed(struct finding *finding, struct scan *records, uint64_t sequence)
 {
-    while (last > 0 && !has_ended(finding)) {
-        uint64_t first = (last - 1) / TIME_SPAN * TIME_SPAN + 1;
-        read_range(finding, first, last);
-        last = search_time_pass(time, first - 1);
+    struct record_row row;
+    uint64_t next = search_time_skip(&finding->time, sequence);
+    if (next == sequence) {
+        if (record_row_seek(records, next--, &row)) {
+            consider(finding, sequence, &row);
+        }
+    }
+    return search_time_pass(&finding->time, next);
+}
+
+/* All records there are. Below the trimmed, few sequences have one. */
+static void read_spans(struct finding *finding, struct scan *records, uint64_t last)
+{
+    const uint64_t trimmed = finding->txn->head->export.trimmed;
+    while (last > trimmed && last > finding->after_sequence && !has_ended(finding)) {
+        last = visit_indexed(finding, records, last);
+    }
+    if (last > finding->after_sequence && !has_ended(finding)) {
+        read_range(finding, finding->after_sequence + 1, last);
     }
 }
 
-static void follow_keys(struct finding *finding, struct search_time *time, uint64_t last,
+static void follow_keys(struct finding *finding, struct scan *records, uint64_t last,
                         const struct search_state *state)
 {
     struct search_walk walk;
-    struct scan records; /* It finds a neighbour of the last one faster than a new search. */
-    scan_open(&records, finding->txn, TABLE_RECORD);
-    search_walk_open(&walk, finding->txn, finding->filters, state, finding->query, false);
-    while (last > 0 && !has_ended(finding)) {
-        uint64_t key;
+    search_walk_open(&walk, finding->txn, finding->filters, state, finding->query);
+    walk.floor = finding->after_sequence;
+    while (last > walk.floor && !has_ended(finding)) {
         if (!search_walk_next(&walk, &last, &finding->effort)) {
-            finding->next = last == 0 ? 0 : last + 1;
+            finding->next = last <= walk.floor ? 0 : last + 1;
             break;
         }
-        if (search_time_fits(time, last) && scan_seek(&records, u64_key(last, &key)) &&
-            u64_of_key(finding->txn, records.key) == last) {
-            consider_scanned(finding, last, &records);
-        }
-        last = search_time_pass(time, last - 1);
+        last = visit_indexed(finding, records, last);
     }
     search_walk_close(&walk);
-    scan_close(&records);
 }
 
 void find_records(struct finding *finding)
 {
     struct txn *txn = finding->txn;
     const struct record_query *query = finding->query;
-    struct search_time time = {
-        .txn = txn, .since_ms = query->since_ms, .until_ms = query->until_ms};
+    const uint64_t first = finding->after_sequence + 1;
     struct search_state state = {.unindexed = 1};
+    struct scan records;
     uint64_t last = txn->head->export.last_sequence;
     if (query->before_sequence != 0 && query->before_sequence <= last) {
         last = query->before_sequence - 1;
     }
+    finding->time =
+        (struct search_time){.txn = txn, .since_ms = query->since_ms, .until_ms = query->until_ms};
     bool indexed = search_state_get(txn, &state);
     if (last >= state.unindexed) {
-        read_unindexed(finding, state.unindexed, last);
+        read_unindexed(finding, first > state.unindexed ? first : state.unindexed, last);
         last = state.unindexed - 1;
     }
-    if (!indexed || has_ended(finding)) {
+    if (!indexed || last < first || has_ended(finding)) {
         return;
     }
-    last = search_time_pass(&time, last);
+    last = search_time_pass(&finding->time, last);
+    scan_open(&records, txn, TABLE_RECORD);
     if (query->key_count == 0) {
-        read_spans(finding, &time, last);
+        read_spans(finding, &records, last);
     } else {
-        follow_keys(finding, &time, last, &state);
+        follow_keys(finding, &records, last, &state);
     }
+    scan_close(&records);
 }
 
 /* ---- The doors ---- */

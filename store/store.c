@@ -202,6 +202,7 @@ void store_detach(struct store *store)
 {
     txn_abort(&store->writer);
     run_filters_forget(&store->filters);
+    summary_cache_forget(&store->summaries);
     if (store->env != NULL) {
         mdb_env_close(store->env);
         store->env = NULL;
@@ -218,7 +219,8 @@ static bool init_locks(struct store *store)
                 pthread_rwlock_init(&store->read_lock, &attributes) == 0 &&
                 pthread_rwlock_init(&store->long_lock, NULL) == 0 &&
                 pthread_mutex_init(&store->tail.lock, NULL) == 0 &&
-                pthread_mutex_init(&store->filters.lock, NULL) == 0;
+                pthread_mutex_init(&store->filters.lock, NULL) == 0 &&
+                pthread_mutex_init(&store->summaries.lock, NULL) == 0;
     (void)pthread_rwlockattr_destroy(&attributes);
     return made;
 }
@@ -232,6 +234,7 @@ struct status store_open(const struct store_options *options, struct store **out
     store->env_flags = options->read_only ? MDB_RDONLY | MDB_NOTLS : MDB_NOMETASYNC | MDB_NOTLS;
     store->map_size_max = options->map_size_max;
     store->outbox_max = options->outbox_max;
+    store->summaries.size_max = SUMMARY_CACHE_SIZE_MAX;
     if (!init_locks(store)) {
         free(store);
         return fail(STATUS_NO_MEMORY, "open the store");

@@ -14,6 +14,7 @@
 #include "db/txn.h"
 #include "search/run_filter.h"
 #include "search/search_tail.h"
+#include "search/summary_cache.h"
 #include "store/store.h"
 #include "unflushed.h"
 
@@ -47,6 +48,7 @@ struct store {
 
     struct search_tail tail;
     struct run_filters filters;
+    struct summary_cache summaries;
     struct unflushed unflushed;
 };
 

@@ -47,6 +47,8 @@ static const struct codec_field flow_fields[] = {
                           &rpc_flow_appliance_codec),
     CODEC_FIELD(struct rpc_flow, 3, begins_ms, CODEC_U64, UINT64_MAX),
     CODEC_NESTED(struct rpc_flow, 4, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+    CODEC_OPTIONAL(struct rpc_flow, 5, other_appliances, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_flow, 6, unknown_direction, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_flow_codec = CODEC(struct rpc_flow, "flow", flow_fields);
 
@@ -75,5 +77,6 @@ const struct codec rpc_top_value_codec = CODEC(struct rpc_top_value, "top_value"
 static const struct codec_field top_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_top, 1, values, CODEC_LIST, RPC_TOP_MAX, &rpc_top_value_codec),
     CODEC_NESTED(struct rpc_top, 2, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+    CODEC_OPTIONAL(struct rpc_top, 3, exact, CODEC_BOOL, 1),
 };
 const struct codec rpc_top_codec = CODEC(struct rpc_top, "top", top_fields);

@@ -137,7 +137,8 @@ static bool misses_keys(struct report *report, struct record_query query)
 {
     bool misses = false;
     for (size_t i = 0; i < query.key_count; i++) {
-        query.loose[i] = record_key_may_be_missing((enum record_key_kind)query.keys[i].kind);
+        query.loose[i] = query.keys[i].kind == RECORD_KEY_SERIAL ||
+                         record_key_may_be_missing((enum record_key_kind)query.keys[i].kind);
     }
     for (size_t i = 0; i < query.key_count; i++) {
         struct record_query rest = query;
@@ -177,13 +178,15 @@ void handle_report_count(struct call *call)
     const struct rpc_search_key *also = asked->also.items;
     struct status status = OK;
     job->freshness = &job->view.count.freshness;
-    job->query = (struct record_query){
-        .serial = asked->serial, .since_ms = asked->since_ms, .until_ms = asked->until_ms};
+    job->query = (struct record_query){.since_ms = asked->since_ms, .until_ms = asked->until_ms};
     if (asked->key.size > 0) {
         status = add_question(job, asked->key, asked->value);
     }
     for (size_t i = 0; i < asked->also.count && !failed(status); i++) {
         status = add_question(job, also[i].key, also[i].value);
+    }
+    if (!failed(status) && asked->serial.size > 0) {
+        status = add_question(job, slice_of("serial"), asked->serial);
     }
     start_job(job, status);
 }
@@ -195,14 +198,14 @@ static void run_flow(struct job *job)
     report_flow(&job->report, &job->asked.flow, &job->view.flow);
 }
 
-/* Whose share is told: that of the members, as the state has them now. */
+/* The members, as the state has them now, in a list that has space for other appliances. */
 static struct status list_appliances(struct job *job)
 {
     struct arena *arena = &job->report.arena;
     struct codec_list members = {0};
     struct status status = store_members(job->read.call->daemon->store, arena, &members);
     const struct member *member = members.items;
-    struct rpc_flow_appliance *rows = arena_alloc(arena, members.count, sizeof *rows);
+    struct rpc_flow_appliance *rows = arena_alloc(arena, RPC_MEMBERS_MAX, sizeof *rows);
     if (!failed(status) && rows == NULL) {
         status = fail(STATUS_NO_MEMORY, "make a report");
     }

@@ -12,6 +12,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/record.h"
+#include "report.h"
 #include "search/reads.h"
 
 #define TREND_MS_MAX 200U
@@ -19,76 +20,69 @@
 
 struct trend {
     struct read_job job; /* First. */
-    struct store *store;
+    struct report report;
     struct rpc_case *casebook;
     case_trend_done done;
     uint64_t now_ms;
-    uint64_t end_at_ms; /* Monotonic. */
 };
 
-/* False when the time is over. */
-static bool count_messages(struct trend *trend, struct record_query query, uint64_t *out)
+struct day_count {
+    const uint64_t *messages;
+    uint64_t since_ms;
+    struct rpc_case_day *days;
+};
+
+static void add_to_days(void *context, size_t word, const uint64_t times_ms[64])
 {
-    struct arena arena = {0};
-    int64_t sum = 0;
-    do {
-        int64_t count = 0;
-        trend->job.status =
-            store_count(trend->store, &arena, &query, &count, &query.before_sequence);
-        arena_release(&arena);
-        sum += count;
-        *out = sum < 0 ? 0 : (uint64_t)sum;
-        if (failed(trend->job.status) || clock_monotonic_ms() > trend->end_at_ms) {
-            return false;
+    const struct day_count *count = context;
+    for (uint64_t left = count->messages[word]; left != 0; left &= left - 1) {
+        uint64_t day = (times_ms[__builtin_ctzll(left)] - count->since_ms) / DAY_MS;
+        if (day < RPC_CASE_DAYS) {
+            count->days[day].messages++;
         }
-    } while (query.before_sequence != 0);
-    return true;
+    }
 }
 
-static void find_last(struct trend *trend, const struct record_query *query, uint64_t *out)
+/* Each day is 24 hours, and the last one ends now. */
+static void count_days(struct trend *trend, const struct index_key *key, struct rpc_case_day *days)
 {
     struct arena arena = {0};
-    struct codec_list found = {0};
-    uint64_t next;
-    trend->job.status = store_find(trend->store, &arena, query, 1, &found, &next);
-    if (!failed(trend->job.status) && found.count > 0) {
-        *out = ((const struct record_view *)found.items)[0].observed_at_ms;
-    }
-    arena_release(&arena);
+    struct day_count count = {.since_ms = trend->now_ms - RPC_CASE_DAYS * DAY_MS + 1, .days = days};
+    struct selection selection =
+        report_selection_begin(&trend->report, &arena, count.since_ms, trend->now_ms);
+    count.messages = selection_messages(&selection, key, 1);
+    selection_times(&selection, count.messages, &count, add_to_days);
+    report_selection_end(&trend->report, &selection);
 }
 
+/* False when the time is over, or after a failure. */
 static bool look_for(struct trend *trend, struct rpc_case_observable *observable)
 {
     enum record_key_kind kind = RECORD_KEY_SENDER;
     char room[RECORD_KEY_SIZE_MAX + 1];
-    struct record_query query = {.key_count = 1, .newest_only = true};
-    struct rpc_case_day *days = observable->days.items;
-    uint64_t total;
+    struct index_key key;
     if ((!record_key_kind_parse(observable->type, &kind) &&
          !slice_equal(observable->type, slice_of("email"))) ||
-        !record_key_normalise(kind, observable->value, room, &query.keys[0].value)) {
+        !record_key_normalise(kind, observable->value, room, &key.value)) {
         return true; /* Of a kind that no mail is found by. */
     }
-    query.keys[0].kind = kind;
-    if (!count_messages(trend, query, &total)) {
+    key.kind = kind;
+    struct arena arena = {0};
+    struct selection selection = report_selection_begin(&trend->report, &arena, 0, 0);
+    const uint64_t *messages = selection_messages(&selection, &key, 1);
+    const uint64_t total = selection_count(&selection, messages);
+    const struct record_position newest = selection_newest(&selection, messages);
+    report_selection_end(&trend->report, &selection);
+    if (total > 0) {
+        count_days(trend, &key, observable->days.items);
+    }
+    if (failed(trend->report.status)) {
         return false;
     }
-    for (size_t day = 0; day < RPC_CASE_DAYS && total > 0; day++) {
-        /* Both ends belong to a query: no message is of two days. */
-        query.since_ms = trend->now_ms - (RPC_CASE_DAYS - day) * DAY_MS + 1;
-        query.until_ms = query.since_ms + DAY_MS - 1;
-        if (!count_messages(trend, query, &days[day].messages)) {
-            return false;
-        }
-    }
-    query.since_ms = 0;
-    query.until_ms = 0;
-    if (total > 0) {
-        find_last(trend, &query, &observable->last_seen_ms);
-    }
     observable->messages = total;
+    observable->last_seen_ms = newest.time_ms;
     observable->days.count = RPC_CASE_DAYS;
-    return !failed(trend->job.status);
+    return true;
 }
 
 static void run(struct read_job *job)
@@ -96,10 +90,11 @@ static void run(struct read_job *job)
     struct trend *trend = (struct trend *)job;
     struct rpc_case_observable *observables = trend->casebook->observables.items;
     size_t i = 0;
-    trend->end_at_ms = clock_monotonic_ms() + TREND_MS_MAX;
+    trend->report.end_at_ms = clock_monotonic_ms() + TREND_MS_MAX;
     while (i < trend->casebook->observables.count && look_for(trend, &observables[i])) {
         i++;
     }
+    job->status = trend->report.status.code == STATUS_BUSY ? OK : trend->report.status;
 }
 
 /* Whatever was counted. */
@@ -137,7 +132,7 @@ void case_trend_begin(struct call *call, struct rpc_case *casebook, case_trend_d
     }
     *trend = (struct trend){
         .job = {.call = call, .run = run, .done = on_done},
-        .store = call->daemon->store,
+        .report.store = call->daemon->store,
         .casebook = casebook,
         .done = done,
         .now_ms = clock_now_ms(),

@@ -8,172 +8,312 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "merge/message_merge.h"
 
-#define SHARES_MS_MAX 1000
+/* Serial numbers that are looked at for the shares of appliances. */
+#define SERIALS_MAX 1000U
+
+/* ---- Selections ---- */
+
+static struct status fail_for_time(void)
+{
+    return fail(STATUS_BUSY,
+                "there is more mail than can be counted in %d s\n"
+                "Try again, which continues the work, or choose a shorter period.",
+                REPORT_MS_MAX / 1000);
+}
+
+bool report_goes_on(struct report *report)
+{
+    if (!failed(report->status) && clock_monotonic_ms() > report->end_at_ms) {
+        report->status = fail_for_time();
+    }
+    return !failed(report->status);
+}
+
+static bool has_time(void *context)
+{
+    const struct report *report = context;
+    return clock_monotonic_ms() <= report->end_at_ms;
+}
+
+/* Bodies that do not decode count as one message; a search reports them. */
+static bool is_same_message(struct slice earlier_body, struct slice later_body)
+{
+    struct arena arena = {0};
+    struct message_record earlier;
+    struct message_record later;
+    bool is_same =
+        failed(codec_decode(&message_record_codec, CODEC_SHORT, earlier_body, &arena, &earlier)) ||
+        failed(codec_decode(&message_record_codec, CODEC_SHORT, later_body, &arena, &later)) ||
+        message_continues(&earlier, &later);
+    arena_release(&arena);
+    return is_same;
+}
+
+struct selection report_selection_begin(struct report *report, struct arena *arena,
+                                        uint64_t since_ms, uint64_t until_ms)
+{
+    (void)report_goes_on(report);
+    struct selection selection = {.store = report->store,
+                                  .arena = arena,
+                                  .since_ms = since_ms,
+                                  .until_ms = until_ms,
+                                  .is_same_message = is_same_message,
+                                  .has_time = has_time,
+                                  .context = report,
+                                  .status = report->status};
+    selection_begin(&selection);
+    return selection;
+}
+
+void report_selection_end(struct report *report, struct selection *selection)
+{
+    if (!failed(report->status)) {
+        report->status =
+            selection->status.code == STATUS_BUSY ? fail_for_time() : selection->status;
+    }
+    arena_release(selection->arena);
+}
+
+static uint64_t *narrow(struct selection *selection, const uint64_t *set, enum record_key_kind kind,
+                        struct slice value)
+{
+    uint64_t *narrowed = selection_new_set(selection);
+    (void)selection_narrow(selection, set, &(struct index_key){.kind = kind, .value = value},
+                           narrowed);
+    return narrowed;
+}
+
+static bool is_web(const struct report_scope *scope)
+{
+    return slice_equal(scope->direction, slice_of(RECORD_DIRECTION_WEB));
+}
+
+uint64_t *report_messages(struct selection *selection, const struct report_scope *scope)
+{
+    const struct index_key keys[] = {
+        {.kind = RECORD_KEY_CLASS,
+         .value = scope->direction.size > 0 ? scope->direction : slice_of(RECORD_CLASS_MAIL)},
+        {.kind = RECORD_KEY_SERIAL, .value = scope->serial},
+    };
+    return selection_messages(selection, keys, scope->serial.size > 0 ? 2 : 1);
+}
+
+/* A web request has its class only together with its direction. */
+uint64_t *report_class(struct selection *selection, const struct report_scope *scope,
+                       const uint64_t *set, const char *class)
+{
+    char key[2 * RECORD_WORD_SIZE_MAX];
+    (void)snprintf(key, sizeof key, "%s%s", is_web(scope) ? RECORD_DIRECTION_WEB " " : "", class);
+    return narrow(selection, set, RECORD_KEY_CLASS, slice_of(key));
+}
+
+uint64_t *report_disposition(struct selection *selection, const uint64_t *set,
+                             enum message_disposition disposition)
+{
+    return narrow(selection, set, RECORD_KEY_DISPOSITION,
+                  slice_of(message_disposition_name(disposition)));
+}
 
 void report_add_key(struct record_query *query, enum record_key_kind kind, struct slice value)
 {
     query->keys[query->key_count++] = (struct index_key){.kind = kind, .value = value};
 }
 
-/* "mail", "incoming", "spam" or "incoming spam": each is one key. */
-static struct slice class_key(struct report *report, struct slice direction, const char *class)
-{
-    char text[RECORD_SERIAL_SIZE_MAX];
-    if (direction.size == 0 && class == NULL) {
-        return slice_of(RECORD_CLASS_MAIL);
-    }
-    (void)snprintf(text, sizeof text, "%.*s%s%s", SLICE_ARG(direction),
-                   direction.size > 0 && class != NULL ? " " : "", class != NULL ? class : "");
-    struct slice key = arena_copy(&report->arena, slice_of(text));
-    if (key.data == NULL && !failed(report->status)) {
-        report->status = fail(STATUS_NO_MEMORY, "make a report");
-    }
-    return key;
-}
-
-struct record_query report_query(struct report *report, const struct report_scope *scope,
-                                 const char *class)
-{
-    struct record_query query = {.since_ms = scope->from_ms,
-                                 .until_ms = scope->until_ms == 0 ? 0 : scope->until_ms - 1};
-    struct slice key = class_key(report, scope->direction, class);
-    if (key.size > 0) {
-        report_add_key(&query, RECORD_KEY_CLASS, key);
-    }
-    if (scope->serial.size > 0) {
-        report_add_key(&query, RECORD_KEY_SERIAL, scope->serial);
-    }
-    return query;
-}
-
-bool report_goes_on(struct report *report)
-{
-    if (!failed(report->status) && clock_monotonic_ms() > report->end_at_ms) {
-        report->status = fail(STATUS_BUSY,
-                              "there is more mail than can be counted in %d s\n"
-                              "Choose a shorter time.",
-                              REPORT_MS_MAX / 1000);
-    }
-    return !failed(report->status);
-}
-
 uint64_t report_count(struct report *report, const struct record_query *query)
 {
-    struct record_query rest = *query;
-    int64_t sum = 0;
-    bool more = true;
-    while (more && report_goes_on(report)) {
-        struct arena arena = {0};
-        int64_t count = 0;
-        report->status = store_count(report->store, &arena, &rest, &count, &rest.before_sequence);
-        arena_release(&arena);
-        sum += count;
-        more = !failed(report->status) && rest.before_sequence != 0;
-    }
-    return failed(report->status) || sum < 0 ? 0 : (uint64_t)sum;
+    struct arena arena = {0};
+    struct selection selection =
+        report_selection_begin(report, &arena, query->since_ms, query->until_ms);
+    uint64_t count =
+        selection_count(&selection, selection_messages(&selection, query->keys, query->key_count));
+    report_selection_end(report, &selection);
+    return count;
 }
 
-static uint64_t count_class(struct report *report, const struct report_scope *scope,
-                            const char *class)
+/* ---- Steps of time ---- */
+
+struct stepping {
+    /* All of one length, but for the last, which may be shorter. */
+    struct rpc_flow_step *steps;
+    size_t count;
+    uint64_t step_ms;
+    const uint64_t *messages;
+    const uint64_t *graymail;
+    const uint64_t *spam;
+    const uint64_t *refused;
+    const uint64_t *threat;
+    const uint64_t *threat_delivered;
+};
+
+static uint64_t count_bits(uint64_t word)
 {
-    const struct record_query query = report_query(report, scope, class);
-    return report_count(report, &query);
+    return word == 0 ? 0 : (uint64_t)__builtin_popcountll(word);
+}
+
+/* Each message has one class. */
+static void add_to_step(const struct stepping *stepping, size_t word, uint64_t bits,
+                        struct rpc_flow_step *step)
+{
+    step->clean += count_bits(bits & ~(stepping->graymail[word] | stepping->spam[word] |
+                                       stepping->refused[word] | stepping->threat[word]));
+    step->graymail += count_bits(bits & stepping->graymail[word]);
+    step->spam += count_bits(bits & stepping->spam[word]);
+    step->refused += count_bits(bits & stepping->refused[word]);
+    step->threat += count_bits(bits & stepping->threat[word]);
+    step->threat_delivered += count_bits(bits & stepping->threat_delivered[word]);
+}
+
+/* Most often the 64 messages of a word belong to one step. A message that was deleted meanwhile
+ * has the time 0, and belongs to none. */
+static void add_to_steps(void *context, size_t word, const uint64_t times_ms[64])
+{
+    const struct stepping *stepping = context;
+    const uint64_t from_ms = stepping->steps[0].at_ms;
+    uint64_t left = stepping->messages[word];
+    while (left != 0) {
+        const uint64_t index = (times_ms[__builtin_ctzll(left)] - from_ms) / stepping->step_ms;
+        const uint64_t at_ms = from_ms + index * stepping->step_ms;
+        uint64_t bits = 0;
+        for (unsigned bit = 0; bit < 64; bit++) {
+            bits |= (uint64_t)(times_ms[bit] - at_ms < stepping->step_ms) << bit;
+        }
+        if (index < stepping->count) {
+            add_to_step(stepping, word, bits & left, &stepping->steps[index]);
+        }
+        left &= ~bits;
+    }
+}
+
+/* The caller has set the steps and the messages. */
+static void count_steps(struct selection *selection, const struct report_scope *scope,
+                        struct stepping *stepping)
+{
+    stepping->graymail = report_class(selection, scope, stepping->messages, "graymail");
+    stepping->spam = report_class(selection, scope, stepping->messages, "spam");
+    stepping->refused = report_class(selection, scope, stepping->messages, "refused");
+    stepping->threat = report_class(selection, scope, stepping->messages, "threat");
+    stepping->threat_delivered = report_disposition(selection, stepping->threat, MESSAGE_DELIVERED);
+    selection_times(selection, stepping->messages, stepping, add_to_steps);
 }
 
 void report_step(struct report *report, const struct report_scope *scope,
                  struct rpc_flow_step *step)
 {
-    step->at_ms = scope->from_ms;
-    step->clean = count_class(report, scope, "clean");
-    step->graymail = count_class(report, scope, "graymail");
-    step->spam = count_class(report, scope, "spam");
-    step->refused = count_class(report, scope, "refused");
-    step->threat = count_class(report, scope, "threat");
-    if (step->threat > 0) {
-        struct record_query delivered = report_query(report, scope, "threat");
-        report_add_key(&delivered, RECORD_KEY_DISPOSITION, slice_of("delivered"));
-        step->threat_delivered = report_count(report, &delivered);
-    }
-}
-
-/* The newest clean message at or below a sequence; 0 if there is none. */
-static uint64_t find_clean(struct report *report, uint64_t sequence, uint64_t *observed_at_ms)
-{
     struct arena arena = {0};
-    struct codec_list found = {0};
-    uint64_t next = 0;
-    const struct record_query query = {
-        .keys = {{.kind = RECORD_KEY_CLASS, .value = slice_of("clean")}},
-        .key_count = 1,
-        .before_sequence = sequence + 1,
-    };
-    if (!failed(report->status)) {
-        report->status = store_find(report->store, &arena, &query, 1, &found, &next);
-    }
-    sequence = 0;
-    if (!failed(report->status) && found.count > 0) {
-        const struct record_view *view = found.items;
-        sequence = view->sequence;
-        *observed_at_ms = view->observed_at_ms;
-    }
-    arena_release(&arena);
-    return sequence;
+    struct selection selection =
+        report_selection_begin(report, &arena, scope->from_ms, scope->until_ms - 1);
+    struct stepping stepping = {.steps = step,
+                                .count = 1,
+                                .step_ms = scope->until_ms - scope->from_ms,
+                                .messages = report_messages(&selection, scope)};
+    *step = (struct rpc_flow_step){.at_ms = scope->from_ms};
+    count_steps(&selection, scope, &stepping);
+    report_selection_end(report, &selection);
 }
 
-/* Records of earlier releases have no class. All that have one came later, so the first is found by halves:
- * there is always some clean mail. */
-static uint64_t begins_at(struct report *report)
+/* ---- Appliances and directions ---- */
+
+static bool is_listed(const struct codec_list *appliances, struct slice serial)
 {
-    uint64_t at_ms = 0;
-    uint64_t none = 0; /* At or below it. */
-    uint64_t first = find_clean(report, UINT64_MAX - 1, &at_ms);
-    while (first > none + 1) {
-        uint64_t middle = none + (first - none) / 2;
-        uint64_t found = find_clean(report, middle, &at_ms);
-        none = found == 0 ? middle : none;
-        first = found == 0 ? first : found;
+    const struct rpc_flow_appliance *rows = appliances->items;
+    bool found = false;
+    for (size_t i = 0; i < appliances->count; i++) {
+        found = found || slice_equal(rows[i].serial, serial);
     }
-    return at_ms;
+    return found;
 }
 
-/* Of very much mail the shares are left out: direction and appliance are two keys, and take longer. */
-static void count_appliances(struct report *report, struct report_scope *scope,
-                             struct codec_list *appliances)
+/* The members come first. Other appliances follow until all messages are accounted for. */
+static void count_appliances(struct report *report, struct selection *selection,
+                             const uint64_t *messages, struct rpc_flow *out)
 {
+    struct codec_list *appliances = &out->appliances;
     struct rpc_flow_appliance *rows = appliances->items;
-    if (failed(report->status)) {
-        return;
+    struct index_key key = {.kind = RECORD_KEY_SERIAL};
+    uint64_t *share = selection_new_set(selection);
+    const uint64_t total = selection_count(selection, messages);
+    uint64_t listed = 0;
+    for (size_t i = 0; i < appliances->count; i++) {
+        key.value = rows[i].serial;
+        rows[i].messages = selection_narrow(selection, messages, &key, share);
+        listed += rows[i].messages;
     }
-    report->end_at_ms = clock_monotonic_ms() + SHARES_MS_MAX;
-    for (size_t i = 0; i < appliances->count && !failed(report->status); i++) {
-        scope->serial = rows[i].serial;
-        rows[i].messages = count_class(report, scope, NULL);
+    const struct codec_list serials = selection_serials(selection, SERIALS_MAX);
+    for (size_t i = 0; i < serials.count && listed < total && has_time(report); i++) {
+        key.value = ((const struct slice *)serials.items)[i];
+        uint64_t count = appliances->count == RPC_MEMBERS_MAX || is_listed(appliances, key.value)
+                             ? 0
+                             : selection_narrow(selection, messages, &key, share);
+        struct slice serial = count > 0 ? arena_copy(&report->arena, key.value) : (struct slice){0};
+        if (serial.data != NULL) {
+            rows[appliances->count++] =
+                (struct rpc_flow_appliance){.serial = serial, .messages = count};
+            listed += count;
+        }
     }
-    if (report->status.code == STATUS_BUSY) {
-        report->status = OK;
-        appliances->count = 0;
+    out->other_appliances = listed < total ? total - listed : 0;
+}
+
+/* Returns the set of the scope's messages. */
+static const uint64_t *split_by_direction(struct selection *selection,
+                                          const struct report_scope *scope, struct rpc_flow *out)
+{
+    if (is_web(scope)) {
+        return report_messages(selection, scope);
     }
+    const struct report_scope any = {.serial = scope->serial};
+    const uint64_t *mail = report_messages(selection, &any);
+    const uint64_t *incoming = narrow(selection, mail, RECORD_KEY_CLASS, slice_of("incoming"));
+    const uint64_t *outgoing = narrow(selection, mail, RECORD_KEY_CLASS, slice_of("outgoing"));
+    out->unknown_direction = selection_count(selection, mail) -
+                             selection_count(selection, incoming) -
+                             selection_count(selection, outgoing);
+    if (slice_equal(scope->direction, slice_of("incoming"))) {
+        return incoming;
+    }
+    return scope->direction.size == 0 ? mail
+                                      : narrow(selection, mail, RECORD_KEY_CLASS, scope->direction);
+}
+
+/* Records of release 0.1.0 have no class until they have been indexed again. */
+static uint64_t find_beginning(struct report *report)
+{
+    const struct index_key mail = {.kind = RECORD_KEY_CLASS, .value = slice_of(RECORD_CLASS_MAIL)};
+    struct arena arena = {0};
+    struct selection selection = {
+        .store = report->store, .arena = &arena, .status = report->status};
+    selection_begin(&selection);
+    uint64_t oldest_ms = selection_oldest_ms(&selection, &mail);
+    report_selection_end(report, &selection);
+    return oldest_ms;
 }
 
 void report_flow(struct report *report, const struct rpc_flow_query *asked, struct rpc_flow *out)
 {
-    uint64_t span_ms =
-        slice_equal(asked->step, slice_of("day")) ? 24 * REPORT_HOUR_MS : REPORT_HOUR_MS;
-    uint64_t count = (asked->until_ms - asked->from_ms + span_ms - 1) / span_ms;
-    struct rpc_flow_step *steps = arena_alloc(&report->arena, count, sizeof *steps);
-    struct report_scope scope = {.serial = asked->serial, .direction = asked->direction};
-    if (steps == NULL) {
+    const struct report_scope scope = {.serial = asked->serial, .direction = asked->direction};
+    struct stepping stepping = {.step_ms = slice_equal(asked->step, slice_of("day"))
+                                               ? 24 * REPORT_HOUR_MS
+                                               : REPORT_HOUR_MS};
+    stepping.count = (asked->until_ms - asked->from_ms + stepping.step_ms - 1) / stepping.step_ms;
+    stepping.steps = arena_alloc(&report->arena, stepping.count, sizeof *stepping.steps);
+    if (stepping.steps == NULL) {
         report->status = fail(STATUS_NO_MEMORY, "make a report");
         return;
     }
-    for (uint64_t i = 0; i < count && !failed(report->status); i++) {
-        scope.from_ms = asked->from_ms + i * span_ms;
-        scope.until_ms = i + 1 == count ? asked->until_ms : scope.from_ms + span_ms;
-        report_step(report, &scope, &steps[i]);
+    for (size_t i = 0; i < stepping.count; i++) {
+        stepping.steps[i].at_ms = asked->from_ms + i * stepping.step_ms;
     }
-    out->steps = (struct codec_list){.items = steps, .count = count};
-    scope.from_ms = asked->from_ms;
-    count_appliances(report, &scope, &out->appliances);
-    out->begins_ms = begins_at(report);
+    out->steps = (struct codec_list){.items = stepping.steps, .count = stepping.count};
+    struct arena arena = {0};
+    struct selection selection =
+        report_selection_begin(report, &arena, asked->from_ms, asked->until_ms - 1);
+    stepping.messages = split_by_direction(&selection, &scope, out);
+    count_steps(&selection, &scope, &stepping);
+    if (asked->serial.size == 0) {
+        count_appliances(report, &selection, stepping.messages, out);
+    }
+    report_selection_end(report, &selection);
+    out->begins_ms = find_beginning(report);
 }

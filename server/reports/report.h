@@ -1,7 +1,7 @@
 /*
- * Counting messages for reports, by the search index and on a worker thread. A report keeps no numbers of its
- * own: each is the count of a search, with the same keys and window of time, so that it opens as many
- * messages as it says.
+ * Counting messages for reports, on a worker thread. A report keeps no numbers of its own: each is
+ * the size of a set of messages (store/selection.h) with the keys and the window of time of a
+ * search, so that it opens as many messages as it says.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -10,7 +10,7 @@
 
 #include "protocol/mail_report.h"
 #include "protocol/record.h"
-#include "store/store.h"
+#include "store/selection.h"
 
 #define REPORT_HOUR_MS UINT64_C(3600000)
 /* A report that takes longer fails and says so, and the thread is free for others. */
@@ -32,23 +32,35 @@ struct report_scope {
     uint64_t until_ms; /* Before it. */
 };
 
-/* All messages of the scope, or those of one record_class(). */
-struct record_query report_query(struct report *report, const struct report_scope *scope,
-                                 const char *class);
-
-/* And with this key. The value is borrowed. */
-void report_add_key(struct record_query *query, enum record_key_kind kind, struct slice value);
-
-uint64_t report_count(struct report *report, const struct record_query *query);
-
 /* False once the report has failed, or its time is up, which is a failure. */
 bool report_goes_on(struct report *report);
+
+/* Begin a selection with the report's time limit; both times are included, 0 is no bound. Its sets
+ * lie in `arena`. Ending it releases that arena, and makes its failure the report's. */
+struct selection report_selection_begin(struct report *report, struct arena *arena,
+                                        uint64_t since_ms, uint64_t until_ms);
+void report_selection_end(struct report *report, struct selection *selection);
+
+/* A new set of the scope's messages, in a selection of its window. */
+uint64_t *report_messages(struct selection *selection, const struct report_scope *scope);
+
+/* A new set of those in `set` that have this record_class(), or this disposition. */
+uint64_t *report_class(struct selection *selection, const struct report_scope *scope,
+                       const uint64_t *set, const char *class);
+uint64_t *report_disposition(struct selection *selection, const uint64_t *set,
+                             enum message_disposition disposition);
+
+/* The value is borrowed. */
+void report_add_key(struct record_query *query, enum record_key_kind kind, struct slice value);
+
+/* The messages in the query's window that have all its keys. Nothing else of the query counts. */
+uint64_t report_count(struct report *report, const struct record_query *query);
 
 /* The messages of the scope by class. */
 void report_step(struct report *report, const struct report_scope *scope,
                  struct rpc_flow_step *step);
 
-/* `out` has the members in `appliances`; what they sent is filled in. */
+/* `out` has the members in `appliances`. Their shares are filled in, and other appliances added. */
 void report_flow(struct report *report, const struct rpc_flow_query *asked, struct rpc_flow *out);
 
 /* In report_top.c. */

@@ -42,7 +42,11 @@ static void count_hour(struct round *round, struct reporter_hour *hour)
     struct report *report = &round->report;
     struct report_scope scope = {.from_ms = hour->from_ms,
                                  .until_ms = hour->from_ms + REPORT_HOUR_MS};
-    const struct record_query all = report_query(report, &scope, NULL);
+    const struct record_query all = {
+        .keys = {{.kind = RECORD_KEY_CLASS, .value = slice_of(RECORD_CLASS_MAIL)}},
+        .key_count = 1,
+        .since_ms = scope.from_ms,
+        .until_ms = scope.until_ms - 1};
     uint64_t before = hour->messages;
     hour->messages = report_count(report, &all);
     if (hour->messages == 0 || hour->messages != before) {

@@ -148,6 +148,19 @@ struct slice record_identity(uint64_t kind, struct slice serial, struct slice id
     return (struct slice){.data = storage, .size = (size_t)(at + 8 - storage)};
 }
 
+struct slice record_identity_next_serial(struct slice identity, struct slice *serial,
+                                         uint8_t storage[RECORD_IDENTITY_SIZE_MAX])
+{
+    _Static_assert(STORE_RECORD_ID_SIZE_MAX < UINT8_MAX, "no id has the size that ends the key");
+    const uint8_t *bytes = identity.data;
+    if (identity.size < 2 || bytes[1] > STORE_SERIAL_SIZE_MAX || identity.size < 2U + bytes[1]) {
+        return (struct slice){0};
+    }
+    *serial = (struct slice){.data = bytes + 2, .size = bytes[1]};
+    *append(storage, (struct slice){.data = bytes, .size = 2 + serial->size}) = UINT8_MAX;
+    return (struct slice){.data = storage, .size = 3 + serial->size};
+}
+
 bool record_is_message(struct slice identity, struct slice other)
 {
     return identity.size == other.size &&
@@ -185,10 +198,8 @@ size_t record_revisions(struct txn *txn, const struct record_row *row, uint64_t 
     return count;
 }
 
-uint64_t record_current(struct txn *txn, const struct record_row *row, uint64_t below)
+uint64_t record_current_of(struct txn *txn, const uint64_t *sequences, size_t count)
 {
-    uint64_t sequences[RECORD_REVISIONS_MAX];
-    size_t count = record_revisions(txn, row, below, sequences);
     uint64_t current = count == 0 ? 0 : sequences[count - 1];
     for (size_t i = 0; i < count; i++) {
         struct record_row other;
@@ -200,30 +211,36 @@ uint64_t record_current(struct txn *txn, const struct record_row *row, uint64_t 
     return current;
 }
 
-bool record_any_moved(struct txn *txn, const struct record_row *row)
+uint64_t record_current(struct txn *txn, const struct record_row *row, uint64_t below)
 {
     uint64_t sequences[RECORD_REVISIONS_MAX];
-    size_t count = record_revisions(txn, row, UINT64_MAX, sequences);
-    for (size_t i = 0; i < count; i++) {
-        struct record_row other;
-        if (record_row_get(txn, sequences[i], &other) && (other.flags & RECORD_FLAG_MOVED) != 0) {
-            return true;
-        }
-    }
-    return false;
+    size_t count = record_revisions(txn, row, below, sequences);
+    return record_current_of(txn, sequences, count);
 }
 
-bool record_row_get(struct txn *txn, uint64_t sequence, struct record_row *out)
+static bool parse_stored(struct txn *txn, uint64_t sequence, struct slice stored,
+                         struct record_row *out)
 {
-    uint64_t key;
-    struct slice stored;
-    if (!txn_get(txn, TABLE_RECORD, u64_key(sequence, &key), &stored)) {
-        return false;
-    }
     if (!record_row_parse(stored, out)) {
         txn_fail(txn,
                  fail(STATUS_CORRUPT, "record %llu does not parse", (unsigned long long)sequence));
         return false;
     }
     return true;
+}
+
+bool record_row_get(struct txn *txn, uint64_t sequence, struct record_row *out)
+{
+    uint64_t key;
+    struct slice stored;
+    return txn_get(txn, TABLE_RECORD, u64_key(sequence, &key), &stored) &&
+           parse_stored(txn, sequence, stored, out);
+}
+
+bool record_row_seek(struct scan *scan, uint64_t sequence, struct record_row *out)
+{
+    uint64_t key;
+    return scan_seek(scan, u64_key(sequence, &key)) &&
+           u64_of_key(scan->txn, scan->key) == sequence &&
+           parse_stored(scan->txn, sequence, scan->value, out);
 }

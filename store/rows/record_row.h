@@ -64,6 +64,11 @@ void record_row_flag(struct buffer *packed, unsigned flags);
 struct slice record_identity(uint64_t kind, struct slice serial, struct slice id, uint64_t revision,
                              uint8_t storage[RECORD_IDENTITY_SIZE_MAX]);
 
+/* Of an identity as a key: its serial, and a key that lies between the identities of that kind and
+ * serial and the next ones. Empty if the bytes are no identity. */
+struct slice record_identity_next_serial(struct slice identity, struct slice *serial,
+                                         uint8_t storage[RECORD_IDENTITY_SIZE_MAX]);
+
 /* Are these two identities, as keys, of the same message? Only their revisions differ. */
 bool record_is_message(struct slice identity, struct slice other);
 
@@ -78,13 +83,16 @@ size_t record_revisions(struct txn *txn, const struct record_row *row, uint64_t 
  * 0 if there is none. */
 uint64_t record_current(struct txn *txn, const struct record_row *row, uint64_t below);
 
-/* Does a record of this row's message have RECORD_FLAG_MOVED? */
-bool record_any_moved(struct txn *txn, const struct record_row *row);
+/* The same among these sequences, which are in the order of their revisions. */
+uint64_t record_current_of(struct txn *txn, const uint64_t *sequences, size_t count);
 
 /* See STORE_KEY_KIND_BARE_MAX. */
 bool record_row_is_bare(const struct record_row *row);
 
 /* Read the record of this sequence; false if there is none. STATUS_CORRUPT is latched. */
 bool record_row_get(struct txn *txn, uint64_t sequence, struct record_row *out);
+
+/* The same with a scan of the record table, which finds a neighbour of its last row faster. */
+bool record_row_seek(struct scan *scan, uint64_t sequence, struct record_row *out);
 
 #endif

@@ -113,8 +113,15 @@ uint64_t search_hash(const struct search_state *state, const struct index_key *k
            HASH_SHIFT;
 }
 
-uint64_t search_cell(const struct search_state *state, enum search_axis axis, unsigned level,
-                     uint64_t at)
+/* A successor is also listed under the smallest cell that holds it and the record that it replaced,
+ * on each axis where they differ. Only release 0.2.0 reads these entries, but all replicas must
+ * have the same rows. */
+enum search_axis { SEARCH_AXIS_SEQUENCE, SEARCH_AXIS_TIME };
+#define SEARCH_CELL_LEVELS 4U
+
+/* The hash of the cell of this level around a sequence or a time. The last level has one cell. */
+static uint64_t search_cell(const struct search_state *state, enum search_axis axis, unsigned level,
+                            uint64_t at)
 {
     static const unsigned bits[][SEARCH_CELL_LEVELS - 1] = {
         [SEARCH_AXIS_SEQUENCE] = {10, 15, 20},

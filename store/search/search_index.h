@@ -68,7 +68,7 @@ static inline uint64_t search_run_mark(const struct search_state *state)
 bool search_state_get(struct txn *txn, struct search_state *out);
 
 /* 40 bits. Each key has a second hash: under it stand the records that came to replace one with this key,
- * so that counting revisions of a message once is a subtraction, too. */
+ * so that a count finds the replaced records without reading the others. */
 uint64_t search_hash(const struct search_state *state, const struct index_key *key, bool replaced);
 
 /* After the record of this sequence was appended. */
@@ -110,18 +110,6 @@ uint64_t search_replaced(struct txn *txn, uint64_t sequence, const struct record
 
 /* The index lists bare records under this key. No record has a key of kind 0. */
 #define SEARCH_KEY_BARE ((struct index_key){.value = {"bare", 4}})
-
-/*
- * A count subtracts a replaced record at the sequence and time of its successor. That is wrong if an edge of the
- * count lies between the two. So the successor is also listed under the smallest cell that holds both, on each
- * axis where they differ, and a count checks the few that are listed in the cells around its edges.
- */
-enum search_axis { SEARCH_AXIS_SEQUENCE, SEARCH_AXIS_TIME };
-#define SEARCH_CELL_LEVELS 4U /* The last has one cell. */
-
-/* The hash of the cell of this level around a sequence or a time. */
-uint64_t search_cell(const struct search_state *state, enum search_axis axis, unsigned level,
-                     uint64_t at);
 
 /* Runs of a level when `indexed` sequences are: those that are begun, and of them those that are whole. */
 struct run_extent {

@@ -94,15 +94,6 @@ bool run_last(struct scan *scan, uint64_t run, struct run_page *out)
     return found && read_page(scan, run, out);
 }
 
-uint64_t run_rank(struct scan *scan, uint64_t run, uint64_t entry)
-{
-    struct run_page page;
-    if (run_seek(scan, run, entry, &page)) {
-        return page.before + numbers_below(&page.entries, entry);
-    }
-    return run_last(scan, run, &page) ? page.before + page.entries.count : 0;
-}
-
 /* ---- Sections ---- */
 
 /* Each begins with the last entry of the one before it, so any two neighbours share a section. */

@@ -8,7 +8,7 @@
  *
  *     row    entries of the run before this row 4, 16 checksums of 4, then the row's own entries, packed (search_row.h)
  *
- * The count before each row makes counting a subtraction. Each checksum covers a sixteenth of the entries: a
+ * The count before each row shows when a row is missing. Each checksum covers a sixteenth of the entries: a
  * search that finds nothing in a run verifies only the section that says so.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -77,9 +77,6 @@ struct run_sifting {
 
 /* Rule out the runs whose pages certainly lack the hash. What is damaged is uncertain. */
 void run_sift(struct scan *scan, struct run_sifting *sifting);
-
-/* Entries of the run below this one. Only differences mean something: what was merged counts, or not. */
-uint64_t run_rank(struct scan *scan, uint64_t run, uint64_t entry);
 
 /* Sort entries, and let those that are there twice stand once: two keys of a record may be the same, or share
  * a hash. False when memory runs out. */

@@ -96,10 +96,15 @@ uint64_t search_time_pass(struct search_time *time, uint64_t sequence)
     return sequence;
 }
 
-static bool read_times(struct search_time *time, uint64_t sequence)
+bool search_time_block(struct search_time *time, uint64_t sequence)
 {
+    const uint64_t first = (sequence - 1) / TIME_BLOCK * TIME_BLOCK + 1;
     struct slice stored;
     uint64_t key;
+    if (time->block == first) {
+        return true;
+    }
+    time->block = 0;
     if (!txn_get(time->txn, TABLE_SEARCH, times_key(sequence, &key), &stored)) {
         return false;
     }
@@ -107,27 +112,27 @@ static bool read_times(struct search_time *time, uint64_t sequence)
         txn_fail(time->txn, fail(STATUS_CORRUPT, "times of the search index do not parse"));
         return false;
     }
+    time->block = first;
     return true;
 }
 
-bool search_time_fits(struct search_time *time, uint64_t sequence)
+uint64_t search_time_skip(struct search_time *time, uint64_t sequence)
 {
-    uint64_t first = (sequence - 1) / TIME_BLOCK * TIME_BLOCK + 1;
-    if (sequence <= time->txn->head->export.trimmed ||
-        (time->since_ms == 0 && time->until_ms == 0)) {
-        return true;
+    const uint64_t trimmed = time->txn->head->export.trimmed;
+    /* One row instead of 256, wherever the window has no edge. */
+    struct time_pair pair;
+    if (sequence <= trimmed || (time->since_ms == 0 && time->until_ms == 0) ||
+        (search_time_span(time, sequence, &pair) &&
+         search_time_holds(time, pair.lowest_ms, pair.highest_ms)) ||
+        !search_time_block(time, sequence)) {
+        return sequence;
     }
-    if (time->block != first) {
-        struct time_pair pair; /* One row instead of 256, wherever the window has no edge. */
-        if (search_time_span(time, sequence, &pair) &&
-            search_time_holds(time, pair.lowest_ms, pair.highest_ms)) {
-            return true;
+    const uint64_t floor = time->block - 1 > trimmed ? time->block - 1 : trimmed;
+    for (; sequence > floor; sequence--) {
+        uint64_t time_ms = numbers_get(&time->times, (size_t)(sequence - time->block));
+        if (search_time_touches(time, time_ms, time_ms)) {
+            break;
         }
-        if (!read_times(time, sequence)) {
-            return true;
-        }
-        time->block = first;
     }
-    uint64_t time_ms = numbers_get(&time->times, (size_t)(sequence - first));
-    return search_time_touches(time, time_ms, time_ms);
+    return sequence;
 }

@@ -43,7 +43,11 @@ bool search_time_span(struct search_time *time, uint64_t sequence, struct time_p
 /* Go down, past the sequences of which is known that none lies in the window. */
 uint64_t search_time_pass(struct search_time *time, uint64_t sequence);
 
-/* False if it is known that this one lies outside the window. */
-bool search_time_fits(struct search_time *time, uint64_t sequence);
+/* Make `times` those of the 256 sequences that this one is among; false if they are not kept. */
+bool search_time_block(struct search_time *time, uint64_t sequence);
+
+/* This sequence if it may lie in the window. Otherwise the next lower one that may, but it goes
+ * down at most to the end of the 256 before. */
+uint64_t search_time_skip(struct search_time *time, uint64_t sequence);
 
 #endif

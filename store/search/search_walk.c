@@ -5,8 +5,6 @@
  */
 #include "search_walk.h"
 
-#include "key_memo.h"
-
 #define STRIDE 16U /* Entries that a trail skips at once within a page. */
 
 static void open_trail(struct search_walk *walk, struct trail *trail, uint64_t hash)
@@ -16,29 +14,27 @@ static void open_trail(struct search_walk *walk, struct trail *trail, uint64_t h
 }
 
 static void open_stand_ins(struct search_walk *walk, const struct search_state *state,
-                           const struct record_query *query, size_t key, bool replaced)
+                           const struct record_query *query, size_t key)
 {
     struct stand_ins *out = &walk->stand_ins[key];
     const struct index_key overflow = {.kind = query->keys[key].kind,
                                        .value = slice_of(STORE_KEY_OVERFLOW)};
     const struct index_key older = {.kind = overflow.kind, .value = query->older[key]};
     if (query->loose[key]) {
-        open_trail(walk, &out->trails[out->count++], search_hash(state, &overflow, replaced));
-        open_trail(walk, &out->trails[out->count++],
-                   search_hash(state, &SEARCH_KEY_BARE, replaced));
+        open_trail(walk, &out->trails[out->count++], search_hash(state, &overflow, false));
+        open_trail(walk, &out->trails[out->count++], search_hash(state, &SEARCH_KEY_BARE, false));
     }
     if (older.value.size == 0 || state->phase >= REKEY_CLEARING) {
         return;
     }
     out->all_outdated = slice_equal(older.value, overflow.value);
     if (!out->all_outdated) {
-        open_trail(walk, &out->trails[out->count++], search_hash(state, &older, replaced));
+        open_trail(walk, &out->trails[out->count++], search_hash(state, &older, false));
     }
 }
 
 void search_walk_open(struct search_walk *walk, struct txn *txn, struct run_filters *filters,
-                      const struct search_state *state, const struct record_query *query,
-                      bool replaced)
+                      const struct search_state *state, const struct record_query *query)
 {
     *walk = (struct search_walk){
         .txn = txn,
@@ -49,28 +45,9 @@ void search_walk_open(struct search_walk *walk, struct txn *txn, struct run_filt
         .outdated_last = state->phase == REKEY_NOT_BEGUN ? UINT64_MAX : state->outdated_last,
     };
     for (size_t i = 0; i < query->key_count; i++) {
-        open_trail(walk, &walk->trails[i], search_hash(state, &query->keys[i], replaced));
-        open_stand_ins(walk, state, query, i, replaced);
+        open_trail(walk, &walk->trails[i], search_hash(state, &query->keys[i], false));
+        open_stand_ins(walk, state, query, i);
     }
-}
-
-void search_walk_remember(struct search_walk *walk, const struct search_state *state,
-                          const struct record_query *query)
-{
-    for (size_t i = 0; i < query->key_count; i++) {
-        if (query->keys[i].kind < 64 && (query->memo->kinds >> query->keys[i].kind & 1U) != 0) {
-            walk->trails[i].memo =
-                key_memo_of(query->memo, walk->trails[i].hash, walk->txn->head->export.trimmed,
-                            state->unindexed - 1);
-        }
-    }
-}
-
-void search_walk_narrow(struct search_walk *walk, uint64_t hash)
-{
-    /* It goes first: most often nothing is listed under it. */
-    open_trail(walk, &walk->trails[walk->trail_count++], walk->trails[0].hash);
-    walk->trails[0].hash = hash;
 }
 
 void search_walk_close(struct search_walk *walk)
@@ -234,43 +211,6 @@ static uint64_t follow_loosely(struct search_walk *walk, size_t key, uint64_t se
     return highest;
 }
 
-/* The span's sequences are those above `below`. A trail of its own reads them, for none can go back. */
-static void fill_span(struct search_walk *walk, uint64_t hash, struct memo_span *span,
-                      uint64_t below, uint64_t *effort)
-{
-    struct trail trail;
-    open_trail(walk, &trail, hash);
-    for (uint64_t at = follow(walk, &trail, below + MEMO_SPAN); at > below;
-         at = follow(walk, &trail, at - 1)) {
-        memo_span_add(span, at);
-        *effort -= *effort > 0;
-    }
-    scan_close(&trail.scan);
-    span->is_filled = !failed(walk->txn->status);
-}
-
-/* The same as follow(), by the trail's memo where it has one. */
-static uint64_t recall(struct search_walk *walk, struct trail *trail, uint64_t sequence,
-                       uint64_t *effort)
-{
-    while (trail->memo != NULL && sequence > 0) {
-        struct memo_span *span = key_memo_span(trail->memo, walk->txn, sequence);
-        uint64_t below = (sequence - 1) / MEMO_SPAN * MEMO_SPAN;
-        if (span == NULL) {
-            break;
-        }
-        if (!span->is_filled) {
-            fill_span(walk, trail->hash, span, below, effort);
-        }
-        uint64_t found = memo_span_find(span, sequence);
-        if (found != 0) {
-            return found;
-        }
-        sequence = below;
-    }
-    return follow(walk, trail, sequence);
-}
-
 /* ---- All of them ---- */
 
 bool search_walk_next(struct search_walk *walk, uint64_t *sequence, uint64_t *effort)
@@ -283,7 +223,7 @@ bool search_walk_next(struct search_walk *walk, uint64_t *sequence, uint64_t *ef
         (*effort)--;
         bool is_loose = walk->stand_ins[i].count > 0 || walk->stand_ins[i].all_outdated;
         uint64_t found = is_loose ? follow_loosely(walk, i, *sequence)
-                                  : recall(walk, &walk->trails[i], *sequence, effort);
+                                  : follow(walk, &walk->trails[i], *sequence);
         agreed = found == *sequence ? agreed + 1 : 1;
         *sequence = found;
         if (found <= walk->floor) {
@@ -291,28 +231,4 @@ bool search_walk_next(struct search_walk *walk, uint64_t *sequence, uint64_t *ef
         }
     }
     return true;
-}
-
-/* ---- Counting ---- */
-
-uint64_t search_walk_count(struct search_walk *walk, uint64_t first, uint64_t last)
-{
-    struct trail *trail = &walk->trails[0];
-    uint64_t count = 0;
-    for (size_t i = 0; i < walk->stretches.count && !failed(walk->txn->status); i++) {
-        const struct stretch *stretch = &walk->stretches.items[i];
-        uint64_t from = first > stretch->first_sequence ? first : stretch->first_sequence;
-        uint64_t to = last < stretch->last_sequence ? last : stretch->last_sequence;
-        if (from > to) {
-            continue;
-        }
-        uint64_t low = run_entry(trail->hash, from);
-        uint64_t high = run_entry(trail->hash, to) + 1;
-        low = low < stretch->from ? stretch->from : low;
-        if (low < high && low < stretch->end) {
-            count += run_rank(&trail->scan, stretch->run, high) -
-                     run_rank(&trail->scan, stretch->run, low);
-        }
-    }
-    return count;
 }

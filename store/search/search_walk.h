@@ -23,7 +23,6 @@ struct trail {
     size_t sifted; /* From this stretch up to `sifted_end`, `lacking` is what sifting said. */
     size_t sifted_end;
     unsigned lacking;
-    struct key_memo *memo; /* May be NULL. */
 };
 
 /* What lists the records that may fit a key without having it. */
@@ -38,35 +37,23 @@ struct search_walk {
     struct txn *txn;
     struct run_filters *filters; /* May be NULL. */
     struct stretches stretches;
-    struct trail trails[STORE_QUERY_KEYS_MAX + 1];
+    struct trail trails[STORE_QUERY_KEYS_MAX];
     size_t trail_count;
-    uint64_t floor; /* The walk stops at or below this sequence. The caller may lower it. */
-    struct stand_ins stand_ins[STORE_QUERY_KEYS_MAX + 1];
+    uint64_t floor; /* The walk stops at or below this sequence. The caller may raise it. */
+    struct stand_ins stand_ins[STORE_QUERY_KEYS_MAX];
     /* The sequences whose new keys the runs lack: above the first, up to the second. */
     uint64_t outdated_above;
     uint64_t outdated_last;
 };
 
-/* Begin to walk; with `replaced`, over the records that replaced one that had these keys. The walk holds
- * cursors until it is closed. */
+/* Begin to walk. The walk holds cursors until it is closed. */
 void search_walk_open(struct search_walk *walk, struct txn *txn, struct run_filters *filters,
-                      const struct search_state *state, const struct record_query *query,
-                      bool replaced);
+                      const struct search_state *state, const struct record_query *query);
 void search_walk_close(struct search_walk *walk);
-
-/* Before the first step: use and fill the query's memo. Not with search_walk_narrow(), and no key may be loose. */
-void search_walk_remember(struct search_walk *walk, const struct search_state *state,
-                          const struct record_query *query);
-
-/* Once, before the first step: only sequences that are listed under this hash, too. No key may be loose. */
-void search_walk_narrow(struct search_walk *walk, uint64_t hash);
 
 /* Go down to the highest sequence at or below `*sequence` that has all keys; it falls from call to call.
  * Each move of a trail takes 1 from `*effort`. False, with `*sequence` where to go on, when that is used up;
  * false, with at most the floor, when there is none. */
 bool search_walk_next(struct search_walk *walk, uint64_t *sequence, uint64_t *effort);
-
-/* How many sequences from `first` to `last` have the only key; none of them is trimmed. */
-uint64_t search_walk_count(struct search_walk *walk, uint64_t first, uint64_t last);
 
 #endif

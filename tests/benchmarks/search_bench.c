@@ -23,6 +23,7 @@
 #include <time.h>
 
 #include "sqlite_rival.h"
+#include "store/selection.h"
 #include "store/store.h"
 
 #define BODY_SIZE 300
@@ -262,16 +263,18 @@ static void count_one(struct store *store, uint64_t kind, const char *value, uin
 {
     for (uint64_t i = 0; i < COUNTS; i++) {
         struct arena arena = {0};
-        int64_t count;
         uint64_t span = (uint64_t)((double)there / (double)total * MONTH_MS);
-        struct record_query query = {
-            .keys = {{.kind = kind, .value = slice_of(value)}},
-            .key_count = 1,
+        const struct index_key key = {.kind = kind, .value = slice_of(value)};
+        struct selection selection = {
+            .store = store,
+            .arena = &arena,
             .since_ms = BEGAN_MS + span / 20,
             .until_ms = BEGAN_MS + span - span / 20 + i,
         };
         struct watch watch = start();
-        must(store_count(store, &arena, &query, &count, &query.before_sequence));
+        selection_begin(&selection);
+        (void)selection_count(&selection, selection_messages(&selection, &key, 1));
+        must(selection.status);
         stop(times, watch);
         arena_release(&arena);
     }

@@ -160,9 +160,8 @@ static void read_cases(struct store *store, struct arena *arena)
     }
 }
 
-/* As other threads search and count, but in the open transaction. */
-static void find(struct store *store, struct arena *arena, const struct record_query *query,
-                 bool count)
+/* As other threads search, but in the open transaction. */
+static void find(struct store *store, struct arena *arena, const struct record_query *query)
 {
     struct txn txn;
     struct codec_list list;
@@ -171,14 +170,12 @@ static void find(struct store *store, struct arena *arena, const struct record_q
         .filters = &store->filters,
         .query = query,
         .effort = FINDING_EFFORT,
-        .wanted = count ? SIZE_MAX : PAGE,
-        .out = count ? NULL : &list,
+        .wanted = PAGE,
+        .out = &list,
     };
     reader_begin(&txn, store, arena);
     (void)run_filters_step(&store->filters, &txn, RUN_FILTERS_SIZE_MAX);
-    if (count) {
-        count_records(&finding);
-    } else if (page_begin(&txn, PAGE, sizeof(struct record_view), &list)) {
+    if (page_begin(&txn, PAGE, sizeof(struct record_view), &list)) {
         find_records(&finding);
         fuzz_must(list.count <= PAGE, "a page is limited");
     }
@@ -206,10 +203,7 @@ static void read_records(struct store *store, struct arena *arena)
     struct codec_list list;
     struct export_view export;
     for (size_t i = 0; i < sizeof queries / sizeof queries[0]; i++) {
-        find(store, arena, &queries[i], false);
-        if (queries[i].key_count > 0) { /* Else every record is read. */
-            find(store, arena, &queries[i], true);
-        }
+        find(store, arena, &queries[i]);
     }
     check(store_export(store, arena, &export));
     struct status status = store_outbox(store, arena, 0, PAGE, 65536, &list);

@@ -38,7 +38,7 @@ def make_records(serials):
         domain = f"d{int(chance.expovariate(0.3))}.example"
         record = {"serial": chance.choice(serials), "mid": mid, "revision": 2, "start_ms": start, "last_ms": start,
                   "disposition": disposition, "verdicts": verdicts,
-                  "direction": chance.choice(["incoming", "outgoing"]),
+                  "direction": chance.choice(["incoming", "incoming", "outgoing", ""]),
                   "sender": f"ann@{domain}", "recipients": [f"u{mid % 7}@example.com"], "recipient_count": 1,
                   "observables": [{"type": "domain", "value": domain}]}
         if mid % 10 == 0 and kind != "refused":  # What was accepted is not refused later.
@@ -72,11 +72,14 @@ def flow(node, mail, serials):
                     check(row[kind] == counted[kind], f"{scope} {row}: {kind} is {counted[kind]}")
                 delivered = sum(kind == "threat" and record["disposition"] == "delivered" for kind, record in there)
                 check(row["threat_delivered"] == delivered, f"{scope} {row}: {delivered} delivered")
-            check(told["begins_ms"] in {record["start_ms"] for _, record in mail}, f"it begins at {told['begins_ms']}")
+            check_equal("begins", told["begins_ms"], min(record["start_ms"] for _, record in mail))
+            appliance = {name: value for name, value in scope.items() if name == "serial"}
+            check_equal("of unknown direction", told["unknown_direction"],
+                        len(within(mail, FROM_MS, until, direction="", **appliance)))
     shares = {row["serial"]: row["messages"] for row in node.call(
         "report.flow", {"from_ms": FROM_MS, "until_ms": until, "direction": "incoming"})["appliances"]}
-    expected = len(within(mail, FROM_MS, until, serial=node.serial, direction="incoming"))
-    check(shares == {node.serial: expected}, f"{shares}, not {expected}")
+    check_equal("shares, also of the appliance that is no node", shares,
+                {serial: len(within(mail, FROM_MS, until, serial=serial, direction="incoming")) for serial in serials})
 
 
 def top(node, mail):
@@ -91,7 +94,7 @@ def top(node, mail):
                      "last_seen_ms": max(record["start_ms"] for _, record in own),
                      "delivered": sum(record["disposition"] == "delivered" for record in threats)})
     for by, order in (("messages", lambda row: (-row["messages"], row["value"])),
-                      ("threats", lambda row: (-row["threats"], -row["messages"], row["value"]))):
+                      ("threats", lambda row: (-row["threats"], row["value"]))):
         told = node.call("report.top", {"kind": "domain", "by": by, "limit": 5, "direction": "incoming", **window})
         expected = [row for row in sorted(rows, key=order) if row[by] > 0][:5]
         got = [{name: row[name] for name in expected[0]} for row in told["values"]]
@@ -222,6 +225,15 @@ def help_texts(node: Node) -> None:
         check(key in words, f"the help names {key}")
 
 
+def reused_mids(node: Node) -> None:
+    """After a reset an appliance gives its MIDs to other messages. All count, in either order of feeding."""
+    for day, mids in ((20, range(7000, 7050)), (22, range(7000, 7100)), (20, range(7050, 7100))):
+        feed(node, day, [line for mid in mids for line in (*arrival(mid, "ann@reset.example"), *delivery(str(mid)))])
+    search = {"key": "sender", "value": "ann@reset.example"}
+    check_equal("found", len(node.call("records.search", {**search, "limit": 1000})["records"]), 200)
+    check_equal("counted", node.call("report.count", search)["count"], 200)
+
+
 def refuses(node):
     window = {"from_ms": FROM_MS, "until_ms": FROM_MS + HOUR_MS}
     for method, params in (("report.flow", {"from_ms": 2, "until_ms": 1}), ("report.flow", {**window, "step": "year"}),
@@ -252,6 +264,7 @@ def main():
         refuses(node)
         copies(node)
         quarantines(node)
+        reused_mids(node)
         help_texts(node)
         words = ("--since", "2026-01-01T00:00:00Z", "--until", "2026-01-02T00:00:00Z", "-o", "json")
         steps = json.loads(node.muster("report", "flow", *words))["steps"]

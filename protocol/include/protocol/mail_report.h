@@ -43,17 +43,21 @@ extern const struct codec rpc_flow_step_codec;
 
 struct rpc_flow_appliance {
     struct slice serial;
-    struct slice name; /* Of the member. */
+    struct slice name; /* Of the member; empty if the appliance is none. */
     uint64_t messages;
 };
 extern const struct codec rpc_flow_appliance_codec;
 
 struct rpc_flow {
     struct codec_list steps; /* rpc_flow_step */
-    struct codec_list
-        appliances;     /* rpc_flow_appliance; none if one was asked for, or of very much mail. */
+    /* rpc_flow_appliance: the members, then others that have messages; none if one was asked for. */
+    struct codec_list appliances;
     uint64_t begins_ms; /* Of the oldest message that is counted by class; 0: there is none. */
     struct rpc_freshness freshness;
+    /* Messages of appliances that did not fit into the list. */
+    uint64_t other_appliances;
+    /* Mail that is neither incoming nor outgoing. The steps have it unless a direction was asked for. */
+    uint64_t unknown_direction;
 };
 extern const struct codec rpc_flow_codec;
 
@@ -80,8 +84,10 @@ struct rpc_top_value {
 extern const struct codec rpc_top_value_codec;
 
 struct rpc_top {
-    struct codec_list values; /* rpc_top_value, the most first. */
+    struct codec_list values; /* rpc_top_value, the most first; ties in the order of their bytes. */
     struct rpc_freshness freshness;
+    /* It is proven that no other value belongs in the list. */
+    bool exact;
 };
 extern const struct codec rpc_top_codec;
 

@@ -441,14 +441,6 @@ MUST_USE struct status store_filter_step(struct store *store, bool *more);
  * it is the last of those. The key says that the record has the keys of all that arrived before it. */
 #define STORE_KEY_LATE ((struct index_key){.kind = STORE_KEY_KIND_MAX, .value = {"late", 4}})
 
-/* For a series of counts on one thread that have frequent keys in common. Which records have those is read once,
- * and kept as a bit for each record. */
-struct search_memo {
-    struct arena *arena;   /* Holds the bits. */
-    uint64_t kinds;        /* Of the common keys: bit N for kind N. */
-    struct key_memo *keys; /* NULL at first. */
-};
-
 /* Which records: those that fit all of it. Zero is every record. */
 struct record_query {
     struct index_key keys[STORE_QUERY_KEYS_MAX];
@@ -460,12 +452,11 @@ struct record_query {
     uint64_t
         before_sequence; /* Below this; 0 from the newest. Where the answer before said to go on. */
     bool newest_only;    /* Only the current record of each message, see STORE_KEY_LATE. */
-    /* For each key: bare records and those with an overflow of its kind fit, too. Not for counts. */
+    /* For each key: bare records and those with an overflow of its kind fit, too. */
     bool loose[STORE_QUERY_KEYS_MAX];
     /* For each key, if not empty: records that index_rekey has not reached fit, too, if they have
-     * this value instead; with STORE_KEY_OVERFLOW all of them do. Not for counts. */
+     * this value instead; with STORE_KEY_OVERFLOW all of them do. */
     struct slice older[STORE_QUERY_KEYS_MAX];
-    struct search_memo *memo; /* For counts; may be NULL. */
 };
 
 /*
@@ -477,19 +468,31 @@ struct record_query {
  * same after it. NULL: for any query. */
 MUST_USE struct status store_flush_for(struct store *store, const struct record_query *query);
 
-/* Newest first, at most `count_max`: a list of struct record_view. `*next`: where to go on (as
+/* The last stored first, at most `count_max`: a list of struct record_view. `*next`: where to go on (as
  * before_sequence) when the page is full or enough was looked at, be it empty; 0 when there are no more. */
 MUST_USE struct status store_find(struct store *store, struct arena *arena,
                                   const struct record_query *query, size_t count_max,
                                   struct codec_list *out, uint64_t *next);
 
-/* How many there are. `*next` as above: what the calls count adds up; a part is negative if it takes back
- * older revisions that a later call counts. Records that have one key, in a window
- * of time or not, are counted without being read, however many they are. A message may then be
- * missing if it was partly trimmed after a retry, or after a lower revision came late without STORE_KEY_LATE. */
-MUST_USE struct status store_count(struct store *store, struct arena *arena,
-                                   const struct record_query *query, int64_t *count,
-                                   uint64_t *next);
+/* Where a record stands in the order of time. Of two with one time, the later stored is newer. */
+struct record_position {
+    uint64_t time_ms;
+    uint64_t sequence;
+};
+
+static inline bool record_position_is_before(struct record_position one,
+                                             struct record_position other)
+{
+    return one.time_ms != other.time_ms ? one.time_ms < other.time_ms
+                                        : one.sequence < other.sequence;
+}
+
+/* As store_find(), but the newest by observed_at_ms first, and without `before_sequence`. The
+ * records are older than `*position`, unless its sequence is 0. Afterwards it is the position of
+ * the stored record after which to continue, or zero if there are no more. */
+MUST_USE struct status store_find_newest(struct store *store, struct arena *arena,
+                                         const struct record_query *query, size_t count_max,
+                                         struct codec_list *out, struct record_position *position);
 
 /* A message, and which of its revisions. */
 struct story_query {

@@ -135,6 +135,16 @@ static void read_plain(struct scan *scan, uint64_t number)
     judge(scan->txn, is_at(scan, scan_first(scan), 2));
 }
 
+/* Entries of the run below this one. */
+static uint64_t run_rank(struct scan *scan, uint64_t run, uint64_t entry)
+{
+    struct run_page page;
+    if (run_seek(scan, run, entry, &page)) {
+        return page.before + numbers_below(&page.entries, entry);
+    }
+    return run_last(scan, run, &page) ? page.before + page.entries.count : 0;
+}
+
 static void read_run(struct scan *scan, uint64_t number)
 {
     uint64_t below = number / 2 * 250 - (number % 2 == 0 ? 101 : 0);

@@ -38,7 +38,6 @@ struct entry {
 static struct {
     struct entry entries[MODEL_MAX]; /* By sequence. */
     uint64_t sequence_of[MODEL_MAX][REVISIONS];
-    bool is_cut[MODEL_MAX]; /* Revisions of this message were trimmed, or retried. */
     uint64_t last;
     uint64_t mark;
     uint64_t trimmed;
@@ -50,7 +49,6 @@ static struct {
     bool rekey_done;
     uint64_t outdated_last;
     struct arena arena;
-    struct search_memo memo; /* One for all counts, whatever happens between them. */
 } model;
 
 static uint64_t draw(uint64_t below)
@@ -176,7 +174,6 @@ static void trim_some(struct fixture *fixture)
     for (; model.trimmed < last; model.trimmed++) {
         if (model.entries[model.trimmed + 1].there && !model.entries[model.trimmed + 1].dead) {
             drop(model.trimmed + 1);
-            model.is_cut[model.entries[model.trimmed + 1].message] = true;
         }
     }
 }
@@ -204,7 +201,6 @@ static void handle_letter(struct fixture *fixture)
     if (retry) {
         drop(sequence);
         (void)append(letter);
-        model.is_cut[letter->message] = true;
     } else if (sequence <= model.trimmed) {
         drop(sequence);
     }
@@ -309,38 +305,61 @@ static void check_find(struct fixture *fixture, const struct wanted *wanted)
     CHECK_U64(next_of_model(wanted, expected, query.newest_only), 0);
 }
 
-static uint64_t count_all(struct fixture *fixture, struct record_query query)
+static int compare_newer(const void *left, const void *right)
 {
-    int64_t sum = 0;
-    do {
-        struct arena arena = {0};
-        int64_t count;
-        CHECK_OK(store_count(fixture->store, &arena, &query, &count, &query.before_sequence));
-        sum += count;
-        arena_release(&arena);
-    } while (query.before_sequence != 0);
-    return sum < 0 ? 0 : (uint64_t)sum;
+    const uint64_t l = *(const uint64_t *)left;
+    const uint64_t r = *(const uint64_t *)right;
+    const uint64_t l_ms = model.entries[l].time_ms;
+    const uint64_t r_ms = model.entries[r].time_ms;
+    return l_ms != r_ms ? (l_ms < r_ms) - (l_ms > r_ms) : (l < r) - (l > r);
 }
 
-/* Messages some of whose revisions were trimmed may be missing, see store_count(). */
-static void check_count(struct fixture *fixture, const struct wanted *wanted)
+/* The first pages in the order of time, in pages of any size. */
+static void check_newest(struct fixture *fixture, const struct wanted *wanted)
 {
-    struct record_query query = wanted->query;
+    static uint64_t expected[MODEL_MAX];
+    struct record_position position = {0};
+    size_t count = 0;
+    size_t seen = 0;
+    for (uint64_t at = model.last + 1;
+         (at = next_of_model(wanted, at, wanted->query.newest_only)) != 0;) {
+        expected[count++] = at;
+    }
+    qsort(expected, count, sizeof *expected, compare_newer);
+    for (size_t page = 0; page < 4 && (page == 0 || position.sequence != 0); page++) {
+        struct arena arena = {0};
+        struct codec_list list;
+        CHECK_OK(store_find_newest(fixture->store, &arena, &wanted->query, page * page * 70 + 1,
+                                   &list, &position));
+        const struct record_view *view = list.items;
+        for (size_t i = 0; i < list.count; i++) {
+            CHECK(seen < count);
+            CHECK_U64(view[i].sequence, expected[seen++]);
+        }
+        arena_release(&arena);
+    }
+    CHECK(position.sequence != 0 || seen == count);
+}
+
+static uint64_t count_all(struct fixture *fixture, struct record_query query)
+{
+    uint64_t count;
+    CHECK_OK(count_messages(fixture->store, &query, &count));
+    return count;
+}
+
+/* A count knows neither appliances nor older forms of keys. */
+static void check_count(struct fixture *fixture, struct wanted wanted)
+{
     uint64_t expected = 0;
-    uint64_t cut = 0;
-    if (wanted->new_form[0] != '\0' && !model.rekey_done) {
-        return; /* The index cannot count by a key that only some records have. */
+    wanted.query.serial = (struct slice){0};
+    if (model.rekeys && !model.rekey_done && wanted.values[KINDS - 1] != UINT32_MAX) {
+        return;
     }
-    memset(query.older, 0, sizeof query.older);
-    query.before_sequence = 0;
-    for (uint64_t at = model.last + 1; (at = next_of_model(wanted, at, true)) != 0;) {
+    for (uint64_t at = model.last + 1; (at = next_of_model(&wanted, at, true)) != 0;) {
         expected++;
-        cut += model.is_cut[model.entries[at].message];
     }
-    uint64_t counted = count_all(fixture, query);
-    query.memo = &model.memo;
-    CHECK_U64(count_all(fixture, query), counted);
-    CHECK(counted <= expected && counted + cut >= expected);
+    CHECK_U64(count_all(fixture, wanted.query), expected);
 }
 
 /* At most so many steps. Returns how many there were. */
@@ -361,7 +380,8 @@ static void check_all(struct fixture *fixture, int count)
         struct wanted wanted;
         make_query(&wanted);
         check_find(fixture, &wanted);
-        check_count(fixture, &wanted);
+        check_newest(fixture, &wanted);
+        check_count(fixture, wanted);
         (void)make_filters(fixture, 6);
     }
 }
@@ -377,7 +397,6 @@ static void open_at_level(struct fixture *fixture, uint64_t level)
     CHECK_U64(fixture_apply(fixture, init), REFUSAL_NONE);
     arena_release(&model.arena);
     memset(&model, 0, sizeof model);
-    model.memo = (struct search_memo){.arena = &model.arena, .kinds = 1U << 1U | 1U << 2U};
 }
 
 static void open_store(struct fixture *fixture)
@@ -467,9 +486,7 @@ static void run_model(uint64_t seed)
     }
     while (convert(&fixture) > 0) {
     }
-    check_all(&fixture, 25);
-    model.memo.keys = NULL; /* A new one covers all that is indexed now. */
-    check_all(&fixture, 25);
+    check_all(&fixture, 50);
     fixture_close(&fixture);
 }
 
@@ -667,11 +684,11 @@ static void *read_on(void *argument)
         struct arena arena = {0};
         struct codec_list list;
         uint64_t next;
-        int64_t count = 0;
+        uint64_t count = 0;
         unsigned there = atomic_load(&reader->last);
         reader->failed = failed(store_find(reader->store, &arena, &query, 50, &list, &next)) ||
-                         failed(store_count(reader->store, &arena, &query, &count, &next)) ||
-                         count < (int64_t)list.count || (there > 5000 && list.count < 50);
+                         failed(count_messages(reader->store, &query, &count)) ||
+                         count < list.count || (there > 5000 && list.count < 50);
         const struct record_view *view = list.items;
         for (size_t i = 1; i < list.count; i++) {
             reader->failed = reader->failed || view[i].sequence >= view[i - 1].sequence;
@@ -772,19 +789,16 @@ static void test_revised(void **state)
         CHECK_U64(fixture_apply(&fixture, trim), REFUSAL_NONE);
         CHECK_U64(find_bare(&fixture), 2 * REVISED - trimmed);
         for (uint64_t first = 0; first < 2 * REVISED; first += REVISED / 2) {
-            int64_t count;
-            uint64_t next;
             query.since_ms = 1000 * first;
-            CHECK_OK(store_count(fixture.store, &fixture.arena, &query, &count, &next));
-            CHECK_U64((uint64_t)count, first < REVISED ? REVISED : 2 * REVISED - first);
+            CHECK_U64(count_all(&fixture, query), first < REVISED ? REVISED : 2 * REVISED - first);
         }
     }
     fixture_close(&fixture);
 }
 
-/* The first messages have two keys, and 30 of them lose one at the end. Those in between have one or the other, so a
- * count of both takes several calls, of which the first sees nothing but revisions. */
-static void test_count_in_parts(void **state)
+/* The first messages have two keys, and 30 of them lose one at the end.
+ * Those in between have one or the other. */
+static void test_count_of_two_keys(void **state)
 {
     enum { BOTH = 100, REVISED_AT = 90000, COUNT = REVISED_AT + 30 };
     struct record_query query = {.keys = {{1, {"a", 1}}, {2, {"b", 1}}}, .key_count = 2};
@@ -807,12 +821,8 @@ static void test_count_in_parts(void **state)
         CHECK(i % 10 < 9 || fixture_apply(&fixture, command) == REFUSAL_NONE);
     }
     CHECK_OK(store_flush(fixture.store));
-    int64_t first;
-    uint64_t next;
-    CHECK_OK(store_count(fixture.store, &fixture.arena, &query, &first, &next));
-    CHECK(first == -30 && next != 0);
+    /* The second count finds the revisions in the cache. */
     CHECK_U64(count_all(&fixture, query), BOTH - 30);
-    query.memo = &model.memo;
     CHECK_U64(count_all(&fixture, query), BOTH - 30);
     fixture_close(&fixture);
 }
@@ -1002,7 +1012,6 @@ static void check_sparse(struct fixture *fixture, uint64_t last)
     struct arena arena = {0};
     struct codec_list list;
     uint64_t next;
-    int64_t count;
     char text[24];
     uint64_t value = draw(1000);
     (void)snprintf(text, sizeof text, "%llu", (unsigned long long)value);
@@ -1021,18 +1030,14 @@ static void check_sparse(struct fixture *fixture, uint64_t last)
         CHECK_U64(view[i].sequence / SPARSE_STEP % 1000, value);
         CHECK(i == 0 || view[i].sequence == view[i - 1].sequence - UINT64_C(1000) * SPARSE_STEP);
     }
-    query.memo = &model.memo;
-    model.memo = (struct search_memo){.arena = &arena, .kinds = 1U << 2U};
     CHECK_U64(count_all(fixture, query), list.count);
     query.keys[0] = query.keys[1];
     query.key_count = 1;
-    CHECK_OK(store_count(fixture->store, &arena, &query, &count, &next));
-    CHECK_U64((uint64_t)count, multiples);
+    CHECK_U64(count_all(fixture, query), multiples);
     query.since_ms = draw(last);
     query.until_ms = query.since_ms + draw(last);
     uint64_t end = query.until_ms < last ? query.until_ms : last;
-    CHECK_OK(store_count(fixture->store, &arena, &query, &count, &next));
-    CHECK_U64((uint64_t)count,
+    CHECK_U64(count_all(fixture, query),
               end / SPARSE_STEP - (query.since_ms == 0 ? 0 : (query.since_ms - 1) / SPARSE_STEP));
     arena_release(&arena);
 }
@@ -1075,7 +1080,7 @@ int main(void)
         cmocka_unit_test(test_all_levels),
         cmocka_unit_test(test_damaged_page),
         cmocka_unit_test(test_model_unflushed),
-        cmocka_unit_test(test_count_in_parts),
+        cmocka_unit_test(test_count_of_two_keys),
         cmocka_unit_test(test_filters_and_merges),
         cmocka_unit_test(test_filters_come_and_go),
     };

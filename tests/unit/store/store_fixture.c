@@ -317,6 +317,18 @@ struct status flush_and_find(struct store *store, struct arena *arena,
     return status;
 }
 
+struct status count_messages(struct store *store, const struct record_query *query, uint64_t *out)
+{
+    struct arena arena = {0};
+    struct selection selection = {
+        .store = store, .arena = &arena, .since_ms = query->since_ms, .until_ms = query->until_ms};
+    selection_begin(&selection);
+    *out =
+        selection_count(&selection, selection_messages(&selection, query->keys, query->key_count));
+    arena_release(&arena);
+    return selection.status;
+}
+
 struct status flush_and_verify_audit(struct store *store, uint64_t *line_count)
 {
     struct audit_extent extent = {0};

@@ -10,6 +10,7 @@
 #include <stdio.h>
 
 #include "scratch.h"
+#include "store/selection.h"
 #include "store/store.h"
 
 #define NODE_A UINT64_C(0xA)
@@ -62,6 +63,9 @@ struct record_search {
 struct status flush_and_find(struct store *store, struct arena *arena,
                              const struct record_search *search, struct codec_list *out,
                              bool *more);
+
+/* The size of selection_messages() for the query's keys and window. From any thread. */
+struct status count_messages(struct store *store, const struct record_query *query, uint64_t *out);
 
 /* Flush, then verify the audit's chain. */
 struct status flush_and_verify_audit(struct store *store, uint64_t *line_count);

@@ -158,7 +158,7 @@ static struct status run_query(struct store *store, struct arena *arena, int que
     const struct story_query later = {
         .kind = 1, .serial = slice_of("SA"), .id = slice_of("1"), .below = 2};
     struct record_view record;
-    int64_t count;
+    struct record_position position = {0};
     uint64_t next;
     union {
         struct cluster_view cluster;
@@ -175,9 +175,10 @@ static struct status run_query(struct store *store, struct arena *arena, int que
     case 5: return store_outbox(store, arena, 0, 10, 1000, &list);
     case 6: return store_find(store, arena, &all, 10, &list, &next);
     case 7: return store_find(store, arena, &query_of, 10, &list, &next);
-    case 8: return store_count(store, arena, &query_of, &count, &next);
+    case 8: return count_messages(store, &query_of, &next);
     case 9: return store_story(store, arena, &story, 10, &list);
     case 10: return store_earlier(store, arena, &later, &record);
+    case 11: return store_find_newest(store, arena, &query_of, 10, &list, &position);
     default: return store_audit(store, arena, 0, 100, &list);
     }
 }
@@ -208,7 +209,7 @@ static void test_queries(void **state)
     CHECK_U64(fixture_apply(&fixture, credential_command("prod", 1)), REFUSAL_NONE);
     CHECK_U64(fixture_apply(&fixture, record_command(1)), REFUSAL_NONE);
     CHECK_OK(store_flush(fixture.store));
-    for (int query = 0; query < 12; query++) {
+    for (int query = 0; query < 13; query++) {
         torture_query(fixture.store, query);
     }
     check_row("and the store is none the worse for it");

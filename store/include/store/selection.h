@@ -1,0 +1,97 @@
+/*
+ * Sets of messages in a window of time, for counts and reports (docs/adr/0011-search-index.md).
+ *
+ * A set is an array of `word_count` words, with one bit for each sequence in the selection's
+ * segments. Sets are filled from the search index and combined word by word, so few records are
+ * read. A set has one record of each message: its current one.
+ *
+ * A selection reads what was flushed when it began, from any thread, in many short transactions.
+ * It remembers its first failure and ignores all calls after it. Check `status` once, at the end.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_SELECTION_H
+#define STORE_SELECTION_H
+
+#include "store/store.h"
+
+struct selection {
+    /* The caller sets these, zeroes the rest, and calls selection_begin(). */
+    struct store *store;
+    /* Holds the sets and all results. */
+    struct arena *arena;
+    /* On observed_at_ms, both included; 0 is no bound. */
+    uint64_t since_ms;
+    uint64_t until_ms;
+    /* Whether two bodies with the same serial and id, in the order of their revisions, are of one
+     * message. Asked only if their times differ. NULL: they always are. */
+    bool (*is_same_message)(struct slice earlier, struct slice later);
+    /* Asked between steps that read many records. NULL: there is no time limit. */
+    bool (*has_time)(void *context);
+    void *context;
+
+    /* STATUS_BUSY if the time ran out. What was read is cached, so another try gets further. */
+    struct status status;
+    size_t word_count;
+
+    /* Private. */
+    struct segment *segments;
+    size_t segment_count;
+    uint64_t last;
+    uint64_t trimmed;
+    uint64_t unindexed;
+    uint64_t seed;
+};
+
+void selection_begin(struct selection *selection);
+
+/* An empty set; NULL after a failure. All functions below accept that NULL. */
+uint64_t *selection_new_set(struct selection *selection);
+
+/* A new set of the messages in the window that have all these keys. No keys: all messages. */
+uint64_t *selection_messages(struct selection *selection, const struct index_key *keys,
+                             size_t key_count);
+
+/* Make `out`, another set than `set`, those of `set` that have the key. Returns how many. */
+uint64_t selection_narrow(struct selection *selection, const uint64_t *set,
+                          const struct index_key *key, uint64_t *out);
+
+uint64_t selection_count(const struct selection *selection, const uint64_t *set);
+uint64_t selection_count_both(const struct selection *selection, const uint64_t *one,
+                              const uint64_t *other);
+
+/* Called with the index of a word that is not 0, and the time of each of its set bits. It runs
+ * inside a transaction, and must not call the store. */
+typedef void (*selection_times_visit)(void *context, size_t word, const uint64_t times_ms[64]);
+
+void selection_times(struct selection *selection, const uint64_t *set, void *context,
+                     selection_times_visit visit);
+
+/* The newest message of a set, by time and then by sequence. Zero if the set is empty. */
+struct record_position selection_newest(struct selection *selection, const uint64_t *set);
+
+/* The time of the oldest record in the window that has the key; 0 if there is none. */
+uint64_t selection_oldest_ms(struct selection *selection, const struct index_key *key);
+
+struct top_value {
+    struct slice value;
+    uint64_t count;
+};
+
+struct top_values {
+    /* The highest count first; equal counts in the order of their values' bytes. */
+    struct top_value *items;
+    size_t count;
+    /* No other value belongs in the list. If false, the counts are still those of the set. */
+    bool is_exact;
+};
+
+/* The `limit` values of one kind of key that most messages of the set have; `limit` is not 0.
+ * Running out of time is no failure here: the list is then not exact. */
+struct top_values selection_top(struct selection *selection, const uint64_t *set, uint64_t kind,
+                                size_t limit);
+
+/* The serial numbers that have records of any time, at most `count_max`: a list of struct slice. */
+struct codec_list selection_serials(struct selection *selection, size_t count_max);
+
+#endif

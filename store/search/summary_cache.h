@@ -1,0 +1,58 @@
+/*
+ * What selections have learned by reading records, kept in memory for later selections.
+ *
+ * A summary says which records of one segment it covers. A stored record does not change, so a
+ * summary never becomes wrong: its reader compares the cover with the records that it wants, and
+ * reads the rest. No answer depends on what is cached. Any thread may call.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_SUMMARY_CACHE_H
+#define STORE_SUMMARY_CACHE_H
+
+#include <pthread.h>
+
+#include "base/slice.h"
+#include "segment.h"
+
+/* Bytes. Beyond it the summaries that were used least recently are dropped. */
+#define SUMMARY_CACHE_SIZE_MAX ((size_t)128 << 20U)
+#define SUMMARY_BUCKETS 4096U
+
+/* Summaries of values have the kind of their keys. No key has kind 0. */
+#define SUMMARY_KIND_REVISIONS 0U
+
+struct summary {
+    /* The segment's first sequence. */
+    uint64_t first;
+    uint64_t kind;
+    uint64_t cover[SEGMENT_WORDS];
+    /* The owner of the summary releases it. */
+    struct buffer content;
+};
+
+/* Begins as zero, with `lock` initialised and `size_max` set. */
+struct summary_cache {
+    pthread_mutex_t lock;
+    size_t size_max;
+    size_t size;
+    struct cached_summary *buckets[SUMMARY_BUCKETS];
+    /* In the order of their last use. */
+    struct cached_summary *newest;
+    struct cached_summary *oldest;
+};
+
+/* Among the summaries of `out`'s segment and kind that cover at most `surplus_max` records beyond
+ * `wanted`, copy the closest one to `out`. False, with an empty cover and content, if there is
+ * none or memory runs out. */
+bool summary_cache_find(struct summary_cache *cache, const uint64_t wanted[SEGMENT_WORDS],
+                        uint64_t surplus_max, struct summary *out);
+
+/* Keep a copy, if there is memory. At most `variants_max` of one segment and kind are kept. */
+void summary_cache_put(struct summary_cache *cache, const struct summary *summary,
+                       size_t variants_max);
+
+/* When the store gets another state. */
+void summary_cache_forget(struct summary_cache *cache);
+
+#endif

@@ -1,0 +1,114 @@
+/*
+ * Open addressing with linear probing; at most half of the slots are in use.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "value_table.h"
+
+#include <stdlib.h>
+
+#include "base/alloc.h"
+#include "db/mix.h"
+
+#define SLOTS_MIN ((size_t)1024)
+
+/* Bytes that the arena spends on a value beyond its own, on average. */
+#define VALUE_OVERHEAD 8U
+
+static uint32_t *find_slot(const struct value_table *table, struct slice value, uint64_t hash)
+{
+    size_t at = hash & (table->slot_count - 1);
+    while (table->slots[at] != 0) {
+        const struct value_entry *entry = &table->entries[table->slots[at] - 1];
+        if (entry->hash == hash && slice_equal(entry->value, value)) {
+            break;
+        }
+        at = (at + 1) & (table->slot_count - 1);
+    }
+    return &table->slots[at];
+}
+
+static bool is_within_limit(size_t slot_count, size_t values_size)
+{
+    return slot_count * sizeof(uint32_t) + slot_count / 2 * sizeof(struct value_entry) +
+               values_size <=
+           VALUE_TABLE_SIZE_MAX;
+}
+
+static bool grow(struct value_table *table)
+{
+    const size_t slot_count = table->slot_count == 0 ? SLOTS_MIN : 2 * table->slot_count;
+    struct value_entry *entries =
+        is_within_limit(slot_count, table->values_size)
+            ? alloc_resize(table->entries, slot_count / 2 * sizeof *entries)
+            : NULL;
+    if (entries == NULL) {
+        return false;
+    }
+    table->entries = entries;
+    uint32_t *slots = alloc_zeroed(slot_count, sizeof *slots);
+    if (slots == NULL) {
+        return false;
+    }
+    free(table->slots);
+    table->slots = slots;
+    table->slot_count = slot_count;
+    for (size_t i = 0; i < table->count; i++) {
+        *find_slot(table, entries[i].value, entries[i].hash) = (uint32_t)i + 1;
+    }
+    return true;
+}
+
+static bool add_entry(struct value_table *table, struct value_entry entry)
+{
+    const size_t values_size = table->values_size + entry.value.size + VALUE_OVERHEAD;
+    if ((2 * table->count == table->slot_count && !grow(table)) ||
+        !is_within_limit(table->slot_count, values_size)) {
+        return false;
+    }
+    entry.value = arena_copy(&table->values, entry.value);
+    if (entry.value.data == NULL) {
+        return false;
+    }
+    table->values_size = values_size;
+    table->entries[table->count++] = entry;
+    *find_slot(table, entry.value, entry.hash) = (uint32_t)table->count;
+    return true;
+}
+
+void value_table_add(struct value_table *table, struct slice value, uint64_t count)
+{
+    const struct value_entry entry = {
+        .value = value, .hash = mix_hash(table->seed, value), .count = count};
+    const uint32_t slot = table->slot_count == 0 ? 0 : *find_slot(table, value, entry.hash);
+    if (slot != 0) {
+        table->entries[slot - 1].count += count;
+    } else if (!table->is_full) {
+        table->is_full = !add_entry(table, entry);
+    }
+}
+
+static int compare_entries(const void *left, const void *right)
+{
+    const struct value_entry *l = left;
+    const struct value_entry *r = right;
+    if (l->count != r->count) {
+        return l->count > r->count ? -1 : 1;
+    }
+    return slice_compare(l->value, r->value);
+}
+
+void value_table_sort(struct value_table *table)
+{
+    if (table->count > 0) {
+        qsort(table->entries, table->count, sizeof *table->entries, compare_entries);
+    }
+}
+
+void value_table_release(struct value_table *table)
+{
+    free(table->entries);
+    free(table->slots);
+    arena_release(&table->values);
+    *table = (struct value_table){.seed = table->seed};
+}

@@ -1,0 +1,331 @@
+/*
+ * Leaving one record of each message in a set: the current one (see STORE_KEY_LATE).
+ *
+ * For each key the index lists the successors: records that replaced one with that key. Most
+ * successors replace one earlier record for good, and these pairs are cached. The others are
+ * examined anew each time, with all records of their serial and id: a revision that came too late
+ * to replace anything, an id that the appliance used again, a dead letter that was retried.
+ *
+ * A retried dead letter has a new sequence, and the index still has its old one. Both have the
+ * same time. So if either turns up, all members of the set with that time are examined.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "query_records.h"
+#include "search/search_time.h"
+#include "selection_private.h"
+#include "store_state.h"
+
+/* A set of so few is examined record by record, which also rules out colliding hashes. */
+#define FEW_MAX 64U
+
+/* More unindexed records lie in blocks of release 0.1.0, which list no successors. */
+#define UNINDEXED_MAX (4 * INDEX_STEP)
+
+/* Records that one transaction examines. */
+#define EXAMINE_MAX 4096U
+
+/* What a summary of revisions consists of. */
+struct replacement {
+    uint64_t successor;
+    uint64_t replaced;
+};
+
+struct pruning {
+    struct selection *selection;
+    uint64_t *set;
+    /* The segment in which the last sequence was dropped. */
+    size_t segment;
+    /* uint64_t: the times of retried dead letters, and the members that have one of them. */
+    struct buffer retried_ms;
+    uint64_t *suspects;
+};
+
+static bool has_sequence(const struct segment *segment, uint64_t sequence)
+{
+    return sequence >= segment->first && sequence - segment->first < SEGMENT_SIZE;
+}
+
+static int compare_segment(const void *sequence, const void *segment)
+{
+    const uint64_t wanted = *(const uint64_t *)sequence;
+    const struct segment *at = segment;
+    return has_sequence(at, wanted) ? 0 : wanted < at->first ? -1 : 1;
+}
+
+static void drop(struct pruning *pruning, uint64_t sequence)
+{
+    const struct selection *selection = pruning->selection;
+    const struct segment *segment = &selection->segments[pruning->segment];
+    if (!has_sequence(segment, sequence)) {
+        segment = bsearch(&sequence, selection->segments, selection->segment_count, sizeof *segment,
+                          compare_segment);
+    }
+    if (segment != NULL) {
+        uint64_t bit = sequence - segment->first;
+        pruning->segment = (size_t)(segment - selection->segments);
+        pruning->set[pruning->segment * SEGMENT_WORDS + bit / 64] &= ~(UINT64_C(1) << bit % 64);
+    }
+}
+
+static void check_time(const struct selection *selection, struct txn *txn)
+{
+    if (!selection_has_time(selection)) {
+        txn_fail(txn, fail(STATUS_BUSY, "counting takes too long"));
+    }
+}
+
+/* ---- All records of one serial and id ---- */
+
+static bool continues(const struct selection *selection, const struct record_row *earlier,
+                      const struct record_row *later)
+{
+    return earlier->observed_at_ms == later->observed_at_ms || selection->is_same_message == NULL ||
+           selection->is_same_message(earlier->body, later->body);
+}
+
+/* Drop all revisions of one message but its current one. */
+static void drop_replaced(struct pruning *pruning, struct txn *txn, const uint64_t *sequences,
+                          size_t count)
+{
+    const uint64_t current = record_current_of(txn, sequences, count);
+    for (size_t i = 0; i < count; i++) {
+        if (sequences[i] != current) {
+            drop(pruning, sequences[i]);
+        }
+    }
+}
+
+/* Returns whether any record with this serial and id is not current. */
+static bool examine_id(struct pruning *pruning, struct txn *txn, const struct record_row *row)
+{
+    uint64_t sequences[RECORD_REVISIONS_MAX];
+    const size_t count = record_revisions(txn, row, pruning->selection->last + 1, sequences);
+    struct record_row earlier = *row;
+    struct record_row later;
+    size_t first = 0;
+    size_t messages = 1;
+    for (size_t i = 0; count > 1 && i < count && record_row_get(txn, sequences[i], &later); i++) {
+        if (i > 0 && !continues(pruning->selection, &earlier, &later)) {
+            drop_replaced(pruning, txn, &sequences[first], i - first);
+            first = i;
+            messages++;
+        }
+        earlier = later;
+    }
+    drop_replaced(pruning, txn, &sequences[first], count - first);
+    return messages < count;
+}
+
+/* Examine the members in `words` one by one. They must fit the query. */
+static void examine_each(struct pruning *pruning, const uint64_t *words, size_t word_count,
+                         const struct record_query *query)
+{
+    struct selection *selection = pruning->selection;
+    struct selection_read read;
+    size_t word = 0;
+    while (word < word_count && selection_read_begin(selection, &read)) {
+        if (word > 0) {
+            check_time(selection, &read.txn);
+        }
+        for (size_t examined = 0; word < word_count && examined < EXAMINE_MAX; word++) {
+            for (uint64_t left = words[word]; left != 0; examined++) {
+                uint64_t sequence = selection_sequence(selection, word, bit_take(&left));
+                struct record_row row;
+                if (record_row_get(&read.txn, sequence, &row) && query_fits(query, &row)) {
+                    (void)examine_id(pruning, &read.txn, &row);
+                } else {
+                    drop(pruning, sequence);
+                }
+            }
+        }
+        selection_read_end(selection, &read);
+    }
+}
+
+/* ---- Successors ---- */
+
+static void note_retried(struct pruning *pruning, struct txn *txn, uint64_t time_ms)
+{
+    if (!buffer_append(&pruning->retried_ms, &time_ms, sizeof time_ms)) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "count messages"));
+    }
+}
+
+static void examine_gap(struct pruning *pruning, struct txn *txn, uint64_t sequence)
+{
+    struct search_time time = {.txn = txn};
+    drop(pruning, sequence);
+    if (search_time_block(&time, sequence)) {
+        note_retried(pruning, txn, numbers_get(&time.times, (size_t)((sequence - 1) % TIME_BLOCK)));
+    }
+}
+
+/* Add the successor to the summary if what it replaced cannot change any more. An unindexed record
+ * may still be retried without leaving a trace. */
+static void examine_successor(struct pruning *pruning, struct txn *txn, uint64_t sequence,
+                              struct summary *summary)
+{
+    struct record_row row;
+    struct record_row replaced;
+    if (!record_row_get(txn, sequence, &row)) {
+        examine_gap(pruning, txn, sequence);
+        return;
+    }
+    const struct replacement pair = {.successor = sequence,
+                                     .replaced = search_replaced(txn, sequence, &row, &replaced)};
+    const bool is_indexed = sequence < pruning->selection->unindexed;
+    bool is_final = pair.replaced == 0;
+    if ((row.flags & RECORD_FLAG_MOVED) != 0) {
+        note_retried(pruning, txn, row.observed_at_ms);
+        (void)examine_id(pruning, txn, &row);
+    } else if (pair.replaced != 0 && pair.replaced != sequence &&
+               replaced.observed_at_ms == row.observed_at_ms) {
+        is_final = is_indexed && buffer_append(&summary->content, &pair, sizeof pair);
+        drop(pruning, pair.replaced);
+    } else if (pair.replaced != 0) {
+        is_final = !examine_id(pruning, txn, &row);
+    }
+    if (is_final && is_indexed) {
+        bit_set(summary->cover, sequence - summary->first);
+    }
+}
+
+static void apply_summary(struct pruning *pruning, const struct summary *summary)
+{
+    const struct selection *selection = pruning->selection;
+    for (size_t at = 0; at < summary->content.size; at += sizeof(struct replacement)) {
+        struct replacement pair;
+        memcpy(&pair, summary->content.data + at, sizeof pair);
+        if (pair.successor <= selection->last && pair.replaced > selection->trimmed) {
+            drop(pruning, pair.replaced);
+        }
+    }
+}
+
+/* `successors` are those of the summary's segment. The cache is filled inside the transaction,
+ * while no other state can be installed. */
+static void examine_segment(struct pruning *pruning, uint64_t successors[SEGMENT_WORDS],
+                            struct summary *summary)
+{
+    struct selection *selection = pruning->selection;
+    struct summary_cache *cache = &selection->store->summaries;
+    struct selection_read read;
+    if (bits_count(successors, SEGMENT_WORDS) == 0 || !selection_read_begin(selection, &read)) {
+        return;
+    }
+    (void)summary_cache_find(cache, successors, UINT64_MAX, summary);
+    apply_summary(pruning, summary);
+    for (size_t word = 0; word < SEGMENT_WORDS; word++) {
+        successors[word] &= ~summary->cover[word];
+    }
+    const uint64_t covered = bits_count(summary->cover, SEGMENT_WORDS);
+    if (bits_count(successors, SEGMENT_WORDS) > 0) {
+        check_time(selection, &read.txn);
+    }
+    for (size_t word = 0; word < SEGMENT_WORDS && !failed(read.txn.status); word++) {
+        while (successors[word] != 0) {
+            uint64_t sequence = summary->first + word * 64 + bit_take(&successors[word]);
+            examine_successor(pruning, &read.txn, sequence, summary);
+        }
+    }
+    if (bits_count(summary->cover, SEGMENT_WORDS) > covered && !failed(read.txn.status)) {
+        summary_cache_put(cache, summary, 1);
+    }
+    selection_read_end(selection, &read);
+}
+
+/* A successor may lie outside the window, but not before the record that it replaced. */
+static void examine_successors(struct pruning *pruning, const struct index_key *key)
+{
+    struct selection *selection = pruning->selection;
+    struct summary summary = {.kind = SUMMARY_KIND_REVISIONS};
+    struct selection_read read;
+    const size_t word_count = SEGMENTS_AT_ONCE * SEGMENT_WORDS;
+    const uint64_t first_kept = selection->trimmed / SEGMENT_SIZE * SEGMENT_SIZE + 1;
+    struct bit_range range = {.words = selection_alloc(selection, word_count, sizeof(uint64_t)),
+                              .first = selection->segments[0].first};
+    range.first = range.first > first_kept ? range.first : first_kept;
+    while (range.words != NULL && range.first <= selection->last &&
+           selection_read_begin(selection, &read)) {
+        range.last = range.first + SEGMENTS_AT_ONCE * SEGMENT_SIZE - 1;
+        memset(range.words, 0, word_count * sizeof(uint64_t));
+        selection_mark(selection, &read.txn, key, true, range);
+        selection_read_end(selection, &read);
+        for (size_t i = 0; i < SEGMENTS_AT_ONCE; i++) {
+            summary.first = range.first + i * SEGMENT_SIZE;
+            examine_segment(pruning, &range.words[i * SEGMENT_WORDS], &summary);
+        }
+        range.first = range.last + 1;
+    }
+    buffer_release(&summary.content);
+}
+
+/* ---- Dead letters ---- */
+
+static int compare_times(const void *left, const void *right)
+{
+    const uint64_t l = *(const uint64_t *)left;
+    const uint64_t r = *(const uint64_t *)right;
+    return (l > r) - (l < r);
+}
+
+static void note_suspects(void *context, size_t word, const uint64_t times_ms[64])
+{
+    struct pruning *pruning = context;
+    const struct buffer *retried = &pruning->retried_ms;
+    for (uint64_t left = pruning->set[word]; left != 0;) {
+        unsigned bit = bit_take(&left);
+        if (bsearch(&times_ms[bit], retried->data, retried->size / sizeof(uint64_t),
+                    sizeof(uint64_t), compare_times) != NULL) {
+            pruning->suspects[word] |= UINT64_C(1) << bit;
+        }
+    }
+}
+
+static void examine_retried(struct pruning *pruning, const struct record_query *query)
+{
+    struct selection *selection = pruning->selection;
+    struct buffer *retried = &pruning->retried_ms;
+    if (retried->size == 0) {
+        return;
+    }
+    qsort(retried->data, retried->size / sizeof(uint64_t), sizeof(uint64_t), compare_times);
+    pruning->suspects = selection_new_set(selection);
+    selection_times(selection, pruning->set, pruning, note_suspects);
+    examine_each(pruning, pruning->suspects, selection->word_count, query);
+}
+
+/* The words of a set that can have dead letters below the trimmed. */
+static size_t count_trimmed_words(const struct selection *selection)
+{
+    size_t count = 0;
+    while (count < selection->word_count &&
+           selection_sequence(selection, count, 0) <= selection->trimmed) {
+        count++;
+    }
+    return count;
+}
+
+void selection_keep_current(struct selection *selection, uint64_t *set,
+                            const struct index_key *keys, size_t key_count)
+{
+    struct pruning pruning = {.selection = selection, .set = set};
+    struct record_query query = {0};
+    for (; query.key_count < key_count && query.key_count < STORE_QUERY_KEYS_MAX;
+         query.key_count++) {
+        query.keys[query.key_count] = keys[query.key_count];
+    }
+    if (selection_count(selection, set) <= FEW_MAX ||
+        selection->last >= selection->unindexed + UNINDEXED_MAX) {
+        examine_each(&pruning, set, selection->word_count, &query);
+        return;
+    }
+    examine_each(&pruning, set, count_trimmed_words(selection), &query);
+    examine_successors(&pruning, key_count > 0 ? keys : NULL);
+    examine_retried(&pruning, &query);
+    buffer_release(&pruning.retried_ms);
+}

@@ -1,0 +1,42 @@
+/*
+ * What the files of selections share.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_SELECTION_PRIVATE_H
+#define STORE_SELECTION_PRIVATE_H
+
+#include "db/txn.h"
+#include "search/segment.h"
+#include "store/selection.h"
+
+/* One of the selection's transactions. */
+struct selection_read {
+    struct txn txn;
+    struct head head;
+    struct arena arena;
+};
+
+/* False, with nothing to end, if the selection has failed. */
+bool selection_read_begin(struct selection *selection, struct selection_read *read);
+void selection_read_end(struct selection *selection, struct selection_read *read);
+
+/* Zeroed memory of the selection's arena; NULL after a failure. */
+void *selection_alloc(struct selection *selection, size_t count, size_t size);
+
+bool selection_has_time(const struct selection *selection);
+
+/* The sequence of a set's bit. */
+uint64_t selection_sequence(const struct selection *selection, size_t word, unsigned bit);
+
+/* Set the bits of the records that have the key. With `replacing`, of those that may have replaced
+ * a record with the key (search_index.h). NULL stands for any key, and also sets the bits of gaps. */
+void selection_mark(struct selection *selection, struct txn *txn, const struct index_key *key,
+                    bool replacing, struct bit_range range);
+
+/* In selection_current.c. Take the records that are not current, or gone, out of a set whose
+ * records all have these keys. */
+void selection_keep_current(struct selection *selection, uint64_t *set,
+                            const struct index_key *keys, size_t key_count);
+
+#endif

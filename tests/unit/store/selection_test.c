@@ -1,0 +1,428 @@
+/*
+ * Top lists, counts and the order of time against a plain count of every message. The mail is
+ * skewed, has short campaigns, is stored out of order, revised long afterwards, and trimmed.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "store_fixture.h"
+#include "store_state.h"
+
+#define MESSAGES 140000U
+#define RECORDS_MAX (2 * MESSAGES)
+#define STEP_MS 1000U
+#define VALUES (2 * MESSAGES)
+
+/* Logs are fed in pieces of so many messages. */
+#define PIECE 10000U
+
+enum kind {
+    /* A long tail, and campaigns. */
+    KIND_SKEWED = 1,
+    /* No value stands out. */
+    KIND_FLAT = 2,
+    /* 0 for most messages, 1 for a tenth. */
+    KIND_CLASS = 3,
+    KIND_END,
+};
+
+struct entry {
+    uint32_t id;
+    /* Messages that share an id differ in it. */
+    uint32_t message;
+    uint32_t values[KIND_END];
+    uint64_t time_ms;
+};
+
+static struct {
+    struct fixture fixture;
+    /* By sequence. */
+    struct entry entries[RECORDS_MAX];
+    /* By message: the sequence of its last revision. */
+    uint64_t current[2 * MESSAGES];
+    uint64_t last;
+    uint64_t stored;
+    uint64_t trimmed;
+    uint64_t random;
+} world;
+
+static uint32_t draw(uint32_t below)
+{
+    world.random = world.random * UINT64_C(6364136223846793005) + UINT64_C(1442695040888963407);
+    return (uint32_t)((world.random >> 33U) % below);
+}
+
+static struct slice value_text(uint32_t value, char text[16])
+{
+    (void)snprintf(text, 16, "%06u", value);
+    return slice_of(text);
+}
+
+/* ---- Storing ---- */
+
+static void store_batch(uint64_t last)
+{
+    static struct record_put records[STORE_RECORDS_MAX];
+    static struct index_key keys[STORE_RECORDS_MAX][KIND_END];
+    static char texts[STORE_RECORDS_MAX][KIND_END + 1][16];
+    size_t count = 0;
+    for (; world.stored < last; count++) {
+        const struct entry *entry = &world.entries[++world.stored];
+        for (size_t kind = 1; kind < KIND_END; kind++) {
+            keys[count][kind] = (struct index_key){
+                .kind = kind, .value = value_text(entry->values[kind], texts[count][kind])};
+        }
+        records[count] = (struct record_put){
+            .kind = 1,
+            .serial = slice_of(entry->id % 5000 == 7 ? "rare" : "usual"),
+            .id = value_text(entry->id, texts[count][0]),
+            .revision = world.stored,
+            .observed_at_ms = entry->time_ms,
+            .body = value_text(entry->message, texts[count][KIND_END]),
+            .keys = {.items = keys[count] + 1, .count = KIND_END - 1},
+        };
+    }
+    const struct command command = {.type = COMMAND_RECORDS_PUT,
+                                    .body.records_put.records = {.items = records, .count = count}};
+    CHECK_U64(fixture_apply(&world.fixture, command), REFUSAL_NONE);
+}
+
+static void store_added(void)
+{
+    while (world.stored < world.last) {
+        uint64_t last = world.stored + STORE_RECORDS_MAX;
+        store_batch(last < world.last ? last : world.last);
+    }
+    CHECK_OK(store_flush(world.fixture.store));
+}
+
+static void add(struct entry entry)
+{
+    world.entries[++world.last] = entry;
+    world.current[entry.message] = world.last;
+}
+
+static struct entry make_message(uint32_t message)
+{
+    const bool in_campaign = message % 9000 < 400 && draw(2) == 0;
+    return (struct entry){
+        .id = message,
+        .message = message,
+        .time_ms = (uint64_t)(message + 1 + draw(3)) * STEP_MS,
+        .values = {[KIND_SKEWED] = in_campaign ? MESSAGES + message / 9000 : draw(2U << draw(17)),
+                   [KIND_FLAT] = draw(20000),
+                   [KIND_CLASS] = draw(10) == 0},
+    };
+}
+
+/* Some stored messages become threats, and some ids are used again by other messages. */
+static void add_revisions(uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        const uint64_t sequence = 1 + draw((uint32_t)world.last);
+        struct entry entry = world.entries[sequence];
+        if (world.current[entry.message] != sequence || world.current[MESSAGES + entry.id] != 0) {
+            continue;
+        }
+        entry.values[KIND_CLASS] = 1;
+        if (draw(4) == 0) {
+            entry.message += MESSAGES;
+            entry.time_ms += STEP_MS * (1 + (uint64_t)draw(5000));
+        }
+        add(entry);
+    }
+}
+
+static void trim(uint64_t last)
+{
+    CHECK_U64(fixture_apply(&world.fixture, advance_command(world.trimmed, last)), REFUSAL_NONE);
+    const struct command command = {.type = COMMAND_RECORDS_TRIM,
+                                    .body.records_trim.sequence = last + 1};
+    do {
+        CHECK_U64(fixture_apply(&world.fixture, command), REFUSAL_NONE);
+    } while (world.fixture.outcome.value > 0);
+    world.trimmed = last;
+    CHECK_OK(store_flush(world.fixture.store));
+}
+
+static int open_world(void **state)
+{
+    static const uint32_t pieces[MESSAGES / PIECE] = {12, 13, 10, 11, 7, 8, 9, 6, 5, 3, 4, 0, 2, 1};
+    struct fixture *fixture = &world.fixture;
+    struct command init = cluster_init_command();
+    const struct command convert = {.type = COMMAND_INDEX_CONVERT,
+                                    .body.index_convert = {.seed = 77, .steps = 1}};
+    const struct command rekey = {.type = COMMAND_INDEX_REKEY, .body.index_rekey.steps = 1};
+    (void)state;
+    fixture_open(fixture);
+    fixture->options.map_size_max = (size_t)1 << 30U;
+    fixture->options.outbox_max = RECORDS_MAX;
+    fixture_reopen(fixture);
+    init.body.cluster_init.member.level = STORE_LEVEL_REKEY;
+    CHECK_U64(fixture_apply(fixture, init), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(fixture, convert), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(fixture, rekey), REFUSAL_NONE);
+    for (uint32_t i = 0; i < MESSAGES; i++) {
+        add(make_message(pieces[i / PIECE] * PIECE + i % PIECE));
+    }
+    add_revisions(3000);
+    store_added();
+    CHECK(!store_keys_outdated(fixture->store));
+    return 0;
+}
+
+static int close_world(void **state)
+{
+    (void)state;
+    fixture_close(&world.fixture);
+    return 0;
+}
+
+/* ---- The plain count ---- */
+
+struct question {
+    enum kind kind;
+    bool threats_only;
+    uint64_t since_ms;
+    uint64_t until_ms;
+    size_t limit;
+};
+
+struct truth {
+    uint64_t messages;
+    struct record_position newest;
+    uint32_t counts[VALUES];
+};
+
+static struct truth *count_plainly(const struct question *question)
+{
+    static struct truth truth;
+    memset(&truth, 0, sizeof truth);
+    for (uint64_t sequence = world.trimmed + 1; sequence <= world.last; sequence++) {
+        const struct entry *entry = &world.entries[sequence];
+        if (world.current[entry->message] != sequence || entry->time_ms < question->since_ms ||
+            (question->until_ms != 0 && entry->time_ms > question->until_ms) ||
+            (question->threats_only && entry->values[KIND_CLASS] == 0)) {
+            continue;
+        }
+        truth.messages++;
+        truth.counts[entry->values[question->kind]]++;
+        if (entry->time_ms >= truth.newest.time_ms) {
+            truth.newest = (struct record_position){entry->time_ms, sequence};
+        }
+    }
+    return &truth;
+}
+
+/* The most frequent value that is left, the lowest of them; its count is in `*count`. */
+static uint32_t take_first(struct truth *truth, uint32_t *count)
+{
+    uint32_t best = 0;
+    for (uint32_t value = 1; value < VALUES; value++) {
+        best = truth->counts[value] > truth->counts[best] ? value : best;
+    }
+    *count = truth->counts[best];
+    truth->counts[best] = 0;
+    return best;
+}
+
+/* ---- Asking the store ---- */
+
+static bool has_same_body(struct slice earlier, struct slice later)
+{
+    return slice_equal(earlier, later);
+}
+
+static uint64_t *select_messages(const struct question *question, struct arena *arena,
+                                 struct selection *selection)
+{
+    const struct index_key threat = {.kind = KIND_CLASS, .value = slice_of("000001")};
+    *selection = (struct selection){.store = world.fixture.store,
+                                    .arena = arena,
+                                    .since_ms = question->since_ms,
+                                    .until_ms = question->until_ms,
+                                    .is_same_message = has_same_body};
+    selection_begin(selection);
+    return selection_messages(selection, &threat, question->threats_only);
+}
+
+static void check_top(struct question question)
+{
+    struct arena arena = {0};
+    struct selection selection;
+    struct truth *truth = count_plainly(&question);
+    const uint64_t *set = select_messages(&question, &arena, &selection);
+    const struct top_values top = selection_top(&selection, set, question.kind, question.limit);
+    CHECK_OK(selection.status);
+    CHECK_U64(selection_count(&selection, set), truth->messages);
+    CHECK_U64(selection_newest(&selection, set).sequence, truth->newest.sequence);
+    CHECK(top.is_exact);
+    for (size_t i = 0; i < question.limit; i++) {
+        char text[16];
+        uint32_t count;
+        uint32_t value = take_first(truth, &count);
+        CHECK_U64(i < top.count ? top.items[i].count : 0, count);
+        CHECK(count == 0 || slice_equal(top.items[i].value, value_text(value, text)));
+    }
+    arena_release(&arena);
+}
+
+static void check_some(int count)
+{
+    check_top((struct question){.kind = KIND_SKEWED, .limit = 60});
+    for (int i = 0; i < count; i++) {
+        struct question question = {
+            .kind = KIND_SKEWED, .threats_only = draw(2) == 0, .limit = 1 + draw(30)};
+        question.since_ms = (uint64_t)draw(MESSAGES) * STEP_MS;
+        question.until_ms = question.since_ms + (uint64_t)draw(16U << draw(14)) * STEP_MS;
+        check_top(question);
+    }
+}
+
+static void test_any_window(void **state)
+{
+    (void)state;
+    check_some(12);
+    CHECK(world.fixture.store->summaries.size > 0);
+}
+
+static void test_flat_values(void **state)
+{
+    (void)state;
+    check_top((struct question){.kind = KIND_FLAT, .limit = 20});
+}
+
+static bool has_no_time(void *context)
+{
+    (void)context;
+    return false;
+}
+
+/* The summaries that are cached give candidates, but no proof; and their counts are right. */
+static void test_without_time(void **state)
+{
+    const struct question part = {.kind = KIND_SKEWED, .since_ms = 90000 * STEP_MS, .limit = 5};
+    const struct question all = {.kind = KIND_SKEWED, .limit = 5};
+    struct arena arena = {0};
+    struct selection selection;
+    (void)state;
+    summary_cache_forget(&world.fixture.store->summaries);
+    check_top(part);
+    const struct truth *truth = count_plainly(&all);
+    const uint64_t *set = select_messages(&all, &arena, &selection);
+    selection.has_time = has_no_time;
+    const struct top_values top = selection_top(&selection, set, all.kind, all.limit);
+    CHECK_OK(selection.status);
+    CHECK(!top.is_exact && top.count == all.limit);
+    for (size_t i = 0; i < top.count; i++) {
+        CHECK_U64(top.items[i].count, truth->counts[strtoul(top.items[i].value.data, NULL, 10)]);
+    }
+    summary_cache_forget(&world.fixture.store->summaries);
+    CHECK(selection_messages(&selection, NULL, 0) == NULL);
+    CHECK_CODE(selection.status, STATUS_BUSY);
+    arena_release(&arena);
+}
+
+static void test_small_cache(void **state)
+{
+    struct summary_cache *cache = &world.fixture.store->summaries;
+    (void)state;
+    cache->size_max = 40000;
+    check_top((struct question){.kind = KIND_SKEWED, .threats_only = true, .limit = 20});
+    CHECK(cache->size > 0 && cache->size <= cache->size_max);
+    cache->size_max = SUMMARY_CACHE_SIZE_MAX;
+}
+
+static void test_serials_and_oldest(void **state)
+{
+    const struct index_key threat = {.kind = KIND_CLASS, .value = slice_of("000001")};
+    struct arena arena = {0};
+    struct selection selection = {.store = world.fixture.store, .arena = &arena};
+    uint64_t oldest_ms = UINT64_MAX;
+    (void)state;
+    for (const struct entry *entry = &world.entries[1]; entry <= &world.entries[world.last];
+         entry++) {
+        if (entry->values[KIND_CLASS] == 1 && entry->time_ms < oldest_ms) {
+            oldest_ms = entry->time_ms;
+        }
+    }
+    selection_begin(&selection);
+    CHECK_U64(selection_oldest_ms(&selection, &threat), oldest_ms);
+    const struct codec_list list = selection_serials(&selection, 10);
+    const struct slice *serials = list.items;
+    CHECK_U64(list.count, 2);
+    CHECK(slice_equal(serials[0], slice_of("rare")) && slice_equal(serials[1], slice_of("usual")));
+    arena_release(&arena);
+}
+
+/* ---- The order of time ---- */
+
+/* Every record that fits comes once, and each is older than the one before. Returns how many pages
+ * ended for their effort. */
+static size_t check_pages(const struct record_query *query, size_t limit, uint64_t expected)
+{
+    struct record_position before = {UINT64_MAX, UINT64_MAX};
+    struct record_position position = {0};
+    uint64_t found = 0;
+    size_t short_pages = 0;
+    do {
+        struct arena arena = {0};
+        struct codec_list list;
+        CHECK_OK(store_find_newest(world.fixture.store, &arena, query, limit, &list, &position));
+        const struct record_view *views = list.items;
+        for (size_t i = 0; i < list.count; i++) {
+            const struct record_position at = {world.entries[views[i].sequence].time_ms,
+                                               views[i].sequence};
+            CHECK(at.time_ms < before.time_ms ||
+                  (at.time_ms == before.time_ms && at.sequence < before.sequence));
+            before = at;
+        }
+        found += list.count;
+        short_pages += list.count < limit && position.sequence != 0;
+        arena_release(&arena);
+    } while (position.sequence != 0);
+    CHECK_U64(found, expected);
+    return short_pages;
+}
+
+static void test_pages_by_time(void **state)
+{
+    const struct record_query threats = {.keys = {{KIND_CLASS, {"000001", 6}}}, .key_count = 1};
+    const struct record_query rare = {.serial = slice_of("rare")};
+    uint64_t threat_count = 0;
+    uint64_t rare_count = 0;
+    (void)state;
+    for (uint64_t sequence = 1; sequence <= world.last; sequence++) {
+        threat_count += world.entries[sequence].values[KIND_CLASS];
+        rare_count += world.entries[sequence].id % 5000 == 7;
+    }
+    CHECK_U64(check_pages(&threats, 777, threat_count), 0);
+    CHECK(check_pages(&rare, 100, rare_count) > 0);
+}
+
+/* What is cached from before stays in use. */
+static void test_revisions_and_trims(void **state)
+{
+    (void)state;
+    check_some(0);
+    for (int round = 0; round < 3; round++) {
+        add_revisions(round == 1 ? 4000 : 100);
+        store_added();
+        trim(world.trimmed + (round == 0 ? 300 : 12345));
+        check_some(3);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_any_window),          cmocka_unit_test(test_flat_values),
+        cmocka_unit_test(test_without_time),        cmocka_unit_test(test_small_cache),
+        cmocka_unit_test(test_serials_and_oldest),  cmocka_unit_test(test_pages_by_time),
+        cmocka_unit_test(test_revisions_and_trims),
+    };
+    return cmocka_run_group_tests(tests, open_world, close_world);
+}
