@@ -24,13 +24,14 @@ struct options {
     const char *directory;
     const char *listen;
     const char *clients;
+    const char *sightings;
     uint16_t ports_from; /* 0: the kernel chooses. */
 };
 
 static void usage(FILE *out)
 {
     (void)fputs("usage: muster-cloudsim --directory DIR [--listen ADDRESS] [--ports-from N]\n"
-                "                       [--clients FILE]\n"
+                "                       [--clients FILE] [--sightings FILE]\n"
                 "A simulated cloud, for tests and demonstrations only.\n",
                 out);
 }
@@ -54,6 +55,7 @@ static bool take_option(int option, struct options *options)
     case 'd': options->directory = optarg; return true;
     case 'l': options->listen = optarg; return true;
     case 'c': options->clients = optarg; return true;
+    case 's': options->sightings = optarg; return true;
     case 'p': return read_port(optarg, &options->ports_from);
     case 'h': usage(stdout); exit(EXIT_SUCCESS);
     default: return false;
@@ -67,6 +69,7 @@ static bool read_options(int argc, char **argv, struct options *options)
         {"listen", required_argument, NULL, 'l'},
         {"ports-from", required_argument, NULL, 'p'},
         {"clients", required_argument, NULL, 'c'},
+        {"sightings", required_argument, NULL, 's'},
         {"help", no_argument, NULL, 'h'},
         {NULL, 0, NULL, 0},
     };
@@ -185,6 +188,12 @@ static struct status run(struct sim *sim, const struct options *options)
     struct status status = options->clients == NULL ? OK : read_clients(sim, options->clients);
     if (failed(status)) {
         return status;
+    }
+    if (options->sightings != NULL) {
+        sim->sightings.file = fopen(options->sightings, "we");
+        if (sim->sightings.file == NULL) {
+            return fail_errno(errno, "write %s", options->sightings);
+        }
     }
     status = sim_loop_init(&loop, sim);
     if (!failed(status)) {

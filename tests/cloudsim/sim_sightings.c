@@ -138,6 +138,10 @@ enum sim_outcome sim_sightings_import(struct sim_sightings *sightings,
     make_id(id);
     sightings->created++;
     remember_all(sightings, import, entity, id);
+    if (sightings->file != NULL) {
+        (void)fprintf(sightings->file, "%.*s\n", SLICE_ARG(entity->raw));
+        (void)fflush(sightings->file);
+    }
     return SIM_CREATED;
 }
 
@@ -184,6 +188,9 @@ void sim_sightings_release(struct sim_sightings *sightings)
     }
     for (size_t i = 0; i < SIM_RECENT_MAX; i++) {
         free((void *)(uintptr_t)sightings->recent[i].data);
+    }
+    if (sightings->file != NULL) {
+        (void)fclose(sightings->file);
     }
     free(sightings->list);
     sim_map_release(&sightings->by_external_id);

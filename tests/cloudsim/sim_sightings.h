@@ -7,6 +7,8 @@
 #ifndef SIM_SIGHTINGS_H
 #define SIM_SIGHTINGS_H
 
+#include <stdio.h>
+
 #include "base/slice.h"
 #include "sim_entity.h"
 #include "sim_map.h"
@@ -34,6 +36,7 @@ struct sim_sightings {
     struct slice recent[SIM_RECENT_MAX]; /* A ring; its texts are ours. */
     size_t recent_next;
     size_t recent_count;
+    FILE *file; /* Ours; gets each entity that is created. May be NULL. */
     struct {
         char name[128];
         uint64_t entities;

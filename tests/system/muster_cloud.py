@@ -13,13 +13,13 @@ SCOPES = "private-intel casebook inspect:read enrich:read response"
 
 
 class Cloud:
-    def __init__(self, world, listen="127.0.0.1"):
+    def __init__(self, world, listen="127.0.0.1", options=()):
         self.world = world
         self.directory = os.path.join(world.directory, "cloud")
         os.mkdir(self.directory)
         endpoints = os.path.join(self.directory, "endpoints.json")
         self.process = world.spawn(
-            [world.program("muster-cloudsim"), "--directory", self.directory, "--listen", listen],
+            [world.program("muster-cloudsim"), "--directory", self.directory, "--listen", listen, *options],
             os.path.join(world.directory, "cloud.log"))
         wait_for("the simulated cloud listens", lambda: os.path.exists(endpoints), 20)
         with open(endpoints) as file:
