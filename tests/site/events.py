@@ -61,6 +61,7 @@ class Mail:
     links: list[str] = dataclasses.field(default_factory=list)
     files: list[File] = dataclasses.field(default_factory=list)
     threat: str = ""  # The name of what is in its last file, if the fate needs one.
+    account: str = ""  # That the sender logs in with.
     gateway: Appliance | None = None  # None: any that can meet the fate.
 
 
@@ -129,7 +130,6 @@ class Message:
     unknown_recipient: str = ""  # Rejected, as there is no such mailbox.
     malformed_recipient: str = ""  # Rejected for its syntax.
     alias: str = ""  # What the sender wrote, if the recipients are its members.
-    account: str = ""  # That the sender logged in with.
     is_received: bool = True  # The gateway has seen headers and body.
     is_scanned: bool = True  # Under this MID.
     original: Message | None = None

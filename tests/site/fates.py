@@ -126,7 +126,8 @@ def remediated(handling: Handling) -> None:
 
 
 def logged_in(handling: Handling) -> None:
-    handling.message.account = handling.message.mail.from_address.partition("@")[0]
+    mail = handling.message.mail
+    mail.account = mail.account or f"laptop{handling.chance.randrange(100, 400)}"
     handling.step(Action.DELIVER)
 
 

@@ -68,8 +68,8 @@ def arrival(message: Message) -> Iterator[str]:
         yield (f"ICID {icid} RELAY SG RELAYLIST match {mail.host.address} SBRS rfc1918" if mail.host == MAIL_SERVER else
                f"ICID {icid} ACCEPT SG UNKNOWNLIST match sbrs[-1.0:10.0] SBRS 2.1 country Norway")
         yield f"ICID {icid} TLS success protocol TLSv1.2 cipher ECDHE-RSA-AES256-GCM-SHA384"
-    if message.account:
-        yield (f"SMTP Auth: (ICID {icid}) succeeded for user: {message.account} using AUTH mechanism: LOGIN "
+    if mail.account:
+        yield (f"SMTP Auth: (ICID {icid}) succeeded for user: {mail.account} using AUTH mechanism: LOGIN "
                "with profile: ldap")
     yield f"Start MID {mid} ICID {icid}"
     yield from envelope(message)

@@ -11,6 +11,8 @@ from events import Answer, Conviction, Host, Mail, Request, host_of
 from fates import HOUR
 
 PAYROLL_LINK = "https://login.pay-roll.example/sso?u=1"
+TERMS = outside.file_named("delivery-terms.docm")
+SUPPLIER = "orders@tin-works.example"
 Happening = Mail | Request | Conviction
 
 
@@ -31,13 +33,13 @@ def payroll_phishing(_chance: random.Random, end: int) -> Iterator[Happening]:
 
 def late_conviction(_chance: random.Random, end: int) -> Iterator[Happening]:
     """All three gateways deliver a file. A day later one of them learns that it is malware."""
-    begin, file = end - 30 * HOUR, outside.file_named("delivery-terms.docm")
+    begin = end - 30 * HOUR
     for i, person in enumerate(PEOPLE[200:205]):
         yield Mail(begin + 410 * i, "delivered", Host("203.0.113.24", "mx.swift-cargo.example"),
                    "dispatch@swift-cargo.example", "Swift Cargo", "dispatch@swift-cargo.example", [person.address],
-                   "Updated delivery terms", f"terms{i}@swift-cargo.example", 88_400 + i, files=[file],
+                   "Updated delivery terms", f"terms{i}@swift-cargo.example", 88_400 + i, files=[TERMS],
                    gateway=GATEWAYS[i % 3])
-    yield Conviction(begin + 24 * HOUR, MX1, file, "W32.TermsDropper.A")
+    yield Conviction(begin + 24 * HOUR, MX1, TERMS, "W32.TermsDropper.A")
 
 
 def greylisted_supplier(_chance: random.Random, end: int) -> Iterator[Happening]:
@@ -45,7 +47,7 @@ def greylisted_supplier(_chance: random.Random, end: int) -> Iterator[Happening]
     buyer = PEOPLE[12]
     for i in range(4):
         yield Mail(end - 7 * HOUR + 2900 * i, "given-up", MAIL_SERVER, buyer.address, buyer.name, buyer.address,
-                   ["orders@tin-works.example"], f"Purchase order {8841 + i}", f"po{8841 + i}@{DOMAINS[0]}", 41_000 + i,
+                   [SUPPLIER], f"Purchase order {8841 + i}", f"po{8841 + i}@{DOMAINS[0]}", 41_000 + i,
                    files=[outside.file_named(f"order-{8841 + i}.pdf")], gateway=MX1)
 
 
@@ -53,9 +55,9 @@ def abused_account(chance: random.Random, end: int) -> Iterator[Happening]:
     """Somebody logs in from outside with the password of a printer, and writes in the name of the director."""
     for i in range(40):
         yield Mail(end - 20 * HOUR + 11 * i, "logged-in", Host("198.51.100.77"), f"director@{DOMAINS[0]}",
-                   "Office of the Director", f"printer07@{DOMAINS[0]}",
+                   "Office of the Director", f"director@{DOMAINS[0]}",
                    [f"billing@{outside.firm_domain(chance.randrange(40, 900))}"], "Our bank details have changed",
-                   f"notice{i}@{DOMAINS[0]}", 6100 + i, gateway=MX2)
+                   f"notice{i}@{DOMAINS[0]}", 6100 + i, account="printer07", gateway=MX2)
 
 
 STORIES = {"payroll-phishing": payroll_phishing, "late-conviction": late_conviction,

@@ -33,18 +33,21 @@ CREATE TABLE records (
 CREATE TABLE recipients (record INTEGER, address TEXT, result TEXT);  -- an alias has no result
 CREATE TABLE files (record INTEGER, name TEXT, sha256 TEXT);
 
--- kind is one of: url, link_host, sender_domain, sending_host, server_ip, verdict, threat, policy, filter, quarantine,
--- category, account (at the proxy), and remark (words that the history of a message must have).
+-- kind is one of: url, link_host, sender_domain, from_domain, sending_host, server_ip, verdict, threat, policy,
+-- filter, quarantine, category, account (at the proxy), and remark (words that the history of a message must have).
 CREATE TABLE facts (record INTEGER, kind TEXT, value TEXT);
 CREATE TABLE convictions (sha256 TEXT, threat TEXT, serial TEXT, at_ms INTEGER);
 """
 FINISH = """
 CREATE INDEX records_by_time ON records (at_ms);
 CREATE INDEX records_by_number ON records (number);
+CREATE INDEX records_by_fate ON records (fate);
+CREATE TABLE fates AS SELECT fate, count(*) AS records FROM records GROUP BY fate;
 CREATE INDEX recipients_by_record ON recipients (record);
 CREATE INDEX files_by_record ON files (record);
 CREATE INDEX facts_by_record ON facts (record, kind);
 CREATE INDEX facts_by_value ON facts (kind, value);
+ANALYZE;
 
 -- A verdict that comes later holds for every message with the file, whichever gateway carried it.
 CREATE TEMP VIEW convicted AS SELECT DISTINCT record, threat FROM files JOIN convictions USING (sha256);
@@ -70,6 +73,7 @@ ANSWERS = {Answer.PASSED: ("delivered", ""), Answer.TUNNELLED: ("delivered", "")
            Answer.BLOCKED_DOWNLOAD: ("dropped", "malware"), Answer.BLOCKED_UPLOAD: ("dropped", "malware"),
            Answer.FTP_DENIED: ("rejected", ""), Answer.NAME_UNKNOWN: ("aborted", "")}
 
+DOMAINS = ("sender_domain", "from_domain", "sending_host", "link_host")  # Kinds of facts.
 Facts = set[tuple[str, str]]
 
 
@@ -111,7 +115,7 @@ def handling_facts(message: Message) -> Facts:
     """A copy shares in what made it."""
     made_by = [step for step in message.original.steps if step.copy == message.mid] if message.original else []
     has_mail_log = "mail_logs" in message.gateway.logs
-    facts = {("policy", message.policy), ("remark", message.account)}
+    facts = {("policy", message.policy), ("remark", message.mail.account)}
     for step in message.steps + made_by:
         facts |= {("quarantine", step.quarantine), ("filter", step.filter if has_mail_log else "")}
     if message.did(Action.HOLD_AS_SPAM):
@@ -159,9 +163,11 @@ class Truth:
         if message.is_received:
             row |= {"subject": mail.subject, "subject_words": words(mail.subject), "message_id": mail.message_id,
                     "size": mail.size}
+        facts = handling_facts(message) | content_facts(message)
         if is_in_cef(message) or message.did(Action.DELIVER):
             row |= {"from_name": mail.from_name, "from_address": mail.from_address, "name_words": words(mail.from_name)}
-        record = self.insert(row, handling_facts(message) | content_facts(message))
+            facts.add(("from_domain", mail.from_address.partition("@")[2]))
+        record = self.insert(row, facts)
         results |= {message.alias: ""} if message.alias else {}
         self.database.executemany("INSERT INTO recipients VALUES (?, ?, ?)",
                                   [(record, *outcome) for outcome in results.items()])

@@ -1,0 +1,269 @@
+"""The right answers, by SQL from the truth. What a key or a report means is taken from docs/search.md.
+
+An answer is a list of rows. A column whose name begins with "_" is not compared: "_fate" explains a difference, and
+rows with the same "_rank" may come in any order.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import datetime
+import ipaddress
+import itertools
+import pathlib
+import sqlite3
+import zoneinfo
+from typing import Any
+
+from company import INTRANET
+from questions import (Count, Criterion, Export, Flow, History, Investigation, LastSeen, Question, Search, Shares, Top,
+                       Week)
+from truth import DOMAINS, fold, words
+
+Row = dict[str, Any]
+CLASSES = ("clean", "graymail", "spam", "refused", "threat")
+RELAY_ROWS_MAX = 100
+REACHED = "(result IN ('delivered', 'partial'))"
+
+
+class Mentions(list):
+    """Equal to any text that has all these phrases."""
+
+    def __eq__(self, text: object) -> bool:
+        return all(phrase in str(text) for phrase in self)
+
+    def __ne__(self, text: object) -> bool:
+        return not self == text
+
+
+def open_truth(path: pathlib.Path) -> sqlite3.Connection:
+    truth = sqlite3.connect(path)
+    truth.row_factory = sqlite3.Row
+    truth.create_function("fold", 1, fold, deterministic=True)
+    truth.create_function("in_network", 2, lambda address, network: bool(address) and (
+        ipaddress.ip_address(address) in ipaddress.ip_network(network)), deterministic=True)
+    return truth
+
+
+def quote(text: str) -> str:
+    return "'" + text.replace("'", "''") + "'"
+
+
+def has_fact(kinds: tuple[str, ...], test: str) -> str:
+    return f"id IN (SELECT record FROM facts WHERE kind IN ({', '.join(map(quote, kinds))}) AND {test})"
+
+
+def has_recipient(test: str) -> str:
+    return f"id IN (SELECT record FROM recipients WHERE {test})"
+
+
+def is_below(column: str, domain: str) -> str:
+    """For a domain or an address."""
+    return f"('.' || {column} GLOB {quote('*[.@]' + domain)})"
+
+
+def is_address(column: str, text: str) -> str:
+    if text.startswith("@"):
+        return is_below(column, text[1:])
+    return f"{column} = {quote(text)}" if "@" in text else f"{column} GLOB {quote(text + '*')}"
+
+
+def has_words(column: str, text: str) -> str:
+    """Japanese has no blanks between words."""
+    return " AND ".join(f"instr({column}, {quote(word if word[0] >= chr(0x3000) else f' {word} ')})"
+                        for word in words(text).split())
+
+
+def condition(criterion: Criterion) -> str:
+    key, text = criterion.key, criterion.value
+    equal = f"= {quote(text)}"
+    match key:
+        case "sender":
+            return is_address("sender", text)
+        case "recipient":
+            return has_recipient(is_address("address", text))
+        case "mailbox":
+            return f"{is_address('sender', text)} OR {has_recipient(is_address('address', text))}"
+        case "subject":
+            return f"{has_words('subject_words', text)} OR {has_words('name_words', text)}"
+        case "from" if "@" in text:
+            return is_address("from_address", text)
+        case "from":
+            return "from_address != '' AND " + has_words(
+                "name_words || replace(replace(substr(from_address, 1, instr(from_address, '@') - 1), '.', ' '), "
+                "'-', ' ') || ' '", text)
+        case "result":
+            return f"result {equal} OR {has_recipient(f'recipients.result {equal}')}"
+        case "class":
+            return (f"counts AND ({quote(text)} IN (direction, direction || ' ' || class) "
+                    f"OR kind != 'request' AND class {equal})")
+        case "ip":
+            return f"ip {equal} OR {has_fact(('server_ip',), f'value {equal}')}"
+        case "network":
+            return f"in_network(ip, {quote(text)}) OR {has_fact(('server_ip',), f'in_network(value, {quote(text)})')}"
+        case "domain":
+            return has_fact(DOMAINS, f"value {equal}")
+        case "parent_domain":
+            return f"{has_fact(DOMAINS, is_below('value', text))} OR {has_recipient(is_below('address', text))}"
+        case "sha256" | "file":
+            return f"id IN (SELECT record FROM files WHERE {'name' if key == 'file' else key} {equal})"
+        case "mid":
+            return f"kind = 'message' AND number = {int(text)}"
+        case "message_id" | "origin":
+            return f"{key} {equal}"
+        case "user":
+            return f"user {equal} OR {has_fact(('account',), f'value {equal}')}"
+    return has_fact((key,), f"value {equal}")
+
+
+def all_of(*conditions: object) -> str:
+    return " AND ".join(f"({one})" for one in conditions if one) or "1"
+
+
+def search_condition(search: Search) -> str:
+    return all_of(*map(condition, search.criteria), f"at_ms >= {search.since_ms}",
+                  search.until_ms and f"at_ms <= {search.until_ms}", search.serial and f"serial = '{search.serial}'")
+
+
+def report_condition(from_ms: int, until_ms: int, direction: str, serial: str = "") -> str:
+    return all_of(f"counts AND at_ms >= {from_ms} AND at_ms < {until_ms}", serial and f"serial = '{serial}'",
+                  f"direction = '{direction}'" if direction else "kind != 'request'")
+
+
+def values_of(kind: str) -> str:
+    """A table of record and value."""
+    if kind in ("sender", "user"):
+        return f"SELECT id AS record, fold({kind}) AS value FROM records"
+    if kind == "ip":
+        return ("SELECT id AS record, ip AS value FROM records "
+                "UNION SELECT record, value FROM facts WHERE kind = 'server_ip'")
+    if kind == "recipient":
+        return "SELECT record, address AS value FROM recipients"
+    if kind == "sha256":
+        return "SELECT DISTINCT record, sha256 AS value FROM files"
+    kinds = DOMAINS if kind == "domain" else (kind,)
+    return f"SELECT DISTINCT record, value FROM facts WHERE kind IN ({', '.join(map(quote, kinds))})"
+
+
+def is_private(address: str) -> bool:
+    return address.startswith("10.")
+
+
+class Expected:
+    def __init__(self, truth: sqlite3.Connection) -> None:
+        self.truth = truth
+
+    def rows(self, query: str, *values: object) -> list[Row]:
+        return [dict(row) for row in self.truth.execute(query, values)]
+
+    def facts(self, record: Row, *kinds: str) -> list[str]:
+        return sorted({row["value"] for row in self.truth.execute(
+            "SELECT kind, value FROM facts WHERE record = ?", (record["id"],)) if row["kind"] in kinds})
+
+    def newest(self, where: str, limit: int = 0) -> list[Row]:
+        """At least `limit` records: those that share the time of the last one, too."""
+        last = self.rows(f"SELECT at_ms FROM records WHERE {where} ORDER BY at_ms DESC LIMIT 1 OFFSET {limit - 1}"
+                         ) if limit else []
+        return self.rows(f"SELECT * FROM records WHERE {where} AND at_ms >= {last[0]['at_ms'] if last else 0} "
+                         "ORDER BY at_ms DESC, id DESC")
+
+    def listed(self, record: Row) -> Row:
+        recipients = self.rows("SELECT * FROM recipients WHERE record = ? ORDER BY address", record["id"])
+        files = self.rows("SELECT * FROM files WHERE record = ?", record["id"])
+        return {"_rank": -record["at_ms"], "_fate": record["fate"], "second": record["at_ms"] // 1000,
+                **{name: record[name] for name in ("at_ms", "serial", "number", "direction", "class", "result", "ip",
+                                                   "sender", "subject", "message_id", "size", "user", "url")},
+                "from": f"{record['from_name']} <{record['from_address']}>" if record["from_address"] else "",
+                "recipients": [row["address"] for row in recipients],
+                "reached": [row["address"] for row in recipients if row["result"] == "delivered"],
+                "file_names": sorted(row["name"] for row in files), "sha256": sorted(row["sha256"] for row in files)}
+
+    def history(self, question: History) -> list[Row]:
+        """The message, its original and its copies."""
+        serial, mid = f"serial = '{question.serial}' AND kind = 'message'", question.mid
+        family = self.rows(f"SELECT * FROM records WHERE {serial} AND ({mid} IN (number, origin) OR number = "
+                           f"(SELECT origin FROM records WHERE {serial} AND number = {mid})) ORDER BY at_ms")
+        return [{**self.listed(record), "_rank": record["at_ms"], "history": Mentions(self.facts(record, "remark"))}
+                for record in family]
+
+    def flow(self, question: Flow) -> list[Row]:
+        counts = ", ".join(f"count(*) FILTER (WHERE class = '{name}') AS {name}" for name in CLASSES)
+        return [self.rows(f"SELECT {begin} AS at_ms, {counts}, count(*) FILTER (WHERE class = 'threat' AND {REACHED}) "
+                          "AS threat_delivered FROM records WHERE "
+                          + report_condition(begin, end, question.direction, question.serial))[0]
+                for begin, end in itertools.pairwise(question.edges_ms())]
+
+    def week(self, question: Week) -> list[Row]:
+        today = datetime.datetime.fromtimestamp(question.now_ms / 1000, zoneinfo.ZoneInfo(question.zone)).date()
+        days = [today - datetime.timedelta(before) for before in range(5, -1, -1)]
+        return [{"day": f"{day.day} {day:%b}", **row}
+                for day, row in zip(days, self.flow(Flow(question.zone, days[0], len(days))))]
+
+    def top(self, question: Top) -> list[Row]:
+        return self.rows(f"""
+            SELECT value, count(*) AS messages, sum(class = 'threat') AS threats,
+                sum(class = 'threat' AND {REACHED}) AS delivered,
+                sum(kind = 'request' AND result = 'dropped') AS blocked, max(at_ms) AS last_seen_ms
+            FROM records JOIN ({values_of(question.kind)}) ON record = id
+            WHERE value != ''
+                AND {report_condition(question.from_ms, question.until_ms, question.direction, question.serial)}
+            GROUP BY value HAVING {question.by} > 0 ORDER BY {question.by} DESC, value LIMIT {question.limit}""")
+
+    def sighting(self, record: Row, omitted: tuple[str, ...]) -> Row:
+        """docs/cloud.md says what is sent."""
+        def sent(values: list[str]) -> list[str]:
+            return [value for value in values if "internal" not in omitted or INTRANET not in value]
+        listed, is_web = self.listed(record), record["kind"] == "request"
+        accepted = self.rows("SELECT address FROM recipients WHERE record = ? AND (result != 'rejected' OR ?) "
+                             "ORDER BY address", record["id"], record["result"] == "rejected")
+        convictions = self.rows("SELECT threat FROM files JOIN convictions USING (sha256) WHERE record = ?",
+                                record["id"])
+        addresses = self.facts(record, "server_ip") if is_web else [record["ip"]]
+        return {**{name: listed[name] for name in ("_rank", "_fate", "at_ms", "serial", "number", "sender",
+                                                   "message_id", "sha256")},
+                "result": "login required" if record["fate"] == "web-login" else record["result"],
+                "subject": "" if "subjects" in omitted else record["subject"],
+                "recipients": [] if "recipients" in omitted else [row["address"] for row in accepted],
+                "ips": [address for address in addresses if address and not is_private(address)],
+                "domains": sent(self.facts(record, *DOMAINS)),
+                "urls": [] if is_web and "web-urls" in omitted else sent(self.facts(record, "url")),
+                "description": Mentions(row["threat"] for row in convictions)}
+
+    def investigation(self, question: Investigation) -> list[Row]:
+        """What is left out cannot be searched either."""
+        value, omitted = question.observable.value, question.omitted
+        if is_private(value) or ("internal" in omitted and INTRANET in value):
+            return []
+        conditions = [all_of(condition(question.observable),
+                             question.type == "url" and "web-urls" in omitted and "kind != 'request'")]
+        if question.type == "email":
+            conditions = [f"sender = {quote(value)}"]
+            conditions += [] if "recipients" in omitted else [all_of(
+                has_recipient(f"address = {quote(value)}"), "result = 'rejected' OR "
+                + has_recipient(f"address = {quote(value)} AND recipients.result != 'rejected'"))]
+        records = {record["id"]: record for where in conditions for record in self.newest(where, RELAY_ROWS_MAX)}
+        return sorted((self.sighting(record, omitted) for record in records.values()), key=lambda row: row["_rank"])
+
+    def answer(self, question: Question) -> list[Row]:
+        match question:
+            case Search():
+                return [self.listed(record) for record in self.newest(search_condition(question), question.limit)]
+            case Count():
+                return self.rows(f"SELECT count(*) AS count FROM records WHERE {search_condition(question.search)}")
+            case Flow():
+                return self.flow(question)
+            case Week():
+                return self.week(question)
+            case Shares():
+                return self.rows("SELECT serial, count(*) AS messages FROM records WHERE " + report_condition(
+                    question.from_ms, question.until_ms, question.direction) + " GROUP BY serial ORDER BY serial")
+            case Top():
+                return self.top(question)
+            case History():
+                return self.history(question)
+            case LastSeen():
+                return self.rows("SELECT max(at_ms) AS last_seen_ms FROM records WHERE "
+                                 + condition(question.observable))
+            case Investigation():
+                return self.investigation(question)
+            case Export():
+                return [self.sighting(record, question.omitted)
+                        for record in self.newest(f"serial = '{question.serial}'")]
