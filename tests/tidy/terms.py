@@ -18,7 +18,8 @@ RETIRED = {
     r"kept aside": "set aside",
     r"in this time\b": "in this period",
 }
-SOURCES = ("client/muster/*.c", "client/web/*.c", "server/handlers/*.c", "server/health/*.c", "store/apply/refusal.c")
+SOURCES = ("client/muster/*.c", "client/web/*.c", "server/handlers/*.c", "server/health/*.c", "store/apply/refusal.c",
+           "protocol/include/protocol/method_table.h")
 PAGE = "client/web/page/src/words/sentences.ts"
 C_TOKEN = re.compile(r"""/\*.*?\*/|'(?:\\.|[^'\\])'|((?:"(?:\\.|[^"\\\n])*"[\s\\]*)+)""", re.DOTALL)
 

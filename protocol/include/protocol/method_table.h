@@ -31,7 +31,7 @@
 #define RPC_METHODS_NEXT(ROW) \
     ROW(RPC_NEXT_PROBE, next_probe, "next.probe",                                                  \
         rpc_name_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                            \
-        "Propose a command that the version before does not know.")
+        "Propose a command that the previous version does not know.")
 #else
 #define RPC_METHODS_NEXT(ROW)
 #endif
@@ -45,7 +45,7 @@
         "The members with their roles, versions and addresses.")                                   \
     ROW(RPC_CLUSTER_INIT, cluster_init, "cluster.init",                                            \
         rpc_cluster_init_codec, rpc_done_codec, ADMIN, HERE, NO, NONE, NEVER,                      \
-        "Form a cluster that begins with this standalone node.")                                   \
+        "Create a cluster with this standalone node as its first member.")                         \
     ROW(RPC_CLUSTER_TOKEN_CREATE, token_create, "cluster.token.create",                            \
         rpc_token_create_codec, rpc_token_created_codec, ADMIN, LEADER, WEB, RESULT, NEVER,        \
         "Create a token that admits one node, once, until it expires.")                            \
@@ -68,7 +68,7 @@
         "Called by an admitted node without a leader: whether it is still a member.")              \
     ROW(RPC_CLUSTER_LEAVE, cluster_leave, "cluster.leave",                                         \
         rpc_empty_codec, rpc_done_codec, ADMIN, HERE, NO, NONE, NEVER,                             \
-        "Take this node out of its cluster. It becomes standalone, without registration and "      \
+        "Remove this node from its cluster. It becomes standalone, without registration and "      \
         "secrets.")                                                                                \
     ROW(RPC_CLUSTER_RESET, cluster_reset, "cluster.reset",                                         \
         rpc_reset_codec, rpc_discarded_codec, ADMIN, HERE, NO, PARAMS, DAMAGED,                    \
@@ -79,7 +79,7 @@
         "Remove another node. With `force`: without asking it.")                                   \
     ROW(RPC_CLUSTER_TRANSFER, cluster_transfer, "cluster.transfer",                                \
         rpc_name_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                           \
-        "Transfer the leadership to the named voter, or to the best one.")                         \
+        "Transfer leadership to the named voter, or to the best one.")                             \
     ROW(RPC_CLUSTER_SETTINGS, cluster_settings, "cluster.settings",                                \
         rpc_empty_codec, rpc_settings_codec, VIEWER, READ, WEB, NONE, STALE,                       \
         "The settings of the cluster.")                                                            \
@@ -94,24 +94,24 @@
         "The certificates of the CA, nodes and operators, with their expiry.")                     \
     ROW(RPC_CLUSTER_RECOVER, cluster_recover, "cluster.recover",                                   \
         rpc_recover_codec, rpc_recovery_codec, ADMIN, HERE, NO, NONE, NEVER,                       \
-        "Continue with this node alone after the quorum is lost for good. Without `proceed`: "     \
+        "Continue with this node alone after the quorum is permanently lost. Without `proceed`: "  \
         "only show what would happen.")                                                            \
     ROW(RPC_CLUSTER_RECOVERY_KEY, recovery_key, "cluster.recovery_key",                            \
         rpc_empty_codec, rpc_recovery_key_codec, ADMIN, LEADER, NO, RESULT, NEVER,                 \
-        "Return the key that opens this cluster's snapshots. The audit records who took it.")      \
+        "Return the key that opens this cluster's snapshots. The audit log records who got it.")   \
     ROW(RPC_CLUSTER_KEY, cluster_key, "cluster.key",                                               \
         rpc_empty_codec, rpc_cluster_key_codec, VIEWER, READ, NO, NONE, STALE,                     \
         "The cluster key in use, and the progress of a rotation.")                                 \
     ROW(RPC_CLUSTER_ROTATE_KEY, rotate_key, "cluster.rotate_key",                                  \
         rpc_rotate_key_codec, rpc_cluster_key_codec, ADMIN, LEADER, NO, NONE, NEVER,               \
-        "Start to replace the cluster key. With `check`: only list the members that it would "     \
+        "Start replacing the cluster key. With `check`: only list the members that it would "      \
         "wait for.")                                                                               \
     ROW(RPC_SNAPSHOT_BEGIN, snapshot_begin, "snapshot.begin",                                      \
         rpc_empty_codec, rpc_snapshot_begun_codec, ADMIN, HERE, NO, NONE, NEVER,                   \
         "Start an encrypted snapshot of this node's state. Read it with `snapshot.read`.")         \
     ROW(RPC_SNAPSHOT_NOTE, snapshot_note, "snapshot.note",                                         \
         rpc_name_codec, rpc_noted_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
-        "Record in the audit who takes a snapshot. `snapshot.begin` calls it.")                    \
+        "Record in the audit log who takes a snapshot. `snapshot.begin` calls it.")                \
     ROW(RPC_SNAPSHOT_READ, snapshot_read, "snapshot.read",                                         \
         rpc_snapshot_read_codec, rpc_snapshot_part_codec, ADMIN, HERE, NO, NONE, NEVER,            \
         "One part of the snapshot, as soon as it is ready.")                                       \
@@ -137,18 +137,18 @@
         "Disable the cloud service. Refused while registered.")                                    \
     ROW(RPC_REGISTRATION_REGISTER, registration_register, "registration.register",                 \
         rpc_register_codec, rpc_registration_codec, ADMIN, LEADER, WEB, PARAMS, NEVER,             \
-        "Start to register the cluster as the node that the caller is connected to. Follow it "    \
+        "Start registering the cluster as the node that the caller is connected to. Follow it "    \
         "with `registration.status`.")                                                             \
     ROW(RPC_REGISTRATION_DEREGISTER, registration_deregister, "registration.deregister",           \
         rpc_deregister_codec, rpc_registration_codec, ADMIN, LEADER, WEB, NONE, NEVER,             \
-        "Start to deregister the cluster. With `forget`: end the registration without asking "     \
+        "Start deregistering the cluster. With `forget`: end the registration without asking "     \
         "the cloud, after the portal deleted the device.")                                         \
     ROW(RPC_REGISTRATION_HAND_OVER, registration_hand_over, "registration.hand_over",              \
         rpc_name_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                           \
         "Make another member the registered machine, so that the current one can leave.")          \
     ROW(RPC_RELAY_ASK, relay_ask, "relay.ask",                                                     \
         rpc_relay_question_codec, rpc_relay_answer_codec, GATEWAY, HERE, NO, PARAMS, NEVER,        \
-        "Asked by the web gateway, with the relay's secret: the sightings of an observable.")      \
+        "Called by the web gateway, with the relay's secret: the sightings of an observable.")     \
     ROW(RPC_CREDENTIALS_LIST, credentials_list, "credentials.list",                                \
         rpc_empty_codec, rpc_credentials_codec, VIEWER, READ, WEB, NONE, STALE,                    \
         "The API clients, without their passwords.")                                               \
@@ -158,7 +158,7 @@
         "replaced by one that the cloud accepts, unless `force` is set.")                          \
     ROW(RPC_CREDENTIALS_VERIFY, credentials_verify, "credentials.verify",                          \
         rpc_name_codec, rpc_credential_codec, ADMIN, LEADER, WEB, NONE, NEVER,                     \
-        "Test the named API client, or the selected one, and list what it may do.")                \
+        "Test the named API client, or the selected one, and list its permissions.")               \
     ROW(RPC_CREDENTIALS_SELECT, credentials_select, "credentials.select",                          \
         rpc_name_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                           \
         "Use the named API client.")                                                               \
@@ -177,7 +177,7 @@
         "time order.")                                                                             \
     ROW(RPC_REPORT_COUNT, report_count, "report.count",                                            \
         rpc_search_codec, rpc_count_codec, VIEWER, READ, WEB, NONE, STALE,                         \
-        "How many messages `records.search` finds in all.")                                        \
+        "The total number of messages that `records.search` finds.")                               \
     ROW(RPC_REPORT_FLOW, report_flow, "report.flow",                                               \
         rpc_flow_query_codec, rpc_flow_codec, VIEWER, READ, WEB, NONE, STALE,                      \
         "Message counts per hour or day, by category.")                                            \
@@ -186,10 +186,10 @@
         "Senders, recipients, addresses, URLs or files with the most messages, or threats.")       \
     ROW(RPC_EXPORT_STATUS, export_status, "export.status",                                         \
         rpc_empty_codec, rpc_export_codec, VIEWER, READ, WEB, NONE, STALE,                         \
-        "The state and the counts of the export.")                                                 \
+        "The export's state and totals.")                                                          \
     ROW(RPC_EXPORT_ENABLE, export_enable, "export.enable",                                         \
         rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
-        "Allow mail metadata to be sent to the cloud.")                                            \
+        "Enable the export of mail metadata to the cloud.")                                        \
     ROW(RPC_EXPORT_DISABLE, export_disable, "export.disable",                                      \
         rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
         "Stop sending records, cases and automatic lookups to the cloud.")                         \
@@ -205,13 +205,13 @@
         "Resume the export.")                                                                      \
     ROW(RPC_EXPORT_DISCARD_PENDING, pending_discard, "export.discard_pending",                     \
         rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
-        "Never export the records that are waiting now. They stay searchable.")                    \
+        "Discard the pending records from the export. They stay searchable.")                      \
     ROW(RPC_EXPORT_DEAD_LETTERS, dead_letters, "export.dead_letters",                              \
         rpc_page_codec, rpc_dead_letters_codec, VIEWER, READ, WEB, NONE, STALE,                    \
-        "Records that the cloud refused for good, with the reason.")                               \
+        "Records that the cloud permanently refused, with the reason.")                            \
     ROW(RPC_EXPORT_RETRY, dead_letter_retry, "export.retry",                                       \
         rpc_sequence_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE, NEVER,                    \
-        "Export one dead letter, or all, again.")                                                  \
+        "Retry one dead letter, or all.")                                                          \
     ROW(RPC_EXPORT_DISCARD, dead_letter_discard, "export.discard",                                 \
         rpc_sequence_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE, NEVER,                    \
         "Discard one dead letter, or all.")                                                        \
@@ -229,11 +229,11 @@
         "Set an operator's password for the web page; operators may set their own.")               \
     ROW(RPC_SESSION_OPEN, session_open, "session.open",                                            \
         rpc_session_open_codec, rpc_session_codec, GATEWAY, HERE, NO, BOTH, NEVER,                 \
-        "Asked by the web gateway: check an operator's name and password, and begin a session "    \
+        "Called by the web gateway: check an operator's name and password, and begin a session "   \
         "on this node.")                                                                           \
     ROW(RPC_SESSION_SHOW, session_show, "session.show",                                            \
         rpc_empty_codec, rpc_session_codec, VIEWER, HERE, NO, NONE, NEVER,                         \
-        "Whose session the call was made with, and when it ends.")                                 \
+        "Whose session the call was made with, and when it expires.")                              \
     ROW(RPC_SESSION_CONFIRM, session_confirm, "session.confirm",                                   \
         rpc_password_codec, rpc_done_codec, VIEWER, HERE, WEB, PARAMS, NEVER,                      \
         "Confirm the session's password, which some methods require every 10 minutes.")            \
@@ -249,7 +249,7 @@
         "Threat Response is asked as well.")                                                       \
     ROW(RPC_PIVOT_VERDICTS, pivot_verdicts, "pivot.verdicts",                                      \
         rpc_pivot_ask_codec, rpc_verdicts_codec, VIEWER, READ, WEB, NONE, STALE,                   \
-        "What Threat Response says of each observable, or why nothing is known.")                  \
+        "Threat Response's verdict on each observable, or why there is none.")                     \
     ROW(RPC_PIVOT_MENU, pivot_menu, "pivot.menu",                                                  \
         rpc_pivot_one_codec, rpc_pivot_menu_codec, VIEWER, READ, WEB, NONE, STALE,                 \
         "Links and response actions for one observable, by the organisation's modules.")           \
@@ -258,32 +258,32 @@
         "Judgements, sightings and indicators of one observable. May take 90 seconds.")            \
     ROW(RPC_PIVOT_ACT, pivot_act, "pivot.act",                                                     \
         rpc_pivot_act_codec, rpc_pivot_answer_codec, OPERATOR, LEADER, WEB, NONE, NEVER,           \
-        "Have a module carry out a response action, at most once. The audit keeps the reason.")    \
+        "Have a module run a response action, at most once. The audit log records the reason.")    \
     ROW(RPC_PIVOT_ACTIONS, pivot_actions, "pivot.actions",                                         \
         rpc_page_codec, rpc_pivot_answers_codec, VIEWER, READ, WEB, NONE, STALE,                   \
-        "The response actions, newest first, and what became of them.")                            \
+        "The response actions, newest first, with their outcomes.")                                \
     ROW(RPC_AUDIT_LIST, audit_list, "audit.list",                                                  \
         rpc_audit_query_codec, rpc_audit_codec, VIEWER, READ, WEB, NONE, STALE,                    \
         "Who changed what, from where, when, and with what outcome.")                              \
     ROW(RPC_AUDIT_VERIFY, audit_verify, "audit.verify",                                            \
         rpc_empty_codec, rpc_audit_verified_codec, VIEWER, READ, WEB, NONE, STALE,                 \
-        "Check that no line of the audit was changed or removed.")                                 \
+        "Check that no entry of the audit log was changed or removed.")                            \
     ROW(RPC_NODE_VERSION, node_version, "node.version",                                            \
         rpc_empty_codec, rpc_version_codec, VIEWER, HERE, WEB, NONE, ALWAYS,                       \
         "The versions of this node and its libraries, and its start time.")                        \
     ROW(RPC_NODE_STATUS, node_status, "node.status",                                               \
         rpc_empty_codec, rpc_node_status_codec, VIEWER, HERE, WEB, NONE, ALWAYS,                   \
-        "Whether this node takes part; otherwise the reason, the remedy and the next attempt. "    \
+        "Whether this node is in service; otherwise the reason, the remedy and the next attempt. " \
         "Also its free disk space.")                                                               \
     ROW(RPC_NODE_RETRY, node_retry, "node.retry",                                                  \
         rpc_empty_codec, rpc_done_codec, ADMIN, HERE, NO, NONE, ALWAYS,                            \
-        "Let this node check its disk now, if it is suspended.")                                   \
+        "Make this node check its disk now, if it is suspended.")                                  \
     ROW(RPC_NODE_SAVED_LIST, saved_list, "node.saved.list",                                        \
         rpc_empty_codec, rpc_saved_codec, VIEWER, HERE, NO, NONE, NEVER,                           \
-        "Folders with undelivered records from before this node joined.")                          \
+        "Folders with unexported records from before this node joined.")                           \
     ROW(RPC_NODE_SAVED_SUBMIT, saved_submit, "node.saved.submit",                                  \
         rpc_lineage_codec, rpc_done_codec, ADMIN, HERE, NO, NONE, NEVER,                           \
-        "Submit the undelivered records of such a folder to the cluster, in the background.")      \
+        "Submit the unexported records of such a folder to the cluster, in the background.")       \
     ROW(RPC_NODE_SAVED_DISCARD, saved_discard, "node.saved.discard",                               \
         rpc_lineage_codec, rpc_done_codec, ADMIN, HERE, NO, NONE, NEVER,                           \
         "Delete such a folder and its records.")                                                   \
@@ -306,13 +306,13 @@
         "One case, or the caller's current one.")                                                  \
     ROW(RPC_CASE_NEW, case_new, "case.new",                                                        \
         rpc_case_new_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,             \
-        "Open a case.")                                                                            \
+        "Create a case.")                                                                          \
     ROW(RPC_CASE_ADD, case_add, "case.add",                                                        \
         rpc_case_observables_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,     \
         "Add observables to a case.")                                                              \
     ROW(RPC_CASE_DROP, case_drop, "case.drop",                                                     \
         rpc_case_observables_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,     \
-        "Take observables out of a case.")                                                         \
+        "Remove observables from a case.")                                                         \
     ROW(RPC_CASE_EDIT, case_edit, "case.edit",                                                     \
         rpc_case_edit_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,            \
         "Set the description of a case, and its title and TLP if they are given. Refused if "      \
@@ -325,7 +325,7 @@
         "Make a case the caller's current one.")                                                   \
     ROW(RPC_CASE_REMOVE, case_remove, "case.remove",                                               \
         rpc_case_remove_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE, NEVER,                 \
-        "Remove a case. With `in_cloud`: its copy in the cloud, too.")                             \
+        "Delete a case. With `in_cloud`: its copy in the cloud, too.")                             \
     ROW(RPC_CASE_FIND, case_find, "case.find",                                                     \
         rpc_case_find_codec, rpc_cloud_cases_codec, OPERATOR, LEADER, WEB, NONE, NEVER,            \
         "Find casebooks of the organisation in the cloud.")                                        \
