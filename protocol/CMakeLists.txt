@@ -13,6 +13,7 @@ add_room(protocol
         record/record_outcome.c
         record/record_verdict.c
         record/unicode_fold.c
+        record/unicode_repertoire.c
         rpc/join_proof.c
         rpc/join_token.c
         rpc/protocol.c
@@ -58,4 +59,4 @@ add_room(protocol
         sighting.h
         snapshot.h
     USES base
-    NEEDS OpenSSL::Crypto)
+    NEEDS OpenSSL::Crypto PkgConfig::IDN2 PkgConfig::UTF8PROC)

@@ -107,8 +107,10 @@ add_room(server
         merge/record_puts.c
         merge/record_revision.c
         merge/revision_walk.c
+        search/question.c
         search/reads.c
         search/record_page.c
+        search/rekeyer.c
         reports/case_trend.c
         reports/report.c
         reports/report_top.c

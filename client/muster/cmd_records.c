@@ -268,8 +268,11 @@ static bool may_be_defanged(enum record_key_kind kind, const char *value)
     if (kind == RECORD_KEY_SENDER || kind == RECORD_KEY_RECIPIENT) {
         return strchr(value, '[') != NULL;
     }
+    if (kind == RECORD_KEY_FROM) { /* A name may have brackets: "[External] Ann". */
+        return strchr(value, '[') != NULL && strchr(value, ' ') == NULL;
+    }
     return kind == RECORD_KEY_IP || kind == RECORD_KEY_NETWORK || kind == RECORD_KEY_DOMAIN ||
-           kind == RECORD_KEY_PARENT_DOMAIN;
+           kind == RECORD_KEY_PARENT_DOMAIN || kind == RECORD_KEY_SENDER_DOMAIN;
 }
 
 /* KEY VALUE, as often as there are things to ask for. */

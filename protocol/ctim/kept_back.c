@@ -107,12 +107,15 @@ static struct slice filter_url(uint64_t omitted, struct slice url,
 struct slice kept_back_filter(uint64_t omitted, const struct record_observable *observable,
                               char room[RECORD_KEY_SIZE_MAX + 1])
 {
-    if (slice_equal(observable->type, slice_of("url"))) {
-        return filter_url(omitted, observable->value, room);
+    bool is_url = slice_equal(observable->type, slice_of("url"));
+    struct slice value;
+    if (!is_url && !slice_equal(observable->type, slice_of("domain"))) {
+        return observable->value;
     }
-    bool is_domain = slice_equal(observable->type, slice_of("domain"));
-    return is_domain && kept_back_host(omitted, observable->value) ? (struct slice){0}
-                                                                   : observable->value;
+    bool is_sent = record_key_normalise(is_url ? RECORD_KEY_URL : RECORD_KEY_DOMAIN,
+                                        observable->value, room, &value) &&
+                   !kept_back_host(omitted, is_url ? record_url_host(value) : value);
+    return is_sent ? value : (struct slice){0};
 }
 
 /* Where the first link begins; NULL if there is none. */

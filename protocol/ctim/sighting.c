@@ -68,8 +68,25 @@ struct observable {
     struct slice value;
 };
 
+static bool is_ascii(struct slice text)
+{
+    const unsigned char *bytes = text.data;
+    size_t i = 0;
+    while (i < text.size && bytes[i] < 0x80) {
+        i++;
+    }
+    return i == text.size;
+}
+
 static void put_observable(struct json_writer *json, struct observable observable)
 {
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice address;
+    /* The cloud ignores the case of ASCII, so such an address can stay as it was logged. */
+    if (strcmp(observable.type, "email") == 0 && !is_ascii(observable.value) &&
+        record_key_normalise(RECORD_KEY_SENDER, observable.value, buffer, &address)) {
+        observable.value = address;
+    }
     json_open(json, '{');
     json_member(json, "type", slice_of(observable.type));
     json_member(json, "value", observable.value);
@@ -131,6 +148,34 @@ static bool is_omitted(const struct mail *mail, enum sighting_omission omission)
     return (mail->omitted & omission) != 0;
 }
 
+/* The cloud compares whole values, and people type a Message-ID with or without its brackets. */
+static void put_message_id(struct json_writer *json, struct slice logged)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice bare;
+    put_observable(json, (struct observable){"email_messageid", logged});
+    if (record_key_normalise(RECORD_KEY_MESSAGE_ID, logged, buffer, &bare) &&
+        !slice_equal(bare, logged)) {
+        put_observable(json, (struct observable){"email_messageid", bare});
+    }
+}
+
+/* The value of an observable as it is sent. Empty if it is kept back, or if the record also has
+ * that very form, as of a link with and without its default port. */
+static struct slice sent_value(const struct mail *mail, size_t index,
+                               char buffer[RECORD_KEY_SIZE_MAX + 1])
+{
+    const struct record_observable *items = mail->record->observables.items;
+    struct slice value = kept_back_filter(mail->omitted, &items[index], buffer);
+    bool has_changed = !slice_equal(value, items[index].value);
+    for (size_t i = 0; has_changed && i < mail->record->observables.count; i++) {
+        if (slice_equal(items[i].value, value)) {
+            return (struct slice){0};
+        }
+    }
+    return value;
+}
+
 static void put_message_observables(struct json_writer *json, const struct mail *mail)
 {
     const struct record_observable *items = mail->record->observables.items;
@@ -146,13 +191,13 @@ static void put_message_observables(struct json_writer *json, const struct mail 
         put_observable(json, (struct observable){"email", mail->record->sender});
     }
     if (mail->record->message_id.size > 0) {
-        put_observable(json, (struct observable){"email_messageid", mail->record->message_id});
+        put_message_id(json, mail->record->message_id);
     }
     for (size_t i = 0; i < mail->record->observables.count; i++) {
         /* An address of no meaning outside would match other organisations' machines. */
         bool is_own = mail->is_web && slice_equal(items[i].value, mail->record->sender_ip);
         bool is_web_url = mail->is_web && slice_equal(items[i].type, slice_of("url"));
-        struct slice value = kept_back_filter(mail->omitted, &items[i], room);
+        struct slice value = sent_value(mail, i, room);
         bool kept_back = items[i].internal || is_own || value.size == 0 ||
                          (is_web_url && is_omitted(mail, SIGHTING_OMIT_WEB_URLS));
         if (!kept_back && slice_to_text(items[i].type, type, sizeof type)) {
@@ -182,7 +227,7 @@ static void put_content_relations(struct json_writer *json, const struct mail *m
     for (size_t i = 0; i < mail->record->observables.count; i++) {
         if (slice_equal(items[i].type, slice_of("url"))) {
             char room[RECORD_KEY_SIZE_MAX + 1];
-            struct slice url = kept_back_filter(mail->omitted, &items[i], room);
+            struct slice url = sent_value(mail, i, room);
             put_relation(json, (struct observable){"url", url}, "Contained_Within",
                          mail->mid); /* INFERRED */
         }

@@ -360,7 +360,8 @@ struct status pivot_find(struct slice text, struct arena *arena, struct rpc_pivo
     finder->list = (struct observables){.items = items,
                                         .count_max = PIVOT_FOUND_MAX,
                                         .size_max = 2 * PIVOT_TEXT_SIZE_MAX,
-                                        .arena = arena};
+                                        .arena = arena,
+                                        .unifies = true};
     for (size_t at = 0; at < copy.size && !finder->list.cut;) {
         size_t skipped = separator_at(copy, at);
         if (skipped > 0 &&

@@ -198,7 +198,7 @@ static bool is_normalised(enum record_key_kind kind, struct slice text)
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice normal;
     /* A URL gets shorter only by losing its password, which feeders of 0.1.0 leave in. */
-    return record_key_normalise(kind, text, room, &normal) &&
+    return record_key_as_logged(kind, text, room, &normal) &&
            (slice_equal(normal, text) || (kind == RECORD_KEY_URL && normal.size < text.size));
 }
 
@@ -329,25 +329,32 @@ static bool has_key(const struct record_key_list *list, enum record_key_kind kin
     return false;
 }
 
+struct key_adder {
+    struct record_key_list *list;
+    struct arena *arena;
+    uint64_t level;
+};
+
 /* A text that is not of its kind, such as an address without a domain, is no key. False when memory runs out. */
-static bool add_key(struct record_key_list *list, struct arena *arena, enum record_key_kind kind,
-                    struct slice text)
+static bool add_key(const struct key_adder *adder, enum record_key_kind kind, struct slice text)
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice normal;
-    if (!record_key_normalise(kind, text, room, &normal) || has_key(list, kind, normal)) {
+    bool is_key = adder->level >= RECORD_KEYS_LEVEL
+                      ? record_key_normalise(kind, text, room, &normal)
+                      : record_key_as_logged(kind, text, room, &normal);
+    if (!is_key || has_key(adder->list, kind, normal)) {
         return true;
     }
-    struct slice kept = arena_copy(arena, normal);
+    struct slice kept = arena_copy(adder->arena, normal);
     if (kept.data == NULL) {
         return false;
     }
-    list->items[list->count++] = (struct record_key){.kind = kind, .value = kept};
+    adder->list->items[adder->list->count++] = (struct record_key){.kind = kind, .value = kept};
     return true;
 }
 
-static bool add_keys(const struct message_record *record, struct arena *arena,
-                     struct record_key_list *list)
+static bool add_keys(const struct key_adder *adder, const struct message_record *record)
 {
     const struct record_observable *observables = record->observables.items;
     const struct slice *recipients = record->recipients.items;
@@ -356,32 +363,38 @@ static bool add_keys(const struct message_record *record, struct arena *arena,
     bool added = true;
     for (size_t i = 0; added && i < record->observables.count; i++) {
         enum record_key_kind kind;
-        added = !observable_kind(&observables[i], &kind) ||
-                add_key(list, arena, kind, observables[i].value);
+        added =
+            !observable_kind(&observables[i], &kind) || add_key(adder, kind, observables[i].value);
     }
-    added = added && add_key(list, arena, RECORD_KEY_SENDER, record->sender);
+    added = added && add_key(adder, RECORD_KEY_SENDER, record->sender);
     for (size_t i = 0; added && i < record->recipients.count; i++) {
-        added = add_key(list, arena, RECORD_KEY_RECIPIENT, recipients[i]);
+        added = add_key(adder, RECORD_KEY_RECIPIENT, recipients[i]);
     }
     /* Who was rejected is no recipient of the message, but is asked for. */
     for (size_t i = 0; added && i < record->outcomes.count; i++) {
-        added = list->count >= RECORD_OBSERVABLES_MAX + MESSAGE_RECIPIENTS_MAX ||
-                add_key(list, arena, RECORD_KEY_RECIPIENT, outcomes[i].recipient);
+        added = adder->list->count >= RECORD_OBSERVABLES_MAX + MESSAGE_RECIPIENTS_MAX ||
+                add_key(adder, RECORD_KEY_RECIPIENT, outcomes[i].recipient);
     }
-    return added &&
-           add_key(list, arena, RECORD_KEY_MID, slice_of(message_record_id(record, mid))) &&
-           add_key(list, arena, RECORD_KEY_MESSAGE_ID, record->message_id);
+    return added && add_key(adder, RECORD_KEY_MID, slice_of(message_record_id(record, mid))) &&
+           add_key(adder, RECORD_KEY_MESSAGE_ID, record->message_id);
+}
+
+struct status record_keys_at_level(const struct message_record *record, uint64_t level,
+                                   struct arena *arena, struct record_key_list *out)
+{
+    const size_t single = 3; /* Sender, MID and Message-ID. */
+    const struct key_adder adder = {.list = out, .arena = arena, .level = level};
+    size_t count_max = record->observables.count + record->recipients.count +
+                       record->outcomes.count + single + RECORD_DERIVED_KEYS_MAX;
+    *out = (struct record_key_list){.items = arena_alloc(arena, count_max, sizeof(*out->items))};
+    if (out->items == NULL || !add_keys(&adder, record)) {
+        return fail(STATUS_NO_MEMORY, "list the keys of a record");
+    }
+    return record_derived_keys(record, level, arena, out);
 }
 
 struct status record_keys(const struct message_record *record, struct arena *arena,
                           struct record_key_list *out)
 {
-    const size_t single = 3; /* Sender, MID and Message-ID. */
-    size_t count_max = record->observables.count + record->recipients.count +
-                       record->outcomes.count + single + RECORD_DERIVED_KEYS_MAX;
-    *out = (struct record_key_list){.items = arena_alloc(arena, count_max, sizeof(*out->items))};
-    if (out->items == NULL || !add_keys(record, arena, out)) {
-        return fail(STATUS_NO_MEMORY, "list the keys of a record");
-    }
-    return record_derived_keys(record, arena, out);
+    return record_keys_at_level(record, RECORD_KEYS_LEVEL, arena, out);
 }

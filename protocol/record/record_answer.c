@@ -124,6 +124,9 @@ bool record_answers(const struct message_record *record, enum record_key_kind ki
                has_words(record->request.url, text) ||
                has_words(record_display_name(record->from), text);
     }
+    if (kind == RECORD_KEY_FROM) {
+        return is_whole_address(kind, text) || has_words(record->from, text);
+    }
     if (kind == RECORD_KEY_MAILBOX ||
         (record_key_is_person(kind) && !is_whole_address(kind, text))) {
         return answers_person(record, kind, text);

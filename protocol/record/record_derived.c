@@ -14,11 +14,18 @@
 #include <string.h>
 
 #include "network.h"
+#include "protocol/record_names.h"
 #include "unicode_fold.h"
 
-#define KEY_COST 8           /* Bytes of a key beside its value. */
 #define WORD_SIZE_MAX 32     /* Bytes; a longer word is known by its beginning. */
 #define QUESTION_KEYS_MAX 16 /* Of a longer question the first ones are looked up. */
+
+/* Bytes of a key beside its value: packed, and as a field of a command of level 1. */
+#define KEY_COST_PACKED 4
+#define KEY_COST_RELEASED 8
+
+/* Members of the earlier releases take no more. */
+#define RELEASED_KEYS_MAX 64
 
 /* Lengths, in letters, by which the beginnings of names are stored. */
 static const size_t mailbox_lengths[] = {16, 8, 4, 2};
@@ -30,6 +37,9 @@ struct collector {
     struct arena *arena;
     size_t count_max; /* Of keys added. */
     size_t size_max;
+    size_t key_cost;
+    /* The keys are for a cluster below RECORD_KEYS_LEVEL. */
+    bool is_released;
     size_t count;
     size_t size;
     uint32_t overflow; /* A bit for each kind of which a key was left out. */
@@ -51,7 +61,7 @@ static void collect(struct collector *to, enum record_key_kind kind, struct slic
         }
     }
     if (to->only_looks || to->count == to->count_max ||
-        to->size + value.size + KEY_COST > to->size_max) {
+        to->size + value.size + to->key_cost > to->size_max) {
         to->overflow |= 1U << (unsigned)kind;
         return;
     }
@@ -63,7 +73,7 @@ static void collect(struct collector *to, enum record_key_kind kind, struct slic
     to->list->items[to->list->count] = (struct record_key){.kind = kind, .value = kept};
     to->list->count++;
     to->count++;
-    to->size += value.size + KEY_COST;
+    to->size += value.size + to->key_cost;
 }
 
 static struct slice part(struct slice text, size_t from, size_t to)
@@ -71,10 +81,19 @@ static struct slice part(struct slice text, size_t from, size_t to)
     return (struct slice){.data = (const char *)text.data + from, .size = to - from};
 }
 
+/* Members of the earlier releases fold other letters than ASCII in a way of their own. An overflow
+ * makes them read the record and compare it themselves. */
+static void note_letters(struct collector *to, enum record_key_kind kind, struct slice text)
+{
+    if (to->is_released && !unicode_is_ascii(text)) {
+        to->overflow |= 1U << (unsigned)kind;
+    }
+}
+
 /* --------------------------------------------------------------------------------------- domains */
 
 /* "mx.mail.example.com" under itself, "mail.example.com" and "example.com". */
-static void collect_parents(struct collector *to, struct slice domain)
+static void collect_parents(struct collector *to, enum record_key_kind kind, struct slice domain)
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice name;
@@ -82,6 +101,7 @@ static void collect_parents(struct collector *to, struct slice domain)
     if (!record_key_normalise(RECORD_KEY_DOMAIN, domain, room, &name)) {
         return;
     }
+    note_letters(to, kind, domain);
     const char *bytes = name.data;
     for (size_t i = name.size; i > 0; i--) {
         if (bytes[i - 1] != '.') {
@@ -89,10 +109,10 @@ static void collect_parents(struct collector *to, struct slice domain)
         }
         labels++;
         if (labels > 1) {
-            collect(to, RECORD_KEY_PARENT_DOMAIN, part(name, i, name.size));
+            collect(to, kind, part(name, i, name.size));
         }
     }
-    collect(to, RECORD_KEY_PARENT_DOMAIN, name);
+    collect(to, kind, name);
 }
 
 /* -------------------------------------------------------------------------------------- networks */
@@ -143,6 +163,7 @@ static void collect_mailbox(struct collector *to, struct slice address)
 {
     char room[MESSAGE_ADDRESS_SIZE_MAX * 2];
     struct slice name = unicode_fold(record_mailbox_of(address), room, sizeof(room));
+    note_letters(to, RECORD_KEY_MAILBOX, record_mailbox_of(address));
     for (size_t i = 0; i < COUNT(mailbox_lengths); i++) {
         collect(to, RECORD_KEY_MAILBOX, first_letters(name, mailbox_lengths[i]));
     }
@@ -150,42 +171,43 @@ static void collect_mailbox(struct collector *to, struct slice address)
 
 /* ----------------------------------------------------------------------------------------- words */
 
-static void collect_word(struct collector *to, struct slice word)
+static void collect_word(struct collector *to, enum record_key_kind kind, struct slice word)
 {
     struct slice kept = slice_cut(word, WORD_SIZE_MAX);
-    collect(to, RECORD_KEY_WORD, kept.size > 1 ? kept : (struct slice){0});
+    collect(to, kind, kept.size > 1 ? kept : (struct slice){0});
 }
 
 /* Each two letters that stand together; or the only one. */
-static void collect_pairs(struct collector *to, struct slice run)
+static void collect_pairs(struct collector *to, enum record_key_kind kind, struct slice run)
 {
     struct slice rest = run;
     uint32_t letter = 0;
     const char *start = run.data;
     (void)unicode_next(&rest, &letter);
     if (rest.size == 0) {
-        collect(to, RECORD_KEY_WORD, run);
+        collect(to, kind, run);
     }
     while (rest.size > 0) {
         const char *second = rest.data;
         (void)unicode_next(&rest, &letter);
-        collect(to, RECORD_KEY_WORD,
+        collect(to, kind,
                 (struct slice){.data = start, .size = (size_t)((const char *)rest.data - start)});
         start = second;
     }
 }
 
-static void collect_words(struct collector *to, struct slice text)
+static void collect_words(struct collector *to, enum record_key_kind kind, struct slice text)
 {
     char room[MESSAGE_SUBJECT_SIZE_MAX * 2];
     struct slice rest = unicode_fold(text, room, sizeof(room));
+    note_letters(to, kind, text);
     while (rest.size > 0) {
         enum unicode_class class = UNICODE_BREAK;
         struct slice run = unicode_next_run(&rest, &class);
         if (class == UNICODE_LETTER) {
-            collect_word(to, run);
+            collect_word(to, kind, run);
         } else if (class == UNICODE_DENSE) {
-            collect_pairs(to, run);
+            collect_pairs(to, kind, run);
         }
     }
 }
@@ -195,6 +217,104 @@ struct slice record_display_name(struct slice from)
     const char *open = from.size == 0 ? NULL : memrchr(from.data, '<', from.size);
     return open == NULL ? (struct slice){0}
                         : part(from, 0, (size_t)(open - (const char *)from.data));
+}
+
+/* ------------------------------------------------------------------------------- the From header */
+
+/* What stands in the last angle brackets, or all of it. */
+static struct slice address_in(struct slice from)
+{
+    const char *bytes = from.data;
+    const char *open = from.size == 0 ? NULL : memrchr(bytes, '<', from.size);
+    const char *close = open == NULL ? NULL : memchr(open, '>', from.size - (size_t)(open - bytes));
+    return close == NULL ? from : part(from, (size_t)(open + 1 - bytes), (size_t)(close - bytes));
+}
+
+static struct slice without_quotes(struct slice name)
+{
+    const char *bytes = name.data;
+    size_t first = 0;
+    size_t end = name.size;
+    while (first < end && strchr(" \"'", bytes[first]) != NULL) {
+        first++;
+    }
+    while (first < end && strchr(" \"'", bytes[end - 1]) != NULL) {
+        end--;
+    }
+    return first == end ? (struct slice){0} : part(name, first, end);
+}
+
+/* False if the text is no address. */
+static bool collect_from_address(struct collector *to, struct slice text)
+{
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    struct slice address;
+    bool is_address = record_key_normalise(RECORD_KEY_SENDER, text, room, &address);
+    collect(to, RECORD_KEY_FROM, address);
+    return is_address;
+}
+
+/* Addresses have an "@", domains have dots only, and words have neither: one kind holds them all. */
+static void collect_from(struct collector *to, struct slice from)
+{
+    struct slice address = address_in(from);
+    struct slice mailbox = record_mailbox_of(address);
+    struct slice name = record_display_name(from);
+    (void)collect_from_address(to, address);
+    if (mailbox.size < address.size) {
+        collect_parents(to, RECORD_KEY_FROM, part(address, mailbox.size + 1, address.size));
+    }
+    /* Forgers give the address that they pretend to have as the name. */
+    (void)collect_from_address(to, without_quotes(name));
+    collect_words(to, RECORD_KEY_FROM, name);
+    collect_words(to, RECORD_KEY_FROM, mailbox);
+}
+
+/* ----------------------------------------------------------------------------------------- names */
+
+static void collect_name(struct collector *to, enum record_key_kind kind, struct slice name)
+{
+    char room[MESSAGE_TEXT_SIZE_MAX];
+    /* Lower case is nearly what the earlier releases ask for, and they know no overflow of these. */
+    collect(to, kind,
+            to->is_released ? unicode_lower(name, room, sizeof(room))
+                            : unicode_fold(name, room, sizeof(room)));
+}
+
+static void collect_names(struct collector *to, const struct message_record *record)
+{
+    static const struct {
+        enum record_name_kind name;
+        enum record_key_kind key;
+    } kinds[] = {
+        {RECORD_NAME_POLICY, RECORD_KEY_POLICY},
+        {RECORD_NAME_QUARANTINE, RECORD_KEY_QUARANTINE},
+        {RECORD_NAME_FILTER, RECORD_KEY_FILTER},
+        {RECORD_NAME_THREAT, RECORD_KEY_THREAT},
+    };
+    struct slice names[RECORD_NAMES_MAX];
+    for (size_t i = 0; i < COUNT(kinds); i++) {
+        size_t count = record_names(record, kinds[i].name, names);
+        for (size_t k = 0; k < count; k++) {
+            collect_name(to, kinds[i].key, names[k]);
+        }
+    }
+}
+
+/* A proxy logs "DOMAIN\name@realm". */
+static void collect_user_names(struct collector *to, struct slice user)
+{
+    const char *bytes = user.data;
+    if (user.size == 0) {
+        return;
+    }
+    const char *at = memchr(bytes, '@', user.size);
+    size_t end = at == NULL ? user.size : (size_t)(at - bytes);
+    const char *slash = memrchr(bytes, '\\', end);
+    collect_name(to, RECORD_KEY_USER_NAME, part(user, 0, end));
+    if (slash != NULL) {
+        collect_name(to, RECORD_KEY_USER_NAME, part(user, (size_t)(slash + 1 - bytes), end));
+    }
 }
 
 /* --------------------------------------------------------------------------------------- results */
@@ -233,7 +353,7 @@ static void collect_recipient(struct collector *to, struct slice address)
     struct slice name = record_mailbox_of(address);
     collect_mailbox(to, address);
     if (name.size < address.size) {
-        collect_parents(to, part(address, name.size + 1, address.size));
+        collect_parents(to, RECORD_KEY_PARENT_DOMAIN, part(address, name.size + 1, address.size));
     }
 }
 
@@ -252,14 +372,7 @@ static void collect_sender(struct collector *to, const struct message_record *re
             return;
         }
     }
-    collect_parents(to, domain);
-}
-
-static void collect_request(struct collector *to, const struct message_record *record)
-{
-    char room[MESSAGE_TEXT_SIZE_MAX];
-    collect(to, RECORD_KEY_USER, unicode_fold(record->request.user, room, sizeof(room)));
-    collect(to, RECORD_KEY_CATEGORY, unicode_fold(record->request.category, room, sizeof(room)));
+    collect_parents(to, RECORD_KEY_PARENT_DOMAIN, domain);
 }
 
 /* Class and direction are one key, too: whoever counts by both subtracts two numbers (ADR 11). */
@@ -267,9 +380,7 @@ static void collect_class(struct collector *to, const struct message_record *rec
 {
     char both[3 * RECORD_WORD_SIZE_MAX];
     struct slice class = slice_of(record_class(record));
-    if (slice_equal(record->direction, slice_of(RECORD_DIRECTION_WEB))) {
-        collect_request(to, record);
-    } else {
+    if (!slice_equal(record->direction, slice_of(RECORD_DIRECTION_WEB))) {
         collect(to, RECORD_KEY_CLASS, slice_of(RECORD_CLASS_MAIL));
         collect(to, RECORD_KEY_CLASS, class);
     }
@@ -282,7 +393,26 @@ static void collect_class(struct collector *to, const struct message_record *rec
     }
 }
 
-/* A record is found by what a list shows of it. */
+/* The kinds of RECORD_KEYS_LEVEL that few bytes hold. */
+static void collect_details(struct collector *to, const struct message_record *record)
+{
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    struct slice mailbox = record_mailbox_of(record->sender);
+    struct slice domain;
+    if (mailbox.size < record->sender.size &&
+        record_key_normalise(RECORD_KEY_DOMAIN,
+                             part(record->sender, mailbox.size + 1, record->sender.size), room,
+                             &domain)) {
+        collect(to, RECORD_KEY_SENDER_DOMAIN, domain);
+    }
+    collect_user_names(to, record->request.user);
+    collect_names(to, record);
+    if (record->from.size > 0) {
+        collect_from(to, record->from);
+    }
+}
+
+/* A record is found by what a list shows of it. What comes last is the first to overflow. */
 static void derive(struct collector *to, const struct message_record *stored)
 {
     struct message_record shown = *stored;
@@ -291,27 +421,36 @@ static void derive(struct collector *to, const struct message_record *stored)
     const struct record_observable *observables = record->observables.items;
     const struct slice *recipients = record->recipients.items;
     const struct message_outcome *outcomes = record->outcomes.items;
+    const struct message_attachment *attachments = record->attachments.items;
     collect_results(to, record);
     if (record_is_counted(record)) {
         collect_class(to, record); /* Reports count by these, so they come first. */
     }
+    collect_name(to, RECORD_KEY_USER, record->request.user);
+    collect_name(to, RECORD_KEY_CATEGORY, record->request.category);
     collect(to, RECORD_KEY_SERIAL, record->serial);
+    if (!to->is_released) {
+        collect_details(to, stored);
+    }
     collect_origins(to, record);
     for (size_t i = 0; i < record->observables.count; i++) {
         if (slice_equal(observables[i].type, slice_of("domain"))) {
-            collect_parents(to, observables[i].value);
+            collect_parents(to, RECORD_KEY_PARENT_DOMAIN, observables[i].value);
         }
         collect_networks(to, observables[i].value);
     }
     collect_sender(to, record);
-    collect_words(to, record_display_name(record->from));
-    collect_words(to, record->request.user);
-    collect_words(to, record->subject);
+    collect_words(to, RECORD_KEY_WORD, record_display_name(record->from));
+    collect_words(to, RECORD_KEY_WORD, record->request.user);
+    collect_words(to, RECORD_KEY_WORD, record->subject);
     for (size_t i = 0; i < record->recipients.count; i++) {
         collect_recipient(to, recipients[i]);
     }
     for (size_t i = 0; i < record->outcomes.count; i++) {
         collect_recipient(to, outcomes[i].recipient); /* Who was rejected is no recipient. */
+    }
+    for (size_t i = 0; !to->is_released && i < record->attachments.count; i++) {
+        collect_name(to, RECORD_KEY_FILE, attachments[i].name);
     }
 }
 
@@ -321,10 +460,10 @@ static void mark_overflow(struct collector *to)
     const struct slice mark = slice_of(RECORD_KEY_OVERFLOW);
     size_t marks = (size_t)__builtin_popcount(to->overflow);
     while (to->count + marks > to->count_max ||
-           to->size + marks * (mark.size + KEY_COST) > to->size_max) {
+           to->size + marks * (mark.size + to->key_cost) > to->size_max) {
         const struct record_key *last = &to->list->items[--to->list->count];
         to->count--;
-        to->size -= last->value.size + KEY_COST;
+        to->size -= last->value.size + to->key_cost;
         to->overflow |= 1U << (unsigned)last->kind;
         marks = (size_t)__builtin_popcount(to->overflow);
     }
@@ -335,12 +474,15 @@ static void mark_overflow(struct collector *to)
     }
 }
 
-struct status record_derived_keys(const struct message_record *record, struct arena *arena,
-                                  struct record_key_list *out)
+struct status record_derived_keys(const struct message_record *record, uint64_t level,
+                                  struct arena *arena, struct record_key_list *out)
 {
+    const bool is_released = level < RECORD_KEYS_LEVEL;
     struct collector to = {.list = out,
                            .arena = arena,
-                           .count_max = RECORD_DERIVED_KEYS_MAX,
+                           .is_released = is_released,
+                           .key_cost = is_released ? KEY_COST_RELEASED : KEY_COST_PACKED,
+                           .count_max = is_released ? RELEASED_KEYS_MAX : RECORD_DERIVED_KEYS_MAX,
                            .size_max = RECORD_DERIVED_KEYS_SIZE_MAX};
     derive(&to, record);
     mark_overflow(&to);
@@ -364,7 +506,7 @@ bool record_has_keys(const struct message_record *record, struct arena *arena,
 
 bool record_key_may_be_missing(enum record_key_kind kind)
 {
-    return kind >= RECORD_KEY_PARENT_DOMAIN && kind <= RECORD_KEY_ORIGIN;
+    return kind >= RECORD_KEY_PARENT_DOMAIN;
 }
 
 /* ------------------------------------------------------------------------------------- questions */
@@ -394,12 +536,28 @@ static void collect_beginning(struct collector *to, struct slice address)
     collect(to, RECORD_KEY_MAILBOX, value);
 }
 
+/* An address or a domain, with or without a name before it; false for any other text. */
+static bool collect_from_whole(struct collector *to, struct slice text)
+{
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    struct slice domain = record_domain_asked(text, room);
+    collect(to, RECORD_KEY_FROM, domain);
+    return domain.size > 0 || collect_from_address(to, address_in(text));
+}
+
 static void collect_question(struct collector *to, enum record_key_kind kind, struct slice text)
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice value = {0};
     if (kind == RECORD_KEY_WORD) {
-        collect_words(to, text);
+        collect_words(to, RECORD_KEY_WORD, text);
+    } else if (kind == RECORD_KEY_FROM) {
+        if (!collect_from_whole(to, text)) {
+            collect_words(to, kind, text);
+        }
+    } else if (kind == RECORD_KEY_USER && text.size > 0 &&
+               memchr(text.data, '@', text.size) == NULL) {
+        collect_name(to, RECORD_KEY_USER_NAME, text);
     } else if (kind == RECORD_KEY_NETWORK) {
         collect(to, kind, network_of_question(text, room));
     } else if (kind != RECORD_KEY_MAILBOX && record_key_normalise(kind, text, room, &value)) {
@@ -421,7 +579,17 @@ struct status record_question(enum record_key_kind kind, struct slice text, stru
     if (out->items != NULL && slice_is_text(text)) {
         collect_question(&to, kind, text);
     }
+    for (size_t i = 0; i < out->count; i++) {
+        char room[RECORD_KEY_SIZE_MAX + 1];
+        out->items[i].older = arena_copy(arena, record_key_older(&out->items[i], text, room));
+        to.no_memory = to.no_memory || out->items[i].older.data == NULL;
+    }
     return out->items == NULL || to.no_memory ? fail(STATUS_NO_MEMORY, "read a question") : OK;
+}
+
+static bool is_word(struct slice key)
+{
+    return memchr(key.data, '@', key.size) == NULL && memchr(key.data, '.', key.size) == NULL;
 }
 
 /* Whether a key says all that the question does, so that nothing is left to look at. */
@@ -433,7 +601,8 @@ static bool is_whole_question(enum record_key_kind kind, struct slice text, stru
         return network_parse(text, &network) &&
                slice_equal(network_name(&network, network.bits, room), key);
     }
-    return slice_equal(unicode_fold(text, room, sizeof(room)), key);
+    return (kind == RECORD_KEY_FROM && !is_word(key)) ||
+           slice_equal(unicode_fold(text, room, sizeof(room)), key);
 }
 
 /* 0 if it is too long, or no text. */
@@ -451,10 +620,10 @@ size_t record_derived_normalise(enum record_key_kind kind, struct slice text,
     struct record_key_list keys;
     struct arena arena = {0};
     struct slice value = {0};
-    if (kind == RECORD_KEY_PARENT_DOMAIN) {
+    if (kind == RECORD_KEY_PARENT_DOMAIN || kind == RECORD_KEY_SENDER_DOMAIN) {
         return record_key_normalise(RECORD_KEY_DOMAIN, text, room, &value) ? value.size : 0;
     }
-    if (kind == RECORD_KEY_USER || kind == RECORD_KEY_CATEGORY) {
+    if (kind >= RECORD_KEY_USER && kind != RECORD_KEY_FROM) { /* Names. */
         return slice_is_text(text) ? unicode_fold(text, room, MESSAGE_TEXT_SIZE_MAX).size : 0;
     }
     if (kind == RECORD_KEY_CLASS || kind == RECORD_KEY_SERIAL) { /* As they are stored. */

@@ -10,8 +10,8 @@
 
 /* Append them, at most RECORD_DERIVED_KEYS_MAX; the list has room for them. Fails with
  * STATUS_NO_MEMORY only. */
-MUST_USE struct status record_derived_keys(const struct message_record *record, struct arena *arena,
-                                           struct record_key_list *out);
+MUST_USE struct status record_derived_keys(const struct message_record *record, uint64_t level,
+                                           struct arena *arena, struct record_key_list *out);
 
 /* The one key that stands for a text of a derived kind, into `room`; 0 if none does. */
 size_t record_derived_normalise(enum record_key_kind kind, struct slice text,
@@ -21,6 +21,10 @@ size_t record_derived_normalise(enum record_key_kind kind, struct slice text,
  * when memory runs out. */
 bool record_has_keys(const struct message_record *record, struct arena *arena,
                      struct record_key_list *asked);
+
+/* See record_key.older; `text` is the question that gave the key. It may point into `out`. */
+struct slice record_key_older(const struct record_key *key, struct slice text,
+                              char out[RECORD_KEY_SIZE_MAX + 1]);
 
 /* What stands before the "@", or all of it. */
 struct slice record_mailbox_of(struct slice address);

@@ -4,13 +4,18 @@
  * Nothing here repairs a text. What is not of its kind is refused, for a wrong key finds nothing
  * and a wrong observable accuses someone.
  *
+ * A value gets its form in two steps. normalise_*() make the logged form, which records have held
+ * since release 0.1.0 and which needs no library. unify_*() go on from there to the one form.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <arpa/inet.h>
+#include <idn2.h>
 #include <string.h>
 
 #include "protocol/record.h"
 #include "record_derived.h"
+#include "unicode_fold.h"
 
 #define LABEL_SIZE_MAX 63   /* RFC 1035. */
 #define DOMAIN_SIZE_MAX 253 /* RFC 1035, as text. */
@@ -39,6 +44,14 @@ static const struct {
     {"serial", RECORD_KEY_SERIAL},
     {"user", RECORD_KEY_USER},
     {"category", RECORD_KEY_CATEGORY},
+    {"from", RECORD_KEY_FROM},
+    {"file", RECORD_KEY_FILE},
+    {"policy", RECORD_KEY_POLICY},
+    {"filter", RECORD_KEY_FILTER},
+    {"quarantine", RECORD_KEY_QUARANTINE},
+    {"threat", RECORD_KEY_THREAT},
+    {"sender_domain", RECORD_KEY_SENDER_DOMAIN},
+    {"user_name", RECORD_KEY_USER_NAME},
     /* After these, which are the names of the kinds: */
     {"ipv6", RECORD_KEY_IP},
     {"subject", RECORD_KEY_WORD},
@@ -248,16 +261,18 @@ struct slice record_url_host(struct slice url)
     return host_of(part(url, from, to));
 }
 
-static bool scheme_is_known(const char *url, size_t size)
+/* Of a URL in lower case, with its colon; NULL if the scheme is not known. */
+static const char *default_port(const char *url, size_t size)
 {
-    static const char *const schemes[] = {"http://", "https://", "ftp://"};
+    static const char *const schemes[][2] = {
+        {"http://", ":80"}, {"https://", ":443"}, {"ftp://", ":21"}};
     for (size_t i = 0; i < sizeof(schemes) / sizeof(schemes[0]); i++) {
-        size_t scheme_size = strlen(schemes[i]);
-        if (size > scheme_size && memcmp(url, schemes[i], scheme_size) == 0) {
-            return true;
+        size_t scheme_size = strlen(schemes[i][0]);
+        if (size > scheme_size && memcmp(url, schemes[i][0], scheme_size) == 0) {
+            return schemes[i][1];
         }
     }
-    return false;
+    return NULL;
 }
 
 /* "user:password@" is a secret, and no part of what a URL points to. Returns the new size. */
@@ -288,7 +303,7 @@ static size_t normalise_url(struct slice text, char *room)
     const char *mark = memmem(room, text.size, "://", 3);
     copy_lower(part(text, 0, (size_t)(mark - room)), room);
     copy_lower(host, room + host_start);
-    return sound && scheme_is_known(room, text.size)
+    return sound && default_port(room, text.size) != NULL
                ? remove_login(room, text.size, (size_t)(mark + 3 - room), host_start)
                : 0;
 }
@@ -353,6 +368,14 @@ static size_t normalise(enum record_key_kind kind, struct slice text, char *room
     case RECORD_KEY_VERDICT:
     case RECORD_KEY_USER:
     case RECORD_KEY_CATEGORY:
+    case RECORD_KEY_FROM:
+    case RECORD_KEY_FILE:
+    case RECORD_KEY_POLICY:
+    case RECORD_KEY_FILTER:
+    case RECORD_KEY_QUARANTINE:
+    case RECORD_KEY_THREAT:
+    case RECORD_KEY_SENDER_DOMAIN:
+    case RECORD_KEY_USER_NAME:
     case RECORD_KEY_CLASS:
     case RECORD_KEY_SERIAL: return record_derived_normalise(kind, text, room);
     case RECORD_KEY_KIND_END: break;
@@ -360,21 +383,197 @@ static size_t normalise(enum record_key_kind kind, struct slice text, char *room
     return 0;
 }
 
+/* ---- From the logged form to the one form ---- */
+
+/* False, with nothing written, if the parts are longer than `size_max` together. They may lie in
+ * `out`. */
+static bool join(const struct slice *parts, size_t count, size_t size_max, char *out, size_t *size)
+{
+    char joined[RECORD_KEY_SIZE_MAX];
+    size_t used = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (parts[i].size > size_max - used) {
+            return false;
+        }
+        if (parts[i].size > 0) {
+            memcpy(joined + used, parts[i].data, parts[i].size);
+        }
+        used += parts[i].size;
+    }
+    memcpy(out, joined, used);
+    *size = used;
+    return true;
+}
+
+/*
+ * The "xn--" form of a name that is not ASCII; 0 if it is no domain. The name is mapped here, since
+ * libidn2's own table changes between versions. A name that IDNA refuses stays as it was mapped.
+ */
+static size_t unify_domain(struct slice text, char out[DOMAIN_SIZE_MAX + 1])
+{
+    char mapped[RECORD_KEY_SIZE_MAX + 1];
+    char *encoded = NULL;
+    if (text.size > RECORD_KEY_SIZE_MAX || !slice_is_text(text)) {
+        return 0;
+    }
+    struct slice name = unicode_fold_host(text, mapped, RECORD_KEY_SIZE_MAX);
+    mapped[name.size] = '\0';
+    /* Symbols, which browsers take, pass only by the transitional rules. */
+    if (!unicode_is_ascii(name) && unicode_is_known(name) &&
+        (idn2_to_ascii_8z(mapped, &encoded, IDN2_NONTRANSITIONAL) == IDN2_OK ||
+         idn2_to_ascii_8z(mapped, &encoded, IDN2_TRANSITIONAL) == IDN2_OK)) {
+        /* libidn2 drops what no name can have, such as a blank, instead of refusing it. */
+        bool is_sound = true;
+        for (size_t i = 0; i < name.size; i++) {
+            is_sound = is_sound && (is_name_byte(mapped[i]) || mapped[i] == '.');
+        }
+        name = is_sound ? slice_of(encoded) : name;
+    }
+    size_t size = normalise_domain(name, out);
+    idn2_free(encoded);
+    return size;
+}
+
+/* A host in its one form, or as it is if it has no other. */
+static struct slice unify_host(struct slice host, char out[DOMAIN_SIZE_MAX + 1])
+{
+    size_t size = unicode_is_ascii(host) ? 0 : unify_domain(host, out);
+    return size == 0 ? host : (struct slice){.data = out, .size = size};
+}
+
+struct url_parts {
+    struct slice before_host;
+    struct slice host;
+    /* With its colon. */
+    struct slice port;
+    struct slice rest;
+};
+
+/* Of a URL that normalise_url() has made. */
+static struct url_parts split_url(struct slice url)
+{
+    const char *bytes = url.data;
+    struct slice host = record_url_host(url);
+    size_t start = (size_t)((const char *)host.data - bytes);
+    size_t port = start + host.size;
+    size_t rest = port;
+    while (rest < url.size && (bytes[rest] == ':' || is_digit(bytes[rest]))) {
+        rest++;
+    }
+    return (struct url_parts){part(url, 0, start), host, part(url, port, rest),
+                              part(url, rest, url.size)};
+}
+
+static bool begins_with_one_of(struct slice text, const char *bytes)
+{
+    return text.size > 0 && strchr(bytes, *(const char *)text.data) != NULL;
+}
+
+/* As RFC 3986, 6.2.3: without the default port, and with "/" for an empty path. */
+static size_t unify_url(char *url, size_t size)
+{
+    char host[DOMAIN_SIZE_MAX + 1];
+    const struct url_parts old = split_url((struct slice){.data = url, .size = size});
+    bool is_default = slice_equal(old.port, slice_of(default_port(url, size)));
+    const struct slice parts[] = {
+        old.before_host,
+        unify_host(old.host, host),
+        is_default ? (struct slice){0} : old.port,
+        slice_of(old.rest.size == 0 || begins_with_one_of(old.rest, "?#") ? "/" : ""),
+        old.rest,
+    };
+    (void)join(parts, sizeof parts / sizeof parts[0], RECORD_KEY_SIZE_MAX, url, &size);
+    return size;
+}
+
+static size_t unify_address(char *address, size_t size)
+{
+    char name[RECORD_KEY_SIZE_MAX];
+    char host[DOMAIN_SIZE_MAX + 1];
+    const struct slice old = {.data = address, .size = size};
+    const struct slice mailbox = record_mailbox_of(old);
+    const struct slice parts[] = {unicode_lower(mailbox, name, sizeof name), slice_of("@"),
+                                  unify_host(part(old, mailbox.size + 1, size), host)};
+    (void)join(parts, sizeof parts / sizeof parts[0], MESSAGE_ADDRESS_SIZE_MAX, address, &size);
+    return size;
+}
+
+static size_t unify(enum record_key_kind kind, struct slice text, char *out)
+{
+    size_t size =
+        kind == RECORD_KEY_DOMAIN && !unicode_is_ascii(text) ? unify_domain(text, out) : 0;
+    if (size > 0) {
+        return size;
+    }
+    size = normalise(kind, text, out);
+    if (size > 0 && kind == RECORD_KEY_URL) {
+        return unify_url(out, size);
+    }
+    if (size > 0 && record_key_is_person(kind) && !unicode_is_ascii(text)) {
+        return unify_address(out, size);
+    }
+    return size;
+}
+
+static bool finish(char *value, size_t size, struct slice *out)
+{
+    value[size] = '\0';
+    *out = size == 0 ? (struct slice){0} : (struct slice){.data = value, .size = size};
+    return size > 0;
+}
+
 bool record_key_normalise(enum record_key_kind kind, struct slice text,
                           char room[RECORD_KEY_SIZE_MAX + 1], struct slice *out)
 {
-    *out = (struct slice){0};
-    if (text.size == 0) {
-        return false;
-    }
-    size_t size = normalise(kind, text, room);
-    if (size == 0) {
-        return false;
-    }
-    room[size] = '\0';
-    *out = (struct slice){.data = room, .size = size};
-    return true;
+    return finish(room, text.size == 0 ? 0 : unify(kind, text, room), out);
 }
+
+bool record_key_as_logged(enum record_key_kind kind, struct slice text,
+                          char room[RECORD_KEY_SIZE_MAX + 1], struct slice *out)
+{
+    return finish(room, text.size == 0 ? 0 : normalise(kind, text, room), out);
+}
+
+/* ---- Keys of earlier levels ---- */
+
+static bool may_be_international(struct slice text)
+{
+    return !unicode_is_ascii(text) || memmem(text.data, text.size, "xn--", 4) != NULL;
+}
+
+static struct slice older_url(struct slice url, char *out)
+{
+    const struct url_parts split = split_url(url);
+    bool is_root =
+        split.rest.size <= 1 || begins_with_one_of(part(split.rest, 1, split.rest.size), "?#");
+    if (is_root || may_be_international(split.host)) {
+        return slice_of(RECORD_KEY_OVERFLOW);
+    }
+    const struct slice parts[] = {split.before_host, split.host,
+                                  slice_of(default_port(url.data, url.size)), split.rest};
+    size_t size = 0;
+    if (split.port.size == 0) {
+        (void)join(parts, sizeof parts / sizeof parts[0], RECORD_KEY_SIZE_MAX, out, &size);
+    }
+    return (struct slice){.data = out, .size = size};
+}
+
+struct slice record_key_older(const struct record_key *key, struct slice text,
+                              char out[RECORD_KEY_SIZE_MAX + 1])
+{
+    if (key->kind == RECORD_KEY_URL) {
+        return unicode_is_ascii(record_url_host(text)) ? older_url(key->value, out)
+                                                       : slice_of(RECORD_KEY_OVERFLOW);
+    }
+    bool has_sharp_s =
+        key->kind == RECORD_KEY_WORD && memmem(key->value.data, key->value.size, "ss", 2) != NULL;
+    bool has_changed = key->kind != RECORD_KEY_MESSAGE_ID &&
+                       (has_sharp_s || !unicode_is_ascii(text) || may_be_international(key->value));
+    return key->kind >= RECORD_KEY_FROM || has_changed ? slice_of(RECORD_KEY_OVERFLOW)
+                                                       : (struct slice){0};
+}
+
+/* ---- Internal addresses ---- */
 
 struct ip_range {
     int family;

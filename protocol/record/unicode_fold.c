@@ -1,11 +1,16 @@
 /*
- * Case, width and classes of characters, by the ranges of the Unicode standard's charts.
+ * Classes of characters, by the ranges of the Unicode standard's charts; case and width, by utf8proc.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "unicode_fold.h"
 
 #include <string.h>
+#include <utf8proc.h>
+
+#include "unicode_repertoire.h"
+
+_Static_assert(UTF8PROC_VERSION_MAJOR * 100 + UTF8PROC_VERSION_MINOR >= 207, "it knows Unicode 14");
 
 struct range {
     uint32_t first;
@@ -33,7 +38,6 @@ enum unicode_class unicode_class_of(uint32_t letter)
         {0x3400, 0x4DBF},   /* Ideographs. */
         {0x4E00, 0x9FFF},   /* Ideographs. */
         {0xF900, 0xFAFF},   /* Ideographs. */
-        {0xFF66, 0xFF9F},   /* Half-width katakana. */
         {0x20000, 0x3FFFF}, /* Ideographs. */
     };
     static const struct range breaks[] = {
@@ -92,88 +96,145 @@ struct slice unicode_next_run(struct slice *rest, enum unicode_class *class)
     return (struct slice){.data = whole.data, .size = size};
 }
 
-/* Small and capital letters take turns, the capital one at an even or at an odd number. */
-static uint32_t lower_in_pairs(uint32_t letter, uint32_t capital_parity)
+bool unicode_is_ascii(struct slice text)
 {
-    return letter % 2 == capital_parity ? letter + 1 : letter;
+    const uint8_t *bytes = text.data;
+    unsigned all = 0;
+    for (size_t i = 0; i < text.size; i++) {
+        all |= bytes[i];
+    }
+    return all < 0x80;
 }
 
-static uint32_t lower_latin(uint32_t letter)
+bool unicode_is_known(struct slice text)
 {
-    if (letter >= 0xC0 && letter <= 0xDE && letter != 0xD7) {
-        return letter + 32;
-    }
-    if (letter == 0x130 || letter == 0x178) {
-        return letter == 0x130 ? 'i' : 0xFF;
-    }
-    if ((letter >= 0x139 && letter <= 0x148) || (letter >= 0x179 && letter <= 0x17E)) {
-        return lower_in_pairs(letter, 1);
-    }
-    bool is_extended =
-        (letter >= 0x100 && letter <= 0x177) || (letter >= 0x1E00 && letter <= 0x1EFF);
-    return is_extended && letter != 0x138 && letter != 0x131 ? lower_in_pairs(letter, 0) : letter;
-}
-
-static uint32_t lower(uint32_t letter)
-{
-    static const struct {
-        struct range capitals;
-        uint32_t distance;
-    } rows[] = {
-        {{'A', 'Z'}, 32},     {{0x386, 0x386}, 38},   {{0x388, 0x38A}, 37}, {{0x38C, 0x38C}, 64},
-        {{0x38E, 0x38F}, 63}, {{0x391, 0x3AB}, 32},   {{0x400, 0x40F}, 80}, {{0x410, 0x42F}, 32},
-        {{0x531, 0x556}, 48}, {{0xFF21, 0xFF3A}, 32},
-    };
-    for (size_t i = 0; i < COUNT(rows); i++) {
-        if (letter >= rows[i].capitals.first && letter <= rows[i].capitals.last) {
-            return letter + rows[i].distance;
+    uint32_t letter = 0;
+    while (unicode_next(&text, &letter)) {
+        if (!unicode_in_repertoire(letter)) {
+            return false;
         }
     }
-    return letter >= 0x460 && letter <= 0x481 ? lower_in_pairs(letter, 0) : lower_latin(letter);
+    return true;
 }
 
-/* "ＡＢＣ１２３" is "abc123". */
-static uint32_t fold(uint32_t letter)
+/* ---- Other forms of a text ---- */
+
+enum form { FORM_FOLDED, FORM_HOST, FORM_LOWER };
+
+/* Of a decomposed text. More than any caller has room for, once they are composed again. */
+#define LETTERS_MAX 4096
+
+#define SHARP_S 0xDF
+#define DOT_ABOVE 0x307
+#define FINAL_SIGMA 0x3C2
+#define SIGMA 0x3C3
+#define NON_JOINER 0x200C
+#define JOINER 0x200D
+#define IDEOGRAPHIC_FULL_STOP 0x3002
+
+/* Some versions of utf8proc take this vowel for an empty end of a syllable, and drop it. */
+#define HANGUL_O_YAE 0x11A7
+
+struct output {
+    char *bytes;
+    size_t size;
+    size_t size_max;
+};
+
+static void put_letter(struct output *out, utf8proc_int32_t letter)
 {
-    uint32_t small = lower(letter);
-    if (small == 0x3000) {
-        return ' ';
+    utf8proc_uint8_t bytes[4];
+    size_t size = (size_t)utf8proc_encode_char(letter, bytes);
+    if (size > out->size_max - out->size) {
+        out->size_max = out->size; /* The text is cut here. */
+        return;
     }
-    return small >= 0xFF01 && small <= 0xFF5E ? small - 0xFEE0 : small;
+    memcpy(out->bytes + out->size, bytes, size);
+    out->size += size;
 }
 
-static size_t encode(uint32_t letter, char out[4])
+static bool stays(enum form form, uint32_t letter)
 {
-    if (letter < 0x80) {
-        out[0] = (char)letter;
-        return 1;
-    }
-    size_t size = letter < 0x800 ? 2 : letter < 0x10000 ? 3 : 4;
-    for (size_t i = size - 1; i > 0; i--) {
-        out[i] = (char)(0x80U | (letter & 0x3FU));
-        letter >>= 6U;
-    }
-    out[0] = (char)((0xF00U >> size & 0xFFU) | letter);
-    return size;
+    bool deviates =
+        letter == SHARP_S || letter == FINAL_SIGMA || letter == NON_JOINER || letter == JOINER;
+    return letter >= 0x80 && ((form == FORM_HOST && deviates) || letter == HANGUL_O_YAE ||
+                              !unicode_in_repertoire(letter));
 }
 
-struct slice unicode_fold(struct slice text, char *room, size_t room_size)
+/* What the form adds to the library's mapping, on decomposed letters. Returns their new number. */
+static utf8proc_ssize_t adjust(enum form form, utf8proc_int32_t *letters, utf8proc_ssize_t count)
 {
-    size_t size = 0;
+    utf8proc_ssize_t kept = 0;
+    for (utf8proc_ssize_t i = 0; i < count; i++) {
+        utf8proc_int32_t letter = letters[i];
+        if (form == FORM_LOWER) {
+            letter = letter == FINAL_SIGMA ? SIGMA : utf8proc_tolower(letter);
+        } else if (form == FORM_HOST && letter == IDEOGRAPHIC_FULL_STOP) {
+            letter = '.';
+        }
+        if (form != FORM_FOLDED || letter != DOT_ABOVE || kept == 0 || letters[kept - 1] != 'i') {
+            letters[kept++] = letter;
+        }
+    }
+    return kept;
+}
+
+/* Of a piece in which no letter stays(). */
+static void put_mapped(struct output *out, enum form form, struct slice piece)
+{
+    const utf8proc_option_t composed = UTF8PROC_STABLE | UTF8PROC_COMPOSE;
+    const utf8proc_option_t options =
+        form == FORM_LOWER ? composed
+                           : composed | UTF8PROC_COMPAT | UTF8PROC_CASEFOLD | UTF8PROC_IGNORE;
+    utf8proc_int32_t letters[LETTERS_MAX];
+    utf8proc_ssize_t count = LETTERS_MAX + 1;
+    for (; count > LETTERS_MAX; piece = slice_cut(piece, piece.size / 4 * 3)) {
+        count = utf8proc_decompose(piece.data, (utf8proc_ssize_t)piece.size, letters, LETTERS_MAX,
+                                   options);
+    }
+    count = utf8proc_normalize_utf32(letters, adjust(form, letters, count), composed);
+    for (utf8proc_ssize_t i = 0; i < count; i++) {
+        put_letter(out, letters[i]);
+    }
+}
+
+static struct slice convert(enum form form, struct slice text, char *bytes, size_t size_max)
+{
+    struct output out = {.bytes = bytes, .size_max = size_max};
+    struct slice piece = {.data = text.data};
     uint32_t letter = 0;
-    char bytes[4];
-    for (const uint8_t *at = text.data; text.size > 0 && *at < 0x80 && size < room_size; at++) {
-        room[size++] =
-            (char)(*at >= 'A' && *at <= 'Z' ? *at | 0x20U : *at); /* Most text is ASCII. */
-        text = (struct slice){.data = at + 1, .size = text.size - 1};
+    if (unicode_is_ascii(text)) { /* Most text is. */
+        const uint8_t *from = text.data;
+        size_t size = text.size < size_max ? text.size : size_max;
+        for (size_t i = 0; i < size; i++) {
+            bytes[i] = (char)(from[i] >= 'A' && from[i] <= 'Z' ? from[i] | 0x20U : from[i]);
+        }
+        return (struct slice){.data = bytes, .size = size};
     }
     while (unicode_next(&text, &letter)) {
-        size_t more = encode(fold(letter), bytes);
-        if (size + more > room_size) {
-            break;
+        if (stays(form, letter)) {
+            put_mapped(&out, form, piece);
+            put_letter(&out, (utf8proc_int32_t)letter);
+            piece = (struct slice){.data = text.data};
+        } else {
+            piece.size = (size_t)((const char *)text.data - (const char *)piece.data);
         }
-        memcpy(room + size, bytes, more);
-        size += more;
     }
-    return (struct slice){.data = room, .size = size};
+    put_mapped(&out, form, piece);
+    return (struct slice){.data = bytes, .size = out.size};
+}
+
+struct slice unicode_fold(struct slice text, char *out, size_t out_size)
+{
+    return convert(FORM_FOLDED, text, out, out_size);
+}
+
+struct slice unicode_fold_host(struct slice text, char *out, size_t out_size)
+{
+    return convert(FORM_HOST, text, out, out_size);
+}
+
+struct slice unicode_lower(struct slice text, char *out, size_t out_size)
+{
+    return convert(FORM_LOWER, text, out, out_size);
 }

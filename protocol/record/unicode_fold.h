@@ -1,6 +1,7 @@
 /*
  * Letters of the world's scripts, as far as searching needs them: without regard to case and width,
- * and which of them make words. No locale: every node must find the same keys.
+ * and which of them make words. Every node must find the same keys, so nothing here depends on the
+ * locale or on the version of utf8proc (unicode_repertoire.h).
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -26,7 +27,22 @@ bool unicode_next(struct slice *rest, uint32_t *out);
 /* Take the characters of one class off the front of `*rest`, which is not empty. */
 struct slice unicode_next_run(struct slice *rest, enum unicode_class *class);
 
-/* The text in lower case, full-width forms as plain ones, into `room`; cut if it does not fit. */
-struct slice unicode_fold(struct slice text, char *room, size_t room_size);
+bool unicode_is_ascii(struct slice text);
+
+/* Whether all characters are of unicode_in_repertoire(). */
+bool unicode_is_known(struct slice text);
+
+/* The functions below write another form of a text into `out`, and cut it if it does not fit. */
+
+/* For comparing words and names: Unicode's NFKC_Casefold, which ignores case, width, ligatures, how
+ * accents are composed, and invisible characters. Unlike there, the Turkish "İ" is "i". */
+struct slice unicode_fold(struct slice text, char *out, size_t out_size);
+
+/* For host names, as UTS 46 maps them: NFKC_Casefold, but "ß", "ς" and the two joiners stay, and an
+ * ideographic full stop is a dot. */
+struct slice unicode_fold_host(struct slice text, char *out, size_t out_size);
+
+/* For the name of a mailbox, which must stay the same mailbox: lower case and NFC only. */
+struct slice unicode_lower(struct slice text, char *out, size_t out_size);
 
 #endif

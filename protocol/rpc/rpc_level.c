@@ -56,6 +56,30 @@ static bool is_new_search(const struct rpc_search *search)
            is_new_key(search->key, search->value);
 }
 
+static bool has_older_form(struct slice name, struct slice value)
+{
+    struct arena arena = {0};
+    struct record_key_list keys = {0};
+    enum record_key_kind kind;
+    bool found =
+        record_key_kind_parse(name, &kind) && failed(record_question(kind, value, &arena, &keys));
+    for (size_t i = 0; !found && i < keys.count; i++) {
+        found = keys.items[i].older.size > 0;
+    }
+    arena_release(&arena);
+    return found;
+}
+
+bool rpc_search_needs_level_3(const struct rpc_search *search)
+{
+    const struct rpc_search_key *also = search->also.items;
+    bool found = has_older_form(search->key, search->value);
+    for (size_t i = 0; !found && i < search->also.count; i++) {
+        found = has_older_form(also[i].key, also[i].value);
+    }
+    return found;
+}
+
 static bool is_new_enable(const struct rpc_enable *enable)
 {
     return enable->through.size > 0 || enable->url.size > 0;

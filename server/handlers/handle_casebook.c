@@ -66,7 +66,7 @@ static const struct kind {
     {"md5", (enum record_key_kind)0},
     {"file_name", (enum record_key_kind)0},
     {"email_subject", (enum record_key_kind)0},
-    {"email_messageid", (enum record_key_kind)0},
+    {"email_messageid", RECORD_KEY_MESSAGE_ID},
     {"user", (enum record_key_kind)0},
     {"hostname", (enum record_key_kind)0},
 };
@@ -81,6 +81,18 @@ static const struct kind *find_kind(struct slice type)
     return NULL;
 }
 
+/* False if the value is not of its kind. `*out` borrows from the value or from `buffer`. */
+static bool unify(const struct kind *kind, struct slice value, char buffer[RECORD_KEY_SIZE_MAX + 1],
+                  struct slice *out)
+{
+    if (kind->key != 0 && record_key_normalise(kind->key, value, buffer, out)) {
+        return true;
+    }
+    /* Mail programs write Message-IDs that no standard allows. */
+    *out = value;
+    return value.size > 0 && (kind->key == 0 || kind->key == RECORD_KEY_MESSAGE_ID);
+}
+
 static struct status take_observable(struct arena *arena, const struct record_observable *given,
                                      struct observable *out)
 {
@@ -93,8 +105,7 @@ static struct status take_observable(struct arena *arena, const struct record_ob
                     "Types include ip, domain, url, sha256 and email.",
                     SLICE_ARG(given->type));
     }
-    if (value.size == 0 ||
-        (kind->key != 0 && !record_key_normalise(kind->key, given->value, room, &value))) {
+    if (!unify(kind, given->value, room, &value)) {
         return fail(STATUS_INVALID, "an observable is not of the type %s", kind->type);
     }
     bool is_v6 = kind->key == RECORD_KEY_IP && memchr(value.data, ':', value.size) != NULL;
@@ -307,6 +318,31 @@ void handle_case_new(struct call *call)
     propose_change(call, status, &command, 0, 0);
 }
 
+/* Where the case holds a value in another form, of an earlier release or from the cloud, name it
+ * by that form: otherwise it would be added twice, or not be dropped. */
+static struct status match_stored(struct call *call, uint64_t id, struct codec_list *observables)
+{
+    struct rpc_case casebook;
+    struct status status = case_view(call, id, &casebook);
+    struct observable *taken = observables->items;
+    for (size_t i = 0; !failed(status) && i < casebook.observables.count; i++) {
+        const struct rpc_case_observable *stored =
+            (const struct rpc_case_observable *)casebook.observables.items + i;
+        const struct kind *kind = find_kind(stored->type);
+        char buffer[RECORD_KEY_SIZE_MAX + 1];
+        struct slice value;
+        bool differs = kind != NULL && unify(kind, stored->value, buffer, &value) &&
+                       !slice_equal(value, stored->value);
+        for (size_t k = 0; differs && k < observables->count; k++) {
+            if (slice_equal(taken[k].type, stored->type) && slice_equal(taken[k].value, value)) {
+                taken[k].value = stored->value;
+            }
+        }
+    }
+    /* The state refuses a change of a case that is gone. */
+    return status.code == STATUS_NO_MEMORY ? status : OK;
+}
+
 /* case.add and case.drop: their commands are alike. */
 static void change_observables(struct call *call, enum command_type type)
 {
@@ -321,6 +357,9 @@ static void change_observables(struct call *call, enum command_type type)
         status = params.observables.count == 0
                      ? fail(STATUS_INVALID, "observables: at least one is required")
                      : take_observables(call, &params.observables, &observables);
+    }
+    if (!failed(status)) {
+        status = match_stored(call, id, &observables);
     }
     struct command command = {.type = type};
     if (type == COMMAND_CASE_ADD) {

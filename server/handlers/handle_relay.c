@@ -18,6 +18,7 @@
 #include "node/daemon.h"
 #include "protocol/relay.h"
 #include "protocol/sighting.h"
+#include "search/question.h"
 #include "search/reads.h"
 
 /* Longer than an election. A node that is cut off would not learn of a new secret, or of more to leave out. */
@@ -50,7 +51,9 @@ struct observation {
     uint64_t omitted;
     uint64_t end_at_ms; /* Monotonic. */
     struct buffer sightings;
-    size_t count; /* Under the key that is being searched. */
+    /* The key that is being searched, and the sightings under it. */
+    enum record_key_kind kind;
+    size_t count;
     bool more;
 };
 
@@ -144,7 +147,9 @@ static struct status add_record(struct observation *observation, const struct re
     struct status status = message_stories(observation->store, &arena, &story, &list);
     const struct message_story *stories = list.items;
     for (size_t i = 0; !failed(status) && i < list.count; i++) {
-        if (stories[i].place == found->sequence) {
+        if (stories[i].place == found->sequence &&
+            (found->fits ||
+             record_answers(&stories[i].whole, observation->kind, observation->value))) {
             status = add_message(observation, &stories[i]);
         }
     }
@@ -174,10 +179,10 @@ static struct status add_all(struct observation *observation, enum record_key_ki
     struct record_key_list keys = {0};
     struct record_query query = {0};
     struct status status = record_question(kind, observation->value, &observation->arena, &keys);
-    for (size_t i = 0; !failed(status) && i < keys.count && i < STORE_QUERY_KEYS_MAX; i++) {
-        query.keys[query.key_count++] =
-            (struct index_key){.kind = keys.items[i].kind, .value = keys.items[i].value};
+    for (size_t i = 0; !failed(status) && i < keys.count; i++) {
+        question_add_key(&query, &keys.items[i]);
     }
+    observation->kind = kind;
     observation->count = 0;
     for (bool left = query.key_count > 0; left && !failed(status);
          left = query.before_sequence != 0) {

@@ -11,9 +11,10 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "reports/report.h"
+#include "search/question.h"
 #include "search/reads.h"
 
-/* A count without a key must read every record, and gives up soon. */
+/* A count that must read records, as one without a key does, gives up soon. */
 #define KEYLESS_COUNT_MS_MAX 500
 
 /* A report under way. What it needs lies in its own arena: its call may be answered meanwhile, by its
@@ -28,6 +29,8 @@ struct job {
         struct rpc_top_query top;
     } asked;
     struct record_query query; /* Of a count. */
+    /* The same for reading, while the index lacks the keys of older records. */
+    struct question question;
     bool uncountable;
     union {
         struct rpc_count count;
@@ -127,7 +130,9 @@ static struct status add_question(struct job *job, struct slice name, struct sli
     job->uncountable = job->uncountable || !record_key_normalise(kind, value, room, &normal) ||
                        query->key_count == STORE_QUERY_KEYS_MAX;
     if (!failed(status) && !job->uncountable) {
-        report_add_key(query, kind, keys.items[0].value);
+        job->question.parts[query->key_count] = (struct question_part){kind, value};
+        question_add_key(&job->question.query, &keys.items[0]);
+        report_add_key(query, keys.items[0].kind, keys.items[0].value);
     }
     return status;
 }
@@ -155,9 +160,29 @@ static bool misses_keys(struct report *report, struct record_query query)
     return misses;
 }
 
+static void count_message(void *context, const struct message_record *message)
+{
+    (void)message;
+    (*(uint64_t *)context)++;
+}
+
+static void count_by_reading(struct job *job)
+{
+    uint64_t count = 0;
+    struct status status =
+        question_read(job->report.store, &job->question,
+                      clock_monotonic_ms() + KEYLESS_COUNT_MS_MAX, &count, count_message);
+    job->view.count.count = failed(status) ? UINT64_MAX : count;
+    job->report.status = status.code == STATUS_BUSY ? OK : status;
+}
+
 static void run_count(struct job *job)
 {
     struct report *report = &job->report;
+    if (!job->uncountable && question_outruns_index(report->store, &job->question.query)) {
+        count_by_reading(job);
+        return;
+    }
     if (job->query.key_count == 0) {
         report->end_at_ms = clock_monotonic_ms() + KEYLESS_COUNT_MS_MAX;
     }
@@ -179,6 +204,7 @@ void handle_report_count(struct call *call)
     struct status status = OK;
     job->freshness = &job->view.count.freshness;
     job->query = (struct record_query){.since_ms = asked->since_ms, .until_ms = asked->until_ms};
+    job->question.query = job->query;
     if (asked->key.size > 0) {
         status = add_question(job, asked->key, asked->value);
     }

@@ -12,6 +12,7 @@
  */
 #include "base/clock.h"
 #include "handlers.h"
+#include "search/question.h"
 #include "search/record_page.h"
 
 #define SEARCH_LIMIT_DEFAULT 100
@@ -49,6 +50,7 @@ static const char *example_of(enum record_key_kind kind)
     switch (kind) {
     case RECORD_KEY_IP: return "192.0.2.7";
     case RECORD_KEY_DOMAIN:
+    case RECORD_KEY_SENDER_DOMAIN:
     case RECORD_KEY_PARENT_DOMAIN: return "example.com";
     case RECORD_KEY_URL: return "https://example.com/a";
     case RECORD_KEY_SHA256: return "64 hexadecimal digits";
@@ -66,7 +68,14 @@ static const char *example_of(enum record_key_kind kind)
     case RECORD_KEY_VERDICT: return "spam";
     case RECORD_KEY_CLASS: return "clean, graymail, spam, threat or refused";
     case RECORD_KEY_SERIAL: return "what `muster records show` tells as the appliance";
-    case RECORD_KEY_USER: return "EXAMPLE\\ann@realm";
+    case RECORD_KEY_USER: return "ann, or EXAMPLE\\ann@realm";
+    case RECORD_KEY_USER_NAME: return "ann";
+    case RECORD_KEY_FROM: return "ann@example.com, @example.com, or Ann Lee";
+    case RECORD_KEY_FILE: return "invoice.pdf";
+    case RECORD_KEY_POLICY: return "DEFAULT";
+    case RECORD_KEY_FILTER: return "Block_Executables";
+    case RECORD_KEY_QUARANTINE: return "Virus";
+    case RECORD_KEY_THREAT: return "Troj/Agent-A";
     case RECORD_KEY_CATEGORY: return "IW_news";
     case RECORD_KEY_KIND_END: break;
     }
@@ -98,10 +107,8 @@ static struct status add_part(struct search *search, struct slice name, struct s
 
 static void add_key(struct record_query *query, const struct record_key_list *keys, size_t i)
 {
-    if (i < keys->count && query->key_count < STORE_QUERY_KEYS_MAX) {
-        query->loose[query->key_count] = record_key_may_be_missing(keys->items[i].kind);
-        query->keys[query->key_count++] =
-            (struct index_key){.kind = keys->items[i].kind, .value = keys->items[i].value};
+    if (i < keys->count) {
+        question_add_key(query, &keys->items[i]);
     }
 }
 
@@ -150,8 +157,7 @@ static bool answers(const struct search *search, const struct message_story *sto
         bool may_have_changed =
             (part->kind == RECORD_KEY_DISPOSITION || part->kind == RECORD_KEY_CLASS) &&
             story->revision_count > 1;
-        bool is_unsure = !has_keys && record_key_may_be_missing(part->kind);
-        if ((part->is_vague || is_unsure || may_have_changed) &&
+        if ((part->is_vague || !has_keys || may_have_changed) &&
             !record_answers(&story->whole, part->kind, part->text)) {
             return false;
         }

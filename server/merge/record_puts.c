@@ -15,11 +15,11 @@
 _Static_assert(RECORD_KEY_PARENT_DOMAIN == STORE_KEY_KIND_BARE_MAX + 1, "the first derived kind");
 _Static_assert(RECORD_KEYS_MAX < STORE_RECORD_KEYS_MAX, "there is room for STORE_KEY_LATE");
 
-static struct status index_record(const struct message_record *record, bool is_late,
+static struct status index_record(const struct message_record *record, uint64_t level, bool is_late,
                                   struct arena *arena, struct codec_list *out)
 {
     struct record_key_list keys;
-    struct status status = record_keys(record, arena, &keys);
+    struct status status = record_keys_at_level(record, level, arena, &keys);
     if (failed(status)) {
         return status;
     }
@@ -38,13 +38,13 @@ static struct status index_record(const struct message_record *record, bool is_l
 }
 
 /* The same keys as references into the body, which the put must have already. */
-static struct status pack_keys(const struct message_record *record, bool is_late,
+static struct status pack_keys(const struct message_record *record, uint64_t level, bool is_late,
                                struct arena *arena, struct record_put *put)
 {
     struct arena scratch = {0};
     struct buffer packed = {0};
     struct codec_list keys = {0};
-    struct status status = index_record(record, is_late, &scratch, &keys);
+    struct status status = index_record(record, level, is_late, &scratch, &keys);
     bool done = true;
     for (size_t i = 0; done && i < keys.count; i++) {
         done = record_put_pack_key(put, (const struct index_key *)keys.items + i, &packed);
@@ -103,8 +103,8 @@ static struct status make_put(const struct record_puts_options *options,
     out->body = (struct slice){.data = options->bodies->data + start,
                                .size = options->bodies->size - start};
     return options->level >= STORE_LEVEL_PACKED_KEYS
-               ? pack_keys(merged, is_late, options->arena, out)
-               : index_record(merged, is_late, options->arena, &out->keys);
+               ? pack_keys(merged, options->level, is_late, options->arena, out)
+               : index_record(merged, options->level, is_late, options->arena, &out->keys);
 }
 
 /* An upper bound of the bytes that the put takes in a command. */

@@ -118,6 +118,7 @@ static void on_tick(uv_timer_t *timer)
         }
         membership_step(daemon->membership);
         upkeep_step(&life->upkeep, daemon);
+        rekeyer_step(&life->rekeyer, daemon);
         audit_journal_step(&life->audit_journal, daemon);
         renewal_step(&life->renewal, daemon);
         reporter_step(&life->reporter, daemon, now_ms);

@@ -21,6 +21,7 @@
 #include "repair/succession.h"
 #include "reports/reporter.h"
 #include "search/reads.h"
+#include "search/rekeyer.h"
 
 struct ask;
 struct probe;
@@ -29,6 +30,7 @@ struct life {
     struct daemon daemon; /* First: see life_of(). */
 
     struct upkeep upkeep;
+    struct rekeyer rekeyer;
     struct audit_journal audit_journal;
     struct renewal renewal;
     struct reporter reporter;

@@ -13,6 +13,7 @@
 #include "node/daemon.h"
 #include "protocol/record.h"
 #include "report.h"
+#include "search/question.h"
 #include "search/reads.h"
 
 #define TREND_MS_MAX 200U
@@ -56,25 +57,17 @@ static void count_days(struct trend *trend, const struct index_key *key, struct 
 }
 
 /* False when the time is over, or after a failure. */
-static bool look_for(struct trend *trend, struct rpc_case_observable *observable)
+static bool count_by_index(struct trend *trend, const struct index_key *key,
+                           struct rpc_case_observable *observable)
 {
-    enum record_key_kind kind = RECORD_KEY_SENDER;
-    char room[RECORD_KEY_SIZE_MAX + 1];
-    struct index_key key;
-    if ((!record_key_kind_parse(observable->type, &kind) &&
-         !slice_equal(observable->type, slice_of("email"))) ||
-        !record_key_normalise(kind, observable->value, room, &key.value)) {
-        return true; /* Of a kind that no mail is found by. */
-    }
-    key.kind = kind;
     struct arena arena = {0};
     struct selection selection = report_selection_begin(&trend->report, &arena, 0, 0);
-    const uint64_t *messages = selection_messages(&selection, &key, 1);
+    const uint64_t *messages = selection_messages(&selection, key, 1);
     const uint64_t total = selection_count(&selection, messages);
     const struct record_position newest = selection_newest(&selection, messages);
     report_selection_end(&trend->report, &selection);
     if (total > 0) {
-        count_days(trend, &key, observable->days.items);
+        count_days(trend, key, observable->days.items);
     }
     if (failed(trend->report.status)) {
         return false;
@@ -83,6 +76,84 @@ static bool look_for(struct trend *trend, struct rpc_case_observable *observable
     observable->last_seen_ms = newest.time_ms;
     observable->days.count = RPC_CASE_DAYS;
     return true;
+}
+
+struct tally {
+    uint64_t now_ms;
+    uint64_t messages;
+    uint64_t last_seen_ms;
+    struct rpc_case_day *days;
+};
+
+static void tally_message(void *context, const struct message_record *message)
+{
+    struct tally *tally = context;
+    uint64_t time_ms = message->start_ms;
+    tally->messages++;
+    tally->last_seen_ms = time_ms > tally->last_seen_ms ? time_ms : tally->last_seen_ms;
+    if (time_ms <= tally->now_ms && tally->now_ms - time_ms < RPC_CASE_DAYS * DAY_MS) {
+        tally->days[RPC_CASE_DAYS - 1 - (tally->now_ms - time_ms) / DAY_MS].messages++;
+    }
+}
+
+/* It takes at most half of the time that is left, so that the next observables are counted, too. */
+static bool count_by_reading(struct trend *trend, const struct question *question,
+                             struct rpc_case_observable *observable)
+{
+    struct tally tally = {.now_ms = trend->now_ms, .days = observable->days.items};
+    uint64_t end_at_ms = (clock_monotonic_ms() + trend->report.end_at_ms) / 2;
+    struct status status =
+        question_read(trend->report.store, question, end_at_ms, &tally, tally_message);
+    if (!failed(status)) {
+        observable->messages = tally.messages;
+        observable->last_seen_ms = tally.last_seen_ms;
+        observable->days.count = RPC_CASE_DAYS;
+    }
+    return !failed(status) || status.code == STATUS_BUSY;
+}
+
+/* False for a type that no record is found by. */
+static bool kind_of(struct slice type, enum record_key_kind *out)
+{
+    static const struct {
+        const char *type;
+        enum record_key_kind kind;
+    } others[] = {
+        {"email", RECORD_KEY_SENDER},
+        {"email_messageid", RECORD_KEY_MESSAGE_ID},
+        {"file_name", RECORD_KEY_FILE},
+    };
+    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+        if (slice_equal(type, slice_of(others[i].type))) {
+            *out = others[i].kind;
+            return true;
+        }
+    }
+    return record_key_kind_parse(type, out);
+}
+
+/* A case may hold a value in any form: of an earlier release, or from the cloud. */
+static bool look_for(struct trend *trend, struct rpc_case_observable *observable)
+{
+    struct question question = {.parts = {{.text = observable->value}}};
+    enum record_key_kind *kind = &question.parts[0].kind;
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice normal;
+    struct arena arena = {0};
+    struct record_key_list keys;
+    if (!kind_of(observable->type, kind) ||
+        !record_key_normalise(*kind, observable->value, buffer, &normal)) {
+        return true;
+    }
+    bool goes_on = !failed(record_question(*kind, observable->value, &arena, &keys));
+    if (goes_on && keys.count > 0) {
+        question_add_key(&question.query, &keys.items[0]);
+        goes_on = question_outruns_index(trend->report.store, &question.query)
+                      ? count_by_reading(trend, &question, observable)
+                      : count_by_index(trend, &question.query.keys[0], observable);
+    }
+    arena_release(&arena);
+    return goes_on;
 }
 
 static void run(struct read_job *job)

@@ -5,6 +5,9 @@
  * The cluster's level decides, not the leader's version: another node may lead by the time the call is sent. Only
  * refused connections go by the leader, because nearly every mail log has some.
  *
+ * A leader of release 0.2.0 lacks some search keys and their forms. Such searches are answered from
+ * this node's copy, too.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "mixed.h"
@@ -75,6 +78,33 @@ static bool bind_to_leader(struct call *call)
     return false;
 }
 
+static bool has_older_leader(struct call *call)
+{
+    struct daemon *daemon = call->daemon;
+    uint64_t leader_id = daemon->event.leader_id;
+    struct member leader;
+    uint64_t level;
+    return !daemon_leads(daemon) && !failed(store_level(daemon->store, &level)) &&
+           level < RECORD_KEYS_LEVEL &&
+           (failed(store_member(daemon->store, &call->arena, leader_id, &leader)) ||
+            leader.level < RECORD_KEYS_LEVEL);
+}
+
+/* False if the call is answered. */
+static bool keep_search_here(struct call *call, enum rpc_method method)
+{
+    struct rpc_search search;
+    if ((method != RPC_RECORDS_SEARCH && method != RPC_REPORT_COUNT) || !has_older_leader(call) ||
+        !knows_level(call)) {
+        return true;
+    }
+    if (!call_params(call, &search)) {
+        return false;
+    }
+    call->options.stale = call->options.stale || rpc_search_needs_level_3(&search);
+    return true;
+}
+
 bool mixed_take_call(struct call *call)
 {
     struct daemon *daemon = call->daemon;
@@ -82,6 +112,9 @@ bool mixed_take_call(struct call *call)
     bool reads = call->row->routing == RPC_READ;
     union params params;
     uint64_t level;
+    if (!keep_search_here(call, method)) {
+        return false;
+    }
     if (!has_changed(method) ||
         (!failed(store_level(daemon->store, &level)) && level >= UNMIXED_LEVEL)) {
         return true;

@@ -115,6 +115,8 @@ BEGIN {
     # The program starts libcurl and names its version.
     homes["curl/"] = "server/https/ server/musterd/ server/health/checkup_node.c"
     homes["jansson\\.h"] = "client/ server/"
+    homes["idn2\\.h"] = "protocol/record/"
+    homes["utf8proc\\.h"] = "protocol/record/"
     homes["confuse\\.h"] = "server/node/"
     homes["libsmartcols"] = "client/muster/"
     homes["microhttpd"] = "client/web/"

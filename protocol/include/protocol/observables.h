@@ -22,7 +22,9 @@ struct observables {
     size_t size;         /* Bytes of the values. */
     size_t size_max;     /* 0: OBSERVABLES_SIZE_MAX. */
     struct arena *arena; /* For the values. */
-    bool cut;            /* One did not fit. */
+    /* Values get the form of record_key_normalise(), not that of record_key_as_logged(). */
+    bool unifies;
+    bool cut; /* One did not fit. */
     bool no_memory;
 };
 

@@ -64,21 +64,34 @@ enum record_key_kind {
     RECORD_KEY_CLASS =
         16, /* record_class(), the direction, or both: "spam", "incoming", "incoming spam". */
     RECORD_KEY_SERIAL = 17,   /* Of the appliance. */
-    RECORD_KEY_USER = 18,     /* Who made a web request. */
+    RECORD_KEY_USER = 18,     /* Who made a web request, or logged in to send mail. */
     RECORD_KEY_CATEGORY = 19, /* Of the site that it went to. */
+
+    /* From RECORD_KEYS_LEVEL on. */
+    RECORD_KEY_FROM = 20,   /* The From header: its address, "@domain", and words. */
+    RECORD_KEY_FILE = 21,   /* Name of an attachment. */
+    RECORD_KEY_POLICY = 22, /* This and the next three: record_names(). */
+    RECORD_KEY_FILTER = 23,
+    RECORD_KEY_QUARANTINE = 24,
+    RECORD_KEY_THREAT = 25,
+    RECORD_KEY_SENDER_DOMAIN = 26, /* Of the envelope sender only. */
+    RECORD_KEY_USER_NAME = 27,     /* "corp\ann" and "ann" of the user "CORP\ann@AD". */
     RECORD_KEY_KIND_END,
 };
 
+/* Of the cluster, from which on records get all kinds of keys, and in their one form. */
+#define RECORD_KEYS_LEVEL 3
+
 /* For help and error messages. */
 #define RECORD_KEY_NAMES                                                                           \
-    "sender, recipient, mailbox, subject, word, result, verdict, class, ip, network, domain, "     \
-    "parent_domain, url, sha256, mid, message_id, origin, user and category"
+    "sender, from, recipient, mailbox, subject, word, file, result, verdict, threat, class, "      \
+    "policy, filter, quarantine, ip, network, domain, parent_domain, sender_domain, url, "         \
+    "sha256, mid, message_id, origin, user and category"
 
 /* The class key of all mail. Web requests have neither this nor a class without their direction. */
 #define RECORD_CLASS_MAIL "mail"
 
-/* "ip", "domain", "url", "sha256", "sender", "recipient", "mid", "message_id", "parent_domain",
- * "mailbox", "network", "word", "disposition", "verdict", "origin", "class", "serial", "user", "category". Never NULL. */
+/* The name of the constant in lower case: "ip", "parent_domain". Never NULL. */
 const char *record_key_kind_name(enum record_key_kind kind);
 
 /* The reverse; false for any other text. "ipv6" is RECORD_KEY_IP, "subject" RECORD_KEY_WORD and "result"
@@ -86,14 +99,26 @@ const char *record_key_kind_name(enum record_key_kind kind);
 bool record_key_kind_parse(struct slice name, enum record_key_kind *out);
 
 /*
- * Write the one form under which records are indexed, so that a question finds what a log line
- * said in other words: addresses canonical (RFC 5952), domains, addresses of people and hex digits
- * in lower case, scheme and host of a URL too (the rest of a URL counts as it is), no trailing dot,
- * no angle brackets. Internationalised names stay as they are written. False, with `*out` empty,
- * if the text is not of that kind, or if one key cannot stand for it (two words, say): then
- * record_question() has all of them. `*out` points into `room`.
+ * Write the one form that a value has in the index, in questions, in cases and in the cloud:
+ *
+ *     IP address     canonical (RFC 5952)
+ *     domain         lower case, "xn--" for international names, no trailing dot
+ *     URL            scheme and host likewise; no password, no default port, "/" for an empty path
+ *     mail address   lower case, composed letters (NFC), its domain likewise; no angle brackets
+ *     Message-ID     no angle brackets
+ *     words, names   unicode_fold()
+ *
+ * False, with `*out` empty, if the text is not of that kind, or if one key cannot stand for it (two
+ * words, say): then record_question() has all of them. `*out` points into `room`.
  */
 bool record_key_normalise(enum record_key_kind kind, struct slice text,
+                          char room[RECORD_KEY_SIZE_MAX + 1], struct slice *out);
+
+/*
+ * The same for the form that a record holds: ports, paths and all letters above ASCII stay as they
+ * were logged. It is the same in every release, so a log gives the same records to all of them.
+ */
+bool record_key_as_logged(enum record_key_kind kind, struct slice text,
                           char room[RECORD_KEY_SIZE_MAX + 1], struct slice *out);
 
 /* Whether a normalised address is of no meaning outside: private, shared, loopback, link-local,
@@ -106,7 +131,7 @@ struct slice record_url_host(struct slice url);
 /* One observable, in the words of the cloud's data model. */
 struct record_observable {
     struct slice type;  /* "ip", "ipv6", "domain", "url" or "sha256". */
-    struct slice value; /* Normalised. */
+    struct slice value; /* record_key_as_logged() in a record. */
     bool internal;      /* An address of no meaning outside: shown, never asked about. */
 };
 
@@ -116,6 +141,9 @@ extern const struct codec record_observable_codec;
 struct record_key {
     enum record_key_kind kind;
     struct slice value; /* Normalised, at most RECORD_KEY_SIZE_MAX bytes, never empty. */
+    /* Of record_question(): the value that a record stored below RECORD_KEYS_LEVEL may have instead.
+     * RECORD_KEY_OVERFLOW if any such record may answer; empty if its keys tell. */
+    struct slice older;
 };
 
 struct record_key_list {
@@ -123,9 +151,9 @@ struct record_key_list {
     size_t count;             /* At most RECORD_KEYS_MAX. */
 };
 
-/* Of the kinds from RECORD_KEY_PARENT_DOMAIN on; bytes with 8 for each key, so that the keys of
+/* Of the kinds from RECORD_KEY_PARENT_DOMAIN on; bytes as they are sent, so that the keys of
  * RPC_RECORDS_MAX records add no more than a frame's size to a command. */
-#define RECORD_DERIVED_KEYS_MAX 64
+#define RECORD_DERIVED_KEYS_MAX 88
 #define RECORD_DERIVED_KEYS_SIZE_MAX 1000
 
 /* If keys of a kind had to be left out, the record has one with this value instead. */
@@ -355,6 +383,11 @@ MUST_USE struct status message_record_check(const struct message_record *record)
  */
 MUST_USE struct status record_keys(const struct message_record *record, struct arena *arena,
                                    struct record_key_list *out);
+
+/* The keys to store in a cluster of this level: below RECORD_KEYS_LEVEL, those that members of the
+ * earlier releases ask for. */
+MUST_USE struct status record_keys_at_level(const struct message_record *record, uint64_t level,
+                                            struct arena *arena, struct record_key_list *out);
 
 /* Whether a record answers a question, see record_question(). */
 bool record_answers(const struct message_record *record, enum record_key_kind kind,

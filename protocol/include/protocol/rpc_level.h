@@ -15,6 +15,9 @@ bool rpc_needs_level_2(enum rpc_method method, const void *params);
 /* Members of 0.1.0 can keep these, but their leader would take all refused connections for one message, MID 0. */
 bool rpc_needs_new_leader(enum rpc_method method, const void *params);
 
+/* Whether release 0.2.0 lacks a key of the search, or would miss records by another form of it. */
+bool rpc_search_needs_level_3(const struct rpc_search *search);
+
 /* STATUS_REFUSED if the node would misunderstand such requests. */
 MUST_USE struct status rpc_check_level_2(const struct rpc_version *node);
 

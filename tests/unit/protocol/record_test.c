@@ -31,7 +31,7 @@ static const struct normal_row normal_rows[] = {
     {"domain with its root", RECORD_KEY_DOMAIN, "example.com.", "example.com"},
     {"domain as it is, IDNA", RECORD_KEY_DOMAIN, "xn--bcher-kva.example", "xn--bcher-kva.example"},
     {"domain with letters above ASCII", RECORD_KEY_DOMAIN, "b\xc3\xbc.example",
-     "b\xc3\xbc.example"},
+     "xn--b-eha.example"},
     {"domain of broken letters", RECORD_KEY_DOMAIN, "b\xc3.example", NULL},
     {"domain of one label", RECORD_KEY_DOMAIN, "localhost", NULL},
     {"domain with an empty label", RECORD_KEY_DOMAIN, "a..example", NULL},
@@ -43,7 +43,7 @@ static const struct normal_row normal_rows[] = {
      "http://www.example.com/Path?Q=1"},
     {"url with user and port", RECORD_KEY_URL, "https://Me@Example.com:8443/x",
      "https://Me@example.com:8443/x"},
-    {"url with an address", RECORD_KEY_URL, "http://[2001:DB8::1]:80/", "http://[2001:db8::1]:80/"},
+    {"url with an address", RECORD_KEY_URL, "http://[2001:DB8::1]:80/", "http://[2001:db8::1]/"},
     {"url without a host", RECORD_KEY_URL, "http:///path", NULL},
     {"url with a bad port", RECORD_KEY_URL, "http://example.com:x/", NULL},
     {"url of another scheme", RECORD_KEY_URL, "javascript://example.com/", NULL},
@@ -167,6 +167,7 @@ static void test_keys(void **state)
         {RECORD_KEY_CLASS, "incoming"},
         {RECORD_KEY_CLASS, "incoming spam"},
         {RECORD_KEY_SERIAL, "0A1B2C-3D4E5F"},
+        {RECORD_KEY_SENDER_DOMAIN, "example.test"},
         {RECORD_KEY_NETWORK, "10.0.0.0/24"},
         {RECORD_KEY_NETWORK, "10.0.0.0/16"},
         {RECORD_KEY_NETWORK, "2001:db8::/64"},
@@ -175,6 +176,7 @@ static void test_keys(void **state)
         {RECORD_KEY_PARENT_DOMAIN, "example.test"},
         {RECORD_KEY_MAILBOX, "an"},
         {RECORD_KEY_PARENT_DOMAIN, "example.com"},
+        {RECORD_KEY_FILE, "a.pdf"},
     };
     struct message_record record = sample();
     struct arena arena = {0};
@@ -301,7 +303,7 @@ static void test_derived_keys_are_limited(void **state)
     for (size_t i = 0; i < keys.count; i++) {
         bool is_derived = keys.items[i].kind >= RECORD_KEY_PARENT_DOMAIN;
         derived += is_derived;
-        size += is_derived ? keys.items[i].value.size + 8 : 0;
+        size += is_derived ? keys.items[i].value.size + 4 : 0;
     }
     CHECK_U64(derived, RECORD_DERIVED_KEYS_MAX);
     CHECK(size <= RECORD_DERIVED_KEYS_SIZE_MAX);

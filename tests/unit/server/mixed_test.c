@@ -123,8 +123,41 @@ static void test_fates(void **state)
     }
 }
 
+/* A leader of release 0.2.0 would refuse these searches, or miss records. */
+static void test_keys_of_level_3(void **state)
+{
+    static const struct {
+        const char *key;
+        const char *value;
+        uint64_t fate;
+    } searches[] = {
+        {"file", "a.pdf", OWN_COPY},
+        {"url", "https://a.example/x", OWN_COPY},
+        {"domain", "xn--bcher-kva.example", OWN_COPY},
+        {"domain", "a.example", GOES_ON},
+    };
+    (void)state;
+    for (uint64_t level = 2; level <= RECORD_KEYS_LEVEL; level++) {
+        struct fixture fixture;
+        struct command init = cluster_init_command();
+        init.body.cluster_init.member.level = level;
+        fixture_open(&fixture);
+        CHECK_U64(fixture_apply(&fixture, init), REFUSAL_NONE);
+        for (size_t i = 0; i < sizeof searches / sizeof searches[0]; i++) {
+            const struct rpc_search search = {.key = slice_of(searches[i].key),
+                                              .value = slice_of(searches[i].value)};
+            const struct row row = {.method = RPC_REPORT_COUNT, .params = &search};
+            check_row(searches[i].value);
+            CHECK_U64(fate_of(&row, fixture.store, false), level == 2 ? searches[i].fate : GOES_ON);
+            CHECK_U64(fate_of(&row, fixture.store, true), GOES_ON);
+        }
+        fixture_close(&fixture);
+    }
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_fates)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_fates),
+                                       cmocka_unit_test(test_keys_of_level_3)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

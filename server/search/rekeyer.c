@@ -1,0 +1,321 @@
+/*
+ * Which keys an older record gets, and proposing them.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "rekeyer.h"
+
+#include "base/clock.h"
+#include "base/log.h"
+#include "merge/message_story.h"
+#include "node/daemon.h"
+
+#define REST_MS 1000
+
+/* This runs on the loop: bytes of records that one command reads, and of keys that it carries. */
+#define READ_SIZE_MAX ((size_t)2 << 20U)
+#define KEYS_SIZE_MAX ((size_t)1 << 20U)
+
+/* Of 256 sequences; beside those for the records that arrived since the previous command. */
+#define STEPS 16
+#define RECORDS_OF_STEP 256
+
+_Static_assert(RECORD_KEYS_LEVEL == STORE_LEVEL_REKEY,
+               "the store marks the records that have them");
+
+/* ---- The keys of one record ---- */
+
+struct key_set {
+    struct index_key items[STORE_RECORD_KEYS_MAX];
+    size_t count;
+};
+
+static bool has_key(const struct key_set *set, uint64_t kind, struct slice value)
+{
+    for (size_t i = 0; i < set->count; i++) {
+        if (set->items[i].kind == kind && slice_equal(set->items[i].value, value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/*
+ * Whether the record keeps exactly its old keys of a kind. A count subtracts the keys of a replaced
+ * record where its successor stands. The old runs still answer for the successor when the new ones
+ * have reached the record, so a key that reports count by must be the same in both.
+ */
+static bool stays(const struct outdated_record *record, uint64_t kind)
+{
+    bool is_result = kind == RECORD_KEY_DISPOSITION || kind == RECORD_KEY_VERDICT;
+    return kind >= RECORD_KEY_KIND_END ||
+           (record->is_replaced && (kind == RECORD_KEY_CLASS || kind == RECORD_KEY_SERIAL ||
+                                    (is_result && !record->is_bare)));
+}
+
+/* An earlier leader found that copies count instead of the message, perhaps by fields that a
+ * cluster of level 1 did not store. */
+static bool was_left_uncounted(const struct outdated_record *record)
+{
+    const struct index_key *keys = record->keys.items;
+    for (size_t i = 0; i < record->keys.count; i++) {
+        if (keys[i].kind == RECORD_KEY_CLASS) {
+            return false;
+        }
+    }
+    return !record->is_bare;
+}
+
+static void add_new_keys(struct key_set *set, const struct outdated_record *record,
+                         const struct record_key_list *keys)
+{
+    bool is_uncounted = was_left_uncounted(record);
+    for (size_t i = 0; i < keys->count && set->count < STORE_RECORD_KEYS_MAX; i++) {
+        enum record_key_kind kind = keys->items[i].kind;
+        if (!stays(record, kind) && !(is_uncounted && kind == RECORD_KEY_CLASS)) {
+            set->items[set->count++] =
+                (struct index_key){.kind = kind, .value = keys->items[i].value};
+        }
+    }
+}
+
+/* An old key can be of a field that a cluster of level 1 did not store, or of a record that was
+ * trimmed. It is kept in its new form. Classes and verdicts are judged anew instead. */
+static bool carry_over(struct key_set *set, const struct index_key *old, struct arena *arena)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice value;
+    if (old->kind == RECORD_KEY_CLASS || old->kind == RECORD_KEY_VERDICT ||
+        set->count == STORE_RECORD_KEYS_MAX || has_key(set, old->kind, old->value) ||
+        slice_equal(old->value, slice_of(RECORD_KEY_OVERFLOW)) ||
+        !record_key_normalise((enum record_key_kind)old->kind, old->value, buffer, &value) ||
+        has_key(set, old->kind, value)) {
+        return true;
+    }
+    value = arena_copy(arena, value);
+    set->items[set->count++] = (struct index_key){.kind = old->kind, .value = value};
+    return value.data != NULL;
+}
+
+/* False when memory runs out. */
+static bool choose_keys(struct key_set *set, const struct outdated_record *record,
+                        const struct record_key_list *keys, struct arena *arena)
+{
+    const struct index_key *old = record->keys.items;
+    bool done = true;
+    for (size_t i = 0; i < record->keys.count && set->count < STORE_RECORD_KEYS_MAX; i++) {
+        if (stays(record, old[i].kind)) {
+            set->items[set->count++] = old[i];
+        }
+    }
+    add_new_keys(set, record, keys);
+    for (size_t i = 0; done && i < record->keys.count; i++) {
+        done = stays(record, old[i].kind) || carry_over(set, &old[i], arena);
+    }
+    return done;
+}
+
+/* What reads the other records of messages. */
+struct reader {
+    struct store *store;
+    struct arena *arena;
+    size_t read_size;
+};
+
+/* The newest revisions with this record's serial and id, oldest first. */
+static struct status read_revisions(struct reader *reader, const struct record_view *own,
+                                    struct codec_list *out)
+{
+    struct record_view *views = arena_alloc(reader->arena, STORY_REVISIONS_MAX, sizeof *views);
+    struct story_query query = {
+        .kind = own->kind, .serial = own->serial, .id = own->id, .below = UINT64_MAX};
+    struct status status = views == NULL ? fail(STATUS_NO_MEMORY, "index older records") : OK;
+    *out = (struct codec_list){0};
+    while (!failed(status) && out->count < STORY_REVISIONS_MAX && query.below > 0) {
+        struct record_view *view = &views[STORY_REVISIONS_MAX - 1 - out->count];
+        status = store_earlier(reader->store, reader->arena, &query, view);
+        if (!failed(status)) {
+            query.below = view->revision;
+            reader->read_size += view->body.size;
+            *out = (struct codec_list){.items = view, .count = out->count + 1};
+        }
+    }
+    return status.code == STATUS_NOT_FOUND ? OK : status;
+}
+
+/* Replace `*whole` by the message that a search shows for this record. */
+static struct status read_message(struct reader *reader, const struct record_view *own,
+                                  struct message_record *whole)
+{
+    struct codec_list revisions;
+    struct codec_list list = {0};
+    struct status status = read_revisions(reader, own, &revisions);
+    if (!failed(status) && revisions.count > 0 &&
+        ((const struct record_view *)revisions.items)->revision <= own->revision) {
+        status = message_stories_group(&revisions, reader->arena, &list);
+    }
+    const struct message_story *stories = list.items;
+    for (size_t i = 0; !failed(status) && i < list.count; i++) {
+        if (stories[i].newest.revision >= own->revision) {
+            *whole = stories[i].whole;
+            break;
+        }
+    }
+    return status;
+}
+
+/* A body that does not decode gives no keys; the record then keeps its old ones. */
+static struct status read_keys(struct reader *reader, const struct outdated_record *record,
+                               struct record_key_list *out)
+{
+    struct message_record whole;
+    struct status status =
+        codec_decode(&message_record_codec, CODEC_SHORT, record->view.body, reader->arena, &whole);
+    *out = (struct record_key_list){0};
+    if (!failed(status) && record->has_others) {
+        status = read_message(reader, &record->view, &whole);
+    }
+    if (!failed(status)) {
+        status = record_keys(&whole, reader->arena, out);
+    }
+    return status.code == STATUS_INVALID ? OK : status;
+}
+
+static struct status pack_keys(struct reader *reader, const struct outdated_record *record,
+                               struct buffer *out)
+{
+    const struct record_put put = {
+        .serial = record->view.serial, .id = record->view.id, .body = record->view.body};
+    struct record_key_list keys;
+    struct key_set set;
+    struct status status = read_keys(reader, record, &keys);
+    if (failed(status)) {
+        return wrap(status, "record %llu", (unsigned long long)record->view.sequence);
+    }
+    set.count = 0;
+    bool done = choose_keys(&set, record, &keys, reader->arena);
+    for (size_t i = 0; done && i < set.count; i++) {
+        done = record_put_pack_key(&put, &set.items[i], out);
+    }
+    return done ? OK : fail(STATUS_NO_MEMORY, "index older records");
+}
+
+/* ---- The command ---- */
+
+/* Of as many of the records as fit. */
+static struct status make_command(struct store *store, struct arena *arena,
+                                  const struct rekey_work *work, struct index_rekey *out)
+{
+    const struct outdated_record *records = work->records.items;
+    struct record_rekey *rekeys = arena_alloc(arena, work->records.count, sizeof *rekeys);
+    struct status status = rekeys == NULL ? fail(STATUS_NO_MEMORY, "index older records") : OK;
+    struct buffer packed = {0};
+    size_t read_size = 0;
+    size_t keys_size = 0;
+    size_t count = 0;
+    for (; count < work->records.count && read_size < READ_SIZE_MAX && keys_size < KEYS_SIZE_MAX &&
+           !failed(status);
+         count++) {
+        struct arena scratch = {0};
+        struct reader reader = {.store = store, .arena = &scratch};
+        buffer_clear(&packed);
+        status = pack_keys(&reader, &records[count], &packed);
+        rekeys[count] =
+            (struct record_rekey){.sequence = records[count].view.sequence,
+                                  .packed_keys = arena_copy(arena, buffer_slice(&packed))};
+        if (rekeys[count].packed_keys.data == NULL) {
+            status = fail(STATUS_NO_MEMORY, "index older records");
+        }
+        read_size += reader.read_size;
+        keys_size += packed.size;
+        arena_release(&scratch);
+    }
+    buffer_release(&packed);
+    *out = (struct index_rekey){
+        .after = work->after,
+        .through = count < work->records.count ? records[count].view.sequence - 1 : work->through,
+        .records = {.items = rekeys, .count = count},
+    };
+    return status;
+}
+
+/* ---- Proposing ---- */
+
+static void rest(struct rekeyer *rekeyer, const char *error)
+{
+    rekeyer->next_at_ms = clock_monotonic_ms() + REST_MS;
+    log_event(LOG_LEVEL_NOTICE, "upkeep failed, will be tried again", log_text("chore", "rekey"),
+              log_text("error", error));
+}
+
+static void on_done(void *argument, struct status status, struct apply_outcome outcome)
+{
+    struct rekeyer *rekeyer = argument;
+    rekeyer->is_proposing = false;
+    if (failed(status) || outcome.refusal != REFUSAL_NONE) {
+        rest(rekeyer,
+             failed(status) ? status.message : refusal_reason((enum refusal)outcome.refusal));
+    } else if (outcome.value == 1 && rekeyer->has_begun) {
+        log_event(LOG_LEVEL_INFO, "older records are indexed", log_u64("level", STORE_LEVEL));
+    }
+}
+
+/* Records grow by their new keys, and that must not fill the store. */
+static bool has_space(struct rekeyer *rekeyer, struct store *store)
+{
+    struct store_size size;
+    store_size(store, &size);
+    bool is_short = size.used > size.max / 10 * 9;
+    if (is_short && !rekeyer->lacks_space) {
+        log_event(LOG_LEVEL_WARNING, "older records wait to be indexed: the store is nearly full",
+                  log_u64("used", size.used), log_u64("max", size.max));
+    }
+    rekeyer->lacks_space = rekeyer->lacks_space || is_short;
+    return !is_short;
+}
+
+static struct status propose(struct rekeyer *rekeyer, struct daemon *daemon, struct arena *arena)
+{
+    struct command command = {.type = COMMAND_INDEX_REKEY};
+    struct export_view export;
+    struct rekey_work work;
+    struct status status = store_rekey_work(daemon->store, arena, 0, 0, &work);
+    if (failed(status) || !has_space(rekeyer, daemon->store)) {
+        return status;
+    }
+    status = store_rekey_work(daemon->store, arena, STORE_REKEY_MAX, READ_SIZE_MAX, &work);
+    status = failed(status) ? status : store_export(daemon->store, arena, &export);
+    status = failed(status) ? status
+                            : make_command(daemon->store, arena, &work, &command.body.index_rekey);
+    if (failed(status)) {
+        return status;
+    }
+    if (work.records.count > 0 && !rekeyer->has_begun) {
+        rekeyer->has_begun = true;
+        log_event(LOG_LEVEL_INFO, "indexing older records", log_u64("after", work.after),
+                  log_u64("last", export.last_sequence));
+    }
+    uint64_t arrived =
+        rekeyer->last_sequence == 0 ? 0 : export.last_sequence - rekeyer->last_sequence;
+    uint64_t steps = STEPS + arrived / RECORDS_OF_STEP;
+    command.body.index_rekey.steps = steps < STORE_CONVERT_MAX ? steps : STORE_CONVERT_MAX;
+    rekeyer->last_sequence = export.last_sequence;
+    status = daemon_propose(daemon, &command, on_done, rekeyer);
+    rekeyer->is_proposing = !failed(status);
+    return status;
+}
+
+void rekeyer_step(struct rekeyer *rekeyer, struct daemon *daemon)
+{
+    struct arena arena = {0};
+    if (!daemon_leads(daemon) || rekeyer->is_proposing ||
+        clock_monotonic_ms() < rekeyer->next_at_ms ||
+        !store_takes(daemon->store, COMMAND_INDEX_REKEY)) {
+        return;
+    }
+    struct status status = propose(rekeyer, daemon, &arena);
+    if (failed(status) && status.code != STATUS_NOT_FOUND) {
+        rest(rekeyer, status.message);
+    }
+    arena_release(&arena);
+}

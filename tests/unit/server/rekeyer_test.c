@@ -1,0 +1,219 @@
+/*
+ * Records with the keys of earlier releases, over a real store: they answer the new questions before,
+ * while and after they get their new keys, under a new leader for each step.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "rekeyer.h"
+
+#include <string.h>
+
+#include "node/daemon.h"
+#include "question.h"
+#include "store_fixture.h"
+
+/* Every third has the link with its port, every tenth a file that only a scanner's log tells of. */
+#define MESSAGES 2400U
+/* These are of release 0.1.0. */
+#define BARE_MESSAGES 600U
+#define START_MS UINT64_C(1700000000000)
+
+static struct fixture fixture;
+static unsigned proposed;
+
+/* NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming): the linker's name. */
+__typeof__(daemon_propose) __wrap_daemon_propose;
+
+struct status __wrap_daemon_propose(struct daemon *daemon, const struct command *command,
+                                    cloud_proposed done, void *argument)
+{
+    (void)daemon;
+    (void)done;
+    (void)argument;
+    CHECK_U64(fixture_apply(&fixture, *command), REFUSAL_NONE);
+    proposed++;
+    return OK;
+}
+/* NOLINTEND(bugprone-reserved-identifier,readability-identifier-naming) */
+
+static void put(const struct message_record *record)
+{
+    struct arena arena = {0};
+    struct buffer body = {0};
+    struct record_key_list keys;
+    struct index_key stored[RECORD_KEYS_MAX];
+    size_t count = 0;
+    char id[RECORD_ID_SIZE];
+    CHECK_OK(codec_encode(&message_record_codec, CODEC_TAGS, record, &body));
+    CHECK_OK(record_keys_at_level(record, 2, &arena, &keys));
+    for (size_t i = 0; i < keys.count; i++) {
+        if (record->mid > BARE_MESSAGES || keys.items[i].kind <= STORE_KEY_KIND_BARE_MAX) {
+            stored[count++] = (struct index_key){keys.items[i].kind, keys.items[i].value};
+        }
+    }
+    struct record_put one = {.kind = RECORD_MESSAGE,
+                             .serial = record->serial,
+                             .id = slice_of(message_record_id(record, id)),
+                             .revision = record->revision,
+                             .observed_at_ms = record->start_ms,
+                             .body = buffer_slice(&body),
+                             .keys = {stored, count}};
+    const struct command command = {.type = COMMAND_RECORDS_PUT,
+                                    .body.records_put.records = {&one, 1}};
+    CHECK_U64(fixture_apply(&fixture, command), REFUSAL_NONE);
+    buffer_release(&body);
+    arena_release(&arena);
+}
+
+static struct message_record message_of(uint64_t mid)
+{
+    return (struct message_record){.serial = slice_of("S"),
+                                   .mid = mid,
+                                   .revision = START_MS + mid,
+                                   .start_ms = START_MS + mid,
+                                   .last_ms = START_MS + mid,
+                                   .disposition = slice_of("delivered")};
+}
+
+static void fill_store(void)
+{
+    struct record_observable links[] = {
+        {slice_of("url"), slice_of("https://a.example:443/x"), false},
+        {slice_of("url"), slice_of("https://a.example/x"), false},
+        {slice_of("domain"), slice_of("b\u00FCcher.example"), false}};
+    struct message_attachment file = {.name = slice_of("A.pdf")};
+    for (uint64_t mid = 1; mid <= MESSAGES; mid++) {
+        struct message_record record = message_of(mid);
+        record.started = true;
+        record.from = slice_of(mid % 2 == 0 ? "Ann <ann@shop.example>" : "");
+        record.observables = (struct codec_list){&links[mid % 3], 1};
+        put(&record);
+    }
+    for (uint64_t mid = 10; mid <= MESSAGES; mid += 10) {
+        struct message_record scan = message_of(mid);
+        scan.revision++;
+        scan.supplement = true;
+        scan.attachments = (struct codec_list){&file, 1};
+        put(&scan);
+    }
+}
+
+static const struct {
+    enum record_key_kind kind;
+    const char *text;
+    uint64_t count;
+} questions[] = {
+    {RECORD_KEY_URL, "https://a.example/x", MESSAGES / 3 * 2},
+    {RECORD_KEY_DOMAIN, "xn--bcher-kva.example", MESSAGES / 3},
+    {RECORD_KEY_FROM, "ann@shop.example", MESSAGES / 2},
+    {RECORD_KEY_FILE, "a.pdf", MESSAGES / 10},
+    {RECORD_KEY_CLASS, "clean", MESSAGES},
+    {RECORD_KEY_MID, "10", 1},
+};
+
+static void count_message(void *context, const struct message_record *message)
+{
+    (void)message;
+    (*(uint64_t *)context)++;
+}
+
+/* The current records that have the key itself. */
+static uint64_t count_by_key(const struct index_key *key)
+{
+    struct record_query query = {.keys = {*key}, .key_count = 1, .newest_only = true};
+    uint64_t count = 0;
+    do {
+        struct arena arena = {0};
+        struct codec_list found;
+        CHECK_OK(store_find(fixture.store, &arena, &query, 1000, &found, &query.before_sequence));
+        count += found.count;
+        arena_release(&arena);
+    } while (query.before_sequence != 0);
+    return count;
+}
+
+static void check_questions(bool is_done)
+{
+    CHECK_OK(store_flush(fixture.store));
+    CHECK(store_keys_outdated(fixture.store) == !is_done);
+    for (size_t i = 0; i < sizeof questions / sizeof questions[0]; i++) {
+        struct question question = {.parts = {{questions[i].kind, slice_of(questions[i].text)}}};
+        struct arena arena = {0};
+        struct record_key_list keys;
+        uint64_t count = 0;
+        check_row(questions[i].text);
+        CHECK_OK(record_question(questions[i].kind, question.parts[0].text, &arena, &keys));
+        question_add_key(&question.query, &keys.items[0]);
+        CHECK_OK(question_read(fixture.store, &question, UINT64_MAX, &count, count_message));
+        CHECK_U64(count, questions[i].count);
+        if (is_done) {
+            CHECK(!question_outruns_index(fixture.store, &question.query));
+            CHECK_U64(count_by_key(&question.query.keys[0]), questions[i].count);
+        }
+        arena_release(&arena);
+    }
+}
+
+/* False if the leader had nothing to propose. */
+static bool step(void)
+{
+    struct daemon daemon = {.store = fixture.store,
+                            .event = {.role = CONSENSUS_LEADER, .ready = true}};
+    proposed = 0;
+    rekeyer_step(&(struct rekeyer){0}, &daemon);
+    return proposed > 0;
+}
+
+static void raise_level(void)
+{
+    const struct command commands[] = {
+        {.type = COMMAND_MEMBER_SET,
+         .body.member_set = {.node_id = NODE_A, .level = STORE_LEVEL_REKEY}},
+        {.type = COMMAND_LEVEL_RAISE, .body.level_raise.level = STORE_LEVEL_REKEY},
+    };
+    CHECK_U64(fixture_apply(&fixture, commands[0]), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, commands[1]), REFUSAL_NONE);
+}
+
+static void test_upgrade(void **state)
+{
+    const struct command convert = {.type = COMMAND_INDEX_CONVERT,
+                                    .body.index_convert = {7, STORE_CONVERT_MAX}};
+    struct command init = cluster_init_command();
+    struct export_view before;
+    struct export_view after;
+    (void)state;
+    fixture_open(&fixture);
+    fixture.options.outbox_max = UINT64_MAX;
+    fixture_reopen(&fixture);
+    init.body.cluster_init.member.level = 2;
+    CHECK_U64(fixture_apply(&fixture, init), REFUSAL_NONE);
+    fill_store();
+    CHECK_U64(fixture_apply(&fixture, advance_command(0, MESSAGES / 2)), REFUSAL_NONE);
+    CHECK_OK(store_export(fixture.store, &fixture.arena, &before));
+    check_questions(false);
+    CHECK_U64(fixture_apply(&fixture, convert), REFUSAL_NONE);
+    CHECK(!step());
+
+    raise_level();
+    for (unsigned left = (MESSAGES + MESSAGES / 10) / STORE_REKEY_MAX + 1; left > 0; left--) {
+        check_questions(false);
+        fixture_reopen(&fixture);
+        CHECK(step());
+    }
+    CHECK(!step());
+    check_questions(true);
+    CHECK_U64(
+        count_by_key(&(struct index_key){RECORD_KEY_URL, slice_of("https://a.example:443/x")}), 0);
+    CHECK_OK(store_export(fixture.store, &fixture.arena, &after));
+    CHECK_U64(after.produced, before.produced);
+    CHECK_U64(after.pending, before.pending);
+    CHECK_U64(after.retained, before.retained);
+    fixture_close(&fixture);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_upgrade)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
