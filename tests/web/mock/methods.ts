@@ -56,6 +56,10 @@ function valuesOf({ record, class: kindOf }: StoredRecord, kind: string): string
       return [record.serial];
     case 'sender':
       return [record.sender ?? ''];
+    case 'from':
+      return [/<(.*)>/.exec(record.from ?? '')?.[1] ?? record.from ?? ''];
+    case 'file':
+      return (record.attachments ?? []).map(one => one.name ?? '');
     case 'recipient':
       return record.recipients ?? [];
     case 'mid':

@@ -14,11 +14,11 @@ import { type Range, rangeOf } from '../show/range';
 import { address, go, type Query, refine, route } from '../show/route';
 import { Moment } from '../show/time';
 import { messagesFile } from '../wire/files';
-import { mayCall } from '../wire/session';
+import { exists, mayCall } from '../wire/session';
 import type { MessageRecord, Observable, Records, Search, StoredRecord } from '../wire/types';
 import { number, t, word } from '../words/words';
 import { Failed, Freshness, feedCommand } from './freshness';
-import { keyFor, searchKeys as keys, refanged } from './search_key';
+import { keyFor, searchKeys as keys, nodeKey, refanged } from './search_key';
 import { TimeMenu, useRange } from './time_menu';
 
 const STEP = 100;
@@ -35,7 +35,7 @@ function searchOf(query: Query, range: Range | undefined): Search {
   const direction = query.direction === 'mail' && query.class ? '' : query.direction; /* A bare class is mail's. */
   const all: Query = { ...query, class: [direction, query.class].filter(Boolean).join(' ') };
   const named = ['address', ...keys.filter(key => key !== 'address'), 'disposition', 'class', 'serial'].flatMap(key =>
-    all[key] ? [{ key: key === 'subject' ? 'word' : key, value: all[key] }] : [],
+    all[key] ? [{ key: nodeKey(key), value: all[key] }] : [],
   );
   const last = range && new Date(Date.parse(range.until) - 1).toISOString();
   return {
@@ -58,33 +58,44 @@ async function readOn(search: Search): Promise<Records> {
   return { ...page, records };
 }
 
-/* An address may have sent or received: both are asked, and a message to oneself is told once. */
+const addressKeys = ['sender', 'recipient', 'from'];
+
+/* An address is asked for in each role; a message that has it in several is listed once. */
 async function find(search: Search): Promise<Records> {
   if (search.key !== 'address') {
     return readOn(search);
   }
-  const [sent, got] = await Promise.all([
-    readOn({ ...search, key: 'sender' }),
-    readOn({ ...search, key: 'recipient' }),
-  ]);
-  const all = new Map([...(sent.records ?? []), ...(got.records ?? [])].map(one => [one.sequence, one]));
+  const pages = await Promise.all(addressKeys.map(key => readOn({ ...search, key })));
+  const all = new Map(pages.flatMap(page => page.records ?? []).map(one => [one.external_id, one]));
   const records = [...all.values()].sort((a, b) => b.sequence - a.sequence);
   const limit = search.limit ?? STEP;
   return {
     records: records.slice(0, limit),
-    more: sent.more || got.more || records.length > limit,
-    freshness: sent.freshness,
+    more: pages.some(page => page.more) || records.length > limit,
+    freshness: (pages[0] as Records).freshness,
   };
 }
 
-function useCount(search: Search | null): number | null {
-  const both = search?.key === 'address';
-  const one = useReply('report.count', both ? { ...search, key: 'sender' } : search).value?.count ?? null;
-  const other = useReply('report.count', both ? { ...search, key: 'recipient' } : null).value?.count ?? null;
-  if (!search) {
-    return null;
+/* Messages with the address in one of `roles`: those of the first, and of the rest, less those of both. */
+async function countAddress(search: Search, [key, ...rest]: string[]): Promise<number | null> {
+  if (!key) {
+    return 0;
   }
-  return !both ? one : one !== null && other !== null ? one + other : null;
+  const [first, others] = await Promise.all([
+    read('report.count', { ...search, key }).then(reply => reply.count ?? null),
+    countAddress(search, rest),
+  ]);
+  const also = [...(search.also ?? []), { key, value: search.value ?? '' }];
+  const both = first && others ? await countAddress({ ...search, also }, rest) : 0;
+  return first === null || others === null || both === null ? null : first + others - both;
+}
+
+function useCount(search: Search | null): number | null {
+  const isAddress = search?.key === 'address';
+  const one = useReply('report.count', isAddress ? null : search).value?.count;
+  const key = isAddress && exists('report.count') ? `address ${JSON.stringify(search)}` : null;
+  const any = useAnswer(key, async () => ({ count: await countAddress(search ?? {}, addressKeys) })).value?.count;
+  return search ? ((isAddress ? any : one) ?? null) : null;
 }
 
 function useSearch(search: Search): Reply<Records> {
@@ -162,13 +173,16 @@ function Happened({ of }: { of: StoredRecord }) {
   );
 }
 
+type Row = [string, preact.ComponentChildren];
+
 function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
   const { record } = of;
   const more = to(record);
   const on = machineOf(record.serial);
   const title = isWeb(record) ? t('request_on', { on }) : t('message_on', { mid: String(record.mid), on });
-  const rows: [string, preact.ComponentChildren][] = [
+  const rows: Row[] = [
     [t('from'), <Foreign text={senderOf(record)} max={400} />],
+    ...(record.from && !isWeb(record) ? [[t('key_header_from'), <Foreign text={record.from} max={400} />] as Row] : []),
     [
       t('to'),
       <>
