@@ -309,7 +309,7 @@ struct status pivot_normalise(struct slice type, struct slice value, struct aren
     char room[RECORD_KEY_SIZE_MAX + 1];
     enum record_key_kind kind;
     if (!record_key_kind_parse(type, &kind) || kind > RECORD_KEY_SHA256) {
-        return fail(STATUS_INVALID, "an observable is an ip, ipv6, domain, url or sha256");
+        return fail(STATUS_INVALID, "an observable must be an ip, ipv6, domain, url or sha256");
     }
     if (!record_key_normalise(kind, value, room, &value)) {
         return fail(STATUS_INVALID, "the value is not a valid %s", record_key_kind_name(kind));

@@ -120,12 +120,11 @@ static struct status add_question(struct job *job, struct slice name, struct sli
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice normal;
     if (!record_key_kind_parse(name, &kind)) {
-        return fail(STATUS_INVALID, "records are not found by that kind of key");
+        return fail(STATUS_INVALID, "records cannot be searched by that key");
     }
     struct status status = record_question(kind, value, &job->report.arena, &keys);
     if (!failed(status) && keys.count == 0) {
-        return fail(STATUS_INVALID, "this is not a value of the kind %s",
-                    record_key_kind_name(kind));
+        return fail(STATUS_INVALID, "not a valid %s", record_key_kind_name(kind));
     }
     job->uncountable = job->uncountable || !record_key_normalise(kind, value, room, &normal) ||
                        query->key_count == STORE_QUERY_KEYS_MAX;
@@ -267,7 +266,7 @@ void handle_report_flow(struct call *call)
     }
     if (!failed(status) && asked->step.size > 0 && !daily &&
         !slice_equal(asked->step, slice_of("hour"))) {
-        status = fail(STATUS_INVALID, "a step is an hour or a day");
+        status = fail(STATUS_INVALID, "the step must be hour or day");
     }
     if (!failed(status) && asked->serial.size == 0) {
         status = list_appliances(job);
@@ -286,15 +285,15 @@ static struct status check_top(const struct rpc_top_query *asked)
                       slice_equal(asked->direction, slice_of(RECORD_DIRECTION_WEB));
     if (!by_messages && !by_blocked && !slice_equal(asked->by, slice_of("threats"))) {
         return fail(STATUS_INVALID,
-                    "the order is by messages or threats; for web requests also by blocked");
+                    "the order must be messages or threats, or blocked for web requests");
     }
     for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
         if (slice_equal(asked->kind, slice_of(kinds[i]))) {
             return check_window(asked->from_ms, asked->until_ms);
         }
     }
-    return fail(STATUS_INVALID, "there is a report by domain, sender, ip, recipient, url, sha256, "
-                                "verdict, user or category");
+    return fail(STATUS_INVALID, "reports are available by domain, sender, ip, recipient, url, "
+                                "sha256, verdict, user or category");
 }
 
 static void run_top(struct job *job)

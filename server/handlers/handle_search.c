@@ -67,7 +67,7 @@ static const char *example_of(enum record_key_kind kind)
         return "delivered, partial, pending, quarantined, dropped, bounced, rejected or aborted";
     case RECORD_KEY_VERDICT: return "spam";
     case RECORD_KEY_CLASS: return "clean, graymail, spam, threat or refused";
-    case RECORD_KEY_SERIAL: return "what `muster records show` tells as the appliance";
+    case RECORD_KEY_SERIAL: return "the appliance as `muster records show` prints it";
     case RECORD_KEY_USER: return "ann, or EXAMPLE\\ann@realm";
     case RECORD_KEY_USER_NAME: return "ann";
     case RECORD_KEY_FROM: return "ann@example.com, @example.com, or Ann Lee";
