@@ -13,7 +13,8 @@
  *   Therefore, if a command had duplicates or late parts, the leader compares the submitted records
  *   with the highest stored revisions. A part that adds something is proposed again, *raised* just
  *   above the highest revision (record_revision.c). So no part is lost as a false duplicate, and
- *   the last revision that the cloud gets has the final state.
+ *   the last revision that the cloud gets has the final state. A late part that has neither a
+ *   result nor anything new, such as the head of a message from a second feed, is a duplicate.
  *
  * How do parts combine?
  *   message_merge() has a rule for each field that depends neither on order nor on repetition, and

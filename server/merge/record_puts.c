@@ -8,6 +8,8 @@
  */
 #include "record_puts.h"
 
+#include "record_revision.h"
+
 /* Bytes of msgpack around the texts of a put and of a key, at most. */
 #define PUT_OVERHEAD_SIZE 64U
 #define KEY_OVERHEAD_SIZE 8U
@@ -137,11 +139,14 @@ static struct status make_merged_put(const struct record_puts_options *options,
     const struct message_record *merged = lookup->batch->found[index].merged;
     status = make_put(options, record, merged, out);
     bool is_too_large = failed(status) ? status.code == STATUS_INVALID : size_of(out) > size_max;
-    if (!is_too_large || merged == record) {
-        return status;
+    if (is_too_large && merged != record) {
+        options->bodies->size = start;
+        status = make_put(options, record, record, out);
     }
-    options->bodies->size = start;
-    return make_put(options, record, record, out);
+    if (!failed(status) && merged->revision > record->revision) {
+        status = record_revision_of_late(&lookup->reader, record, &out->revision);
+    }
+    return status;
 }
 
 static struct status check_record(const struct message_record *record, uint64_t level)

@@ -59,8 +59,9 @@ static struct status compare_details(struct revision_reader *reader,
     return status;
 }
 
+/* Whether `record` adds to `stored`: in substance, or with `in_detail` anything. */
 static struct status compare(struct revision_reader *reader, const struct message_record *stored,
-                             const struct message_record *record, bool *adds)
+                             const struct message_record *record, bool in_detail, bool *adds)
 {
     /* Merging also sorts lists, so the stored record is merged with itself. */
     struct message_record before;
@@ -77,7 +78,7 @@ static struct status compare(struct revision_reader *reader, const struct messag
         after.passed_on = before.passed_on;
     }
     *adds = differ_in_substance(&before, &after);
-    return *adds || !accepts_details(stored) ? OK : compare_details(reader, &before, &after, adds);
+    return *adds || !in_detail ? OK : compare_details(reader, &before, &after, adds);
 }
 
 /* The highest revision of the record's message that is no supplement. `*top` is its revision, or
@@ -116,7 +117,7 @@ static struct status check_stored(struct revision_reader *reader, uint64_t seque
     walk.query.below = record->revision + 1;
     struct status status = revision_walk_next(&walk, &stored);
     if (!failed(status) && stored.revision == record->revision && walk.sequence > sequence_before) {
-        status = compare(reader, &stored, record, &adds);
+        status = compare(reader, &stored, record, accepts_details(&stored), &adds);
     }
     *was_stored = !adds;
     return status;
@@ -148,7 +149,7 @@ struct status record_revision_choose(struct revision_check *check,
     bool adds = false;
     struct status status = find_highest(&reader, record, &highest, &top);
     if (!failed(status) && highest.revision < highest.last_ms + RAISE_MAX_MS) {
-        status = compare(&reader, &highest, record, &adds);
+        status = compare(&reader, &highest, record, accepts_details(&highest), &adds);
     }
     if (!failed(status) && adds) {
         out->revision = top + REVISION_STEP;
@@ -156,5 +157,37 @@ struct status record_revision_choose(struct revision_check *check,
     }
     check->work_size += reader.read_size;
     arena_release(&arena);
+    return status.code == STATUS_NOT_FOUND ? OK : status;
+}
+
+/* Whether the part would add a line to the message's history, even if it is outdated. */
+static bool has_result(const struct message_record *record)
+{
+    const struct message_outcome *outcomes = record->outcomes.items;
+    bool found = disposition_of_name(record->disposition) != MESSAGE_PENDING;
+    for (size_t i = 0; !found && i < record->outcomes.count; i++) {
+        found = outcomes[i].response.size > 0 ||
+                disposition_of_name(outcomes[i].disposition) != MESSAGE_PENDING;
+    }
+    return found;
+}
+
+struct status record_revision_of_late(struct revision_reader *reader,
+                                      const struct message_record *record, uint64_t *revision)
+{
+    struct message_record highest;
+    uint64_t top = 0;
+    bool adds = true;
+    *revision = record->revision;
+    if (!may_be_raised(record) || has_result(record)) {
+        return OK;
+    }
+    struct status status = find_highest(reader, record, &highest, &top);
+    if (!failed(status)) {
+        status = compare(reader, &highest, record, true, &adds);
+    }
+    if (!failed(status) && !adds) {
+        *revision = highest.revision;
+    }
     return status.code == STATUS_NOT_FOUND ? OK : status;
 }

@@ -7,8 +7,7 @@
 #ifndef SERVER_RECORD_REVISION_H
 #define SERVER_RECORD_REVISION_H
 
-#include "protocol/record.h"
-#include "store/store.h"
+#include "revision_walk.h"
 
 /* How far a revision is raised. Feeds add less than this, for lines that follow a message's end. */
 #define REVISION_STEP 16U
@@ -33,5 +32,11 @@ struct revision_choice {
 MUST_USE struct status record_revision_choose(struct revision_check *check,
                                               const struct message_record *record,
                                               struct revision_choice *out);
+
+/* The revision to propose a late part with: its own, or that of the highest stored revision if the
+ * part has no result and adds nothing to that one. The store then drops it as a duplicate. */
+MUST_USE struct status record_revision_of_late(struct revision_reader *reader,
+                                               const struct message_record *record,
+                                               uint64_t *revision);
 
 #endif

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "consensus/consensus.h"
+#include "message_merge.h"
 #include "message_story.h"
 #include "protocol/protocol.h"
 #include "store_fixture.h"
@@ -281,6 +282,23 @@ static void test_result_after_end(void **state)
     close_store();
 }
 
+/* A second feed has read only the head of a message that the first has submitted whole. */
+static void test_head_after_whole(void **state)
+{
+    (void)state;
+    open_at_level(STORE_LEVEL);
+    struct message_record whole;
+    struct message_record head = arrival(1000);
+    struct message_record parts[] = {arrival(1000), delivery(2000)};
+    CHECK_OK(message_merge(&parts[0], &parts[1], &arena, &whole));
+    submit(&whole, 1, "PD", 1);
+    submit(&head, 1, "PD", 0);
+    check_revisions("2000 ann delivered pending");
+    head.subject = slice_of("Something new");
+    submit(&head, 1, "PPD", 1);
+    close_store();
+}
+
 static void test_accepted(void **state)
 {
     (void)state;
@@ -417,6 +435,7 @@ int main(void)
         cmocka_unit_test(test_merged_with_batches_in_flight),
         cmocka_unit_test(test_change_of_leader),
         cmocka_unit_test(test_result_after_end),
+        cmocka_unit_test(test_head_after_whole),
         cmocka_unit_test(test_accepted),
         cmocka_unit_test(test_nothing_raised_at_level_1),
         cmocka_unit_test(test_failures),
