@@ -40,6 +40,20 @@ static int compare_numbers(uint64_t left, uint64_t right)
     return left < right ? -1 : left > right;
 }
 
+static bool names_next_attempt(const struct message_outcome *outcome)
+{
+    const struct slice words = slice_of("pending till");
+    return outcome->response.size >= words.size &&
+           memcmp(outcome->response.data, words.data, words.size) == 0;
+}
+
+bool message_outcome_is_schedule(const struct message_outcome *outcome,
+                                 const struct message_outcome *reason)
+{
+    return names_next_attempt(outcome) && !names_next_attempt(reason) &&
+           reason->response.size > 0 && disposition_of(reason) == MESSAGE_PENDING;
+}
+
 static int compare_claims(const struct message_outcome *left, const struct message_outcome *right)
 {
     enum message_disposition l = disposition_of(left);
@@ -53,6 +67,9 @@ static int compare_claims(const struct message_outcome *left, const struct messa
     int second = ranks[l].is_final ? by_time : by_weight;
     if (first != 0 || second != 0) {
         return first != 0 ? first : second;
+    }
+    if (message_outcome_is_schedule(left, right) || message_outcome_is_schedule(right, left)) {
+        return names_next_attempt(left) ? -1 : 1;
     }
     int by_response = slice_compare(left->response, right->response);
     return by_response != 0 ? by_response : slice_compare(left->host, right->host);

@@ -16,6 +16,10 @@ bool message_outcome_yields(const struct message_outcome *known,
 bool message_outcome_is_followed(const struct message_outcome *known,
                                  const struct message_outcome *next);
 
+/* Whether `outcome` says only when the next attempt is, while `reason` says why the recipient waits. */
+bool message_outcome_is_schedule(const struct message_outcome *outcome,
+                                 const struct message_outcome *reason);
+
 /* Work out disposition and response of a record from its outcomes, which are put in order. */
 void message_record_settle(struct message_record *record);
 
