@@ -19,6 +19,7 @@ add_room(client
         parse/mail_logs_event.c
         parse/mail_logs_file.c
         parse/mail_logs_frame.c
+        parse/mail_logs_link.c
         parse/mail_logs_message.c
         parse/syslog.c
         parse/text_scan.c
@@ -27,6 +28,7 @@ add_room(client
         assemble/cef.c
         assemble/input.c
         assemble/line_log.c
+        assemble/mail_clock.c
         assemble/mail_connections.c
         assemble/mail_content.c
         assemble/mail_context.c

@@ -14,14 +14,15 @@
 
 #define TUNNEL "tunnel://"
 #define VERDICT_LABEL_SIZE_MAX 16
+#define VERDICTS_MAX 5
 
 /* Room for one record. */
 struct access {
     struct message_record record;
     struct record_observable observables[RECORD_OBSERVABLES_MAX];
     struct message_attachment file;
-    struct slice verdicts[3];
-    char verdict_texts[3][MESSAGE_TEXT_SIZE_MAX + 1];
+    struct slice verdicts[VERDICTS_MAX];
+    char verdict_texts[VERDICTS_MAX][MESSAGE_TEXT_SIZE_MAX + 1];
     char digest[RECORD_KEY_SIZE_MAX + 1];
     struct arena arena;
 };
@@ -33,7 +34,13 @@ static enum message_disposition disposition_of(const struct access_line *line)
     if (scan_begins(line->decision, "BLOCK") || scan_begins(line->decision, "DROP")) {
         return MESSAGE_DROPPED;
     }
-    return scan_begins(line->result, "TCP_DENIED") ? MESSAGE_REJECTED : MESSAGE_DELIVERED;
+    if (scan_contains(line->result, "_DENIED")) {
+        return MESSAGE_REJECTED;
+    }
+    /* NONE: the proxy gave up, as when a name does not resolve or a site does not answer. */
+    bool has_failed =
+        scan_begins(line->result, "NONE") && (line->status == 0 || line->status >= 400);
+    return has_failed ? MESSAGE_ABORTED : MESSAGE_DELIVERED;
 }
 
 /* A malware scanner objected, whether the policy then blocked the request or only monitored it. */
@@ -42,9 +49,40 @@ static bool has_malware(const struct access_line *line)
     return scan_begins(line->decision, "BLOCK_AMW") || scan_begins(line->decision, "MONITOR_AMW");
 }
 
+static struct slice malware_of(const struct access_line *line)
+{
+    if (line->threat.size > 0) {
+        return line->threat;
+    }
+    return line->named_malware.size == 0 && has_malware(line) ? line->malware : line->named_malware;
+}
+
+/* For a site of good reputation, newer releases write the name of its category in this field. Those
+ * names begin with a capital letter. */
+static struct slice threat_type_of(const struct access_line *line)
+{
+    static const char *const types[] = {"phish",   "malware",    "malicious", "botnet",
+                                        "spyware", "adware",     "trojan",    "virus",
+                                        "exploit", "cryptojack", NULL};
+    struct slice type = line->threat_type;
+    struct slice score = line->reputation;
+    uint64_t points = 0;
+    if (type.size == 0) {
+        return type;
+    }
+    bool is_bad = scan_literal(&score, "-") && scan_number(&score, 10, &points) && points >= 6;
+    bool is_type = *(const char *)type.data >= 'a' && !scan_is(type, "unknown");
+    bool is_suspect = is_bad || scan_begins(line->reputation, "-") || is_type ||
+                      scan_contains(line->decision, "_WBRS") || line->reputation.size == 0;
+    return (is_bad && is_type) || (is_suspect && scan_mentions_any(type, types))
+               ? type
+               : (struct slice){0};
+}
+
 static struct slice threat_of(const struct access_line *line)
 {
-    return line->threat.size == 0 && has_malware(line) ? line->malware : line->threat;
+    struct slice malware = malware_of(line);
+    return malware.size > 0 ? malware : threat_type_of(line);
 }
 
 static void add_verdict(struct access *access, const char *label, struct slice text)
@@ -84,6 +122,12 @@ static void add_host(struct observables *list, struct slice url)
     }
 }
 
+/* A transparent proxy logs an address as the URL of HTTPS. Then only the server names the site. */
+static bool has_domain(const struct observables *list)
+{
+    return list->count > 0 && scan_is(list->items[list->count - 1].type, "domain");
+}
+
 /* False if memory ran out. */
 static bool add_observables(struct access *access, const struct access_line *line)
 {
@@ -92,6 +136,9 @@ static bool add_observables(struct access *access, const struct access_line *lin
     access->record.sender_ip = list.count > 0 ? list.items[0].value : (struct slice){0};
     if (scan_begins(line->url, TUNNEL) || !observables_add_url(&list, line->url)) {
         add_host(&list, line->url);
+    }
+    if (!has_domain(&list)) {
+        observables_add(&list, RECORD_KEY_DOMAIN, line->server);
     }
     observables_add(&list, RECORD_KEY_SHA256, line->sha256);
     access->record.observables = (struct codec_list){access->observables, list.count};
@@ -120,16 +167,20 @@ static struct status on_request(struct line_log *log, struct access *access,
                                 const struct access_line *line)
 {
     enum message_disposition disposition = disposition_of(line);
+    uint64_t at_ms = 0;
+    if (!line_log_time(log, &(struct mail_time){MAIL_TIME_UTC, line->at_ms}, &at_ms)) {
+        return line_log_other(log, log->line);
+    }
     if ((log->options.skip_refused && disposition == MESSAGE_REJECTED) ||
-        (log->options.skip_allowed && disposition != MESSAGE_DROPPED && line->threat.size == 0 &&
+        (log->options.skip_allowed && disposition != MESSAGE_DROPPED && threat_of(line).size == 0 &&
          !has_malware(line))) {
         return OK;
     }
     arena_release(&access->arena);
     access->record = (struct message_record){
-        .revision = line->at_ms,
-        .start_ms = line->at_ms,
-        .last_ms = line->at_ms,
+        .revision = at_ms,
+        .start_ms = at_ms,
+        .last_ms = at_ms,
         .complete = true,
         .icid = scan_hash(line->text) & RECORD_NUMBER_MAX, /* The same line is the same request. */
         .disposition = slice_of(message_disposition_name(disposition)),
@@ -141,7 +192,9 @@ static struct status on_request(struct line_log *log, struct access *access,
     };
     add_verdict(access, "decision ", line->decision);
     add_verdict(access, "category ", line->category);
-    add_verdict(access, line->threat.size > 0 ? "AMP: MALICIOUS " : "MALICIOUS ", threat_of(line));
+    add_verdict(access, line->threat.size > 0 ? "AMP: MALICIOUS " : "MALICIOUS ", malware_of(line));
+    add_verdict(access, "site reputation ", threat_type_of(line));
+    add_verdict(access, "", slice_of(log->has_implausible_date ? MAIL_IMPLAUSIBLE_DATE : ""));
     add_file(access, line);
     if (!add_observables(access, line)) {
         return fail(STATUS_NO_MEMORY, "work out the record of a request");

@@ -6,6 +6,7 @@
 #include "cef.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "mail_facts.h"
@@ -16,6 +17,8 @@
 /* Added to a revision, so that it is never that of a record made of mail_logs, whose times are whole
  * seconds: both are kept, and fold. */
 #define REVISION_OFFSET 500
+
+#define EPOCH_MS_DIGITS 13
 
 struct cef {
     struct cef_line line;
@@ -84,6 +87,12 @@ static void add_origin(struct cef *cef)
                                                    RECORD_WORD_SIZE_MAX),
                                  .more = cef_value(line, "ESASenderGroup", NULL),
                                  .third = score});
+    struct slice protocol = known(cef_value(line, "ESATLSInProtocol", NULL));
+    if (protocol.size > 0 && !scan_mentions(cef_value(line, "ESATLSInConnStatus", NULL), "fail")) {
+        add(cef, (struct mail_event){.kind = MAIL_ICID_TLS,
+                                     .text = protocol,
+                                     .more = cef_value(line, "ESATLSInCipher", NULL)});
+    }
     add(cef,
         (struct mail_event){.kind = MAIL_POLICY,
                             .text = cef_labelled(line, "MailPolicy"),
@@ -114,22 +123,54 @@ static size_t add_recipients(struct cef *cef)
     return count;
 }
 
+static void add_domain(struct cef *cef, struct slice domain)
+{
+    if (domain.size > 0) {
+        add(cef, (struct mail_event){.kind = MAIL_DOMAINS, .text = domain});
+    }
+}
+
 static void add_texts(struct cef *cef)
 {
     const struct cef_line *line = &cef->line;
     add(cef, (struct mail_event){
                  .kind = MAIL_MESSAGE_ID,
                  .text = mail_scan_said(plain(cef, cef_labelled(line, "ExternalMsgID")))});
-    add(cef, (struct mail_event){.kind = MAIL_SUBJECT,
-                                 .text = mail_scan_said(plain(cef, cef_value(line, "msg", NULL)))});
+    struct slice subject = plain(cef, cef_value(line, "msg", NULL));
+    add(cef,
+        (struct mail_event){.kind = MAIL_SUBJECT,
+                            .text = mail_scan_said(subject),
+                            .flag = !scan_begins(subject, "'") && !scan_begins(subject, "\"")});
     struct slice from = plain(cef, cef_value(line, "ESAFriendlyFrom", NULL));
     add(cef, (struct mail_event){.kind = MAIL_HEADER_FROM, .text = from});
-    const char *at = from.size == 0 ? NULL : memrchr(from.data, '@', from.size);
-    if (at != NULL) {
-        size_t size = from.size - (size_t)(at + 1 - (const char *)from.data);
-        size -= size > 0 && at[size] == '>';
-        add(cef, (struct mail_event){.kind = MAIL_DOMAINS, .text = {.data = at + 1, .size = size}});
+    add_domain(cef, scan_mail_domain(plain(cef, cef_value(line, "ESAReplyTo", NULL))));
+    /* CEF does not say whether this name was verified. */
+    add_domain(cef, known(cef_value(line, "sourceHostName", "shost")));
+}
+
+/* Files of one name share an entry, with a list of digests and a list of verdicts. */
+static void add_digests(struct cef *cef, const struct cef_entry *entry)
+{
+    struct slice scan = cef_entry_find(entry->value, "AMP");
+    scan = scan.size > 0 ? scan : entry->value;
+    struct slice digests = cef_entry_find(scan, "fileHash");
+    struct slice verdicts = cef_entry_find(scan, "Verdict");
+    struct mail_event file = {.kind = MAIL_FILE};
+    struct buffer name = {0};
+    if (digests.size + verdicts.size == 0) {
+        return;
     }
+    cef->no_memory = cef->no_memory || !mail_unescape(entry->name, &name);
+    file.text = buffer_slice(&name);
+    for (;;) {
+        file.more = (struct slice){0};
+        bool has_digest = cef_item_next(&digests, &file.more);
+        if (!cef_item_next(&verdicts, &file.third) && !has_digest) {
+            break;
+        }
+        add(cef, file);
+    }
+    buffer_release(&name);
 }
 
 static void add_files(struct cef *cef)
@@ -138,16 +179,48 @@ static void add_files(struct cef *cef)
     struct cef_entry entry;
     while (cef_entry_next(&rest, &entry)) {
         add(cef, (struct mail_event){.kind = MAIL_ATTACHMENT, .text = entry.name});
-        struct slice digest = cef_entry_text(entry.value, "fileHash'");
-        if (digest.size > 0) {
-            struct buffer name = {0};
-            cef->no_memory = cef->no_memory || !mail_unescape(entry.name, &name);
-            add(cef, (struct mail_event){.kind = MAIL_FILE,
-                                         .text = buffer_slice(&name),
-                                         .more = digest,
-                                         .third = cef_entry_text(entry.value, "Verdict'")});
-            buffer_release(&name);
-        }
+        add_digests(cef, &entry);
+    }
+}
+
+#define WORD_SIZE (RECORD_VERDICT_WORD_SIZE_MAX + 4)
+
+/* A text as one word of a verdict, so that a sender cannot write the words that follow it. */
+static const char *as_word(struct slice text, char out[WORD_SIZE])
+{
+    struct slice head = slice_cut(text, RECORD_VERDICT_WORD_SIZE_MAX);
+    const char *bytes = head.data;
+    for (size_t i = 0; i < head.size; i++) {
+        bool is_quote = i == 0 && (bytes[i] == '\'' || bytes[i] == '"');
+        out[i] = (char)(bytes[i] == ' ' || is_quote ? '_' : bytes[i]);
+    }
+    (void)stpcpy(out + head.size, head.size < text.size ? "..." : "");
+    return out;
+}
+
+static void add_link_verdict(struct cef *cef, struct slice link, const char *what,
+                             struct slice value)
+{
+    char text[2 * MESSAGE_TEXT_SIZE_MAX];
+    char word[WORD_SIZE];
+    (void)snprintf(text, sizeof(text), "URL %s has %s %.*s", as_word(link, word), what,
+                   SLICE_ARG(slice_cut(value, 64)));
+    add(cef, (struct mail_event){.kind = MAIL_URL, .text = link, .more = slice_of(text)});
+}
+
+/* A good score is left out: the links of a newsletter would fill the list of verdicts. */
+static void add_link_score(struct cef *cef, struct slice link, struct slice score)
+{
+    char text[32];
+    char *end = NULL;
+    if (!scan_begins(score, "-") || !slice_to_text(score, text, sizeof(text))) {
+        return;
+    }
+    double number = strtod(text, &end);
+    if (end != text && number >= -10) {
+        /* Python writes -9.4 as -9.4000000000000004. */
+        (void)snprintf(text, sizeof(text), "%.1f", number);
+        add_link_verdict(cef, link, "reputation", slice_of(text));
     }
 }
 
@@ -156,15 +229,17 @@ static void add_urls(struct cef *cef)
     struct slice rest = plain(cef, cef_value(&cef->line, "ESAURLDetails", NULL));
     struct cef_entry entry;
     while (cef_entry_next(&rest, &entry)) {
-        struct slice urls[] = {entry.name, cef_entry_text(entry.value, "ExpandedUrl'")};
-        for (size_t i = 0; i < 2; i++) {
-            bool is_url = scan_contains(urls[i], "://");
-            struct slice host = urls[i];
-            struct slice at = urls[i];
-            (void)scan_until(&at, "/", &host);
-            add(cef, (struct mail_event){.kind = is_url ? MAIL_URL : MAIL_DOMAINS,
-                                         .text = is_url ? urls[i] : host});
+        struct slice categories = cef_entry_find(entry.value, "Category");
+        struct slice category;
+        add(cef, (struct mail_event){.kind = MAIL_URL,
+                                     .text = entry.name,
+                                     .third = cef_entry_text(entry.value, "ExpandedUrl")});
+        while (cef_item_next(&categories, &category)) {
+            if (known(category).size > 0) {
+                add_link_verdict(cef, entry.name, "category", category);
+            }
         }
+        add_link_score(cef, entry.name, cef_entry_text(entry.value, "WbrsScore"));
     }
 }
 
@@ -197,6 +272,62 @@ static void add_verdicts(struct cef *cef)
     }
 }
 
+/* These verdicts are worded as in mail logs, so that a message has one class by either log. */
+static void add_sender_reputation(struct cef *cef)
+{
+    static const char *const levels[] = {"Untrusted", "Questionable", "Neutral",
+                                         "Favorable", "Trusted",      NULL};
+    char text[2 * MESSAGE_TEXT_SIZE_MAX];
+    char word[WORD_SIZE];
+    struct slice score = known(cef_labelled(&cef->line, "SDRRepScore"));
+    struct slice category = slice_cut(known(cef_labelled(&cef->line, "SDRThreatCategory")), 64);
+    if (score.size == 0 && category.size == 0) {
+        return;
+    }
+    (void)snprintf(text, sizeof(text), "SDR: Consolidated Sender %s: %s, Threat Category: %.*s",
+                   scan_mentions_any(score, levels) ? "Threat Level" : "Reputation",
+                   score.size > 0 ? as_word(score, word) : "Unknown",
+                   SLICE_ARG(category.size > 0 ? category : slice_of("N/A")));
+    add(cef, (struct mail_event){.kind = MAIL_VERDICT, .text = slice_of(text)});
+}
+
+/* "{'mailfrom': {'result': 'Fail', 'sender': 'a@x'}, ...}", or only "Fail". */
+static void add_spf(struct cef *cef)
+{
+    char text[4 * WORD_SIZE];
+    char words[3][WORD_SIZE];
+    struct cef_entry entry;
+    struct slice rest = known(plain(cef, cef_value(&cef->line, "ESASPFVerdict", NULL)));
+    if (rest.size > 0 && !scan_begins(rest, "{")) {
+        add(cef, (struct mail_event){
+                     .kind = MAIL_VERDICT, .text = mail_scan_said(rest), .more = slice_of("SPF:")});
+        return;
+    }
+    while (cef_entry_next(&rest, &entry)) {
+        struct slice result = known(cef_entry_text(entry.value, "result"));
+        struct slice sender = cef_entry_text(entry.value, "sender");
+        if (result.size > 0) {
+            (void)snprintf(
+                text, sizeof(text), "SPF: %s identity %s %s", as_word(entry.name, words[0]),
+                sender.size > 0 ? as_word(sender, words[1]) : "unknown", as_word(result, words[2]));
+            add(cef, (struct mail_event){.kind = MAIL_VERDICT, .text = slice_of(text)});
+        }
+    }
+}
+
+/* "{'action':'Delete';'succesful_rcpts'='1';...}" */
+static void add_remediation(struct cef *cef)
+{
+    struct slice action = known(plain(cef, cef_value(&cef->line, "ESAMARAction", NULL)));
+    if (scan_literal(&action, "{") && action.size > 0) {
+        action.size -= ((const char *)action.data)[action.size - 1] == '}';
+    }
+    if (action.size > 0) {
+        add(cef, (struct mail_event){
+                     .kind = MAIL_VERDICT, .text = action, .more = slice_of(MAIL_REMEDIATION)});
+    }
+}
+
 /* What became of it: for all alike, that is all that a line says. */
 static void add_outcome(struct cef *cef, size_t recipients)
 {
@@ -205,7 +336,7 @@ static void add_outcome(struct cef *cef, size_t recipients)
         enum mail_event_kind kind;
     } rows[] = {
         {"BOUNCED", MAIL_BOUNCED},         {"DROPPED", MAIL_DROPPED}, {"ABORTED", MAIL_ABORTED},
-        {"QUARANTINED", MAIL_QUARANTINED}, {"DQ", MAIL_QUARANTINED},  {"REJECTED", MAIL_ABORTED},
+        {"QUARANTINED", MAIL_QUARANTINED}, {"DQ", MAIL_QUARANTINED},  {"REJECTED", MAIL_REFUSED},
     };
     struct slice act = cef_value(&cef->line, "act", NULL);
     struct slice why = plain(cef, cef_value(&cef->line, "ESAFinalActionDetails", NULL));
@@ -214,15 +345,17 @@ static void add_outcome(struct cef *cef, size_t recipients)
     for (size_t i = 0; i < recipients && i < MESSAGE_RECIPIENTS_MAX; i++) {
         size += (size_t)snprintf(rids + size, sizeof(rids) - size, "%s%zu", i > 0 ? ", " : "", i);
     }
-    if (slice_equal(act, slice_of("DELIVERED"))) {
+    if (scan_is_caseless(act, "DELIVERED")) {
         add(cef, (struct mail_event){.kind = MAIL_DELIVERED,
                                      .dcid = number_of(cef, "ESADCID"),
                                      .number = recipients,
                                      .more = {.data = rids, .size = size}});
     }
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        if (scan_is(act, rows[i].act)) {
-            add(cef, (struct mail_event){.kind = rows[i].kind, .text = why});
+        if (scan_is_caseless(act, rows[i].act)) {
+            enum mail_event_kind kind =
+                rows[i].kind == MAIL_ABORTED ? mail_failure_kind(why) : rows[i].kind;
+            add(cef, (struct mail_event){.kind = kind, .text = why});
         }
     }
     if (act.size > 0) { /* Without one it is still in the queue. */
@@ -239,6 +372,18 @@ static bool read_time(struct line_log *log, struct slice text, uint64_t *out_ms)
     return text.size > 0 && mail_time_scan(&text, &time) && line_log_time(log, &time, out_ms);
 }
 
+/* Collectors that rewrite CEF give times in milliseconds since 1970. */
+static bool read_time_field(struct line_log *log, struct slice value, uint64_t *out_ms)
+{
+    struct mail_time time = {.kind = MAIL_TIME_UTC};
+    struct slice rest = value;
+    if (value.size == EPOCH_MS_DIGITS && scan_number(&rest, RECORD_TIME_MAX_MS, &time.ms) &&
+        rest.size == 0) {
+        return line_log_time(log, &time, out_ms);
+    }
+    return read_time(log, value, out_ms);
+}
+
 /* When the message began and ended. What the line does not say is when it was sent, or when the line
  * before it was. */
 static bool line_times(struct line_log *log, const struct cef *cef, uint64_t *start_ms,
@@ -246,8 +391,8 @@ static bool line_times(struct line_log *log, const struct cef *cef, uint64_t *st
 {
     struct slice before = cef->line.before;
     struct slice word;
-    bool has_start = read_time(log, cef_value(&cef->line, "startTime", "start"), start_ms);
-    bool has_end = read_time(log, cef_value(&cef->line, "endTime", "end"), end_ms);
+    bool has_start = read_time_field(log, cef_value(&cef->line, "startTime", "start"), start_ms);
+    bool has_end = read_time_field(log, cef_value(&cef->line, "endTime", "end"), end_ms);
     if (before.size > 0 && *(const char *)before.data == '<') {
         (void)scan_until(&before, ">", &word);
     }
@@ -293,8 +438,11 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
     if (failed(status)) {
         return status;
     }
-    if (!cef_line_parse(line, &cef->line) || number_of(cef, "ESAMID") == 0 ||
-        !line_times(log, cef, &start_ms, &end_ms)) {
+    if (!cef_line_parse(line, &cef->line) || number_of(cef, "ESAMID") == 0) {
+        return line_log_other(log, line);
+    }
+    if (!line_times(log, cef, &start_ms, &end_ms)) {
+        log->counts.lines_no_time++;
         return line_log_other(log, line);
     }
     buffer_clear(&cef->facts.bytes);
@@ -311,6 +459,13 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
     add_files(cef);
     add_urls(cef);
     add_verdicts(cef);
+    add_sender_reputation(cef);
+    add_spf(cef);
+    add_remediation(cef);
+    if (log->has_implausible_date) {
+        add(cef,
+            (struct mail_event){.kind = MAIL_VERDICT, .text = slice_of(MAIL_IMPLAUSIBLE_DATE)});
+    }
     cef->at_ms = end_ms;
     add_outcome(cef, recipients);
     return give_out(log, cef, start_ms, end_ms);

@@ -43,8 +43,10 @@ bool line_log_time(struct line_log *log, const struct mail_time *time, uint64_t 
     if (!mail_time_resolve(time, &appliance->context, last_ms, out_ms)) {
         return false;
     }
-    appliance->now_ms = *out_ms;
-    appliance->has_time = true;
+    if (!mail_time_accept(appliance, out_ms) && !log->has_implausible_date) {
+        log->has_implausible_date = true;
+        log->counts.lines_implausible++;
+    }
     log->counts.times_guessed +=
         time->kind != MAIL_TIME_UTC && !log->options.has_zone && !appliance->context.has_offset;
     return true;
@@ -102,6 +104,7 @@ static struct status on_line(void *context, struct slice line, uint64_t start, u
     (void)end;
     log->position = start;
     log->line = line;
+    log->has_implausible_date = false;
     struct status status = line.size == 0 ? OK : log->format->read(log, log->state, line);
     bool is_stranger = log->counts.records == records &&
                        (status.code == STATUS_INVALID || status.code == STATUS_FULL);

@@ -28,7 +28,8 @@ struct line_log {
     struct line_reader reader;
     uint64_t position; /* Of the line being read. */
     struct slice line;
-    struct slice host; /* Set by line_log_from(). */
+    struct slice host;         /* Set by line_log_from(). */
+    bool has_implausible_date; /* Set by line_log_time(): the format marks the record. */
     struct mail_logs_options options;
     struct mail_appliances appliances;
     struct mail_appliance *appliance; /* Set by line_log_from(). */

@@ -9,10 +9,13 @@
 
 #include "base/alloc.h"
 #include "mail_logs.h"
-#include "parse/line_reader.h"
 
 /* Bytes after which no more is kept of a connection: one group and one cipher are what it has. */
 #define FACTS_SIZE_MAX 1024
+#define WAITING_SIZE_MAX (128 * sizeof(uint64_t))
+
+/* A first line may be stamped a little later than a line that overtook it. */
+#define OVERTAKEN_MAX_MS 2000
 
 static void unlink_connection(struct mail_connections *all, struct mail_connection *connection)
 {
@@ -45,6 +48,7 @@ static void forget(struct mail_connections *all, struct mail_connection *connect
     unlink_connection(all, connection);
     number_map_remove(&all->by_id[connection->direction], connection->id);
     buffer_release(&connection->facts.bytes);
+    buffer_release(&connection->waiting);
     free(connection);
     all->count--;
 }
@@ -61,8 +65,9 @@ void mail_connections_clear(struct mail_connections *all)
 
 /* One that is used without end is forgotten all the same: it would keep the log from ever being
  * read past its first line. */
-static struct mail_connection *touch(struct mail_connections *all, enum mail_direction direction,
-                                     uint64_t id, uint64_t now_ms)
+struct mail_connection *mail_connections_find(struct mail_connections *all,
+                                              enum mail_direction direction, uint64_t id,
+                                              uint64_t now_ms)
 {
     struct mail_connection *connection = number_map_find(&all->by_id[direction], id);
     if (connection == NULL) {
@@ -78,11 +83,9 @@ static struct mail_connection *touch(struct mail_connections *all, enum mail_dir
     return connection;
 }
 
-const struct mail_connection *mail_connections_find(struct mail_connections *all,
-                                                    enum mail_direction direction, uint64_t id,
-                                                    uint64_t now_ms)
+void mail_connections_evict(struct mail_connections *all)
 {
-    return touch(all, direction, id, now_ms);
+    forget(all, all->first);
 }
 
 void mail_connections_expire(struct mail_connections *all, uint64_t now_ms, uint64_t idle_ms)
@@ -92,23 +95,25 @@ void mail_connections_expire(struct mail_connections *all, uint64_t now_ms, uint
     }
 }
 
-static struct mail_connection *add(struct mail_connections *all, enum mail_direction direction,
-                                   uint64_t id)
+/* The connection, added if it is not known. NULL when memory runs out. */
+static struct mail_connection *get(struct mail_connections *all, enum mail_direction direction,
+                                   uint64_t id, const struct mail_moment *when)
 {
-    struct mail_connection *known = number_map_find(&all->by_id[direction], id);
-    if (known != NULL) {
-        forget(all, known); /* The appliance has begun to count anew. */
+    struct mail_connection *connection = mail_connections_find(all, direction, id, when->clock_ms);
+    if (connection != NULL) {
+        return connection;
     }
-    if (all->count == MAIL_LOGS_CONNECTIONS_MAX) {
-        forget(all, all->first);
-    }
-    struct mail_connection *connection = alloc_zeroed(1, sizeof(*connection));
+    connection = alloc_zeroed(1, sizeof(*connection));
     if (connection == NULL || !number_map_add(&all->by_id[direction], id, connection)) {
         free(connection);
         return NULL;
     }
     connection->direction = direction;
     connection->id = id;
+    connection->position = UINT64_MAX;
+    connection->mentioned_ms = when->now_ms;
+    connection->first_ms = when->clock_ms;
+    connection->last_ms = when->clock_ms;
     append_connection(all, connection);
     all->count++;
     return connection;
@@ -117,15 +122,20 @@ static struct mail_connection *add(struct mail_connections *all, enum mail_direc
 static bool begin(struct mail_connections *all, const struct mail_event *event, uint64_t id,
                   const struct mail_moment *when)
 {
-    bool incoming = event->kind == MAIL_ICID_NEW;
-    struct mail_connection *connection = add(all, incoming ? MAIL_INCOMING : MAIL_OUTGOING, id);
+    enum mail_direction direction = event->kind == MAIL_ICID_NEW ? MAIL_INCOMING : MAIL_OUTGOING;
+    struct mail_connection *known = number_map_find(&all->by_id[direction], id);
+    if (known != NULL &&
+        (known->has_begun || known->mentioned_ms + OVERTAKEN_MAX_MS < when->now_ms)) {
+        forget(all, known); /* The appliance has begun to count anew. */
+    }
+    struct mail_connection *connection = get(all, direction, id, when);
     if (connection == NULL) {
         return false;
     }
+    connection->has_begun = true;
     connection->position = when->position;
     connection->first_ms = when->clock_ms;
-    connection->last_ms = when->clock_ms;
-    if (incoming) {
+    if (direction == MAIL_INCOMING) {
         return mail_facts_add(&connection->facts, event, when->now_ms);
     }
     struct slice address = slice_cut(event->text, sizeof(connection->address) - 1);
@@ -136,7 +146,8 @@ static bool begin(struct mail_connections *all, const struct mail_event *event, 
 bool mail_connections_concern(enum mail_event_kind kind)
 {
     return kind == MAIL_ICID_NEW || kind == MAIL_ICID_GROUP || kind == MAIL_ICID_TLS ||
-           kind == MAIL_ICID_CLOSE || kind == MAIL_DCID_NEW || kind == MAIL_DCID_CLOSE;
+           kind == MAIL_ICID_USER || kind == MAIL_ICID_CLOSE || kind == MAIL_DCID_NEW ||
+           kind == MAIL_DCID_CLOSE;
 }
 
 bool mail_connections_take(struct mail_connections *all, const struct mail_event *event,
@@ -145,25 +156,36 @@ bool mail_connections_take(struct mail_connections *all, const struct mail_event
     if (event->kind == MAIL_ICID_NEW || event->kind == MAIL_DCID_NEW) {
         return begin(all, event, id, when);
     }
-    bool incoming = event->kind != MAIL_DCID_CLOSE;
-    struct mail_connection *connection =
-        touch(all, incoming ? MAIL_INCOMING : MAIL_OUTGOING, id, when->clock_ms);
-    if (connection == NULL) {
-        return true;
-    }
+    enum mail_direction direction = event->kind == MAIL_DCID_CLOSE ? MAIL_OUTGOING : MAIL_INCOMING;
     if (event->kind == MAIL_ICID_CLOSE || event->kind == MAIL_DCID_CLOSE) {
-        forget(all, connection);
+        struct mail_connection *known = number_map_find(&all->by_id[direction], id);
+        if (known != NULL) {
+            forget(all, known);
+        }
         return true;
     }
-    return connection->facts.bytes.size > FACTS_SIZE_MAX ||
-           mail_facts_add(&connection->facts, event, when->now_ms);
+    if (id == 0 && number_map_find(&all->by_id[direction], id) == NULL) {
+        return true; /* ICID 0 stands for many, so none can be waited for. */
+    }
+    struct mail_connection *connection = get(all, direction, id, when);
+    return connection != NULL && (connection->facts.bytes.size > FACTS_SIZE_MAX ||
+                                  mail_facts_add(&connection->facts, event, when->now_ms));
 }
 
-uint64_t mail_connections_position(const struct mail_connections *all)
+bool mail_connections_await(struct mail_connections *all, uint64_t id, uint64_t message_id,
+                            const struct mail_moment *when)
+{
+    struct mail_connection *connection = get(all, MAIL_INCOMING, id, when);
+    return connection != NULL &&
+           (connection->waiting.size >= WAITING_SIZE_MAX ||
+            buffer_append(&connection->waiting, &message_id, sizeof(message_id)));
+}
+
+uint64_t mail_connections_position(const struct mail_connections *all, uint64_t floor)
 {
     uint64_t lowest = UINT64_MAX;
     for (const struct mail_connection *c = all->first; c != NULL; c = c->after) {
-        lowest = c->position < lowest ? c->position : lowest;
+        lowest = c->position >= floor && c->position < lowest ? c->position : lowest;
     }
     return lowest;
 }

@@ -1,5 +1,8 @@
 /*
- * Connections of the appliance, incoming and outgoing, as long as messages may refer to them.
+ * Connections of one appliance, incoming and outgoing, as long as messages may refer to them.
+ *
+ * Lines may come out of order. An incoming connection that is mentioned before its first line gets an
+ * entry that has not begun, and that lists the messages that wait for its address.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -21,11 +24,16 @@ struct mail_connection {
     struct mail_connection *after;
     enum mail_direction direction;
     uint64_t id;
-    uint64_t position; /* Of its first line. */
+    uint64_t position; /* Of its first line; UINT64_MAX until it has begun. */
     uint64_t first_ms;
     uint64_t last_ms;
     struct mail_facts facts; /* Incoming only. */
-    char address[64];        /* Outgoing only. */
+    struct buffer waiting;   /* Incoming only: uint64_t, ids of messages. */
+    uint64_t mentioned_ms;   /* By the appliance's clock, if it has not begun. */
+    uint64_t last_mid;       /* Of the last message that started on it, or 0. */
+    bool has_begun;
+    bool has_failed;  /* It has a record of a failure that a message would disprove. */
+    char address[64]; /* Outgoing only. */
 };
 
 /* Zero-initialised is empty. */
@@ -45,22 +53,29 @@ bool mail_connections_concern(enum mail_event_kind kind);
 struct mail_moment {
     uint64_t position;
     uint64_t now_ms;   /* By the appliance's clock. */
-    uint64_t clock_ms; /* By the log's, which all other times here are of. */
+    uint64_t clock_ms; /* mail_clock.steady_ms, as all other times here. */
 };
 
 /* What a line says about the connection `id`. False when memory runs out. */
 bool mail_connections_take(struct mail_connections *all, const struct mail_event *event,
                            uint64_t id, const struct mail_moment *when);
 
-/* NULL if its beginning was not seen, or is forgotten. Counts as use. */
-const struct mail_connection *mail_connections_find(struct mail_connections *all,
-                                                    enum mail_direction direction, uint64_t id,
-                                                    uint64_t now_ms);
+/* NULL if it is not known. Counts as use. */
+struct mail_connection *mail_connections_find(struct mail_connections *all,
+                                              enum mail_direction direction, uint64_t id,
+                                              uint64_t now_ms);
+
+/* List a message as waiting for the incoming connection `id` to begin. False when memory runs out. */
+bool mail_connections_await(struct mail_connections *all, uint64_t id, uint64_t message_id,
+                            const struct mail_moment *when);
 
 /* Forget those not used for `idle_ms`. */
 void mail_connections_expire(struct mail_connections *all, uint64_t now_ms, uint64_t idle_ms);
 
-/* The lowest at which one of them begins; UINT64_MAX: there are none. */
-uint64_t mail_connections_position(const struct mail_connections *all);
+/* Forget the one that was not used for longest. There must be one. */
+void mail_connections_evict(struct mail_connections *all);
+
+/* The lowest position, from `floor` on, at which one of them begins; UINT64_MAX: there is none. */
+uint64_t mail_connections_position(const struct mail_connections *all, uint64_t floor);
 
 #endif

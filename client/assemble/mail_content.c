@@ -90,3 +90,20 @@ void mail_content_add_file(struct mail_draft *draft, const struct mail_fact *fac
     draft->attachments[place] = (struct message_attachment){.name = fact->text, .sha256 = sha256};
     ranks[place] = rank;
 }
+
+void mail_content_join_files(struct mail_draft *draft)
+{
+    struct message_attachment *files = draft->attachments;
+    size_t count = 0;
+    for (size_t i = 0; i < draft->record.attachments.count; i++) {
+        size_t place = 0;
+        while (place < count && !is_same_file(&files[place], files[i].name, files[i].sha256)) {
+            place++;
+        }
+        if (place == count || files[i].sha256.size > 0) {
+            files[place] = files[i];
+        }
+        count += place == count;
+    }
+    draft->record.attachments.count = count;
+}

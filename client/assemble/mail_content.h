@@ -15,4 +15,7 @@ void mail_content_add_verdict(struct mail_draft *draft, struct slice text);
 void mail_content_add_file(struct mail_draft *draft, const struct mail_fact *fact,
                            struct slice sha256);
 
+/* List a file once if two lines encoded its name differently. Call it after decoding the names. */
+void mail_content_join_files(struct mail_draft *draft);
+
 #endif

@@ -41,6 +41,24 @@ static void add_delivery(struct mail_draft *draft, const struct mail_fact *fact,
         (struct message_delivery){.dcid = fact->id, .address = fact->third, .response = response};
 }
 
+/* Two texts of a fact with a blank between them. No data when memory runs out. */
+static struct slice joined(struct mail_draft *draft, struct slice one, struct slice other)
+{
+    size_t size = one.size + 1 + other.size;
+    char *text = arena_alloc(&draft->arena, size, 1);
+    if (text == NULL) {
+        return (struct slice){0};
+    }
+    for (size_t i = 0; i < 2; i++) {
+        struct slice part = i == 0 ? one : other;
+        if (part.size > 0) {
+            memcpy(text + i * (one.size + 1), part.data, part.size);
+        }
+    }
+    text[one.size] = ' ';
+    return slice_cut((struct slice){.data = text, .size = size}, MESSAGE_TEXT_SIZE_MAX);
+}
+
 /* ------------------------------------------------------------------------------------- outcomes */
 
 /* The line after "Message done" belongs to it. */
@@ -59,8 +77,107 @@ static bool take_delivery(struct mail_draft *draft, const struct mail_fact *fact
     struct mail_fact delivery = *fact;
     mail_fact_fill(&draft->record.from, fact, fact->text);
     delivery.text = (struct slice){0}; /* It is the header's sender, not an answer. */
+    delivery.fourth = (struct slice){0};
     add_delivery(draft, fact, delivery.text);
-    mail_outcome_settle(draft, &delivery, fact->flag ? MESSAGE_QUARANTINED : MESSAGE_DELIVERED);
+    bool is_transfer = fact->flag || draft->is_in_transfer ||
+                       (draft->transfer_dcid != 0 && draft->transfer_dcid == fact->id);
+    if (is_transfer) {
+        delivery.text = draft->is_in_transfer ? draft->record.overall.response : fact->fourth;
+    }
+    mail_outcome_settle(draft, &delivery, is_transfer ? MESSAGE_QUARANTINED : MESSAGE_DELIVERED);
+    return true;
+}
+
+static bool take_delivery_start(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    if (fact->flag || draft->transfer_dcid == fact->id) {
+        draft->transfer_dcid = fact->flag ? fact->id : 0;
+    }
+    return true;
+}
+
+static bool take_possible(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    struct mail_fact delay = *fact;
+    delay.text =
+        joined(draft, slice_of("possible delivery, the next host may have it:"), fact->text);
+    mail_outcome_settle(draft, &delay, MESSAGE_PENDING);
+    return delay.text.data != NULL;
+}
+
+/* Take the next address off "['a@x', u'b@x']", "[('a@x', 'host')]" or "a@x, b@x". */
+static bool next_address(struct slice *rest, struct slice *out)
+{
+    while (rest->size > 0) {
+        bool is_whole = true;
+        *out = (struct slice){0};
+        if (scan_literal(rest, "'")) {
+            is_whole = scan_until(rest, "'", out);
+        } else if (scan_literal(rest, "\"")) {
+            is_whole = scan_until(rest, "\"", out);
+        } else {
+            const char *bytes = rest->data;
+            while (out->size < rest->size && strchr(" ,[]()<>'\"", bytes[out->size]) == NULL) {
+                out->size++;
+            }
+            size_t taken = out->size > 0 ? out->size : 1;
+            out->data = bytes;
+            *rest = (struct slice){bytes + taken, rest->size - taken};
+        }
+        if (!is_whole || scan_contains(*out, "@")) {
+            return is_whole;
+        }
+    }
+    return false;
+}
+
+static uint64_t next_free_rid(const struct mail_draft *draft)
+{
+    uint64_t rid = draft->named_count;
+    for (size_t i = 0; i < draft->record.outcomes.count; i++) {
+        rid = draft->outcomes[i].rid >= rid ? draft->outcomes[i].rid + 1 : rid;
+    }
+    return rid < RECORD_NUMBER_MAX ? rid : RECORD_NUMBER_MAX;
+}
+
+static bool has_address(const struct mail_draft *draft, struct slice address)
+{
+    for (size_t i = 0; i < draft->record.recipients.count; i++) {
+        if (slice_equal(draft->recipients[i], address)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_outcome(const struct mail_draft *draft, struct slice address)
+{
+    for (size_t i = 0; i < draft->record.outcomes.count; i++) {
+        if (slice_equal(draft->outcomes[i].recipient, address)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The log does not number the addresses. The first takes the alias's place, the others free ones. */
+static bool take_alias(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    struct slice rest = fact->text;
+    struct slice number = fact->more;
+    struct message_outcome next = {.disposition = mail_outcome_word(MESSAGE_PENDING),
+                                   .at_ms = fact->at_ms};
+    uint64_t rid = 0;
+    (void)scan_number(&number, RECORD_NUMBER_MAX, &rid);
+    for (bool is_first = true; next_address(&rest, &next.recipient); is_first = false) {
+        next.recipient = slice_cut(next.recipient, MESSAGE_ADDRESS_SIZE_MAX);
+        if (is_first || !has_outcome(draft, next.recipient)) {
+            mail_outcome_set(draft, is_first ? rid : next_free_rid(draft), &next);
+        }
+        if (!has_address(draft, next.recipient)) {
+            add_recipient(draft, next.recipient);
+        }
+    }
     return true;
 }
 
@@ -144,7 +261,9 @@ static bool take_envelope(struct mail_draft *draft, const struct mail_fact *fact
         mail_fact_fill(&record->sender, fact, fact->text);
     }
     struct slice recipient = fact->kind == MAIL_TO ? fact->text : fact->fourth;
-    if (!fact->is_inherited && (fact->kind == MAIL_TO || recipient.size > 0)) {
+    bool counts = fact->kind == MAIL_TO ? !fact->is_inherited || draft->named_count == 0
+                                        : !fact->is_inherited && recipient.size > 0;
+    if (counts) {
         struct message_outcome next = {.recipient = recipient,
                                        .disposition = mail_outcome_word(MESSAGE_PENDING),
                                        .at_ms = fact->at_ms};
@@ -167,20 +286,6 @@ static bool take_policy(struct mail_draft *draft, const struct mail_fact *fact)
         mail_fact_fill(&draft->record.direction, fact, slice_of("outgoing"));
     }
     return true;
-}
-
-/* Two texts of a fact with a blank between them. No data when memory runs out. */
-static struct slice joined(struct mail_draft *draft, struct slice one, struct slice other)
-{
-    size_t size = one.size + 1 + other.size;
-    char *text = arena_alloc(&draft->arena, size, 1);
-    if (text == NULL) {
-        return (struct slice){0};
-    }
-    memcpy(text, one.data, one.size);
-    text[one.size] = ' ';
-    memcpy(text + one.size + 1, other.data, other.size);
-    return slice_cut((struct slice){.data = text, .size = size}, MESSAGE_TEXT_SIZE_MAX);
 }
 
 static bool take_tls(struct mail_draft *draft, const struct mail_fact *fact)
@@ -218,6 +323,7 @@ static bool take_end(struct mail_draft *draft, const struct mail_fact *fact)
 {
     (void)fact;
     draft->record.finished = true;
+    draft->is_in_transfer = false;
     return true;
 }
 
@@ -225,6 +331,7 @@ static bool take_text(struct mail_draft *draft, const struct mail_fact *fact)
 {
     mail_fact_fill(fact->kind == MAIL_SUBJECT ? &draft->record.subject : &draft->record.message_id,
                    fact, fact->text);
+    draft->subject_is_printable = draft->subject_is_printable || fact->flag;
     return true;
 }
 
@@ -246,6 +353,16 @@ static bool take_verdict(struct mail_draft *draft, const struct mail_fact *fact)
 {
     mail_content_add_verdict(draft, fact->kind == MAIL_URL ? fact->more : fact->text);
     return true;
+}
+
+static bool take_labelled_verdict(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    if (fact->more.size == 0) {
+        return take_verdict(draft, fact);
+    }
+    struct slice verdict = joined(draft, fact->more, fact->text);
+    mail_content_add_verdict(draft, verdict.data != NULL ? verdict : (struct slice){0});
+    return verdict.data != NULL;
 }
 
 static bool take_attachment(struct mail_draft *draft, const struct mail_fact *fact)
@@ -272,9 +389,20 @@ static bool take_bounced(struct mail_draft *draft, const struct mail_fact *fact)
 static bool take_outcome(struct mail_draft *draft, const struct mail_fact *fact)
 {
     mail_outcome_settle(draft, fact,
-                        fact->kind == MAIL_DROPPED   ? MESSAGE_DROPPED
-                        : fact->kind == MAIL_ABORTED ? MESSAGE_ABORTED
-                                                     : MESSAGE_PENDING);
+                        fact->kind == MAIL_DROPPED ? MESSAGE_DROPPED : MESSAGE_PENDING);
+    return true;
+}
+
+/* The first reason is the cause. "Receiving aborted" follows it. */
+static bool take_not_received(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    const struct message_outcome *overall = &draft->record.overall;
+    enum message_disposition disposition =
+        fact->kind == MAIL_REFUSED ? MESSAGE_REJECTED : MESSAGE_ABORTED;
+    if (!slice_equal(overall->disposition, mail_outcome_word(disposition)) ||
+        overall->response.size == 0 || scan_begins(overall->response, "Receiving aborted")) {
+        mail_outcome_settle(draft, fact, disposition);
+    }
     return true;
 }
 
@@ -288,7 +416,13 @@ static const take_fn takers[MAIL_EVENT_KIND_COUNT] = {
     [MAIL_ICID_TLS] = take_tls,
     [MAIL_ICID_SENDER] = mail_origin_refuse,
     [MAIL_ICID_RECIPIENT] = take_rejected,
+    [MAIL_ICID_USER] = mail_origin_login,
+    [MAIL_ICID_FAILED] = mail_origin_fail,
     [MAIL_ICID_CLOSE] = take_end,
+    [MAIL_ALIAS] = take_alias,
+    [MAIL_DELIVERY_START] = take_delivery_start,
+    [MAIL_POSSIBLE] = take_possible,
+    [MAIL_REFUSED] = take_not_received,
     [MAIL_START] = take_start,
     [MAIL_FROM] = take_envelope,
     [MAIL_TO] = take_envelope,
@@ -298,7 +432,7 @@ static const take_fn takers[MAIL_EVENT_KIND_COUNT] = {
     [MAIL_READY] = take_ready,
     [MAIL_HEADER_FROM] = take_header_from,
     [MAIL_POLICY] = take_policy,
-    [MAIL_VERDICT] = take_verdict,
+    [MAIL_VERDICT] = take_labelled_verdict,
     [MAIL_ATTACHMENT] = take_attachment,
     [MAIL_FILE] = take_file,
     [MAIL_URL] = take_verdict,
@@ -314,7 +448,7 @@ static const take_fn takers[MAIL_EVENT_KIND_COUNT] = {
     [MAIL_BOUNCED] = take_bounced,
     [MAIL_DELAYED] = take_outcome,
     [MAIL_DROPPED] = take_outcome,
-    [MAIL_ABORTED] = take_outcome,
+    [MAIL_ABORTED] = take_not_received,
     [MAIL_QUARANTINED] = mail_outcome_quarantine,
     [MAIL_RELEASED] = mail_outcome_quarantine,
     [MAIL_DELETED] = mail_outcome_quarantine,
@@ -333,10 +467,29 @@ static void observe_domains(struct observables *list, struct slice domains)
     }
 }
 
+/* Of a link without a scheme, such as "www.example.com/a", only the host can be looked up. */
+static void observe_link(struct observables *list, struct slice link)
+{
+    struct slice host = link;
+    if (link.size == 0 || observables_add_url(list, link) ||
+        observables_add(list, RECORD_KEY_SHA256, link) ||
+        observables_add(list, RECORD_KEY_IP, link)) {
+        return;
+    }
+    const char *bytes = link.data;
+    for (host.size = 0; host.size < link.size && strchr("/?#:", bytes[host.size]) == NULL;) {
+        host.size++;
+    }
+    if (scan_contains(host, ".") && !observables_add(list, RECORD_KEY_IP, host)) {
+        observables_add(list, RECORD_KEY_DOMAIN, host);
+    }
+}
+
 static void observe_fact(struct observables *list, const struct mail_fact *fact)
 {
     if (fact->kind == MAIL_URL) {
-        observables_add_url(list, fact->text);
+        observe_link(list, fact->text);
+        observe_link(list, fact->third);
     } else if (fact->kind == MAIL_DOMAINS) { /* "Not Present" is no domain. */
         observables_add(list, RECORD_KEY_DOMAIN, fact->text);
         observables_add(list, RECORD_KEY_DOMAIN, fact->more);
@@ -368,6 +521,7 @@ static bool collect_observables(struct mail_draft *draft, struct slice facts)
     for (size_t i = 0; i < record->attachments.count; i++) {
         observables_add(&list, RECORD_KEY_SHA256, draft->attachments[i].sha256);
     }
+    observables_add(&list, RECORD_KEY_DOMAIN, scan_mail_domain(record->from));
     const struct observables before = list;
     observe_facts(&list, facts, false);
     if (list.cut) {
@@ -380,21 +534,34 @@ static bool collect_observables(struct mail_draft *draft, struct slice facts)
     return !list.no_memory;
 }
 
-/* `*text` becomes what a reader sees, `*raw` what was logged if that is something else. False when
- * memory runs out. */
-static bool decode(struct mail_draft *draft, struct slice *text, struct slice *raw, size_t size_max)
+/* Replace a text by a decoded one, which lies in the decoder. False when memory runs out. */
+static bool keep_decoded(struct mail_draft *draft, struct slice *text, struct slice plain,
+                         size_t size_max)
 {
-    struct slice plain;
-    if (!text_decode_words(&draft->decoder, *text, &plain)) {
-        return false;
-    }
     if (plain.data == text->data || plain.size == 0) {
         return true;
     }
-    plain = arena_copy(&draft->arena, slice_cut(plain, size_max));
-    *raw = *text;
-    *text = plain;
-    return plain.data != NULL;
+    *text = arena_copy(&draft->arena, slice_cut(plain, size_max));
+    return text->data != NULL;
+}
+
+/* `*text` becomes what a reader sees, `*raw` what was logged if that is something else. False when
+ * memory runs out. */
+static bool decode(struct mail_draft *draft, struct slice *text, struct slice *raw, size_t size_max,
+                   bool is_printable)
+{
+    const struct slice logged = *text;
+    struct slice plain;
+    if (is_printable && (!text_decode_printable(&draft->decoder, *text, &plain) ||
+                         !keep_decoded(draft, text, plain, size_max))) {
+        return false;
+    }
+    if (!text_decode_words(&draft->decoder, *text, &plain) ||
+        !keep_decoded(draft, text, plain, size_max)) {
+        return false;
+    }
+    *raw = text->data != logged.data ? logged : *raw;
+    return true;
 }
 
 static void keep_raw(struct mail_draft *draft, struct slice raw)
@@ -411,13 +578,17 @@ static bool decode_all(struct mail_draft *draft)
 {
     struct message_record *record = &draft->record;
     struct slice raw = {0};
-    bool done = decode(draft, &record->subject, &record->subject_raw, MESSAGE_SUBJECT_SIZE_MAX) &&
-                decode(draft, &record->from, &raw, MESSAGE_SUBJECT_SIZE_MAX);
+    bool done = decode(draft, &record->subject, &record->subject_raw, MESSAGE_SUBJECT_SIZE_MAX,
+                       draft->subject_is_printable) &&
+                decode(draft, &record->from, &raw, MESSAGE_SUBJECT_SIZE_MAX, false);
     keep_raw(draft, raw);
     for (size_t i = 0; done && i < record->attachments.count; i++) {
         raw = (struct slice){0};
-        done = decode(draft, &draft->attachments[i].name, &raw, MESSAGE_TEXT_SIZE_MAX);
+        done = decode(draft, &draft->attachments[i].name, &raw, MESSAGE_TEXT_SIZE_MAX, true);
         keep_raw(draft, raw);
+    }
+    if (done && record->names_raw.count > 0) {
+        mail_content_join_files(draft);
     }
     return done;
 }
@@ -434,6 +605,10 @@ bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
     draft->quarantines = 0;
     draft->left_quarantine = false;
     draft->repeated_count = 0;
+    draft->named_count = facts->recipient_count;
+    draft->is_in_transfer = false;
+    draft->transfer_dcid = 0;
+    draft->subject_is_printable = false;
     draft->record = (struct message_record){
         .recipients = {.items = draft->recipients},
         .verdicts = {.items = draft->verdicts},
@@ -456,7 +631,9 @@ bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
         }
     }
     struct message_record *record = &draft->record;
-    uint64_t recipient_count = facts->recipient_count - draft->repeated_count;
+    uint64_t recipient_count = facts->recipient_count > 0
+                                   ? facts->recipient_count - draft->repeated_count
+                                   : facts->inherited_count;
     record->recipient_count =
         recipient_count > record->recipients.count ? recipient_count : record->recipients.count;
     record->complete = record->started && record->finished;
@@ -465,4 +642,33 @@ bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
     mail_deliveries_join(draft);
     mail_outcomes_limit(draft);
     return decode_all(draft) && collect_observables(draft, buffer_slice(&facts->bytes));
+}
+
+bool mail_draft_file_verdict(struct mail_draft *draft, const struct mail_event *event,
+                             uint64_t at_ms)
+{
+    struct message_record *record = &draft->record;
+    if (!mail_draft_build(draft, &(struct mail_facts){0})) {
+        return false;
+    }
+    struct slice name = slice_cut(event->fourth, RECORD_VERDICT_WORD_SIZE_MAX);
+    const struct mail_fact file = {.kind = MAIL_FILE,
+                                   .text = slice_cut(event->text, MESSAGE_TEXT_SIZE_MAX),
+                                   .more = event->more,
+                                   .third = slice_of("MALICIOUS"),
+                                   .fourth = name.size > 0 ? joined(draft, name, event->third)
+                                                           : event->third};
+    if (file.fourth.data == NULL || !take_file(draft, &file) || !decode_all(draft) ||
+        !collect_observables(draft, (struct slice){0})) {
+        return false;
+    }
+    if (record->observables.count > 0) {
+        uint64_t hash = scan_hash(draft->observables[0].value) ^ scan_hash(draft->verdicts[0]);
+        record->icid = hash % RECORD_NUMBER_MAX + 1;
+    }
+    record->direction = slice_of(RECORD_DIRECTION_FILE);
+    record->disposition = mail_outcome_word(MESSAGE_FINISHED);
+    record->started = record->finished = record->complete = true;
+    record->revision = record->start_ms = record->last_ms = at_ms;
+    return true;
 }

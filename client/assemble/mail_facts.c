@@ -38,9 +38,9 @@ _Static_assert(RECORD_KEY_SIZE_MAX <= UINT16_MAX, "a text's size fits");
 static bool ends_a_message(enum mail_event_kind kind)
 {
     return kind == MAIL_FINISHED || kind == MAIL_DROPPED || kind == MAIL_ABORTED ||
-           kind == MAIL_QUARANTINED || kind == MAIL_DELIVERED || kind == MAIL_BOUNCED ||
-           kind == MAIL_RELEASED || kind == MAIL_DELETED || kind == MAIL_SPLIT ||
-           kind == MAIL_REWRITTEN;
+           kind == MAIL_REFUSED || kind == MAIL_QUARANTINED || kind == MAIL_DELIVERED ||
+           kind == MAIL_BOUNCED || kind == MAIL_RELEASED || kind == MAIL_DELETED ||
+           kind == MAIL_SPLIT || kind == MAIL_REWRITTEN;
 }
 
 /* Which text of a fact is a verdict; TEXTS if none is. */
@@ -118,7 +118,7 @@ static size_t text_size_max(enum mail_event_kind kind)
     if (kind == MAIL_FROM || kind == MAIL_TO || kind == MAIL_READY) {
         return MESSAGE_ADDRESS_SIZE_MAX;
     }
-    return kind == MAIL_URL ? RECORD_KEY_SIZE_MAX : MESSAGE_TEXT_SIZE_MAX;
+    return kind == MAIL_URL || kind == MAIL_ALIAS ? RECORD_KEY_SIZE_MAX : MESSAGE_TEXT_SIZE_MAX;
 }
 
 static bool has_escapes(enum mail_event_kind kind)
@@ -153,7 +153,7 @@ static bool pack(struct mail_facts *facts, struct fact_header *header,
 static bool has_rids(enum mail_event_kind kind)
 {
     return kind == MAIL_DELIVERED || kind == MAIL_RESPONSE || kind == MAIL_BOUNCED ||
-           kind == MAIL_DELAYED || kind == MAIL_DROPPED;
+           kind == MAIL_DELAYED || kind == MAIL_DROPPED || kind == MAIL_POSSIBLE;
 }
 
 /* "0, 1, 2": a number that was cut would be another one. */
@@ -174,6 +174,9 @@ static struct slice cut_text(enum mail_event_kind kind, size_t i, struct slice t
     }
     if (i == 1 && has_rids(kind)) {
         return cut_rids(text);
+    }
+    if (i == 2 && kind == MAIL_URL) {
+        return slice_cut(text, RECORD_KEY_SIZE_MAX);
     }
     return slice_cut(text, i == 3 ? MESSAGE_ADDRESS_SIZE_MAX : MESSAGE_TEXT_SIZE_MAX);
 }
@@ -272,7 +275,7 @@ static bool is_of_content(enum mail_event_kind kind)
         [MAIL_SUBJECT] = true,  [MAIL_READY] = true,      [MAIL_POLICY] = true,
         [MAIL_VERDICT] = true,  [MAIL_ATTACHMENT] = true, [MAIL_FILE] = true,
         [MAIL_URL] = true,      [MAIL_DOMAINS] = true,    [MAIL_SUSPECTED] = true,
-        [MAIL_RELAYED] = true,
+        [MAIL_RELAYED] = true,  [MAIL_ICID_USER] = true,
     };
     return rows[kind];
 }
@@ -299,6 +302,40 @@ bool mail_facts_inherit(struct mail_facts *facts, const struct mail_facts *origi
         added = pack(facts, &header, texts);
     }
     return added;
+}
+
+bool mail_facts_inherit_recipients(struct mail_facts *facts, const struct message_record *original,
+                                   uint64_t at_ms)
+{
+    const struct message_outcome *outcomes = original->outcomes.items;
+    bool added = true;
+    /* Those that the original had no room for cannot have been seen to leave it. */
+    facts->inherited_count = original->recipient_count - original->recipients.count;
+    for (size_t i = 0; added && i < original->outcomes.count; i++) {
+        struct slice state = outcomes[i].disposition;
+        if (outcomes[i].recipient.size > 0 &&
+            (scan_is(state, "pending") || scan_is(state, "quarantined") ||
+             scan_is(state, "finished"))) {
+            struct fact_header header = {
+                .number = outcomes[i].rid, .at_ms = at_ms, .kind = MAIL_TO, .is_inherited = true};
+            added = pack(facts, &header, (struct slice[TEXTS]){outcomes[i].recipient});
+            facts->inherited_count++;
+        }
+    }
+    return added;
+}
+
+bool mail_facts_prepend(struct mail_facts *facts, const struct mail_facts *earlier)
+{
+    struct buffer *bytes = &facts->bytes;
+    size_t size = earlier->bytes.size;
+    if (size == 0 || !buffer_reserve(bytes, size)) {
+        return size == 0;
+    }
+    memmove(bytes->data + size, bytes->data, bytes->size);
+    memcpy(bytes->data, earlier->bytes.data, size);
+    bytes->size += size;
+    return true;
 }
 
 void mail_fact_fill(struct slice *field, const struct mail_fact *fact, struct slice text)

@@ -24,6 +24,7 @@
 struct mail_facts {
     struct buffer bytes;
     uint64_t recipient_count; /* Also of those that are not kept. */
+    uint64_t inherited_count; /* Recipients of the message that this one was rewritten from. */
     bool cut;                 /* A fact, or a part of one, did not fit. */
     bool has_scan;            /* A scanner said something. */
     bool has_other;           /* Something else did. */
@@ -36,6 +37,14 @@ bool mail_facts_add(struct mail_facts *facts, const struct mail_event *event, ui
 /* Add what a message made out of another one has in common with it: where it came from, and what is
  * in it. It gets every class of finding. Its own lines count more. False when memory runs out. */
 bool mail_facts_inherit(struct mail_facts *facts, const struct mail_facts *origin);
+
+/* Add the recipients that `original` still had when it was rewritten. They count only if the new
+ * message names none itself. False when memory runs out. */
+bool mail_facts_inherit_recipients(struct mail_facts *facts, const struct message_record *original,
+                                   uint64_t at_ms);
+
+/* Put the facts of a connection before those of its message. False when memory runs out. */
+bool mail_facts_prepend(struct mail_facts *facts, const struct mail_facts *earlier);
 
 /*
  * The revision of a supplement made of `text` at `at_ms`. It lies up to a day before that time, so the mail log's
@@ -89,7 +98,17 @@ struct mail_draft {
     unsigned quarantines;    /* That hold the message. */
     bool left_quarantine;    /* At least one of them. */
     uint64_t repeated_count; /* Recipients that were told twice. */
+    uint64_t named_count;    /* Recipients that the message's own lines name. */
+    /* The next deliveries go to a quarantine on another appliance: all, or those of one DCID. */
+    bool is_in_transfer;
+    uint64_t transfer_dcid;
+    bool subject_is_printable; /* It may be quoted-printable. */
 };
+
+/* Make `draft->record` the record of a MAIL_FILE_VERDICT, all but its serial. Its number is 0 if the
+ * digest is none. It borrows from `draft`. False when memory runs out. */
+bool mail_draft_file_verdict(struct mail_draft *draft, const struct mail_event *event,
+                             uint64_t at_ms);
 
 void mail_draft_release(struct mail_draft *draft);
 

@@ -11,51 +11,114 @@
 #include <string.h>
 
 #include "base/alloc.h"
-#include "mail_connections.h"
 #include "mail_memory.h"
 #include "parse/line_reader.h"
 #include "parse/text_scan.h"
 
-/* Clocks of two appliances that differ by more are not wrong but in other time zones, and nothing
- * says so. */
-#define SKEW_MIN_MS INT64_C(300000)
-
 struct mail_logs {
     struct line_reader reader;
     struct mail_memory memory;
-    struct mail_connections connections;
     struct slice line; /* The one being read, and its host. */
     struct slice host;
+    bool has_implausible_date;
 };
 
-/* What is known of the connection it came by becomes its own, once. */
-static struct status bind_connection(struct mail_logs *logs, struct message *message, uint64_t icid)
+/* ----------------------------------------------------------------------------------- connections */
+
+static struct mail_connection *find_connection(struct mail_logs *logs,
+                                               enum mail_direction direction, uint64_t id)
 {
-    const struct mail_connection *connection =
-        message->is_bound ? NULL
-                          : mail_connections_find(&logs->connections, MAIL_INCOMING,
-                                                  mail_memory_key(&logs->memory, icid),
-                                                  mail_memory_heard_ms(&logs->memory));
-    if (connection == NULL) {
-        return OK;
-    }
-    message->is_bound = true;
-    mail_memory_hold(&logs->memory, message, connection->position);
-    struct slice facts = buffer_slice(&connection->facts.bytes);
-    if (!buffer_append(&message->facts.bytes, facts.data, facts.size)) {
+    struct appliance_memory *own = mail_memory_own(&logs->memory);
+    return mail_connections_find(&own->connections, direction, id, own->clock.steady_ms);
+}
+
+static struct mail_moment moment_of(struct mail_memory *memory)
+{
+    return (struct mail_moment){memory->line_start, memory->now_ms,
+                                mail_memory_own(memory)->clock.steady_ms};
+}
+
+static struct status attach_connection(struct mail_logs *logs, struct message *message,
+                                       const struct mail_connection *connection)
+{
+    if (!mail_facts_prepend(&message->facts, &connection->facts)) {
         return fail(STATUS_NO_MEMORY, "keep what is known of a connection");
     }
-    message->list->size += facts.size;
+    logs->memory.counts.no_connection -= message->is_waiting && message->mid != 0;
+    message->is_bound = true;
+    message->has_news = true;
+    message->list->size += connection->facts.bytes.size;
+    mail_memory_hold(&logs->memory, message, connection->position);
     return OK;
+}
+
+/* What is known of the connection it came by becomes its own, once; or it waits for that. */
+static struct status bind_connection(struct mail_logs *logs, struct message *message, uint64_t icid)
+{
+    struct mail_memory *memory = &logs->memory;
+    if (message->is_bound) {
+        return OK;
+    }
+    const struct mail_connection *connection = find_connection(logs, MAIL_INCOMING, icid);
+    if (connection != NULL && connection->has_begun) {
+        return attach_connection(logs, message, connection);
+    }
+    if (message->is_waiting || icid == 0) {
+        return OK;
+    }
+    const struct mail_moment when = moment_of(memory);
+    message->is_waiting = true;
+    memory->counts.no_connection += message->mid != 0;
+    mail_memory_limit_connections(memory);
+    return mail_connections_await(&message->owner->connections, icid, message->key, &when)
+               ? OK
+               : fail(STATUS_NO_MEMORY, "keep a connection");
+}
+
+/* The first line of a connection has come after lines of its messages. */
+static struct status bind_waiting(struct mail_logs *logs, uint64_t icid)
+{
+    struct mail_memory *memory = &logs->memory;
+    struct mail_connection *connection = find_connection(logs, MAIL_INCOMING, icid);
+    struct status status = OK;
+    uint64_t id = 0;
+    for (size_t at = 0; !failed(status) && at < connection->waiting.size; at += sizeof(id)) {
+        memcpy(&id, connection->waiting.data + at, sizeof(id));
+        struct message *message = mail_memory_find(memory, id);
+        if (message == NULL || message->is_bound || !message->is_waiting) {
+            continue;
+        }
+        mail_memory_reopen(memory, message);
+        status = attach_connection(logs, message, connection);
+        if (!failed(status) && message->is_finished) {
+            status = mail_memory_close(memory, message, NULL);
+        }
+    }
+    buffer_release(&connection->waiting);
+    return status;
+}
+
+/* A message disproves that a failure of TLS or of a login was the end of its connection. */
+static void note_start(struct mail_logs *logs, const struct mail_event *event)
+{
+    struct mail_connection *connection = find_connection(logs, MAIL_INCOMING, event->icid);
+    if (connection == NULL) {
+        return;
+    }
+    struct message *failure =
+        connection->has_failed ? mail_memory_find(&logs->memory, event->icid | MAIL_CONNECTION_KEY)
+                               : NULL;
+    if (failure != NULL) {
+        mail_memory_discard(failure);
+    }
+    connection->has_failed = false;
+    connection->last_mid = event->mid;
 }
 
 static void name_host(struct mail_logs *logs, struct message *message, struct mail_event *event)
 {
     const struct mail_connection *connection =
-        event->dcid == 0 ? NULL
-                         : mail_connections_find(&logs->connections, MAIL_OUTGOING,
-                                                 mail_memory_key(&logs->memory, event->dcid),
-                                                 mail_memory_heard_ms(&logs->memory));
+        event->dcid == 0 ? NULL : find_connection(logs, MAIL_OUTGOING, event->dcid);
     if (connection != NULL) {
         mail_memory_hold(&logs->memory, message, connection->position);
         event->third = slice_of(connection->address);
@@ -70,8 +133,7 @@ static struct status relate(struct mail_logs *logs, struct mail_event *event,
                             struct message *message)
 {
     struct mail_memory *memory = &logs->memory;
-    struct message *other =
-        number_map_find(&memory->messages, mail_memory_key(memory, event->other_mid));
+    struct message *other = mail_memory_find(memory, event->other_mid);
     if (event->other_mid == event->mid || event->other_mid == 0) {
         return OK;
     }
@@ -82,7 +144,7 @@ static struct status relate(struct mail_logs *logs, struct mail_event *event,
         mail_memory_hold(memory, message, other->position);
         return mail_memory_inherit(message, &other->facts);
     }
-    if (other != NULL && other->list != &memory->open) {
+    if (other != NULL && !message_is_open(other)) {
         return OK;
     }
     struct status status = mail_memory_touch(memory, event->other_mid, &other);
@@ -96,6 +158,9 @@ static struct status relate(struct mail_logs *logs, struct mail_event *event,
     mail_memory_hold(memory, other, message->position);
     status = mail_memory_learn(memory, other, &told);
     status = failed(status) ? status : mail_memory_inherit(other, &message->facts);
+    if (!failed(status) && event->kind == MAIL_REWRITTEN) {
+        status = mail_memory_inherit_recipients(memory, other, message);
+    }
     event->flag = true;
     return status;
 }
@@ -103,25 +168,26 @@ static struct status relate(struct mail_logs *logs, struct mail_event *event,
 /* An appliance that was reset gives its numbers out anew: what starts now is another message. */
 static struct status begin_anew(struct mail_logs *logs, const struct mail_event *event)
 {
-    struct message *known =
-        number_map_find(&logs->memory.messages, mail_memory_key(&logs->memory, event->mid));
-    if (event->kind != MAIL_START || known == NULL || known->started_ms == 0 ||
-        known->started_ms == logs->memory.now_ms) {
+    if (event->kind != MAIL_START) {
+        return OK;
+    }
+    note_start(logs, event);
+    struct message *known = mail_memory_find(&logs->memory, event->mid);
+    if (known == NULL || known->started_ms == 0 || known->started_ms == logs->memory.now_ms) {
         return OK;
     }
     return mail_memory_forget(&logs->memory, known);
 }
 
 /* That it was alive is no news of a message that was given out, or never seen. */
-static bool says_nothing(const struct mail_logs *logs, const struct mail_event *event)
+static bool says_nothing(struct mail_logs *logs, const struct mail_event *event)
 {
     if (event->kind != MAIL_NOTE && event->kind != MAIL_UNKNOWN &&
         event->kind != MAIL_DELIVERY_START) {
         return false;
     }
-    const struct message *known =
-        number_map_find(&logs->memory.messages, mail_memory_key(&logs->memory, event->mid));
-    return known == NULL || known->list != &logs->memory.open;
+    const struct message *known = mail_memory_find(&logs->memory, event->mid);
+    return known == NULL || !message_is_open(known);
 }
 
 /* A release from the spam quarantine comes after "Message finished". */
@@ -129,6 +195,17 @@ static bool is_last_line(const struct mail_event *event)
 {
     return event->kind == MAIL_FINISHED ||
            (event->kind == MAIL_REWRITTEN && slice_equal(event->text, slice_of(MAIL_SPAM_RELEASE)));
+}
+
+static struct status mark_date(struct mail_logs *logs, struct message *message, bool by_scanner)
+{
+    if (!logs->has_implausible_date || message->is_marked) {
+        return OK;
+    }
+    const struct mail_event mark = {
+        .kind = MAIL_VERDICT, .text = slice_of(MAIL_IMPLAUSIBLE_DATE), .by_scanner = by_scanner};
+    message->is_marked = true;
+    return mail_memory_learn(&logs->memory, message, &mark);
 }
 
 static struct status on_message_event(struct mail_logs *logs, struct mail_event *event)
@@ -153,6 +230,7 @@ static struct status on_message_event(struct mail_logs *logs, struct mail_event 
         status = relate(logs, event, message);
     }
     status = failed(status) ? status : mail_memory_learn(&logs->memory, message, event);
+    status = failed(status) ? status : mark_date(logs, message, event->by_scanner);
     if (failed(status)) {
         return status;
     }
@@ -163,6 +241,7 @@ static struct status on_message_event(struct mail_logs *logs, struct mail_event 
 static bool is_refusal(const struct mail_event *event)
 {
     return event->kind == MAIL_ICID_SENDER || event->kind == MAIL_ICID_RECIPIENT ||
+           event->kind == MAIL_ICID_FAILED || event->kind == MAIL_TO_REJECTED ||
            (event->kind == MAIL_ICID_GROUP && (slice_equal(event->text, slice_of("REJECT")) ||
                                                slice_equal(event->text, slice_of("TCPREFUSE"))));
 }
@@ -171,8 +250,7 @@ static bool is_refusal(const struct mail_event *event)
 static struct status on_refusal(struct mail_logs *logs, const struct mail_event *event)
 {
     uint64_t id = event->icid | MAIL_CONNECTION_KEY;
-    struct message *message =
-        number_map_find(&logs->memory.messages, mail_memory_key(&logs->memory, id));
+    struct message *message = mail_memory_find(&logs->memory, id);
     struct status status = OK;
     uint64_t revision_min = 0;
     if (message != NULL && event->kind == MAIL_ICID_GROUP) { /* ICID 0 stands for many. */
@@ -194,15 +272,28 @@ static struct status on_refusal(struct mail_logs *logs, const struct mail_event 
                                    event); /* What the connection knows was just bound. */
     }
     message->has_news = true;
-    return status;
+    return failed(status) ? status : mark_date(logs, message, false);
+}
+
+/* Whether a refusal gets a record. One that a message could disprove is noted on the connection. */
+static bool keep_refusal(struct mail_logs *logs, const struct mail_event *event)
+{
+    struct mail_connection *connection = find_connection(logs, MAIL_INCOMING, event->icid);
+    bool may_retry = event->kind == MAIL_ICID_FAILED && event->flag;
+    if (connection == NULL ||
+        (may_retry && (!connection->has_begun || connection->last_mid != 0))) {
+        return !may_retry;
+    }
+    bool is_first = mail_memory_find(&logs->memory, event->icid | MAIL_CONNECTION_KEY) == NULL;
+    connection->has_failed = may_retry && (is_first || connection->has_failed);
+    return true;
 }
 
 /* Nothing more comes of a connection that is closed, or was never taken. */
 static struct status end_refusal(struct mail_logs *logs, uint64_t icid)
 {
     const struct mail_event end = {.kind = MAIL_ICID_CLOSE, .icid = icid};
-    struct message *message = number_map_find(
-        &logs->memory.messages, mail_memory_key(&logs->memory, icid | MAIL_CONNECTION_KEY));
+    struct message *message = mail_memory_find(&logs->memory, icid | MAIL_CONNECTION_KEY);
     if (message == NULL || message->is_finished) {
         return OK;
     }
@@ -219,24 +310,65 @@ static struct status end_refusal(struct mail_logs *logs, uint64_t icid)
 
 static struct status on_connection_event(struct mail_logs *logs, const struct mail_event *event)
 {
+    struct mail_memory *memory = &logs->memory;
     bool is_outgoing = event->kind == MAIL_DCID_NEW || event->kind == MAIL_DCID_CLOSE;
-    uint64_t key = mail_memory_key(&logs->memory, is_outgoing ? event->dcid : event->icid);
-    const struct mail_moment when = {logs->memory.line_start, logs->memory.now_ms,
-                                     mail_memory_heard_ms(&logs->memory)};
-    struct status status = OK;
-    if (event->kind == MAIL_ICID_CLOSE) {
-        status = end_refusal(logs, event->icid);
+    const struct mail_moment when = moment_of(memory);
+    struct status status = event->kind == MAIL_ICID_CLOSE ? end_refusal(logs, event->icid) : OK;
+    if (!failed(status) && mail_connections_concern(event->kind)) {
+        mail_memory_limit_connections(memory);
+        if (!mail_connections_take(&mail_memory_own(memory)->connections, event,
+                                   is_outgoing ? event->dcid : event->icid, &when)) {
+            return fail(STATUS_NO_MEMORY, "keep a connection");
+        }
     }
-    if (!failed(status) && mail_connections_concern(event->kind) &&
-        !mail_connections_take(&logs->connections, event, key, &when)) {
-        status = fail(STATUS_NO_MEMORY, "keep a connection");
+    if (event->kind == MAIL_ICID_NEW) {
+        return bind_waiting(logs, event->icid);
     }
-    if (failed(status) || logs->memory.options.skip_refused || !is_refusal(event)) {
+    if (failed(status) || memory->options.skip_refused || !is_refusal(event) ||
+        !keep_refusal(logs, event)) {
         return status;
     }
     status = on_refusal(logs, event);
     bool is_over = slice_equal(event->text, slice_of("TCPREFUSE"));
     return failed(status) || !is_over ? status : end_refusal(logs, event->icid);
+}
+
+/* "ICID 7 Receiving Failed: ..." is about the message that the connection is receiving, or, if there
+ * is none, about the connection. */
+static struct status on_event_without_mid(struct mail_logs *logs, struct mail_event *event)
+{
+    const struct mail_connection *connection = find_connection(logs, MAIL_INCOMING, event->icid);
+    const struct message *message =
+        connection == NULL ? NULL : mail_memory_find(&logs->memory, connection->last_mid);
+    if (message != NULL && !message->is_received &&
+        (!message->is_finished || message->last_ms == logs->memory.now_ms)) {
+        event->mid = message->mid;
+        event->has_mid = true;
+        return on_message_event(logs, event);
+    }
+    if (event->kind == MAIL_REFUSED || event->kind == MAIL_ABORTED) {
+        event->flag = event->kind == MAIL_ABORTED;
+        event->kind = MAIL_ICID_FAILED;
+    }
+    return on_connection_event(logs, event);
+}
+
+static struct status on_file_verdict(struct mail_logs *logs, const struct mail_event *event)
+{
+    struct mail_memory *memory = &logs->memory;
+    struct message_record *record = &memory->draft.record;
+    if (!mail_draft_file_verdict(&memory->draft, event, memory->now_ms)) {
+        return fail(STATUS_NO_MEMORY, "work out the record of a verdict");
+    }
+    if (record->icid == 0) {
+        memory->counts.lines_unknown++;
+        mail_samples_add(&memory->counts.samples, logs->line);
+        return OK;
+    }
+    record->serial = slice_of(memory->appliance->context.serial);
+    memory->counts.records++;
+    memory->counts.complete++;
+    return memory->on_record(memory->record_context, record, memory->line_start);
 }
 
 /* A line of an appliance that is refused: passed over if anybody may send lines, else the end of the reading. */
@@ -278,6 +410,12 @@ static struct status on_event(struct mail_logs *logs, struct mail_event *event)
     if (event->has_mid) {
         return on_message_event(logs, event);
     }
+    if (event->kind == MAIL_FILE_VERDICT) {
+        return on_file_verdict(logs, event);
+    }
+    if (event->kind >= MAIL_START) {
+        return on_event_without_mid(logs, event);
+    }
     return is_aside ? OK : on_connection_event(logs, event);
 }
 
@@ -303,12 +441,11 @@ static bool line_time(struct mail_logs *logs, const struct mail_time *time, uint
         mail_appliances_note(&logs->memory.appliances, appliance, logs->memory.line_start);
         *appliance = now;
     }
-    if (!appliance->has_time && logs->memory.clock_ms != 0) {
-        int64_t skew_ms = (int64_t)*out_ms - (int64_t)logs->memory.clock_ms;
-        appliance->skew_ms = skew_ms > SKEW_MIN_MS || skew_ms < -SKEW_MIN_MS ? skew_ms : 0;
-    }
-    appliance->now_ms = *out_ms;
-    appliance->has_time = true;
+    struct mail_logs_counts *counts = &logs->memory.counts;
+    counts->steps_forward += appliance->has_time && *out_ms > appliance->now_ms;
+    counts->steps_back += appliance->has_time && *out_ms < appliance->now_ms;
+    logs->has_implausible_date = !mail_time_accept(appliance, out_ms);
+    counts->lines_implausible += logs->has_implausible_date;
     return true;
 }
 
@@ -375,11 +512,11 @@ static struct status on_line(void *context, struct slice line, uint64_t start, u
     }
     count_event(logs, &event, frame.text);
     logs->memory.counts.times_guessed += is_guess(logs, &frame.time, &event);
-    status = mail_memory_pass_time(&logs->memory, at_ms);
+    /* The zone of a header line is known only after it. */
+    status = is_header ? OK : mail_memory_pass_time(&logs->memory, at_ms);
     if (failed(status)) {
         return status;
     }
-    mail_connections_expire(&logs->connections, logs->memory.clock_ms, logs->memory.flush_after_ms);
     return on_event(logs, &event);
 }
 
@@ -404,8 +541,7 @@ struct status mail_logs_finish(struct mail_logs *logs)
 uint64_t mail_logs_checkpoint(struct mail_logs *logs, uint64_t unsafe_position,
                               struct mail_logs_contexts *out)
 {
-    const uint64_t needed[] = {logs->reader.line_start, mail_memory_position(&logs->memory),
-                               mail_connections_position(&logs->connections)};
+    const uint64_t needed[] = {logs->reader.line_start, mail_memory_position(&logs->memory)};
     uint64_t lowest = unsafe_position;
     for (size_t i = 0; i < sizeof(needed) / sizeof(needed[0]); i++) {
         lowest = needed[i] < lowest ? needed[i] : lowest;
@@ -426,11 +562,7 @@ const struct mail_logs_counts *mail_logs_counts(struct mail_logs *logs)
 
 size_t mail_logs_open(const struct mail_logs *logs)
 {
-    size_t count = 0;
-    for (const struct message *m = logs->memory.open.first; m != NULL; m = m->after) {
-        count += m->has_news;
-    }
-    return count;
+    return mail_memory_open_count(&logs->memory);
 }
 
 /* --------------------------------------------------------------------------------------- lifetime */
@@ -492,7 +624,6 @@ void mail_logs_destroy(struct mail_logs *logs)
         return;
     }
     mail_memory_release(&logs->memory);
-    mail_connections_clear(&logs->connections);
     line_reader_release(&logs->reader);
     free(logs);
 }

@@ -11,7 +11,8 @@
  * counted, and each shape is kept once for display, with what could name people masked.
  *
  * What is given out depends on the bytes and the options alone, not on how the bytes are cut into
- * chunks, nor on clocks. A message is given out when its finish is seen; or as incomplete when the
+ * chunks; this machine's clock only decides which dates are implausible. Each appliance has its own
+ * time (mail_clock.h), messages and connections. A message is given out when its finish is seen; or as incomplete when the
  * log has moved on by `flush_after_s` without a line of it, when too many are open (the one longest
  * silent first), or by mail_logs_finish(). It is remembered then, as long as there is room: a line
  * that comes later, a second delivery or a release from quarantine, gives another record of the
@@ -63,8 +64,7 @@ struct mail_logs_options {
                                            which something was found. */
     bool is_open;           /* Anybody may send lines: those of appliances that cannot
                                            be told apart, or are too many, are passed over. */
-    bool in_turns;          /* Appliances take turns, a file each: time is that of the
-                                           slowest one. */
+    bool in_turns;          /* Appliances take turns, a file each. */
     const char *charset;    /* Of lines that are not UTF-8, from text_charset(); or NULL. */
     bool charset_is_guess;  /* Nobody said it. */
     char columns[MAIL_COLUMNS_MAX + 1]; /* Of a W3C log that does not name them itself. */
@@ -96,8 +96,13 @@ struct mail_logs_counts {
     uint64_t flushed_by_age;  /* Incomplete ones, by reason. */
     uint64_t flushed_by_number;
     uint64_t flushed_at_end;
-    uint64_t refused;       /* Given out, of connections that were refused. */
-    uint64_t times_guessed; /* Lines with a local time, and only our own zone to read it by. */
+    uint64_t refused;           /* Given out, of connections that were refused. */
+    uint64_t times_guessed;     /* Lines with a local time, and only our own zone to read it by. */
+    uint64_t lines_no_time;     /* Understood, but nothing says when; counted as bad, too. */
+    uint64_t lines_implausible; /* By their date, see mail_time_accept(). */
+    uint64_t steps_forward;     /* Lines that are later than the one before them. */
+    uint64_t steps_back;        /* Lines that are earlier. */
+    uint64_t no_connection; /* Messages whose connection was not seen to begin, or had expired. */
     uint64_t kinds[MAIL_EVENT_KIND_COUNT]; /* Lines of each. */
     struct mail_samples samples;           /* Bad or unknown. */
 };
@@ -147,5 +152,15 @@ size_t mail_logs_open(const struct mail_logs *logs); /* Messages open now. */
  * has that of the line before it. False if that is not possible. */
 bool mail_time_resolve(const struct mail_time *time, struct mail_logs_context *context,
                        const uint64_t *last_ms, uint64_t *out_ms);
+
+/* The verdict that marks a record with a line of an implausible date. */
+#define MAIL_IMPLAUSIBLE_DATE "implausible date in the log"
+
+/*
+ * Make `*at_ms` the time of the appliance's last line. False if it is implausible: before 1998, or
+ * more than a week ahead of this machine's clock. It is then replaced by the time of the line before,
+ * plus what the wrong clock has advanced since; without a line before it stays.
+ */
+bool mail_time_accept(struct mail_appliance *appliance, uint64_t *at_ms);
 
 #endif

@@ -9,8 +9,10 @@
 
 #define DAY_MS INT64_C(86400000)
 #define QUARTER_MS INT64_C(900000)
-#define NEAR_MS (180 * (uint64_t)DAY_MS) /* No other year can be nearer than this. */
-#define YEARLESS 2000                    /* See mail_time_kind. */
+#define NEAR_MS (180 * (uint64_t)DAY_MS)        /* No other year can be nearer than this. */
+#define PLAUSIBLE_MIN_MS UINT64_C(883612800000) /* 1998: no such appliance is older. */
+#define PLAUSIBLE_LEAD_MS (7 * (uint64_t)DAY_MS)
+#define YEARLESS 2000 /* See mail_time_kind. */
 
 /* The log's own word counts; else the rules of the time zone, which change by quarters of an hour at
  * most. */
@@ -29,11 +31,8 @@ static bool local_to_utc(struct mail_logs_context *context, int64_t local_ms,
                          const uint64_t *last_ms, uint64_t *out_ms)
 {
     int64_t utc_ms = local_ms - offset_at(context, local_ms, last_ms) * 1000;
-    if (utc_ms < 0 || (uint64_t)utc_ms > RECORD_TIME_MAX_MS) {
-        return false;
-    }
-    *out_ms = (uint64_t)utc_ms;
-    return true;
+    *out_ms = utc_ms < 0 ? 0 : (uint64_t)utc_ms;
+    return *out_ms <= RECORD_TIME_MAX_MS;
 }
 
 static int64_t year_start_ms(uint64_t year)
@@ -88,7 +87,30 @@ bool mail_time_resolve(const struct mail_time *time, struct mail_logs_context *c
     case MAIL_TIME_NONE: *out_ms = last_ms != NULL ? *last_ms : 0; return last_ms != NULL;
     case MAIL_TIME_NO_YEAR: return resolve_yearless((int64_t)time->ms, context, last_ms, out_ms);
     case MAIL_TIME_LOCAL: return local_to_utc(context, (int64_t)time->ms, last_ms, out_ms);
-    case MAIL_TIME_UTC: *out_ms = time->ms; return true;
+    case MAIL_TIME_UTC: *out_ms = time->ms; return time->ms <= RECORD_TIME_MAX_MS;
     }
     return false;
+}
+
+static bool is_plausible(struct mail_appliance *appliance, uint64_t at_ms)
+{
+    if (at_ms > appliance->plausible_ms) {
+        appliance->plausible_ms = clock_now_ms() + PLAUSIBLE_LEAD_MS;
+    }
+    return at_ms >= PLAUSIBLE_MIN_MS && at_ms <= appliance->plausible_ms;
+}
+
+bool mail_time_accept(struct mail_appliance *appliance, uint64_t *at_ms)
+{
+    const uint64_t logged_ms = *at_ms;
+    bool is_right = is_plausible(appliance, logged_ms);
+    if (!is_right && appliance->has_time && is_plausible(appliance, appliance->now_ms)) {
+        bool goes_on = appliance->wrong_ms != 0 && logged_ms >= appliance->wrong_ms &&
+                       logged_ms - appliance->wrong_ms < (uint64_t)DAY_MS;
+        *at_ms = appliance->now_ms + (goes_on ? logged_ms - appliance->wrong_ms : 0);
+    }
+    appliance->wrong_ms = is_right ? 0 : logged_ms;
+    appliance->now_ms = *at_ms;
+    appliance->has_time = true;
+    return is_right;
 }

@@ -9,21 +9,12 @@
 
 #include "base/alloc.h"
 
-#define APPLIANCE_SHIFT 54U
-#define TURN_MAX_MS UINT64_C(86400000) /* A day. */
+#define DAY_MS UINT64_C(86400000)
+
+/* If appliances take turns, one whose clock is far ahead becomes idle after so much progress. */
+#define TURN_PROGRESS_MAX_MS (30 * DAY_MS)
 
 _Static_assert(RECORD_NUMBER_MAX < MAIL_CONNECTION_KEY, "numbers fit a key");
-_Static_assert(MAIL_APPLIANCES_MAX <= 1U << (64U - APPLIANCE_SHIFT), "appliances fit a key");
-
-uint64_t mail_memory_key(const struct mail_memory *memory, uint64_t id)
-{
-    return (uint64_t)memory->appliance->number << APPLIANCE_SHIFT | id;
-}
-
-uint64_t mail_memory_heard_ms(const struct mail_memory *memory)
-{
-    return memory->options.in_turns ? memory->now_ms : memory->clock_ms;
-}
 
 static void move_to(struct message_list *list, struct message *message)
 {
@@ -42,13 +33,13 @@ static void pack_facts(struct message *message)
     }
 }
 
-static void put_to_rest(struct mail_memory *memory, struct message *message)
+static void put_to_rest(struct message *message)
 {
     bool is_settled = message->is_finished && !message->is_held;
     if (!is_settled) {
         pack_facts(message);
     }
-    move_to(is_settled ? &memory->settled : &memory->resting, message);
+    move_to(&message->owner->lists[is_settled ? MESSAGE_SETTLED : MESSAGE_RESTING], message);
 }
 
 /* Refused connections have no MID of their own. Nodes of 0.1.0 know records by that alone, and would
@@ -93,16 +84,21 @@ static struct status give_out(struct mail_memory *memory, struct message *messag
     return memory->on_record(memory->record_context, record, message->position);
 }
 
+void mail_memory_discard(struct message *message)
+{
+    message_list_remove(message);
+    number_map_remove(&message->owner->messages, message->key);
+    buffer_release(&message->facts.bytes);
+    free(message);
+}
+
 struct status mail_memory_forget(struct mail_memory *memory, struct message *message)
 {
     struct status status = OK;
     if (message->has_news) {
         status = give_out(memory, message, &memory->counts.flushed_by_number);
     }
-    message_list_remove(message);
-    number_map_remove(&memory->messages, message->key);
-    buffer_release(&message->facts.bytes);
-    free(message);
+    mail_memory_discard(message);
     return status;
 }
 
@@ -115,7 +111,7 @@ struct status mail_memory_close(struct mail_memory *memory, struct message *mess
     if (message->has_news && !(memory->options.once && may_go_on)) {
         status = give_out(memory, message, reason);
     }
-    put_to_rest(memory, message);
+    put_to_rest(message);
     return status;
 }
 
@@ -128,124 +124,169 @@ static struct status give_out_list(struct mail_memory *memory, const struct mess
     return status;
 }
 
-static struct status close_silent(struct mail_memory *memory)
+/* Close the open messages that were last heard of before `until_ms`. */
+static struct status close_silent(struct mail_memory *memory, struct appliance_memory *owner,
+                                  uint64_t until_ms)
 {
-    while (memory->open.first != NULL &&
-           memory->open.first->heard_ms + memory->flush_after_ms < memory->clock_ms) {
-        struct status status =
-            mail_memory_close(memory, memory->open.first, &memory->counts.flushed_by_age);
-        if (failed(status)) {
-            return status;
-        }
+    const struct message_list *open = &owner->lists[MESSAGE_OPEN];
+    struct status status = OK;
+    while (!failed(status) && open->first != NULL && open->first->heard_ms < until_ms) {
+        status = mail_memory_close(memory, open->first, &memory->counts.flushed_by_age);
     }
-    return OK;
+    return status;
 }
 
 /* Whether a record of the message might come again with a revision that it had. */
 static bool may_repeat(const struct mail_memory *memory, const struct message *message)
 {
-    return message->revision_min > memory->appliances.items[message->appliance].now_ms;
+    return message->revision_min > memory->appliances.items[message->appliance].now_ms &&
+           message->heard_ms + memory->flush_after_ms >= message->owner->clock.elapsed_ms;
 }
 
-static struct status forget_old(struct mail_memory *memory)
+static struct status forget_old(struct mail_memory *memory, struct appliance_memory *owner)
 {
-    struct message *first = memory->settled.first;
-    while (first != NULL && first->heard_ms + MAIL_LOGS_SETTLED_MS < memory->clock_ms &&
-           !may_repeat(memory, first)) {
-        struct status status = mail_memory_forget(memory, first);
-        if (failed(status)) {
-            return status;
-        }
-        first = memory->settled.first;
-    }
-    first = memory->resting.first;
-    while (first != NULL && (first->heard_ms + MESSAGE_SILENCE_MAX_MS < memory->clock_ms ||
-                             memory->resting.size > MAIL_LOGS_REST_SIZE_MAX ||
-                             memory->resting.count > memory->open_max)) {
-        struct status status = mail_memory_forget(memory, first);
-        if (failed(status)) {
-            return status;
-        }
-        first = memory->resting.first;
-    }
-    return OK;
-}
-
-/* The time that all appliances have reached, without those that are a day behind the newest. */
-static uint64_t slowest_ms(const struct mail_appliances *all)
-{
-    uint64_t newest_ms = 0;
-    for (size_t i = 0; i < all->count; i++) {
-        const struct mail_appliance *one = &all->items[i];
-        newest_ms = one->has_time && one->now_ms > newest_ms ? one->now_ms : newest_ms;
-    }
-    uint64_t slowest = newest_ms;
-    for (size_t i = 0; i < all->count; i++) {
-        const struct mail_appliance *one = &all->items[i];
-        bool counts = one->has_time && one->now_ms + TURN_MAX_MS > newest_ms;
-        slowest = counts && one->now_ms < slowest ? one->now_ms : slowest;
-    }
-    return slowest;
-}
-
-/* The log has moved on to a line of `now_ms`. */
-struct status mail_memory_pass_time(struct mail_memory *memory, uint64_t now_ms)
-{
-    uint64_t clock_ms = (uint64_t)((int64_t)now_ms - memory->appliance->skew_ms);
-    if (memory->options.in_turns) {
-        clock_ms = slowest_ms(&memory->appliances);
-        clock_ms = clock_ms < memory->clock_ms ? memory->clock_ms : clock_ms;
-    }
-    memory->now_ms = now_ms;
-    if (clock_ms == memory->clock_ms) {
-        return OK;
-    }
-    memory->clock_ms = clock_ms;
-    struct status status = close_silent(memory);
-    return failed(status) ? status : forget_old(memory);
-}
-
-/* --------------------------------------------------------------------------------------- messages */
-
-/* Messages are forgotten as the log's clock moves on. This bounds them while it stands still. */
-static struct status make_room(struct mail_memory *memory, const struct message_list *list)
-{
+    const struct message_list *settled = &owner->lists[MESSAGE_SETTLED];
+    const struct message_list *resting = &owner->lists[MESSAGE_RESTING];
+    uint64_t elapsed_ms = owner->clock.elapsed_ms;
     struct status status = OK;
-    while (!failed(status) &&
-           (list->count > MAIL_LOGS_OPEN_MAX || list->size > MAIL_LOGS_REST_SIZE_MAX)) {
-        status = mail_memory_forget(memory, list->first);
+    while (!failed(status) && settled->first != NULL &&
+           settled->first->heard_ms + MAIL_LOGS_SETTLED_MS < elapsed_ms &&
+           !may_repeat(memory, settled->first)) {
+        status = mail_memory_forget(memory, settled->first);
+    }
+    while (!failed(status) && resting->first != NULL &&
+           (resting->first->heard_ms + MESSAGE_SILENCE_MAX_MS < elapsed_ms ||
+            resting->size > MAIL_LOGS_REST_SIZE_MAX || resting->count > memory->open_max)) {
+        status = mail_memory_forget(memory, resting->first);
     }
     return status;
 }
 
+static bool has_fallen_silent(const struct mail_memory *memory, const struct appliance_memory *one,
+                              const struct appliance_memory *active)
+{
+    uint64_t behind_ms = memory->progress_ms - one->progress_ms;
+    if (!memory->options.in_turns) {
+        return behind_ms > memory->flush_after_ms;
+    }
+    return one->clock.believed_ms + DAY_MS < active->clock.believed_ms ||
+           behind_ms > TURN_PROGRESS_MAX_MS;
+}
+
+static struct status find_idle(struct mail_memory *memory, const struct appliance_memory *active)
+{
+    struct status status = OK;
+    for (size_t i = 0; !failed(status) && i < memory->appliances.count; i++) {
+        struct appliance_memory *one = &memory->owners[i];
+        if (!one->is_idle && has_fallen_silent(memory, one, active)) {
+            one->is_idle = true;
+            status = close_silent(memory, one, UINT64_MAX);
+        }
+    }
+    return status;
+}
+
+struct status mail_memory_pass_time(struct mail_memory *memory, uint64_t now_ms)
+{
+    struct appliance_memory *own = mail_memory_own(memory);
+    const uint64_t flush_ms = memory->flush_after_ms;
+    /* By the time of the line before, so that the first line after a pause finds its message. */
+    struct status status = now_ms != memory->now_ms ? forget_old(memory, own) : OK;
+    uint64_t steady_ms = own->clock.steady_ms;
+    uint64_t step_ms = mail_clock_advance(&own->clock, now_ms, flush_ms);
+    /* One jump of this clock must not make the other appliances idle. */
+    own->progress_ms += own->clock.steady_ms - steady_ms;
+    own->progress_ms =
+        own->progress_ms > memory->progress_ms ? own->progress_ms : memory->progress_ms;
+    own->is_idle = false;
+    memory->progress_ms = own->progress_ms;
+    memory->now_ms = now_ms;
+    if (failed(status) || step_ms == 0) {
+        return status;
+    }
+    uint64_t elapsed_ms = own->clock.elapsed_ms;
+    mail_connections_expire(&own->connections, own->clock.steady_ms, flush_ms);
+    status = close_silent(memory, own, elapsed_ms > flush_ms ? elapsed_ms - flush_ms : 0);
+    return failed(status) ? status : find_idle(memory, own);
+}
+
+/* --------------------------------------------------------------------------------------- messages */
+
+/* If the lists of one state are beyond a limit together: the oldest message of the appliance that has
+ * most. Else NULL. */
+static struct message *find_surplus(const struct mail_memory *memory, enum message_state state,
+                                    size_t count_max, size_t size_max)
+{
+    const struct message_list *longest = &memory->owners[0].lists[state];
+    const struct message_list *largest = longest;
+    size_t count = 0;
+    size_t size = 0;
+    for (size_t i = 0; i < memory->appliances.count; i++) {
+        const struct message_list *list = &memory->owners[i].lists[state];
+        count += list->count;
+        size += list->size;
+        longest = list->count > longest->count ? list : longest;
+        largest = list->size > largest->size ? list : largest;
+    }
+    return count > count_max ? longest->first : size > size_max ? largest->first : NULL;
+}
+
+/* Messages are forgotten as their clock moves on. This bounds them while it stands still. */
+static struct status make_room(struct mail_memory *memory, enum message_state state)
+{
+    bool is_open = state == MESSAGE_OPEN;
+    size_t count_max = is_open ? memory->open_max - 1 : MAIL_LOGS_OPEN_MAX;
+    size_t size_max = is_open ? MAIL_LOGS_FACTS_SIZE_MAX : MAIL_LOGS_REST_SIZE_MAX;
+    struct status status = OK;
+    while (!failed(status)) {
+        struct message *surplus = find_surplus(memory, state, count_max, size_max);
+        if (surplus == NULL) {
+            break;
+        }
+        status = is_open ? mail_memory_close(memory, surplus, &memory->counts.flushed_by_number)
+                         : mail_memory_forget(memory, surplus);
+    }
+    return status;
+}
+
+void mail_memory_limit_connections(struct mail_memory *memory)
+{
+    struct mail_connections *most = &memory->owners[0].connections;
+    size_t count = 0;
+    for (size_t i = 0; i < memory->appliances.count; i++) {
+        struct mail_connections *connections = &memory->owners[i].connections;
+        count += connections->count;
+        most = connections->count > most->count ? connections : most;
+    }
+    if (count >= MAIL_LOGS_CONNECTIONS_MAX) {
+        mail_connections_evict(most);
+    }
+}
+
 static struct status open_message(struct mail_memory *memory, uint64_t id, struct message **out)
 {
-    struct status status = make_room(memory, &memory->settled);
-    if (!failed(status)) {
-        status = make_room(memory, &memory->resting);
-    }
-    while (!failed(status) && (memory->open.count >= memory->open_max ||
-                               memory->open.size > MAIL_LOGS_FACTS_SIZE_MAX)) {
-        status = mail_memory_close(memory, memory->open.first, &memory->counts.flushed_by_number);
-    }
+    struct appliance_memory *own = mail_memory_own(memory);
+    struct status status = make_room(memory, MESSAGE_SETTLED);
+    status = failed(status) ? status : make_room(memory, MESSAGE_RESTING);
+    status = failed(status) ? status : make_room(memory, MESSAGE_OPEN);
     if (failed(status)) {
         return status;
     }
     struct message *message = alloc_zeroed(1, sizeof(*message));
-    if (message == NULL ||
-        !number_map_add(&memory->messages, mail_memory_key(memory, id), message)) {
+    if (message == NULL || !number_map_add(&own->messages, id, message)) {
         free(message);
         return fail(STATUS_NO_MEMORY, "open a message");
     }
-    message->key = mail_memory_key(memory, id);
+    message->owner = own;
+    message->key = id;
     message->mid = id >= MAIL_CONNECTION_KEY ? 0 : id;
     message->icid = id >= MAIL_CONNECTION_KEY ? id - MAIL_CONNECTION_KEY : 0;
     message->appliance = (size_t)(memory->appliance - memory->appliances.items);
     message->position = memory->line_start;
     message->start_ms = memory->now_ms;
     message->last_ms = memory->now_ms;
-    message->heard_ms = mail_memory_heard_ms(memory);
-    message_list_append(&memory->open, message);
+    message->heard_ms = own->clock.line_ms;
+    message_list_append(&own->lists[MESSAGE_OPEN], message);
     *out = message;
     return OK;
 }
@@ -257,20 +298,30 @@ void mail_memory_hold(struct mail_memory *memory, struct message *message, uint6
     message->position = position < message->position ? position : message->position;
 }
 
+void mail_memory_reopen(struct mail_memory *memory, struct message *message)
+{
+    if (!message_is_open(message) &&
+        (!may_repeat(memory, message) || message->position < memory->saved)) {
+        message->position = memory->line_start; /* What was before is told, and safe. */
+    }
+    message->heard_ms = message->owner->clock.line_ms;
+    move_to(&message->owner->lists[MESSAGE_OPEN], message);
+}
+
 /* The message of an id, opened if it is not, as the last one heard of. */
 struct status mail_memory_touch(struct mail_memory *memory, uint64_t id, struct message **out)
 {
-    struct message *message = number_map_find(&memory->messages, mail_memory_key(memory, id));
+    struct message *message = mail_memory_find(memory, id);
     if (message == NULL) {
         return open_message(memory, id, out);
     }
-    if (message->list != &memory->open && !may_repeat(memory, message)) {
-        message->position = memory->line_start; /* What was before is told, and safe. */
+    if (message->last_ms + MESSAGE_SILENCE_MAX_MS < memory->now_ms && !message_is_open(message)) {
+        struct status status = mail_memory_forget(memory, message);
+        return failed(status) ? status : open_message(memory, id, out);
     }
+    mail_memory_reopen(memory, message);
     message->start_ms = memory->now_ms < message->start_ms ? memory->now_ms : message->start_ms;
     message->last_ms = memory->now_ms > message->last_ms ? memory->now_ms : message->last_ms;
-    message->heard_ms = mail_memory_heard_ms(memory);
-    move_to(&memory->open, message);
     *out = message;
     return OK;
 }
@@ -282,6 +333,7 @@ static void follow_state(const struct mail_memory *memory, struct message *messa
     bool has_left = event->kind == MAIL_REWRITTEN ||
                     (!event->flag && /* Not only one of several quarantines. */
                      (event->kind == MAIL_RELEASED || event->kind == MAIL_DELETED));
+    message->is_received = message->is_received || event->kind == MAIL_READY;
     message->is_finished = message->is_finished || event->kind == MAIL_FINISHED;
     message->started_ms = event->kind == MAIL_START ? memory->now_ms : message->started_ms;
     message->is_held = (message->is_held && !has_left) || event->kind == MAIL_QUARANTINED ||
@@ -311,14 +363,50 @@ struct status mail_memory_inherit(struct message *message, const struct mail_fac
     return OK;
 }
 
+struct status mail_memory_inherit_recipients(struct mail_memory *memory, struct message *message,
+                                             const struct message *original)
+{
+    size_t size = message->facts.bytes.size;
+    bool added =
+        mail_draft_build(&memory->draft, &original->facts) &&
+        mail_facts_inherit_recipients(&message->facts, &memory->draft.record, memory->now_ms);
+    message->list->size += message->facts.bytes.size - size;
+    return added ? OK : fail(STATUS_NO_MEMORY, "keep the recipients of a message");
+}
+
 struct status mail_memory_finish(struct mail_memory *memory)
 {
-    struct message_list *lists[] = {&memory->resting, &memory->settled, &memory->open};
     struct status status = OK;
-    for (size_t i = 0; !failed(status) && i < 3; i++) {
-        status = give_out_list(memory, lists[i]);
+    for (size_t i = 0; i < memory->appliances.count; i++) {
+        for (size_t state = MESSAGE_STATE_COUNT; !failed(status) && state > 0; state--) {
+            status = give_out_list(memory, &memory->owners[i].lists[state - 1]);
+        }
     }
     return status;
+}
+
+size_t mail_memory_open_count(const struct mail_memory *memory)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < memory->appliances.count; i++) {
+        const struct message_list *open = &memory->owners[i].lists[MESSAGE_OPEN];
+        for (const struct message *m = open->first; m != NULL; m = m->after) {
+            count += m->has_news;
+        }
+    }
+    return count;
+}
+
+static uint64_t lower(uint64_t one, uint64_t other)
+{
+    return one < other ? one : other;
+}
+
+/* Whether more lines of the appliance's last second are to be expected. */
+static bool is_writing(const struct mail_memory *memory, const struct appliance_memory *owner)
+{
+    return !owner->is_idle &&
+           (!memory->options.in_turns || owner == &memory->owners[memory->appliance->number]);
 }
 
 /* Lists of messages that were given out are looked at from their end, until all are too old to
@@ -328,42 +416,41 @@ static uint64_t position_of(const struct mail_memory *memory, const struct messa
     uint64_t lowest = UINT64_MAX;
     bool matters = true;
     for (const struct message *m = list->last; matters && m != NULL; m = m->before) {
-        bool counts = m->has_news || may_repeat(memory, m);
-        lowest = counts && m->position < lowest ? m->position : lowest;
-        matters = counts || list == &memory->open || memory->options.once ||
-                  m->heard_ms + MAIL_LOGS_SETTLED_MS >= memory->clock_ms;
+        bool counts = m->has_news ||
+                      (is_writing(memory, m->owner) && m->position >= memory->saved && may_repeat(memory, m));
+        lowest = counts ? lower(m->position, lowest) : lowest;
+        matters = counts || message_is_open(m) || memory->options.once ||
+                  m->heard_ms + MAIL_LOGS_SETTLED_MS >= m->owner->clock.elapsed_ms;
     }
     return lowest;
 }
 
 uint64_t mail_memory_position(const struct mail_memory *memory)
 {
-    const struct message_list *lists[] = {&memory->open, &memory->settled, &memory->resting};
     uint64_t lowest = UINT64_MAX;
-    for (size_t i = 0; i < 3; i++) {
-        uint64_t position = position_of(memory, lists[i]);
-        lowest = position < lowest ? position : lowest;
+    for (size_t i = 0; i < memory->appliances.count; i++) {
+        const struct appliance_memory *owner = &memory->owners[i];
+        for (size_t state = 0; state < MESSAGE_STATE_COUNT; state++) {
+            lowest = lower(lowest, position_of(memory, &owner->lists[state]));
+        }
+        if (!owner->is_idle) {
+            lowest = lower(lowest, mail_connections_position(&owner->connections, memory->saved));
+        }
     }
     return lowest;
 }
 
-static void destroy_list(struct message_list *list)
-{
-    struct message *message = list->first;
-    while (message != NULL) {
-        struct message *next = message->after;
-        buffer_release(&message->facts.bytes);
-        free(message);
-        message = next;
-    }
-    *list = (struct message_list){0};
-}
-
 void mail_memory_release(struct mail_memory *memory)
 {
-    destroy_list(&memory->open);
-    destroy_list(&memory->settled);
-    destroy_list(&memory->resting);
-    number_map_release(&memory->messages);
+    for (size_t i = 0; i < MAIL_APPLIANCES_MAX; i++) {
+        struct appliance_memory *owner = &memory->owners[i];
+        for (size_t state = 0; state < MESSAGE_STATE_COUNT; state++) {
+            while (owner->lists[state].first != NULL) {
+                mail_memory_discard(owner->lists[state].first);
+            }
+        }
+        number_map_release(&owner->messages);
+        mail_connections_clear(&owner->connections);
+    }
     mail_draft_release(&memory->draft);
 }

@@ -11,6 +11,11 @@
  * made out of it. One that waits, in a queue or a quarantine, is RESTING, and kept as long as there
  * is room. All lists are ordered by their messages' last lines, the longest silent first.
  *
+ * Each appliance has its own lists, and only its own time makes its messages old. If it falls silent
+ * while others go on, it becomes idle: what is open is given out, and it no longer holds back the
+ * checkpoint. Nothing of it is forgotten for that. Limits are shared, and the appliance that has most
+ * makes room.
+ *
  * A connection that was refused is a message without a MID, known by its ICID.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -18,11 +23,25 @@
 #ifndef MAIL_MEMORY_H
 #define MAIL_MEMORY_H
 
+#include "mail_clock.h"
+#include "mail_connections.h"
 #include "mail_logs.h"
 #include "mail_messages.h"
 #include "number_map.h"
 
 #define MAIL_CONNECTION_KEY (UINT64_C(1) << 53U) /* Added to the ICID of one that was refused. */
+
+enum message_state { MESSAGE_OPEN, MESSAGE_SETTLED, MESSAGE_RESTING, MESSAGE_STATE_COUNT };
+
+/* Of all hosts that have one serial. */
+struct appliance_memory {
+    struct mail_clock clock;
+    uint64_t progress_ms; /* That of the log, at this appliance's last line. */
+    bool is_idle;
+    struct number_map messages;
+    struct message_list lists[MESSAGE_STATE_COUNT];
+    struct mail_connections connections;
+};
 
 struct mail_memory {
     mail_record_fn on_record;
@@ -34,14 +53,11 @@ struct mail_memory {
     struct mail_appliances appliances;
     struct mail_appliance *appliance; /* Of the line being read. */
     uint64_t now_ms;                  /* Likewise, by the appliance's clock. */
-    uint64_t clock_ms;                /* Likewise, by that of the log's first appliance. */
+    uint64_t progress_ms;             /* The time that has passed for the log as a whole. */
     uint64_t line_start;
     uint64_t saved; /* The last checkpoint: nothing holds it back further. */
 
-    struct number_map messages;
-    struct message_list open;
-    struct message_list settled;
-    struct message_list resting;
+    struct appliance_memory owners[MAIL_APPLIANCES_MAX]; /* By mail_appliance.number. */
 
     struct mail_draft draft;
     struct mail_logs_counts counts;
@@ -49,8 +65,25 @@ struct mail_memory {
 
 void mail_memory_release(struct mail_memory *memory);
 
-/* What a MID, or another id, of the current appliance is known by among those of all. */
-uint64_t mail_memory_key(const struct mail_memory *memory, uint64_t id);
+/* Of the appliance whose line is being read. */
+static inline struct appliance_memory *mail_memory_own(struct mail_memory *memory)
+{
+    return &memory->owners[memory->appliance->number];
+}
+
+/* The current appliance's message with this id; NULL if it has none. */
+static inline struct message *mail_memory_find(struct mail_memory *memory, uint64_t id)
+{
+    return number_map_find(&mail_memory_own(memory)->messages, id);
+}
+
+static inline bool message_is_open(const struct message *message)
+{
+    return message->list == &message->owner->lists[MESSAGE_OPEN];
+}
+
+/* Open a known message again, without taking the current line for one of its own. */
+void mail_memory_reopen(struct mail_memory *memory, struct message *message);
 
 /* The message of an id, opened if it is not, as the last one heard of. */
 MUST_USE struct status mail_memory_touch(struct mail_memory *memory, uint64_t id,
@@ -59,6 +92,11 @@ MUST_USE struct status mail_memory_touch(struct mail_memory *memory, uint64_t id
 /* Keep what a line says of an open message. */
 MUST_USE struct status mail_memory_learn(struct mail_memory *memory, struct message *message,
                                          const struct mail_event *event);
+
+/* Give a rewritten message the recipients of its original. */
+MUST_USE struct status mail_memory_inherit_recipients(struct mail_memory *memory,
+                                                      struct message *message,
+                                                      const struct message *original);
 
 /* Keep what is known of the message that this one was made of. */
 MUST_USE struct status mail_memory_inherit(struct message *message, const struct mail_facts *facts);
@@ -74,17 +112,23 @@ MUST_USE struct status mail_memory_close(struct mail_memory *memory, struct mess
 /* Frees the message; what is new of it is given out first. */
 MUST_USE struct status mail_memory_forget(struct mail_memory *memory, struct message *message);
 
-/* When the line of now was written, as times are compared with the log's clock. */
-uint64_t mail_memory_heard_ms(const struct mail_memory *memory);
+/* Frees the message, without a record of what is new of it. */
+void mail_memory_discard(struct message *message);
 
-/* The log has moved on to a line of `now_ms`. */
+/* Make room for one more connection. */
+void mail_memory_limit_connections(struct mail_memory *memory);
+
+/* How many open messages have news. */
+size_t mail_memory_open_count(const struct mail_memory *memory);
+
+/* The current appliance has moved on to a line of `now_ms`. */
 MUST_USE struct status mail_memory_pass_time(struct mail_memory *memory, uint64_t now_ms);
 
 /* Give out all that is new. */
 MUST_USE struct status mail_memory_finish(struct mail_memory *memory);
 
-/* The lowest position that a message needs which is open, or has a record whose revision might come
- * again. UINT64_MAX: none. */
+/* The lowest position that is needed by a connection in use, or by a message that is open or has a
+ * record whose revision might come again. UINT64_MAX: none. */
 uint64_t mail_memory_position(const struct mail_memory *memory);
 
 #endif

@@ -19,18 +19,22 @@ struct message {
     struct message *before; /* In its list. */
     struct message *after;
     struct message_list *list;
-    uint64_t key;      /* In the map: appliance, and MID or ICID. */
+    struct appliance_memory *owner;
+    uint64_t key;      /* In its owner's map: the MID, or the ICID plus MAIL_CONNECTION_KEY. */
     uint64_t mid;      /* 0: a connection that was refused. */
     uint64_t icid;     /* Of such a connection. */
     size_t appliance;  /* Index. */
     uint64_t position; /* From where on it must be read to be seen whole. */
     uint64_t start_ms;
     uint64_t last_ms;
-    uint64_t heard_ms;     /* The same by the log's clock. */
+    uint64_t heard_ms;     /* The same by mail_clock.line_ms. */
     uint64_t revision_min; /* Above that of its last record. */
     uint64_t started_ms;   /* Of its "Start" line; 0: not seen. */
     bool has_news;         /* That no record has told yet. */
     bool is_bound;         /* The facts of its connection are among its own. */
+    bool is_waiting;       /* It has named a connection that had not begun. */
+    bool is_received;      /* The gateway has all of it. */
+    bool is_marked;        /* With MAIL_IMPLAUSIBLE_DATE. */
     bool is_finished;
     bool is_held; /* By a quarantine: it will go on, perhaps in weeks. */
     struct mail_facts facts;

@@ -83,3 +83,22 @@ bool mail_origin_refuse(struct mail_draft *draft, const struct mail_fact *fact)
     }
     return true;
 }
+
+bool mail_origin_login(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    mail_fact_fill(&draft->record.request.user, fact, fact->text);
+    return true;
+}
+
+/* The first failure is the cause of those that follow. */
+bool mail_origin_fail(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    mail_fact_fill(&draft->record.request.user, fact, fact->more);
+    if (draft->record.overall.disposition.size == 0) {
+        draft->record.overall =
+            (struct message_outcome){.disposition = mail_outcome_word(MESSAGE_REJECTED),
+                                     .response = fact->text,
+                                     .at_ms = fact->at_ms};
+    }
+    return true;
+}

@@ -18,4 +18,10 @@ bool mail_origin_relay(struct mail_draft *draft, const struct mail_fact *fact);
 /* A sender that a connection was refused for, or with. */
 bool mail_origin_refuse(struct mail_draft *draft, const struct mail_fact *fact);
 
+/* The account that logged in by SMTP AUTH. */
+bool mail_origin_login(struct mail_draft *draft, const struct mail_fact *fact);
+
+/* A connection ended without a message: TLS or a login failed, or the gateway refused to receive. */
+bool mail_origin_fail(struct mail_draft *draft, const struct mail_fact *fact);
+
 #endif

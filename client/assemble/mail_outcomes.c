@@ -48,7 +48,7 @@ void mail_outcome_set(struct mail_draft *draft, uint64_t rid, const struct messa
 {
     struct message_outcome *known = get_outcome(draft, rid);
     struct slice recipient = next->recipient.size > 0 ? next->recipient : known->recipient;
-    if (message_outcome_is_followed(known, next)) {
+    if (message_outcome_is_followed(known, next) && !message_outcome_is_schedule(next, known)) {
         *known = *next;
     }
     known->rid = rid;
@@ -82,7 +82,11 @@ void mail_outcome_answer(struct mail_draft *draft, const struct mail_fact *fact)
     struct slice rids = fact->more;
     uint64_t rid = 0;
     for (scan_blanks(&rids); scan_number(&rids, RECORD_NUMBER_MAX, &rid); scan_blanks(&rids)) {
-        get_outcome(draft, rid)->response = fact->text;
+        struct message_outcome *outcome = get_outcome(draft, rid);
+        /* Which quarantine has it says more than that quarantine's answer. */
+        if (!is(outcome, MESSAGE_QUARANTINED) || outcome->response.size == 0) {
+            outcome->response = fact->text;
+        }
         if (draft->record.outcomes.count > MESSAGE_OUTCOMES_MAX) { /* Its delivery is not listed. */
             draft->record.outcomes.count--;
             draft->record.cut = true;
@@ -168,6 +172,9 @@ static void add_quarantine_event(struct mail_draft *draft, const struct mail_fac
 bool mail_outcome_quarantine(struct mail_draft *draft, const struct mail_fact *fact)
 {
     add_quarantine_event(draft, fact);
+    draft->is_in_transfer =
+        fact->kind == MAIL_QUARANTINED &&
+        (draft->is_in_transfer || scan_begins(fact->text, MAIL_QUARANTINE_TRANSFER));
     if (fact->kind == MAIL_QUARANTINED) {
         draft->quarantines += fact->flag ? 1 : 0;
         mail_outcome_settle(draft, fact, MESSAGE_QUARANTINED);

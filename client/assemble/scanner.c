@@ -25,7 +25,8 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
     if (!event.by_scanner) {
         return line_log_other(log, line);
     }
-    if (event.kind != MAIL_FILE || (event.more.size == 0 && event.third.size == 0)) {
+    if ((event.kind != MAIL_FILE && event.kind != MAIL_FILE_VERDICT) ||
+        (event.more.size == 0 && event.third.size == 0)) {
         return OK;
     }
     struct status status = line_log_from(log, frame.host);
@@ -35,9 +36,18 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
     if (!line_log_time(log, &frame.time, &at_ms)) {
         return line_log_other(log, line);
     }
+    if (event.kind == MAIL_FILE_VERDICT) {
+        if (!mail_draft_file_verdict(&scanner->draft, &event, at_ms)) {
+            return fail(STATUS_NO_MEMORY, "work out the record of a verdict");
+        }
+        return record->icid == 0 ? line_log_other(log, line) : line_log_give(log, record);
+    }
+    const struct mail_event mark = {
+        .kind = MAIL_VERDICT, .text = slice_of(MAIL_IMPLAUSIBLE_DATE), .by_scanner = true};
     buffer_clear(&scanner->facts.bytes);
     scanner->facts.cut = false;
     if (!mail_facts_add(&scanner->facts, &event, at_ms) ||
+        (log->has_implausible_date && !mail_facts_add(&scanner->facts, &mark, at_ms)) ||
         !mail_draft_build(&scanner->draft, &scanner->facts)) {
         return fail(STATUS_NO_MEMORY, "work out the record of a scan");
     }

@@ -85,6 +85,12 @@ struct status feed_losses_check(const struct feed_losses *losses,
                     "lines skipped for lack of a serial number: %llu; read the log with --serial",
                     (unsigned long long)counts->lines_no_serial);
     }
+    if (counts->lines_no_time > 0) {
+        return fail(STATUS_INVALID,
+                    "CEF lines skipped for lack of a time: %llu; add the start and end time to the "
+                    "log's fields",
+                    (unsigned long long)counts->lines_no_time);
+    }
     if (losses->no_logs > 0) {
         return fail(STATUS_INVALID, "%.100s: files that are not logs: %llu", name,
                     (unsigned long long)losses->no_logs);

@@ -41,10 +41,12 @@ static size_t rows_of(const struct feed_summary *summary, struct row rows[ROWS_M
         {"lines_repaired", "  with invalid bytes", log->lines_repaired, true},
         {"lines_recoded", "  in a code page (--encoding)", log->lines_recoded, true},
         {"lines_no_serial", "  without a serial number", log->lines_no_serial, true},
+        {"lines_implausible", "  with an implausible date", log->lines_implausible, true},
         {"records", "Records", log->records, false},
         {"complete", "  complete", log->complete, false},
         {"incomplete", "  incomplete", log->records - log->complete, false},
         {"refused", "  of rejected connections", log->refused, true},
+        {"no_connection", "Messages without their connection", log->no_connection, true},
         {"accepted", "Stored by the cluster", link->accepted, false},
         {"duplicates", "  duplicates", link->duplicates, false},
         {"rejected", "  refused as invalid", link->rejected, true},
@@ -74,6 +76,10 @@ void feed_summary_table(const struct feed_summary *summary, FILE *out)
     }
     if (summary->zone != NULL) {
         (void)fprintf(out, "The log has no time zone: assumed %s (--timezone).\n", summary->zone);
+    }
+    if (summary->log->steps_back > summary->log->steps_forward && summary->log->steps_back > 1) {
+        (void)fprintf(out, "Time runs backwards in this log, so facts may be missing. Reverse it: "
+                           "tac FILE | muster-feed -\n");
     }
     if (summary->log->lines_no_serial > 0 && summary->log->records == 0) {
         (void)fprintf(out, "The log has no serial number: use --serial.\n");

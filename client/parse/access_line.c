@@ -5,6 +5,7 @@
  */
 #include "access_line.h"
 
+#include <arpa/inet.h>
 #include <ctype.h>
 
 #include "mail_logs_line.h"
@@ -19,6 +20,12 @@
 
 /* Where the malware scanners name what they found, among the fields in brackets. */
 enum { FIELD_WEBROOT = 3, FIELD_MCAFEE = 12, FIELD_SOPHOS = 16 };
+
+enum { FIELD_THREAT_TYPE = 22 };
+
+/* The threat in an upload stands at a fixed distance behind the bandwidth. That is the first fraction from
+ * this field on, wherever a release has it. */
+enum { FIELD_BANDWIDTH_MIN = 26, UPLOAD_THREAT_DISTANCE = 4 };
 
 /* AMP's fields come after this one. Those of other scanners, before it, have a similar shape. */
 enum { FIELD_BEFORE_AMP = 29 };
@@ -95,6 +102,13 @@ bool access_take_result(struct slice word, struct access_line *out)
     return scan_until(&word, "/", &out->result) && out->result.size > 0 &&
            (word.size == 3 || scan_is(word, "0")) && scan_number(&word, 999, &out->status) &&
            word.size == 0;
+}
+
+bool access_take_server(struct slice word, struct access_line *out)
+{
+    bool is_direct = scan_literal(&word, "DIRECT/");
+    out->server = is_direct ? said(word) : out->server;
+    return is_direct;
 }
 
 bool access_take_tag(struct slice word, struct access_line *out)
@@ -184,9 +198,25 @@ static bool scan_file(struct slice *rest, struct slice threat, struct access_lin
     return false;
 }
 
-static bool names_malware(size_t field)
+static bool is_fraction(struct slice text)
 {
-    return field == FIELD_WEBROOT || field == FIELD_MCAFEE || field == FIELD_SOPHOS;
+    uint64_t whole = 0;
+    return scan_number(&text, SIZE_MAX_SAID, &whole) && scan_literal(&text, ".") && is_number(text);
+}
+
+/* Take field `i` if its place says what it is. `*upload_field` is 0 until that place is known. */
+static void take_by_place(struct slice field, size_t i, size_t *upload_field,
+                          struct access_line *out)
+{
+    if (i < 2) {
+        *(i == 0 ? &out->category : &out->reputation) = said(scan_trim(field));
+    } else if (i == FIELD_THREAT_TYPE) {
+        out->threat_type = said(field);
+    } else if (i == FIELD_WEBROOT || i == FIELD_MCAFEE || i == FIELD_SOPHOS || i == *upload_field) {
+        out->malware = out->malware.size == 0 && !is_number(field) ? said(field) : out->malware;
+    } else if (i >= FIELD_BANDWIDTH_MIN && *upload_field == 0 && is_fraction(field)) {
+        *upload_field = i + UPLOAD_THREAT_DISTANCE;
+    }
 }
 
 /* Whether field `i` follows AMP's verdict, threat, score and upload flag. */
@@ -212,6 +242,7 @@ bool access_scan_verdicts(struct slice *rest, struct access_line *out)
     bool goes_on = true;
     bool has_amp = false;
     bool has_file = false;
+    size_t upload_field = 0;
     for (size_t i = 0; goes_on; i++) {
         struct slice *field = &fields[i % RING_SIZE];
         if (!has_amp && scan_begins(at, "\"") && follows_amp(fields, i)) {
@@ -219,15 +250,12 @@ bool access_scan_verdicts(struct slice *rest, struct access_line *out)
             has_file = scan_file(&at, fields[(i - 3) % RING_SIZE], out);
         }
         goes_on = next_field(&at, field);
-        if (i < 2) {
-            *(i == 0 ? &out->category : &out->reputation) = said(scan_trim(*field));
-        } else if (i >= 4 && !has_file && is_digest(*field) &&
-                   !is_number(fields[(i - 4) % RING_SIZE])) {
+        if (i >= 4 && !has_file && is_digest(*field) && !is_number(fields[(i - 4) % RING_SIZE])) {
             out->sha256 = *field;
             out->file = said(fields[(i - 1) % RING_SIZE]);
             out->threat = said(fields[(i - 4) % RING_SIZE]);
-        } else if (names_malware(i) && out->malware.size == 0 && !is_number(*field)) {
-            out->malware = said(*field);
+        } else {
+            take_by_place(*field, i, &upload_field, out);
         }
     }
     *rest = at;
@@ -244,17 +272,15 @@ static bool take_foreign(struct slice *rest, struct slice *out)
     return is_quoted ? take(rest, out) : scan_word(rest, out);
 }
 
-/* What stands behind the URL: the user, any number of fields, the decision, and after it the brackets. */
-static void take_rest(struct slice rest, struct access_line *out)
+/* Any number of fields, the decision, and after it the brackets. */
+static void take_decision(struct slice rest, struct access_line *out)
 {
     struct slice word;
     bool has_tag = false;
-    (void)access_scan_field(&rest, &out->user);
-    struct slice next = rest;
-    if (scan_word(&next, &word) && next.size > 0 && !scan_contains(word, "/")) {
-        out->user = (struct slice){0}; /* "DIRECT/host" follows a user: this was another field. */
-    }
     while (!(has_tag && access_scan_verdicts(&rest, out)) && take_foreign(&rest, &word)) {
+        if (!has_tag && out->server.size == 0 && access_take_server(word, out)) {
+            continue;
+        }
         /* The one next to the brackets wins: a site may give a content type that looks like one. */
         if (!has_tag || scan_begins(rest, "<") || scan_begins(rest, "&lt;")) {
             has_tag = access_take_tag(word, out) || has_tag;
@@ -262,22 +288,115 @@ static void take_rest(struct slice rest, struct access_line *out)
     }
 }
 
-bool access_line_parse(struct slice line, struct access_line *out)
+static void take_user(struct slice *rest, struct access_line *out)
 {
-    struct slice rest = line;
     struct slice word;
-    *out = (struct access_line){0};
+    (void)access_scan_field(rest, &out->user);
+    struct slice next = *rest;
+    if (scan_word(&next, &word) && next.size > 0 && !scan_contains(word, "/")) {
+        out->user = (struct slice){0}; /* "DIRECT/host" follows a user: this was another field. */
+    }
+}
+
+static bool is_address(struct slice word)
+{
+    char text[INET6_ADDRSTRLEN];
+    struct in6_addr address;
+    return !is_number(word) && slice_to_text(word, text, sizeof(text)) &&
+           inet_pton(scan_contains(word, ":") ? AF_INET6 : AF_INET, text, &address) == 1;
+}
+
+/* The client is the first address. "192.0.2.1:51733" has its port attached. */
+static void take_client(struct slice word, struct access_line *out)
+{
+    struct slice port = word;
+    struct slice host;
+    if (scan_until(&port, ":", &host) && is_number(port)) {
+        word = host;
+    }
+    if (out->client.size == 0 && is_address(word)) {
+        out->client = word;
+    }
+}
+
+static bool parse_squid(struct slice rest, struct access_line *out)
+{
+    struct slice word;
     if (!scan_front(&rest, out)) {
         return false;
     }
     /* The result is never missing, and nothing in front of it looks like one. */
-    while (scan_word(&rest, &word) && !access_take_result(word, out)) {
-        out->client = word;
+    while (take_foreign(&rest, &word) && !access_take_result(word, out)) {
+        take_client(word, out);
     }
     if (!scan_word(&rest, &word) || !scan_number(&word, SIZE_MAX_SAID, &out->size) ||
         word.size > 0 || !scan_word(&rest, &out->method) || !take(&rest, &out->url)) {
         return false;
     }
-    take_rest(rest, out);
+    take_user(&rest, out);
+    take_decision(rest, out);
     return true;
+}
+
+/* The client and two fields, of which one may be the user, are the last words before the time. */
+static bool take_apache_front(struct slice front, struct access_line *out)
+{
+    struct slice words[3] = {{0}};
+    struct slice word;
+    while (take_foreign(&front, &word) && !scan_is(word, "MID")) {
+        words[0] = words[1];
+        words[1] = words[2];
+        words[2] = word;
+    }
+    take_client(words[0], out);
+    out->user = said(words[1]).size > 0 ? words[1] : said(words[2]);
+    return front.size == 0 && out->client.size > 0;
+}
+
+/* 192.0.2.1 "user" - [03/Jun/2025:12:00:00 +0200] "GET http://a/" 200 812 TCP_MISS:DIRECT 31 TAG <...> */
+static bool parse_apache(struct slice line, struct access_line *out)
+{
+    struct slice rest = line;
+    struct slice front;
+    struct slice part;
+    struct mail_time time;
+    if (!scan_until(&rest, "] \"", &front)) {
+        return false;
+    }
+    const char *open = memrchr(front.data, '[', front.size);
+    if (open == NULL) {
+        return false;
+    }
+    size_t before = (size_t)(open - (const char *)front.data);
+    part = (struct slice){open + 1, front.size - before - 1};
+    front.size = before;
+    if (!mail_time_scan(&part, &time) || time.kind != MAIL_TIME_UTC ||
+        !take_apache_front(front, out) || !scan_word(&rest, &out->method) ||
+        !scan_until(&rest, "\" ", &part) || !scan_word(&part, &out->url) ||
+        !scan_number(&rest, 999, &out->status) || !scan_literal(&rest, " ") ||
+        !scan_word(&rest, &part)) {
+        return false;
+    }
+    (void)scan_number(&part, SIZE_MAX_SAID, &out->size);
+    /* The log of a web server has no such result. */
+    if (!scan_word(&rest, &part) || scan_begins(part, "\"") ||
+        !scan_until(&part, ":", &out->result)) {
+        return false;
+    }
+    out->at_ms = time.ms;
+    out->text =
+        (struct slice){out->client.data, line.size - (size_t)((const char *)out->client.data -
+                                                              (const char *)line.data)};
+    take_decision(rest, out);
+    return true;
+}
+
+bool access_line_parse(struct slice line, struct access_line *out)
+{
+    *out = (struct access_line){0};
+    if (parse_squid(line, out)) {
+        return true;
+    }
+    *out = (struct access_line){0};
+    return parse_apache(line, out);
 }

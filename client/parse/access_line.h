@@ -29,6 +29,7 @@ struct access_line {
     struct slice method;
     struct slice url;
     struct slice user;
+    struct slice server;   /* The site's host, if the proxy went there directly. */
     struct slice decision; /* "DEFAULT_CASE_11". */
     struct slice policy;
     struct slice identity;
@@ -36,13 +37,15 @@ struct access_line {
     /* Of the part in angle brackets. */
     struct slice category;
     struct slice reputation;
-    struct slice threat;  /* Named by AMP, with its file. */
-    struct slice malware; /* Named by Webroot, McAfee or Sophos. */
+    struct slice threat;        /* Named by AMP, with its file. */
+    struct slice malware;       /* Named by Webroot, McAfee, Sophos or the scanner of uploads. */
+    struct slice named_malware; /* The same from a W3C column, whose meaning is certain. */
+    struct slice threat_type;   /* Of a site with a bad reputation, or else its category's name. */
     struct slice file;
     struct slice sha256;
 };
 
-/* False if it is no line about a request. */
+/* A line in the style Squid or Apache. False if it is no line about a request. */
 bool access_line_parse(struct slice line, struct access_line *out);
 
 /* ---- Fields that both forms have. Each is false if the text is no such field. ---- */
@@ -55,6 +58,7 @@ bool access_scan_verdicts(struct slice *rest, struct access_line *out);
 
 bool access_take_epoch(struct slice word, struct access_line *out);  /* "1278096903.150" */
 bool access_take_result(struct slice word, struct access_line *out); /* "TCP_MISS/200" */
+bool access_take_server(struct slice word, struct access_line *out); /* "DIRECT/my.example.com" */
 bool access_take_tag(struct slice word,
                      struct access_line *out); /* "DEFAULT_CASE_11-Policy-Identity-..." */
 

@@ -33,6 +33,10 @@ enum column {
     COLUMN_THREAT = 'x',
     COLUMN_FILE = 'f',
     COLUMN_SHA256 = 'h',
+    COLUMN_MALWARE = 'w',
+    COLUMN_THREAT_TYPE = 'k',
+    COLUMN_HIERARCHY = 'y',
+    COLUMN_SERVER = 'o',
 };
 
 static const struct {
@@ -59,6 +63,14 @@ static const struct {
     {"x-amp-malware-name", COLUMN_THREAT},
     {"x-amp-filename", COLUMN_FILE},
     {"x-amp-sha", COLUMN_SHA256},
+    {"x-webroot-threat-name", COLUMN_MALWARE},
+    {"x-mcafee-virus-name", COLUMN_MALWARE},
+    {"x-sophos-virus-name", COLUMN_MALWARE},
+    {"x-req-dvs-threat-name", COLUMN_MALWARE},
+    {"x-resp-dvs-threat-name", COLUMN_MALWARE},
+    {"x-wbrs-threat-type", COLUMN_THREAT_TYPE},
+    {"x-hierarchy-origin", COLUMN_HIERARCHY},
+    {"s-hostname", COLUMN_SERVER},
 };
 
 struct row {
@@ -122,6 +134,10 @@ static bool take_value(struct row *row, enum column column, struct slice value)
     case COLUMN_THREAT: line->threat = value; break;
     case COLUMN_FILE: line->file = value; break;
     case COLUMN_SHA256: line->sha256 = value; break;
+    case COLUMN_MALWARE: line->named_malware = value; break;
+    case COLUMN_THREAT_TYPE: line->threat_type = value; break;
+    case COLUMN_HIERARCHY: (void)access_take_server(value, line); break;
+    case COLUMN_SERVER: line->server = value; break;
     case COLUMN_URI: line->url = line->url.size > 0 ? line->url : value; break;
     case COLUMN_TAG:
         line->decision = value; /* It may stand without its policies. */

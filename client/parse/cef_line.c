@@ -34,6 +34,7 @@ static const char *const keys[] = {
     "deviceOutboundInterface",
     "duser",
     "dvc",
+    "dvchost",
     "end",
     "endTime",
     "msg",
@@ -157,7 +158,8 @@ static size_t skip_enclosed(struct slice text, struct slice key, size_t from)
     size_t at = from;
     if (scan_begins(value, "{") &&
         (scan_is(key, "ESAAttachmentDetails") || scan_is(key, "ESAURLDetails") ||
-         scan_is(key, "ESALogHeaders") || scan_is(key, "ESASPFVerdict"))) {
+         scan_is(key, "ESALogHeaders") || scan_is(key, "ESASPFVerdict") ||
+         scan_is(key, "ESAMARAction"))) {
         do {
             at = skip_value(text, at + 1);
         } while (at < text.size && bytes[at] == ',');
@@ -220,41 +222,80 @@ struct slice cef_labelled(const struct cef_line *line, const char *label)
 
 /* --------------------------------------------------------------------------------------- tables */
 
+static size_t skip_separators(struct slice text, const char *separators)
+{
+    const char *bytes = text.data;
+    size_t at = 0;
+    while (at < text.size && bytes[at] != '\0' && strchr(separators, bytes[at]) != NULL) {
+        at++;
+    }
+    return at;
+}
+
+static bool is_quote(char c)
+{
+    return c == '\'' || c == '"';
+}
+
+/* What is within the quotes that open at `at`. `*end` is past them. */
+static struct slice quoted_at(struct slice text, size_t at, size_t *end)
+{
+    const char *bytes = text.data;
+    *end = skip_quoted(text, at);
+    size_t last = *end > at + 1 && bytes[*end - 1] == bytes[at] ? *end - 1 : *end;
+    return (struct slice){.data = bytes + at + 1, .size = last - at - 1};
+}
+
 bool cef_entry_next(struct slice *rest, struct cef_entry *out)
 {
     const char *bytes = rest->data;
-    size_t at = 0;
-    while (at < rest->size &&
-           (bytes[at] == '{' || bytes[at] == ',' || bytes[at] == ' ' || bytes[at] == 'u')) {
-        at++;
-    }
-    if (at >= rest->size || (bytes[at] != '\'' && bytes[at] != '"')) {
+    size_t at = skip_separators(*rest, ":{, u");
+    size_t end = 0;
+    if (at >= rest->size || !is_quote(bytes[at])) {
         return false;
     }
-    size_t end = skip_quoted(*rest, at);
-    size_t last = end > at + 1 && bytes[end - 1] == bytes[at] ? end - 1 : end;
+    out->name = quoted_at(*rest, at, &end);
     size_t next = skip_value(*rest, end);
-    out->name = (struct slice){.data = bytes + at + 1, .size = last - at - 1};
     out->value = (struct slice){.data = bytes + end, .size = next - end};
     *rest = (struct slice){.data = bytes + next, .size = rest->size - next};
     return true;
 }
 
-struct slice cef_entry_text(struct slice value, const char *key)
+struct slice cef_entry_find(struct slice table, const char *name)
 {
-    struct slice before;
-    if (!scan_until(&value, key, &before) || !scan_until(&value, ": ", &before)) {
-        return (struct slice){0};
+    struct cef_entry entry;
+    while (cef_entry_next(&table, &entry)) {
+        if (scan_is_caseless(entry.name, name)) {
+            return entry.value;
+        }
     }
-    const char *bytes = value.data;
-    size_t at = 0;
-    while (at < value.size && (bytes[at] == '[' || bytes[at] == 'u' || bytes[at] == ' ')) {
-        at++;
+    return (struct slice){0};
+}
+
+bool cef_item_next(struct slice *rest, struct slice *out)
+{
+    const char *bytes = rest->data;
+    size_t at = skip_separators(*rest, ":[], u");
+    size_t end = at;
+    if (at >= rest->size) {
+        return false;
     }
-    if (at >= value.size || (bytes[at] != '\'' && bytes[at] != '"')) {
-        return (struct slice){0};
+    if (is_quote(bytes[at])) {
+        *out = quoted_at(*rest, at, &end);
+    } else {
+        while (end < rest->size && bytes[end] != ',' && bytes[end] != ']') {
+            end++;
+        }
+        *out = (struct slice){.data = bytes + at, .size = end - at};
     }
-    size_t end = skip_quoted(value, at);
-    size_t last = end > at + 1 && bytes[end - 1] == bytes[at] ? end - 1 : end;
-    return (struct slice){.data = bytes + at + 1, .size = last - at - 1};
+    *rest = (struct slice){.data = bytes + end, .size = rest->size - end};
+    return true;
+}
+
+struct slice cef_entry_text(struct slice table, const char *name)
+{
+    struct slice value = cef_entry_find(table, name);
+    struct slice text = {0};
+    (void)cef_item_next(&value, &text);
+    return text;
 }

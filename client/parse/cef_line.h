@@ -45,7 +45,13 @@ struct cef_entry {
 /* Take the first entry off; false if there is none. An entry that was cut has what is left. */
 bool cef_entry_next(struct slice *rest, struct cef_entry *out);
 
-/* The first text behind "'key': " in an entry's value, out of its quotes and brackets. */
-struct slice cef_entry_text(struct slice value, const char *key);
+/* The value of the entry with this name, in any letter case; empty if the table has none. */
+struct slice cef_entry_find(struct slice table, const char *name);
+
+/* Take the next text or number off an entry's value, which may be a list or a single one. */
+bool cef_item_next(struct slice *rest, struct slice *out);
+
+/* The first item of the entry with this name; empty if there is none. */
+struct slice cef_entry_text(struct slice table, const char *name);
 
 #endif

@@ -272,3 +272,56 @@ bool text_decode_words(struct text_decoder *decoder, struct slice text, struct s
     *out = buffer_slice(&decoder->text);
     return done;
 }
+
+/* Take one byte off quoted-printable text. An encoder escapes only blanks, control characters, equals
+ * signs and what is not ASCII, and writes hex digits in upper case. */
+static bool take_printable(struct slice *rest, uint8_t *out)
+{
+    const char *bytes = rest->data;
+    *out = (uint8_t)bytes[0];
+    if (*out != '=') {
+        *rest = skip(*rest, 1);
+        return *out > ' ' && *out < 0x7F;
+    }
+    if (rest->size < 3 || bytes[1] > 'F' || bytes[2] > 'F' ||
+        !hex_decode((struct slice){bytes + 1, 2}, out, 1)) {
+        return false;
+    }
+    *rest = skip(*rest, 3);
+    return *out <= ' ' || *out == '=' || *out >= 0x7F;
+}
+
+/* The line end of a soft line break has become one or two blanks. */
+static bool skip_soft_break(struct slice *rest)
+{
+    size_t blanks = *(const char *)rest->data == '=' ? count_blanks(skip(*rest, 1)) : 0;
+    *rest = skip(*rest, blanks > 0 ? blanks + 1 : 0);
+    return blanks > 0;
+}
+
+bool text_decode_printable(struct text_decoder *decoder, struct slice text, struct slice *out)
+{
+    uint8_t bytes[TEXT_SIZE_MAX];
+    size_t size = 0;
+    bool has_escape = false;
+    *out = text;
+    if (text.size == 0 || text.size > TEXT_SIZE_MAX || memchr(text.data, '=', text.size) == NULL) {
+        return true;
+    }
+    for (struct slice rest = text; rest.size > 0;) {
+        if (skip_soft_break(&rest)) {
+            continue;
+        }
+        has_escape = has_escape || *(const char *)rest.data == '=';
+        if (!take_printable(&rest, &bytes[size++])) {
+            return true;
+        }
+    }
+    if (!has_escape || !slice_is_text((struct slice){bytes, size})) {
+        return true;
+    }
+    buffer_clear(&decoder->text);
+    bool done = text_append_clean(&decoder->text, (struct slice){bytes, size});
+    *out = buffer_slice(&decoder->text);
+    return done;
+}

@@ -30,4 +30,8 @@ void text_decoder_release(struct text_decoder *decoder);
  * it has none that we can read. False when memory runs out. */
 bool text_decode_words(struct text_decoder *decoder, struct slice text, struct slice *out);
 
+/* The same for a text that the appliance has written in quoted-printable, "Price=20list.pdf". A text
+ * stays as it is unless an encoder could have written all of it. */
+bool text_decode_printable(struct text_decoder *decoder, struct slice text, struct slice *out);
+
 #endif

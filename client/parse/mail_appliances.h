@@ -47,7 +47,10 @@ struct mail_appliance {
     struct mail_logs_context context;
     size_t number;   /* The same for all that have one serial. */
     uint64_t now_ms; /* Of its last line that had a time. */
-    int64_t skew_ms; /* Its clock minus that of the first one, if they differ by much. */
+    /* What that line said, if its date was implausible; else 0. */
+    uint64_t wrong_ms;
+    /* Up to here, times are known not to lie in the future. */
+    uint64_t plausible_ms;
     bool has_time;
     bool is_current; /* New lines of the host are its. */
     bool is_given;   /* Its serial is from the options, whatever the log says. */

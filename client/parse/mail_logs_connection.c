@@ -89,18 +89,71 @@ static bool parse_delayed_reject(struct slice rest, struct mail_event *out)
     return true;
 }
 
-/* "<a@example.com> sender rejected, envelope sender domain does not exist", behind "Address: " */
+/* "<a@example.com> sender rejected, envelope sender domain does not exist", behind "Address: ", and
+ * "<a@example.com> rejected. ...", behind "Sender ". */
 static bool parse_sender_check(struct slice rest, struct mail_event *out)
 {
-    struct slice before;
-    if (!scan_until(&rest, "> ", &before) || !scan_begins(rest, "sender rejected")) {
+    struct slice after = rest;
+    struct slice address;
+    if (!scan_until(&after, "> ", &address) && !scan_until(&after, " ", &address)) {
         return false;
     }
+    address.size = rest.size - after.size;
     out->kind = MAIL_ICID_SENDER;
-    out->text = before;
-    scan_literal(&out->text, "<");
-    out->more = rest;
+    out->text = mail_scan_address(&address);
+    out->more = after;
+    return scan_begins(after, "sender rejected") || scan_begins(after, "rejected");
+}
+
+static bool parse_invalid_sender(struct slice rest, struct mail_event *out)
+{
+    (void)scan_literal(&rest, ":");
+    out->kind = MAIL_ICID_SENDER;
+    out->text = mail_scan_address(&rest);
+    out->more = slice_of("Invalid sender address");
     return true;
+}
+
+static bool parse_close(struct slice rest, struct mail_event *out)
+{
+    (void)rest;
+    out->kind = MAIL_ICID_CLOSE;
+    return true;
+}
+
+/* Before AsyncOS 3.8 the score was all. */
+static bool parse_only_score(struct slice rest, struct mail_event *out)
+{
+    out->kind = MAIL_ICID_GROUP;
+    out->third = parse_score(rest);
+    return true;
+}
+
+static bool parse_with_mid(struct slice rest, struct mail_event *out)
+{
+    out->has_mid = mail_scan_id(&rest, "", &out->mid);
+    return out->has_mid && mail_message_parse(rest, out);
+}
+
+/* What follows "ICID n ". */
+static const struct mail_shape shapes[] = {
+    MAIL_SHAPE("close", parse_close),
+    MAIL_SHAPE("Close", parse_close),
+    MAIL_SHAPE("lost", parse_close),
+    MAIL_SHAPE("TLS success protocol ", parse_icid_tls),
+    MAIL_SHAPE("Delayed HAT REJECT ", parse_delayed_reject),
+    MAIL_SHAPE("Address: ", parse_sender_check),
+    MAIL_SHAPE("Sender ", parse_sender_check),
+    MAIL_SHAPE("Invalid sender address", parse_invalid_sender),
+    MAIL_SHAPE("SBRS ", parse_only_score),
+    MAIL_SHAPE("MID ", parse_with_mid),
+};
+
+static bool is_tls_failure(struct slice text)
+{
+    static const char *const words[] = {"fail", "error", "required", NULL};
+    return (scan_begins(text, "TLS ") || scan_begins(text, "STARTTLS ")) &&
+           scan_mentions_any(text, words);
 }
 
 bool mail_icid_parse(struct slice rest, struct mail_event *out)
@@ -111,23 +164,49 @@ bool mail_icid_parse(struct slice rest, struct mail_event *out)
     if (parse_group(rest, out)) {
         return true;
     }
-    out->text = (struct slice){0};
-    struct slice at = rest;
-    if (scan_literal(&at, "TLS success protocol ")) {
-        return parse_icid_tls(at, out);
+    const struct mail_event note = {.kind = MAIL_CONNECTION_NOTE, .icid = out->icid};
+    const struct mail_shape *shape =
+        mail_shape_find(shapes, sizeof(shapes) / sizeof(shapes[0]), rest);
+    bool is_known = false;
+    *out = note;
+    if (shape != NULL) {
+        is_known = shape->parse(
+            (struct slice){(const char *)rest.data + shape->size, rest.size - shape->size}, out);
+    } else if (scan_begins(rest, "Receiving ") || scan_begins(rest, "Invalid recipient ")) {
+        is_known = mail_message_parse(rest, out);
+    } else if (is_tls_failure(rest)) {
+        out->kind = MAIL_ICID_FAILED;
+        out->text = rest;
+        out->flag = true;
+        is_known = true;
     }
-    if (scan_literal(&at, "Delayed HAT REJECT ") && parse_delayed_reject(at, out)) {
+    *out = is_known ? *out : note;
+    return true;
+}
+
+/* "(ICID 47) succeeded for user: ann using AUTH mechanism: LOGIN with profile: p" */
+bool mail_login_parse(struct slice rest, struct mail_event *out)
+{
+    struct slice result;
+    struct slice before;
+    out->kind = MAIL_ASIDE;
+    if (!scan_until(&rest, "ICID ", &before) ||
+        !scan_number(&rest, RECORD_NUMBER_MAX, &out->icid) ||
+        !scan_until(&rest, " for user", &result)) {
         return true;
     }
-    if (scan_literal(&at, "Address: ") && parse_sender_check(at, out)) {
-        return true;
-    }
-    bool is_over =
-        scan_begins(rest, "close") || scan_begins(rest, "Close") || scan_begins(rest, "lost");
-    out->kind = is_over ? MAIL_ICID_CLOSE : MAIL_CONNECTION_NOTE;
-    if (scan_literal(&at, "SBRS ")) { /* Before AsyncOS 3.8 this was all. */
-        out->kind = MAIL_ICID_GROUP;
-        out->third = parse_score(at);
+    (void)scan_literal(&rest, ":");
+    struct slice user = scan_trim(scan_until(&rest, " using ", &before) ? before : rest);
+    before = user;
+    (void)scan_quoted(&before, &user);
+    if (scan_mentions(result, "succe")) {
+        out->kind = MAIL_ICID_USER;
+        out->text = user;
+    } else if (scan_mentions(result, "fail")) {
+        out->kind = MAIL_ICID_FAILED;
+        out->text = slice_of("SMTP authentication failed");
+        out->more = user;
+        out->flag = true;
     }
     return true;
 }

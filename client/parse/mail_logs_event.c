@@ -23,6 +23,9 @@ static const char *const kind_names[MAIL_EVENT_KIND_COUNT] = {
     [MAIL_ICID_TLS] = "icid_tls",
     [MAIL_ICID_SENDER] = "icid_sender",
     [MAIL_ICID_RECIPIENT] = "icid_recipient",
+    [MAIL_ICID_USER] = "icid_user",
+    [MAIL_ICID_FAILED] = "icid_failed",
+    [MAIL_FILE_VERDICT] = "file_verdict",
     [MAIL_ICID_CLOSE] = "icid_close",
     [MAIL_DCID_NEW] = "dcid_new",
     [MAIL_DCID_CLOSE] = "dcid_close",
@@ -31,6 +34,7 @@ static const char *const kind_names[MAIL_EVENT_KIND_COUNT] = {
     [MAIL_FROM] = "from",
     [MAIL_TO] = "to",
     [MAIL_TO_REJECTED] = "to_rejected",
+    [MAIL_ALIAS] = "alias",
     [MAIL_MESSAGE_ID] = "message_id",
     [MAIL_SUBJECT] = "subject",
     [MAIL_READY] = "ready",
@@ -53,11 +57,13 @@ static const char *const kind_names[MAIL_EVENT_KIND_COUNT] = {
     [MAIL_RESPONSE] = "response",
     [MAIL_BOUNCED] = "bounced",
     [MAIL_DELAYED] = "delayed",
+    [MAIL_POSSIBLE] = "possible",
     [MAIL_QUARANTINED] = "quarantined",
     [MAIL_RELEASED] = "released",
     [MAIL_DELETED] = "deleted",
     [MAIL_DROPPED] = "dropped",
     [MAIL_ABORTED] = "aborted",
+    [MAIL_REFUSED] = "refused",
     [MAIL_FINISHED] = "finished",
     [MAIL_NOTE] = "note",
 };
@@ -139,6 +145,27 @@ struct slice mail_scan_said(struct slice rest)
     return scan_trim(rest);
 }
 
+struct slice mail_scan_address(struct slice *rest)
+{
+    struct slice address = {0};
+    scan_blanks(rest);
+    struct slice at = *rest;
+    if (scan_literal(&at, "&lt;") && scan_until(&at, "&gt;", &address)) {
+        *rest = at;
+    } else if (!scan_brackets(rest, &address) && !scan_begins(*rest, "<")) {
+        (void)scan_word(rest, &address);
+    }
+    return address;
+}
+
+enum mail_event_kind mail_failure_kind(struct slice reason)
+{
+    static const char *const refusals[] = {"reject",      "refus",     "exceed",  "too many",
+                                           "too big",     "too large", "limit",   "denied",
+                                           "not allowed", "invalid",   "blocked", NULL};
+    return scan_mentions_any(reason, refusals) ? MAIL_REFUSED : MAIL_ABORTED;
+}
+
 static bool parse_begin(struct slice rest, struct mail_event *out)
 {
     (void)rest;
@@ -186,7 +213,11 @@ static bool parse_start(struct slice rest, struct mail_event *out)
 static bool parse_delivery_start(struct slice rest, struct mail_event *out)
 {
     out->kind = MAIL_DELIVERY_START;
-    return mail_scan_id(&rest, "", &out->dcid) && scan_mid(&rest, out);
+    if (!mail_scan_id(&rest, "", &out->dcid) || !scan_mid(&rest, out)) {
+        return false;
+    }
+    out->flag = scan_mentions(rest, "quarantine");
+    return true;
 }
 
 static bool parse_rpc_start(struct slice rest, struct mail_event *out)
@@ -228,7 +259,12 @@ static bool parse_done(struct slice rest, struct mail_event *out)
         !mail_scan_rids(&rest, out)) {
         return false;
     }
-    out->flag = scan_begins(rest, "(external quarantine)");
+    struct slice remark;
+    if (scan_literal(&rest, "(") && scan_until(&rest, ")", &remark)) {
+        out->flag = scan_mentions(remark, "quarantine");
+        out->fourth = out->flag && !scan_is(remark, "external quarantine") ? remark : out->fourth;
+        scan_blanks(&rest);
+    }
     out->text = scan_begins(rest, "[(") ? logged_from(rest) : (struct slice){0};
     return true;
 }
@@ -246,8 +282,8 @@ static bool parse_failure(struct slice rest, struct mail_event *out)
     if (scan_until(&at, " - ", &before)) {
         struct slice rids = before;
         struct slice skipped;
-        if (scan_until(&rids, "To: <", &skipped)) {
-            (void)scan_until(&rids, ">", &out->fourth);
+        if (scan_until(&rids, "To:", &skipped)) {
+            out->fourth = mail_scan_address(&rids);
         }
         scan_blanks(&rids);
         scan_literal(&rids, "to ");
@@ -270,17 +306,37 @@ static bool parse_delayed(struct slice rest, struct mail_event *out)
     return parse_failure(rest, out);
 }
 
+static bool parse_possible(struct slice rest, struct mail_event *out)
+{
+    struct slice before;
+    out->kind = MAIL_POSSIBLE;
+    if (!parse_failure(rest, out)) {
+        out->kind = MAIL_ASIDE;
+        if (scan_until(&rest, "MID ", &before) &&
+            scan_number(&rest, RECORD_NUMBER_MAX, &out->mid)) {
+            out->kind = MAIL_POSSIBLE;
+            out->has_mid = true;
+            out->text = scan_trim(rest);
+        }
+    }
+    struct slice at = out->text;
+    if (out->more.size == 0 && scan_literal(&at, "to ") && mail_scan_rids(&at, out)) {
+        out->text = at;
+    }
+    return true;
+}
+
 /* "MID 9 Dropped by CASE", "MID 9 Receiving aborted by sender" */
 static bool parse_aborted(struct slice rest, struct mail_event *out)
 {
     if (!scan_mid(&rest, out)) {
         return false;
     }
-    out->kind = MAIL_ABORTED;
+    out->kind = mail_failure_kind(rest);
     out->text = rest;
     if (scan_begins(rest, "Dropped") || scan_begins(rest, "dropped")) {
         out->kind = MAIL_DROPPED;
-    } else if (scan_begins(rest, "Bounced")) {
+    } else if (scan_begins(rest, "Bounced") || scan_begins(rest, "bounced")) {
         out->kind = MAIL_BOUNCED;
     }
     return true;
@@ -290,19 +346,6 @@ static bool parse_finished(struct slice rest, struct mail_event *out)
 {
     out->kind = MAIL_FINISHED;
     if (!scan_mid(&rest, out)) {
-        return false;
-    }
-    out->text = rest;
-    return true;
-}
-
-/* "548799 to RID [7] pending till Mon Aug 10 09:56:56 2020", behind "Message " */
-static bool parse_pending(struct slice rest, struct mail_event *out)
-{
-    out->kind = MAIL_DELAYED;
-    out->has_mid = true;
-    if (!mail_scan_id(&rest, "", &out->mid) || !scan_literal(&rest, "to ") ||
-        !mail_scan_rids(&rest, out)) {
         return false;
     }
     out->text = rest;
@@ -338,7 +381,24 @@ static bool parse_ldap(struct slice rest, struct mail_event *out)
     } else if (scan_begins(rest, "bouncing recipients")) {
         out->kind = MAIL_BOUNCED;
         out->text = whole;
+    } else if (scan_begins(whole, "Reroute query ") && mail_scan_rids(&rest, out) &&
+               scan_until(&rest, " to [", &before)) {
+        out->kind = MAIL_ALIAS;
+        out->text = rest;
     }
+    return true;
+}
+
+/* "MID 5 RID 0 recipient sales@x mapped to ['a@x', 'b@x']", behind "Alias match: " */
+static bool parse_alias(struct slice rest, struct mail_event *out)
+{
+    struct slice before;
+    if (!scan_mid(&rest, out)) {
+        return false;
+    }
+    bool is_mapped = mail_scan_rids(&rest, out) && scan_until(&rest, " mapped to ", &before);
+    out->kind = is_mapped ? MAIL_ALIAS : MAIL_NOTE;
+    out->text = rest;
     return true;
 }
 
@@ -394,7 +454,9 @@ static bool parse_note_on(struct slice rest, struct mail_event *out)
 
 static bool parse_mid(struct slice rest, struct mail_event *out)
 {
-    out->has_mid = mail_scan_id(&rest, "", &out->mid);
+    out->has_mid = scan_number(&rest, RECORD_NUMBER_MAX, &out->mid) &&
+                   (scan_literal(&rest, " ") || scan_literal(&rest, ", "));
+    scan_blanks(&rest);
     return out->has_mid && mail_message_parse(rest, out);
 }
 
@@ -409,7 +471,7 @@ static const struct mail_shape shapes[] = {
     MAIL_SHAPE("Message done ", parse_done),
     MAIL_SHAPE("Message finished ", parse_finished),
     MAIL_SHAPE("Message aborted ", parse_aborted),
-    MAIL_SHAPE("Message ", parse_pending),
+    MAIL_SHAPE("Message ", parse_mid),
     MAIL_SHAPE("Bounced: ", parse_bounced),
     MAIL_SHAPE("Double bounce: ", parse_bounced),
     MAIL_SHAPE("Delayed: ", parse_delayed),
@@ -427,15 +489,18 @@ static const struct mail_shape shapes[] = {
     MAIL_SHAPE("RPC Message done RCID ", parse_rpc_done),
     MAIL_SHAPE("Start delivery of ", parse_note_on),
     MAIL_SHAPE("Delivery of MID ", parse_rpc_completed),
-    MAIL_SHAPE("Alias match: ", parse_note_on),
-    MAIL_SHAPE("Possible Delivery: ", parse_note_on),
+    MAIL_SHAPE("Alias match: ", parse_alias),
+    MAIL_SHAPE("Possible Delivery: ", parse_possible),
+    MAIL_SHAPE("Possible delivery: ", parse_possible),
+    MAIL_SHAPE("SMTP Auth: ", mail_login_parse),
+    MAIL_SHAPE("SMTP AUTH: ", mail_login_parse),
     MAIL_SHAPE("File reputation query initiating.", mail_file_parse),
     MAIL_SHAPE("Response received for file reputation query", mail_file_parse),
     MAIL_SHAPE("File not uploaded for analysis.", mail_file_parse),
     MAIL_SHAPE("File uploaded for analysis.", mail_file_aside_parse),
-    MAIL_SHAPE("Retrospective verdict received.", mail_file_aside_parse),
-    MAIL_SHAPE("File Analysis ", mail_file_aside_parse),
-    MAIL_SHAPE("File analysis ", mail_file_aside_parse),
+    MAIL_SHAPE("Retrospective ", mail_retrospective_parse),
+    MAIL_SHAPE("File Analysis ", mail_analysis_parse),
+    MAIL_SHAPE("File analysis ", mail_analysis_parse),
     MAIL_SHAPE("SHA256: ", mail_file_aside_parse),
     MAIL_SHAPE("sophos ", mail_antivirus_parse),
     MAIL_SHAPE("mcafee ", mail_antivirus_parse),

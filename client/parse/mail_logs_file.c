@@ -10,11 +10,12 @@
 #include "text_scan.h"
 
 /* The value of "key = value", spelt with or without blanks around the sign, up to the next key
- * that lines of this engine have. A quoted name ends at its quote. */
+ * that lines of this engine have. A quoted name ends at its quote. An empty key was taken off
+ * already. */
 static bool find_value(struct slice text, const char *key, struct slice *out)
 {
     struct slice before;
-    if (!scan_until(&text, key, &before)) {
+    if (key[0] != '\0' && !scan_until(&text, key, &before)) {
         return false;
     }
     scan_blanks(&text);
@@ -29,10 +30,11 @@ static bool find_value(struct slice text, const char *key, struct slice *out)
 /* A name may hold commas and quotes, so it ends where the next key begins. */
 static struct slice file_name(struct slice text)
 {
-    static const char *const ends[] = {", MID", ", File Size", ", Disposition", ", SHA256"};
+    static const char *const ends[] = {", MID",    ", File Size", ", Disposition", ", SHA256",
+                                       ", Submit", ", Timestamp", ", Verdict"};
     struct slice value;
     if (!find_value(text, "File Name", &value) && !find_value(text, "FileName", &value) &&
-        !find_value(text, "file name", &value)) {
+        !find_value(text, "file name", &value) && !find_value(text, "File name", &value)) {
         return (struct slice){0};
     }
     for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
@@ -45,24 +47,21 @@ static struct slice file_name(struct slice text)
     return scan_quoted(&at, &quoted) ? quoted : scan_trim(value);
 }
 
-/* The 64 digits behind "sha256 =", "SHA256:" or "SHA256[". */
+/* The 64 digits behind the first "sha256 =", "SHA256:" or "SHA256[". A later one may be a part of the
+ * file's name. */
 static struct slice file_digest(struct slice text)
 {
-    static const char *const keys[] = {"sha256", "SHA256"};
+    static const char *const keys[] = {"sha256", "SHA256", "SHA-256"};
+    struct slice first = {0};
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
         struct slice at = text;
         struct slice before;
-        if (!scan_until(&at, keys[i], &before)) {
-            continue;
-        }
-        while (at.size > 0 && strchr(" =:['", *(const char *)at.data) != NULL) {
-            at = (struct slice){.data = (const char *)at.data + 1, .size = at.size - 1};
-        }
-        if (at.size >= 64) {
-            return (struct slice){.data = at.data, .size = 64};
-        }
+        first = scan_until(&at, keys[i], &before) && at.size > first.size ? at : first;
     }
-    return (struct slice){0};
+    while (first.size > 0 && strchr(" =:['", *(const char *)first.data) != NULL) {
+        first = (struct slice){.data = (const char *)first.data + 1, .size = first.size - 1};
+    }
+    return first.size >= 64 ? (struct slice){.data = first.data, .size = 64} : (struct slice){0};
 }
 
 /* The text from the last "MID = " on. A file's name stands before it and is chosen by the sender, who must
@@ -113,6 +112,79 @@ bool mail_file_parse(struct slice rest, struct mail_event *out)
     out->third = word_of(facts, "Disposition");
     out->fourth = scan_is(threat, "None") ? (struct slice){0} : threat;
     return true;
+}
+
+/* All that follows the last "key:". An earlier one may be a part of a file's name. */
+static struct slice after_last(struct slice text, const char *key)
+{
+    struct slice last = {0};
+    struct slice value;
+    struct slice before;
+    while (scan_until(&text, key, &before)) {
+        last = find_value(text, "", &value) ? value : last;
+    }
+    return last;
+}
+
+/* A text in brackets or quotes, or up to a comma or a blank. */
+static struct slice first_value(struct slice text)
+{
+    struct slice value;
+    if (scan_literal(&text, "[")) {
+        return scan_until(&text, "]", &value) ? value : text;
+    }
+    struct slice at = text;
+    text = scan_until(&at, ",", &value) ? value : text;
+    if (!scan_quoted(&text, &value) && !scan_word(&text, &value)) {
+        return (struct slice){0};
+    }
+    value.size -= value.size > 0 && ((const char *)value.data)[value.size - 1] == '.';
+    return value;
+}
+
+static struct slice threat_name(struct slice text)
+{
+    static const char *const keys[] = {"Spyname", "SpyName", "Spy Name", "spyname", "Malware"};
+    struct slice name = {0};
+    for (size_t i = 0; name.size == 0 && i < sizeof(keys) / sizeof(keys[0]); i++) {
+        name = first_value(after_last(text, keys[i]));
+    }
+    return scan_is(name, "None") ? (struct slice){0} : name;
+}
+
+/* Only a verdict that condemns the file is an event. File analysis writes that as disposition 3. */
+static bool parse_late_verdict(struct slice rest, const char *source, struct mail_event *out)
+{
+    struct slice after_verdict = after_last(rest, "Verdict");
+    struct slice result = after_last(rest, "Disposition");
+    if (result.size == 0 || (after_verdict.size > 0 && after_verdict.size < result.size)) {
+        result = after_verdict;
+    }
+    struct slice verdict = first_value(result);
+    (void)mail_file_aside_parse(rest, out);
+    if (scan_is_caseless(verdict, "MALICIOUS") || scan_is_caseless(verdict, "MALWARE") ||
+        scan_is(verdict, "3")) {
+        out->kind = MAIL_FILE_VERDICT;
+        out->text = file_name(rest);
+        out->more = file_digest(rest);
+        out->third = slice_of(source);
+        out->fourth = threat_name(out->text.size > 0 ? result : rest);
+    }
+    return true;
+}
+
+/* "verdict received. SHA256: 0a..., Timestamp: 1.2, Verdict: MALICIOUS, Spyname: W32.A" */
+bool mail_retrospective_parse(struct slice rest, struct mail_event *out)
+{
+    return parse_late_verdict(rest, "(retrospective verdict)", out);
+}
+
+/* "complete. SHA256: 0a..., ... Disposition: 3 Score: 100, ... Spyname:[W32.A]" */
+bool mail_analysis_parse(struct slice rest, struct mail_event *out)
+{
+    return scan_begins(rest, "complete") || scan_begins(rest, "Complete")
+               ? parse_late_verdict(rest, "(file analysis)", out)
+               : mail_file_aside_parse(rest, out);
 }
 
 /* "antivirus - MID 5 0 - Virus 'Troj/X' 'body.scan/a.zip/b.exe' 1 0", "antivirus - MID 5 - Result 'CLEAN' ()" */

@@ -57,37 +57,6 @@ static bool scan_time_of_day(struct slice *rest, uint64_t *out_ms)
     return true;
 }
 
-/* "Nov 19 09:16:38 2014", the year not always there. */
-static bool scan_civil(struct slice *rest, struct mail_time *out)
-{
-    struct slice at = *rest;
-    unsigned month = 0;
-    uint64_t day = 0;
-    uint64_t of_day_ms = 0;
-    if (!scan_month(&at, &month) || !scan_literal(&at, " ")) {
-        return false;
-    }
-    scan_blanks(&at);
-    if (!scan_number(&at, 31, &day) || !scan_literal(&at, " ") ||
-        !scan_time_of_day(&at, &of_day_ms)) {
-        return false;
-    }
-    scan_blanks(&at);
-    struct slice with_year = at;
-    uint64_t year = YEARLESS;
-    bool has_year = scan_number(&with_year, 9999, &year) && year >= 1970 &&
-                    (with_year.size == 0 || scan_literal(&with_year, " "));
-    year = has_year ? year : YEARLESS;
-    if (day == 0 || day > days_in_month(year, month)) {
-        return false;
-    }
-    out->kind = has_year ? MAIL_TIME_LOCAL : MAIL_TIME_NO_YEAR;
-    out->ms = (uint64_t)clock_days_from_civil((int64_t)year, month, (unsigned)day) * DAY_MS;
-    out->ms += of_day_ms;
-    *rest = has_year ? with_year : at;
-    return true;
-}
-
 /* "Z", "+09:00" or "-0330", directly or behind a blank. False if there is none. */
 static bool scan_zone(struct slice *rest, int64_t *out_ms)
 {
@@ -136,6 +105,84 @@ static uint64_t scan_fraction(struct slice *rest)
     return ms;
 }
 
+/* Four digits and a blank, or the end. A clock that was reset shows 1969 west of Greenwich: that counts
+ * as 1970. */
+static bool scan_year(struct slice *rest, uint64_t *out)
+{
+    struct slice at = *rest;
+    uint64_t year = 0;
+    if (!scan_number(&at, 9999, &year) || year < 1900 || (at.size > 0 && !scan_literal(&at, " "))) {
+        return false;
+    }
+    *out = year < 1970 ? 1970 : year;
+    *rest = at;
+    return true;
+}
+
+/* A year of 0 is one that the text does not show. */
+struct civil_date {
+    uint64_t year;
+    unsigned month;
+    uint64_t day;
+};
+
+/* "Nov 19 ", "Nov 19 2014 ", "2014 Nov 19 ", "19 Nov 2014 " or "19/Nov/2014:" */
+static bool scan_date(struct slice *rest, struct civil_date *out)
+{
+    (void)scan_year(rest, &out->year);
+    if (scan_month(rest, &out->month)) {
+        bool has_blank = scan_literal(rest, " ");
+        scan_blanks(rest);
+        if (!has_blank || !scan_number(rest, 31, &out->day) || !scan_literal(rest, " ")) {
+            return false;
+        }
+        if (out->year == 0) {
+            (void)scan_year(rest, &out->year);
+        }
+        return true;
+    }
+    if (out->year != 0 || !scan_number(rest, 31, &out->day)) {
+        return false;
+    }
+    if (scan_literal(rest, "/")) {
+        return scan_month(rest, &out->month) && scan_literal(rest, "/") &&
+               scan_number(rest, 9999, &out->year) && out->year >= 1970 && scan_literal(rest, ":");
+    }
+    return scan_literal(rest, " ") && scan_month(rest, &out->month) && scan_literal(rest, " ") &&
+           scan_year(rest, &out->year);
+}
+
+/* "Nov 19 09:16:38 2014", the year not always there, or a date of scan_date() and a time. */
+static bool scan_civil(struct slice *rest, struct mail_time *out)
+{
+    struct slice at = *rest;
+    struct civil_date date = {0};
+    uint64_t of_day_ms = 0;
+    int64_t offset_ms = 0;
+    if (!scan_date(&at, &date) || !scan_time_of_day(&at, &of_day_ms)) {
+        return false;
+    }
+    of_day_ms += scan_fraction(&at);
+    bool has_zone = date.year != 0 && scan_zone(&at, &offset_ms);
+    scan_blanks(&at);
+    bool has_year = date.year != 0 || scan_year(&at, &date.year);
+    uint64_t year = has_year ? date.year : YEARLESS;
+    if (date.day == 0 || date.day > days_in_month(year, date.month) || scan_begins(at, "(GMT")) {
+        return false;
+    }
+    int64_t days = clock_days_from_civil((int64_t)year, date.month, (unsigned)date.day);
+    int64_t ms = days * (int64_t)DAY_MS + (int64_t)of_day_ms - offset_ms;
+    out->kind = has_zone ? MAIL_TIME_UTC : has_year ? MAIL_TIME_LOCAL : MAIL_TIME_NO_YEAR;
+    out->ms = ms < 0 ? 0 : (uint64_t)ms;
+    *rest = at;
+    return true;
+}
+
+static bool scan_date_separator(struct slice *rest)
+{
+    return scan_literal(rest, "-") || scan_literal(rest, "/");
+}
+
 /* "2025-03-10 09:46:40", as collectors write it: with a blank or a T, with or without a zone. */
 static bool scan_iso(struct slice *rest, struct mail_time *out)
 {
@@ -145,8 +192,8 @@ static bool scan_iso(struct slice *rest, struct mail_time *out)
     uint64_t day = 0;
     uint64_t of_day_ms = 0;
     int64_t offset_ms = 0;
-    if (!scan_number(&at, 9999, &year) || year < 1971 || !scan_literal(&at, "-") ||
-        !scan_number(&at, 12, &month) || month == 0 || !scan_literal(&at, "-") ||
+    if (!scan_number(&at, 9999, &year) || year < 1900 || !scan_date_separator(&at) ||
+        !scan_number(&at, 12, &month) || month == 0 || !scan_date_separator(&at) ||
         !scan_number(&at, 31, &day) || day == 0 || day > days_in_month(year, (unsigned)month) ||
         (!scan_literal(&at, "T") && !scan_literal(&at, " ")) ||
         !scan_time_of_day(&at, &of_day_ms)) {
@@ -154,9 +201,9 @@ static bool scan_iso(struct slice *rest, struct mail_time *out)
     }
     of_day_ms += scan_fraction(&at);
     out->kind = scan_zone(&at, &offset_ms) ? MAIL_TIME_UTC : MAIL_TIME_LOCAL;
-    out->ms = (uint64_t)(clock_days_from_civil((int64_t)year, (unsigned)month, (unsigned)day) *
-                             (int64_t)DAY_MS +
-                         (int64_t)of_day_ms - offset_ms);
+    int64_t days = clock_days_from_civil((int64_t)year, (unsigned)month, (unsigned)day);
+    int64_t ms = days * (int64_t)DAY_MS + (int64_t)of_day_ms - offset_ms;
+    out->ms = ms < 0 ? 0 : (uint64_t)ms;
     if (at.size > 0 && !scan_literal(&at, " ")) {
         return false;
     }

@@ -61,45 +61,58 @@ enum mail_event_kind {
     MAIL_ICID_TLS,       /* icid; text: "TLSv1.2"; more: "AES128-SHA". */
     MAIL_ICID_SENDER,    /* icid; text: sender that was refused; more: why, if the line says it. */
     MAIL_ICID_RECIPIENT, /* icid; text: recipient that a refused connection asked for. */
+    MAIL_ICID_USER,      /* icid; text: the account that logged in. */
+    /* icid; text: why; more: an account that failed to log in; flag: the sender may try again on
+     * this connection. */
+    MAIL_ICID_FAILED,
     MAIL_ICID_CLOSE,
     MAIL_DCID_NEW, /* dcid; text: address. */
     MAIL_DCID_CLOSE,
     MAIL_CONNECTION_NOTE, /* Known, nothing to keep. */
 
-    /* About a message: mid is set. Where `more` is said to be recipients, it lists their numbers as
-     * logged, "0, 1"; if it is empty, the line is about the whole message. */
+    /* About a file, long after its scan. text: its name; more: SHA-256; third: what gave the
+     * verdict; fourth: the threat's name. */
+    MAIL_FILE_VERDICT,
+
+    /* About a message: mid is set or, if the line names only the connection, icid. Where
+     * `more` is said to be recipients, it lists their numbers as logged, "0, 1"; if it is empty,
+     * the line is about the whole message. */
     MAIL_START,       /* icid. */
     MAIL_FROM,        /* icid; text: sender; fourth: recipient, of the appliance's own mail. */
     MAIL_TO,          /* icid; text: recipient; number: its number. */
     MAIL_TO_REJECTED, /* text: recipient; more: why. */
+    MAIL_ALIAS,       /* text: list of the addresses that replace a recipient; more: its number. */
     MAIL_MESSAGE_ID,  /* text, unquoted. */
-    MAIL_SUBJECT,     /* text, unquoted. */
+    MAIL_SUBJECT,     /* text, unquoted; flag: it may be quoted-printable. */
     MAIL_READY,       /* number: bytes; text: sender. */
     MAIL_HEADER_FROM, /* text: the header's sender. CEF only: mail_logs say it elsewhere. */
     MAIL_POLICY,      /* text: policy; more: "inbound" or "outbound". */
-    MAIL_VERDICT,     /* text. */
+    MAIL_VERDICT,     /* text; more: a label to put before it. */
     MAIL_ATTACHMENT,  /* text: file name, unquoted. */
     MAIL_FILE, /* text: file name; more: SHA-256; third: verdict; fourth: the threat's name. Any may be empty. */
-    MAIL_URL,            /* text: URL; more: the whole verdict. */
-    MAIL_DOMAINS,        /* text: domain of the header's sender; more: of Reply-To. */
-    MAIL_SUSPECTED,      /* text: verdict; more: suspected domains, with commas. */
-    MAIL_RELAYED,        /* text: address behind the relay; third: its SBRS. */
-    MAIL_SPLIT,          /* other_mid: the new one; text: reason; flag: it has inherited. */
-    MAIL_SPLIT_FROM,     /* Of the new one; made by mail_logs.c, no line says it by itself. */
-    MAIL_GENERATED,      /* other_mid: the one it comes from; text: reason; flag: a new letter. */
-    MAIL_REWRITTEN,      /* As MAIL_SPLIT. */
+    MAIL_URL,        /* text: link, domain or digest; more: the whole verdict; third: its target. */
+    MAIL_DOMAINS,    /* text: domain of the header's sender; more: of Reply-To. */
+    MAIL_SUSPECTED,  /* text: verdict; more: suspected domains, with commas. */
+    MAIL_RELAYED,    /* text: address behind the relay; third: its SBRS. */
+    MAIL_SPLIT,      /* other_mid: the new one; text: reason; flag: it has inherited. */
+    MAIL_SPLIT_FROM, /* Of the new one; made by mail_logs.c, no line says it by itself. */
+    MAIL_GENERATED,  /* other_mid: the one it comes from; text: reason; flag: a new letter. */
+    MAIL_REWRITTEN,  /* As MAIL_SPLIT. */
     MAIL_REWRITTEN_FROM, /* As MAIL_SPLIT_FROM. */
-    MAIL_DELIVERY_START, /* dcid. */
-    MAIL_DELIVERED,      /* dcid; number: how many; more: recipients; flag: to the external
-                            quarantine; text: the header's sender, unquoted, if it is logged. */
+    MAIL_DELIVERY_START, /* dcid; flag: to a quarantine. */
+    MAIL_DELIVERED,      /* dcid; number: how many; more: recipients; flag: to a quarantine on
+                            another appliance, which `fourth` may name; text: the header's sender,
+                            unquoted, if it is logged. */
     MAIL_RESPONSE,       /* text, unquoted; more: recipients. */
     MAIL_BOUNCED,        /* dcid; number; text: why; more: recipients; fourth: address of one. */
     MAIL_DELAYED,        /* As MAIL_BOUNCED. */
+    MAIL_POSSIBLE,       /* As MAIL_BOUNCED: the next host got the data, and did not answer. */
     MAIL_DROPPED,        /* As MAIL_BOUNCED. */
     MAIL_QUARANTINED,    /* text: which quarantine; flag: one of several that it may be in. */
     MAIL_RELEASED,       /* text: from which; flag: from that one, others may hold it. */
     MAIL_DELETED,        /* text: from which; flag: as MAIL_RELEASED. */
     MAIL_ABORTED,        /* text: why. */
+    MAIL_REFUSED,        /* text: why the gateway did not accept it. */
     MAIL_FINISHED,       /* text: "done", "aborted", ... */
     MAIL_NOTE,           /* Known, nothing to keep but that it was alive. */
     MAIL_EVENT_KIND_COUNT,
@@ -126,6 +139,15 @@ const char *mail_event_kind_name(enum mail_event_kind kind);
 
 /* The text of a MAIL_RELEASED or MAIL_REWRITTEN that the spam quarantine logged. */
 #define MAIL_SPAM_RELEASE "released from the spam quarantine"
+
+/* How the text of a MAIL_QUARANTINED begins if the message has yet to be sent there. */
+#define MAIL_QUARANTINE_TRANSFER "enqueued for transfer"
+
+/* The label of a verdict that says that a message was taken out of a mailbox, or could not be. */
+#define MAIL_REMEDIATION "Mailbox remediation:"
+
+/* MAIL_REFUSED if the gateway chose not to receive a message for this reason, else MAIL_ABORTED. */
+enum mail_event_kind mail_failure_kind(struct slice reason);
 
 /* What the text of a frame says. Slices borrow from `text`; those called "unquoted" above still
  * hold the escapes of a Python string, see mail_unescape(). */

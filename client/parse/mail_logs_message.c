@@ -32,6 +32,16 @@ static bool parse_invalid_bounce(struct slice rest, struct mail_event *out)
     return true;
 }
 
+/* "<b>", or "<b> Rejected by RAT", behind "To:" */
+static bool parse_recipient(struct slice rest, struct mail_event *out)
+{
+    out->text = mail_scan_address(&rest);
+    out->more = scan_trim(rest);
+    bool is_rejected = out->more.size > 0 && mail_failure_kind(out->more) == MAIL_REFUSED;
+    out->kind = is_rejected ? MAIL_TO_REJECTED : MAIL_TO;
+    return !scan_begins(out->more, "<");
+}
+
 /* "m From: <a>", "m RID 0 To: <b>", "m To: <b> Rejected by RAT", behind "ICID ". */
 static bool parse_envelope(struct slice rest, struct mail_event *out)
 {
@@ -42,25 +52,38 @@ static bool parse_envelope(struct slice rest, struct mail_event *out)
         return parse_invalid_bounce(rest, out);
     }
     mail_scan_id(&rest, "RID ", &out->number);
-    if (scan_literal(&rest, "From: ")) {
+    if (scan_literal(&rest, "From:")) {
         out->kind = MAIL_FROM;
-        return scan_brackets(&rest, &out->text);
+        out->text = mail_scan_address(&rest);
+        return !scan_begins(rest, "<");
     }
-    if (!scan_literal(&rest, "To: ") || !scan_brackets(&rest, &out->text)) {
-        return false;
+    if (scan_literal(&rest, "To:")) {
+        return parse_recipient(rest, out);
     }
-    out->more = scan_trim(rest);
-    out->kind = scan_contains(out->more, "ejected") ? MAIL_TO_REJECTED : MAIL_TO;
-    return true;
+    return !scan_begins(rest, "ICID ") && mail_message_parse(rest, out);
 }
 
 static bool parse_rejected(struct slice rest, struct mail_event *out)
 {
+    bool is_whole = parse_recipient(rest, out);
     out->kind = MAIL_TO_REJECTED;
-    if (!scan_brackets(&rest, &out->text)) {
-        return false;
-    }
-    out->more = scan_trim(rest);
+    return is_whole;
+}
+
+static bool parse_invalid_recipient(struct slice rest, struct mail_event *out)
+{
+    (void)scan_literal(&rest, ":");
+    out->kind = MAIL_TO_REJECTED;
+    out->text = mail_scan_address(&rest);
+    out->more = slice_of("Invalid recipient address");
+    return true;
+}
+
+/* "Message size exceeds limit", behind "Receiving Failed: " */
+static bool parse_not_received(struct slice rest, struct mail_event *out)
+{
+    out->kind = mail_failure_kind(rest);
+    out->text = rest;
     return true;
 }
 
@@ -91,10 +114,10 @@ static bool parse_ready(struct slice rest, struct mail_event *out)
 {
     out->kind = MAIL_READY;
     if (!scan_number(&rest, RECORD_NUMBER_MAX, &out->number) ||
-        !scan_literal(&rest, " bytes from ")) {
+        !scan_literal(&rest, " bytes from")) {
         return false;
     }
-    scan_brackets(&rest, &out->text);
+    out->text = mail_scan_address(&rest);
     return true;
 }
 
@@ -138,6 +161,12 @@ static bool parse_signature(struct slice whole, struct mail_event *out)
 
 static bool parse_attachment(struct slice rest, struct mail_event *out)
 {
+    struct slice whole = {(const char *)rest.data - 1, rest.size + 1};
+    struct slice at = rest;
+    bool is_only_name = scan_quoted(&at, &out->text) && at.size == 0;
+    if (!is_only_name && mail_link_in_file_parse(whole, out)) {
+        return true;
+    }
     out->kind = scan_begins(rest, "types ") ? MAIL_NOTE : MAIL_ATTACHMENT;
     out->text = mail_scan_said(rest);
     return true;
@@ -203,19 +232,6 @@ static bool parse_relayed(struct slice rest, struct mail_event *out)
     return true;
 }
 
-/* "http://x has reputation 0.0 matched Condition: URL Reputation Rule", or, in the details of
- * message tracking, "http://x/ , URL reputation: -6.8, Condition: ...". */
-static bool parse_url(struct slice whole, struct mail_event *out)
-{
-    struct slice rest = whole;
-    scan_literal(&rest, "URL");
-    scan_literal(&rest, ":");
-    scan_blanks(&rest);
-    out->kind = MAIL_URL;
-    out->more = whole;
-    return scan_word(&rest, &out->text) && scan_contains(out->text, "://");
-}
-
 static bool parse_split(struct slice rest, struct mail_event *out)
 {
     out->kind = MAIL_SPLIT;
@@ -250,9 +266,10 @@ static bool parse_was(struct slice whole, struct mail_event *out)
     struct slice rest = whole;
     scan_literal(&rest, "was ");
     out->text = rest;
-    out->kind = scan_begins(rest, "dropped by ")   ? MAIL_DROPPED
-                : scan_begins(rest, "bounced by ") ? MAIL_BOUNCED
-                                                   : MAIL_UNKNOWN;
+    out->kind = scan_begins(rest, "dropped by ")    ? MAIL_DROPPED
+                : scan_begins(rest, "bounced by ")  ? MAIL_BOUNCED
+                : scan_begins(rest, "rejected by ") ? MAIL_REFUSED
+                                                    : MAIL_UNKNOWN;
     return out->kind != MAIL_UNKNOWN;
 }
 
@@ -320,11 +337,53 @@ static bool parse_left(struct slice whole, struct mail_event *out)
     return true;
 }
 
+static bool parse_transfer(struct slice whole, struct mail_event *out)
+{
+    return scan_mentions(whole, "quarantine") ? parse_quarantined(whole, out)
+                                              : parse_note(whole, out);
+}
+
+static bool parse_unscanned(struct slice whole, struct mail_event *out)
+{
+    out->more = slice_of("not scanned:");
+    return parse_whole(whole, out);
+}
+
+/* "'Delete' remedial action for recipient 'a@x' ...", behind "was processed with " */
+static bool parse_remediated(struct slice rest, struct mail_event *out)
+{
+    out->more = slice_of(MAIL_REMEDIATION);
+    return scan_mentions(rest, "remedia") && parse_whole(rest, out);
+}
+
+/* Engines word their failures in many ways, and releases differ. Such a line is kept as it is. */
+static bool parse_by_keywords(struct slice whole, struct mail_event *out)
+{
+    static const char *const failures[] = {"unscannable", "not ",    "unable",  "fail",
+                                           "error",       "problem", "skipped", "timed out",
+                                           "timeout",     NULL};
+    struct slice head = whole;
+    struct slice at = whole;
+    /* What follows a quote may be the sender's. */
+    (void)scan_until(&at, "'", &head);
+    if (scan_mentions(head, "scan") && scan_mentions_any(head, failures)) {
+        return parse_unscanned(whole, out);
+    }
+    if (scan_mentions(head, "remedia")) {
+        return parse_remediated(whole, out);
+    }
+    return (scan_contains(head, "DANE ") || scan_contains(head, "MTA-STS ")) &&
+           parse_whole(whole, out);
+}
+
 /* Rows whose function is given what follows; those below it are given the whole. */
 static const struct mail_shape shapes[] = {
     MAIL_SHAPE("ICID ", parse_envelope),
     MAIL_SHAPE("To: ", parse_rejected),
     MAIL_SHAPE("From: ", parse_own_mail),
+    MAIL_SHAPE("Invalid recipient address", parse_invalid_recipient),
+    MAIL_SHAPE("Receiving Failed: ", parse_not_received),
+    MAIL_SHAPE("Receiving failed: ", parse_not_received),
     MAIL_SHAPE("Message-ID ", parse_message_id),
     MAIL_SHAPE("Subject: ", parse_subject),
     MAIL_SHAPE("Subject ", parse_subject),
@@ -338,18 +397,18 @@ static const struct mail_shape shapes[] = {
     MAIL_SHAPE("SHA ", parse_queued_file),
     MAIL_SHAPE("was split creating MID ", parse_split),
     MAIL_SHAPE("rewritten to ", parse_rewritten),
+    MAIL_SHAPE("rewritten URL", mail_link_rewritten_parse),
+    MAIL_SHAPE("having URL: ", mail_link_expanded_parse),
+    MAIL_SHAPE("was processed with ", parse_remediated),
     MAIL_SHAPE("RID ", parse_response),
     MAIL_SHAPE("to ", parse_waiting),
     MAIL_SHAPE("Global unsubscribe matched ", parse_unsubscribed),
     MAIL_SHAPE("IncomingRelay(", parse_relayed),
     MAIL_SHAPE("queued for delivery", parse_note),
-    MAIL_SHAPE("was too big ", parse_note),
     MAIL_SHAPE("could not be split", parse_note),
     MAIL_SHAPE("masquerading ", parse_note),
     MAIL_SHAPE("DomainKeys: ", parse_note),
     MAIL_SHAPE("Could not convert character set", parse_note),
-    MAIL_SHAPE("CASE sent a poorly formatted response", parse_note),
-    MAIL_SHAPE("enqueued for transfer ", parse_note),
     MAIL_SHAPE("SMTP Auth ", parse_note),
     MAIL_SHAPE("Delivery start ", parse_note),
 };
@@ -363,12 +422,22 @@ static const struct mail_shape whole_shapes[] = {
     MAIL_SHAPE("DMARC: ", parse_whole),
     MAIL_SHAPE("SPF: ", parse_whole),
     MAIL_SHAPE("Virus Threat Level", parse_whole),
-    MAIL_SHAPE("Threat feeds source ", parse_whole),
+    MAIL_SHAPE("Threat Level=", parse_whole),
+    MAIL_SHAPE("Threat feeds source ", mail_threat_feed_parse),
+    MAIL_SHAPE("Threat Feeds source ", mail_threat_feed_parse),
+    MAIL_SHAPE("Forged Email Detection", parse_whole),
+    MAIL_SHAPE("Forged email detection", parse_whole),
+    MAIL_SHAPE("was too big ", parse_unscanned),
+    MAIL_SHAPE("CASE sent a poorly formatted response", parse_unscanned),
+    MAIL_SHAPE("rejected by ", parse_not_received),
+    MAIL_SHAPE("Rejected by ", parse_not_received),
     MAIL_SHAPE("Custom Log Entry: ", parse_whole),
     MAIL_SHAPE("Brightmail ", parse_whole),
     MAIL_SHAPE("quarantine \"", parse_whole),
     MAIL_SHAPE("DKIM: ", parse_signature),
-    MAIL_SHAPE("URL", parse_url),
+    MAIL_SHAPE("URL", mail_link_parse),
+    MAIL_SHAPE("Attachment", mail_link_in_file_parse),
+    MAIL_SHAPE(MAIL_QUARANTINE_TRANSFER, parse_transfer),
     MAIL_SHAPE("quarantined to ", parse_quarantined),
     MAIL_SHAPE("released ", parse_left),
     MAIL_SHAPE("deleted ", parse_left),
@@ -388,7 +457,12 @@ bool mail_message_parse(struct slice text, struct mail_event *out)
         return shape->parse(rest, out);
     }
     shape = mail_shape_find(whole_shapes, COUNT(whole_shapes), text);
-    return shape != NULL && shape->parse(text, out);
+    const struct mail_event ids = *out;
+    if (shape != NULL && shape->parse(text, out)) {
+        return true;
+    }
+    *out = ids;
+    return parse_by_keywords(text, out);
 }
 
 /* One escape at `bytes`, a backslash. How many bytes it took, at least one; its byte in `*out`. */

@@ -39,6 +39,10 @@ bool mail_scan_rids(struct slice *rest, struct mail_event *out);
  * on its way has no second quote. */
 struct slice mail_scan_said(struct slice rest);
 
+/* An address in angle brackets, or in what is left of them after a web page or a SIEM has had the
+ * line: "&lt;" and "&gt;", or nothing. It is empty for the sender of a bounce. */
+struct slice mail_scan_address(struct slice *rest);
+
 /* What follows "MID n "; the MID is set already. */
 bool mail_message_parse(struct slice rest, struct mail_event *out);
 
@@ -48,11 +52,25 @@ bool mail_new_dcid_parse(struct slice rest, struct mail_event *out);
 bool mail_icid_parse(struct slice rest, struct mail_event *out);
 bool mail_dcid_parse(struct slice rest, struct mail_event *out);
 
+/* What follows "SMTP Auth: ". */
+bool mail_login_parse(struct slice rest, struct mail_event *out);
+
+/* Lines about links, behind "MID n ". They get the whole text, but for the last two. */
+bool mail_link_parse(struct slice whole, struct mail_event *out);
+bool mail_link_in_file_parse(struct slice whole, struct mail_event *out);
+bool mail_threat_feed_parse(struct slice whole, struct mail_event *out);
+bool mail_link_expanded_parse(struct slice rest, struct mail_event *out);
+bool mail_link_rewritten_parse(struct slice rest, struct mail_event *out);
+
 /* The file reputation lines of the AMP engine, which name a MID further on. */
 bool mail_file_parse(struct slice rest, struct mail_event *out);
 
 /* Lines of the AMP engine that name no message. */
 bool mail_file_aside_parse(struct slice rest, struct mail_event *out);
+
+/* What follows "Retrospective verdict" and "File Analysis ". */
+bool mail_retrospective_parse(struct slice rest, struct mail_event *out);
+bool mail_analysis_parse(struct slice rest, struct mail_event *out);
 
 /* What follows the engine's name in the anti-virus log. */
 bool mail_antivirus_parse(struct slice rest, struct mail_event *out);

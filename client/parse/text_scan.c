@@ -7,6 +7,7 @@
 
 #include <endian.h>
 #include <string.h>
+#include <strings.h>
 
 static const char *bytes_of(const struct slice *text)
 {
@@ -96,6 +97,31 @@ struct slice scan_trim(struct slice text)
     return text;
 }
 
+bool scan_is_caseless(struct slice text, const char *literal)
+{
+    return text.size == strlen(literal) &&
+           (text.size == 0 || strncasecmp(text.data, literal, text.size) == 0);
+}
+
+bool scan_mentions(struct slice text, const char *literal)
+{
+    for (size_t size = strlen(literal); text.size >= size && size > 0; advance(&text, 1)) {
+        if ((*bytes_of(&text) | ' ') == (literal[0] | ' ') &&
+            strncasecmp(text.data, literal, size) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool scan_mentions_any(struct slice text, const char *const *literals)
+{
+    while (*literals != NULL && !scan_mentions(text, *literals)) {
+        literals++;
+    }
+    return *literals != NULL;
+}
+
 uint64_t scan_hash(struct slice text)
 {
     const uint64_t factor = UINT64_C(0x9E3779B97F4A7C15); /* 2^64 over the golden ratio. */
@@ -111,4 +137,18 @@ uint64_t scan_hash(struct slice text)
         hash ^= hash >> 32U;
     }
     return hash;
+}
+
+struct slice scan_mail_domain(struct slice address)
+{
+    const char *at = address.size == 0 ? NULL : memrchr(address.data, '@', address.size);
+    if (at == NULL) {
+        return (struct slice){0};
+    }
+    size_t left = address.size - (size_t)(at + 1 - (const char *)address.data);
+    struct slice domain = {at + 1, 0};
+    while (domain.size < left && strchr("> '\",;]", at[1 + domain.size]) == NULL) {
+        domain.size++;
+    }
+    return domain;
 }

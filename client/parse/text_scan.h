@@ -82,6 +82,16 @@ static inline bool scan_contains(struct slice text, const char *literal)
     return scan_until(&text, literal, &before);
 }
 
+/* As scan_is() and scan_contains(), in any letter case. */
+bool scan_is_caseless(struct slice text, const char *literal);
+bool scan_mentions(struct slice text, const char *literal);
+
+/* Whether scan_mentions() holds for one of the literals, which end with NULL. */
+bool scan_mentions_any(struct slice text, const char *const *literals);
+
+/* The domain of "a@x" or "Ann <a@x>"; empty if there is none. */
+struct slice scan_mail_domain(struct slice address);
+
 /* A number for a text. Identities of records are made of it, so it must never change. */
 uint64_t scan_hash(struct slice text);
 

@@ -244,6 +244,7 @@ static void test_silence_flushes(void **state)
     struct harness *harness = harness_create();
     read_text(harness, HEADER AT "Start MID 5 ICID 0\n"
                                  "Mon Mar  2 10:10:01 2020 Info: Start MID 6 ICID 0\n"
+                                 "Mon Mar  2 10:10:02 2020 Info: ICID 3 close\n"
                                  "Mon Mar  2 10:10:02 2020 Info: ICID 4 close\n");
     CHECK_U64(harness->count, 2);
     CHECK_U64(harness->counts.flushed_by_age, 1);

@@ -353,6 +353,8 @@ static void test_quarantine_events(void **state)
     for (unsigned i = 0; i < MESSAGE_QUARANTINE_EVENTS_MAX; i++) {
         CHECK(buffer_print(&text, DAY(2) "MID 5 quarantined to \"Q%u\" (x)\n", i));
     }
+    CHECK(buffer_print(&text,
+                       DAY(8) "ICID 1 close\n" DAY(8) "ICID 2 close\n" DAY(8) "ICID 3 close\n"));
     CHECK(buffer_print(&text, DAY(9) "MID 5 released from all quarantines\n"));
     CHECK(buffer_append(&text, "", 1));
     struct harness *harness = read_log(&defaults, text.data);
