@@ -343,6 +343,14 @@ static struct slice state_of(const struct message_record *record)
     return record->supplement ? slice_of("scanned") : record->disposition;
 }
 
+/* A remediation names a mailbox, and a forged sender the employee who was imitated. */
+static bool names_own_people(struct slice verdict)
+{
+    const struct slice label = slice_of("Mailbox remediation:");
+    return slice_equal(slice_cut(verdict, label.size), label) ||
+           slice_equal(slice_of(record_verdict_class(verdict)), slice_of("forged"));
+}
+
 static bool put_description(struct json_writer *json, const struct mail *mail)
 {
     const struct message_record *record = mail->record;
@@ -362,7 +370,10 @@ static bool put_description(struct json_writer *json, const struct mail *mail)
     describe(&text, mail, "identification profile", record->request.identity);
     describe(&text, mail, "site reputation", record->request.reputation);
     for (size_t i = 0; i < record->verdicts.count; i++) {
-        describe(&text, mail, "verdict", text_item(&record->verdicts, i));
+        struct slice verdict = text_item(&record->verdicts, i);
+        if ((mail->omitted & SIGHTING_OMIT_RECIPIENTS) == 0 || !names_own_people(verdict)) {
+            describe(&text, mail, "verdict", verdict);
+        }
     }
     /* The receiving host's words name itself and whom it knows. */
     if ((mail->omitted & (SIGHTING_OMIT_RECIPIENTS | SIGHTING_OMIT_INTERNAL)) == 0) {
