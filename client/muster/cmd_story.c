@@ -251,6 +251,7 @@ static void print_message(struct cli *cli, const struct rpc_record *row)
         print_request(cli, record);
     } else {
         print_fact(cli, "from", record->from.size > 0 ? record->from : record->sender);
+        print_fact(cli, "user", record->request.user);
         print_fact(cli, "subject", record->subject);
         print_fact(cli, "message id", record->message_id);
     }

@@ -137,6 +137,7 @@ function Happened({ of }: { of: StoredRecord }) {
   const from = [record.sender_ip, record.sender_host && `(${record.sender_host})`].filter(Boolean).join(' ');
   const rest = [
     record.tls,
+    !isWeb(record) && record.request?.user && t('logged_in_as', { user: record.request.user }),
     record.sender_group && t('in_group', { group: record.sender_group }),
     record.sbrs && t('reputation', { score: record.sbrs }),
   ];

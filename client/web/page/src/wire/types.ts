@@ -175,6 +175,7 @@ export interface MessageRecord {
   sender_host?: string;
   sbrs?: string;
   sender_group?: string;
+  request?: { user?: string };
   policy?: string;
   tls?: string;
   verdicts?: string[];

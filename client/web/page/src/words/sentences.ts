@@ -661,6 +661,7 @@ export const sentences = {
   add_all: ['Add all to case', 'すべてケースに追加'],
   happened: ['Timeline', 'タイムライン'],
   connection_from: ['Connection from {from}', '{from} からの接続'],
+  logged_in_as: ['authenticated as {user}', '{user} として認証済み'],
   in_group: ['sender group {group}', '送信者グループ {group}'],
   reputation: ['reputation {score}', 'レピュテーション {score}'],
   is_sighting: ['Exported to the cloud as a sighting', 'sighting としてクラウドにエクスポート済み'],
