@@ -39,6 +39,7 @@ static const struct codec_field search_fields[] = {
     CODEC_OPTIONAL(struct rpc_search, 8, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_search, 9, newest, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_search, 10, each_revision, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_search, 11, before_time_ms, CODEC_U64, RECORD_TIME_MAX_MS),
 };
 const struct codec rpc_search_codec = CODEC(struct rpc_search, "search", search_fields);
 
@@ -67,6 +68,7 @@ static const struct codec_field records_fields[] = {
     CODEC_FIELD(struct rpc_records, 2, more, CODEC_BOOL, 1),
     CODEC_NESTED(struct rpc_records, 3, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
     CODEC_OPTIONAL(struct rpc_records, 4, next, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_records, 5, next_time_ms, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_records_codec = CODEC(struct rpc_records, "records", records_fields);
 

@@ -157,36 +157,35 @@ static struct status add_record(struct observation *observation, const struct re
     return failed(status) ? status : check_time(observation);
 }
 
-/* One look at the index; the query is left where the next one begins. */
-static struct status add_some(struct observation *observation, struct record_query *query)
+/* One look at the index; the position is left where the next one begins. */
+static struct status add_some(struct observation *observation, const struct record_query *query,
+                              struct record_position *position)
 {
     struct arena arena = {0};
     struct codec_list found = {0};
-    uint64_t next = 0;
-    struct status status =
-        store_find(observation->store, &arena, query, RELAY_SIGHTINGS_MAX + 1, &found, &next);
+    struct status status = store_find_newest(observation->store, &arena, query,
+                                             RELAY_SIGHTINGS_MAX + 1, &found, position);
     const struct record_view *records = found.items;
     for (size_t i = 0; !failed(status) && i < found.count; i++) {
         status = add_record(observation, query, &records[i]);
     }
     arena_release(&arena);
-    query->before_sequence = next;
-    return failed(status) || next == 0 ? status : check_time(observation);
+    return failed(status) || position->sequence == 0 ? status : check_time(observation);
 }
 
 static struct status add_all(struct observation *observation, enum record_key_kind kind)
 {
     struct record_key_list keys = {0};
     struct record_query query = {0};
+    struct record_position position = {0};
     struct status status = record_question(kind, observation->value, &observation->arena, &keys);
     for (size_t i = 0; !failed(status) && i < keys.count; i++) {
         question_add_key(&query, &keys.items[i]);
     }
     observation->kind = kind;
     observation->count = 0;
-    for (bool left = query.key_count > 0; left && !failed(status);
-         left = query.before_sequence != 0) {
-        status = add_some(observation, &query);
+    for (bool left = query.key_count > 0; left && !failed(status); left = position.sequence != 0) {
+        status = add_some(observation, &query, &position);
     }
     observation->more = observation->more || status.code == STATUS_BUSY;
     return status.code == STATUS_BUSY ? OK : status;

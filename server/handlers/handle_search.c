@@ -1,5 +1,6 @@
 /*
- * Handler of records.search: messages that answer every part of a question, the newest first.
+ * Handler of records.search: messages that answer every part of a question, the newest first,
+ * in whatever order they were stored. With `each_revision` the last stored comes first instead.
  *
  * The index finds records, each a revision of a message. A message is shown once, whole, where the oldest
  * revision that fits is found: that place stays as it is when more becomes known of the message, so whoever
@@ -38,6 +39,10 @@ struct search {
     struct part parts[RPC_SEARCH_KEYS_MAX];
     size_t part_count;
     bool each_revision;
+    /* The search continues after this record; zero at its start and at its end. */
+    struct record_position position;
+    /* Of the page's last row. */
+    struct record_position last_row;
     size_t revision_count; /* Put together so far. */
     uint64_t end_at_ms;    /* Monotonic. */
 };
@@ -132,7 +137,6 @@ static struct status search_of_params(const struct rpc_search *params, struct se
         .serial = arena_copy(&out->page.arena, params->serial),
         .since_ms = params->since_ms,
         .until_ms = params->until_ms,
-        .before_sequence = params->before_sequence,
     };
     if (out->query.serial.data == NULL) {
         return fail(STATUS_NO_MEMORY, "search records");
@@ -144,6 +148,8 @@ static struct status search_of_params(const struct rpc_search *params, struct se
         status = add_part(out, also[i].key, also[i].value);
     }
     out->each_revision = params->each_revision;
+    out->position = (struct record_position){.time_ms = params->before_time_ms,
+                                             .sequence = params->before_sequence};
     choose_keys(out);
     return status;
 }
@@ -231,36 +237,91 @@ static bool is_spent(const struct search *search)
            clock_monotonic_ms() >= search->end_at_ms;
 }
 
+/* One more than the page holds tells whether there are more. */
+static struct status find_records(struct search *search, struct arena *arena,
+                                  struct codec_list *out)
+{
+    struct store *store = search->page.store;
+    const size_t wanted = search->page.limit + 1;
+    if (!search->each_revision) {
+        return store_find_newest(store, arena, &search->query, wanted, out, &search->position);
+    }
+    search->query.before_sequence = search->position.sequence;
+    search->position = (struct record_position){0};
+    return store_find(store, arena, &search->query, wanted, out, &search->position.sequence);
+}
+
 /* One look at the index. True if the search goes on. */
 static bool find_some(struct search *search, struct status *status)
 {
-    struct rpc_records *view = &search->page.view;
+    const struct rpc_records *view = &search->page.view;
     struct arena arena = {0};
     struct codec_list found = {0};
-    size_t wanted = search->page.limit + 1; /* One more than the page holds: are there more? */
-    *status = store_find(search->page.store, &arena, &search->query, wanted, &found, &view->next);
+    *status = find_records(search, &arena, &found);
     const struct record_view *records = found.items;
     bool spent = false;
     for (size_t i = 0; i < found.count && !failed(*status) && !view->more && !spent; i++) {
+        const struct record_position at = {records[i].observed_at_ms, records[i].sequence};
+        const size_t row_count = view->records.count;
         *status = consider(search, &records[i]);
+        search->last_row = view->records.count > row_count ? at : search->last_row;
         spent = is_spent(search);
-        if (spent && !view->more) {
-            view->next = records[i].sequence;
+        if (view->more || spent) {
+            search->position = view->more ? search->last_row : at;
         }
     }
     arena_release(&arena);
-    search->query.before_sequence = view->next;
     /* A look that ended early was a long one: a caller for whom something was found is answered. */
-    return !failed(*status) && !view->more && !is_spent(search) && view->next != 0 &&
-           (view->records.count == 0 || found.count == wanted);
+    return !failed(*status) && !view->more && !is_spent(search) && search->position.sequence != 0 &&
+           (view->records.count == 0 || found.count > search->page.limit);
+}
+
+/* The last stored record below a sequence, or of all with 0. Zero if there is none. */
+static struct status find_below(struct store *store, uint64_t sequence, struct record_position *out)
+{
+    const struct record_query query = {.before_sequence = sequence};
+    struct arena arena = {0};
+    struct codec_list found = {0};
+    uint64_t next = 0;
+    struct status status = store_find(store, &arena, &query, 1, &found, &next);
+    const struct record_view *view = found.items;
+    *out = failed(status) || found.count == 0
+               ? (struct record_position){0}
+               : (struct record_position){view->observed_at_ms, view->sequence};
+    arena_release(&arena);
+    return status;
+}
+
+/* For a caller who pages by the sequence alone. One above all records stands for the start. */
+static struct status complete_position(struct store *store, struct record_position *position)
+{
+    const uint64_t sequence = position->sequence;
+    struct status status = find_below(store, sequence + 1, position);
+    if (failed(status) || position->sequence == sequence) {
+        return status;
+    }
+    status = find_below(store, 0, position);
+    if (!failed(status) && position->sequence > sequence) {
+        return fail(STATUS_NOT_FOUND,
+                    "record %llu, after which the page would begin, has been deleted\n"
+                    "Search again, until the time of the last row.",
+                    (unsigned long long)sequence);
+    }
+    *position = (struct record_position){0};
+    return status;
 }
 
 static struct status find_messages(struct record_page *page)
 {
     struct search *search = (struct search *)page;
     struct status status = OK;
-    for (int i = 0; i < SEARCH_ROUNDS_MAX && find_some(search, &status); i++) {
+    if (!search->each_revision && search->position.sequence != 0 && search->position.time_ms == 0) {
+        status = complete_position(page->store, &search->position);
     }
+    for (int i = 0; i < SEARCH_ROUNDS_MAX && !failed(status) && find_some(search, &status); i++) {
+    }
+    page->view.next = search->position.sequence;
+    page->view.next_time_ms = search->each_revision ? 0 : search->position.time_ms;
     page->view.more = page->view.next != 0;
     return status;
 }

@@ -64,8 +64,11 @@ static struct status add_revision(const struct record_view *view, struct arena *
     }
     story->newest = *view;
     story->revision_count++;
-    if (view->fits && (story->place == 0 || view->sequence < story->place)) {
-        story->place = view->sequence;
+    const struct record_position at = {view->observed_at_ms, view->sequence};
+    const struct record_position place = {story->place_ms, story->place};
+    if (view->fits && (story->place == 0 || record_position_is_before(at, place))) {
+        story->place = at.sequence;
+        story->place_ms = at.time_ms;
     }
     return status;
 }

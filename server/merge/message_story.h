@@ -17,7 +17,10 @@ struct message_story {
     struct codec_list history; /* Of struct message_outcome: those that later ones replaced, at most
                                   MESSAGE_OUTCOMES_MAX. */
     struct record_view newest; /* Of its revisions. */
-    uint64_t place; /* Lowest sequence of a revision that fits the query; 0: none does. */
+    /* Sequence and time of the oldest revision that fits the query (struct record_position); 0 if
+     * none does. */
+    uint64_t place;
+    uint64_t place_ms;
     size_t revision_count;
 };
 

@@ -576,7 +576,10 @@ struct rpc_search {
     struct codec_list also;   /* Of struct rpc_search_key: what the records have beside `key`. */
     struct slice serial;      /* Of the appliance; empty: any. */
     bool newest;              /* No effect: each message comes once. */
-    bool each_revision;       /* A message comes again, whole, for each of its records. */
+    /* A message comes again, whole, for each of its records; and the order is that of storing. */
+    bool each_revision;
+    /* `next_time_ms` of the answer. Without it, the record `before_sequence` must still be stored. */
+    uint64_t before_time_ms;
 };
 extern const struct codec rpc_search_codec;
 
@@ -606,6 +609,8 @@ struct rpc_records {
     uint64_t
         next; /* With `more`: where to go on, as before_sequence. The page may be short, even empty. */
     struct rpc_freshness freshness;
+    /* The time of the record `next`, as before_time_ms. */
+    uint64_t next_time_ms;
 };
 extern const struct codec rpc_records_codec;
 

@@ -1,5 +1,5 @@
 /*
- * Searches and stories over records as release 0.1.0 left them. The linker puts two functions before the real
+ * Searches and stories over records as release 0.1.0 left them. The linker puts functions before the real
  * ones: records get no derived keys, and a look at the index ends early, as it does among many blocks.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -13,6 +13,7 @@
 /* The linker's names. NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming) */
 
 __typeof__(store_find) __real_store_find, __wrap_store_find;
+__typeof__(store_find_newest) __real_store_find_newest, __wrap_store_find_newest;
 __typeof__(record_keys) __wrap_record_derived_keys;
 
 struct status __wrap_record_derived_keys(const struct message_record *record, struct arena *arena,
@@ -33,6 +34,18 @@ struct status __wrap_store_find(struct store *store, struct arena *arena,
     }
     *out = (struct codec_list){0};
     *next = RECORD_COUNT + 1;
+    return OK;
+}
+
+struct status __wrap_store_find_newest(struct store *store, struct arena *arena,
+                                       const struct record_query *query, size_t count_max,
+                                       struct codec_list *out, struct record_position *position)
+{
+    if (position->sequence != 0) {
+        return __real_store_find_newest(store, arena, query, count_max, out, position);
+    }
+    *out = (struct codec_list){0};
+    *position = (struct record_position){RECORD_TIME_MAX_MS, RECORD_COUNT + 1};
     return OK;
 }
 

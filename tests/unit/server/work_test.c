@@ -58,12 +58,12 @@ int __wrap_X509_REQ_verify(X509_REQ *request, EVP_PKEY *key);
 struct txn;
 bool __real_txn_unseal(struct txn *txn, unsigned table, struct slice key, struct slice *value);
 bool __wrap_txn_unseal(struct txn *txn, unsigned table, struct slice key, struct slice *value);
-struct status __real_store_find(struct store *store, struct arena *arena,
-                                const struct record_query *query, size_t count_max,
-                                struct codec_list *out, uint64_t *next);
-struct status __wrap_store_find(struct store *store, struct arena *arena,
-                                const struct record_query *query, size_t count_max,
-                                struct codec_list *out, uint64_t *next);
+struct status __real_store_find_newest(struct store *store, struct arena *arena,
+                                       const struct record_query *query, size_t count_max,
+                                       struct codec_list *out, struct record_position *next);
+struct status __wrap_store_find_newest(struct store *store, struct arena *arena,
+                                       const struct record_query *query, size_t count_max,
+                                       struct codec_list *out, struct record_position *next);
 
 void __real_stream_close_because(struct stream *stream, struct status reason);
 void __wrap_stream_close_because(struct stream *stream, struct status reason);
@@ -89,12 +89,12 @@ bool __wrap_txn_unseal(struct txn *txn, unsigned table, struct slice key, struct
     return __real_txn_unseal(txn, table, key, value);
 }
 
-struct status __wrap_store_find(struct store *store, struct arena *arena,
-                                const struct record_query *query, size_t count_max,
-                                struct codec_list *out, uint64_t *next)
+struct status __wrap_store_find_newest(struct store *store, struct arena *arena,
+                                       const struct record_query *query, size_t count_max,
+                                       struct codec_list *out, struct record_position *next)
 {
     (void)atomic_fetch_add(&work->finds, 1);
-    return __real_store_find(store, arena, query, count_max, out, next);
+    return __real_store_find_newest(store, arena, query, count_max, out, next);
 }
 
 enum skim_result __wrap_skim_continue(struct skim *skim, struct slice bytes,
