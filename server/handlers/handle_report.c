@@ -278,8 +278,9 @@ void handle_report_flow(struct call *call)
 
 static struct status check_top(const struct rpc_top_query *asked)
 {
-    static const char *const kinds[] = {"domain", "sender",  "ip",   "recipient", "url",
-                                        "sha256", "verdict", "user", "category"};
+    static const char *const kinds[] = {"domain",   "sender",        "ip",      "recipient",
+                                        "url",      "sha256",        "verdict", "user",
+                                        "category", "sender_domain", "threat"};
     bool by_messages = asked->by.size == 0 || slice_equal(asked->by, slice_of("messages"));
     bool by_blocked = slice_equal(asked->by, slice_of("blocked")) &&
                       slice_equal(asked->direction, slice_of(RECORD_DIRECTION_WEB));
@@ -292,8 +293,9 @@ static struct status check_top(const struct rpc_top_query *asked)
             return check_window(asked->from_ms, asked->until_ms);
         }
     }
-    return fail(STATUS_INVALID, "reports are available by domain, sender, ip, recipient, url, "
-                                "sha256, verdict, user or category");
+    return fail(STATUS_INVALID,
+                "reports are available by sender, sender_domain, domain, ip, recipient, url, "
+                "sha256, threat, verdict, user or category");
 }
 
 static void run_top(struct job *job)

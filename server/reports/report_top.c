@@ -5,6 +5,8 @@
  */
 #include "report.h"
 
+#include "protocol/record_names.h"
+
 #define LIMIT_DEFAULT 10
 
 /* The sets that a row's numbers are counted in. */
@@ -20,7 +22,7 @@ struct columns {
     uint64_t *row;
 };
 
-static struct slice find_label(const struct message_record *record, struct slice value)
+static struct slice find_file_name(const struct message_record *record, struct slice value)
 {
     const struct message_attachment *attachments = record->attachments.items;
     for (size_t i = 0; i < record->attachments.count; i++) {
@@ -31,8 +33,24 @@ static struct slice find_label(const struct message_record *record, struct slice
     return (struct slice){0};
 }
 
-/* What the record of this sequence calls the value; empty if it is gone, or does not say. */
-static struct slice read_label(struct report *report, uint64_t sequence, struct slice value)
+static struct slice find_threat_name(const struct message_record *record, struct slice value)
+{
+    struct slice names[RECORD_NAMES_MAX];
+    const size_t count = record_names(record, RECORD_NAME_THREAT, names);
+    for (size_t i = 0; i < count; i++) {
+        char buffer[RECORD_KEY_SIZE_MAX + 1];
+        struct slice normal;
+        if (record_key_normalise(RECORD_KEY_THREAT, names[i], buffer, &normal) &&
+            slice_equal(normal, value)) {
+            return names[i];
+        }
+    }
+    return (struct slice){0};
+}
+
+/* What the record of this sequence calls the key; empty if it is gone, or does not say. */
+static struct slice read_label(struct report *report, uint64_t sequence,
+                               const struct index_key *key)
 {
     const struct record_query query = {.before_sequence = sequence + 1};
     struct arena arena = {0};
@@ -44,7 +62,9 @@ static struct slice read_label(struct report *report, uint64_t sequence, struct 
     const struct record_view *view = found.items;
     if (!failed(report->status) && found.count > 0 &&
         !failed(codec_decode(&message_record_codec, CODEC_SHORT, view->body, &arena, &record))) {
-        label = arena_copy(&report->arena, find_label(&record, value));
+        label = arena_copy(&report->arena, key->kind == RECORD_KEY_SHA256
+                                               ? find_file_name(&record, key->value)
+                                               : find_threat_name(&record, key->value));
     }
     arena_release(&arena);
     return label;
@@ -65,8 +85,8 @@ static void fill_row(struct report *report, struct selection *selection,
     out->blocked = selection_count_both(selection, columns->row, columns->blocked);
     const struct record_position newest = selection_newest(selection, columns->row);
     out->last_seen_ms = newest.time_ms;
-    if (columns->kind == RECORD_KEY_SHA256) {
-        out->label = read_label(report, newest.sequence, value);
+    if (columns->kind == RECORD_KEY_SHA256 || columns->kind == RECORD_KEY_THREAT) {
+        out->label = read_label(report, newest.sequence, &key);
     }
 }
 

@@ -5,14 +5,15 @@
  * The cluster's level decides, not the leader's version: another node may lead by the time the call is sent. Only
  * refused connections go by the leader, because nearly every mail log has some.
  *
- * A leader of release 0.2.0 lacks some search keys and their forms. Such searches are answered from
- * this node's copy, too.
+ * A leader of release 0.2.0 lacks some search keys and their forms. Such searches and top lists are
+ * answered from this node's copy, too.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "mixed.h"
 
 #include "node/daemon.h"
+#include "protocol/mail_report.h"
 #include "protocol/rpc_level.h"
 
 #define UNMIXED_LEVEL 2
@@ -105,6 +106,23 @@ static bool keep_search_here(struct call *call, enum rpc_method method)
     return true;
 }
 
+/* False if the call is answered. */
+static bool keep_top_here(struct call *call, enum rpc_method method)
+{
+    struct rpc_top_query top;
+    enum record_key_kind kind;
+    if (method != RPC_REPORT_TOP || !has_older_leader(call) || !knows_level(call)) {
+        return true;
+    }
+    if (!call_params(call, &top)) {
+        return false;
+    }
+    if (record_key_kind_parse(top.kind, &kind) && kind > RECORD_KEY_CATEGORY) {
+        call->options.stale = true;
+    }
+    return true;
+}
+
 bool mixed_take_call(struct call *call)
 {
     struct daemon *daemon = call->daemon;
@@ -112,7 +130,7 @@ bool mixed_take_call(struct call *call)
     bool reads = call->row->routing == RPC_READ;
     union params params;
     uint64_t level;
-    if (!keep_search_here(call, method)) {
+    if (!keep_search_here(call, method) || !keep_top_here(call, method)) {
         return false;
     }
     if (!has_changed(method) ||

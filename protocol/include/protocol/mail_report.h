@@ -62,8 +62,9 @@ struct rpc_flow {
 extern const struct codec rpc_flow_codec;
 
 struct rpc_top_query {
-    struct slice kind; /* domain, sender, ip, recipient, url, sha256, verdict, user, category */
-    struct slice by;   /* threats, blocked; messages, also if empty */
+    /* sender, sender_domain, domain, ip, recipient, url, sha256, threat, verdict, user, category */
+    struct slice kind;
+    struct slice by; /* threats, blocked; messages, also if empty */
     uint64_t from_ms;
     uint64_t until_ms; /* Before it. */
     uint64_t limit;    /* 0: 10 */
@@ -74,7 +75,7 @@ extern const struct codec rpc_top_query_codec;
 
 struct rpc_top_value {
     struct slice value;
-    struct slice label; /* Of a file: a name that it had. */
+    struct slice label; /* Of a file: a name that it had. Of a threat: its name as logged. */
     uint64_t messages;
     uint64_t threats;
     uint64_t delivered; /* Of the threats. */
