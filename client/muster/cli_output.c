@@ -232,6 +232,19 @@ static bool is_right(const struct codec *codec, const struct column *column)
     return field != NULL && field->kind == CODEC_U64 && column->format != COLUMN_TIME;
 }
 
+struct codec output_extend(const struct codec *codec, const struct codec_field *more, size_t count,
+                           size_t size, struct codec_field storage[CODEC_FIELDS_MAX])
+{
+    struct codec extended = *codec;
+    assert(codec->field_count + count <= CODEC_FIELDS_MAX);
+    memcpy(storage, codec->fields, codec->field_count * sizeof(*storage));
+    memcpy(storage + codec->field_count, more, count * sizeof(*storage));
+    extended.fields = storage;
+    extended.field_count += count;
+    extended.size = size;
+    return extended;
+}
+
 /* ---- CSV ---- */
 
 /* Without the commas of a count, which would begin another cell. */
@@ -257,27 +270,33 @@ static bool add_cell(struct buffer *line, const struct codec *codec, const void 
     return added;
 }
 
-static int print_csv(const struct codec *codec, const struct codec_list *list,
-                     const struct column *columns, size_t column_count)
+int output_csv_rows(const struct codec *codec, const struct codec_list *list,
+                    const struct column *columns, size_t column_count)
 {
     struct buffer line = {0};
-    bool good = buffer_print(&line, CSV_MARK);
-    for (size_t i = 0; i < column_count && good; i++) {
-        good = buffer_print(&line, "%s%s", terms_csv_title(columns[i].title, columns[i].field),
-                            i + 1 < column_count ? "," : "\r\n");
-    }
+    bool good = true;
     for (size_t i = 0; i < list->count && good; i++) {
         const char *message = (const char *)list->items + i * codec->size;
         for (size_t j = 0; j < column_count && good; j++) {
             good =
                 add_cell(&line, codec, message, &columns[j], j + 1 < column_count ? "," : "\r\n");
         }
-        (void)fwrite(line.data, 1, line.size, stdout);
+        good = good && fwrite(line.data, 1, line.size, stdout) == line.size;
         buffer_clear(&line);
     }
-    (void)fwrite(line.data, 1, line.size, stdout);
     buffer_release(&line);
     return good ? 0 : 1;
+}
+
+static int print_csv(const struct codec *codec, const struct codec_list *list,
+                     const struct column *columns, size_t column_count)
+{
+    (void)fputs(CSV_MARK, stdout);
+    for (size_t i = 0; i < column_count; i++) {
+        (void)printf("%s%s", terms_csv_title(columns[i].title, columns[i].field),
+                     i + 1 < column_count ? "," : "\r\n");
+    }
+    return output_csv_rows(codec, list, columns, column_count);
 }
 
 /* Columns of a table that a narrow terminal does without, the first one first. */

@@ -28,6 +28,15 @@ struct column {
 int output_list(const struct cli *cli, const struct codec *codec, const struct codec_list *list,
                 const struct column *columns, size_t column_count, const char *otherwise);
 
+/* More rows of a CSV file that output_list() began. */
+int output_csv_rows(const struct codec *codec, const struct codec_list *list,
+                    const struct column *columns, size_t column_count);
+
+/* For rows of `size` bytes that begin with a message of `codec`, and have `count` more fields. The
+ * result borrows `storage`, and serves for output only. */
+struct codec output_extend(const struct codec *codec, const struct codec_field *more, size_t count,
+                           size_t size, struct codec_field storage[CODEC_FIELDS_MAX]);
+
 /* One message as lines of title and value, empty ones left out. */
 int output_facts(const struct cli *cli, const struct codec *codec, const void *message,
                  const struct column *columns, size_t column_count);

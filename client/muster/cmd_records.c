@@ -52,6 +52,12 @@ struct found {
     struct slice sender_ip;
     struct slice message_id;
     uint64_t size;
+    struct slice user;
+    struct slice verdicts;
+    struct slice files;
+    struct slice class;
+    struct slice from;
+    bool cut;
 };
 
 static const struct codec_field found_fields[] = {
@@ -68,6 +74,12 @@ static const struct codec_field found_fields[] = {
     CODEC_FIELD(struct found, 11, sender_ip, CODEC_TEXT, 0),
     CODEC_FIELD(struct found, 12, message_id, CODEC_TEXT, 0),
     CODEC_FIELD(struct found, 13, size, CODEC_U64, 0),
+    CODEC_FIELD(struct found, 14, user, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 15, verdicts, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 16, files, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 17, class, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 18, from, CODEC_TEXT, 0),
+    CODEC_FIELD(struct found, 19, cut, CODEC_BOOL, 0),
 };
 static const struct codec found_codec = CODEC(struct found, "found", found_fields);
 
@@ -86,6 +98,12 @@ static const struct column found_columns[] = {
     {"ADDRESS", "sender_ip", COLUMN_TEXT},
     {"MESSAGE ID", "message_id", COLUMN_TEXT},
     {"SIZE", "size", COLUMN_TEXT},
+    {"USER", "user", COLUMN_TEXT},
+    {"VERDICTS", "verdicts", COLUMN_TEXT},
+    {"FILES", "files", COLUMN_TEXT},
+    {"CLASS", "class", COLUMN_TEXT},
+    {"HEADER FROM", "from", COLUMN_TEXT},
+    {"TRUNCATED", "cut", COLUMN_YES_NO},
 };
 #define SCREEN_COLUMNS 9
 
@@ -104,10 +122,11 @@ static struct slice recipients_of(struct cli *cli, const struct message_record *
 }
 
 /* A spreadsheet has room for all of them. False when memory runs out. */
-static bool list_recipients(struct cli *cli, const struct message_record *record, struct slice *out)
+static bool list_cell(struct cli *cli, const struct message_record *record, struct slice *out,
+                      bool (*list)(struct buffer *out, const struct message_record *record))
 {
     struct buffer all = {0};
-    bool done = csv_recipients(&all, record);
+    bool done = list(&all, record);
     *out = arena_copy(&cli->arena, buffer_slice(&all));
     done = done && out->size == all.size;
     buffer_release(&all);
@@ -131,6 +150,10 @@ static void fill_found(struct cli *cli, const struct rpc_record *row, struct fou
         .sender_ip = record->sender_ip,
         .message_id = record->message_id,
         .size = record->size,
+        .user = record->request.user,
+        .class = row->class,
+        .from = record_form_of(record)->kind == RECORD_WEB ? slice_of("") : record->from,
+        .cut = record->cut,
     };
 }
 
@@ -152,6 +175,8 @@ static const struct column request_columns[] = {
     {"POLICY", "policy", COLUMN_TEXT},
     {"IDENTITY", "identity", COLUMN_TEXT},
     {"SIZE", "size", COLUMN_TEXT},
+    {"VERDICTS", "verdict_list", COLUMN_TEXT},
+    {"FILES", "file_list", COLUMN_TEXT},
 };
 #define REQUEST_SCREEN_COLUMNS 10
 
@@ -165,38 +190,58 @@ static bool are_requests(const struct codec_list *list)
     return all;
 }
 
-static int list_requests(struct cli *cli, const struct codec_list *found)
+struct request_row {
+    struct message_record record; /* First. */
+    struct slice verdict_list;
+    struct slice file_list;
+};
+
+/* With `continues`, here and below: more rows of a CSV file. */
+static int list_requests(struct cli *cli, const struct codec_list *found, bool continues)
 {
-    struct message_record *rows = arena_alloc(&cli->arena, found->count, sizeof(*rows));
-    if (rows == NULL) {
+    const struct codec_field lists[] = {
+        CODEC_FIELD(struct request_row, 1, verdict_list, CODEC_TEXT, 0),
+        CODEC_FIELD(struct request_row, 2, file_list, CODEC_TEXT, 0),
+    };
+    const struct message_record request = {.direction = slice_of(RECORD_DIRECTION_WEB)};
+    struct codec_field fields[CODEC_FIELDS_MAX];
+    const struct codec codec = output_extend(record_form_of(&request)->view, lists, COUNT(lists),
+                                             sizeof(struct request_row), fields);
+    struct request_row *rows = arena_alloc(&cli->arena, found->count, sizeof(*rows));
+    bool done = rows != NULL;
+    for (size_t i = 0; done && i < found->count; i++) {
+        rows[i].record = ((const struct rpc_record *)found->items)[i].record;
+        done = list_cell(cli, &rows[i].record, &rows[i].verdict_list, csv_verdicts) &&
+               list_cell(cli, &rows[i].record, &rows[i].file_list, csv_files);
+    }
+    if (!done) {
         return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the records"));
     }
-    for (size_t i = 0; i < found->count; i++) {
-        rows[i] = ((const struct rpc_record *)found->items)[i].record;
-    }
-    struct codec_list list = {.items = rows, .count = found->count};
-    return output_list(cli, record_form_of(rows)->view, &list, request_columns,
-                       cli->csv ? COUNT(request_columns) : REQUEST_SCREEN_COLUMNS, "");
+    const struct codec_list list = {.items = rows, .count = found->count};
+    const size_t count = cli->csv ? COUNT(request_columns) : REQUEST_SCREEN_COLUMNS;
+    return continues ? output_csv_rows(&codec, &list, request_columns, count)
+                     : output_list(cli, &codec, &list, request_columns, count, "");
 }
 
-static int list_messages(struct cli *cli, const struct rpc_records *records)
+static int list_messages(struct cli *cli, const struct codec_list *found, bool continues)
 {
-    size_t count = records->records.count;
-    struct found *rows = arena_alloc(&cli->arena, count, sizeof(*rows));
-    if (rows == NULL) {
+    struct found *rows = arena_alloc(&cli->arena, found->count, sizeof(*rows));
+    bool done = rows != NULL;
+    for (size_t i = 0; done && i < found->count; i++) {
+        const struct rpc_record *row = (const struct rpc_record *)found->items + i;
+        fill_found(cli, row, &rows[i]);
+        done = !cli->csv || (list_cell(cli, &row->record, &rows[i].recipient, csv_recipients) &&
+                             list_cell(cli, &row->record, &rows[i].verdicts, csv_verdicts) &&
+                             list_cell(cli, &row->record, &rows[i].files, csv_files));
+    }
+    if (!done) {
         return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the records"));
     }
-    for (size_t i = 0; i < count; i++) {
-        const struct rpc_record *row = (const struct rpc_record *)records->records.items + i;
-        fill_found(cli, row, &rows[i]);
-        if (cli->csv && !list_recipients(cli, &row->record, &rows[i].recipient)) {
-            return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the records"));
-        }
-    }
-    struct codec_list list = {.items = rows, .count = count};
-    return output_list(cli, &found_codec, &list, found_columns,
-                       cli->csv ? COUNT(found_columns) : SCREEN_COLUMNS,
-                       "There are no such records.");
+    const struct codec_list list = {.items = rows, .count = found->count};
+    const size_t count = cli->csv ? COUNT(found_columns) : SCREEN_COLUMNS;
+    return continues ? output_csv_rows(&found_codec, &list, found_columns, count)
+                     : output_list(cli, &found_codec, &list, found_columns, count,
+                                   "There are no such records.");
 }
 
 static int show_records(struct cli *cli, const struct rpc_records *records)
@@ -205,8 +250,8 @@ static int show_records(struct cli *cli, const struct rpc_records *records)
     if (output_json(cli, &rpc_records_codec, records, &exit_code)) {
         return exit_code;
     }
-    exit_code = are_requests(&records->records) ? list_requests(cli, &records->records)
-                                                : list_messages(cli, records);
+    exit_code = are_requests(&records->records) ? list_requests(cli, &records->records, false)
+                                                : list_messages(cli, &records->records, false);
     if (records->more) {
         (void)fprintf(stderr, "There are more: --before %llu\n", (unsigned long long)records->next);
     }
@@ -240,9 +285,47 @@ static int find_records(struct cli *cli, struct rpc_search *search, struct rpc_r
         out->next = page.next != 0 || count == 0 ? page.next : found[count - 1].sequence;
         out->more = page.more && out->next != 0;
         out->freshness = page.freshness;
+        out->next_time_ms = page.next_time_ms;
         search->before_sequence = out->next;
+        search->before_time_ms = out->next_time_ms;
     }
     return 0;
+}
+
+static bool names_web_class(struct slice key, struct slice value)
+{
+    const size_t size = strlen(RECORD_DIRECTION_WEB);
+    return slice_equal(key, slice_of("class")) && value.size >= size &&
+           memcmp(value.data, RECORD_DIRECTION_WEB, size) == 0;
+}
+
+/* Every row, in the memory of one page. The columns must be chosen before the rows are known. */
+static int print_all(struct cli *cli, struct rpc_search *search)
+{
+    const struct rpc_search_key *also = search->also.items;
+    const struct arena kept = cli->arena;
+    struct rpc_records page = {.more = true};
+    bool is_web = names_web_class(search->key, search->value);
+    bool continues = false;
+    int exit_code = 0;
+    for (size_t i = 0; i < search->also.count; i++) {
+        is_web = is_web || names_web_class(also[i].key, also[i].value);
+    }
+    cli->arena = (struct arena){0};
+    while (exit_code == 0 && page.more) {
+        search->limit = RPC_LIST_MAX;
+        exit_code = find_records(cli, search, &page);
+        if (exit_code == 0) {
+            exit_code = (is_web ? list_requests : list_messages)(cli, &page.records, continues);
+            continues = true;
+        }
+        arena_release(&cli->arena);
+    }
+    cli->arena = kept;
+    if (exit_code != 0 && continues) {
+        (void)fputs("\"" CSV_INCOMPLETE "\"\r\n", stdout);
+    }
+    return exit_code;
 }
 
 static int refuse_key(const struct cli *cli, const char *key)
@@ -314,14 +397,18 @@ static int run_records_search(struct cli *cli)
 {
     struct rpc_search search = {.serial = cli_value(cli, CLI_SERIAL)};
     struct rpc_records records = {0};
+    const bool wants_all = slice_equal(cli_value(cli, CLI_LIMIT), slice_of("all"));
     if (!read_keys(cli, &search) || !cli_time_ms(cli, CLI_SINCE, &search.since_ms) ||
         !cli_time_ms(cli, CLI_UNTIL, &search.until_ms) ||
         !cli_number(cli, CLI_BEFORE, 0, &search.before_sequence) ||
-        !cli_number(cli, CLI_LIMIT, SEARCH_ROWS_DEFAULT, &search.limit)) {
+        (!wants_all && !cli_number(cli, CLI_LIMIT, SEARCH_ROWS_DEFAULT, &search.limit))) {
         return CLI_EXIT_USAGE;
     }
+    if (wants_all) {
+        return cli->csv ? print_all(cli, &search) : cli_usage(cli, "--limit all needs -o csv");
+    }
     if (search.limit == 0 || search.limit > SEARCH_ROWS_MAX) {
-        return cli_usage(cli, "--limit must be 1 to %d", SEARCH_ROWS_MAX);
+        return cli_usage(cli, "--limit must be 1 to %d, or all with -o csv", SEARCH_ROWS_MAX);
     }
     int exit_code = find_records(cli, &search, &records);
     return exit_code != 0 ? exit_code : show_records(cli, &records);

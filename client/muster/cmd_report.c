@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <stdio.h>
 #include <string.h>
 #include <time.h>
 
@@ -80,17 +81,28 @@ static void add_to_days(struct codec_list *days, const struct codec_list *steps)
     }
 }
 
-/* The shares are left out unless every part has those of the same appliances. */
-static void add_to_shares(struct codec_list *sums, const struct codec_list *shares)
+/* `sums` has space for RPC_MEMBERS_MAX appliances. */
+static void add_to_sums(struct rpc_flow *sums, const struct rpc_flow *part)
 {
-    struct rpc_flow_appliance *sum = sums->items;
-    const struct rpc_flow_appliance *share = shares->items;
-    bool same = sums->count == shares->count;
-    for (size_t i = 0; same && i < sums->count; i++) {
-        same = slice_equal(sum[i].serial, share[i].serial);
-        sum[i].messages += share[i].messages;
+    struct rpc_flow_appliance *rows = sums->appliances.items;
+    const struct rpc_flow_appliance *shares = part->appliances.items;
+    for (size_t i = 0; i < part->appliances.count; i++) {
+        size_t at = 0;
+        while (at < sums->appliances.count && !slice_equal(rows[at].serial, shares[i].serial)) {
+            at++;
+        }
+        if (at < sums->appliances.count) {
+            rows[at].messages += shares[i].messages;
+        } else if (at < RPC_MEMBERS_MAX) {
+            rows[sums->appliances.count++] = shares[i];
+        } else {
+            sums->other_appliances += shares[i].messages;
+        }
     }
-    sums->count = same ? sums->count : 0;
+    sums->other_appliances += part->other_appliances;
+    sums->unknown_direction += part->unknown_direction;
+    sums->begins_ms = part->begins_ms;
+    sums->freshness = part->freshness;
 }
 
 /* A node knows no time zones and counts in steps of 24 hours, so a new call begins after each day of another
@@ -106,19 +118,15 @@ static int count_days(struct cli *cli, uint64_t until_ms, struct rpc_flow *out)
         }
         const struct rpc_flow_query query = {.from_ms = days[first].at_ms,
                                              .until_ms = more ? days[next].at_ms : until_ms,
-                                             .step = slice_of("day")};
+                                             .step = slice_of("day"),
+                                             .serial = cli_value(cli, CLI_SERIAL)};
         struct rpc_flow part = {0};
         int exit_code = cli_call(cli, RPC_REPORT_FLOW, &query, &part);
         if (exit_code != 0) {
             return exit_code;
         }
         add_to_days(&out->steps, &part.steps);
-        if (first == 0) {
-            part.steps = out->steps;
-            *out = part;
-        } else {
-            add_to_shares(&out->appliances, &part.appliances);
-        }
+        add_to_sums(out, &part);
         first = next;
     }
     return 0;
@@ -127,7 +135,9 @@ static int count_days(struct cli *cli, uint64_t until_ms, struct rpc_flow *out)
 static int read_days(struct cli *cli, uint64_t from_ms, uint64_t until_ms, struct rpc_flow *out)
 {
     struct rpc_flow_step *days = arena_alloc(&cli->arena, RPC_FLOW_STEPS_MAX, sizeof *days);
-    if (days == NULL) {
+    out->appliances.items =
+        arena_alloc(&cli->arena, RPC_MEMBERS_MAX, sizeof(struct rpc_flow_appliance));
+    if (days == NULL || out->appliances.items == NULL) {
         return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "make a report"));
     }
     out->steps = (struct codec_list){.items = days};
@@ -138,6 +148,29 @@ static int read_days(struct cli *cli, uint64_t from_ms, uint64_t until_ms, struc
         days[out->steps.count++] = (struct rpc_flow_step){.at_ms = at_ms};
     }
     return count_days(cli, until_ms, out);
+}
+
+/* Below the table: what its numbers consist of. */
+static void print_shares(struct cli *cli, const struct rpc_flow *flow)
+{
+    const struct rpc_flow_appliance *rows = flow->appliances.items;
+    char count[OUTPUT_TEXT_SIZE];
+    const char *gap = "\n";
+    for (size_t i = 0; i < flow->appliances.count; i++) {
+        if (rows[i].messages > 0) {
+            const struct slice name = rows[i].name.size > 0 ? rows[i].name : rows[i].serial;
+            (void)printf("%sAppliance %s: %s\n", gap, output_safe(&cli->arena, name),
+                         output_count(rows[i].messages, count));
+            gap = "";
+        }
+    }
+    if (flow->other_appliances > 0) {
+        (void)printf("Other appliances: %s\n", output_count(flow->other_appliances, count));
+    }
+    if (flow->unknown_direction > 0) {
+        (void)printf("%sOf unknown direction, and included above: %s\n", gap,
+                     output_count(flow->unknown_direction, count));
+    }
 }
 
 static int run_report_flow(struct cli *cli)
@@ -151,7 +184,7 @@ static int run_report_flow(struct cli *cli)
         {"THREATS", "threat", COLUMN_COUNT},
         {"THREATS DELIVERED", "threat_delivered", COLUMN_COUNT},
     };
-    struct rpc_flow_query query = {.step = slice_of("hour")};
+    struct rpc_flow_query query = {.step = slice_of("hour"), .serial = cli_value(cli, CLI_SERIAL)};
     struct rpc_flow flow = {0};
     if (!read_window(cli, &query.from_ms, &query.until_ms)) {
         return CLI_EXIT_USAGE;
@@ -162,14 +195,53 @@ static int run_report_flow(struct cli *cli)
     if (exit_code != 0 || output_json(cli, &rpc_flow_codec, &flow, &exit_code)) {
         return exit_code;
     }
-    return output_list(cli, &rpc_flow_step_codec, &flow.steps, columns,
-                       sizeof columns / sizeof columns[0], "No mail in this period.");
+    exit_code = output_list(cli, &rpc_flow_step_codec, &flow.steps, columns,
+                            sizeof columns / sizeof columns[0], "No mail in this period.");
+    if (exit_code == 0 && !cli->csv) {
+        print_shares(cli, &flow);
+    }
+    return exit_code;
+}
+
+/* A file outlives the note on the terminal, so each of its rows says whether the list is exact. */
+struct top_row {
+    struct rpc_top_value value; /* First. */
+    struct slice ranking;
+};
+
+/* The last of the columns is that of the ranking. */
+static int list_top(struct cli *cli, const struct rpc_top *top, const struct column *columns,
+                    size_t count)
+{
+    struct codec_field fields[CODEC_FIELDS_MAX];
+    const struct codec_field ranking = CODEC_FIELD(struct top_row, 1, ranking, CODEC_TEXT, 0);
+    const struct codec codec =
+        output_extend(&rpc_top_value_codec, &ranking, 1, sizeof(struct top_row), fields);
+    struct top_row *rows = arena_alloc(&cli->arena, top->values.count, sizeof *rows);
+    if (rows == NULL) {
+        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "make a report"));
+    }
+    for (size_t i = 0; i < top->values.count; i++) {
+        rows[i] = (struct top_row){.value = ((const struct rpc_top_value *)top->values.items)[i],
+                                   .ranking = slice_of(top->exact ? "exact" : "not proven")};
+    }
+    const struct codec_list list = {.items = rows, .count = top->values.count};
+    int exit_code = output_list(cli, &codec, &list, columns, cli->csv ? count : count - 1,
+                                "No top entries in this period.");
+    if (!top->exact) {
+        (void)fputs(
+            "This ranking is not proven, and may lack entries. Try again, or choose a shorter "
+            "period.\nAfter an upgrade, wait until older records have been indexed.\n",
+            cli->csv ? stderr : stdout);
+    }
+    return exit_code;
 }
 
 static int show_top(struct cli *cli, struct rpc_top_query query, const struct column *columns,
                     size_t count)
 {
     struct rpc_top top;
+    query.serial = cli_value(cli, CLI_SERIAL);
     if (!read_window(cli, &query.from_ms, &query.until_ms) ||
         !cli_number(cli, CLI_LIMIT, 0, &query.limit)) {
         return CLI_EXIT_USAGE;
@@ -178,8 +250,7 @@ static int show_top(struct cli *cli, struct rpc_top_query query, const struct co
     if (exit_code != 0 || output_json(cli, &rpc_top_codec, &top, &exit_code)) {
         return exit_code;
     }
-    return output_list(cli, &rpc_top_value_codec, &top.values, columns, count,
-                       "No top entries in this period.");
+    return list_top(cli, &top, columns, count);
 }
 
 static int run_report_top(struct cli *cli)
@@ -191,6 +262,7 @@ static int run_report_top(struct cli *cli)
         {"THREATS", "threats", COLUMN_COUNT},
         {"THREATS DELIVERED", "delivered", COLUMN_COUNT},
         {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
+        {"RANKING", "ranking", COLUMN_TEXT},
     };
     const struct rpc_top_query query = {.kind = cli_argument(cli, 0), .by = cli_value(cli, CLI_BY)};
     return show_top(cli, query, columns, sizeof columns / sizeof columns[0]);
@@ -199,10 +271,9 @@ static int run_report_top(struct cli *cli)
 static int run_report_web(struct cli *cli)
 {
     static const struct column columns[] = {
-        {"VALUE", "value", COLUMN_TEXT},
-        {"REQUESTS", "messages", COLUMN_COUNT},
-        {"BLOCKED", "blocked", COLUMN_COUNT},
-        {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
+        {"VALUE", "value", COLUMN_TEXT},      {"REQUESTS", "messages", COLUMN_COUNT},
+        {"BLOCKED", "blocked", COLUMN_COUNT}, {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
+        {"RANKING", "ranking", COLUMN_TEXT},
     };
     const struct rpc_top_query query = {.kind = cli_argument(cli, 0),
                                         .by = cli_value(cli, CLI_BY),
@@ -210,19 +281,16 @@ static int run_report_web(struct cli *cli)
     return show_top(cli, query, columns, sizeof columns / sizeof columns[0]);
 }
 
-#define SAMPLED                                                                                    \
-    "; candidates are taken from a sample, so entries with similar counts may be missing"
+#define SCOPE_OPTIONS (CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_SERIAL))
 
 const struct cli_command report_commands[] = {
-    {"report flow", NULL, 0, 0, CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL), NULL,
+    {"report flow", NULL, 0, 0, SCOPE_OPTIONS, NULL,
      "Count the messages of each hour or day by class", run_report_flow},
-    {"report top", "KIND", 1, 1,
-     CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_BY) | CLI_TAKES(CLI_LIMIT), NULL,
-     "List the top values in mail: domain, sender, ip, recipient, url, sha256 or verdict" SAMPLED,
+    {"report top", "KIND", 1, 1, SCOPE_OPTIONS | CLI_TAKES(CLI_BY) | CLI_TAKES(CLI_LIMIT), NULL,
+     "List the top values in mail: sender, sender_domain, ip, recipient, url, sha256, threat, "
+     "verdict, or domain (also of links)",
      run_report_top},
-    {"report web", "KIND", 1, 1,
-     CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_BY) | CLI_TAKES(CLI_LIMIT), NULL,
-     "List the top values in web requests: user, domain, category, ip or url" SAMPLED,
-     run_report_web},
+    {"report web", "KIND", 1, 1, SCOPE_OPTIONS | CLI_TAKES(CLI_BY) | CLI_TAKES(CLI_LIMIT), NULL,
+     "List the top values in web requests: user, domain, category, ip or url", run_report_web},
     {0},
 };

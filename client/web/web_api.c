@@ -331,8 +331,7 @@ static void handle_download(const struct web_api *api, const struct web_request 
         say_error(answer, HTTP_SIGN_IN, RPC_UNAUTHORIZED, "sign in first");
         return;
     }
-    struct status status =
-        web_file_write(api->node, file, request->session, request->params, &answer->body, &error);
+    struct status status = web_file_write(api->node, file, request, answer, &error);
     answer->status = HTTP_OK;
     answer->type = rows[file].type;
     answer->file_name = rows[file].name;

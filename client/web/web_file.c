@@ -6,86 +6,272 @@
 #include "web_file.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/alloc.h"
 #include "base/clock.h"
+#include "base/secret.h"
 #include "client/json_params.h"
 #include "protocol/csv.h"
 #include "protocol/ctim_casebook.h"
 #include "protocol/mail_report.h"
 
-#define PAGE_ROWS 100 /* A page of them fits into one answer, however long their texts are. */
+/* The node shortens a page that would not fit into one answer. */
+#define PAGE_ROWS RPC_LIST_MAX
+
+/* ---- Messages ---- */
 
 static const char head[] =
-    CSV_MARK "time,appliance,mid,from,to,recipients,subject,outcome,size,sender ip,"
-             "message id\r\n";
+    CSV_MARK "time,appliance,mid,from,to,recipients,subject,outcome,size,sender ip,message id,"
+             "user,verdicts,files,class,reason,header from,truncated\r\n";
 
-static bool print_row(struct buffer *out, const struct message_record *record)
+static bool print_list(struct buffer *out, const struct message_record *record,
+                       bool (*list)(struct buffer *out, const struct message_record *record))
 {
-    char time[CLOCK_TEXT_SIZE];
-    struct buffer to = {0};
-    bool done = csv_recipients(&to, record) &&
-                csv_text(out, slice_of(clock_format(record->start_ms, time)), ",") &&
-                csv_text(out, record->serial, ",") &&
-                buffer_print(out, "%llu,", (unsigned long long)record->mid) &&
-                csv_text(out, record->sender, ",") && csv_text(out, buffer_slice(&to), ",") &&
-                buffer_print(out, "%llu,", (unsigned long long)record->recipient_count) &&
-                csv_text(out, record->subject, ",") && csv_text(out, record->disposition, ",") &&
-                buffer_print(out, "%llu,", (unsigned long long)record->size) &&
-                csv_text(out, record->sender_ip, ",") && csv_text(out, record->message_id, "\r\n");
-    buffer_release(&to);
+    struct buffer cell = {0};
+    bool done = list(&cell, record) && csv_text(out, buffer_slice(&cell), ",");
+    buffer_release(&cell);
     return done;
 }
 
-/* A search under way. */
-struct pages {
-    struct web_node *node;
-    struct connection_request request;
+static bool print_row(struct buffer *out, const struct rpc_record *row)
+{
+    const struct message_record *record = &row->record;
+    const bool is_web = record_form_of(record)->kind == RECORD_WEB;
+    char time[CLOCK_TEXT_SIZE];
+    return csv_text(out, slice_of(clock_format(record->start_ms, time)), ",") &&
+           csv_text(out, record->serial, ",") &&
+           buffer_print(out, "%llu,", (unsigned long long)record->mid) &&
+           csv_text(out, record->sender, ",") && print_list(out, record, csv_recipients) &&
+           buffer_print(out, "%llu,", (unsigned long long)record->recipient_count) &&
+           csv_text(out, record->subject, ",") && csv_text(out, record->disposition, ",") &&
+           buffer_print(out, "%llu,", (unsigned long long)record->size) &&
+           csv_text(out, record->sender_ip, ",") && csv_text(out, record->message_id, ",") &&
+           csv_text(out, record->request.user, ",") && print_list(out, record, csv_verdicts) &&
+           print_list(out, record, csv_files) && csv_text(out, row->class, ",") &&
+           csv_text(out, is_web ? record->request.action : record->response, ",") &&
+           csv_text(out, is_web ? slice_of("") : record->from, ",") &&
+           buffer_print(out, "%s\r\n", record->cut ? "yes" : "");
+}
+
+/* The key "address" stands for any of these. */
+static const enum record_key_kind roles[] = {RECORD_KEY_SENDER, RECORD_KEY_RECIPIENT,
+                                             RECORD_KEY_FROM};
+#define ROLE_COUNT (sizeof roles / sizeof roles[0])
+
+/* One search, page by page. */
+struct cursor {
     struct rpc_search search;
-    size_t rows;
-    bool more;
+    /* Holds the page. */
+    struct arena arena;
+    struct rpc_records page;
+    /* Of the page's next row. */
+    size_t index;
 };
 
-static struct status add_page(struct pages *pages, struct buffer *out,
-                              struct connection_error *error)
+/* The file is made while it is sent, a page at a time. */
+struct download {
+    struct web_stream stream; /* First. */
+    struct web_node *node;
+    struct buffer session;
+    /* Holds the params. */
+    struct arena arena;
+    /* One, or for an address one for each role. */
+    struct cursor cursors[ROLE_COUNT];
+    size_t cursor_count;
+    struct buffer text;
+    size_t sent;
+    struct status status;
+};
+
+static const struct rpc_record *next_row(const struct cursor *cursor)
 {
-    struct arena arena = {0};
-    struct rpc_records page = {0};
-    struct status status = web_node_call(pages->node, &pages->request, &arena, &page, error);
-    const struct rpc_record *records = page.records.items;
-    for (size_t i = 0; i < page.records.count && !failed(status); i++) {
-        status = print_row(out, &records[i].record) ? OK : fail(STATUS_NO_MEMORY, "write a file");
-    }
-    pages->rows += page.records.count;
-    pages->more = page.more && page.next != 0;
-    pages->search.before_sequence = page.next;
-    arena_release(&arena);
+    const struct rpc_record *rows = cursor->page.records.items;
+    return cursor->index < cursor->page.records.count ? &rows[cursor->index] : NULL;
+}
+
+static bool needs_page(const struct cursor *cursor)
+{
+    return next_row(cursor) == NULL && cursor->page.more;
+}
+
+static struct status read_page(struct download *download, struct cursor *cursor,
+                               struct connection_error *error)
+{
+    const struct connection_request request = {.method = RPC_RECORDS_SEARCH,
+                                               .params = &cursor->search,
+                                               .options.session = buffer_slice(&download->session)};
+    struct rpc_records *page = &cursor->page;
+    arena_release(&cursor->arena);
+    *page = (struct rpc_records){0};
+    cursor->index = 0;
+    struct status status = web_node_call(download->node, &request, &cursor->arena, page, error);
+    const struct rpc_record *rows = page->records.items;
+    /* A node of 0.1.0 does not say where to continue. */
+    cursor->search.before_sequence = page->next != 0 || failed(status) || page->records.count == 0
+                                         ? page->next
+                                         : rows[page->records.count - 1].sequence;
+    cursor->search.before_time_ms = page->next_time_ms;
+    page->more = page->more && cursor->search.before_sequence != 0;
     return status;
 }
 
-static struct status write_messages(struct web_node *node, struct slice session,
-                                    struct slice params, struct buffer *out,
-                                    struct connection_error *error)
+static bool is_newer(const struct rpc_record *one, const struct rpc_record *other)
 {
-    struct arena arena = {0};
-    struct pages pages = {.node = node, .more = true};
-    struct status status = json_params(&rpc_search_codec, params, &arena, &pages.search);
-    pages.search.limit = PAGE_ROWS;
-    pages.request = (struct connection_request){
-        .method = RPC_RECORDS_SEARCH, .params = &pages.search, .options.session = session};
-    if (!failed(status) && !buffer_append(out, head, sizeof head - 1)) {
+    return one->record.start_ms != other->record.start_ms
+               ? one->record.start_ms > other->record.start_ms
+               : one->sequence > other->sequence;
+}
+
+static bool needs_any_page(const struct download *download)
+{
+    bool needs = false;
+    for (size_t i = 0; i < download->cursor_count; i++) {
+        needs = needs || needs_page(&download->cursors[i]);
+    }
+    return needs;
+}
+
+/* The cursor whose next row is the newest; NULL if none has a row. */
+static struct cursor *find_newest(struct download *download)
+{
+    struct cursor *newest = NULL;
+    for (size_t i = 0; i < download->cursor_count; i++) {
+        const struct rpc_record *row = next_row(&download->cursors[i]);
+        if (row != NULL && (newest == NULL || is_newer(row, next_row(newest)))) {
+            newest = &download->cursors[i];
+        }
+    }
+    return newest;
+}
+
+/* Print rows until a cursor needs its next page. A message that has the address in several roles is
+ * printed for the first of them. */
+static bool print_rows(struct download *download)
+{
+    struct cursor *cursor = NULL;
+    bool done = true;
+    while (done && !needs_any_page(download) && (cursor = find_newest(download)) != NULL) {
+        const struct rpc_record *row = next_row(cursor);
+        bool is_printed = false;
+        for (size_t i = 0; &download->cursors[i] != cursor && !is_printed; i++) {
+            is_printed = record_answers(&row->record, roles[i], cursor->search.value);
+        }
+        cursor->index++;
+        done = is_printed || print_row(&download->text, row);
+    }
+    return done;
+}
+
+static struct status add_rows(struct download *download, struct connection_error *error)
+{
+    struct status status = OK;
+    for (size_t i = 0; i < download->cursor_count && !failed(status); i++) {
+        struct cursor *cursor = &download->cursors[i];
+        status = needs_page(cursor) ? read_page(download, cursor, error) : OK;
+    }
+    if (!failed(status) && !print_rows(download)) {
         status = fail(STATUS_NO_MEMORY, "write a file");
     }
-    uint64_t end_at_ms = clock_monotonic_ms() + WEB_FILE_MS_MAX;
-    while (!failed(status) && pages.more && pages.rows < WEB_FILE_ROWS_MAX) {
-        status = clock_monotonic_ms() < end_at_ms
-                     ? add_page(&pages, out, error)
-                     : fail(STATUS_TIMEOUT,
-                            "the search takes too long to download\nChoose a shorter period.");
-    }
-    arena_release(&arena);
     return status;
 }
+
+/* For whoever keeps the file although its transfer failed. */
+static void print_failure(struct download *download)
+{
+    char text[sizeof download->status.message + 64];
+    (void)snprintf(text, sizeof text, CSV_INCOMPLETE ": %.*s",
+                   (int)strcspn(download->status.message, "\n"), download->status.message);
+    buffer_clear(&download->text);
+    (void)csv_text(&download->text, slice_of(text), "\r\n");
+}
+
+/* Returns 0 after a page without rows, so that the server can notice its own end. */
+static ssize_t read_download(struct web_stream *stream, char *out, size_t size)
+{
+    struct download *download = (struct download *)stream;
+    struct connection_error error = {0};
+    if (download->sent == download->text.size) {
+        if (failed(download->status)) {
+            return WEB_STREAM_FAILED;
+        }
+        if (!needs_any_page(download)) {
+            return WEB_STREAM_END;
+        }
+        buffer_clear(&download->text);
+        download->sent = 0;
+        download->status = add_rows(download, &error);
+        if (failed(download->status)) {
+            print_failure(download);
+        }
+    }
+    const size_t left = download->text.size - download->sent;
+    size = size < left ? size : left;
+    if (size > 0) {
+        memcpy(out, download->text.data + download->sent, size);
+    }
+    download->sent += size;
+    return (ssize_t)size;
+}
+
+static void close_download(struct web_stream *stream)
+{
+    struct download *download = (struct download *)stream;
+    secret_wipe_buffer(&download->session);
+    arena_release(&download->arena);
+    for (size_t i = 0; i < download->cursor_count; i++) {
+        arena_release(&download->cursors[i].arena);
+    }
+    buffer_release(&download->text);
+    free(download);
+}
+
+static struct status begin_download(struct download *download, const struct web_request *request,
+                                    struct connection_error *error)
+{
+    struct cursor *cursors = download->cursors;
+    const struct slice params = arena_copy(&download->arena, request->params);
+    if (params.data == NULL || !buffer_append(&download->text, head, sizeof head - 1) ||
+        !buffer_append(&download->session, request->session.data, request->session.size)) {
+        return fail(STATUS_NO_MEMORY, "write a file");
+    }
+    struct status status =
+        json_params(&rpc_search_codec, params, &download->arena, &cursors[0].search);
+    if (failed(status)) {
+        return status;
+    }
+    cursors[0].search.limit = PAGE_ROWS;
+    cursors[0].page.more = true;
+    const bool is_address = slice_equal(cursors[0].search.key, slice_of("address"));
+    download->cursor_count = is_address ? ROLE_COUNT : 1;
+    for (size_t i = 0; is_address && i < ROLE_COUNT; i++) {
+        cursors[i] = cursors[0];
+        cursors[i].search.key = slice_of(record_key_kind_name(roles[i]));
+    }
+    return add_rows(download, error);
+}
+
+/* The first page is read here, so that a search that is refused gets its own status. */
+static struct status open_download(struct web_node *node, const struct web_request *request,
+                                   struct web_stream **out, struct connection_error *error)
+{
+    struct download *download = alloc_zeroed(1, sizeof *download);
+    if (download == NULL) {
+        return fail(STATUS_NO_MEMORY, "write a file");
+    }
+    download->stream = (struct web_stream){.read = read_download, .close = close_download};
+    download->node = node;
+    struct status status = begin_download(download, request, error);
+    if (failed(status)) {
+        close_download(&download->stream);
+        return status;
+    }
+    *out = &download->stream;
+    return OK;
+}
+
+/* ---- Cases and reports ---- */
 
 static struct status write_case(struct web_node *node, bool csv, struct slice session,
                                 struct slice params, struct buffer *out,
@@ -107,20 +293,22 @@ static struct status write_case(struct web_node *node, bool csv, struct slice se
     return status;
 }
 
-static bool print_top(struct buffer *out, const struct rpc_top_value *value)
+static bool print_top(struct buffer *out, const struct rpc_top_value *value, bool is_exact)
 {
     char time[CLOCK_TEXT_SIZE];
     return csv_text(out, value->value, ",") && csv_text(out, value->label, ",") &&
            buffer_print(out, "%llu,%llu,%llu,", (unsigned long long)value->messages,
                         (unsigned long long)value->threats, (unsigned long long)value->delivered) &&
-           csv_text(out, slice_of(clock_format(value->last_seen_ms, time)), "\r\n");
+           csv_text(out, slice_of(clock_format(value->last_seen_ms, time)), ",") &&
+           buffer_print(out, "%llu,%s\r\n", (unsigned long long)value->blocked,
+                        is_exact ? "exact" : "not proven");
 }
 
 static struct status write_report(struct web_node *node, struct slice session, struct slice params,
                                   struct buffer *out, struct connection_error *error)
 {
     static const char titles[] =
-        CSV_MARK "value,name,messages,threats,threats delivered,last seen\r\n";
+        CSV_MARK "value,name,messages,threats,threats delivered,last seen,blocked,ranking\r\n";
     struct arena arena = {0};
     struct rpc_top_query query = {0};
     struct rpc_top top = {0};
@@ -133,21 +321,23 @@ static struct status write_report(struct web_node *node, struct slice session, s
     const struct rpc_top_value *values = top.values.items;
     bool good = failed(status) || buffer_append(out, titles, sizeof titles - 1);
     for (size_t i = 0; i < top.values.count && good; i++) {
-        good = print_top(out, &values[i]);
+        good = print_top(out, &values[i], top.exact);
     }
     arena_release(&arena);
     return good ? status : fail(STATUS_NO_MEMORY, "write a file");
 }
 
-struct status web_file_write(struct web_node *node, enum web_file file, struct slice session,
-                             struct slice params, struct buffer *out,
+struct status web_file_write(struct web_node *node, enum web_file file,
+                             const struct web_request *request, struct web_answer *answer,
                              struct connection_error *error)
 {
     switch (file) {
-    case WEB_FILE_MESSAGES: return write_messages(node, session, params, out, error);
-    case WEB_FILE_REPORT: return write_report(node, session, params, out, error);
+    case WEB_FILE_MESSAGES: return open_download(node, request, &answer->stream, error);
+    case WEB_FILE_REPORT:
+        return write_report(node, request->session, request->params, &answer->body, error);
     case WEB_FILE_CASE_CSV:
     case WEB_FILE_CASE_JSON: break;
     }
-    return write_case(node, file == WEB_FILE_CASE_CSV, session, params, out, error);
+    return write_case(node, file == WEB_FILE_CASE_CSV, request->session, request->params,
+                      &answer->body, error);
 }

@@ -8,20 +8,20 @@
 
 #include "protocol/record.h"
 #include "web_node.h"
-
-#define WEB_FILE_ROWS_MAX 10000
-#define WEB_FILE_MS_MAX 100000U /* For finding them. */
+#include "web_server.h"
 
 enum web_file {
-    WEB_FILE_MESSAGES, /* What a search finds, newest first, at most WEB_FILE_ROWS_MAX. */
+    WEB_FILE_MESSAGES, /* All that a search finds, newest first. */
     WEB_FILE_REPORT,
     WEB_FILE_CASE_CSV,
     WEB_FILE_CASE_JSON,
 };
 
-/* `params` are those of records.search, report.top or case.show, as JSON. Fails as web_node_call() does. */
+/* Fill the answer's body, or for messages its stream. The request's `params` are those of
+ * records.search, report.top or case.show, as JSON. A search may have the first key "address",
+ * which stands for sender, recipient or From header. Fails as web_node_call() does, and then sets no stream. */
 MUST_USE struct status web_file_write(struct web_node *node, enum web_file file,
-                                      struct slice session, struct slice params, struct buffer *out,
+                                      const struct web_request *request, struct web_answer *answer,
                                       struct connection_error *error);
 
 #endif

@@ -137,6 +137,9 @@ static ssize_t on_stream_read(void *context, uint64_t position, char *out, size_
     struct web_stream *stream = context;
     (void)position;
     ssize_t count = stream->read(stream, out, size);
+    if (count == WEB_STREAM_FAILED) {
+        return MHD_CONTENT_READER_END_WITH_ERROR;
+    }
     return count < 0 ? MHD_CONTENT_READER_END_OF_STREAM : count;
 }
 

@@ -43,9 +43,13 @@ struct web_request {
     struct slice session; /* What the cookie holds, decoded; empty: nothing that could be one. */
 };
 
-/* An answer without an end. */
+#define WEB_STREAM_END (-1)
+/* The connection is closed without the last chunk, so the client sees a failed transfer. */
+#define WEB_STREAM_FAILED (-2)
+
+/* An answer whose size is not known. */
 struct web_stream {
-    /* Wait, then write up to `size` bytes; -1: it is over. */
+    /* Wait, then write up to `size` bytes. Returns how many, or one of the two above. */
     ssize_t (*read)(struct web_stream *stream, char *out, size_t size);
     void (*close)(struct web_stream *stream);
 };

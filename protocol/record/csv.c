@@ -32,13 +32,22 @@ static bool is_formula(struct slice text)
     return false;
 }
 
+/* A spreadsheet that splits at semicolons or tabs does not see our quotes. For it a cell may also
+ * begin after such a separator or a line break, and after the quotes that follow it. */
 bool csv_text(struct buffer *out, struct slice text, const char *end)
 {
     const char *bytes = text.data;
-    bool done = buffer_print(out, is_formula(text) ? "\"'" : "\"");
+    bool may_begin_cell = true;
+    bool done = buffer_append(out, "\"", 1);
     for (size_t i = 0; i < text.size && done; i++) {
-        done = buffer_append(out, "\"\"", bytes[i] == '"' ? 2 : 0) &&
-               (bytes[i] == '"' || buffer_append(out, &bytes[i], 1));
+        const char c = bytes[i];
+        if (may_begin_cell &&
+            is_formula((struct slice){.data = &bytes[i], .size = text.size - i})) {
+            done = buffer_append(out, "'", 1);
+        }
+        done = done && buffer_append(out, &c, 1) && (c != '"' || buffer_append(out, &c, 1));
+        may_begin_cell =
+            c == ';' || c == '\t' || c == '\r' || c == '\n' || (c == '"' && may_begin_cell);
     }
     return done && buffer_print(out, "\"%s", end);
 }
@@ -69,6 +78,28 @@ bool csv_recipients(struct buffer *out, const struct message_record *record)
     }
     if (done && record->recipient_count > named) {
         done = buffer_print(out, " +%llu", (unsigned long long)(record->recipient_count - named));
+    }
+    return done;
+}
+
+bool csv_verdicts(struct buffer *out, const struct message_record *record)
+{
+    const struct slice *verdicts = record->verdicts.items;
+    bool done = true;
+    for (size_t i = 0; i < record->verdicts.count && done; i++) {
+        done = buffer_print(out, "%s%.*s", i > 0 ? " | " : "", SLICE_ARG(verdicts[i]));
+    }
+    return done;
+}
+
+bool csv_files(struct buffer *out, const struct message_record *record)
+{
+    const struct message_attachment *files = record->attachments.items;
+    bool done = true;
+    for (size_t i = 0; i < record->attachments.count && done; i++) {
+        const bool has_both = files[i].name.size > 0 && files[i].sha256.size > 0;
+        done = buffer_print(out, "%s%.*s%s%.*s%s", i > 0 ? " | " : "", SLICE_ARG(files[i].name),
+                            has_both ? " (" : "", SLICE_ARG(files[i].sha256), has_both ? ")" : "");
     }
     return done;
 }

@@ -41,6 +41,8 @@ def make_records(serials):
                   "direction": chance.choice(["incoming", "incoming", "outgoing", ""]),
                   "sender": f"ann@{domain}", "recipients": [f"u{mid % 7}@example.com"], "recipient_count": 1,
                   "observables": [{"type": "domain", "value": domain}]}
+        if mid % 8 == 0:
+            record["observables"].append({"type": "domain", "value": "link.example"})
         if mid % 10 == 0 and kind != "refused":  # What was accepted is not refused later.
             yield "told again", {**record, "revision": 1, "verdicts": [], "disposition": "pending"}
         yield kind, record
@@ -82,13 +84,17 @@ def flow(node, mail, serials):
                 {serial: len(within(mail, FROM_MS, until, serial=serial, direction="incoming")) for serial in serials})
 
 
+def names_domain(record: dict, domain: str) -> bool:
+    return any(one["value"] == domain for one in record["observables"])
+
+
 def top(node, mail):
     window = {"from_ms": FROM_MS, "until_ms": FROM_MS + 20 * HOUR_MS}
     there = within(mail, window["from_ms"], window["until_ms"], direction="incoming")
-    domains = {record["observables"][0]["value"] for _, record in there}
+    domains = {one["value"] for _, record in there for one in record["observables"]}
     rows = []
     for domain in domains:
-        own = [(kind, record) for kind, record in there if record["observables"][0]["value"] == domain]
+        own = [(kind, record) for kind, record in there if names_domain(record, domain)]
         threats = [record for kind, record in own if kind == "threat"]
         rows.append({"value": domain, "messages": len(own), "threats": len(threats),
                      "last_seen_ms": max(record["start_ms"] for _, record in own),
@@ -98,9 +104,9 @@ def top(node, mail):
         told = node.call("report.top", {"kind": "domain", "by": by, "limit": 5, "direction": "incoming", **window})
         expected = [row for row in sorted(rows, key=order) if row[by] > 0][:5]
         got = [{name: row[name] for name in expected[0]} for row in told["values"]]
-        check(got == expected, f"by {by}: {got}, not {expected}")
+        check(got == expected and told["exact"], f"by {by}: {told}, not {expected}")
     first = expected[0]["value"]
-    return first, len([1 for _, record in there if record["observables"][0]["value"] == first])
+    return first, sum(names_domain(record, first) for _, record in there)
 
 
 def count(node, domain, messages):
@@ -113,6 +119,33 @@ def count(node, domain, messages):
         page = node.call("records.search", {**search, "limit": 1000, "before_sequence": page.get("next", 0)})
         found += len(page.get("records", []))
     check(told == found == messages, f"counted {told}, found {found}, there are {messages}")
+
+
+def names(node: Node, mail: list) -> None:
+    """A domain that only links name is no sender, and a threat is listed under its name."""
+    window = ("--since", "2026-01-01T00:00:00Z", "--until", "2026-01-03T00:00:00Z", "-o", "csv")
+    senders = collections.Counter(record["sender"].split("@")[1] for _, record in mail)
+    threats = sum(kind == "threat" for kind, _ in mail)
+    for kind, expected in (("sender_domain", [(name, "", count) for name, count in senders.most_common(3)]),
+                           ("threat", [("eicar", "EICAR", threats)])):
+        rows = csv.DictReader(node.muster("report", "top", kind, "--limit", "3", *window).lstrip("\ufeff").splitlines())
+        check_equal(kind, [(row["VALUE"], row["NAME"], int(row["MESSAGES"]), row["RANKING"]) for row in rows],
+                    [(*row, "exact") for row in expected])
+
+
+def newest_first(node: Node, mail: list) -> None:
+    """The mail was stored in no order of time. Released programs page by the last row's sequence."""
+    expected = [record["mid"] for _, record in sorted(mail, key=lambda one: (-one[1]["start_ms"], -one[1]["mid"]))]
+    found: list[dict] = []
+    page = {"more": True}
+    while page["more"]:
+        page = node.call("records.search", {"key": "class", "value": "mail", "limit": 700,
+                                            "before_sequence": found[-1]["sequence"] if found else 10**9})
+        found += page["records"]
+    check_equal("by pages", [row["record"]["mid"] for row in found], expected)
+    text = node.muster("records", "search", "class", "mail", "--limit", "all", "-o", "csv")
+    check_equal("as CSV", [(int(row["MID"]), row["VERDICTS"]) for row in csv.DictReader(text.splitlines())],
+                [(row["record"]["mid"], " | ".join(row["record"].get("verdicts", []))) for row in found])
 
 
 def web_requests(node: Node) -> None:
@@ -218,8 +251,6 @@ def quarantines(node: Node) -> None:
 
 
 def help_texts(node: Node) -> None:
-    for kind in ("top", "web"):
-        check("sample" in node.muster("report", kind, "--help"), f"report {kind} admits to its sample")
     words = node.muster("records", "search", "--help").replace(",", " ").split()
     for key in ("mailbox", "parent_domain", "origin", "user", "category", "class", "word"):
         check(key in words, f"the help names {key}")
@@ -258,7 +289,11 @@ def main():
         serials = [node.serial, "0A1B2C3D4E5F0A1B2C3D-FFFFFFFFFFFF"]
         mail = submit(node, serials)
         web_requests(node)
+        wait_for("new keys are in use", lambda: node.call(
+            "report.top", {"kind": "ip", "from_ms": FROM_MS, "until_ms": FROM_MS + 1}).get("exact"))
         web_report(node, mail)
+        names(node, mail)
+        newest_first(node, mail)
         flow(node, mail, serials)
         count(node, *top(node, mail))
         refuses(node)

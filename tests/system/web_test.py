@@ -276,6 +276,41 @@ def download(browser, node):
     expect("by nobody", Browser(browser.address).ask("GET", path)[0], 401)
 
 
+def long_download(browser: Browser, node: Node) -> None:
+    """Every message of an address comes once, newest first. A download that fails does not look whole."""
+    count, me = 10_500, "me@long.test"
+    base = {"serial": node.serial, "revision": 1, "disposition": "delivered", "recipient_count": 1,
+            "subject": "a;=3+3;b " + "x" * 900, "verdicts": ["one", "two"],
+            "attachments": [{"name": "a.pdf", "sha256": "a" * 64}]}
+    times = {1000 + i: 1767000000000 + i * 7919 % count * 1000 for i in range(count)}
+    records = [{**base, "mid": mid, "start_ms": at, "last_ms": at, "sender": me if mid % 3 else "you@long.test",
+                "recipients": ["you@long.test" if mid % 3 == 1 else me]} for mid, at in times.items()]
+    for i in range(0, count, 250):
+        node.call("records.submit", {"records": records[i:i + 250]})
+    path = "/api/v1/file/messages/messages.csv?" + urllib.parse.urlencode(
+        {"params": json.dumps({"key": "address", "value": me})})
+    rows = list(csv.DictReader(browser.ask("GET", path)[2].splitlines()))
+    check([int(row["mid"]) for row in rows] == sorted(times, key=lambda mid: -times[mid]), f"{len(rows)} rows in order")
+    expect("a row", (rows[0]["subject"][:9], rows[0]["verdicts"], rows[0]["files"]),
+           ("a;'=3+3;b", "one | two", f"a.pdf ({'a' * 64})"))
+
+    # The file is larger than the buffers of the sockets, so the gateway is still at work when the session ends.
+    leaving = Browser(browser.address)
+    leaving.sign_in("vera")
+    link = http.client.HTTPSConnection(browser.address, context=ssl._create_unverified_context(), timeout=60 * PATIENCE)
+    link.request("GET", path, headers={"Cookie": f"__Host-muster={leaving.cookie}"})
+    link.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 16)
+    answer = link.getresponse()
+    leaving.ask("DELETE", "/api/v1/session")
+    try:
+        answer.read()
+    except http.client.IncompleteRead as cut:
+        check(cut.partial.splitlines()[-1].startswith(b'"ERROR: this file is incomplete'), cut.partial[-200:])
+    else:
+        raise Failure("the download ended as if it were whole")
+    link.close()
+
+
 def cases(everything):
     """As the page works with them: the current case follows the person, and an answer that was lost is asked for."""
     vera, oscar = everything["vera"], everything["oscar"]
@@ -390,6 +425,7 @@ def main():
         both_families(world, node)
         events(browser, node)
         download(browser, node)
+        long_download(browser, node)
         cases(everything)
         monitoring(browser, node)
         ends(everything, node, world)
