@@ -145,6 +145,7 @@ static void note_leader(struct daemon *daemon)
 {
     if (daemon->event.leader_id != 0) {
         daemon->leaderless_since_ms = 0;
+        daemon->followed = daemon->event.leader_id != daemon->identity.node_id;
         daemon->removed = daemon->superseded;
     } else if (daemon->leaderless_since_ms == 0) {
         daemon->leaderless_since_ms = clock_monotonic_ms();

@@ -144,6 +144,7 @@ struct daemon {
 
     struct consensus_event event; /* The last one. */
     uint64_t started_at_ms;       /* Monotonic. */
+    bool followed;                /* The last leader that this run knew was another node. */
     uint64_t leaderless_since_ms; /* Monotonic; 0 while there is a leader. */
     uv_timer_t flush_timer;  /* The machine's: runs while applied entries wait for their commit. */
     uint64_t searched_at_ms; /* On the clock of the loop. */

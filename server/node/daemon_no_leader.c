@@ -5,6 +5,7 @@
  */
 #include <stdio.h>
 
+#include "base/clock.h"
 #include "daemon.h"
 
 static size_t append_name(char *out, size_t out_size, size_t used, struct slice name)
@@ -12,6 +13,15 @@ static size_t append_name(char *out, size_t out_size, size_t used, struct slice 
     int size =
         snprintf(out + used, out_size - used, "%s%.*s", used == 0 ? "" : ", ", SLICE_ARG(name));
     return size < 0 || used + (size_t)size >= out_size ? used : used + (size_t)size;
+}
+
+/* A follower has links to the leader only. Until an election has opened the others, a member
+ * without a link need not be down. */
+static bool has_just_lost_leader(const struct daemon *daemon)
+{
+    uint64_t since_ms = daemon->leaderless_since_ms;
+    return daemon->followed &&
+           (since_ms == 0 || clock_monotonic_ms() < since_ms + daemon->config.election_timeout_ms);
 }
 
 struct status daemon_no_leader(struct daemon *daemon)
@@ -50,7 +60,7 @@ struct status daemon_no_leader(struct daemon *daemon)
         }
     }
     arena_release(&arena);
-    if (voters > 0 && reached <= voters / 2) {
+    if (voters > 0 && reached <= voters / 2 && !has_just_lost_leader(daemon)) {
         return fail(STATUS_NO_QUORUM, "no quorum: %u of %u voters reachable (no answer from %s)",
                     reached, voters, down);
     }

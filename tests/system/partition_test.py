@@ -237,6 +237,19 @@ def come_back(cluster, network, ledger, rounds):
     return f"follower {away.name} cut off and back, {leader.name} still leads in term {term}"
 
 
+def leader_dies(cluster: Cluster) -> None:
+    """The followers, which had no link to each other, do not take each other for dead."""
+    leader, follower = cluster.leader(), cluster.followers()[0]
+    leader.kill()
+
+    def answers() -> bool:
+        problem = refusal_of(follower, "cluster.status", {})
+        check(problem is None or "voters reachable" not in problem.message, f"a false alarm: {problem}")
+        return problem is None
+    wait_for("the two others have a leader", answers, 30, (Lost, OSError))
+    cluster.restart_dead()
+
+
 def main():
     with World("partition") as world:
         names = ["a", "b", "c"]
@@ -255,6 +268,7 @@ def main():
             index = check_replicas(cluster)
             count = ledger.check_cloud(cluster_id)
             print(f"{cut.__name__}: {told}; healed: {count} records, each once; replicas agree at {index}", flush=True)
+        leader_dies(cluster)
         print("partition_test: passed")
 
 
