@@ -80,6 +80,7 @@ add_room(server
         cluster/neighbours.c
         cluster/renewal.c
         cluster/reset_view.c
+        cluster/retention.c
         cluster/saved.c
         cluster/saved_life.c
         cluster/standing.c

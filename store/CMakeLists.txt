@@ -38,6 +38,7 @@ add_room(store
         apply/apply_export.c
         apply/apply_key.c
         apply/apply_member.c
+        apply/apply_outbox.c
         apply/apply_records.c
         apply/apply_recovery.c
         apply/apply_registration.c

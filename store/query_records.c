@@ -5,6 +5,7 @@
  */
 #include "query_records.h"
 
+#include "apply/apply.h"
 #include "rows/rows.h"
 #include "store/store.h"
 #include "store_state.h"
@@ -95,7 +96,9 @@ struct status store_export(struct store *store, struct arena *arena, struct expo
         .delivered_at_ms = export->delivered_at_ms,
         .cloud_pause_until_ms = row.cloud_pause_until_ms,
         .cloud_pause_reason = row.cloud_pause_reason,
-        .outbox_max = store->outbox_max,
+        .outbox_max = outbox_limit_in_force(&txn, &row, store->outbox_max),
+        .outbox_limit = row.outbox_limit,
+        .enabled = outbox_is_exported(&txn, &row),
         .consent = row.consent,
         .omitted = row.omitted,
     };

@@ -23,6 +23,7 @@
 #include "base/fault.h"
 #include "store_state.h"
 
+#define OUTBOX_MAX_LEVEL_2 2000000
 #define STORE_FILE_MODE 0600
 
 /* Bytes of changes after which a flush is due though nobody asked: LMDB holds the pages of a
@@ -233,7 +234,7 @@ struct status store_open(const struct store_options *options, struct store **out
     }
     store->env_flags = options->read_only ? MDB_RDONLY | MDB_NOTLS : MDB_NOMETASYNC | MDB_NOTLS;
     store->map_size_max = options->map_size_max;
-    store->outbox_max = options->outbox_max;
+    store->outbox_max = options->outbox_max != 0 ? options->outbox_max : OUTBOX_MAX_LEVEL_2;
     store->summaries.size_max = SUMMARY_CACHE_SIZE_MAX;
     if (!init_locks(store)) {
         free(store);

@@ -9,6 +9,7 @@
 
 #include "cli_output.h"
 #include "cmd.h"
+#include "protocol/record.h"
 
 static int show_export(struct cli *cli, const void *result, bool compact)
 {
@@ -24,11 +25,12 @@ static int show_export(struct cli *cli, const void *result, bool compact)
         {"cloud calls paused until", "cloud_pause_until_ms", COLUMN_TIME},
         {"cloud calls paused because", "cloud_pause_reason", COLUMN_TEXT},
         {"duplicates", "duplicates", COLUMN_COUNT},
-        {"pending limit", "outbox_max", COLUMN_COUNT},
         {"bundles sent", "bundles_sent", COLUMN_COUNT},
         {"calls left", "quota_remaining", COLUMN_COUNT},
         {"calls in the last hour", "calls_last_hour", COLUMN_COUNT},
         {"hourly call limit", "quota_limit", COLUMN_COUNT},
+        /* The last, so that it can be left out. */
+        {"pending limit", "outbox_max", COLUMN_COUNT},
     };
     const struct rpc_export *export = result;
     if (compact) {
@@ -39,8 +41,9 @@ static int show_export(struct cli *cli, const void *result, bool compact)
     (void)printf("\n");
     struct rpc_export shown = *export;
     shown.quota_limit = export->quota_limit == 0 ? UINT64_MAX : export->quota_limit;
+    bool unlimited = export->outbox_max == RECORD_NUMBER_MAX;
     return output_facts(cli, &rpc_export_codec, &shown, columns,
-                        sizeof(columns) / sizeof(columns[0]));
+                        sizeof(columns) / sizeof(columns[0]) - unlimited);
 }
 
 static int run_export_status(struct cli *cli)

@@ -138,11 +138,6 @@ void cloud_on_connector(struct cloud *cloud, const struct connector_answer *answ
 /* Can the selected API client keep a relay in this region? The failure says what is missing. */
 MUST_USE struct status cloud_may_relay(struct cloud *cloud, struct slice region);
 
-/* Did an operator say yes to sending metadata of mail? Where nobody said anything, to register by muster's
- * own contract was to say yes. */
-bool cloud_may_export(const struct export_view *export,
-                      const struct registration_view *registration);
-
 /* Look at a case in the cloud now, and merge what others wrote there. `done` comes once, perhaps from
  * within. */
 void cloud_case_refresh(struct cloud *cloud, uint64_t id, cloud_verify_done done, void *argument);

@@ -194,14 +194,6 @@ static struct status read_credential(struct cloud *cloud, struct arena *arena,
     return OK;
 }
 
-bool cloud_may_export(const struct export_view *export,
-                      const struct registration_view *registration)
-{
-    return export->consent == CONSENT_GIVEN ||
-           (export->consent == CONSENT_UNSAID && registration->through.size == 0 &&
-            registration->state == REGISTRATION_REGISTERED);
-}
-
 static struct status read_gate(struct cloud *cloud, struct arena *arena, struct exporter_gate *out)
 {
     struct export_view export;
@@ -220,7 +212,7 @@ static struct status read_gate(struct cloud *cloud, struct arena *arena, struct 
         .last_sequence = export.last_sequence,
         .omitted = export.omitted,
     };
-    if (!cloud_may_export(&export, &registration)) {
+    if (!export.enabled) {
         out->hold = EXPORTER_HOLD_NOT_ENABLED;
     }
     status = read_credential(cloud, arena, out);

@@ -9,32 +9,16 @@
 #include "base/log.h"
 #include "base/random.h"
 #include "node/daemon.h"
+#include "retention.h"
 
 #define REST_MS 1000     /* After a chore found nothing to do, or failed. */
-#define TRIM_BATCH 2000  /* Records that one command drops: a few ms of apply. */
 #define CONVERT_STEPS 16 /* 4,096 records: a few ms of apply. */
 #define RECORDS_OF_STEP 256
 
 /* ---- What is due ---- */
 
-/* False if no record has to go, or none can; otherwise `command` is the next step. */
-static bool surplus_of_records(struct daemon *daemon, struct arena *arena, struct command *command)
-{
-    struct export_view view;
-    if (failed(store_export(daemon->store, arena, &view)) ||
-        view.retained <= daemon->config.records_max || view.trimmed >= view.mark) {
-        return false;
-    }
-    uint64_t surplus = view.retained - daemon->config.records_max;
-    *command = (struct command){
-        .type = COMMAND_RECORDS_TRIM,
-        .body.records_trim.sequence =
-            view.trimmed + 1 + (surplus < TRIM_BATCH ? surplus : TRIM_BATCH),
-    };
-    return true;
-}
-
-/* The same of the audit. As each trimming adds a line, a tenth goes at a time. */
+/* False if no line of the audit has to go; otherwise `command` is the next step. As each trimming
+ * adds a line, a tenth goes at a time. */
 static bool surplus_of_audit(struct upkeep *upkeep, struct daemon *daemon, struct command *command)
 {
     struct audit_extent extent;
@@ -144,8 +128,9 @@ void upkeep_step(struct upkeep *upkeep, struct daemon *daemon)
     if (!daemon_leads(daemon)) {
         return;
     }
-    if (take_turn(&upkeep->trim, "trim") && (surplus_of_records(daemon, &arena, &command) ||
-                                             surplus_of_audit(upkeep, daemon, &command))) {
+    if (take_turn(&upkeep->trim, "trim") &&
+        (retention_next(daemon->store, &daemon->config, &arena, &command) ||
+         surplus_of_audit(upkeep, daemon, &command))) {
         upkeep->trim.proposing = !failed(daemon_propose(daemon, &command, on_done, &upkeep->trim));
     }
     if (take_turn(&upkeep->level, "level") && higher_level(daemon, &arena, &command)) {

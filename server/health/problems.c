@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "cloud/exchange_error.h"
 #include "cluster/neighbours.h"
+#include "cluster/retention.h"
 #include "cluster/saved.h"
 #include "problem_list.h"
 #include "repair/comparer.h"
@@ -362,7 +363,20 @@ static void look_at_export(struct problem_list *list, const struct rpc_export *v
             "the meantime.");
     }
     topic(list, "outbox");
-    if (view->outbox_max > 0 && view->pending >= view->outbox_max / 100 * FILLED_PERCENT) {
+    /* Records are refused a batch at a time, so the last places may never be taken. */
+    if (view->outbox_max > 0 && view->pending > 0 &&
+        view->pending + RPC_RECORDS_MAX > view->outbox_max &&
+        view->pending >= view->outbox_max / 100 * FILLED_PERCENT) {
+        add(list,
+            view_text(list->arena,
+                      "new mail is not being stored: %llu records are pending export, and the "
+                      "limit is %llu",
+                      (unsigned long long)view->pending, (unsigned long long)view->outbox_max),
+            "`muster export status` says why they are pending. To go on storing: remove outbox_max "
+            "from the configuration of every node, or `muster export disable`, or `muster export "
+            "discard-pending`.");
+        severe(list);
+    } else if (view->outbox_max > 0 && view->pending >= view->outbox_max / 100 * FILLED_PERCENT) {
         add(list,
             view_text(list->arena, "%llu records are pending export; the limit is %llu",
                       (unsigned long long)view->pending, (unsigned long long)view->outbox_max),
@@ -371,15 +385,39 @@ static void look_at_export(struct problem_list *list, const struct rpc_export *v
     }
 }
 
-static void look_at_store(struct problem_list *list, const struct rpc_cluster_status *view)
+/* Deleting keeps the store just below the level at which it begins. */
+static bool is_deleting_for_space(const struct rpc_cluster_status *view)
+{
+    return view->store_used >= view->store_max / 100 * (RETENTION_FULL_PERCENT - 5);
+}
+
+static bool is_losing_pending(struct daemon *daemon, struct arena *arena)
+{
+    struct export_view export;
+    return !failed(store_export(daemon->store, arena, &export)) && export.enabled &&
+           export.outbox_max == OUTBOX_UNLIMITED && export.trimmed == export.mark &&
+           export.pending > 0;
+}
+
+static void look_at_store(struct daemon *daemon, struct problem_list *list,
+                          const struct rpc_cluster_status *view)
 {
     topic(list, "store");
-    if (view->store_max > 0 && view->store_used >= view->store_max / 100 * FILLED_PERCENT) {
-        add(list,
-            view_text(list->arena, "the store uses %llu of %llu MiB",
-                      (unsigned long long)(view->store_used >> 20U),
-                      (unsigned long long)(view->store_max >> 20U)),
-            "Raise store_size_max_mib, or lower records_max, on every node.");
+    if (view->store_max == 0 || view->store_used < view->store_max / 100 * FILLED_PERCENT) {
+        return;
+    }
+    bool loses = is_deleting_for_space(view) && is_losing_pending(daemon, list->arena);
+    add(list,
+        view_text(list->arena,
+                  "the store uses %llu of %llu MiB; from %d %% on the oldest records are deleted%s",
+                  (unsigned long long)(view->store_used >> 20U),
+                  (unsigned long long)(view->store_max >> 20U), RETENTION_FULL_PERCENT,
+                  loses ? ", and they are not exported yet" : ""),
+        loses ? "`muster export status` says why they are pending. To keep them, raise "
+                "store_size_max_mib on every node."
+              : "Raise store_size_max_mib, or lower records_max, on every node.");
+    if (loses) {
+        severe(list);
     }
 }
 
@@ -417,7 +455,7 @@ struct status problems_list(struct daemon *daemon, struct arena *arena,
     look_at_export(&list, &out->export);
     problems_credentials(daemon, &list, out);
     list.about = "store";
-    look_at_store(&list, out);
+    look_at_store(daemon, &list, out);
     list.about = "cluster";
     problems_key(daemon, &list);
     out->problems = (struct codec_list){.items = list.items, .count = list.count};

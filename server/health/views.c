@@ -9,6 +9,7 @@
 #include "base/x509.h"
 #include "node/names.h"
 #include "problems.h"
+#include "protocol/record.h"
 #include "protocol/sighting.h"
 
 struct slice view_recovery(const struct cluster_view *cluster, struct arena *arena)
@@ -146,14 +147,15 @@ struct status view_registration(struct daemon *daemon, struct arena *arena,
     return OK;
 }
 
-static struct slice export_enabled_words(const struct export_view *export,
-                                         const struct registration_view *registration)
+static struct slice export_enabled_words(const struct export_view *export)
 {
     if (export->consent != CONSENT_UNSAID) {
         return slice_of(export->consent == CONSENT_GIVEN ? "yes" : "no");
     }
-    return slice_of(cloud_may_export(export, registration) ? "by registration" : "no");
+    return slice_of(export->enabled ? "by registration" : "no");
 }
+
+_Static_assert(OUTBOX_UNLIMITED == RECORD_NUMBER_MAX, "how the tool knows that there is no limit");
 
 struct status view_export(struct daemon *daemon, struct arena *arena, bool stale,
                           struct rpc_export *out)
@@ -171,11 +173,6 @@ struct status view_export(struct daemon *daemon, struct arena *arena, bool stale
         cloud_export_state(daemon->cloud, &state);
     }
     bool waits = view.cloud_pause_until_ms > clock_now_ms();
-    struct registration_view registration;
-    status = store_registration(daemon->store, arena, &registration);
-    if (failed(status)) {
-        return status;
-    }
     *out = (struct rpc_export){
         .produced = view.produced,
         .delivered = view.delivered,
@@ -196,7 +193,7 @@ struct status view_export(struct daemon *daemon, struct arena *arena, bool stale
         .quota_remaining = state.quota_remaining,
         .quota_limit = state.quota_limit,
         .calls_last_hour = state.calls_last_hour,
-        .enabled = export_enabled_words(&view, &registration),
+        .enabled = export_enabled_words(&view),
         .omitted = arena_copy(arena, slice_of(sighting_omitted_words(view.omitted, omitted))),
         .freshness = daemon_freshness(daemon, stale),
     };

@@ -104,12 +104,12 @@ const struct config_row config_rows[] = {
     NUMBER(flush_delay_ms, "50", 0, 1000, "ms",
            "Longest time before applied entries are committed to LMDB. They are durable in the log "
            "before."),
-    NUMBER(outbox_max, "2000000", 1000, 100000000, "records",
-           "Maximum number of records pending export. Beyond it feeds must wait. Use the same "
-           "value on all nodes."),
+    NUMBER(outbox_max, "0", 1000, 100000000, "records",
+           "Maximum number of records pending for an enabled export. Beyond it feeds must wait. 0: "
+           "as many as the store holds. Use the same value on all nodes."),
     NUMBER(records_max, "5000000", 1000, 1000000000, "records",
-           "Maximum number of records kept for search. Beyond it the oldest exported ones are "
-           "deleted."),
+           "Maximum number of records kept for search. Beyond it the oldest are deleted, unless "
+           "they are pending for an enabled export."),
     NUMBER(audit_max, "1000000", 100, 100000000, "lines",
            "Maximum number of audit log entries. Beyond it the oldest tenth is deleted."),
     NUMBER(audit_journal, "0", 0, 1, "",
@@ -176,8 +176,8 @@ static struct status set_number(struct config *config, const struct config_row *
     char *end = NULL;
     errno = 0;
     unsigned long long number = strtoull(value, &end, 10);
-    if (!isdigit((unsigned char)value[0]) || *end != '\0' || errno != 0 || number < row->min ||
-        number > row->max) {
+    if (!isdigit((unsigned char)value[0]) || *end != '\0' || errno != 0 ||
+        (number < row->min && strcmp(value, row->fallback) != 0) || number > row->max) {
         return fail(STATUS_INVALID, "%s must be a number from %llu to %llu %s, not \"%s\"",
                     row->name, (unsigned long long)row->min, (unsigned long long)row->max,
                     row->unit, value);

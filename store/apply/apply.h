@@ -50,4 +50,15 @@ void key_was_exposed(struct apply *apply, const struct member *member);
 /* The recovered cluster's members are others than those of the rotation under way: it is over. */
 void key_rotation_drop(struct apply *apply);
 
+struct export_row;
+
+/* export_is_enabled(), of this state. */
+bool outbox_is_exported(struct txn *txn, const struct export_row *row);
+
+/* `node_limit` is that of struct store_options. */
+uint64_t outbox_limit_in_force(struct txn *txn, const struct export_row *row, uint64_t node_limit);
+
+/* How many more records may become pending. */
+uint64_t outbox_space(struct apply *apply);
+
 #endif

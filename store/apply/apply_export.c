@@ -271,7 +271,7 @@ enum refusal apply_dead_letter_retry(struct apply *apply, const struct dead_lett
     if (search_rekey_phase(txn) == REKEY_UNDER_WAY) {
         return REFUSAL_REINDEXING;
     }
-    if (export->last_sequence - export->mark >= apply->outbox_max) {
+    if (outbox_space(apply) == 0) {
         return REFUSAL_OUTBOX_FULL;
     }
     uint8_t identity_storage[RECORD_IDENTITY_SIZE_MAX];

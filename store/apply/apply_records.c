@@ -7,6 +7,7 @@
 
 #include "apply.h"
 #include "rows/record_row.h"
+#include "rows/rows.h"
 #include "search/search_index.h"
 
 static bool record_is_sound(const struct record_put *put)
@@ -46,9 +47,7 @@ static uint64_t count_new(struct apply *apply, const struct codec_list *records)
 
 static bool fits_outbox(struct apply *apply, const struct codec_list *records)
 {
-    const struct export_counters *export = &apply->txn->head->export;
-    uint64_t pending = export->last_sequence - export->mark;
-    uint64_t room = pending < apply->outbox_max ? apply->outbox_max - pending : 0;
+    uint64_t room = outbox_space(apply);
     return records->count <= room || count_new(apply, records) <= room;
 }
 
@@ -136,6 +135,28 @@ enum refusal apply_records_trim(struct apply *apply, const struct records_trim *
         search_index_trim(apply->txn, sequence);
     }
     return REFUSAL_NONE;
+}
+
+static const struct codec_field pending_trim_fields[] = {
+    CODEC_FIELD(struct pending_trim, 1, sequence, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct pending_trim, 2, for_space, CODEC_BOOL, 1),
+};
+COMMAND_CODEC(pending_trim);
+
+/* A bundle in flight no longer begins at the mark afterwards, so its export_advance is refused. */
+enum refusal apply_pending_trim(struct apply *apply, const struct pending_trim *trim)
+{
+    struct export_counters *export = &apply->txn->head->export;
+    struct export_row row;
+    export_row_get(apply->txn, &row);
+    uint64_t last = trim->sequence == 0 ? 0 : trim->sequence - 1;
+    last = last < export->last_sequence ? last : export->last_sequence;
+    last = last < export->trimmed + STORE_TRIM_MAX ? last : export->trimmed + STORE_TRIM_MAX;
+    if (last > export->mark && (trim->for_space || !outbox_is_exported(apply->txn, &row))) {
+        export->discarded += last - export->mark;
+        export->mark = last;
+    }
+    return apply_records_trim(apply, &(struct records_trim){trim->sequence});
 }
 
 enum refusal apply_index_convert(struct apply *apply, const struct index_convert *convert)

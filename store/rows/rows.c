@@ -78,6 +78,7 @@ static const struct codec_field export_fields[] = {
     CODEC_OPTIONAL(struct export_row, 4, cloud_pause_reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct export_row, 5, consent, CODEC_U64, CONSENT_REFUSED),
     CODEC_OPTIONAL(struct export_row, 6, omitted, CODEC_U64, EXPORT_OMITTED_MAX),
+    CODEC_OPTIONAL(struct export_row, 7, outbox_limit, CODEC_U64, OUTBOX_UNLIMITED),
 };
 static const struct codec export_codec = CODEC(struct export_row, "export", export_fields);
 

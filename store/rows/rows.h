@@ -20,8 +20,9 @@ struct export_row {
     struct slice pause_reason;
     uint64_t cloud_pause_until_ms;
     struct slice cloud_pause_reason;
-    uint64_t consent; /* enum consent; level 2. */
-    uint64_t omitted; /* See export_omit; level 2. */
+    uint64_t consent;      /* enum consent; level 2. */
+    uint64_t omitted;      /* See export_omit; level 2. */
+    uint64_t outbox_limit; /* See outbox_limit; level 3. */
 };
 
 /* The organisation's calls, by minutes. */

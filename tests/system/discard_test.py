@@ -1,4 +1,5 @@
 """A full export queue is emptied as its refusal advises, and the discarded records never reach the cloud.
+Without an export the queue is never full.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -40,8 +41,10 @@ def stall_feed(cluster: Cluster) -> None:
 
 def full_queue(cluster: Cluster) -> None:
     node = cluster.nodes[0]
+    cluster.call("export.enable")
     for first in range(1, OUTBOX_MAX, BATCH):
         cluster.call("records.submit", records(first, BATCH))
+    check("new mail is not being stored" in node.muster("status"), "status says that the queue is full")
     try:
         node.call("records.submit", records(5000, 1), timeout_s=90)
         raise Failure("a full queue took a record")
@@ -73,12 +76,30 @@ def failing_export(cluster: Cluster) -> None:
     check(2 <= len(cluster.cloud.external_ids()) <= 5, "the cloud has none of the first records")
 
 
+def never_enabled(cluster: Cluster) -> None:
+    """Nothing is refused and the oldest records go. Those that are left can be exported later."""
+    wait_for("the leader has set the limit", lambda: cluster.call("export.status")["outbox_max"] > OUTBOX_MAX)
+    for first in range(1, 3000, BATCH):
+        cluster.call("records.submit", records(first, BATCH))
+    wait_for("the oldest records are deleted", lambda: balance(cluster) == [0, 1000, 2000], 60)
+    check_equal("problems of the export", [one for one in cluster.call("cluster.status").get("problems", [])
+                                           if one["about"] == "export"], [])
+    cluster.add_credentials()
+    cluster.call("export.enable")
+    wait_for("the rest is exported", lambda: balance(cluster) == [1000, 0, 2000], 120)
+    check_equal("sightings in the cloud", len(cluster.cloud.external_ids()), 1000)
+
+
 def main() -> None:
     with World("discard") as world:
         cluster = Cluster(world, 1, outbox_max=OUTBOX_MAX)
         cluster.form()
         full_queue(cluster)
         failing_export(cluster)
+    with World("unexported") as world:
+        cluster = Cluster(world, 1, outbox_max=1000, records_max=1000)
+        cluster.form()
+        never_enabled(cluster)
 
 
 if __name__ == "__main__":

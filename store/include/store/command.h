@@ -493,6 +493,21 @@ struct records_trim {
     uint64_t sequence;
 };
 
+/* As records_trim, but pending records go too, and count as discarded. If the export was enabled
+ * since the leader decided, they stay, unless the store needs the space. */
+struct pending_trim {
+    uint64_t sequence;
+    bool for_space;
+};
+
+/* The highest number that is exact in every JSON reader. */
+#define OUTBOX_UNLIMITED ((UINT64_C(1) << 53U) - 1)
+
+/* How many records may be pending while the export is enabled. Not 0. */
+struct outbox_limit {
+    uint64_t limit;
+};
+
 /* Go through some more of the records that the search index has in the released format, the oldest first, and give
  * them the present one (docs/adr/0011-search-index.md). The outcome's value is how many sequences are left, at
  * most UINT32_MAX: as long as it is not 0, propose the same once more. */

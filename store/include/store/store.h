@@ -32,8 +32,9 @@ struct store;
 struct store_options {
     const char *directory; /* Must exist; 0700. */
     size_t map_size_max;   /* Bytes; the largest the data file may become. A multiple of 4096. */
-    uint64_t outbox_max;   /* Undelivered records; above it records_put is refused whole. The same
-                              on all nodes: it is part of what apply decides. */
+    /* The limit on pending records until the state has one (outbox_limit). The same on all nodes,
+     * for it is part of what apply decides. 0: the default of the releases up to level 2. */
+    uint64_t outbox_max;
     bool read_only; /* Queries only; nothing is made or written. STATUS_NOT_FOUND if there is no
                               store there yet. */
 };
@@ -347,10 +348,19 @@ struct export_view {
     uint64_t delivered_at_ms; /* Stamp of the last advance. */
     uint64_t cloud_pause_until_ms;
     struct slice cloud_pause_reason;
+    /* The limit that is in force, or OUTBOX_UNLIMITED. */
     uint64_t outbox_max;
+    /* What outbox_limit set last; 0: nothing. */
+    uint64_t outbox_limit;
+    /* export_is_enabled() */
+    bool enabled;
     uint64_t consent; /* enum consent, as an operator said. */
     uint64_t omitted; /* See export_omit. */
 };
+
+/* Did an admin allow metadata of mail to be sent? Where nobody said anything, registering by muster's
+ * own test protocol allowed it. */
+bool export_is_enabled(uint64_t consent, const struct registration_view *registration);
 
 MUST_USE struct status store_export(struct store *store, struct arena *arena,
                                     struct export_view *out);

@@ -6,6 +6,7 @@
 #include "upkeep.h"
 
 #include "node/daemon.h"
+#include "retention.h"
 #include "store_fixture.h"
 
 #define RECORDS 3000U /* More than one command drops. */
@@ -30,12 +31,12 @@ struct status __wrap_daemon_propose(struct daemon *daemon, const struct command 
 /* NOLINTEND(bugprone-reserved-identifier,readability-identifier-naming) */
 
 /* Each step is that of a new leader, which does not rest first. */
-static void keep_up(uint64_t records_max)
+static void keep_up(uint64_t records_max, uint64_t outbox_max)
 {
     struct daemon daemon = {
         .store = fixture.store,
         .event = {.role = CONSENSUS_LEADER, .ready = true},
-        .config = {.records_max = records_max, .audit_max = UINT64_MAX},
+        .config = {.records_max = records_max, .outbox_max = outbox_max, .audit_max = UINT64_MAX},
     };
     unsigned steps = 0;
     do {
@@ -73,11 +74,113 @@ static void test_trim(void **state)
         advance.body.export_advance.rejects =
             (struct codec_list){.items = &reject, .count = reject.sequence != 0};
         CHECK_U64(fixture_apply(&fixture, advance), REFUSAL_NONE);
-        keep_up(rows[i].records_max);
+        keep_up(rows[i].records_max, 0);
         CHECK_OK(store_export(fixture.store, &fixture.arena, &view));
         CHECK_U64(view.retained, rows[i].retained);
         fixture_close(&fixture);
     }
+}
+
+static void set_consent(uint64_t consent)
+{
+    const struct command command = {.type = COMMAND_EXPORT_CONSENT,
+                                    .body.export_consent = {consent}};
+    CHECK_U64(fixture_apply(&fixture, command), REFUSAL_NONE);
+}
+
+static void open_with_pending(uint64_t consent, uint64_t count)
+{
+    struct command init = cluster_init_command();
+    init.body.cluster_init.member.level = STORE_LEVEL;
+    fixture_open(&fixture);
+    CHECK_U64(fixture_apply(&fixture, init), REFUSAL_NONE);
+    if (consent != CONSENT_UNSAID) {
+        set_consent(consent);
+    }
+    for (uint64_t number = 1; number <= count; number++) {
+        CHECK_U64(fixture_apply(&fixture, record_command(number)), REFUSAL_NONE);
+    }
+}
+
+/* The table of retention.h, with 3,000 pending records and records_max 100. */
+static void test_pending_beyond_records_max(void **state)
+{
+    static const struct {
+        const char *name;
+        uint64_t consent;
+        uint64_t outbox_max;
+        uint64_t pending;
+        enum refusal next_record;
+    } rows[] = {
+        {"never enabled", CONSENT_UNSAID, 0, 100, REFUSAL_NONE},
+        {"disabled", CONSENT_REFUSED, 0, 100, REFUSAL_NONE},
+        {"disabled, outbox_max keeps more", CONSENT_REFUSED, 500, 500, REFUSAL_NONE},
+        {"enabled", CONSENT_GIVEN, 0, RECORDS, REFUSAL_NONE},
+        {"enabled, below outbox_max", CONSENT_GIVEN, RECORDS + 1, RECORDS, REFUSAL_NONE},
+        {"enabled, at outbox_max", CONSENT_GIVEN, RECORDS, RECORDS, REFUSAL_OUTBOX_FULL},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct export_view view;
+        struct codec_list oldest;
+        check_row(rows[i].name);
+        open_with_pending(rows[i].consent, RECORDS);
+        keep_up(100, rows[i].outbox_max);
+        CHECK_OK(store_export(fixture.store, &fixture.arena, &view));
+        CHECK_U64(view.pending, rows[i].pending);
+        CHECK_U64(view.retained, rows[i].pending);
+        CHECK_U64(view.discarded, RECORDS - rows[i].pending);
+        CHECK_OK(store_outbox(fixture.store, &fixture.arena, 0, 1, SIZE_MAX, &oldest));
+        CHECK_U64(((struct record_view *)oldest.items)->sequence, RECORDS - rows[i].pending + 1);
+        CHECK_U64(fixture_apply(&fixture, record_command(RECORDS + 1)), rows[i].next_record);
+        fixture_close(&fixture);
+    }
+}
+
+static void test_enabled_after_the_decision(void **state)
+{
+    const struct config config = {.records_max = 1};
+    struct command trim;
+    struct export_view view;
+    (void)state;
+    open_with_pending(CONSENT_UNSAID, 10);
+    keep_up(UINT64_MAX, 0);
+    CHECK(retention_next(fixture.store, &config, &fixture.arena, &trim));
+    set_consent(CONSENT_GIVEN);
+    CHECK_U64(fixture_apply(&fixture, trim), REFUSAL_NONE);
+    CHECK_OK(store_export(fixture.store, &fixture.arena, &view));
+    CHECK_U64(view.pending, 10);
+    fixture_close(&fixture);
+}
+
+/* A cloud outage: twice as many records arrive as the store holds. */
+static void test_store_never_fills(void **state)
+{
+    struct export_view view = {0};
+    struct store_size size;
+    uint64_t number = 0;
+    uint64_t held = 0;
+    (void)state;
+    open_with_pending(CONSENT_GIVEN, 0);
+    CHECK_OK(store_flush(fixture.store));
+    fixture.options.map_size_max = (size_t)8 << 20U;
+    fixture_reopen(&fixture);
+    while (held == 0 || number < 2 * held) {
+        for (unsigned i = 0; i < 200; i++) {
+            CHECK_U64(fixture_apply(&fixture, record_command(++number)), REFUSAL_NONE);
+        }
+        CHECK_OK(store_flush(fixture.store));
+        store_size(fixture.store, &size);
+        keep_up(UINT64_MAX, 0);
+        CHECK_OK(store_export(fixture.store, &fixture.arena, &view));
+        if (held == 0 && view.discarded > 0) {
+            CHECK(size.used > size.max / 100 * 89);
+            held = number;
+        }
+        arena_release(&fixture.arena);
+    }
+    CHECK(view.pending > held / 2);
+    fixture_close(&fixture);
 }
 
 /* More records arrive between two steps than a step converts on an idle node. */
@@ -110,7 +213,9 @@ static void test_conversion_catches_up(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_trim),
-                                       cmocka_unit_test(test_conversion_catches_up)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_trim), cmocka_unit_test(test_pending_beyond_records_max),
+        cmocka_unit_test(test_enabled_after_the_decision), cmocka_unit_test(test_store_never_fills),
+        cmocka_unit_test(test_conversion_catches_up)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

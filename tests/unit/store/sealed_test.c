@@ -488,6 +488,8 @@ static void live_records(struct life *life)
     STEP(life, EXPORT_CONSENT, .export_consent = {CONSENT_GIVEN});
     STEP(life, EXPORT_OMIT, .export_omit = {EXPORT_OMITTED_MAX});
     STEP(life, PENDING_DISCARD, .pending_discard = {4});
+    STEP(life, OUTBOX_LIMIT, .outbox_limit = {100000});
+    STEP(life, PENDING_TRIM, .pending_trim = {.sequence = 3});
     STEP(life, CLOUD_PAUSE, .cloud_pause = {8000, slice_of("429")});
     STEP(life, CLOUD_CALLS, .cloud_calls = {3, 8000});
     STEP(life, ACTION_ASK,

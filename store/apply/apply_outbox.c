@@ -1,0 +1,63 @@
+/*
+ * The limit on pending records.
+ *
+ * Up to level 2 each node applies its own option outbox_max, whether or not the export is enabled.
+ * From level 3 on the leader writes its option into the state, and the limit holds only for an
+ * enabled export: a cluster that exports nothing never refuses a record for the export's sake.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "apply.h"
+#include "rows/rows.h"
+
+bool export_is_enabled(uint64_t consent, const struct registration_view *registration)
+{
+    return consent == CONSENT_GIVEN ||
+           (consent == CONSENT_UNSAID && registration->through.size == 0 &&
+            registration->state == REGISTRATION_REGISTERED);
+}
+
+bool outbox_is_exported(struct txn *txn, const struct export_row *row)
+{
+    struct registration_view registration = {0};
+    if (row->consent == CONSENT_UNSAID) {
+        registration_row_get(txn, &registration);
+    }
+    return export_is_enabled(row->consent, &registration);
+}
+
+uint64_t outbox_limit_in_force(struct txn *txn, const struct export_row *row, uint64_t node_limit)
+{
+    if (row->outbox_limit == 0) {
+        return node_limit;
+    }
+    return row->outbox_limit != OUTBOX_UNLIMITED && outbox_is_exported(txn, row) ? row->outbox_limit
+                                                                                 : OUTBOX_UNLIMITED;
+}
+
+uint64_t outbox_space(struct apply *apply)
+{
+    const struct export_counters *export = &apply->txn->head->export;
+    struct export_row row;
+    export_row_get(apply->txn, &row);
+    uint64_t limit = outbox_limit_in_force(apply->txn, &row, apply->outbox_max);
+    uint64_t pending = export->last_sequence - export->mark;
+    return pending < limit ? limit - pending : 0;
+}
+
+static const struct codec_field outbox_limit_fields[] = {
+    CODEC_FIELD(struct outbox_limit, 1, limit, CODEC_U64, OUTBOX_UNLIMITED),
+};
+COMMAND_CODEC(outbox_limit);
+
+enum refusal apply_outbox_limit(struct apply *apply, const struct outbox_limit *limit)
+{
+    struct export_row row;
+    if (limit->limit == 0) {
+        return REFUSAL_FIELD;
+    }
+    export_row_get(apply->txn, &row);
+    row.outbox_limit = limit->limit;
+    export_row_put(apply->txn, &row);
+    return REFUSAL_NONE;
+}
