@@ -127,8 +127,8 @@ def two_receivers(site: Site, form: str) -> None:
         found = site.found(serial)
         records, sightings = (now - then for now, then in zip(site.totals(), before))
         check_equal(f"messages and sightings of {serial}", (len(found), sightings), (COUNT, records))
-        # The two messages at the ends of the gap may have an incomplete revision besides.
-        extra = 2 if form == "mail_logs" and case != "restart" else 0
+        # Submitted first, the messages at both ends of the gap have an incomplete revision besides.
+        extra = 2 if form == "mail_logs" and case == "cut-first" else 0
         check(COUNT <= records <= COUNT + extra, f"{records} records of {serial}")
         if form == "mail_logs":
             check_equal(serial, {(one["complete"], one["sender_ip"], one["subject"], one["disposition"])
