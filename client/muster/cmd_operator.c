@@ -339,7 +339,7 @@ const struct cli_command certificate_commands[] = {
 const struct cli_command operator_commands[] = {
     {"operator add", "NAME ROLE", 2, 2,
      CLI_TAKES(CLI_DAYS) | CLI_TAKES(CLI_DIRECTORY) | CLI_TAKES(CLI_REPLACE), NULL,
-     "Create an operator (viewer, operator or admin) and write NAME.crt and NAME.key",
+     "Create an operator (viewer, operator, admin or feed) and write NAME.crt and NAME.key",
      run_operator_add},
     {"operator list", NULL, 0, 0, 0, NULL, "List the operators", run_operator_list},
     {"operator remove", "NAME", 1, 1, CLI_TAKES(CLI_YES), NULL,

@@ -66,7 +66,8 @@ static void on_turn(void *context)
 static void run_in_turn(struct call *call)
 {
     struct rpc_turns *turns = call->daemon->turns;
-    bool waits = call->caller.role <= RPC_ROLE_OPERATOR && turns != NULL && rpc_turns_late(turns);
+    bool may_wait = call->caller.role <= RPC_ROLE_OPERATOR || call->caller.role == RPC_ROLE_FEED;
+    bool waits = may_wait && turns != NULL && rpc_turns_late(turns);
     struct turn_work *work = waits ? arena_alloc(&call->arena, 1, sizeof *work) : NULL;
     if (work == NULL) {
         run_handler(call);
