@@ -11,6 +11,7 @@
 #include <strings.h>
 
 #include "cli_output.h"
+#include "cli_terms.h"
 #include "cmd.h"
 #include "protocol/csv.h"
 #include "protocol/pivot.h"
@@ -144,7 +145,7 @@ static void fill_found(struct cli *cli, const struct rpc_record *row, struct fou
         .sender = record->sender.size > 0 ? record->sender : record->request.user,
         .recipient = recipients_of(cli, record),
         .subject = record->subject,
-        .disposition = record->disposition,
+        .disposition = terms_result(cli, record),
         .fate = row->fate,
         .response = record->response,
         .sender_ip = record->sender_ip,
@@ -211,6 +212,7 @@ static int list_requests(struct cli *cli, const struct codec_list *found, bool c
     bool done = rows != NULL;
     for (size_t i = 0; done && i < found->count; i++) {
         rows[i].record = ((const struct rpc_record *)found->items)[i].record;
+        rows[i].record.disposition = terms_result(cli, &rows[i].record);
         done = list_cell(cli, &rows[i].record, &rows[i].verdict_list, csv_verdicts) &&
                list_cell(cli, &rows[i].record, &rows[i].file_list, csv_files);
     }
@@ -241,7 +243,7 @@ static int list_messages(struct cli *cli, const struct codec_list *found, bool c
     const size_t count = cli->csv ? COUNT(found_columns) : SCREEN_COLUMNS;
     return continues ? output_csv_rows(&found_codec, &list, found_columns, count)
                      : output_list(cli, &found_codec, &list, found_columns, count,
-                                   "There are no such records.");
+                                   "No matching records.");
 }
 
 static int show_records(struct cli *cli, const struct rpc_records *records)
@@ -253,7 +255,7 @@ static int show_records(struct cli *cli, const struct rpc_records *records)
     exit_code = are_requests(&records->records) ? list_requests(cli, &records->records, false)
                                                 : list_messages(cli, &records->records, false);
     if (records->more) {
-        (void)fprintf(stderr, "There are more: --before %llu\n", (unsigned long long)records->next);
+        (void)fprintf(stderr, "More results: --before %llu\n", (unsigned long long)records->next);
     }
     return exit_code;
 }

@@ -74,7 +74,7 @@ static bool bind_to_leader(struct call *call)
          leader.level >= UNMIXED_LEVEL)) {
         return true;
     }
-    call_fail(call, fail(STATUS_BUSY, "refused connections can be stored once an upgraded node "
+    call_fail(call, fail(STATUS_BUSY, "rejected connections can be stored once an upgraded node "
                                       "leads: `muster cluster transfer NODE`"));
     return false;
 }

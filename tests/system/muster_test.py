@@ -304,7 +304,7 @@ def check_records(c):
             ("sender", "ann", [{"key": "subject", "value": "invoice July"}], "S"))
     for zone, since, until in (("Asia/Tokyo", 1767193200000, 1767279599999), ("UTC", 1767225600000, 1767311999999)):
         c.run(f"a day in {zone}", ["records", "search", "--since", "2026-01-01", "--until", "2026-01-01"],
-              answers={"records.search": found()}, out=["no such records"], environment={"TZ": zone})
+              answers={"records.search": found()}, out=["No matching records"], environment={"TZ": zone})
         c.equal(f"its ends in {zone}", (c.node.seen[0][1]["since_ms"], c.node.seen[0][1]["until_ms"]), (since, until))
     c.run("a time of day", ["records", "search", "--since", "2026-01-01 08:00"], answers={"records.search": found()})
     c.equal("of that day", c.node.seen[0][1]["since_ms"], 1767254400000)
@@ -318,6 +318,15 @@ def check_records(c):
     c.equal("a mark for Excel", text[0], "\ufeff")
     c.equal("a row", dict(zip(*lines))["SUBJECT"], "'=1+1 \"x\", y")
     c.equal("its recipients", dict(zip(*lines))["TO"], "bob@x.test, eve@x.test")
+    mail = {**stored(7, disposition="dropped"), "fate": "delivered"}
+    allowed, blocked = (stored(8, mid=0, icid=5, direction="web", disposition=one) for one in ("delivered", "dropped"))
+    for name, rows, screen, not_screen in (("exported mail", [mail], ["dropped", "exported"], ["delivered"]),
+                                           ("requests", [allowed, blocked], ["allowed", "blocked"], ["delivered"]),
+                                           ("both", [mail, allowed], ["dropped", "allowed"], ["delivered"])):
+        answers = {"records.search": found(*rows)}
+        c.run(name, ["records", "search"], answers=answers, out=screen, not_out=not_screen)
+        c.run(f"{name}: CSV is as released", ["records", "search", "-o", "csv"], answers=answers,
+              out=["delivered", "dropped"], not_out=["exported", "allowed"])
     many = [f"recipient-{n}@x.test" for n in range(100)]
     c.run("more than a record names", ["records", "search", "-o", "csv"], out=[", ".join(many) + " +20"],
           answers={"records.search": found(stored(7, recipients=many, recipient_count=120))})

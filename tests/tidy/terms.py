@@ -51,7 +51,8 @@ def unworded(commands: str, terminal: str, page: str) -> Iterator[str]:
 
 
 def can_fail() -> bool:
-    wrong = c_texts('/* "given up" */ f("it is under "\n  "way", \'"\', "fine");') + page_texts("a: ['What helps', ''],")
+    wrong = c_texts('/* "given up" */ f("it is under "\n  "way", \'"\', "fine");')
+    wrong += page_texts("a: ['What helps', ''],")
     rows = "ROW(COMMAND_A, 1, a, 1, TEXT, name) ROW(COMMAND_B, 2, b, 1, NONE, -)"
     return len(list(retired(wrong))) == 2 and len(list(unworded(rows, "", ""))) == 2
 
