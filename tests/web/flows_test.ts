@@ -213,7 +213,7 @@ test('a number is the count of the search that it opens', async () => {
     const count = (await row.getByRole('link').textContent()) ?? '';
     await row.getByRole('link').click();
     await page.getByText(`${count} found, newest first`).waitFor();
-    assert.match(page.url(), /from=.+&until=.+&direction=incoming&class=spam/);
+    assert.match(page.url(), /from=.+&until=.+&direction=mail&class=spam/);
   });
 });
 
@@ -231,6 +231,15 @@ test('web requests have a report of their own, and are not shown as mail', async
       .getByRole('link')
       .click();
     await page.getByRole('heading', { name: 'Web request on mx1' }).waitFor();
+  });
+});
+
+test('a ranking that is not proven says so', async () => {
+  await stage.visit({ who: 'analyst', at: 'reports/senders' }, async page => {
+    await page.getByRole('columnheader', { name: 'sender domain' }).waitFor();
+    assert.equal(await page.getByText('This ranking is not proven').count(), 0);
+    await page.getByRole('button', { name: 'IP address' }).click();
+    await page.getByText('This ranking is not proven').waitFor();
   });
 });
 

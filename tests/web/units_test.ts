@@ -9,13 +9,49 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { dayRuns, joinDays } from '../../client/web/page/src/pages/flow_days';
 import { keyFor, refanged } from '../../client/web/page/src/pages/search_key';
 import { decodeHost } from '../../client/web/page/src/show/punycode';
+import type { Flow } from '../../client/web/page/src/wire/types';
 import { actorName, auditSentence } from '../../client/web/page/src/words/audit_text';
 import { sentences } from '../../client/web/page/src/words/sentences';
 import { dist, quick } from './harness';
 
 const page = join(dist, '..');
+
+/* What a node answers if one message comes every half hour. */
+function flowOf([from, until]: [number, number]): Flow {
+  const steps = [];
+  for (let at = from; at < until; at += 86_400_000) {
+    const clean = Math.min(until - at, 86_400_000) / 1_800_000;
+    steps.push({
+      at: new Date(at).toISOString(),
+      clean,
+      graymail: 0,
+      spam: 0,
+      threat: 0,
+      refused: 0,
+      threat_delivered: 0,
+    });
+  }
+  return { steps, appliances: [], begins: null, freshness: {} as Flow['freshness'] };
+}
+
+test('days are those of the calendar, in every zone', () => {
+  const rows: [string, string, string, string, number[]][] = [
+    ['Asia/Kolkata', '2026-01-01T12:30Z', '2026-01-04T12:30Z', '2026-01-01T18:30:00.000Z', [12, 48, 48, 36]],
+    ['Europe/Berlin', '2026-03-27T23:00Z', '2026-03-31T22:00Z', '2026-03-28T23:00:00.000Z', [48, 46, 48, 48]],
+    ['Europe/Berlin', '2026-10-23T22:00Z', '2026-10-27T23:00Z', '2026-10-24T22:00:00.000Z', [48, 50, 48, 48]],
+    ['Australia/Lord_Howe', '2026-04-03T13:00Z', '2026-04-06T13:30Z', '2026-04-04T13:00:00.000Z', [48, 49, 48]],
+  ];
+  const before = process.env.TZ;
+  for (const [zone, from, until, second, counts] of rows) {
+    process.env.TZ = zone;
+    const { steps } = joinDays(dayRuns(Date.parse(from), Date.parse(until)).map(flowOf));
+    assert.deepEqual([steps[1]?.at, steps.map(step => step.clean)], [second, counts], `${zone} ${from}`);
+  }
+  process.env.TZ = before ?? 'UTC';
+});
 
 test('what was pasted is known by its looks', () => {
   const rows: [string, string, string][] = [

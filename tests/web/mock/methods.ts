@@ -56,6 +56,10 @@ function valuesOf({ record, class: kindOf }: StoredRecord, kind: string): string
       return [record.serial];
     case 'sender':
       return [record.sender ?? ''];
+    case 'sender_domain':
+      return record.sender?.split('@').slice(1) ?? [];
+    case 'threat':
+      return (record.verdicts ?? []).flatMap(one => /positive '(.*)'/.exec(one)?.[1] ?? []);
     case 'from':
       return [/<(.*)>/.exec(record.from ?? '')?.[1] ?? record.from ?? ''];
     case 'file':
@@ -137,7 +141,9 @@ function flow(world: World, params: Params<'report.flow'>): Result<'report.flow'
     name,
     messages: all.filter(one => one.record.serial === serial).length,
   }));
-  return { steps, appliances, begins: world.mail[0]?.record.start ?? null, freshness: world.status.freshness };
+  const unknown = select(world, { ...params, since: params.from, direction: '' }).filter(one => !one.record.direction);
+  const begins = world.mail[0]?.record.start ?? null;
+  return { steps, appliances, begins, unknown_direction: unknown.length, freshness: world.status.freshness };
 }
 
 function top(world: World, params: Params<'report.top'>): Result<'report.top'> {
@@ -162,6 +168,7 @@ function top(world: World, params: Params<'report.top'>): Result<'report.top'> {
       .filter(one => one[by] > 0)
       .sort((a, b) => b[by] - a[by])
       .slice(0, params.limit),
+    exact: params.kind !== 'ip' /* So that both can be seen. */,
     freshness: world.status.freshness,
   };
 }

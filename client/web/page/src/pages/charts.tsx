@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { clock, moment, weekday } from '../show/time';
+import { clock, stepName, weekday } from '../show/time';
 import type { FlowStep, MailClass } from '../wire/types';
 import { number, t, word } from '../words/words';
 
@@ -64,11 +64,13 @@ function Bar({
   x,
   width,
   tops,
+  daily,
 }: {
   step: FlowStep;
   x: number;
   width: number;
   tops: { flow: number; threats: number };
+  daily: boolean;
 }) {
   let y = FLOW.base;
   const bar = (name: MailClass, height: number, base: number) =>
@@ -85,7 +87,7 @@ function Bar({
   return (
     <g>
       <title>
-        {`${moment(step.at ?? '')}\n${classes.map(name => `${word('class', name)} ${number(step[name])}`).join('\n')}`}
+        {`${stepName(step.at ?? '', daily)}\n${classes.map(name => `${word('class', name)} ${number(step[name])}`).join('\n')}`}
       </title>
       <rect class="hit" x={x} y={4} width={width} height={THREATS.base - 4} />
       {stack.map(name => {
@@ -116,7 +118,7 @@ export function FlowChart({ steps, daily, label }: { steps: FlowStep[]; daily: b
           </text>
           <Scale band={THREATS} marks={[0, tops.threats]} width={width} />
           {steps.map((step, i) => (
-            <Bar key={step.at} step={step} x={LEFT + i * each} width={each} tops={tops} />
+            <Bar key={step.at} step={step} x={LEFT + i * each} width={each} tops={tops} daily={daily} />
           ))}
           {steps.map(
             (step, i) =>

@@ -52,7 +52,8 @@ async function readOn(search: Search): Promise<Records> {
   const records = page.records ?? [];
   const missing = () => (search.limit ?? STEP) - records.length;
   for (let i = 1; i < PAGES_MAX && page.next && missing() > 0; i++) {
-    page = await read('records.search', { ...search, limit: missing(), before_sequence: page.next });
+    const after = { before_sequence: page.next, before_time: page.next_time ?? null };
+    page = await read('records.search', { ...search, ...after, limit: missing() });
     records.push(...(page.records ?? []));
   }
   return { ...page, records };
@@ -67,7 +68,8 @@ async function find(search: Search): Promise<Records> {
   }
   const pages = await Promise.all(addressKeys.map(key => readOn({ ...search, key })));
   const all = new Map(pages.flatMap(page => page.records ?? []).map(one => [one.external_id, one]));
-  const records = [...all.values()].sort((a, b) => b.sequence - a.sequence);
+  const began = (one: StoredRecord) => Date.parse(one.record.start ?? '');
+  const records = [...all.values()].sort((a, b) => began(b) - began(a) || b.sequence - a.sequence);
   const limit = search.limit ?? STEP;
   return {
     records: records.slice(0, limit),
@@ -90,12 +92,14 @@ async function countAddress(search: Search, [key, ...rest]: string[]): Promise<n
   return first === null || others === null || both === null ? null : first + others - both;
 }
 
-function useCount(search: Search | null): number | null {
+/* null if the node cannot tell; undefined until it has answered. */
+function useCount(search: Search | null): number | null | undefined {
   const isAddress = search?.key === 'address';
-  const one = useReply('report.count', isAddress ? null : search).value?.count;
+  const one = useReply('report.count', isAddress ? null : search);
   const key = isAddress && exists('report.count') ? `address ${JSON.stringify(search)}` : null;
-  const any = useAnswer(key, async () => ({ count: await countAddress(search ?? {}, addressKeys) })).value?.count;
-  return search ? ((isAddress ? any : one) ?? null) : null;
+  const any = useAnswer(key, async () => ({ count: await countAddress(search ?? {}, addressKeys) }));
+  const { value, error } = isAddress ? any : one;
+  return search && !error ? value && (value.count ?? null) : null;
 }
 
 function useSearch(search: Search): Reply<Records> {
@@ -211,6 +215,7 @@ function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
             </dd>,
           ])}
         </dl>
+        {record.cut && <p class="help">{t('record_cut')}</p>}
         {(record.observables?.length ?? 0) > 0 && (
           <div>
             <div class="row">
@@ -384,6 +389,34 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
   );
 }
 
+/* A link to the results with one outcome, if there are any. */
+function OutcomeCount({ query, says }: { query: Query; says: 'n_delivered' | 'n_web_allowed' | 'n_web_blocked' }) {
+  const count = useCount(searchOf(query, rangeOf()));
+  return count ? <a href={address('messages', '', { ...query, open: undefined })}>{t(says, { n: count })}</a> : null;
+}
+
+/* Mail is delivered, and web requests are allowed or blocked: they are never added up. */
+function OutcomeCounts({ query }: { query: Query }) {
+  const web = useHasWeb() && (isWeb(query) || (!query.direction && !query.class));
+  const mail = { ...query, direction: query.direction || 'mail', disposition: 'delivered' };
+  return (
+    <>
+      {!isWeb(query) && <OutcomeCount query={mail} says="n_delivered" />}
+      {web && <OutcomeCount query={{ ...query, direction: 'web', disposition: 'delivered' }} says="n_web_allowed" />}
+      {web && <OutcomeCount query={{ ...query, direction: 'web', disposition: 'dropped' }} says="n_web_blocked" />}
+    </>
+  );
+}
+
+/* If the list is whole, its length is the total. */
+function totalOf({ records = [], more }: Records, count: number | null | undefined): string {
+  const total = more ? count : records.length;
+  if (total === null) {
+    return t('n_of_unknown', { n: records.length });
+  }
+  return total === undefined ? t('newest_first') : t('n_found', { n: total });
+}
+
 export function MessagesPage() {
   const { query } = route.value;
   const range = useRange();
@@ -394,15 +427,7 @@ export function MessagesPage() {
   useEffect(() => setLimit(STEP), [key]);
   const narrowed = Object.keys(search).length > 1;
   const count = useCount(search);
-  const delivered = useCount(
-    narrowed && !query.disposition && !isWeb(query)
-      ? searchOf({ ...query, disposition: 'delivered' }, rangeOf())
-      : null,
-  );
-
-  /* The node gives them in the order of their arrival, and a log can arrive late. */
-  const began = (one: StoredRecord) => Date.parse(one.record.start ?? '');
-  const records = [...(reply.value?.records ?? [])].sort((a, b) => began(b) - began(a));
+  const records = reply.value?.records ?? [];
   const open = records.find(one => String(one.sequence) === query.open);
   const observables = observablesOf(records);
   return (
@@ -411,13 +436,13 @@ export function MessagesPage() {
         <h1>{t('page_messages')}</h1>
         {reply.value && (
           <span class="dim" role="status">
-            {count !== null ? t('n_found', { n: count }) : t('newest_first')}
+            {totalOf(reply.value, count)}
           </span>
         )}
         <Button kind="quiet" icon="refresh" label={t('look_again')} onPress={() => reply.again()} />
         {reply.value?.freshness?.stale && <Freshness reply={reply} age={reply.value.freshness.age_ms} />}
         <span class="sp" />
-        {records.length > 0 && search.key !== 'address' && (
+        {records.length > 0 && (
           <a class="btn wide" href={messagesFile(search)} download="messages.csv">
             {t('export_csv')}
           </a>
@@ -428,11 +453,7 @@ export function MessagesPage() {
         range={range}
         count={
           <>
-            {delivered ? (
-              <a href={address('messages', '', { ...query, disposition: 'delivered', open: undefined })}>
-                {t('n_delivered', { n: delivered })}
-              </a>
-            ) : null}
+            {narrowed && !query.disposition && <OutcomeCounts query={query} />}
             <span class="sp" />
             {narrowed && observables.length > 0 && mayCall('case.add') && (
               <Button does="case.add" icon="book" onPress={() => tryAdd(observables)}>

@@ -7,18 +7,20 @@ import { useState } from 'preact/hooks';
 import { Obs, VerdictMark } from '../casebook/observable';
 import { quotaUntil } from '../casebook/verdicts';
 import { byName, cluster, has } from '../live/cluster';
-import { useReply } from '../live/reply';
+import { type Reply, read, useAnswer, useReply } from '../live/reply';
 import { Menu } from '../show/controls';
-import { Foreign } from '../show/foreign';
+import { Foreign, plain } from '../show/foreign';
 import type { Range } from '../show/range';
 import { address, type Query, refine, route } from '../show/route';
-import { clock, Moment, moment } from '../show/time';
+import { clock, Moment, moment, stepName } from '../show/time';
 import { reportFile } from '../wire/files';
+import { exists } from '../wire/session';
 import type { Flow, FlowStep, MailClass, Observable, Params, TopKind, TopValue } from '../wire/types';
 import { number, t, word } from '../words/words';
 import { classes, FlowChart, sumOf } from './charts';
+import { dayRuns, joinDays } from './flow_days';
 import { Failed, Freshness, feedCommand } from './freshness';
-import { machineOf, useHasWeb } from './messages';
+import { useHasWeb } from './messages';
 import { TimeMenu, useRange } from './time_menu';
 
 const HOUR_MS = 3_600_000;
@@ -42,7 +44,8 @@ function messages(view: View, more: Query): string {
 
 /* null for what has no pivot menu. */
 function observableOf(kind: TopKind, value: string): Observable | null {
-  return ['domain', 'ip', 'url', 'sha256'].includes(kind) ? { type: kind, value } : null;
+  const type = kind === 'sender_domain' ? 'domain' : kind;
+  return ['domain', 'ip', 'url', 'sha256'].includes(type) ? { type, value } : null;
 }
 
 function Count({ count, to }: { count: number; to: string }) {
@@ -126,9 +129,8 @@ function TopTable({ view, kind, title, about, all, by = 'threats' }: TopProps) {
         {all ? (
           <a href={all.to}>{all.name}</a>
         ) : (
-          !web &&
           values.length > 0 && (
-            <a class="wide" href={reportFile(params)} download="report.csv">
+            <a class="wide" href={reportFile({ ...params, limit: TOP_MAX })} download="report.csv">
               {t('export_csv')}
             </a>
           )
@@ -156,7 +158,8 @@ function TopTable({ view, kind, title, about, all, by = 'threats' }: TopProps) {
       ) : (
         reply.value && <p class="none">{t('none_stands_out')}</p>
       )}
-      {!all && values.length > 0 && <p class="help foot">{t('top_sampled')}</p>}
+      {reply.value && !reply.value.exact && <p class="help foot">{t('top_unproven')}</p>}
+      {!all && values.length === params.limit && <p class="help foot">{t('top_cut', { n: values.length })}</p>}
     </section>
   );
 }
@@ -168,12 +171,7 @@ const sumsOf = (steps: FlowStep[]) =>
   >;
 
 function FlowTable({ steps, view, daily }: { steps: FlowStep[]; view: View; daily: boolean }) {
-  const span = (daily ? 24 : 1) * HOUR_MS;
-  const within = (step: FlowStep): View => ({
-    ...view,
-    from: step.at ?? '',
-    until: new Date(Math.min(Date.parse(step.at ?? '') + span, Date.parse(view.until))).toISOString(),
-  });
+  const within = (i: number): View => ({ ...view, from: steps[i]?.at ?? '', until: steps[i + 1]?.at ?? view.until });
   return (
     <div class="scroll">
       <table>
@@ -186,12 +184,12 @@ function FlowTable({ steps, view, daily }: { steps: FlowStep[]; view: View; dail
           </tr>
         </thead>
         <tbody>
-          {steps.map(step => (
+          {steps.map((step, i) => (
             <tr key={step.at}>
-              <td class="nowrap">{moment(step.at ?? '', daily)}</td>
+              <td class="nowrap">{stepName(step.at ?? '', daily)}</td>
               {classes.map(name => (
                 <td class="num">
-                  <Count count={step[name]} to={messages(within(step), { class: name })} />
+                  <Count count={step[name]} to={messages(within(i), { class: name })} />
                 </td>
               ))}
             </tr>
@@ -201,6 +199,10 @@ function FlowTable({ steps, view, daily }: { steps: FlowStep[]; view: View; dail
     </div>
   );
 }
+
+/* Serial numbers often differ only at their end, so they are shown whole. */
+const applianceName = (serial: string) =>
+  cluster.value?.members.find(member => member.serial === serial)?.name ?? plain(serial, 64);
 
 function Sums({ flow, view }: { flow: Flow; view: View }) {
   const sums = sumsOf(flow.steps);
@@ -229,13 +231,20 @@ function Sums({ flow, view }: { flow: Flow; view: View }) {
             flow.appliances.length > 1 &&
             byName(flow.appliances).map(one => (
               <tr>
-                <td class="dim">{t('on_machine', { name: machineOf(one.serial) })}</td>
+                <td class="dim">{t('on_machine', { name: applianceName(one.serial) })}</td>
                 <td class="num">
                   <Count count={one.messages} to={messages(view, { serial: one.serial })} />
                 </td>
                 <td class="num dim">{share(one.messages)}</td>
               </tr>
             ))}
+          {Boolean(flow.other_appliances) && (
+            <tr>
+              <td class="dim">{t('other_appliances')}</td>
+              <td class="num">{number(flow.other_appliances ?? 0)}</td>
+              <td class="num dim">{share(flow.other_appliances ?? 0)}</td>
+            </tr>
+          )}
           <tr>
             <td colSpan={3} class="dim">
               {t('number_opens')}
@@ -247,11 +256,28 @@ function Sums({ flow, view }: { flow: Flow; view: View }) {
   );
 }
 
-function MailFlow({ view }: { view: View }) {
-  const [asTable, setAsTable] = useState(false);
-  const daily = Date.parse(view.until) - Date.parse(view.from) > DAILY_FROM_MS;
+const isDaily = (view: View) => Date.parse(view.until) - Date.parse(view.from) > DAILY_FROM_MS;
+
+async function readFlow(view: View): Promise<Flow> {
   const { last: _, ...where } = view;
-  const reply = useReply('report.flow', { ...where, step: daily ? 'day' : 'hour' }, ['export'], GAP_MS);
+  if (!isDaily(view)) {
+    return read('report.flow', { ...where, step: 'hour' });
+  }
+  const time = (at: number) => new Date(at).toISOString();
+  const parts = dayRuns(Date.parse(view.from), Date.parse(view.until)).map(([from, until]) =>
+    read('report.flow', { ...where, from: time(from), until: time(until), step: 'day' }),
+  );
+  return joinDays(await Promise.all(parts));
+}
+
+function useFlow(view: View | null): Reply<Flow> {
+  const key = view && exists('report.flow') ? `flow ${JSON.stringify(view)}` : null;
+  return useAnswer(key, () => readFlow(view as View), ['export'], GAP_MS);
+}
+
+function MailFlow({ view, reply }: { view: View; reply: Reply<Flow> }) {
+  const [asTable, setAsTable] = useState(false);
+  const daily = isDaily(view);
   const flow = reply.value;
   const steps = flow?.steps ?? [];
   const direction = view.direction ? word('mail', view.direction) : t('all_mail');
@@ -290,7 +316,7 @@ function MailFlow({ view }: { view: View }) {
         {flow && <Sums flow={flow} view={view} />}
         <TopTable
           view={view}
-          kind="domain"
+          kind="sender_domain"
           title={t('top_senders')}
           about={t('by_domain')}
           all={{ name: t('all_senders'), to: tab('senders') }}
@@ -301,8 +327,8 @@ function MailFlow({ view }: { view: View }) {
   );
 }
 
-const senderKinds: TopKind[] = ['domain', 'ip', 'sender'];
-const senderKind = () => senderKinds.find(one => one === route.value.query.by) ?? 'domain';
+const senderKinds: TopKind[] = ['sender_domain', 'ip', 'sender'];
+const senderKind = () => senderKinds.find(one => one === route.value.query.by) ?? 'sender_domain';
 
 function SenderChoices() {
   const all = route.value.query.order === 'messages';
@@ -344,49 +370,58 @@ function Web({ view }: { view: View }) {
   );
 }
 
-function Tab({ name, view }: { name: string; view: View }) {
+function Tab({ name, view, flow }: { name: string; view: View; flow: Reply<Flow> }) {
   switch (name) {
     case 'senders':
       return <Senders view={view} />;
     case 'recipients':
       return <TopTable view={view} kind="recipient" title={t('top_recipients')} />;
     case 'threats':
-      return <TopTable view={view} kind="verdict" title={t('top_threats')} />;
+      return (
+        <>
+          <TopTable view={view} kind="threat" title={t('top_threat_names')} />
+          <TopTable view={view} kind="verdict" title={t('top_threats')} />
+        </>
+      );
     case 'urls':
       return <TopTable view={view} kind="url" title={t('top_urls')} />;
     case 'files':
       return <TopTable view={view} kind="sha256" title={t('top_files')} />;
     case 'web':
-      return <Web view={{ ...view, direction: 'web' }} />;
+      return <Web view={view} />;
     default:
-      return <MailFlow view={view} />;
+      return <MailFlow view={view} reply={flow} />;
   }
 }
 
-function Choices({ range, serial, direction }: { range: Range; serial: string; direction: string }) {
-  const members = byName(cluster.value?.members);
+function Choices({ range, view, flow }: { range: Range; view: View; flow: Flow | undefined }) {
+  const { serial, direction = 'both', ...period } = view;
+  /* The flow of one appliance does not list the others. */
+  const ofAll = useFlow(serial ? { ...period, ...(direction === 'web' ? { direction } : {}) } : null).value;
+  const appliances = [...byName(cluster.value?.members), ...((serial ? ofAll : flow)?.appliances ?? [])];
+  const serials = [...new Set(appliances.map(one => one.serial))];
   return (
     <>
       <Menu
         label={t('appliance')}
         choices={[
           { name: t('all_appliances'), chosen: !serial, act: () => refine({ serial: undefined }) },
-          ...members.map(member => ({
-            name: member.name,
-            chosen: member.serial === serial,
-            act: () => refine({ serial: member.serial }),
+          ...serials.map(one => ({
+            name: applianceName(one),
+            chosen: one === serial,
+            act: () => refine({ serial: one }),
           })),
         ]}
       >
-        {members.find(member => member.serial === serial)?.name ?? t('all_appliances')}
+        {serial ? applianceName(serial) : t('all_appliances')}
       </Menu>
       {route.value.id !== 'web' && (
         <Menu
           label={t('direction')}
-          choices={['incoming', 'outgoing', 'both'].map(one => ({
+          choices={['both', 'incoming', 'outgoing'].map(one => ({
             name: word('direction', one),
             chosen: one === direction,
-            act: () => refine({ direction: one === 'incoming' ? undefined : one }),
+            act: () => refine({ direction: one === 'both' ? undefined : one }),
           }))}
         >
           {word('direction', direction)}
@@ -400,12 +435,14 @@ function Choices({ range, serial, direction }: { range: Range; serial: string; d
 export function ReportsPage() {
   const { id, query } = route.value;
   const range = useRange(24) as Range;
-  const direction = query.direction ?? 'incoming';
+  const direction = id === 'web' ? 'web' : (query.direction ?? 'both');
   const view: View = {
     ...range,
     ...(query.serial ? { serial: query.serial } : {}),
     ...(direction === 'both' ? {} : { direction }),
   };
+  const flow = useFlow(view);
+  const hidden = view.direction ? flow.value?.unknown_direction : 0;
   const status = useReply('cluster.status', {});
   const hasWeb = useHasWeb() || id === 'web';
   return (
@@ -414,7 +451,7 @@ export function ReportsPage() {
         <h1>{t('page_reports')}</h1>
         {cluster.value?.quorum === false && <Freshness reply={status} age={cluster.value.freshness.age_ms} />}
         <span class="sp" />
-        <Choices range={range} serial={query.serial ?? ''} direction={direction} />
+        <Choices range={range} view={view} flow={flow.value} />
       </div>
       <nav class="tabs" aria-label={t('page_reports')}>
         {tabs
@@ -425,9 +462,15 @@ export function ReportsPage() {
             </a>
           ))}
       </nav>
+      {Boolean(hidden) && (
+        <p class="help">
+          {t('unknown_direction', { n: hidden ?? 0 })}{' '}
+          <a href={address('reports', id, { ...query, direction: undefined })}>{t('show_all_mail')}</a>
+        </p>
+      )}
       {id === 'senders' && <SenderChoices />}
       <div class={id && 'rep'}>
-        <Tab key={id} name={id} view={view} />
+        <Tab key={id} name={id} view={view} flow={flow} />
       </div>
     </>
   );

@@ -16,13 +16,17 @@ export interface Range {
   last: number | undefined /* Hours, if it moves with the time. */;
 }
 
-const hour = computed(() => Math.floor(now.value / HOUR_MS) + 1);
+/* By the browser's clock, which in some zones is a part of an hour off UTC. */
+const endOfHour = computed(() => {
+  const local = now.value - new Date(now.value).getTimezoneOffset() * 60_000;
+  return now.value - (local % HOUR_MS) + HOUR_MS;
+});
 
 /* Whole minutes are enough in an address. */
 const text = (at: number) => new Date(at).toISOString().replace(/:00\.000Z$/, 'Z');
 
 function lastHours(hours: number): Range {
-  return { from: text((hour.value - hours) * HOUR_MS), until: text(hour.value * HOUR_MS), last: hours };
+  return { from: text(endOfHour.value - hours * HOUR_MS), until: text(endOfHour.value), last: hours };
 }
 
 export function chooseLast(hours: number | undefined): void {

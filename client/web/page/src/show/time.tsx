@@ -58,6 +58,14 @@ export function moment(at: Date | string, briefly = false): string {
   return formatted(date, briefly ? style : { ...style, ...clockStyle });
 }
 
+/* A step of a report: its day, with the time if it is an hour or only a part of the day. */
+export function stepName(at: string, daily: boolean): string {
+  if (!daily) {
+    return moment(at);
+  }
+  return clock(at) === '00:00' ? day(at) : `${day(at)} ${clock(at)}`;
+}
+
 export const period = (from: string, until: string) =>
   formatOf({ ...dayStyle, ...clockStyle, year: 'numeric' }).formatRange(new Date(from), new Date(until));
 

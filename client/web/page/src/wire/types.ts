@@ -202,6 +202,7 @@ export interface Records {
   records: StoredRecord[];
   more: boolean;
   next?: number;
+  next_time?: Time;
   freshness: Freshness;
 }
 
@@ -216,6 +217,7 @@ export interface Search extends Partial<Key> {
   until?: Time;
   newest?: boolean /* Of each message its newest revision only. */;
   before_sequence?: number;
+  before_time?: Time;
   limit?: number;
 }
 
@@ -271,10 +273,23 @@ export interface Flow {
   steps: FlowStep[];
   appliances: { serial: string; name: string; messages: number }[];
   begins: Time /* Of what is counted. */;
+  other_appliances?: number;
+  unknown_direction?: number;
   freshness: Freshness;
 }
 
-export type TopKind = 'domain' | 'sender' | 'ip' | 'recipient' | 'url' | 'sha256' | 'verdict' | 'user' | 'category';
+export type TopKind =
+  | 'domain'
+  | 'sender_domain'
+  | 'threat'
+  | 'sender'
+  | 'ip'
+  | 'recipient'
+  | 'url'
+  | 'sha256'
+  | 'verdict'
+  | 'user'
+  | 'category';
 
 export interface TopValue {
   blocked: number;
@@ -288,6 +303,7 @@ export interface TopValue {
 
 export interface Top {
   values: TopValue[];
+  exact?: boolean;
   freshness: Freshness;
 }
 

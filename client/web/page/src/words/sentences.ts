@@ -561,7 +561,7 @@ export const sentences = {
   direction: ['Direction', '方向'],
   direction_incoming: ['Incoming', '受信'],
   direction_outgoing: ['Outgoing', '送信'],
-  direction_both: ['Both directions', '両方向'],
+  direction_both: ['Any direction', 'すべての方向'],
   direction_mail: ['Mail', 'メール'],
   direction_web: ['Web', 'Web'],
   direction_any: ['Mail and web', 'メールと Web'],
@@ -584,10 +584,18 @@ export const sentences = {
     'ログはまだ届いていません。アプライアンスのログを読み取るには次を実行します:',
   ],
   none_stands_out: ['No top entries in this period.', 'この期間に目立つものはありません。'],
-  top_sampled: [
-    'Candidates are taken from a sample, so entries with similar counts may be missing.',
-    '候補はサンプルから選ぶため、差がわずかな値は表示されないことがあります。',
+  top_cut: ['The first {n} entries are shown.', '上位 {n} 件を表示しています。'],
+  top_unproven: [
+    'This ranking is not proven, and may lack entries. Reload the page, or choose a shorter period. After an upgrade, wait until older records have been indexed.',
+    'この順位は未確定で、項目が欠けている可能性があります。ページを再読み込みするか、期間を短くしてください。アップグレード後は、古いレコードの索引作成が終わるまでお待ちください。',
   ],
+  top_threat_names: ['Top threats', '多い脅威'],
+  other_appliances: ['Other appliances', 'その他のアプライアンス'],
+  unknown_direction: [
+    '{n} more {n:message has|messages have} no known direction.',
+    'ほかに方向が不明なメッセージが {n} 件あります。',
+  ],
+  show_all_mail: ['Show all mail', 'すべてのメールを表示'],
   top_senders: ['Top threat senders', '脅威の多い送信者'],
   by_domain: ['by domain', 'ドメイン別'],
   all_senders: ['All senders', 'すべての送信者'],
@@ -628,6 +636,13 @@ export const sentences = {
 
   /* Messages */
   n_found: ['{n} found, newest first', '{n} 件、新しい順'],
+  n_of_unknown: ['{n} shown, total unknown, newest first', '{n} 件を表示、総数は不明、新しい順'],
+  n_web_allowed: ['{n} web {n:request|requests} allowed', 'Web リクエスト {n} 件を許可'],
+  n_web_blocked: ['{n} web {n:request|requests} blocked', 'Web リクエスト {n} 件をブロック'],
+  record_cut: [
+    'Some details were too long or too many, and were not stored.',
+    '長すぎる、または多すぎる項目は保存されていません。',
+  ],
   newest_first: ['newest first', '新しい順'],
   look_again: ['Refresh', '更新'],
   export_csv: ['Export CSV', 'CSV をエクスポート'],
@@ -669,8 +684,8 @@ export const sentences = {
   nothing_found: ['No matching messages.', '該当するメッセージはありません。'],
   show_more: ['Show more', 'さらに表示'],
   narrow_it: [
-    'There may be more results. Narrow the time range or add a filter to see them.',
-    'まだある可能性があります。期間やフィルタを指定してください。',
+    'There may be more results. Narrow the time range, add a filter, or export CSV to see them.',
+    'まだある可能性があります。期間やフィルタを指定するか、CSV をエクスポートしてください。',
   ],
 
   /* Verdicts */
@@ -833,7 +848,7 @@ export const sentences = {
   take_out: ['Remove {n} selected', '{n} 件を外す'],
   in_your_mail: ['Records', '記録'],
   seven_days: ['7 days', '7 日間'],
-  trend: ['messages per day, last 7 days: {days}', '直近 7 日間の 1 日ごとのメッセージ: {days}'],
+  trend: ['messages per 24 hours, last 7 days: {days}', '直近 7 日間の 24 時間ごとのメッセージ: {days}'],
   added_by: ['Added by', '追加した人'],
   the_cloud: ['the cloud', 'クラウド'],
   add_from_text: ['Add from text', '文章から追加'],
