@@ -203,6 +203,9 @@ static void add_link_verdict(struct cef *cef, struct slice link, const char *wha
 {
     char text[2 * MESSAGE_TEXT_SIZE_MAX];
     char word[WORD_SIZE];
+    if (value.size == 0) {
+        return;
+    }
     (void)snprintf(text, sizeof(text), "URL %s has %s %.*s", as_word(link, word), what,
                    SLICE_ARG(slice_cut(value, 64)));
     add(cef, (struct mail_event){.kind = MAIL_URL, .text = link, .more = slice_of(text)});
@@ -235,9 +238,7 @@ static void add_urls(struct cef *cef)
                                      .text = entry.name,
                                      .third = cef_entry_text(entry.value, "ExpandedUrl")});
         while (cef_item_next(&categories, &category)) {
-            if (known(category).size > 0) {
-                add_link_verdict(cef, entry.name, "category", category);
-            }
+            add_link_verdict(cef, entry.name, "category", known(category));
         }
         add_link_score(cef, entry.name, cef_entry_text(entry.value, "WbrsScore"));
     }

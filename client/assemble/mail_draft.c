@@ -105,6 +105,19 @@ static bool take_possible(struct mail_draft *draft, const struct mail_fact *fact
     return delay.text.data != NULL;
 }
 
+/* Take a word off a list. At a separator, take that and return nothing. */
+static struct slice take_unquoted(struct slice *rest)
+{
+    const char *bytes = rest->data;
+    size_t size = 0;
+    while (size < rest->size && strchr(" ,[]()<>'\"", bytes[size]) == NULL) {
+        size++;
+    }
+    size_t taken = size > 0 ? size : 1;
+    *rest = (struct slice){bytes + taken, rest->size - taken};
+    return (struct slice){bytes, size};
+}
+
 /* Take the next address off "['a@x', u'b@x']", "[('a@x', 'host')]" or "a@x, b@x". */
 static bool next_address(struct slice *rest, struct slice *out)
 {
@@ -116,13 +129,7 @@ static bool next_address(struct slice *rest, struct slice *out)
         } else if (scan_literal(rest, "\"")) {
             is_whole = scan_until(rest, "\"", out);
         } else {
-            const char *bytes = rest->data;
-            while (out->size < rest->size && strchr(" ,[]()<>'\"", bytes[out->size]) == NULL) {
-                out->size++;
-            }
-            size_t taken = out->size > 0 ? out->size : 1;
-            out->data = bytes;
-            *rest = (struct slice){bytes + taken, rest->size - taken};
+            *out = take_unquoted(rest);
         }
         if (!is_whole || scan_contains(*out, "@")) {
             return is_whole;

@@ -197,13 +197,17 @@ static bool is_last_line(const struct mail_event *event)
            (event->kind == MAIL_REWRITTEN && slice_equal(event->text, slice_of(MAIL_SPAM_RELEASE)));
 }
 
-static struct status mark_date(struct mail_logs *logs, struct message *message, bool by_scanner)
+/* Keep what the line says, and mark the message if the line's date is implausible. */
+static struct status learn(struct mail_logs *logs, struct message *message,
+                           const struct mail_event *event)
 {
-    if (!logs->has_implausible_date || message->is_marked) {
-        return OK;
+    struct status status = mail_memory_learn(&logs->memory, message, event);
+    if (failed(status) || !logs->has_implausible_date || message->is_marked) {
+        return status;
     }
-    const struct mail_event mark = {
-        .kind = MAIL_VERDICT, .text = slice_of(MAIL_IMPLAUSIBLE_DATE), .by_scanner = by_scanner};
+    const struct mail_event mark = {.kind = MAIL_VERDICT,
+                                    .text = slice_of(MAIL_IMPLAUSIBLE_DATE),
+                                    .by_scanner = event->by_scanner};
     message->is_marked = true;
     return mail_memory_learn(&logs->memory, message, &mark);
 }
@@ -229,8 +233,7 @@ static struct status on_message_event(struct mail_logs *logs, struct mail_event 
     if (is_related && !failed(status)) { /* First, because it sets the event's flag. */
         status = relate(logs, event, message);
     }
-    status = failed(status) ? status : mail_memory_learn(&logs->memory, message, event);
-    status = failed(status) ? status : mark_date(logs, message, event->by_scanner);
+    status = failed(status) ? status : learn(logs, message, event);
     if (failed(status)) {
         return status;
     }
@@ -272,7 +275,7 @@ static struct status on_refusal(struct mail_logs *logs, const struct mail_event 
                                    event); /* What the connection knows was just bound. */
     }
     message->has_news = true;
-    return failed(status) ? status : mark_date(logs, message, false);
+    return failed(status) ? status : learn(logs, message, &(struct mail_event){.kind = MAIL_NOTE});
 }
 
 /* Whether a refusal gets a record. One that a message could disprove is noted on the connection. */
@@ -371,6 +374,18 @@ static struct status on_file_verdict(struct mail_logs *logs, const struct mail_e
     return memory->on_record(memory->record_context, record, memory->line_start);
 }
 
+static struct status on_traffic_event(struct mail_logs *logs, struct mail_event *event)
+{
+    if (event->has_mid) {
+        return on_message_event(logs, event);
+    }
+    if (event->kind == MAIL_FILE_VERDICT) {
+        return on_file_verdict(logs, event);
+    }
+    return event->kind >= MAIL_START ? on_event_without_mid(logs, event)
+                                     : on_connection_event(logs, event);
+}
+
 /* A line of an appliance that is refused: passed over if anybody may send lines, else the end of the reading. */
 static struct status pass_over(struct mail_logs *logs, struct status status)
 {
@@ -407,16 +422,7 @@ static struct status on_event(struct mail_logs *logs, struct mail_event *event)
         mail_logs_unnamed(&logs->memory.options, logs->host, logs->line);
         return OK;
     }
-    if (event->has_mid) {
-        return on_message_event(logs, event);
-    }
-    if (event->kind == MAIL_FILE_VERDICT) {
-        return on_file_verdict(logs, event);
-    }
-    if (event->kind >= MAIL_START) {
-        return on_event_without_mid(logs, event);
-    }
-    return is_aside ? OK : on_connection_event(logs, event);
+    return is_aside ? OK : on_traffic_event(logs, event);
 }
 
 /* ----------------------------------------------------------------------------------------- lines */
@@ -467,11 +473,31 @@ static void count_event(struct mail_logs *logs, const struct mail_event *event, 
     }
 }
 
+static struct status on_appliance_line(struct mail_logs *logs, const struct mail_frame *frame,
+                                       struct mail_event *event)
+{
+    uint64_t at_ms = 0;
+    bool is_header =
+        event->kind == MAIL_LOG_BEGIN || event->kind == MAIL_VERSION || event->kind == MAIL_OFFSET;
+    if (logs->memory.options.in_turns && is_header) {
+        return on_event(logs, event); /* Whose time it is, and in which zone, is known after it. */
+    }
+    if (!line_time(logs, &frame->time, &at_ms)) {
+        logs->memory.counts.lines_bad++;
+        mail_samples_add(&logs->memory.counts.samples, logs->line);
+        return OK;
+    }
+    count_event(logs, event, frame->text);
+    logs->memory.counts.times_guessed += is_guess(logs, &frame->time, event);
+    /* The zone of a header line is known only after it. */
+    struct status status = is_header ? OK : mail_memory_pass_time(&logs->memory, at_ms);
+    return failed(status) ? status : on_event(logs, event);
+}
+
 static struct status on_line(void *context, struct slice line, uint64_t start, uint64_t end)
 {
     struct mail_logs *logs = context;
     struct mail_frame frame;
-    uint64_t at_ms = 0;
     (void)end;
     logs->memory.line_start = start;
     if (line.size == 0) {
@@ -500,24 +526,7 @@ static struct status on_line(void *context, struct slice line, uint64_t start, u
     if (failed(status)) {
         return pass_over(logs, status);
     }
-    bool is_header =
-        event.kind == MAIL_LOG_BEGIN || event.kind == MAIL_VERSION || event.kind == MAIL_OFFSET;
-    if (logs->memory.options.in_turns && is_header) {
-        return on_event(logs, &event); /* Whose time it is, and in which zone, is known after it. */
-    }
-    if (!line_time(logs, &frame.time, &at_ms)) {
-        logs->memory.counts.lines_bad++;
-        mail_samples_add(&logs->memory.counts.samples, line);
-        return OK;
-    }
-    count_event(logs, &event, frame.text);
-    logs->memory.counts.times_guessed += is_guess(logs, &frame.time, &event);
-    /* The zone of a header line is known only after it. */
-    status = is_header ? OK : mail_memory_pass_time(&logs->memory, at_ms);
-    if (failed(status)) {
-        return status;
-    }
-    return on_event(logs, &event);
+    return on_appliance_line(logs, &frame, &event);
 }
 
 struct status mail_logs_read(struct mail_logs *logs, struct slice chunk)

@@ -416,8 +416,8 @@ static uint64_t position_of(const struct mail_memory *memory, const struct messa
     uint64_t lowest = UINT64_MAX;
     bool matters = true;
     for (const struct message *m = list->last; matters && m != NULL; m = m->before) {
-        bool counts = m->has_news ||
-                      (is_writing(memory, m->owner) && m->position >= memory->saved && may_repeat(memory, m));
+        bool counts = m->has_news || (is_writing(memory, m->owner) &&
+                                      m->position >= memory->saved && may_repeat(memory, m));
         lowest = counts ? lower(m->position, lowest) : lowest;
         matters = counts || message_is_open(m) || memory->options.once ||
                   m->heard_ms + MAIL_LOGS_SETTLED_MS >= m->owner->clock.elapsed_ms;
@@ -440,14 +440,20 @@ uint64_t mail_memory_position(const struct mail_memory *memory)
     return lowest;
 }
 
+static void discard_all(const struct message_list *list)
+{
+    for (struct message *m = list->first, *next = NULL; m != NULL; m = next) {
+        next = m->after;
+        mail_memory_discard(m);
+    }
+}
+
 void mail_memory_release(struct mail_memory *memory)
 {
     for (size_t i = 0; i < MAIL_APPLIANCES_MAX; i++) {
         struct appliance_memory *owner = &memory->owners[i];
         for (size_t state = 0; state < MESSAGE_STATE_COUNT; state++) {
-            while (owner->lists[state].first != NULL) {
-                mail_memory_discard(owner->lists[state].first);
-            }
+            discard_all(&owner->lists[state]);
         }
         number_map_release(&owner->messages);
         mail_connections_clear(&owner->connections);

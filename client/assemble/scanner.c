@@ -12,6 +12,16 @@ struct scanner {
     struct mail_draft draft;
 };
 
+static struct status on_file_verdict(struct line_log *log, struct mail_draft *draft,
+                                     const struct mail_event *event, uint64_t at_ms)
+{
+    if (!mail_draft_file_verdict(draft, event, at_ms)) {
+        return fail(STATUS_NO_MEMORY, "work out the record of a verdict");
+    }
+    return draft->record.icid == 0 ? line_log_other(log, log->line)
+                                   : line_log_give(log, &draft->record);
+}
+
 static struct status read_line(struct line_log *log, void *state, struct slice line)
 {
     struct scanner *scanner = state;
@@ -37,10 +47,7 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
         return line_log_other(log, line);
     }
     if (event.kind == MAIL_FILE_VERDICT) {
-        if (!mail_draft_file_verdict(&scanner->draft, &event, at_ms)) {
-            return fail(STATUS_NO_MEMORY, "work out the record of a verdict");
-        }
-        return record->icid == 0 ? line_log_other(log, line) : line_log_give(log, record);
+        return on_file_verdict(log, &scanner->draft, &event, at_ms);
     }
     const struct mail_event mark = {
         .kind = MAIL_VERDICT, .text = slice_of(MAIL_IMPLAUSIBLE_DATE), .by_scanner = true};

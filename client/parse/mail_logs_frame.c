@@ -111,6 +111,10 @@ static bool scan_year(struct slice *rest, uint64_t *out)
 {
     struct slice at = *rest;
     uint64_t year = 0;
+    /* Most calls meet a month or an hour, which the third character gives away. */
+    if (at.size < 4 || ((const char *)at.data)[2] > '9') {
+        return false;
+    }
     if (!scan_number(&at, 9999, &year) || year < 1900 || (at.size > 0 && !scan_literal(&at, " "))) {
         return false;
     }

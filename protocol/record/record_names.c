@@ -61,21 +61,26 @@ static struct slice take_name(struct slice *text, const char *end)
     return take_until(text, skip_prefix(text, "\"") ? "\"" : end);
 }
 
-/* "antivirus positive 'A', 'B'", "MALICIOUS W32.A (file analysis)" */
+/* "'A', 'B'" or, from the anti-virus log, "Result 'VIRAL' ('A', 'B')" */
+static void read_viruses(struct names *names, struct slice list)
+{
+    if (skip_prefix(&list, "Result ")) {
+        (void)take_until(&list, "(");
+    }
+    while (list.size > 0 && *(const char *)list.data != ')') {
+        add(names, RECORD_NAME_THREAT, take_name(&list, " ("));
+        if (!skip_prefix(&list, ", ")) {
+            break;
+        }
+    }
+}
+
+/* "antivirus positive 'A'", "MALICIOUS W32.A (file analysis)" */
 static void read_threats(struct names *names, struct slice verdict)
 {
     if (skip_prefix(&verdict, "antivirus positive ") ||
         skip_prefix(&verdict, "antivirus repaired ")) {
-        /* The anti-virus log says: Result 'VIRAL' ('A', 'B') */
-        if (skip_prefix(&verdict, "Result ")) {
-            (void)take_until(&verdict, "(");
-        }
-        while (verdict.size > 0 && *(const char *)verdict.data != ')') {
-            add(names, RECORD_NAME_THREAT, take_name(&verdict, " ("));
-            if (!skip_prefix(&verdict, ", ")) {
-                break;
-            }
-        }
+        read_viruses(names, verdict);
     } else if (skip_prefix(&verdict, "MALICIOUS ") && !skip_prefix(&verdict, "(")) {
         add(names, RECORD_NAME_THREAT, take_name(&verdict, " ("));
     }

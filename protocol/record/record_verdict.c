@@ -104,9 +104,9 @@ static bool is_malicious_score(const char *at, const char *end)
            ((at[1] >= '6' && at[1] <= '9') || (end - at >= 3 && at[1] == '1' && at[2] == '0'));
 }
 
-static char lower(char letter)
+static int lower(char letter)
 {
-    return letter >= 'A' && letter <= 'Z' ? (char)(letter - 'A' + 'a') : letter;
+    return letter >= 'A' && letter <= 'Z' ? letter - 'A' + 'a' : letter;
 }
 
 static bool fits(struct slice verdict, const char *pattern)
@@ -130,7 +130,7 @@ const char *record_verdict_class(struct slice verdict)
     if (verdict.size == 0) {
         return NULL;
     }
-    char first = lower(*(const char *)verdict.data);
+    int first = lower(*(const char *)verdict.data);
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         const char *begins = rows[i].begins;
         if ((*begins == '*' || lower(*begins) == first) && fits(verdict, begins)) {
