@@ -61,9 +61,9 @@ static struct slice malware_of(const struct access_line *line)
  * names begin with a capital letter. */
 static struct slice threat_type_of(const struct access_line *line)
 {
-    static const char *const types[] = {"phish",   "malware",    "malicious", "botnet",
-                                        "spyware", "adware",     "trojan",    "virus",
-                                        "exploit", "cryptojack", NULL};
+    static const char *const types[] = {"phish",  "malware", "malicious", "botnet",  "spyware",
+                                        "adware", "trojan",  "virus",     "exploit", "cryptojack",
+                                        "spam",   "scam",    "high risk", NULL};
     struct slice type = line->threat_type;
     struct slice score = line->reputation;
     uint64_t points = 0;

@@ -66,7 +66,7 @@ bool mail_origin_group(struct mail_draft *draft, const struct mail_fact *fact)
     if (refuses(fact->text)) {
         record->overall =
             (struct message_outcome){.disposition = mail_outcome_word(MESSAGE_REJECTED),
-                                     .response = fact->fourth,
+                                     .response = slice_cut(fact->fourth, MESSAGE_TEXT_SIZE_MAX),
                                      .at_ms = fact->at_ms};
     }
     return true;

@@ -174,7 +174,7 @@ bool mail_icid_parse(struct slice rest, struct mail_event *out)
             (struct slice){(const char *)rest.data + shape->size, rest.size - shape->size}, out);
     } else if (scan_begins(rest, "Receiving ") || scan_begins(rest, "Invalid recipient ")) {
         is_known = mail_message_parse(rest, out);
-    } else if (is_tls_failure(rest)) {
+    } else if (is_tls_failure(rest) || mail_failure_kind(rest) == MAIL_REFUSED) {
         out->kind = MAIL_ICID_FAILED;
         out->text = rest;
         out->flag = true;

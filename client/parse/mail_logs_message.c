@@ -35,6 +35,9 @@ static bool parse_invalid_bounce(struct slice rest, struct mail_event *out)
 /* "<b>", or "<b> Rejected by RAT", behind "To:" */
 static bool parse_recipient(struct slice rest, struct mail_event *out)
 {
+    if (rest.size == 0) {
+        return false;
+    }
     out->text = mail_scan_address(&rest);
     out->more = scan_trim(rest);
     bool is_rejected = out->more.size > 0 && mail_failure_kind(out->more) == MAIL_REFUSED;
@@ -52,7 +55,7 @@ static bool parse_envelope(struct slice rest, struct mail_event *out)
         return parse_invalid_bounce(rest, out);
     }
     mail_scan_id(&rest, "RID ", &out->number);
-    if (scan_literal(&rest, "From:")) {
+    if (scan_literal(&rest, "From:") && rest.size > 0) {
         out->kind = MAIL_FROM;
         out->text = mail_scan_address(&rest);
         return !scan_begins(rest, "<");
