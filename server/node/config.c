@@ -284,6 +284,15 @@ struct status config_set(struct config *config, const char *name, const char *va
     return OK;
 }
 
+static void use_host_name(struct config *config)
+{
+    char host[CONFIG_TEXT_SIZE] = "";
+    (void)gethostname(host, sizeof host - 1);
+    if (is_name(host)) {
+        (void)snprintf(config->name, sizeof config->name, "%s", host);
+    }
+}
+
 void config_init(struct config *config)
 {
     memset(config, 0, sizeof *config);
@@ -295,11 +304,7 @@ void config_init(struct config *config)
             (void)snprintf(text_of(config, row), CONFIG_TEXT_SIZE, "%s", row->fallback);
         }
     }
-    char host[CONFIG_TEXT_SIZE] = "";
-    (void)gethostname(host, sizeof host - 1);
-    if (is_name(host)) {
-        (void)snprintf(config->name, sizeof config->name, "%s", host);
-    }
+    use_host_name(config);
 }
 
 /* libconfuse reports through a callback without context; one file is read at a time, at start. */
@@ -329,10 +334,28 @@ static struct status take_file_options(struct config *config, cfg_t *cfg, const 
     return OK;
 }
 
+/* A line that was pasted from a web page may have no-break spaces. libconfuse would take one for a
+ * value, and then blame a later line. Outside quotes they become blanks. */
+static void replace_no_break_spaces(struct buffer *text)
+{
+    char quote = '\0';
+    for (size_t i = 0; i + 1 < text->size; i++) {
+        char *at = text->data + i;
+        if (*at == '\n' || *at == quote) {
+            quote = '\0';
+        } else if (quote == '\0' && (*at == '"' || *at == '\'')) {
+            quote = *at;
+        } else if (quote == '\0' && memcmp(at, "\xC2\xA0", 2) == 0) {
+            memset(at, ' ', 2);
+        }
+    }
+}
+
 static struct status parse_file(cfg_t *cfg, const char *path)
 {
     struct buffer text = {0};
     struct status status = typed_text_read(path, CONFIG_FILE_SIZE_MAX, &text);
+    replace_no_break_spaces(&text);
     FILE *file = failed(status) || text.size == 0 ? NULL : fmemopen(text.data, text.size, "r");
     if (!failed(status) && text.size > 0) {
         cfg->filename = alloc_text(path); /* For its messages; cfg_free() frees it. */
@@ -395,6 +418,9 @@ struct status config_read_environment(struct config *config)
 struct status config_finish(struct config *config)
 {
     enum log_level level;
+    if (config->name[0] == '\0') {
+        use_host_name(config);
+    }
     if (config->name[0] == '\0') {
         return fail(STATUS_INVALID,
                     "name is empty and the host name is not a valid name: set name");

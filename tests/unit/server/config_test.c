@@ -147,6 +147,19 @@ static void test_finish(void **state)
     assert_string_equal(config.rpc_address, "192.0.2.1:1");
 }
 
+/* Whatever this machine is called, an empty name does what no name does. */
+static void test_empty_name(void **state)
+{
+    (void)state;
+    struct config unset;
+    config_init(&unset);
+    CHECK_OK(config_set(&unset, "serial", "S1"));
+    struct config empty = unset;
+    CHECK_OK(config_set(&empty, "name", ""));
+    CHECK_CODE(config_finish(&empty), config_finish(&unset).code);
+    assert_string_equal(empty.name, unset.name);
+}
+
 static struct status read_text(struct config *config, const char *text)
 {
     char folder[SCRATCH_PATH_SIZE];
@@ -174,6 +187,10 @@ static void test_sources(void **state)
     CHECK_OK(read_text(&config, "\xEF\xBB\xBFname = \"marked\"  \r\nvoters = 3\r\n"));
     assert_string_equal(config.name, "marked");
     CHECK_U64(config.voters, 3);
+    CHECK_OK(
+        read_text(&config, "# It's pasted.\nname =\xC2\xA0\"pasted\"\nmodel = \"C\xC2\xA0V\"\n"));
+    assert_string_equal(config.name, "pasted");
+    assert_string_equal(config.model, "C\xC2\xA0V");
     struct status wide = read_text(&config, "\xFF\xFEn");
     CHECK_CODE(wide, STATUS_INVALID);
     CHECK(strstr(wide.message, "UTF-16") != NULL);
@@ -198,9 +215,9 @@ static void test_sources(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_fallbacks), cmocka_unit_test(test_set_rows),
-        cmocka_unit_test(test_passwords), cmocka_unit_test(test_finish),
-        cmocka_unit_test(test_sources),
+        cmocka_unit_test(test_fallbacks),  cmocka_unit_test(test_set_rows),
+        cmocka_unit_test(test_passwords),  cmocka_unit_test(test_finish),
+        cmocka_unit_test(test_empty_name), cmocka_unit_test(test_sources),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
