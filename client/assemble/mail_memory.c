@@ -190,6 +190,11 @@ struct status mail_memory_pass_time(struct mail_memory *memory, uint64_t now_ms)
 {
     struct appliance_memory *own = mail_memory_own(memory);
     const uint64_t flush_ms = memory->flush_after_ms;
+    /* Most lines have the time of the line before. */
+    if (now_ms == memory->now_ms && now_ms == own->clock.believed_ms &&
+        own->clock.jump_lines == 0 && own->progress_ms == memory->progress_ms && !own->is_idle) {
+        return OK;
+    }
     /* By the time of the line before, so that the first line after a pause finds its message. */
     struct status status = now_ms != memory->now_ms ? forget_old(memory, own) : OK;
     uint64_t steady_ms = own->clock.steady_ms;

@@ -208,6 +208,9 @@ static bool is_fraction(struct slice text)
 static void take_by_place(struct slice field, size_t i, size_t *upload_field,
                           struct access_line *out)
 {
+    if (scan_is(field, "-")) {
+        return;
+    }
     if (i < 2) {
         *(i == 0 ? &out->category : &out->reputation) = said(scan_trim(field));
     } else if (i == FIELD_THREAT_TYPE) {

@@ -285,15 +285,15 @@ bool mail_frame_parse(struct slice line, struct mail_frame *out)
     scan_priority(&line);
     for (unsigned words = 0; words <= WORDS_MAX; words++) {
         scan_blanks(&line);
+        if (scan_level(&line, &out->level)) {
+            out->text = scan_trim(line);
+            return true;
+        }
         struct mail_time time = {0};
         if (mail_time_scan(&line, &time)) {
             out->time = time.kind >= out->time.kind ? time : out->time;
             before = (struct slice){0};
             continue;
-        }
-        if (scan_level(&line, &out->level)) {
-            out->text = scan_trim(line);
-            return true;
         }
         struct slice word;
         if (!scan_word(&line, &word)) {
