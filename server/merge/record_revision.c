@@ -35,12 +35,25 @@ static bool accepts_details(const struct message_record *stored)
     return !stored->cut && (message_may_change(stored) || lacks_result(stored));
 }
 
-static bool differ_in_substance(const struct message_record *one,
-                                const struct message_record *other)
+static bool has_new_finding(const struct message_record *before, const struct message_record *after)
 {
-    return one->started != other->started || one->finished != other->finished ||
-           (one->sender_ip.size == 0) != (other->sender_ip.size == 0) ||
-           strcmp(record_class(one), record_class(other)) != 0;
+    const struct slice *verdicts = after->verdicts.items;
+    for (size_t i = 0; i < after->verdicts.count; i++) {
+        const char *finding = record_verdict_class(verdicts[i]);
+        if (finding != NULL &&
+            !record_verdicts_have(before->verdicts.items, before->verdicts.count, finding)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool differ_in_substance(const struct message_record *before,
+                                const struct message_record *after)
+{
+    return before->started != after->started || before->finished != after->finished ||
+           (before->sender_ip.size == 0) != (after->sender_ip.size == 0) ||
+           strcmp(record_class(before), record_class(after)) != 0 || has_new_finding(before, after);
 }
 
 static struct status compare_details(struct revision_reader *reader,
