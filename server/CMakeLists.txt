@@ -100,6 +100,8 @@ add_room(server
         repair/sealed_snapshot.c
         repair/snapshotter.c
         repair/succession.c
+        merge/file_sweep.c
+        merge/file_verdicts.c
         merge/ingest.c
         merge/message_inherit.c
         merge/message_merge.c
@@ -123,6 +125,7 @@ add_room(server
         health/made_through.c
         health/problems.c
         health/problems_access.c
+        health/problems_mail.c
         health/views.c
         handlers/case_view.c
         handlers/handle_admit.c

@@ -67,5 +67,6 @@ void problems_certificates(struct daemon *daemon, struct problem_list *list);
 void problems_credentials(struct daemon *daemon, struct problem_list *list,
                           const struct rpc_cluster_status *view);
 void problems_key(struct daemon *daemon, struct problem_list *list);
+void problems_mail(struct daemon *daemon, struct problem_list *list);
 
 #endif

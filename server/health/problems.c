@@ -458,6 +458,8 @@ struct status problems_list(struct daemon *daemon, struct arena *arena,
     look_at_store(daemon, &list, out);
     list.about = "cluster";
     problems_key(daemon, &list);
+    list.about = "mail";
+    problems_mail(daemon, &list);
     out->problems = (struct codec_list){.items = list.items, .count = list.count};
     return OK;
 }

@@ -81,7 +81,11 @@ static struct record_batch **link_to(struct ingest_list *list, const struct reco
 static void unlink_batch(struct ingest *ingest)
 {
     assert(ingest->state == INGEST_STORING || ingest->state == INGEST_RAISING);
-    *link_to(ingest->request.list, &ingest->batch) = ingest->batch.newer;
+    struct ingest_list *list = ingest->request.list;
+    *link_to(list, &ingest->batch) = ingest->batch.newer;
+    if (list->on_batch_ended != NULL) {
+        list->on_batch_ended(list->context, &ingest->batch);
+    }
 }
 
 /* Propose as much of the rest of the round as one command takes. */

@@ -35,6 +35,10 @@
  *   (is_of_content() in client/assemble/mail_facts.c). Otherwise the leader does, from the
  *   original's last revision before the copy was made (message_inherit.c). The original lists in
  *   `passed_on` which findings its copies have, so that reports count the copies in its place.
+ *   A rewritten copy that names no recipients also inherits those that the original still had.
+ *
+ * What else adds parts?
+ *   A verdict on a file that comes after delivery: see file_verdicts.h.
  *
  * Which record is current?
  *   Counts see one record of each message: the highest revision, unless lower ones with
@@ -87,6 +91,9 @@
 struct ingest_list {
     /* Batches that are proposed and have no outcome yet, the oldest first. */
     struct record_batch *in_flight;
+    /* Optional: called for each batch that leaves the list, whether it was applied or not. */
+    void (*on_batch_ended)(void *context, const struct record_batch *batch);
+    void *context;
 };
 
 struct ingest_ops {

@@ -119,6 +119,8 @@ static void on_tick(uv_timer_t *timer)
         membership_step(daemon->membership);
         upkeep_step(&life->upkeep, daemon);
         rekeyer_step(&life->rekeyer, daemon);
+        file_verdicts_step(daemon->file_verdicts, daemon->store,
+                           daemon_leads(daemon) ? daemon->event.term : 0, now_ms);
         audit_journal_step(&life->audit_journal, daemon);
         renewal_step(&life->renewal, daemon);
         reporter_step(&life->reporter, daemon, now_ms);
@@ -377,6 +379,7 @@ static void release(struct daemon *daemon)
     recoverer_destroy(daemon->recoverer);
     snapshotter_destroy(daemon->snapshotter);
     restorer_destroy(daemon->restorer);
+    file_verdicts_destroy(daemon->file_verdicts);
     inspector_stop(&life_of(daemon)->inspector);
     store_close(daemon->store);
     tls_context_destroy(daemon->tls_server);

@@ -12,6 +12,7 @@
 #include "cluster/renewal.h"
 #include "cluster/upkeep.h"
 #include "handlers/session.h"
+#include "merge/file_verdicts.h"
 #include "merge/ingest.h"
 #include "node/daemon.h"
 #include "node/filter_maker.h"

@@ -156,6 +156,14 @@ static void open_key_worker(struct life *life)
     };
 }
 
+static struct status propose_while_running(void *context, const struct command *command,
+                                           file_verdicts_proposed done, void *argument)
+{
+    struct daemon *daemon = context;
+    return daemon->phase == DAEMON_RUNNING ? daemon_propose(daemon, command, done, argument)
+                                           : fail(STATUS_NOT_LEADER, "this node is stopping");
+}
+
 static struct status open_workers(struct daemon *daemon)
 {
     struct status status = membership_create(daemon, &daemon->membership);
@@ -191,6 +199,11 @@ static struct status open_workers(struct daemon *daemon)
     }
     if (!failed(status)) {
         status = comparer_create(daemon, &daemon->comparer);
+    }
+    if (!failed(status)) {
+        const struct file_verdicts_options options = {
+            .list = daemon->ingests, .propose = propose_while_running, .context = daemon};
+        status = file_verdicts_create(&options, &daemon->file_verdicts);
     }
     if (!failed(status)) {
         status = forwarder_create(daemon, &daemon->forwarder);

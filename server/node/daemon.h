@@ -31,6 +31,7 @@ struct comparer;
 struct daemon;
 struct damage;
 struct doubt;
+struct file_verdicts;
 struct forwarder;
 struct joiner;
 struct key_worker;
@@ -119,6 +120,7 @@ struct daemon {
     struct resetter *resetter; /* While suspended only, if the identity can be read. */
     struct comparer *comparer;
     struct neighbours *neighbours;
+    struct file_verdicts *file_verdicts;
     struct checkup *checkup;       /* Under way, or NULL. */
     struct key_worker *key;        /* Never NULL, nor are the next two. */
     struct damage *damage;         /* As its mark says. */

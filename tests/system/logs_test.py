@@ -290,6 +290,42 @@ def released(cluster: Cluster, node: Node) -> None:
                     [[mid, "Offer", "198.51.100.7", ["CASE spam positive"], "delivered"]])
 
 
+def late_verdict(cluster: Cluster, node: Node) -> None:
+    """One appliance learns that a file is malware. Mail of others that was fed before and after becomes a threat."""
+    sha256 = digest(4471)
+
+    def read_mail(serial: str, recipient: str) -> None:
+        scan = ("Response received for file reputation query from Cloud. File Name = 'terms.doc', MID = 5, "
+                f"Disposition = FILE UNKNOWN, Malware = None, Analysis Score = 0, sha256 = {sha256}, upload_action = 1")
+        lines = [line.format(5).replace("bob", recipient) for line in ONE_SECOND]
+        submit(node, serial, "mail_logs", stamped(START, [*lines[:6], scan, *lines[6:]]))
+
+    def wait_notice(ending: str) -> None:
+        def notice() -> str:
+            state = pathlib.Path(cluster.world.directory, "notices")
+            state.unlink(missing_ok=True)
+            return node.muster("notify", "once", "--alone", "--delay", "0", "--state-file", str(state))
+        text = f"WARNING: malware W32.Late-1 in terms.doc was delivered to {ending}"
+        wait_for(text, lambda: text in notice(), DEADLINE_S)
+
+    def exported() -> bool:
+        sightings = map(json.dumps, cluster.cloud.json("/sightings/last?count=10"))
+        return sum("W32.Late-1" in text and "ann@cut.test" in text for text in sightings) == 2
+
+    read_mail("BEFORE", "bob")
+    submit(node, "SCANNER", "scanner", stamped(START + 600, [
+        f"Retrospective verdict received. SHA256: {sha256}, Timestamp: {START + 600}.0, Verdict: MALICIOUS, "
+        "Reputation Score: 0, Spyname: W32.Late-1"]))
+    wait_notice("bob@corp.test (1 message)")
+    cluster.leader().stop()
+    cluster.restart_dead()
+    read_mail("AFTER", "joe")
+    wait_notice("joe@corp.test, bob@corp.test (2 messages)")
+    wait_for("the cloud has both messages with the threat", exported, DEADLINE_S)
+    for serial in ("BEFORE", "AFTER"):
+        check_equal("threats", [record["mid"] for record in search(node, serial, "class", "threat")], [5])
+
+
 def main() -> None:
     with World("logs") as world:
         cluster = Cluster(world)
@@ -304,6 +340,7 @@ def main() -> None:
         together(cluster, cluster.nodes[0])
         crowded(cluster, cluster.nodes[0])
         released(cluster, cluster.nodes[0])
+        late_verdict(cluster, cluster.nodes[0])
 
 
 if __name__ == "__main__":

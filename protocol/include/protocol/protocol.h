@@ -159,7 +159,7 @@ struct rpc_problem {
     struct slice what;   /* One sentence. */
     struct slice remedy; /* What to do. */
     struct slice about;  /* node (the one that answers), cluster, members, registration, export,
-                            store; empty where it does not matter. */
+                            store, mail; empty where it does not matter. */
     bool severe;         /* Something does not work; otherwise it is going to. */
     struct slice topic;  /* "disk:mx2": stays the same while its words change. May be empty. */
 };

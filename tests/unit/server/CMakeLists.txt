@@ -2,6 +2,7 @@
 add_unit_test(server address_book_test)
 add_unit_test(server admission_test)
 add_unit_test(server checks_test NEEDS PkgConfig::CURL)
+add_unit_test(server file_verdicts_test NEEDS store_fixture)
 add_unit_test(server ingest_test NEEDS store_fixture)
 add_unit_test(server record_puts_test NEEDS store_fixture)
 add_unit_test(server reads_test NEEDS store_fixture PkgConfig::UV)

@@ -1,0 +1,307 @@
+/*
+ * One sweep through the stored messages that have a malicious file.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "file_sweep.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "message_inherit.h"
+#include "message_merge.h"
+#include "message_story.h"
+#include "protocol/record_names.h"
+#include "record_revision.h"
+
+#define PAGE_COUNT 32U
+
+/* Bytes that are read for one message and its copies; further copies are left out. */
+#define FAMILY_SIZE_MAX ((size_t)4 << 20U)
+
+#define THREAT_SIZE_MAX 80U
+
+bool file_step_has_budget(const struct file_step *step)
+{
+    return step->read_size < FILE_STEP_SIZE_MAX &&
+           step->part_count + 1 + MESSAGE_RELATIONS_MAX <= FILE_PARTS_MAX;
+}
+
+struct status file_step_find(struct file_step *step, struct record_query *query,
+                             struct codec_list *out)
+{
+    uint64_t next = 0;
+    *out = (struct codec_list){0};
+    struct status status = store_flush_for(step->store, query);
+    if (!failed(status)) {
+        status = store_find(step->store, &step->arena, query, PAGE_COUNT, out, &next);
+    }
+    query->before_sequence = next;
+    step->read_size += FILE_QUERY_SIZE;
+    return status;
+}
+
+/* ---- Who received the file ---- */
+
+static bool lists_recipient(const struct file_sweep *sweep, struct slice recipient)
+{
+    const char *at = sweep->recipients;
+    while (*at != '\0') {
+        const char *end = strstr(at, ", ");
+        size_t size = end != NULL ? (size_t)(end - at) : strlen(at);
+        if (slice_equal((struct slice){.data = at, .size = size}, recipient)) {
+            return true;
+        }
+        at += end != NULL ? size + 2 : size;
+    }
+    return false;
+}
+
+static void add_recipient(struct file_sweep *sweep, struct slice recipient)
+{
+    size_t size = strlen(sweep->recipients);
+    if (lists_recipient(sweep, recipient)) {
+        return;
+    }
+    if (recipient.size == 0 || size + 2 + recipient.size >= sizeof sweep->recipients) {
+        sweep->has_more_recipients = true;
+        return;
+    }
+    (void)snprintf(sweep->recipients + size, sizeof sweep->recipients - size, "%s%.*s",
+                   size > 0 ? ", " : "", SLICE_ARG(recipient));
+}
+
+/* A message that ended with an unknown result may have arrived. */
+static bool may_have_arrived(struct slice name)
+{
+    enum message_disposition disposition = disposition_of_name(name);
+    return disposition == MESSAGE_DELIVERED || disposition == MESSAGE_PARTIAL ||
+           disposition == MESSAGE_FINISHED;
+}
+
+/* False if the message reached nobody. */
+static bool add_recipients(struct file_sweep *sweep, const struct message_record *message)
+{
+    const struct message_outcome *outcomes = message->outcomes.items;
+    const struct slice *recipients = message->recipients.items;
+    /* Records of 0.1.0 have one result for all recipients. */
+    bool reached_all = message->outcomes.count == 0 && may_have_arrived(message->disposition);
+    bool reached_any = reached_all;
+    for (size_t i = 0; reached_all && i < message->recipients.count; i++) {
+        add_recipient(sweep, recipients[i]);
+    }
+    for (size_t i = 0; i < message->outcomes.count; i++) {
+        if (may_have_arrived(outcomes[i].disposition)) {
+            add_recipient(sweep, outcomes[i].recipient);
+            reached_any = true;
+        }
+    }
+    if (reached_any && message->recipient_count > message->recipients.count) {
+        sweep->has_more_recipients = true;
+    }
+    return reached_any;
+}
+
+static void note_delivery(struct file_sweep *sweep, const struct message_story *story)
+{
+    const struct message_attachment *files = story->whole.attachments.items;
+    if (!add_recipients(sweep, &story->whole)) {
+        return;
+    }
+    sweep->delivered_count++;
+    if (story->newest.stored_at_ms > sweep->changed_ms) {
+        sweep->changed_ms = story->newest.stored_at_ms;
+    }
+    for (size_t i = 0; sweep->file_name[0] == '\0' && i < story->whole.attachments.count; i++) {
+        if (slice_equal(files[i].sha256, sweep->sha256)) {
+            struct slice name = slice_cut(files[i].name, sizeof sweep->file_name - 1);
+            (void)slice_to_text(name, sweep->file_name, sizeof sweep->file_name);
+        }
+    }
+}
+
+bool file_sweep_describe(const struct file_sweep *sweep, struct buffer *out)
+{
+    struct slice verdicts[FILE_VERDICTS_MAX];
+    struct slice names[RECORD_NAMES_MAX];
+    memcpy(verdicts, sweep->verdicts, sizeof verdicts);
+    const struct message_record named = {.verdicts = {verdicts, sweep->verdict_count}};
+    bool has_name = record_names(&named, RECORD_NAME_THREAT, names) > 0;
+    struct slice threat = has_name ? slice_cut(names[0], THREAT_SIZE_MAX) : slice_of("");
+    bool has_recipients = sweep->recipients[0] != '\0';
+    return buffer_print(out, "malware%s%.*s%s%s was delivered to %s%s (%zu message%s)",
+                        has_name ? " " : "", SLICE_ARG(threat),
+                        sweep->file_name[0] != '\0' ? " in " : "", sweep->file_name,
+                        has_recipients ? sweep->recipients : "unknown recipients",
+                        has_recipients && sweep->has_more_recipients ? " and others" : "",
+                        sweep->delivered_count, sweep->delivered_count == 1 ? "" : "s");
+}
+
+/* ---- Which messages lack the verdict ---- */
+
+static bool has_text(const struct codec_list *texts, struct slice text)
+{
+    for (size_t i = 0; i < texts->count; i++) {
+        if (slice_equal(((const struct slice *)texts->items)[i], text)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool lacks_verdict(const struct file_sweep *sweep, const struct message_record *record)
+{
+    /* A full list keeps one verdict of each class, which need not be ours. */
+    if (record->verdicts.count == MESSAGE_VERDICTS_MAX) {
+        return !record_verdicts_have(record->verdicts.items, record->verdicts.count, FILE_FINDING);
+    }
+    for (size_t i = 0; i < sweep->verdict_count; i++) {
+        if (!has_text(&record->verdicts, sweep->verdicts[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The lists of a part. */
+struct part_lists {
+    struct message_attachment attachment;
+    struct record_observable observable;
+    struct slice finding;
+};
+
+/* The part has the message's own times: it stays where it is in lists and reports. */
+static struct status add_part(struct file_sweep *sweep, struct file_step *step,
+                              const struct message_story *story)
+{
+    const struct message_record *message = &story->whole;
+    struct part_lists *lists = arena_alloc(&step->arena, 1, sizeof *lists);
+    if (lists == NULL) {
+        return fail(STATUS_NO_MEMORY, "add a verdict");
+    }
+    *lists = (struct part_lists){
+        .attachment = {.sha256 = sweep->sha256},
+        .observable = {.type = slice_of("sha256"), .value = sweep->sha256},
+        .finding = slice_of(FILE_FINDING),
+    };
+    step->parts[step->part_count++] = (struct message_record){
+        .serial = message->serial,
+        .mid = message->mid,
+        .revision = story->newest.revision + REVISION_STEP,
+        .start_ms = message->start_ms,
+        .last_ms = message->last_ms,
+        .disposition = slice_of(message_disposition_name(MESSAGE_PENDING)),
+        .supplement = message->supplement,
+        .verdicts = {.items = sweep->verdicts, .count = sweep->verdict_count},
+        .attachments = {.items = &lists->attachment, .count = 1},
+        .observables = {.items = &lists->observable, .count = 1},
+        /* The copies get the verdict, too, so reports go on counting them instead. */
+        .passed_on = {.items = &lists->finding, .count = message_first_copy(message) != 0},
+    };
+    sweep->has_changed = true;
+    return OK;
+}
+
+/* The newest revision decides, because that is what the cloud got last. */
+static struct status check_message(struct file_sweep *sweep, struct file_step *step,
+                                   const struct message_story *story)
+{
+    struct message_record newest;
+    struct status status =
+        codec_decode(&message_record_codec, CODEC_SHORT, story->newest.body, &step->arena, &newest);
+    if (failed(status) || story->newest.revision > RECORD_NUMBER_MAX - REVISION_STEP) {
+        return status;
+    }
+    bool lacks_note = message_first_copy(&story->whole) != 0 &&
+                      !record_has_passed_on(&story->whole, slice_of(FILE_FINDING));
+    return lacks_note || lacks_verdict(sweep, &newest) ? add_part(sweep, step, story) : OK;
+}
+
+static struct status read_stories(struct file_step *step, const struct story_query *query,
+                                  struct codec_list *out)
+{
+    struct status status = message_stories(step->store, &step->arena, query, out);
+    const struct message_story *stories = out->items;
+    step->read_size += sizeof *stories;
+    for (size_t i = 0; !failed(status) && i < out->count; i++) {
+        step->read_size +=
+            stories[i].revision_count * (sizeof *stories + stories[i].newest.body.size);
+    }
+    return status;
+}
+
+/* A scanner's log names only the original's MID, so a copy may lack the digest. */
+static struct status check_copy(struct file_sweep *sweep, struct file_step *step,
+                                const struct message_record *original, uint64_t mid)
+{
+    char id[RECORD_ID_SIZE];
+    const struct story_query query = {
+        .kind = RECORD_MESSAGE,
+        .serial = original->serial,
+        .id = slice_of(message_record_id(&(struct message_record){.mid = mid}, id))};
+    struct codec_list list;
+    struct status status = read_stories(step, &query, &list);
+    const struct message_story *stories = list.items;
+    for (size_t i = 0; !failed(status) && i < list.count; i++) {
+        const struct message_record *copy = &stories[i].whole;
+        /* After a reset of the appliance, both MIDs can occur again. */
+        if (message_original(copy) == original->mid && copy->last_ms >= original->start_ms &&
+            copy->start_ms <= original->last_ms) {
+            return check_message(sweep, step, &stories[i]);
+        }
+    }
+    return status;
+}
+
+static struct status check_family(struct file_sweep *sweep, struct file_step *step,
+                                  const struct message_story *story)
+{
+    const struct message_relation *relations = story->whole.relations.items;
+    size_t read_size_max = step->read_size + FAMILY_SIZE_MAX;
+    note_delivery(sweep, story);
+    struct status status = check_message(sweep, step, story);
+    for (size_t i = 0; !failed(status) && i < story->whole.relations.count; i++) {
+        if (message_relation_is_to_copy(&relations[i]) && step->read_size < read_size_max) {
+            status = check_copy(sweep, step, &story->whole, relations[i].mid);
+        }
+    }
+    return status;
+}
+
+/* Several revisions of a message may have the digest. It is checked at the one that came first. */
+static struct status check_record(struct file_sweep *sweep, struct file_step *step,
+                                  const struct record_query *fits, const struct record_view *view)
+{
+    const struct story_query query = {
+        .kind = view->kind, .serial = view->serial, .id = view->id, .fits = fits};
+    struct codec_list list;
+    struct status status = read_stories(step, &query, &list);
+    const struct message_story *stories = list.items;
+    for (size_t i = 0; !failed(status) && i < list.count; i++) {
+        if (stories[i].place == view->sequence && stories[i].whole.mid != 0) {
+            return check_family(sweep, step, &stories[i]);
+        }
+    }
+    return status;
+}
+
+struct status file_sweep_continue(struct file_sweep *sweep, struct file_step *step)
+{
+    struct record_query query = {.keys = {{RECORD_KEY_SHA256, sweep->sha256}},
+                                 .key_count = 1,
+                                 .kind = RECORD_MESSAGE,
+                                 .before_sequence = sweep->before_sequence};
+    struct codec_list page;
+    struct status status = file_step_find(step, &query, &page);
+    const struct record_view *views = page.items;
+    for (size_t i = 0; !failed(status) && i < page.count; i++) {
+        if (i > 0 && !file_step_has_budget(step)) {
+            sweep->before_sequence = views[i - 1].sequence;
+            return OK;
+        }
+        status = check_record(sweep, step, &query, &views[i]);
+    }
+    sweep->before_sequence = query.before_sequence;
+    sweep->has_ended = query.before_sequence == 0;
+    return status;
+}

@@ -1,0 +1,70 @@
+/*
+ * One sweep: going through the stored messages that have a malicious file, to find those that lack
+ * its verdict and those who received it. See file_verdicts.h.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_FILE_SWEEP_H
+#define SERVER_FILE_SWEEP_H
+
+#include "protocol/protocol.h"
+#include "protocol/record.h"
+#include "store/store.h"
+
+#define FILE_DIGEST_SIZE 64U /* Hex digits. */
+#define FILE_VERDICTS_MAX 4U
+#define FILE_PARTS_MAX 256U
+
+/* Bytes that one step reads. A query of the index counts as 1/32 of that. */
+#define FILE_STEP_SIZE_MAX ((size_t)512 << 10U)
+#define FILE_QUERY_SIZE (FILE_STEP_SIZE_MAX / 32)
+
+/* The record_verdict_class() of every verdict on a file. */
+#define FILE_FINDING "malware"
+
+/* The work of one tick. */
+struct file_step {
+    struct store *store;
+    /* Holds what was read, and the parts. */
+    struct arena arena;
+    size_t read_size;
+    /* To be submitted. They borrow from the sweep. */
+    struct message_record parts[FILE_PARTS_MAX];
+    size_t part_count;
+};
+
+/* The caller sets the first three members and zeroes the rest. */
+struct file_sweep {
+    struct slice sha256;
+    struct slice verdicts[FILE_VERDICTS_MAX];
+    size_t verdict_count;
+
+    /* Where the search goes on; 0 at the beginning. */
+    uint64_t before_sequence;
+    bool has_ended;
+    bool has_changed;
+
+    /* Of the messages that reached somebody. */
+    size_t delivered_count;
+    uint64_t changed_ms;
+    char file_name[65];
+    /* "a, b, c": each once, as many as fit beside the rest of the alert's sentence. */
+    char recipients[RPC_TEXT_SIZE_MAX - 224];
+    bool has_more_recipients;
+};
+
+/* Whether the step may do more. */
+bool file_step_has_budget(const struct file_step *step);
+
+/* A page of the records that fit, of all that was applied. Moves `before_sequence` past them; 0
+ * when there are no more. */
+MUST_USE struct status file_step_find(struct file_step *step, struct record_query *query,
+                                      struct codec_list *out);
+
+/* Go through some more messages, and add their parts to the step. */
+MUST_USE struct status file_sweep_continue(struct file_sweep *sweep, struct file_step *step);
+
+/* Append the alert's sentence for a sweep that has ended. False when memory runs out. */
+bool file_sweep_describe(const struct file_sweep *sweep, struct buffer *out);
+
+#endif

@@ -1,0 +1,530 @@
+/*
+ * The worker for verdicts that come after delivery: its table of files, and what a step does.
+ *
+ *              a step has made parts                ingest yields
+ *     IDLE ─────────────────────────► PROPOSING ◄───────────────────► YIELDING
+ *      ▲                                  │          the next step        │
+ *      └──────── ingest is done ──────────┴───────────────────────────────┘
+ *
+ * Loading and sweeping happen only in IDLE, so the table does not change under a submission.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "file_verdicts.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/alloc.h"
+#include "base/log.h"
+#include "base/state_machine.h"
+#include "file_sweep.h"
+
+#define RELOAD_MS UINT64_C(3600000)
+#define RETRY_MS 10000U
+
+/* Loading pauses while so many files wait for their sweep. */
+#define QUEUE_COUNT_MAX 64U
+
+/* Sweeps in a row that each follow one with changes. Each reaches one more generation of copies. */
+#define RESWEEPS_MAX 8U
+
+/* Bytes of a part in CODEC_NAMES, at most. */
+#define PART_SIZE_MAX (FILE_VERDICTS_MAX * MESSAGE_TEXT_SIZE_MAX + 1024U)
+
+struct malicious_file {
+    char sha256[FILE_DIGEST_SIZE];
+    /* Of its newest verdict record. */
+    uint64_t sequence;
+    struct buffer verdicts[FILE_VERDICTS_MAX];
+    size_t verdict_count;
+
+    bool is_queued;
+    struct malicious_file *next_queued;
+    unsigned resweep_count;
+
+    /* Empty if the file reached nobody. */
+    struct buffer alert;
+    uint64_t changed_ms;
+};
+
+enum worker_state { WORKER_IDLE, WORKER_PROPOSING, WORKER_YIELDING, WORKER_STATE_COUNT };
+
+/* What is forgotten with the term. */
+struct file_table {
+    /* Sorted by digest; senders choose digests, so this is no hash table. */
+    struct malicious_file *files[FILE_VERDICTS_FILES_MAX];
+    size_t count;
+
+    struct malicious_file *first_queued;
+    struct malicious_file *last_queued;
+    size_t queued_count;
+    /* The file whose sweep is under way, or NULL. */
+    struct malicious_file *swept;
+
+    /* A load goes from the newest verdict record down to `loaded_sequence`. */
+    bool needs_loading;
+    bool is_loading;
+    uint64_t loaded_sequence;
+    uint64_t newest_sequence;
+    uint64_t before_sequence;
+
+    /* Monotonic. */
+    uint64_t reload_at_ms;
+    uint64_t retry_at_ms;
+};
+
+struct file_verdicts {
+    struct file_verdicts_options options;
+    enum worker_state state;
+    uint64_t term;
+    uint64_t now_ms;
+    struct file_table table;
+    struct file_sweep sweep;
+    struct file_step step;
+    struct ingest ingest;
+    /* The file whose parts are submitted. */
+    struct malicious_file *submitted;
+};
+
+static const unsigned moves[WORKER_STATE_COUNT] = {
+    [WORKER_IDLE] = TO(WORKER_PROPOSING),
+    [WORKER_PROPOSING] = TO(WORKER_PROPOSING) | TO(WORKER_YIELDING) | TO(WORKER_IDLE),
+    [WORKER_YIELDING] = TO(WORKER_PROPOSING) | TO(WORKER_YIELDING) | TO(WORKER_IDLE),
+};
+
+static void become(struct file_verdicts *worker, enum worker_state next)
+{
+    assert(state_may_move(moves[worker->state], next));
+    worker->state = next;
+}
+
+/* ---- The table ---- */
+
+static struct slice digest_of(const struct malicious_file *file)
+{
+    return (struct slice){.data = file->sha256, .size = FILE_DIGEST_SIZE};
+}
+
+/* NULL if the digest is not there. `*position` is where it stands, or would. */
+static struct malicious_file *table_find(const struct file_table *table, struct slice sha256,
+                                         size_t *position)
+{
+    size_t end = table->count;
+    *position = 0;
+    while (*position < end) {
+        size_t middle = *position + (end - *position) / 2;
+        if (slice_compare(digest_of(table->files[middle]), sha256) < 0) {
+            *position = middle + 1;
+        } else {
+            end = middle;
+        }
+    }
+    struct malicious_file *file = *position < table->count ? table->files[*position] : NULL;
+    return file != NULL && slice_equal(digest_of(file), sha256) ? file : NULL;
+}
+
+static void file_destroy(struct malicious_file *file)
+{
+    for (size_t i = 0; i < FILE_VERDICTS_MAX; i++) {
+        buffer_release(&file->verdicts[i]);
+    }
+    buffer_release(&file->alert);
+    free(file);
+}
+
+/* Remove the file with the oldest verdict that does not wait for a sweep. There is one, because
+ * loading pauses long before all files wait. */
+static void table_evict(struct file_table *table)
+{
+    size_t oldest = table->count;
+    for (size_t i = 0; i < table->count; i++) {
+        const struct malicious_file *file = table->files[i];
+        if (!file->is_queued &&
+            (oldest == table->count || file->sequence < table->files[oldest]->sequence)) {
+            oldest = i;
+        }
+    }
+    assert(oldest < table->count);
+    file_destroy(table->files[oldest]);
+    table->count--;
+    memmove(&table->files[oldest], &table->files[oldest + 1],
+            (table->count - oldest) * sizeof(struct malicious_file *));
+}
+
+/* The file with this digest, added if need be. NULL when memory runs out. */
+static struct malicious_file *table_add(struct file_table *table, struct slice sha256)
+{
+    size_t position = 0;
+    struct malicious_file *file = table_find(table, sha256, &position);
+    if (file != NULL) {
+        return file;
+    }
+    file = alloc_zeroed(1, sizeof *file);
+    if (file == NULL) {
+        return NULL;
+    }
+    if (table->count == FILE_VERDICTS_FILES_MAX) {
+        table_evict(table);
+        (void)table_find(table, sha256, &position);
+    }
+    memcpy(file->sha256, sha256.data, FILE_DIGEST_SIZE);
+    memmove(&table->files[position + 1], &table->files[position],
+            (table->count - position) * sizeof(struct malicious_file *));
+    table->files[position] = file;
+    table->count++;
+    return file;
+}
+
+static void table_clear(struct file_table *table)
+{
+    for (size_t i = 0; i < table->count; i++) {
+        file_destroy(table->files[i]);
+    }
+    memset(table, 0, sizeof *table);
+}
+
+static void enqueue(struct file_table *table, struct malicious_file *file, unsigned resweep_count)
+{
+    if (file->is_queued) {
+        file->resweep_count = resweep_count == 0 ? 0 : file->resweep_count;
+        return;
+    }
+    file->resweep_count = resweep_count;
+    file->is_queued = true;
+    file->next_queued = NULL;
+    *(table->queued_count == 0 ? &table->first_queued : &table->last_queued->next_queued) = file;
+    table->last_queued = file;
+    table->queued_count++;
+}
+
+/* ---- Loading ---- */
+
+/* Verdicts beyond the limit are dropped. False when memory runs out. */
+static bool add_verdict(struct malicious_file *file, struct slice verdict)
+{
+    for (size_t i = 0; i < file->verdict_count; i++) {
+        if (slice_equal(buffer_slice(&file->verdicts[i]), verdict)) {
+            return true;
+        }
+    }
+    if (file->verdict_count == FILE_VERDICTS_MAX) {
+        return true;
+    }
+    bool added = buffer_append(&file->verdicts[file->verdict_count], verdict.data, verdict.size);
+    file->verdict_count += added;
+    return added;
+}
+
+static struct status load_record(struct file_verdicts *worker, const struct record_view *view)
+{
+    struct message_record record;
+    struct status status =
+        codec_decode(&message_record_codec, CODEC_SHORT, view->body, &worker->step.arena, &record);
+    worker->step.read_size += view->body.size;
+    if (failed(status) || !record_is_file_verdict(&record) || record.attachments.count != 1 ||
+        record.verdicts.count != 1) {
+        return status;
+    }
+    struct slice sha256 = ((const struct message_attachment *)record.attachments.items)->sha256;
+    if (sha256.size != FILE_DIGEST_SIZE ||
+        !record_verdicts_have(record.verdicts.items, 1, FILE_FINDING)) {
+        return OK;
+    }
+    struct malicious_file *file = table_add(&worker->table, sha256);
+    if (file == NULL || !add_verdict(file, *(const struct slice *)record.verdicts.items)) {
+        return fail(STATUS_NO_MEMORY, "load a verdict");
+    }
+    file->sequence = view->sequence > file->sequence ? view->sequence : file->sequence;
+    enqueue(&worker->table, file, 0);
+    return OK;
+}
+
+/* Verdict records have no key of their own, but few messages share these two with them. */
+static struct status load_page(struct file_verdicts *worker)
+{
+    struct file_table *table = &worker->table;
+    struct record_query query = {
+        .keys = {{RECORD_KEY_VERDICT, slice_of(FILE_FINDING)},
+                 {RECORD_KEY_DISPOSITION, slice_of(message_disposition_name(MESSAGE_FINISHED))}},
+        .key_count = 2,
+        .kind = RECORD_MESSAGE,
+        .before_sequence = table->before_sequence,
+    };
+    struct codec_list page;
+    table->needs_loading = table->needs_loading && table->is_loading;
+    table->is_loading = true;
+    struct status status = file_step_find(&worker->step, &query, &page);
+    const struct record_view *views = page.items;
+    for (size_t i = 0; !failed(status) && i < page.count; i++) {
+        if (views[i].sequence > table->newest_sequence) {
+            table->newest_sequence = views[i].sequence;
+        }
+        status = views[i].sequence > table->loaded_sequence ? load_record(worker, &views[i]) : OK;
+    }
+    if (failed(status)) {
+        return status;
+    }
+    table->is_loading = query.before_sequence > table->loaded_sequence + 1;
+    table->before_sequence = table->is_loading ? query.before_sequence : 0;
+    table->loaded_sequence = table->is_loading ? table->loaded_sequence : table->newest_sequence;
+    return OK;
+}
+
+/* ---- Sweeping ---- */
+
+static void start_sweep(struct file_verdicts *worker)
+{
+    struct file_table *table = &worker->table;
+    struct malicious_file *file = table->first_queued;
+    table->first_queued = file->next_queued;
+    table->queued_count--;
+    table->swept = file;
+    file->is_queued = false;
+    worker->sweep =
+        (struct file_sweep){.sha256 = digest_of(file), .verdict_count = file->verdict_count};
+    for (size_t i = 0; i < file->verdict_count; i++) {
+        worker->sweep.verdicts[i] = buffer_slice(&file->verdicts[i]);
+    }
+}
+
+/* A sweep that changed messages is repeated: the next one confirms them, and finds their copies. */
+static struct status end_sweep(struct file_verdicts *worker)
+{
+    struct malicious_file *file = worker->table.swept;
+    worker->table.swept = NULL;
+    if (worker->sweep.has_changed && file->resweep_count < RESWEEPS_MAX) {
+        enqueue(&worker->table, file, file->resweep_count + 1);
+    }
+    buffer_clear(&file->alert);
+    file->changed_ms = worker->sweep.changed_ms;
+    bool done =
+        worker->sweep.delivered_count == 0 || file_sweep_describe(&worker->sweep, &file->alert);
+    return done ? OK : fail(STATUS_NO_MEMORY, "describe a verdict");
+}
+
+/* Load and sweep until the step's budget is spent, or the parts of one file are to be submitted. */
+static struct status work(struct file_verdicts *worker)
+{
+    struct file_table *table = &worker->table;
+    struct status status = OK;
+    while (!failed(status) && file_step_has_budget(&worker->step)) {
+        bool may_load =
+            (table->needs_loading || table->is_loading) && table->queued_count < QUEUE_COUNT_MAX;
+        if (table->swept != NULL) {
+            worker->submitted = table->swept;
+            status = file_sweep_continue(&worker->sweep, &worker->step);
+            status = !failed(status) && worker->sweep.has_ended ? end_sweep(worker) : status;
+        } else if (worker->step.part_count > 0 || (!may_load && table->queued_count == 0)) {
+            break;
+        } else if (may_load) {
+            worker->submitted = NULL;
+            status = load_page(worker);
+        } else {
+            start_sweep(worker);
+        }
+    }
+    return status;
+}
+
+/* ---- Submitting ---- */
+
+/* After a failure the file is swept again from the beginning, some time later. */
+static void end_step(struct file_verdicts *worker, struct status status)
+{
+    if (failed(status)) {
+        log_event(LOG_LEVEL_NOTICE, "a verdict on a file was not applied, will be tried again",
+                  log_text("error", status.message));
+        worker->table.retry_at_ms = worker->now_ms + RETRY_MS;
+        worker->table.swept = NULL;
+    }
+    if (failed(status) && worker->submitted != NULL) {
+        enqueue(&worker->table, worker->submitted, 0);
+    }
+    worker->submitted = NULL;
+    worker->step.part_count = 0;
+    worker->step.read_size = 0;
+    arena_release(&worker->step.arena);
+}
+
+static void on_proposed(void *argument, struct status status, struct apply_outcome outcome)
+{
+    struct file_verdicts *worker = argument;
+    if (!failed(status) && outcome.refusal != REFUSAL_NONE) {
+        status = fail(STATUS_REFUSED, "%s", refusal_reason((enum refusal)outcome.refusal));
+    }
+    if (failed(status)) {
+        ingest_on_failed(&worker->ingest, status);
+    } else {
+        ingest_on_applied(&worker->ingest, outcome.value);
+    }
+}
+
+static struct status propose(void *context, struct command *command)
+{
+    struct file_verdicts *worker = context;
+    struct status status =
+        worker->options.propose(worker->options.context, command, on_proposed, worker);
+    if (!failed(status)) {
+        become(worker, WORKER_PROPOSING);
+    }
+    return status;
+}
+
+static struct status yield(void *context)
+{
+    become(context, WORKER_YIELDING);
+    return OK;
+}
+
+static void on_submitted(void *context, struct status status, size_t accepted)
+{
+    (void)accepted;
+    become(context, WORKER_IDLE);
+    end_step(context, status);
+}
+
+static struct status submit(struct file_verdicts *worker)
+{
+    static const struct ingest_ops ops = {.propose = propose, .yield = yield, .done = on_submitted};
+    const struct ingest_request request = {
+        .store = worker->step.store,
+        .list = worker->options.list,
+        .feed = slice_of("file verdicts"),
+        .records = {.items = worker->step.parts, .count = worker->step.part_count},
+        .size = worker->step.part_count * PART_SIZE_MAX,
+        .ops = &ops,
+        .context = worker,
+    };
+    return ingest_start(&worker->ingest, &request);
+}
+
+/* ---- Events ---- */
+
+static void on_record(struct file_table *table, const struct message_record *record)
+{
+    const struct record_observable *observables = record->observables.items;
+    table->needs_loading = table->needs_loading || record_is_file_verdict(record);
+    for (size_t i = 0; record->mid != 0 && table->count > 0 && i < record->observables.count; i++) {
+        size_t position = 0;
+        struct malicious_file *file = observables[i].value.size == FILE_DIGEST_SIZE
+                                          ? table_find(table, observables[i].value, &position)
+                                          : NULL;
+        if (file != NULL) {
+            enqueue(table, file, 0);
+        }
+    }
+}
+
+static void on_batch_ended(void *context, const struct record_batch *batch)
+{
+    struct file_verdicts *worker = context;
+    for (size_t i = 0; batch != &worker->ingest.batch && i < batch->count; i++) {
+        const struct message_record *merged = batch->found[i].merged;
+        on_record(&worker->table, merged != NULL ? merged : &batch->records[i]);
+    }
+}
+
+static void cancel_yield(struct file_verdicts *worker)
+{
+    if (worker->state == WORKER_YIELDING) {
+        ingest_on_failed(&worker->ingest, fail(STATUS_NOT_LEADER, "leadership was lost"));
+    }
+}
+
+void file_verdicts_step(struct file_verdicts *worker, struct store *store, uint64_t term,
+                        uint64_t now_ms)
+{
+    struct file_table *table = &worker->table;
+    worker->now_ms = now_ms;
+    if (term != worker->term) {
+        cancel_yield(worker);
+    }
+    if (worker->state == WORKER_YIELDING) {
+        ingest_on_resumed(&worker->ingest);
+        return;
+    }
+    if (worker->state == WORKER_PROPOSING) {
+        return;
+    }
+    if (term != worker->term) {
+        table_clear(table);
+        worker->term = term;
+    }
+    uint64_t level = 0;
+    if (term == 0 || now_ms < table->retry_at_ms || failed(store_level(store, &level)) ||
+        level < MESSAGE_RECORD_LEVEL) {
+        return;
+    }
+    if (now_ms >= table->reload_at_ms && !table->is_loading) {
+        table->reload_at_ms = now_ms + RELOAD_MS;
+        table->loaded_sequence = 0;
+        table->needs_loading = true;
+    }
+    worker->step.store = store;
+    struct status status = work(worker);
+    if (!failed(status) && worker->step.part_count > 0) {
+        status = submit(worker);
+    }
+    if (worker->state == WORKER_IDLE) {
+        end_step(worker, status);
+    }
+}
+
+bool file_verdicts_are_idle(const struct file_verdicts *worker)
+{
+    const struct file_table *table = &worker->table;
+    return worker->state == WORKER_IDLE && table->reload_at_ms != 0 && !table->needs_loading &&
+           !table->is_loading && table->queued_count == 0 && table->swept == NULL;
+}
+
+size_t file_verdicts_alerts(const struct file_verdicts *worker, uint64_t now_ms,
+                            struct file_alert *out, size_t count_max)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < worker->table.count; i++) {
+        const struct malicious_file *file = worker->table.files[i];
+        if (file->alert.size == 0 || file->changed_ms + FILE_ALERT_LIFE_MS <= now_ms) {
+            continue;
+        }
+        size_t at = count < count_max ? count : count_max;
+        count++;
+        for (; at > 0 && out[at - 1].changed_ms < file->changed_ms; at--) {
+            if (at < count_max) {
+                out[at] = out[at - 1];
+            }
+        }
+        if (at < count_max) {
+            out[at] = (struct file_alert){.sha256 = digest_of(file),
+                                          .text = buffer_slice(&file->alert),
+                                          .changed_ms = file->changed_ms};
+        }
+    }
+    return count;
+}
+
+struct status file_verdicts_create(const struct file_verdicts_options *options,
+                                   struct file_verdicts **out)
+{
+    *out = alloc_zeroed(1, sizeof **out);
+    if (*out == NULL) {
+        return fail(STATUS_NO_MEMORY, "start the worker for verdicts on files");
+    }
+    (*out)->options = *options;
+    options->list->on_batch_ended = on_batch_ended;
+    options->list->context = *out;
+    return OK;
+}
+
+void file_verdicts_destroy(struct file_verdicts *worker)
+{
+    if (worker == NULL) {
+        return;
+    }
+    cancel_yield(worker);
+    assert(worker->state == WORKER_IDLE);
+    worker->options.list->on_batch_ended = NULL;
+    table_clear(&worker->table);
+    free(worker);
+}

@@ -1,0 +1,86 @@
+/*
+ * Verdicts that come after delivery: a file that passed as clean turns out to be malware.
+ *
+ * A feed submits such a verdict as a record of its own (record_is_file_verdict()). This worker on
+ * the leader gives the verdict to every stored message with that file, whichever appliance carried
+ * it. For each message it submits one more part through ingest (ingest.h). So the message gets a new
+ * revision, which has the verdict and the class "threat", and which the cloud gets like any other.
+ *
+ * The worker has no replicated state. It does two things, a bounded step in each tick:
+ *
+ *   load    reads the verdict records, newest first, into a table of malicious files
+ *   sweep   finds the messages with one file's SHA-256, and submits a part for those whose newest
+ *           revision lacks the verdict, and for their split and rewritten copies
+ *
+ * A sweep changes nothing that is right already, so it may be repeated at any time. A file is swept
+ * when it is loaded, when ingest has stored a record with its digest, and after a sweep that changed
+ * something. A new leader loads all verdicts again. So does every leader once an hour, because
+ * records can also move within the store, as retried dead letters do.
+ *
+ * The verdict's log is fed before the mail's:
+ *   1. Ingest stores the verdict. The worker loads it, and the sweep finds nothing.
+ *   2. Ingest stores the message as clean, and finds its digest in the table.
+ *   3. The next sweep finds the message. Had it been stored before the verdict was loaded, the sweep
+ *      of step 1 would have found it.
+ *
+ * A sweep also notes who has received the file. For a day after the last such message changed, that
+ * is an alert, which `cluster status` lists and `muster notify` sends.
+ *
+ * Limits. A step reads about 512 KiB and changes at most 256 messages. The table has the newest
+ * 10,000 files with 4 verdicts each; mail with an older file waits for the hourly load. A message
+ * with 32 verdicts that is known as malware already gets no further one. Nothing is done below
+ * level 2.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_FILE_VERDICTS_H
+#define SERVER_FILE_VERDICTS_H
+
+#include "ingest.h"
+
+#define FILE_VERDICTS_FILES_MAX 10000U
+#define FILE_ALERT_LIFE_MS UINT64_C(86400000)
+
+struct file_verdicts;
+
+typedef void (*file_verdicts_proposed)(void *argument, struct status status,
+                                       struct apply_outcome outcome);
+
+struct file_verdicts_options {
+    /* The worker observes this list, and its own submissions take part in it. */
+    struct ingest_list *list;
+    /* OK: `done` is called exactly once, later. */
+    struct status (*propose)(void *context, const struct command *command,
+                             file_verdicts_proposed done, void *argument);
+    void *context;
+};
+
+/* STATUS_NO_MEMORY. */
+MUST_USE struct status file_verdicts_create(const struct file_verdicts_options *options,
+                                            struct file_verdicts **out);
+
+/* No proposal may be in flight. Takes NULL. */
+void file_verdicts_destroy(struct file_verdicts *worker);
+
+/* With every tick. `term` is the term in which this node leads, or 0; `now_ms` is monotonic. */
+void file_verdicts_step(struct file_verdicts *worker, struct store *store, uint64_t term,
+                        uint64_t now_ms);
+
+/* Whether all verdicts are loaded and all files swept. */
+bool file_verdicts_are_idle(const struct file_verdicts *worker);
+
+/* A malicious file that was delivered. */
+struct file_alert {
+    struct slice sha256;
+    /* One sentence with the threat, the file and the recipients; RPC_TEXT_SIZE_MAX at most. */
+    struct slice text;
+    /* Wall clock: when the newest revision of the messages was stored. */
+    uint64_t changed_ms;
+};
+
+/* Write the newest `count_max` alerts, newest first, and return how many there are in all. `now_ms`
+ * is the wall clock. They borrow from the worker until its next step. */
+size_t file_verdicts_alerts(const struct file_verdicts *worker, uint64_t now_ms,
+                            struct file_alert *out, size_t count_max);
+
+#endif
