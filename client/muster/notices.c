@@ -45,6 +45,25 @@ static bool is_same(const struct rpc_problem *left, const struct rpc_problem *ri
                                                          : slice_equal(left->what, right->what);
 }
 
+/* Something that has happened, such as delivered malware, rather than a state that ends. */
+static bool is_event(const struct notice *notice)
+{
+    return slice_equal(notice->problem.about, slice_of("mail"));
+}
+
+/* An event whose text has changed is reported anew, but not so often that it delays failures. */
+static void update_problem(struct notice *notice, const struct notices_look *look,
+                           const struct rpc_problem *problem)
+{
+    bool has_grown = is_event(notice) && notice->reported_ms != 0 &&
+                     !slice_equal(notice->problem.what, problem->what);
+    if (!has_grown) {
+        notice->problem = *problem;
+    } else if (has_passed(look, notice->reported_ms, PACE_DELAYS * look->delay_ms)) {
+        *notice = (struct notice){.problem = *problem, .since_ms = look->now_ms};
+    }
+}
+
 static void enter_problems(struct notices *notices, const struct notices_look *look,
                            bool seen[NOTICES_MAX])
 {
@@ -62,7 +81,7 @@ static void enter_problems(struct notices *notices, const struct notices_look *l
         if (at == notices->list.count) {
             items[notices->list.count++] = (struct notice){.since_ms = look->now_ms};
         }
-        items[at].problem = problems[i];
+        update_problem(&items[at], look, &problems[i]);
         seen[at] = true;
     }
 }
@@ -76,7 +95,7 @@ static bool has_news(const struct notice *notice, const struct notices_look *loo
         return has_passed(look, notice->since_ms, look->delay_ms);
     }
     return (notice->problem.severe && !notice->reported_severe) ||
-           has_passed(look, notice->reported_ms, REMINDER_MS);
+           (!is_event(notice) && has_passed(look, notice->reported_ms, REMINDER_MS));
 }
 
 static void advance(struct notice *notice, const struct notices_look *look, bool seen)
@@ -112,7 +131,7 @@ static bool pass_over(const struct notices *notices, struct notice *notice,
     if (notice->due_ms == 0 || (notice->owed && notice->gone_ms == 0)) {
         return true;
     }
-    if (notice->gone_ms != 0 && notice->reported_ms == 0) {
+    if (notice->gone_ms != 0 && (notice->reported_ms == 0 || is_event(notice))) {
         return false;
     }
     bool by_leader = !notice->owed && has_passed(look, notice->due_ms, look->delay_ms) &&

@@ -4,6 +4,9 @@
  *     seen ── lasts for the delay ──► reported ── gone for the delay ──► its end is reported
  *       └── gone for the delay: forgotten └── again when it becomes severe, and once a day
  *
+ * An event (a problem about mail) has no end and no reminder. It is reported again when its text
+ * has changed.
+ *
  * Every node keeps these books, and only the leader reports. The others count a problem as reported once one
  * leader has had ample time for it, so a new leader neither repeats it nor misses its end. In doubt a notice
  * comes twice.

@@ -65,6 +65,20 @@ def check_life(c: Checker) -> None:
     a.look("after it", -1000, [GONE], FAILURE)
 
 
+def check_events(c: Checker) -> None:
+    a = Notifier(c, "a")
+    one = {"what": "malware was delivered to ann", "remedy": "Remove it.", "about": "mail", "topic": "malware:00"}
+    two = {**one, "what": "malware was delivered to ann, bob"}
+    a.look("an event", 0, [one], [])
+    a.look("is reported", 1, [one], [f"WARNING: {one['what']}"], out=["Remove it."])
+    for hours in (1, 1, 9):
+        a.look("more recipients wait for the pace", hours, [two], [])
+    a.look("and are reported", 1, [two], [f"WARNING: {two['what']}"])
+    a.look("no reminder", 30, [two], [])
+    for hours in (0, 1, 1):
+        a.look("no end", hours, [], [])
+
+
 def check_who_reports(c: Checker) -> None:
     b = Notifier(c, "b")
     for hours in (0, 1, 1):
@@ -81,8 +95,8 @@ def check_who_reports(c: Checker) -> None:
         Notifier(c, name, "--delay=0").look(f"{name} without a quorum", 0, [], expected, leader="")
     a = Notifier(c, "a", "--delay=0")
     a.look("before the daemon dies", 0, [GONE], FAILURE)
-    a.look("its death resolves nothing", 0, None, ["FAILURE: gives no status"])
-    a.look("it is back, and follows", 0, [GONE], ["RESOLVED: gives no status"], leader="b")
+    a.look("its death resolves nothing", 0, None, ["FAILURE: reports no status"])
+    a.look("it is back, and follows", 0, [GONE], ["RESOLVED: reports no status"], leader="b")
 
 
 def check_flood(c: Checker) -> None:
@@ -124,6 +138,7 @@ def main() -> bool:
     with tempfile.TemporaryDirectory(prefix="muster-notify-") as folder:
         checker = Checker(sys.argv[1], Node(folder))
         check_life(checker)
+        check_events(checker)
         check_who_reports(checker)
         check_flood(checker)
         check_channels(checker, pathlib.Path(folder))
