@@ -267,6 +267,8 @@ static const struct {
     COPY_ROW("split",
         DAY(3) "MID 5 was split creating MID 6 due to a policy for following recipients: eve@corp.test\n"
         DAY(3) "MID 6 ICID 0 RID 0 To: <eve@corp.test>\n"),
+    COPY_ROW("rewritten",
+        DAY(3) "MID 5 rewritten to MID 6 by add-footer filter 'f'\n"),
 };
 /* clang-format on */
 
