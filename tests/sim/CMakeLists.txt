@@ -112,6 +112,7 @@ add_control(sees_wrong_answer "(rule: register-.*cannot be explained|lost: recor
 add_control(sees_other_body "rule: two bodies" --whole --sabotage body --seeds 10..300)
 add_control(sees_lost_part "lost: message [0-9]+ lacks" --whole --sabotage duplicate)
 add_control(sees_unmerged_part "rule: not merged" --whole --sabotage in-flight)
+add_control(sees_missing_verdict "lost: message [0-9]+ lacks a verdict" --whole --sabotage watch)
 add_control(sees_second_registration "rule: two devices" --whole --sabotage register)
 add_control(sees_too_many_voters "rule: wrong voters: [0-9]+ voters, and" --machine digest --roles --nodes 9
     --sabotage voters --seeds 2..300)

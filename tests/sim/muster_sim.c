@@ -82,7 +82,7 @@ static bool parse_sabotage(const char *text, enum sabotage *out)
         [SABOTAGE_OVERWRITE] = "overwrite", [SABOTAGE_DOUBT] = "doubt",
         [SABOTAGE_DELETE] = "delete",       [SABOTAGE_REPEAT] = "repeat",
         [SABOTAGE_OUTCOME] = "outcome",     [SABOTAGE_DUPLICATE] = "duplicate",
-        [SABOTAGE_IN_FLIGHT] = "in-flight",
+        [SABOTAGE_IN_FLIGHT] = "in-flight", [SABOTAGE_WATCH] = "watch",
     };
     for (int i = SABOTAGE_NONE + 1; i < SABOTAGE_COUNT; i++) {
         if (strcmp(text, words[i]) == 0) {
@@ -148,8 +148,8 @@ static const struct argp_option option_rows[] = {
     {"cases", KEY_CASES, NULL, 0, "whole nodes at work on cases and response actions", 0},
     {"sabotage", KEY_SABOTAGE, "NAME", 0,
      "do something wrong, to see that it is noticed: snapshot, replica, record; with --whole also "
-     "barrier, exporters, read, admit, secret, answer, body, register, keep, duplicate, in-flight; "
-     "with --roles voters, leavers, haste; "
+     "barrier, exporters, read, admit, secret, answer, body, register, keep, duplicate, in-flight, "
+     "watch; with --roles voters, leavers, haste; "
      "with --cases lookup, overwrite, doubt, delete, repeat, outcome",
      0},
     {"mutant", KEY_MUTANT, "NAME", 0,

@@ -84,6 +84,7 @@ enum sabotage {
     SABOTAGE_OUTCOME,   /* An action whose answer was lost is said to have failed. */
     SABOTAGE_DUPLICATE, /* Ingest is told that duplicates were new, and compares nothing. */
     SABOTAGE_IN_FLIGHT, /* A submission does not see the others that are in flight. */
+    SABOTAGE_WATCH,     /* Mail that comes after the verdict on its file is not noticed. */
     SABOTAGE_COUNT,
 };
 

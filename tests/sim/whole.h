@@ -26,6 +26,7 @@
 #define WHOLE_H
 
 #include "cloud_state.h"
+#include "file_verdicts.h"
 #include "history.h"
 #include "ingest.h"
 #include "key_rotation.h"
@@ -43,6 +44,7 @@
 #define WHOLE_FEEDS 3U
 #define WHOLE_BATCH_MAX 20U
 #define WHOLE_RECIPIENTS_MAX 3U
+#define WHOLE_FILES 8U
 #define WHOLE_BACKLOG_MAX 64U /* Parts that wait for a feed. */
 #define WHOLE_REGISTERS 2U
 #define WHOLE_CONTENDERS 4U
@@ -67,6 +69,7 @@ enum whole_count {
     WHOLE_ROTATIONS,    /* Of the cluster key, ended. */
     WHOLE_RECORDS,      /* Acknowledged to feeds. */
     WHOLE_MERGED,       /* Messages of several parts that were checked. */
+    WHOLE_THREATS,      /* Messages with a file that got a verdict. */
     WHOLE_READS,        /* Linearizable ones, answered. */
     WHOLE_SWAPS,        /* Answered. */
     WHOLE_UNDECIDED,    /* Histories that took too long to check. */
@@ -98,6 +101,9 @@ struct site {
     bool leads; /* As the workers were told: led, with its barrier applied, in `term`. */
     struct reads reads;
     struct ingest_list ingests;
+    struct ingest_list observed; /* For SABOTAGE_WATCH. */
+    struct file_verdicts *file_verdicts;
+    raft_term file_verdicts_term;          /* Of that worker's last step; 0 as a follower. */
     struct read_echo echo;                 /* As a follower. */
     struct read_echo heard[SIM_NODES_MAX]; /* As a leader: what each echoed, and in which term. */
     struct keyring keys;                   /* In memory. */
@@ -198,12 +204,16 @@ enum part_kind {
     PART_END = PART_RESULT + WHOLE_RECIPIENTS_MAX,
     /* The message from its start to its end, as a feed submits it that has read all lines. */
     PART_WHOLE,
+    /* No part of a message: the verdict on the file whose number is in `mid`. */
+    PART_FILE_VERDICT,
 };
 
 /* What happened to one message; its MID is its index + 1. */
 struct whole_message {
     bool is_in_parts;
     bool is_spam;
+    /* The number of its attachment, up to WHOLE_FILES; 0: none. */
+    unsigned file;
     unsigned recipient_count;
     bool bounces[WHOLE_RECIPIENTS_MAX];
     uint64_t at_ms[PART_WHOLE];
@@ -270,6 +280,7 @@ struct whole {
     struct whole_message messages[WHOLE_RECORDS_MAX];
     uint64_t message_count;
     uint64_t part_count;
+    bool is_malicious[WHOLE_FILES + 1];
     struct whole_part backlog[WHOLE_BACKLOG_MAX];
     unsigned backlog_count;
     struct contender contenders[WHOLE_CONTENDERS];
@@ -372,6 +383,8 @@ void feed_poke(struct world *world);
 /* whole_mail.c */
 /* Decide what happens to one more message, and add its parts to the backlog. False: no space. */
 bool mail_add(struct world *world, bool is_in_parts);
+/* One of the files turns out to be malware. */
+void mail_add_verdict(struct world *world);
 struct message_record mail_record(const struct whole *whole, struct whole_part part,
                                   struct arena *arena);
 /* Some messages have no form in the cloud. */

@@ -30,6 +30,7 @@ const char *whole_count_name(enum whole_count count)
         [WHOLE_ROTATIONS] = "rotations of the key",
         [WHOLE_RECORDS] = "records taken",
         [WHOLE_MERGED] = "messages merged",
+        [WHOLE_THREATS] = "late verdicts",
         [WHOLE_READS] = "reads",
         [WHOLE_SWAPS] = "swaps",
         [WHOLE_UNDECIDED] = "histories undecided",
@@ -197,13 +198,19 @@ struct store *whole_furthest(struct world *world)
     return found != NULL ? found->store : NULL;
 }
 
+static bool verdicts_are_applied(const struct site *site)
+{
+    return whole_level(site->node->world) < MESSAGE_RECORD_LEVEL ||
+           (site->file_verdicts_term == site->term && file_verdicts_are_idle(site->file_verdicts));
+}
+
 bool whole_is_settled(struct world *world)
 {
     struct arena arena = {0};
     struct export_view export;
     struct registration_view registration;
     const struct site *site = whole_leader(world);
-    bool settled = site != NULL && feed_idle(world) &&
+    bool settled = site != NULL && feed_idle(world) && verdicts_are_applied(site) &&
                    !failed(store_export(site->node->store, &arena, &export)) &&
                    !failed(store_registration(site->node->store, &arena, &registration)) &&
                    export.pending == 0 && registration.state == REGISTRATION_REGISTERED &&

@@ -10,6 +10,7 @@
 
 #define PATIENCE_MS 5000U
 #define IN_PARTS_PERCENT 30U
+#define VERDICT_PERCENT 4U
 
 /* Of a record in CODEC_NAMES; those of whole_mail.c are far smaller. */
 #define RECORD_SIZE_MAX 4096U
@@ -98,7 +99,9 @@ static void on_done(void *context, struct status status, size_t accepted)
         return;
     }
     for (unsigned i = 0; i < feed->count; i++) {
-        whole->messages[feed->batch[i].mid - 1].acknowledged_count++;
+        if (feed->batch[i].kind != PART_FILE_VERDICT) {
+            whole->messages[feed->batch[i].mid - 1].acknowledged_count++;
+        }
         world_say(feed->world, "feed %u: MID %llu: part %u is taken", feed->number,
                   (unsigned long long)feed->batch[i].mid, (unsigned)feed->batch[i].kind);
     }
@@ -171,8 +174,13 @@ static void fill_batch(struct feed *feed, unsigned count)
 
 static void fill_backlog(struct world *world, unsigned count)
 {
-    /* A cluster of level 1 cannot compare parts, and loses those of the same second. */
-    unsigned percent = whole_level(world) >= MESSAGE_RECORD_LEVEL ? IN_PARTS_PERCENT : 0;
+    /* A cluster of level 1 cannot compare parts, and loses those of the same second. After healing,
+     * a message only shows that the cluster is alive; nobody waits for its further parts. */
+    bool merges = whole_level(world) >= MESSAGE_RECORD_LEVEL && !world->whole->healed;
+    unsigned percent = merges ? IN_PARTS_PERCENT : 0;
+    if (merges && whole_chance(world, VERDICT_PERCENT)) {
+        mail_add_verdict(world);
+    }
     bool has_space = true;
     while (has_space && world->whole->backlog_count < count) {
         has_space = mail_add(world, whole_chance(world, percent));

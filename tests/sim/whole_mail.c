@@ -4,6 +4,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "message_story.h"
@@ -15,6 +16,7 @@
 #define SENDER_IP "203.0.113.7"
 #define SUBJECT "Offer"
 #define SPAM_VERDICT "CASE spam positive"
+#define FILE_VERDICT "MALICIOUS W32.Test-1 (retrospective verdict)"
 
 /* Each part of a message at most twice. */
 #define PARTS_MAX (2U * (PART_WHOLE + 1U))
@@ -56,6 +58,7 @@ bool mail_add(struct world *world, bool is_in_parts)
     uint64_t mid = whole->message_count;
     message->is_in_parts = is_in_parts;
     message->is_spam = whole_chance(world, 30);
+    message->file = is_in_parts ? whole_draw(world, 0, WHOLE_FILES) : 0;
     message->recipient_count = is_in_parts ? whole_draw(world, 1, WHOLE_RECIPIENTS_MAX) : 1;
     for (unsigned i = 0; i < message->recipient_count; i++) {
         message->bounces[i] = whole_chance(world, 30);
@@ -77,10 +80,21 @@ bool mail_add(struct world *world, bool is_in_parts)
     return true;
 }
 
+void mail_add_verdict(struct world *world)
+{
+    struct whole *whole = world->whole;
+    unsigned file = whole_draw(world, 1, WHOLE_FILES);
+    if (whole->backlog_count < WHOLE_BACKLOG_MAX) {
+        whole->is_malicious[file] = true;
+        whole->backlog[whole->backlog_count++] = (struct whole_part){file, PART_FILE_VERDICT};
+    }
+}
+
 uint64_t mail_kind(const struct whole *whole, uint64_t mid)
 {
-    return mid % ODD_ONE_OF == 0 && !whole->messages[mid - 1].is_in_parts ? ODD_KIND
-                                                                          : RECORD_MESSAGE;
+    return mid > 0 && mid % ODD_ONE_OF == 0 && !whole->messages[mid - 1].is_in_parts
+               ? ODD_KIND
+               : RECORD_MESSAGE;
 }
 
 static const char *result_of(const struct whole_message *message, unsigned rid)
@@ -109,9 +123,40 @@ static struct codec_list new_list(struct arena *arena, size_t count, size_t item
     return list;
 }
 
+static void add_file(uint64_t file, struct arena *arena, struct message_record *record)
+{
+    char text[65];
+    (void)snprintf(text, sizeof text, "%064llx", (unsigned long long)file);
+    struct slice digest = arena_copy(arena, slice_of(text));
+    record->attachments = new_list(arena, 1, sizeof(struct message_attachment));
+    record->observables = new_list(arena, 1, sizeof(struct record_observable));
+    ((struct message_attachment *)record->attachments.items)->sha256 = digest;
+    *(struct record_observable *)record->observables.items =
+        (struct record_observable){.type = slice_of("sha256"), .value = digest};
+}
+
+static struct message_record verdict_record(uint64_t file, struct arena *arena)
+{
+    struct message_record record = {.serial = slice_of(SERIAL),
+                                    .icid = file,
+                                    .direction = slice_of(RECORD_DIRECTION_FILE),
+                                    .revision = START_MS,
+                                    .start_ms = START_MS,
+                                    .last_ms = START_MS,
+                                    .complete = true,
+                                    .disposition = slice_of("finished"),
+                                    .verdicts = new_list(arena, 1, sizeof(struct slice))};
+    *(struct slice *)record.verdicts.items = slice_of(FILE_VERDICT);
+    add_file(file, arena, &record);
+    return record;
+}
+
 static void add_arrival(const struct whole_message *message, struct arena *arena,
                         struct message_record *record)
 {
+    if (message->file != 0) {
+        add_file(message->file, arena, record);
+    }
     record->started = true;
     record->start_ms = message->at_ms[PART_ARRIVAL];
     record->sender = slice_of(SENDER);
@@ -135,8 +180,8 @@ static void set_result(const struct whole_message *message, unsigned rid,
     outcome->at_ms = message->at_ms[PART_RESULT + rid];
 }
 
-struct message_record mail_record(const struct whole *whole, struct whole_part part,
-                                  struct arena *arena)
+static struct message_record part_record(const struct whole *whole, struct whole_part part,
+                                         struct arena *arena)
 {
     const struct whole_message *message = &whole->messages[part.mid - 1];
     bool is_whole = part.kind == PART_WHOLE;
@@ -170,10 +215,17 @@ struct message_record mail_record(const struct whole *whole, struct whole_part p
     return record;
 }
 
+struct message_record mail_record(const struct whole *whole, struct whole_part part,
+                                  struct arena *arena)
+{
+    return part.kind == PART_FILE_VERDICT ? verdict_record(part.mid, arena)
+                                          : part_record(whole, part, arena);
+}
+
 /* ---- The end ---- */
 
 /* The first thing in which a record differs from what happened; NULL if there is none. */
-static const char *find_fault(const struct whole_message *message,
+static const char *find_fault(const struct whole *whole, const struct whole_message *message,
                               const struct message_record *record)
 {
     const struct message_outcome *outcomes = record->outcomes.items;
@@ -182,8 +234,11 @@ static const char *find_fault(const struct whole_message *message,
         record->start_ms != message->at_ms[PART_ARRIVAL]) {
         return "its arrival";
     }
-    if (record->verdicts.count != message->is_spam) {
-        return "its verdict";
+    bool is_threat = whole->is_malicious[message->file];
+    if (record->verdicts.count != (size_t)message->is_spam + is_threat ||
+        record_verdicts_have(record->verdicts.items, record->verdicts.count, "malware") !=
+            is_threat) {
+        return "a verdict";
     }
     if (!record->complete || record->last_ms != message->at_ms[PART_END]) {
         return "its end";
@@ -232,17 +287,19 @@ static void check_merged(struct world *world, struct store *store, uint64_t mid,
         abort();
     }
     const struct message_story *story = stories.items;
-    const char *fault = stories.count == 1 ? find_fault(message, &story->whole) : "its unity";
+    const char *fault =
+        stories.count == 1 ? find_fault(world->whole, message, &story->whole) : "its unity";
     unsigned long long shown = mid;
     if (fault != NULL) {
         check_fail(world, VERDICT_LOST, "message %llu lacks %s", shown, fault);
-    } else if (find_fault(message, &last) != NULL) {
+    } else if (find_fault(world->whole, message, &last) != NULL) {
         check_fail(world, VERDICT_RULE, "not merged: the highest revision of message %llu lacks %s",
-                   shown, find_fault(message, &last));
+                   shown, find_fault(world->whole, message, &last));
     } else if (!is_counted(store, arena, highest, message)) {
         check_fail(world, VERDICT_RULE, "not merged: counts miss message %llu", shown);
     }
     world->whole->counts[WHOLE_MERGED]++;
+    world->whole->counts[WHOLE_THREATS] += world->whole->is_malicious[message->file];
 }
 
 static bool is_in_cloud(const struct world *world, const struct record_view *view)
@@ -283,8 +340,9 @@ static size_t check_message(struct world *world, struct store *store, uint64_t m
                        shown);
         }
     }
-    /* A late part is stored twice, under its own revision and raised. */
-    if (revisions.count > (message->is_in_parts ? 2 * message->part_count : 1)) {
+    /* A late part is stored twice, under its own revision and raised. A verdict is one more part. */
+    size_t part_count = message->part_count + world->whole->is_malicious[message->file];
+    if (revisions.count > (message->is_in_parts ? 2 * part_count : 1)) {
         check_fail(world, VERDICT_RULE, "record %llu is in the store %zu times", shown,
                    revisions.count);
     }
@@ -310,6 +368,16 @@ void mail_check_end(struct world *world, struct store *store)
     }
     for (uint64_t mid = 1; mid <= world->whole->message_count; mid++) {
         in_cloud_count += check_message(world, store, mid, &stored_count);
+    }
+    for (uint64_t file = 1; file <= WHOLE_FILES; file++) {
+        char id[RECORD_ID_SIZE];
+        const struct message_record verdict = verdict_record(file, &arena);
+        const struct record_view view = {.kind = RECORD_MESSAGE,
+                                         .serial = verdict.serial,
+                                         .id = slice_of(message_record_id(&verdict, id)),
+                                         .revision = verdict.revision};
+        stored_count += world->whole->is_malicious[file];
+        in_cloud_count += is_in_cloud(world, &view);
     }
     if (stored_count != export.retained) {
         check_fail(world, VERDICT_LOST, "a record that nobody submitted");

@@ -14,6 +14,7 @@
 #include "whole.h"
 
 #define WALL_START_MS UINT64_C(1767225600000) /* 2026-01-01; any day will do. */
+#define TICK_MS 500U
 
 /* ---- The loop of the workers: what server/cloud/cloud_loop.c is in musterd ---- */
 
@@ -203,6 +204,49 @@ static const struct cloud_ops ops = {
 
 /* ---- Life ---- */
 
+static void on_tick(void *context, uint64_t argument)
+{
+    struct site *site = context;
+    struct world *world = site->node->world;
+    if (site->cloud == NULL) {
+        return;
+    }
+    site->file_verdicts_term = site->leads ? site->term : 0;
+    file_verdicts_step(site->file_verdicts, site->node->store, site->file_verdicts_term,
+                       world->now_ms);
+    whole_later(world, site, TICK_MS, on_tick, site, argument);
+}
+
+/* For SABOTAGE_WATCH: the worker hears of verdicts, and of nothing else. */
+static void hide_mail(void *context, const struct record_batch *batch)
+{
+    const struct ingest_list *observed = context;
+    for (size_t i = 0; i < batch->count; i++) {
+        const struct record_batch one = {
+            .records = &batch->records[i], .found = &batch->found[i], .count = 1};
+        if (record_is_file_verdict(one.records)) {
+            observed->on_batch_ended(observed->context, &one);
+        }
+    }
+}
+
+static void open_file_verdicts(struct site *site)
+{
+    const struct file_verdicts_options options = {
+        .list = &site->ingests, .propose = ops_propose, .context = site};
+    site->ingests = (struct ingest_list){0};
+    site->file_verdicts_term = 0;
+    if (failed(file_verdicts_create(&options, &site->file_verdicts))) {
+        abort();
+    }
+    if (site->node->world->options.sabotage == SABOTAGE_WATCH) {
+        site->observed = site->ingests;
+        site->ingests =
+            (struct ingest_list){.on_batch_ended = hide_mail, .context = &site->observed};
+    }
+    whole_later(site->node->world, site, TICK_MS, on_tick, site, 0);
+}
+
 void site_open(struct sim_node *node)
 {
     struct whole *whole = node->world->whole;
@@ -223,7 +267,6 @@ void site_open(struct sim_node *node)
     site->look = false;
     site->answer_count = 0;
     site->reads = (struct reads){0};
-    site->ingests = (struct ingest_list){0};
     site->echo = (struct read_echo){0};
     memset(site->heard, 0, sizeof site->heard);
     reads_open(&site->reads);
@@ -233,6 +276,7 @@ void site_open(struct sim_node *node)
     site->http = site->cloud->http;
     site->http->site = site;
     key_open(site);
+    open_file_verdicts(site);
 }
 
 /* Its memory is lost with it; what is on its way to the cloud goes on. */
