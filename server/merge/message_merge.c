@@ -436,9 +436,39 @@ static struct status unite(const struct item_rules *rules, const struct codec_li
     return OK;
 }
 
+/* A part lists quarantine events only once the message has left a quarantine. Until then its overall
+ * outcome says where the message is held and why, and the release in `other` will replace that. */
+static struct status events_of(const struct message_record *part,
+                               const struct message_record *other, struct arena *arena,
+                               struct codec_list *out)
+{
+    const struct message_outcome *held = &part->overall;
+    *out = part->quarantine_events;
+    if (out->count > 0 || other->quarantine_events.count == 0 || held->response.size == 0 ||
+        disposition_of_name(held->disposition) != MESSAGE_QUARANTINED) {
+        return OK;
+    }
+    struct quarantine_event *event = arena_alloc(arena, 1, sizeof *event);
+    if (event == NULL) {
+        return fail(STATUS_NO_MEMORY, "merge a message");
+    }
+    *event = (struct quarantine_event){
+        .at_ms = held->at_ms, .action = held->disposition, .text = held->response};
+    *out = (struct codec_list){.items = event, .count = 1};
+    return OK;
+}
+
 struct status message_merge(const struct message_record *one, const struct message_record *other,
                             struct arena *arena, struct message_record *out)
 {
+    struct codec_list events[2];
+    struct status status = events_of(one, other, arena, &events[0]);
+    if (!failed(status)) {
+        status = events_of(other, one, arena, &events[1]);
+    }
+    if (failed(status)) {
+        return status;
+    }
     const struct {
         const struct item_rules *rules;
         const struct codec_list *one;
@@ -449,7 +479,7 @@ struct status message_merge(const struct message_record *one, const struct messa
         {&verdict_rules, &one->verdicts, &other->verdicts, &out->verdicts},
         {&name_rules, &one->names_raw, &other->names_raw, &out->names_raw},
         {&name_rules, &one->passed_on, &other->passed_on, &out->passed_on},
-        {&event_rules, &one->quarantine_events, &other->quarantine_events, &out->quarantine_events},
+        {&event_rules, &events[0], &events[1], &out->quarantine_events},
         {&attachment_rules, &one->attachments, &other->attachments, &out->attachments},
         {&delivery_rules, &one->deliveries, &other->deliveries, &out->deliveries},
         {&relation_rules, &one->relations, &other->relations, &out->relations},
@@ -457,7 +487,7 @@ struct status message_merge(const struct message_record *one, const struct messa
     };
     *out = (struct message_record){0};
     merge_scalars(one, other, out);
-    struct status status = message_outcomes_merge(one, other, arena, out);
+    status = message_outcomes_merge(one, other, arena, out);
     for (size_t i = 0; !failed(status) && i < sizeof(lists) / sizeof(lists[0]); i++) {
         status = unite(lists[i].rules, lists[i].one, lists[i].other, arena, out, lists[i].out);
     }

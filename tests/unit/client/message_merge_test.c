@@ -67,6 +67,9 @@ static void check_whole(const struct message_record *record)
     CHECK_SLICE(record->subject, slice_of("Offer"));
     CHECK_SLICE(record->sender_ip, slice_of("203.0.113.7"));
     CHECK(record->complete && record->started && record->finished);
+    const struct quarantine_event *events = record->quarantine_events.items;
+    CHECK_U64(record->quarantine_events.count, 2);
+    CHECK_SLICE(events[0].text, slice_of("quarantined to \"Policy\" (x)"));
     CHECK_U64(record->outcomes.count, 2);
     CHECK_SLICE(outcomes[0].recipient, slice_of("bob@corp.test"));
     CHECK_SLICE(outcomes[0].disposition, slice_of("delivered"));
