@@ -51,6 +51,8 @@ const struct config_row config_rows[] = {
          "it."),
     TEXT(web_user, CONFIG_NAME, CONFIG_WEB_USER,
          "UNIX user that muster-web runs as. It may sign operators in, and act for those who are."),
+    TEXT(feed_user, CONFIG_NAME, CONFIG_FEED_USER,
+         "UNIX user that muster-feed runs as. It may only submit records, whatever its groups."),
     TEXT(log_level, CONFIG_TEXT, "info",
          "Lowest level that is logged: error, warning, notice, info or debug."),
     TEXT(rpc_listen, CONFIG_ADDRESS, "127.0.0.1:7670",

@@ -10,12 +10,14 @@
 
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/types.h>
 
 #include "base/status.h"
 
 #define CONFIG_FEED_GROUP "muster-feed" /* deploy/sysusers.conf makes it. */
 #define CONFIG_WEB_USER "muster-web"    /* And this one. */
-#define CONFIG_TEXT_SIZE 256            /* Bytes of a text option, its zero byte included. */
+#define CONFIG_FEED_USER "muster-feed"
+#define CONFIG_TEXT_SIZE 256 /* Bytes of a text option, its zero byte included. */
 
 struct config {
     char name[CONFIG_TEXT_SIZE];
@@ -26,6 +28,9 @@ struct config {
     char socket[CONFIG_TEXT_SIZE];
     char socket_operator_group[CONFIG_TEXT_SIZE];
     char web_user[CONFIG_TEXT_SIZE];
+    char feed_user[CONFIG_TEXT_SIZE];
+    /* No setting: the id of feed_user, looked up when the admin RPC opens. -1: none. */
+    uid_t feed_uid;
     char rpc_listen[CONFIG_TEXT_SIZE];
     char rpc_address[CONFIG_TEXT_SIZE];
     char peer_listen[CONFIG_TEXT_SIZE];

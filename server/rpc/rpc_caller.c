@@ -37,10 +37,35 @@ struct status rpc_caller_group(const char *name, gid_t *out)
     return OK;
 }
 
-uid_t rpc_caller_web_user(const char *name)
+static struct status find_user(const char *setting, const char *name, const char *packaged,
+                               uid_t *out)
 {
-    const struct passwd *found = name[0] == '\0' ? NULL : getpwnam(name); /* As above. */
-    return found == NULL ? (uid_t)-1 : found->pw_uid;
+    const struct passwd *found = getpwnam(name); /* As above. */
+    *out = found == NULL ? (uid_t)-1 : found->pw_uid;
+    return found != NULL || strcmp(name, packaged) == 0
+               ? OK
+               : fail(STATUS_INVALID, "%s: there is no user %s", setting, name);
+}
+
+struct status rpc_caller_configure(struct daemon *daemon)
+{
+    struct config *config = &daemon->config;
+    struct status status = rpc_caller_group(config->socket_operator_group, &daemon->operator_group);
+    if (!failed(status)) {
+        status = find_user("web_user", config->web_user, CONFIG_WEB_USER, &daemon->web_user);
+    }
+    if (!failed(status)) {
+        status = find_user("feed_user", config->feed_user, CONFIG_FEED_USER, &config->feed_uid);
+    }
+    if (failed(status) || strcmp(config->feed_user, CONFIG_FEED_USER) == 0) {
+        return status;
+    }
+    uid_t feed = config->feed_uid;
+    return feed == 0 || feed == geteuid() || feed == daemon->web_user
+               ? fail(STATUS_INVALID,
+                      "feed_user would have no effect: %s is root, web_user or the user of musterd",
+                      config->feed_user)
+               : OK;
 }
 
 enum rpc_role rpc_caller_role(uid_t uid, const gid_t *groups, size_t count, gid_t operator_group)
@@ -74,6 +99,8 @@ void rpc_caller_by_socket(const struct daemon *daemon, const struct stream *stre
     out->role = rpc_caller_role(*uid, groups, count + 1, daemon->operator_group);
     if (*uid == daemon->web_user && out->role != RPC_ROLE_ADMIN) {
         out->role = RPC_ROLE_GATEWAY; /* Whatever groups let it open the socket. */
+    } else if (*uid == daemon->config.feed_uid && out->role != RPC_ROLE_ADMIN) {
+        out->role = RPC_ROLE_FEED;
     }
     (void)snprintf(out->actor, sizeof out->actor, "uid %u", (unsigned)*uid);
     /* Each appliance has a root of its own, and another node writes the audit's line. */

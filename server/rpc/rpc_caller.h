@@ -27,8 +27,9 @@ void rpc_caller_by_socket(const struct daemon *daemon, const struct stream *stre
  * CONFIG_FEED_GROUP: -1. */
 MUST_USE struct status rpc_caller_group(const char *name, gid_t *out);
 
-/* The id of the user muster-web runs as; -1 if there is no such user. */
-uid_t rpc_caller_web_user(const char *name);
+/* Look up the configuration's group and users. STATUS_INVALID if a setting would have no effect; the
+ * package's own users need not exist. */
+MUST_USE struct status rpc_caller_configure(struct daemon *daemon);
 
 /* Root and the daemon's own user are administrators, the daemon's group may read, and who is in
  * `operator_group` (-1: none) is an operator; `groups` are all that the process has. */

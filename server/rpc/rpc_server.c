@@ -127,11 +127,10 @@ static void ignore_closed(void *context)
 struct status rpc_server_open(struct daemon *daemon, struct rpc_server **out)
 {
     const struct config *config = &daemon->config;
-    struct status status = rpc_caller_group(config->socket_operator_group, &daemon->operator_group);
+    struct status status = rpc_caller_configure(daemon);
     if (failed(status)) {
         return status;
     }
-    daemon->web_user = rpc_caller_web_user(config->web_user);
     struct rpc_server *server = alloc_zeroed(1, sizeof *server);
     status = server == NULL ? fail(STATUS_NO_MEMORY, "open the admin RPC")
                             : rpc_doors_create(daemon, &server->doors);

@@ -7,6 +7,7 @@
 #include <grp.h>
 #include <netinet/in.h>
 #include <poll.h>
+#include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -31,6 +32,7 @@ static int set_up(void **state)
         const struct group *operators = getgrgid(1);
         CHECK(operators != NULL);
         CHECK_OK(config_set(&node.config, "socket_operator_group", operators->gr_name));
+        CHECK_OK(config_set(&node.config, "feed_user", "nobody"));
     }
     daemon_harness_start(&node);
     return 0;
@@ -373,8 +375,9 @@ static void as_user(const gid_t *groups, size_t count, bool (*act)(enum rpc_role
     pid_t child = fork();
     CHECK(child >= 0);
     if (child == 0) {
-        bool other =
-            setgroups(count, groups) == 0 && setgid(OTHER_UID) == 0 && setuid(OTHER_UID) == 0;
+        const struct passwd *feed = role == RPC_ROLE_FEED ? getpwnam("nobody") : NULL;
+        bool other = setgroups(count, groups) == 0 && setgid(OTHER_UID) == 0 &&
+                     setuid(feed != NULL ? feed->pw_uid : OTHER_UID) == 0;
         _exit(other && act(role) ? 0 : 1);
     }
     int code = 0;
@@ -442,6 +445,7 @@ static void test_socket_users(void **state)
     }
     CHECK(chmod(node.folder, 0711) == 0);
     as_user(operators, 2, walk_methods, RPC_ROLE_OPERATOR);
+    as_user(operators, 2, walk_methods, RPC_ROLE_FEED);
     as_user(viewers, 1, walk_methods, RPC_ROLE_VIEWER);
     CHECK(chmod(node.config.socket, 0666) == 0); /* Even if somebody opened it to all. */
     as_user(others, 1, walk_methods, RPC_ROLE_ANYONE);
@@ -627,6 +631,9 @@ static void test_failed_start(void **state)
         {"the peer port is no address", "peer_listen", "no.such.host:1"},
         {"no CA for the cloud", "cloud_ca_file", "/nonexistent/ca.pem"},
         {"no such group", "socket_operator_group", "no-such-group-here"},
+        {"no such web user", "web_user", "no-such-user-here"},
+        {"no such feed user", "feed_user", "no-such-user-here"},
+        {"a feed user who is an admin", "feed_user", "root"},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
