@@ -32,6 +32,8 @@ static const size_t mailbox_lengths[] = {16, 8, 4, 2};
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
+_Static_assert(RECORD_KEY_KIND_END <= 32, "a collector has a bit for each kind");
+
 struct collector {
     struct record_key_list *list;
     struct arena *arena;
@@ -42,6 +44,9 @@ struct collector {
     bool is_released;
     size_t count;
     size_t size;
+    /* Of the list: the first key that was added, and a bit for each kind that was. */
+    size_t first;
+    uint32_t kinds;
     uint32_t overflow; /* A bit for each kind of which a key was left out. */
     bool
         only_looks; /* Nothing is added; `seen` gets a bit for each key of the list that comes by. */
@@ -54,7 +59,8 @@ static void collect(struct collector *to, enum record_key_kind kind, struct slic
     if (value.size == 0) {
         return;
     }
-    for (size_t i = 0; i < to->list->count; i++) {
+    bool may_repeat = to->only_looks || (to->kinds >> (unsigned)kind & 1U) != 0;
+    for (size_t i = to->first; may_repeat && i < to->list->count; i++) {
         if (to->list->items[i].kind == kind && slice_equal(to->list->items[i].value, value)) {
             to->seen |= to->only_looks ? 1U << i : 0;
             return;
@@ -72,6 +78,7 @@ static void collect(struct collector *to, enum record_key_kind kind, struct slic
     }
     to->list->items[to->list->count] = (struct record_key){.kind = kind, .value = kept};
     to->list->count++;
+    to->kinds |= 1U << (unsigned)kind;
     to->count++;
     to->size += value.size + to->key_cost;
 }
@@ -480,6 +487,7 @@ struct status record_derived_keys(const struct message_record *record, uint64_t 
     const bool is_released = level < RECORD_KEYS_LEVEL;
     struct collector to = {.list = out,
                            .arena = arena,
+                           .first = out->count,
                            .is_released = is_released,
                            .key_cost = is_released ? KEY_COST_RELEASED : KEY_COST_PACKED,
                            .count_max = is_released ? RELEASED_KEYS_MAX : RECORD_DERIVED_KEYS_MAX,

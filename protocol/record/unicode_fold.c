@@ -80,6 +80,11 @@ bool unicode_next(struct slice *rest, uint32_t *out)
     return true;
 }
 
+static bool is_small_letter(const char *byte)
+{
+    return *byte >= 'a' && *byte <= 'z';
+}
+
 struct slice unicode_next_run(struct slice *rest, enum unicode_class *class)
 {
     const struct slice whole = *rest;
@@ -88,6 +93,9 @@ struct slice unicode_next_run(struct slice *rest, enum unicode_class *class)
     uint32_t letter = 0;
     bool more = unicode_next(&at, &letter);
     *class = unicode_class_of(letter);
+    while (*class == UNICODE_LETTER && at.size > 0 && is_small_letter(at.data)) { /* Most are. */
+        at = (struct slice){.data = (const char *)at.data + 1, .size = at.size - 1};
+    }
     while (more) {
         size = whole.size - at.size;
         more = unicode_next(&at, &letter) && unicode_class_of(letter) == *class;
