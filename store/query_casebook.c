@@ -67,7 +67,8 @@ static void list_cases(struct txn *txn, const struct case_filter *filter, struct
                        bool *more)
 {
     struct listing listing = {.all = arena_alloc(txn->arena, STORE_CASES_MAX, sizeof *listing.all)};
-    uint64_t *having = arena_alloc(txn->arena, STORE_CASES_MAX, sizeof *having);
+    const size_t other_count = sizeof filter->values / sizeof filter->values[0];
+    uint64_t *having = arena_alloc(txn->arena, (other_count + 1) * STORE_CASES_MAX, sizeof *having);
     const struct slice text = filter->text;
     bool begun = filter->after == 0;
     if (listing.all == NULL || having == NULL) {
@@ -76,6 +77,12 @@ static void list_cases(struct txn *txn, const struct case_filter *filter, struct
     }
     case_scan(txn, 'h', 0, read_brief, &listing);
     size_t having_count = text.size == 0 ? 0 : case_index_find(txn, text, having, STORE_CASES_MAX);
+    for (size_t i = 0; i < other_count; i++) {
+        if (filter->values[i].size > 0) {
+            having_count +=
+                case_index_find(txn, filter->values[i], having + having_count, STORE_CASES_MAX);
+        }
+    }
     qsort(listing.all, listing.count, sizeof *listing.all, compare_changes);
     out->items = listing.all;
     for (size_t i = 0; i < listing.count; i++) {

@@ -192,6 +192,29 @@ static struct slice wanted_text(struct slice text, char room[RECORD_KEY_SIZE_MAX
     return text;
 }
 
+/* Cases of earlier releases hold a link with its default port if it was given so. */
+static struct slice older_link(struct arena *arena, struct slice text)
+{
+    struct record_key_list keys = {0};
+    bool is_link = !failed(record_question(RECORD_KEY_URL, text, arena, &keys)) && keys.count > 0;
+    return is_link ? keys.items[0].older : (struct slice){0};
+}
+
+/* The forms that a case may hold the text in. */
+static void add_other_forms(struct arena *arena, struct slice text, struct case_filter *filter)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice value;
+    bool is_known = record_key_as_logged(RECORD_KEY_URL, text, buffer, &value) ||
+                    record_key_as_logged(RECORD_KEY_DOMAIN, text, buffer, &value) ||
+                    record_key_normalise(RECORD_KEY_SENDER, text, buffer, &value);
+    filter->values[0] = is_known ? arena_copy(arena, value) : (struct slice){0};
+    filter->values[1] = older_link(arena, text);
+    if (record_key_normalise(RECORD_KEY_MESSAGE_ID, text, buffer, &value)) {
+        filter->values[2] = arena_copy(arena, value);
+    }
+}
+
 static struct status list_cases(struct call *call, const struct rpc_case_query *query,
                                 struct rpc_cases *out)
 {
@@ -202,8 +225,9 @@ static struct status list_cases(struct call *call, const struct rpc_case_query *
     size_t limit = query->limit == 0 ? LIST_LIMIT_DEFAULT : (size_t)query->limit;
     struct status status = query->after.size == 0 ? OK : case_parse_id(query->after, &after);
     if (!failed(status)) {
-        const struct case_filter filter = {
+        struct case_filter filter = {
             .text = wanted_text(query->text, room), .after = after, .count_max = limit};
+        add_other_forms(&call->arena, query->text, &filter);
         status = store_cases(call->daemon->store, &call->arena, &filter, &found, &out->more);
     }
     if (!failed(status)) {

@@ -141,6 +141,7 @@ add_system_test(cloudsim_casebook 120 QUICK COST 1 ARGUMENTS $<TARGET_FILE:muste
 add_system_test(page 180 QUICK COST 15)
 add_system_test(report 180 QUICK COST 5)
 add_system_test(search 180 QUICK COST 5)
+add_system_test(keys 60 QUICK COST 2)
 add_system_test(discard 180 QUICK COST 2)
 add_system_test(hourly 180 QUICK COST 10)
 add_system_test(storage 240 RELEASED COST 20)

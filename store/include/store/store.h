@@ -644,7 +644,9 @@ struct case_brief {
 
 struct case_filter {
     struct slice text; /* A part of the title, or the value of an observable. Empty: all. */
-    uint64_t after;    /* The id of the last case of the page before. 0: from the newest. */
+    /* Other values that count as `text`, where not empty. */
+    struct slice values[3];
+    uint64_t after; /* The id of the last case of the page before. 0: from the newest. */
     size_t count_max;
 };
 

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "protocol/record.h"
+#include "protocol/sighting.h"
 #include "scratch.h"
 #include "unicode_fold.h"
 
@@ -258,12 +259,53 @@ static void test_keys_of_level_2(void **state)
     arena_release(&arena);
 }
 
+static size_t count_in(struct slice text, const char *part)
+{
+    const char *end = (const char *)text.data + text.size;
+    size_t count = 0;
+    for (const char *at = text.data;
+         (at = memmem(at, (size_t)(end - at), part, strlen(part))) != NULL; at++) {
+        count++;
+    }
+    return count;
+}
+
+static void test_export(void **state)
+{
+    const struct sighting_key key = {.cluster_id = slice_of("c"),
+                                     .kind = RECORD_MESSAGE,
+                                     .serial = slice_of("S"),
+                                     .id = slice_of("7")};
+    struct record_observable links[] = {
+        {slice_of("url"), slice_of("https://a.example:443/x"), false},
+        {slice_of("url"), slice_of("https://a.example/x"), false},
+        {slice_of("domain"), slice_of("b\u00FCcher.example"), false}};
+    struct message_record record = sample();
+    struct buffer out = {0};
+    (void)state;
+    record.sender = slice_of("J\u00D6RG@b\u00FCcher.example");
+    record.message_id = slice_of("<1@a.example>");
+    record.observables = (struct codec_list){links, COUNT(links)};
+    CHECK_OK(sighting_write_message(&key, 0, &record, &out));
+    const struct slice text = buffer_slice(&out);
+    CHECK_U64(count_in(text, ":443"), 0);
+    CHECK_U64(count_in(text, "\u00FCcher"), 0);
+    /* As an observable, and in a relation. */
+    CHECK_U64(count_in(text, "\"https://a.example/x\""), 2);
+    CHECK_U64(count_in(text, "\"j\u00F6rg@xn--bcher-kva.example\""), 2);
+    CHECK_U64(count_in(text, "\"<1@a.example>\""), 2);
+    CHECK_U64(count_in(text, "\"1@a.example\""), 1);
+    CHECK_U64(count_in(text, "\"xn--bcher-kva.example\""), 1);
+    buffer_release(&out);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_forms),          cmocka_unit_test(test_every_code_point),
         cmocka_unit_test(test_long_expansion), cmocka_unit_test(test_questions),
         cmocka_unit_test(test_forged_name),    cmocka_unit_test(test_keys_of_level_2),
+        cmocka_unit_test(test_export),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -27,7 +27,16 @@ export const openWidget = (open: boolean) => {
 export const choosingCase = signal<Observable[] | null>(null);
 export const askingForClient = signal(false);
 
-const keyOf = ({ type, value }: Observable) => `${type} ${value}`;
+/* A record has a link as it was logged, a case in its one form. The browser's form serves for both. */
+function keyOf({ type, value }: Observable): string {
+  try {
+    const link = type === 'url' ? value : type === 'domain' ? `http://${value}` : null;
+    return `${type} ${link ? new URL(link).href : value}`;
+  } catch {
+    return `${type} ${value}`;
+  }
+}
+
 const bare = ({ type, value }: Observable): Observable => ({ type, value });
 
 export const isIn = (one: Case | null | undefined, observable: Observable) =>
