@@ -46,7 +46,6 @@ struct inquiry {
     json_t *docs;
     json_t *ids; /* Of the docs, as keys: one message may answer several observables. */
     json_t *warnings;
-    bool warned_of_names;
     size_t size; /* Of what the node gave. */
 };
 
@@ -141,13 +140,6 @@ static struct status look_up(struct inquiry *inquiry, struct rpc_relay_question 
 {
     struct arena arena = {0};
     struct rpc_relay_answer answer = {0};
-    /* Sightings show file names, but the index has none: silence would read as "never seen". */
-    if (slice_equal(question.type, slice_of("file_name")) && !inquiry->warned_of_names) {
-        inquiry->warned_of_names = true;
-        return add_warning(
-            inquiry, "unsupported-observable",
-            json_string("muster cannot search by file name. Use the file's SHA-256."));
-    }
     if (question.type.size > RPC_WORD_SIZE_MAX || question.value.size > RECORD_KEY_SIZE_MAX) {
         return OK; /* No record has such a one. */
     }

@@ -38,6 +38,7 @@ static const struct type_row {
     {"email", {RECORD_KEY_SENDER, RECORD_KEY_RECIPIENT}},
     {"email_messageid", {RECORD_KEY_MESSAGE_ID}},
     {"email_subject", {RECORD_KEY_WORD}},
+    {"file_name", {RECORD_KEY_FILE}},
     {"cisco_mid", {RECORD_KEY_MID}},
 };
 

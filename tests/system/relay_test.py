@@ -29,14 +29,15 @@ FOREIGN = {
 }
 WANTED = {
     **record("ESA-1", 1), "sender": "Mal@evil.example", "recipients": ["ann@example.org"], "subject": 'Pay "now" é',
-    "message_id": "<1@evil.example>", "sender_ip": "2001:db8::7",
+    "message_id": "<1@evil.example>", "sender_ip": "2001:db8::7", "attachments": [{"name": "Bill.PDF"}],
     "observables": [{"type": "ipv6", "value": "2001:db8::7"}, {"type": "domain", "value": "evil.example"},
                     {"type": "url", "value": "http://evil.example/a"}, {"type": "sha256", "value": "ab" * 32},
                     {"type": "domain", "value": "wiki.internal"},
                     {"type": "ip", "value": "10.0.0.7", "internal": True}],
 }
 ALWAYS = [("domain", "EVIL.example."), ("ipv6", "2001:DB8:0::7"), ("url", "http://evil.example/a"), ("cisco_mid", "1"),
-          ("sha256", "AB" * 32), ("email", "mal@evil.example"), ("email_messageid", "1@evil.example")]
+          ("sha256", "AB" * 32), ("email", "mal@evil.example"), ("email_messageid", "1@evil.example"),
+          ("url", "http://evil.example:80/a"), ("file_name", "bill.pdf")]
 OMISSIBLE = [("email", "ann@example.org"), ("email_subject", 'Pay "now" é'), ("domain", "wiki.internal")]
 NEVER = [("ip", "10.0.0.7"), ("ip", "no address"), ("email", "mal"), ("email", "@evil.example"), ("mutex", "m"),
          ("email_subject", "Pay"), ("url", "http://evil.example/" + "a" * 3000), ("t" * 99, "v")]
@@ -183,9 +184,6 @@ class Relay:
         wait_for("the cloud gets the newest hundred, and a warning", cut_short, 60)
         answer = self.ask(OBSERVE, [{"type": "mutex", "value": "m"}] * 1001, self.secret())
         check("of 1001 observables" in answer["errors"][0]["message"], answer)
-        answer = self.ask(OBSERVE, [{"type": "file_name", "value": name} for name in "ab"], self.secret())
-        check_equal("one warning for file names", [one["code"] for one in answer.get("errors", [])],
-                    ["unsupported-observable"])
 
     def omissions(self) -> None:
         self.a.muster("export", "omit", "subjects,recipients,internal,web-urls")
