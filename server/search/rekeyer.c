@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "cluster/retention.h"
 #include "merge/message_story.h"
 #include "node/daemon.h"
 
@@ -260,12 +261,12 @@ static void on_done(void *argument, struct status status, struct apply_outcome o
     }
 }
 
-/* Records grow by their new keys, and that must not fill the store. */
+/* Records grow by their new keys, so wait while retention is making space. */
 static bool has_space(struct rekeyer *rekeyer, struct store *store)
 {
     struct store_size size;
     store_size(store, &size);
-    bool is_short = size.used > size.max / 10 * 9;
+    bool is_short = size.used > size.max / 100 * RETENTION_FULL_PERCENT;
     if (is_short && !rekeyer->lacks_space) {
         log_event(LOG_LEVEL_WARNING, "older records wait to be indexed: the store is nearly full",
                   log_u64("used", size.used), log_u64("max", size.max));
