@@ -40,7 +40,9 @@ static const struct {
     {"credentials @(add|verify|select|remove) 0", .method = RPC_CREDENTIALS_LIST},
     {"records search *[02468]",
      .words =
-         "sender recipient subject ip network domain url sha256 mid message_id result verdict"},
+         "sender from recipient mailbox subject file result verdict threat class policy filter "
+         "quarantine ip network domain parent_domain sender_domain url sha256 mid message_id "
+         "origin user category"},
     {"report top 0", .words = "domain sender ip recipient url sha256 verdict"},
     {"report web 0", .words = "category user domain ip url"},
     {"export omit 0", .words = "subjects recipients internal web-urls nothing"},
