@@ -208,11 +208,11 @@ void ingest_on_applied(struct ingest *ingest, size_t new_count)
     unlink_batch(ingest);
     if (ingest->state == INGEST_STORING) {
         ingest->accepted += new_count;
-        ingest->needs_comparing = ingest->needs_comparing || has_late_part(&ingest->batch);
     } else {
         count_raised(ingest);
     }
-    ingest->needs_comparing = ingest->needs_comparing || new_count < ingest->batch.count;
+    ingest->needs_comparing =
+        ingest->needs_comparing || new_count < ingest->batch.count || has_late_part(&ingest->batch);
     ingest->round_applied += ingest->batch.count;
     if (ingest->round_applied < ingest->round.count) {
         ingest->split_count++;

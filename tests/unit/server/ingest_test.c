@@ -408,6 +408,33 @@ static void test_comparing_yields(void **state)
     close_store();
 }
 
+/* A part of the same second waits for its comparison, and a later part is proposed without it. */
+static void test_raised_part_is_late(void **state)
+{
+    (void)state;
+    open_at_level(STORE_LEVEL);
+    struct message_record *records = large_arrivals(16);
+    records[4].mid = 16;
+    records[15] = arrival(1000);
+    submit(records, 16, "PD", 16);
+
+    struct submission waiting = {0};
+    struct submission later = {0};
+    struct message_record end = bounce_and_end(5000);
+    records[15] = delivery(1000);
+    CHECK_OK(start(&waiting, records, 16));
+    ingest_on_applied(&waiting.ingest, apply(&waiting));
+    CHECK(last_letter(&waiting) == 'Y');
+    CHECK_OK(start(&later, &end, 1));
+    ingest_on_resumed(&waiting.ingest);
+    run_to_end(&later);
+    run_to_end(&waiting);
+    check_end(&waiting, "PYPPD", 1);
+    check_revisions("1000 ann pending pending, 1016 delivered, 5000 ann finished bounced, "
+                    "5016 ann delivered bounced");
+    close_store();
+}
+
 /* Small parts of large messages: merged, they do not fit one command. */
 static void test_split(void **state)
 {
@@ -440,6 +467,7 @@ int main(void)
         cmocka_unit_test(test_nothing_raised_at_level_1),
         cmocka_unit_test(test_failures),
         cmocka_unit_test(test_comparing_yields),
+        cmocka_unit_test(test_raised_part_is_late),
         cmocka_unit_test(test_split),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
