@@ -241,14 +241,33 @@ static void wake_later(struct exporter *exporter, const struct exporter_gate *ga
     }
 }
 
-/* What we hold must begin at the mark; if it does not, another leader moved it. And it must not say more of a
- * record than it may by now. */
-static void follow_mark(struct exporter *exporter, const struct exporter_gate *gate)
+static bool is_sending_beyond(struct exporter *exporter, uint64_t mark)
+{
+    for (unsigned i = 0; i < exporter->count; i++) {
+        const struct exporter_slot *slot = slot_at(exporter, i);
+        if (slot->state == SLOT_SENDING && slot->bundle.to > mark) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/*
+ * The bundles must begin at the mark; if they do not, another leader moved it, or pending records
+ * were discarded. And they must not say more of a record than is allowed by now.
+ *
+ * Returns false while answers must be awaited first: a record that is sent again while the cloud
+ * still imports it could be doubled there.
+ */
+static bool follow_mark(struct exporter *exporter, const struct exporter_gate *gate)
 {
     const struct exporter_slot *oldest = slot_at(exporter, 0);
     bool moved =
         exporter->count > 0 && oldest->state != SLOT_ADVANCING && oldest->bundle.from != gate->mark;
 
+    if (moved && exporter->omitted == gate->omitted && is_sending_beyond(exporter, gate->mark)) {
+        return false;
+    }
     if (moved || exporter->omitted != gate->omitted) {
         exporter->omitted = gate->omitted;
         abandon(exporter);
@@ -257,6 +276,7 @@ static void follow_mark(struct exporter *exporter, const struct exporter_gate *g
     if (exporter->count == 0) {
         exporter->cursor = gate->mark;
     }
+    return true;
 }
 
 static void tell_if_drained(struct exporter *exporter)
@@ -296,7 +316,9 @@ static void run(struct exporter *exporter)
         exporter->not_before_ms = 0;
         exporter->failures = 0;
     }
-    follow_mark(exporter, &gate);
+    if (!follow_mark(exporter, &gate)) {
+        return;
+    }
     if (gate.hold == EXPORTER_HOLD_NONE && !exporter->draining &&
         monotonic_ms(exporter) >= exporter->not_before_ms) {
         send_ready(exporter);

@@ -6,6 +6,7 @@
  *          c0   credentials refused      h0  not readable
  *          m n  the mark moved, or not   D   drain                  H h  hold, hold no more
  *          X    another leader moved the mark over everything
+ *          x    the oldest 2,000 pending records were deleted
  *     out  S0   sent   C0 cancelled   A  advance proposed   P  pause proposed
  *          K    credentials refused   Z  drained
  *
@@ -209,6 +210,10 @@ static const char *step(struct world *world, const char *script)
     case 'D': exporter_drain(&world->exporter); return script + 1;
     case 'H': hold(world, EXPORTER_HOLD_PAUSED); return script + 1;
     case 'G': hold(world, EXPORTER_HOLD_NONE); return script + 1;
+    case 'x':
+        world->gate.mark += 2000;
+        exporter_on_change(&world->exporter);
+        return script + 1;
     case 'X':
         world->gate.mark = world->gate.last_sequence;
         exporter_on_change(&world->exporter);
@@ -249,6 +254,8 @@ static const struct {
     {"deposed and back while proposing, not moved", "L+k0FLnTm", "S0AA", 0, "idle"},
     {"deposed while waiting", "L+e0FLk0m", "S0S0A", 0, "idle"},
     {"another moved the mark", "L++X", "S0S1C0C1", 0, "idle"},
+    {"the oldest deleted: nothing is sent twice at once", "L++x", "S0S1", 0, "sending"},
+    {"the oldest deleted: sent again after the answer", "L++xk1k0m", "S0S1C0S0A", 0, "idle"},
     {"held: what is under way ends", "L+H+k0m", "S0A", 0, "paused"},
     {"held no more", "LH+Gk0m", "S0A", 0, "idle"},
     {"drained at once", "LD", "Z", 0, "not the leader"},
