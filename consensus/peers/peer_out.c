@@ -12,6 +12,7 @@
 #include "base/back_off.h"
 #include "base/fault.h"
 #include "base/random.h"
+#include "base/state_machine.h"
 #include "peer_state.h"
 
 #define OUTS_MAX 100U                /* Peers remembered: the nodes of a cluster, twice. */
@@ -20,16 +21,16 @@
 #define GONE_PROBES 4U               /* A process that ends may close its listener last. */
 
 static const unsigned moves[] = {
-    [OUT_IDLE] = 1U << OUT_CONNECTING,
-    [OUT_CONNECTING] = 1U << OUT_GREETING | 1U << OUT_ENDING,
-    [OUT_GREETING] = 1U << OUT_OPEN | 1U << OUT_ENDING,
-    [OUT_OPEN] = 1U << OUT_ENDING,
-    [OUT_ENDING] = 1U << OUT_IDLE,
+    [OUT_IDLE] = TO(OUT_CONNECTING),
+    [OUT_CONNECTING] = TO(OUT_GREETING) | TO(OUT_ENDING),
+    [OUT_GREETING] = TO(OUT_OPEN) | TO(OUT_ENDING),
+    [OUT_OPEN] = TO(OUT_ENDING),
+    [OUT_ENDING] = TO(OUT_IDLE),
 };
 
 static void become(struct peer_out *out, enum peer_out_state state)
 {
-    assert((moves[out->state] & 1U << state) != 0 || out->state == state);
+    assert(state_may_move(moves[out->state], state) || out->state == state);
     out->state = state;
 }
 
