@@ -4,8 +4,9 @@
  * KNOWN, from the vendor's published relays: the routes, and that every error is a 200 with "errors". The gateway does
  * not know the secret. It has the node check the caller before it parses a body, and again with each observable.
  *
- * Each such check costs the node a call, so an address may try only a few secrets a second. The secret that the node
- * accepted last is exempt: strangers behind the same proxy cannot lock the cloud out. Only its hash is kept.
+ * Each such check costs the node a call, so an address gets 30 checks, and then one a second. That spares the node; what
+ * defeats guessing is the secret's length. The secret that the node accepted last, of which only a hash is kept, is
+ * exempt. So once the cloud has been let in, strangers behind the same proxy cannot lock it out.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
