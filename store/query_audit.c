@@ -124,17 +124,14 @@ void store_library(char *out, size_t out_size)
     (void)snprintf(out, out_size, "%s", mdb_version(NULL, NULL, NULL));
 }
 
-static uint64_t pages_in_use(struct txn *txn)
+static uint64_t pages_of(struct txn *txn, enum table table)
 {
-    uint64_t pages = 0;
     MDB_stat stat_of_table;
-    for (int i = 0; i < TABLE_COUNT && !failed(txn->status); i++) {
-        if (mdb_stat(txn->mdb, txn->tables[i], &stat_of_table) == MDB_SUCCESS) {
-            pages += stat_of_table.ms_branch_pages + stat_of_table.ms_leaf_pages +
-                     stat_of_table.ms_overflow_pages;
-        }
+    if (mdb_stat(txn->mdb, txn->tables[table], &stat_of_table) != MDB_SUCCESS) {
+        return 0;
     }
-    return pages;
+    return stat_of_table.ms_branch_pages + stat_of_table.ms_leaf_pages +
+           stat_of_table.ms_overflow_pages;
 }
 
 void store_size(struct store *store, struct store_size *out)
@@ -151,7 +148,13 @@ void store_size(struct store *store, struct store_size *out)
     reader_begin(&txn, store, NULL);
     if (!failed(txn.status)) {
         (void)mdb_env_stat(store->env, &stat_of_env);
-        out->used = pages_in_use(&txn) * stat_of_env.ms_psize;
+        for (int table = 0; table < TABLE_COUNT; table++) {
+            uint64_t size = pages_of(&txn, (enum table)table) * stat_of_env.ms_psize;
+            out->used += size;
+            if (table == TABLE_RECORD || table == TABLE_IDENTITY || table == TABLE_SEARCH) {
+                out->used_by_records += size;
+            }
+        }
         if (mdb_env_get_fd(store->env, &fd) == MDB_SUCCESS && fstat(fd, &file) == 0) {
             out->on_disk = (uint64_t)file.st_size;
         }

@@ -14,12 +14,13 @@ static uint64_t excess(uint64_t count, uint64_t limit)
     return over < TRIM_BATCH ? over : TRIM_BATCH;
 }
 
-/* The newest batch stays: if something else fills the store, deleting it would not help. */
+/* If something else fills the store, deleting records would not help. The newest batch stays. */
 static uint64_t excess_of_size(struct store *store, const struct export_view *view)
 {
     struct store_size size;
     store_size(store, &size);
-    bool full = size.used > size.max / 100 * RETENTION_FULL_PERCENT;
+    bool full = size.used > size.max / 100 * RETENTION_FULL_PERCENT &&
+                size.used_by_records > size.used / 2 && store_takes(store, COMMAND_PENDING_TRIM);
     return full ? excess(view->last_sequence - view->trimmed, TRIM_BATCH) : 0;
 }
 

@@ -2,8 +2,8 @@
  * Retention: which records the leader deletes. The oldest always go first.
  *
  * Records are deleted while there are more than records_max, or while the store is more than
- * RETENTION_FULL_PERCENT full. What happens when the oldest record is still pending depends on the
- * export:
+ * RETENTION_FULL_PERCENT full and they take most of it. What happens when the oldest record is
+ * still pending depends on the export:
  *
  *   export    outbox_max  more than records_max                  store full
  *   disabled  not set     deleted                                deleted
@@ -13,7 +13,7 @@
  *
  * A pending record that is deleted counts as discarded. Only in the last row can the export stop the
  * storing: records are refused at outbox_max (store/apply/apply_outbox.c). Below level 3 pending
- * records are always kept.
+ * records are always kept, and nothing is deleted for space.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -129,8 +129,8 @@ void upkeep_step(struct upkeep *upkeep, struct daemon *daemon)
         return;
     }
     if (take_turn(&upkeep->trim, "trim") &&
-        (retention_next(daemon->store, &daemon->config, &arena, &command) ||
-         surplus_of_audit(upkeep, daemon, &command))) {
+        (surplus_of_audit(upkeep, daemon, &command) ||
+         retention_next(daemon->store, &daemon->config, &arena, &command))) {
         upkeep->trim.proposing = !failed(daemon_propose(daemon, &command, on_done, &upkeep->trim));
     }
     if (take_turn(&upkeep->level, "level") && higher_level(daemon, &arena, &command)) {

@@ -46,11 +46,16 @@ static void on_disabled(struct call *call, struct apply_outcome outcome)
     bool relay = !failed(store_registration(call->daemon->store, &call->arena, &registration)) &&
                  registration.state == REGISTRATION_REGISTERED &&
                  registration_is_through(&registration, REGISTRATION_THROUGH_RELAY);
-    call_done(call,
-              "disabled; records and cases stay in the cluster. An observable is sent only when "
-              "somebody looks it up%s",
-              relay ? ". The relay still answers the cloud, until `muster registration deregister`"
-                    : "");
+    struct export_view export;
+    bool deletes = !failed(store_export(call->daemon->store, &call->arena, &export)) &&
+                   export.pending > call->daemon->config.records_max &&
+                   export.pending > call->daemon->config.outbox_max;
+    call_done(
+        call, "disabled; %s. An observable is sent only when somebody looks it up%s",
+        deletes ? "more records are pending than records_max allows, so the oldest are now being "
+                  "deleted. To keep them, enable the export again and use `muster export pause`"
+                : "records and cases stay in the cluster",
+        relay ? ". The relay still answers the cloud, until `muster registration deregister`" : "");
 }
 
 void handle_export_disable(struct call *call)

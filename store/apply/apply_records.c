@@ -152,7 +152,9 @@ enum refusal apply_pending_trim(struct apply *apply, const struct pending_trim *
     uint64_t last = trim->sequence == 0 ? 0 : trim->sequence - 1;
     last = last < export->last_sequence ? last : export->last_sequence;
     last = last < export->trimmed + STORE_TRIM_MAX ? last : export->trimmed + STORE_TRIM_MAX;
-    if (last > export->mark && (trim->for_space || !outbox_is_exported(apply->txn, &row))) {
+    bool may_delete = !outbox_is_exported(apply->txn, &row) ||
+                      (trim->for_space && row.outbox_limit == OUTBOX_UNLIMITED);
+    if (last > export->mark && may_delete) {
         export->discarded += last - export->mark;
         export->mark = last;
     }

@@ -769,6 +769,8 @@ struct store_size {
     uint64_t max;     /* map_size_max */
     bool full;        /* A change failed for want of more. */
     uint64_t on_disk; /* Bytes of the data file. */
+    /* The part of `used` that holds records, their identities and the search index. */
+    uint64_t used_by_records;
     uint64_t record_count;
 };
 
