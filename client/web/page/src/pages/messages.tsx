@@ -178,13 +178,21 @@ function Happened({ of }: { of: StoredRecord }) {
   );
 }
 
+/* Only a message has a MID. */
+function titleOf(record: MessageRecord): string {
+  const on = machineOf(record.serial);
+  if (record.mid) {
+    return t('message_on', { mid: String(record.mid), on });
+  }
+  return t(isWeb(record) ? 'request_on' : record.direction === 'file' ? 'file_verdict_on' : 'connection_on', { on });
+}
+
 type Row = [string, preact.ComponentChildren];
 
 function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
   const { record } = of;
   const more = to(record);
-  const on = machineOf(record.serial);
-  const title = isWeb(record) ? t('request_on', { on }) : t('message_on', { mid: String(record.mid), on });
+  const title = titleOf(record);
   const rows: Row[] = [
     [t('from'), <Foreign text={senderOf(record)} max={400} />],
     ...(record.from && !isWeb(record) ? [[t('key_header_from'), <Foreign text={record.from} max={400} />] as Row] : []),

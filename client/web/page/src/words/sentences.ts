@@ -547,6 +547,8 @@ export const sentences = {
   top_users: ['Top users', 'リクエストの多いユーザー'],
   top_categories: ['Top blocked categories', 'ブロックされたカテゴリ'],
   request: ['Request', 'リクエスト'],
+  file_verdict_on: ['File verdict on {on}', '{on} のファイル判定'],
+  connection_on: ['Rejected connection on {on}', '{on} で拒否された接続'],
   request_on: ['Web request on {on}', '{on} の Web リクエスト'],
   web_delivered: ['allowed', '許可'],
   web_dropped: ['blocked', 'ブロック'],
