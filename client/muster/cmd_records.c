@@ -395,6 +395,16 @@ static bool read_keys(struct cli *cli, struct rpc_search *search)
     return true;
 }
 
+static uint64_t lowest_sequence(const struct codec_list *found)
+{
+    const struct rpc_record *rows = found->items;
+    uint64_t lowest = 0;
+    for (size_t i = 0; i < found->count; i++) {
+        lowest = i == 0 || rows[i].sequence < lowest ? rows[i].sequence : lowest;
+    }
+    return lowest;
+}
+
 static int run_records_search(struct cli *cli)
 {
     struct rpc_search search = {.serial = cli_value(cli, CLI_SERIAL)};
@@ -413,6 +423,10 @@ static int run_records_search(struct cli *cli)
         return cli_usage(cli, "--limit must be 1 to %d, or all with -o csv", SEARCH_ROWS_MAX);
     }
     int exit_code = find_records(cli, &search, &records);
+    if (exit_code == 0 && !records.more) {
+        /* There is no next page. Scripts find the lowest sequence here, as in earlier releases. */
+        records.next = lowest_sequence(&records.records);
+    }
     return exit_code != 0 ? exit_code : show_records(cli, &records);
 }
 

@@ -102,6 +102,7 @@ static void add_to_sums(struct rpc_flow *sums, const struct rpc_flow *part)
     sums->other_appliances += part->other_appliances;
     sums->unknown_direction += part->unknown_direction;
     sums->begins_ms = part->begins_ms;
+    sums->oldest_ms = part->oldest_ms;
     sums->freshness = part->freshness;
 }
 

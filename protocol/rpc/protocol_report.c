@@ -49,6 +49,7 @@ static const struct codec_field flow_fields[] = {
     CODEC_NESTED(struct rpc_flow, 4, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
     CODEC_OPTIONAL(struct rpc_flow, 5, other_appliances, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_flow, 6, unknown_direction, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_flow, 7, oldest_ms, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_flow_codec = CODEC(struct rpc_flow, "flow", flow_fields);
 

@@ -277,8 +277,49 @@ static const uint64_t *split_by_direction(struct selection *selection,
                                       : narrow(selection, mail, RECORD_KEY_CLASS, scope->direction);
 }
 
+/* ---- Since when there is mail ---- */
+
+/* The last stored clean message at or below a sequence; 0 if there is none. */
+static uint64_t find_clean(struct report *report, uint64_t sequence, uint64_t *observed_at_ms)
+{
+    struct arena arena = {0};
+    struct codec_list found = {0};
+    uint64_t next = 0;
+    const struct record_query query = {
+        .keys = {{.kind = RECORD_KEY_CLASS, .value = slice_of("clean")}},
+        .key_count = 1,
+        .before_sequence = sequence + 1,
+    };
+    if (!failed(report->status)) {
+        report->status = store_find(report->store, &arena, &query, 1, &found, &next);
+    }
+    sequence = 0;
+    if (!failed(report->status) && found.count > 0) {
+        const struct record_view *view = found.items;
+        sequence = view->sequence;
+        *observed_at_ms = view->observed_at_ms;
+    }
+    arena_release(&arena);
+    return sequence;
+}
+
+/* The time of the first stored clean message, which is found by halves. */
+static uint64_t begins_at(struct report *report)
+{
+    uint64_t at_ms = 0;
+    uint64_t none = 0; /* At or below it. */
+    uint64_t first = find_clean(report, UINT64_MAX - 1, &at_ms);
+    while (first > none + 1) {
+        uint64_t middle = none + (first - none) / 2;
+        uint64_t found = find_clean(report, middle, &at_ms);
+        none = found == 0 ? middle : none;
+        first = found == 0 ? first : found;
+    }
+    return at_ms;
+}
+
 /* Records of release 0.1.0 have no class until they have been indexed again. */
-static uint64_t find_beginning(struct report *report)
+static uint64_t find_oldest(struct report *report)
 {
     const struct index_key mail = {.kind = RECORD_KEY_CLASS, .value = slice_of(RECORD_CLASS_MAIL)};
     struct arena arena = {0};
@@ -315,5 +356,6 @@ void report_flow(struct report *report, const struct rpc_flow_query *asked, stru
         count_appliances(report, &selection, stepping.messages, out);
     }
     report_selection_end(report, &selection);
-    out->begins_ms = find_beginning(report);
+    out->begins_ms = begins_at(report);
+    out->oldest_ms = find_oldest(report);
 }

@@ -74,7 +74,8 @@ def flow(node, mail, serials):
                     check(row[kind] == counted[kind], f"{scope} {row}: {kind} is {counted[kind]}")
                 delivered = sum(kind == "threat" and record["disposition"] == "delivered" for kind, record in there)
                 check(row["threat_delivered"] == delivered, f"{scope} {row}: {delivered} delivered")
-            check_equal("begins", told["begins_ms"], min(record["start_ms"] for _, record in mail))
+            check_equal("begins", told["begins_ms"], next(one["start_ms"] for kind, one in mail if kind == "clean"))
+            check_equal("oldest", told["oldest_ms"], min(record["start_ms"] for _, record in mail))
             appliance = {name: value for name, value in scope.items() if name == "serial"}
             check_equal("of unknown direction", told["unknown_direction"],
                         len(within(mail, FROM_MS, until, direction="", **appliance)))

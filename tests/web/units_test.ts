@@ -34,7 +34,7 @@ function flowOf([from, until]: [number, number]): Flow {
       threat_delivered: 0,
     });
   }
-  return { steps, appliances: [], begins: null, freshness: {} as Flow['freshness'] };
+  return { steps, appliances: [], freshness: {} as Flow['freshness'] };
 }
 
 test('days are those of the calendar, in every zone', () => {

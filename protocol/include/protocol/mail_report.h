@@ -52,12 +52,14 @@ struct rpc_flow {
     struct codec_list steps; /* rpc_flow_step */
     /* rpc_flow_appliance: the members, then others that have messages; none if one was asked for. */
     struct codec_list appliances;
-    uint64_t begins_ms; /* Of the oldest message that is counted by class; 0: there is none. */
+    uint64_t begins_ms; /* Of the clean message that was stored first; 0: there is none. */
     struct rpc_freshness freshness;
     /* Messages of appliances that did not fit into the list. */
     uint64_t other_appliances;
     /* Mail that is neither incoming nor outgoing. The steps have it unless a direction was asked for. */
     uint64_t unknown_direction;
+    /* Of the oldest message that reports count, in any period; 0: there is none. */
+    uint64_t oldest_ms;
 };
 extern const struct codec rpc_flow_codec;
 

@@ -142,8 +142,8 @@ function flow(world: World, params: Params<'report.flow'>): Result<'report.flow'
     messages: all.filter(one => one.record.serial === serial).length,
   }));
   const unknown = select(world, { ...params, since: params.from, direction: '' }).filter(one => !one.record.direction);
-  const begins = world.mail[0]?.record.start ?? null;
-  return { steps, appliances, begins, unknown_direction: unknown.length, freshness: world.status.freshness };
+  const oldest = world.mail[0]?.record.start ?? null;
+  return { steps, appliances, oldest, unknown_direction: unknown.length, freshness: world.status.freshness };
 }
 
 function top(world: World, params: Params<'report.top'>): Result<'report.top'> {

@@ -309,8 +309,8 @@ function MailFlow({ view, reply }: { view: View; reply: Reply<Flow> }) {
               {flow && <FlowChart steps={steps} daily={daily} label={t('flow_label', { title })} />}
             </div>
           )}
-          {flow?.begins && flow.begins > view.from && (
-            <p class="help foot">{t('begins', { time: moment(flow.begins) })}</p>
+          {flow?.oldest && Date.parse(flow.oldest) > Date.parse(view.from) && (
+            <p class="help foot">{t('begins', { time: moment(flow.oldest) })}</p>
           )}
         </section>
         {flow && <Sums flow={flow} view={view} />}

@@ -272,7 +272,7 @@ export interface FlowStep extends Record<MailClass, number> {
 export interface Flow {
   steps: FlowStep[];
   appliances: { serial: string; name: string; messages: number }[];
-  begins: Time /* Of what is counted. */;
+  oldest?: Time /* Of what is counted. */;
   other_appliances?: number;
   unknown_direction?: number;
   freshness: Freshness;
