@@ -109,7 +109,7 @@ add_control(sees_second_exporter "rule: two exporters" --whole --sabotage export
 add_control(sees_registered_joiner "rule: registered joiner" --whole --sabotage admit)
 add_control(sees_secret "rule: secret told" --whole --sabotage secret)
 add_control(sees_wrong_answer "(rule: register-.*cannot be explained|lost: record)" --whole --sabotage answer)
-add_control(sees_other_body "rule: two bodies" --whole --sabotage body --seeds 10..300)
+add_control(sees_other_body "rule: two bodies" --whole --sabotage body --seeds 11..300)
 add_control(sees_lost_part "lost: message [0-9]+ lacks" --whole --sabotage duplicate)
 add_control(sees_unmerged_part "rule: not merged" --whole --sabotage in-flight)
 add_control(sees_missing_verdict "lost: message [0-9]+ lacks a verdict" --whole --sabotage watch)
@@ -117,26 +117,24 @@ add_control(sees_second_registration "rule: two devices" --whole --sabotage regi
 add_control(sees_too_many_voters "rule: wrong voters: [0-9]+ voters, and" --machine digest --roles --nodes 9
     --sabotage voters --seeds 2..300)
 add_control(sees_too_many_voters_of_state "rule: wrong voters: [0-9]+ voters, and" --whole --roles --nodes 5
-    --sabotage voters --seeds 3..300)
+    --sabotage voters --seeds 2..300)
 add_control(sees_leaver "rule: wrong voters: [0-9]+ of [0-9]+ vote" --machine digest --roles --nodes 9
     --sabotage leavers)
 add_control(sees_haste "rule: no write is accepted, though 4 of 5" --machine digest --roles --nodes 5
     --sabotage haste)
 add_control(sees_haste_of_whole_nodes "rule: no write is accepted, though 4 of 5" --whole --roles --nodes 5
-    --sabotage haste)
+    --sabotage haste --seeds 40..300)
 add_control(sees_unkept_key "rule: wrong key: all is sealed by a key that a member does not keep" --whole
     --sabotage keep)
-add_control(sees_stale_key "rule: wrong key: a secret is sealed by another key" --whole --mutant stale-key
-    --seeds 4..300)
+add_control(sees_stale_key "rule: wrong key: a secret is sealed by another key" --whole --mutant stale-key)
 add_control(sees_exposed_key "rule: wrong key: who was removed can open" --whole --mutant exposed-key)
 add_control(sees_stale_read "rule: register-.: .*cannot be explained" --whole --sabotage read
-    --seeds 31..300)
+    --seeds 34..300)
 add_control(sees_second_casebook "rule: two casebooks" --cases --sabotage lookup)
 add_control(sees_overwritten_case "lost: case [0-9]+ is wrong here" --cases --sabotage overwrite)
-add_control(sees_late_write "(rule: written twice|lost: case)" --cases --sabotage doubt --seeds 10..300)
+add_control(sees_late_write "(rule: written twice|lost: case)" --cases --sabotage doubt)
 add_control(sees_casebook_left "lost: case [0-9]+ is wrong in the cloud" --cases --sabotage delete)
-add_control(sees_repeated_action "rule: action [0-9]+ is carried out twice" --cases --sabotage repeat
-    --seeds 3..300)
+add_control(sees_repeated_action "rule: action [0-9]+ is carried out twice" --cases --sabotage repeat)
 add_control(sees_misreported_action "rule: action [0-9]+ is misreported" --cases --sabotage outcome)
 
 # Each invariant of the log, and of what stands on it, is worth something: without it these seeds
