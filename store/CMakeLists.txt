@@ -7,10 +7,12 @@ add_room(store
         db/txn.c
         db/txn_scan.c
         rows/action_row.c
+        rows/appliance_row.c
         rows/case_difference.c
         rows/case_row.c
         rows/case_step.c
         rows/command_fields.c
+        rows/habit.c
         rows/packed_keys.c
         rows/record_row.c
         rows/rows.c
@@ -29,6 +31,7 @@ add_room(store
         search/value_table.c
         apply/apply.c
         apply/apply_action.c
+        apply/apply_appliance.c
         apply/apply_audit.c
         apply/apply_case_cloud.c
         apply/apply_casebook.c
@@ -51,6 +54,7 @@ add_room(store
         digest.c
         image.c
         query_action.c
+        query_appliance.c
         query_audit.c
         query_casebook.c
         query_cluster.c
@@ -68,6 +72,6 @@ add_room(store
         unflushed.c
         verify.c
         verify_child.c
-    DOOR    command.h command_table.h seal.h selection.h store.h
+    DOOR    appliance.h command.h command_table.h habit.h seal.h selection.h store.h
     USES    base
     NEEDS   PkgConfig::LMDB OpenSSL::Crypto Threads::Threads)

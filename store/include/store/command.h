@@ -807,6 +807,36 @@ struct case_settle {
     struct slice error;
 };
 
+/* ---- Appliances ---- */
+
+#define STORE_APPLIANCES_MAX 256
+
+/* What has come from one appliance since the leader last noted it. */
+struct appliance_arrival {
+    struct slice serial;
+    /* Empty stays. */
+    struct slice host;
+    /* A bit for each kind of log; the server names them. */
+    uint64_t logs;
+    /* Without duplicates. */
+    uint64_t records;
+    uint64_t lines;
+    uint64_t lines_not_understood;
+    /* It was logged lately, and so counts for the habit (habit.h). An old log does not. */
+    bool current;
+};
+
+/* They arrived at the time of the stamp. New appliances beyond STORE_APPLIANCES_MAX are left out. */
+struct appliances_note {
+    /* struct appliance_arrival */
+    struct codec_list arrivals;
+};
+
+/* Its records stay. Forgetting one that is not known changes nothing. */
+struct appliance_forget {
+    struct slice serial;
+};
+
 /* ---- Any of them ---- */
 
 struct command {

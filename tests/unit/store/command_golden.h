@@ -251,6 +251,13 @@
   .body.operator_password = {
       .name = TEXT("op"), .hash = TEXT("h")}},
     "015a84010102a26d6503a56c6f63616c04a37768798201a26f7002c40168"},
+{{.type = COMMAND_APPLIANCES_NOTE,
+  .body.appliances_note = {
+      .arrivals = {.items = (struct appliance_arrival[]){{TEXT("S"), TEXT("h"), 2, 3, 9, 1, true}},
+                   .count = 1}}},
+    "016484010102a26d6503a56c6f63616c04a37768798101918701a15302a168030204030509060107c3"},
+{{.type = COMMAND_APPLIANCE_FORGET, .body.appliance_forget = {.serial = TEXT("S")}},
+    "016584010102a26d6503a56c6f63616c04a37768798101a153"},
 {{.type = COMMAND_CASE_NEW,
   .body.case_new = {
       .request = TEXT("r"), .key = TEXT("k"), .title = TEXT("t"),

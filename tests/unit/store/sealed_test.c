@@ -497,6 +497,12 @@ static void live_records(struct life *life)
                         slice_of("Umbrella"), slice_of("i/block"), slice_of("Block"),
                         slice_of("phishing")});
     STEP(life, ACTION_SETTLE, .action_settle = {1, ACTION_DONE, {0}});
+    STEP(life, APPLIANCES_NOTE,
+         .appliances_note = {
+             {(struct appliance_arrival[]){{slice_of("A"), slice_of("esa1"), 2, 3, 40, 1, true},
+                                           {.serial = slice_of("B")}},
+              2}});
+    STEP(life, APPLIANCE_FORGET, .appliance_forget = {slice_of("B")});
     STEP(life, CHECKPOINT, .checkpoint = {0});
     STEP(life, AUDIT_TRIM, .audit_trim = {5});
     STEP(life, SNAPSHOT_TAKE, .snapshot_take = {slice_of("A")});

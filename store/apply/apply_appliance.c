@@ -1,0 +1,105 @@
+/*
+ * The list of appliances: what has arrived from each, and forgetting one.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "apply.h"
+#include "rows/appliance_row.h"
+
+static const struct codec_field arrival_fields[] = {
+    CODEC_FIELD(struct appliance_arrival, 1, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
+    CODEC_OPTIONAL(struct appliance_arrival, 2, host, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct appliance_arrival, 3, logs, CODEC_U64, UINT32_MAX),
+    CODEC_OPTIONAL(struct appliance_arrival, 4, records, CODEC_U64, UINT32_MAX),
+    CODEC_OPTIONAL(struct appliance_arrival, 5, lines, CODEC_U64, UINT32_MAX),
+    CODEC_OPTIONAL(struct appliance_arrival, 6, lines_not_understood, CODEC_U64, UINT32_MAX),
+    CODEC_OPTIONAL(struct appliance_arrival, 7, current, CODEC_BOOL, 1),
+};
+static const struct codec arrival_codec =
+    CODEC(struct appliance_arrival, "arrival", arrival_fields);
+
+static const struct codec_field appliances_note_fields[] = {
+    CODEC_NESTED(struct appliances_note, 1, arrivals, CODEC_LIST, STORE_APPLIANCES_MAX,
+                 &arrival_codec),
+};
+COMMAND_CODEC(appliances_note);
+
+/* The last `period_count` periods of `counts`, with `count` added to the one that has `at_ms`. They
+ * are written to `out`, which has room for so many. */
+static struct codec_list add_count(struct codec_list counts, uint64_t at_ms, uint64_t count,
+                                   uint64_t period_ms, size_t period_count,
+                                   struct appliance_count *out)
+{
+    const struct appliance_count *before = counts.items;
+    struct appliance_count present = {.at_ms = at_ms - at_ms % period_ms, .count = count};
+    size_t kept = 0;
+    for (size_t i = 0; i < counts.count; i++) {
+        if (before[i].at_ms >= present.at_ms) {
+            /* A later one is from a leader whose clock was ahead. */
+            present.count += before[i].count;
+        } else if (present.at_ms - before[i].at_ms < period_count * period_ms &&
+                   kept + 1 < period_count) {
+            out[kept++] = before[i];
+        }
+    }
+    out[kept] = present;
+    return (struct codec_list){.items = out, .count = kept + (present.count > 0)};
+}
+
+static void put_arrival(struct apply *apply, struct appliance_row row,
+                        const struct appliance_arrival *arrival)
+{
+    uint64_t at_ms = apply->stamp->at_ms;
+    struct appliance_count records[APPLIANCE_STEPS];
+    struct appliance_count lines[APPLIANCE_HOURS];
+    struct appliance_count not_understood[APPLIANCE_HOURS];
+    struct habit habit;
+    row.host = arrival->host.size > 0 ? arrival->host : row.host;
+    row.logs |= arrival->logs;
+    row.last_arrival_ms = at_ms;
+    row.records = add_count(row.records, at_ms, arrival->records, APPLIANCE_STEP_MS,
+                            APPLIANCE_STEPS, records);
+    row.lines =
+        add_count(row.lines, at_ms, arrival->lines, APPLIANCE_HOUR_MS, APPLIANCE_HOURS, lines);
+    row.lines_not_understood =
+        add_count(row.lines_not_understood, at_ms, arrival->lines_not_understood, APPLIANCE_HOUR_MS,
+                  APPLIANCE_HOURS, not_understood);
+    if (arrival->current) {
+        appliance_row_get_habit(&row, &habit);
+        habit_note(&habit, at_ms);
+        appliance_row_set_habit(&row, &habit);
+    }
+    appliance_row_put(apply->txn, &row);
+}
+
+enum refusal apply_appliances_note(struct apply *apply, const struct appliances_note *note)
+{
+    const struct appliance_arrival *arrivals = note->arrivals.items;
+    /* The rows are counted when the first new appliance needs a place. */
+    size_t row_count = SIZE_MAX;
+    for (size_t i = 0; i < note->arrivals.count; i++) {
+        struct appliance_row row;
+        if (!appliance_row_get(apply->txn, arrivals[i].serial, &row)) {
+            row_count = row_count == SIZE_MAX ? appliance_rows(apply->txn, NULL) : row_count;
+            if (row_count == STORE_APPLIANCES_MAX) {
+                continue;
+            }
+            row_count++;
+            row = (struct appliance_row){.serial = arrivals[i].serial,
+                                         .first_arrival_ms = apply->stamp->at_ms};
+        }
+        put_arrival(apply, row, &arrivals[i]);
+    }
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field appliance_forget_fields[] = {
+    CODEC_FIELD(struct appliance_forget, 1, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
+};
+COMMAND_CODEC(appliance_forget);
+
+enum refusal apply_appliance_forget(struct apply *apply, const struct appliance_forget *forget)
+{
+    appliance_row_delete(apply->txn, forget->serial);
+    return REFUSAL_NONE;
+}

@@ -1,0 +1,37 @@
+/*
+ * The appliances whose logs the cluster gets, whether they are nodes or not. From level 3 on.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_APPLIANCE_H
+#define STORE_APPLIANCE_H
+
+#include "store/habit.h"
+#include "store/store.h"
+
+struct appliance_view {
+    struct slice serial;
+    /* As its log last gave it; may be empty. */
+    struct slice host;
+    /* The bits of all its arrivals (struct appliance_arrival). */
+    uint64_t logs;
+    uint64_t first_arrival_ms;
+    uint64_t last_arrival_ms;
+    /* habit_silent_at_ms() of the pause since then. */
+    uint64_t silent_at_ms;
+    /* New records in the hour before `now_ms`. Those of its first five minutes are estimated. */
+    uint64_t records_last_hour;
+    /* In the 24 hours up to its last arrival. */
+    uint64_t lines;
+    uint64_t lines_not_understood;
+};
+
+/* All of them, by serial number: at most STORE_APPLIANCES_MAX of struct appliance_view. */
+MUST_USE struct status store_appliances(struct store *store, struct arena *arena, uint64_t now_ms,
+                                        struct codec_list *out);
+
+/* STATUS_NOT_FOUND if there is none with this serial number. */
+MUST_USE struct status store_appliance(struct store *store, struct arena *arena, uint64_t now_ms,
+                                       struct slice serial, struct appliance_view *out);
+
+#endif

@@ -1,0 +1,129 @@
+/*
+ * Learning an appliance's habit, and judging a pause by it.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "store/habit.h"
+
+#include <stddef.h>
+#include <string.h>
+
+#define MINUTE_MS UINT64_C(60000)
+#define PERIOD_MINUTES 10
+#define SLOT_MINUTES 30
+#define DAY_SLOTS UINT64_C(48)
+#define WEEK_SLOTS (7 * DAY_SLOTS)
+#define SLACK_SLOTS 3
+#define PAUSE_MAX_MINUTES (2 * WEEK_SLOTS * SLOT_MINUTES)
+/* The clocks of two leaders may differ by so much. */
+#define SKEW_MAX_MINUTES 60
+/* Missed arrivals are counted in millionths. */
+#define ONE_ARRIVAL UINT64_C(1000000)
+
+static uint64_t gap_get(const uint8_t gap[2])
+{
+    return (uint64_t)gap[0] << 8U | gap[1];
+}
+
+static void gap_set(uint8_t gap[2], uint64_t minutes)
+{
+    gap[0] = (uint8_t)(minutes >> 8U);
+    gap[1] = (uint8_t)minutes;
+}
+
+static uint64_t larger(uint64_t a, uint64_t b)
+{
+    return a > b ? a : b;
+}
+
+void habit_note(struct habit *habit, uint64_t at_ms)
+{
+    uint64_t minute = at_ms / MINUTE_MS;
+    if (habit->periods == 0 || minute > habit->minute + PAUSE_MAX_MINUTES ||
+        minute + SKEW_MAX_MINUTES < habit->minute) {
+        *habit = (struct habit){.minute = minute, .periods = 1};
+    }
+    if (minute <= habit->minute) {
+        return;
+    }
+    uint64_t gap = minute - habit->minute;
+    uint64_t slot = habit->minute / SLOT_MINUTES;
+    uint8_t *first = habit->longest[slot % HABIT_SLOTS];
+    gap_set(first, larger(gap_get(first), gap));
+    while (++slot <= minute / SLOT_MINUTES) {
+        gap_set(habit->longest[slot % HABIT_SLOTS], gap);
+    }
+    memmove(&habit->latest[1], &habit->latest[0], sizeof habit->latest - sizeof habit->latest[0]);
+    gap_set(habit->latest[0], gap);
+    if (habit->periods < HABIT_PERIODS &&
+        minute / PERIOD_MINUTES != habit->minute / PERIOD_MINUTES) {
+        habit->periods++;
+    }
+    habit->minute = minute;
+}
+
+/* The longest gap in a half hour; 0 if that is not known. */
+static uint64_t gap_in(const struct habit *habit, uint64_t slot)
+{
+    uint64_t last = habit->minute / SLOT_MINUTES;
+    return slot <= last && last - slot < HABIT_SLOTS ? gap_get(habit->longest[slot % HABIT_SLOTS])
+                                                     : 0;
+}
+
+/* The same with the half hours around it. */
+static uint64_t gap_around(const struct habit *habit, uint64_t slot)
+{
+    uint64_t longest = 0;
+    if (gap_in(habit, slot) == 0) {
+        return 0;
+    }
+    for (uint64_t i = 0; i <= SLACK_SLOTS; i++) {
+        longest = larger(longest, larger(gap_in(habit, slot - i), gap_in(habit, slot + i)));
+    }
+    return longest;
+}
+
+static uint64_t usual_gap(const struct habit *habit, uint64_t slot)
+{
+    uint64_t gap =
+        larger(gap_around(habit, slot - WEEK_SLOTS), gap_around(habit, slot - 2 * WEEK_SLOTS));
+    for (uint64_t back = DAY_SLOTS; gap == 0 && back < HABIT_SLOTS; back += DAY_SLOTS) {
+        gap = gap_around(habit, slot - back);
+    }
+    return gap != 0 ? gap : gap_around(habit, habit->minute / SLOT_MINUTES);
+}
+
+/* At least 1. */
+static uint64_t median_of_latest(const struct habit *habit)
+{
+    uint64_t median = 1;
+    for (size_t i = 0; i < HABIT_LATEST; i++) {
+        uint64_t gap = gap_get(habit->latest[i]);
+        size_t not_shorter = 0;
+        for (size_t j = 0; j < HABIT_LATEST; j++) {
+            not_shorter += gap_get(habit->latest[j]) >= gap;
+        }
+        median = not_shorter > HABIT_LATEST / 2 ? larger(median, gap) : median;
+    }
+    return median;
+}
+
+uint64_t habit_silent_at_ms(const struct habit *habit, uint64_t since_ms)
+{
+    if (habit->periods < HABIT_PERIODS) {
+        return 0;
+    }
+    uint64_t least = median_of_latest(habit);
+    uint64_t left = HABIT_MISSED * ONE_ARRIVAL;
+    uint64_t paused = 0;
+    while (left > 0 && paused < PAUSE_MAX_MINUTES) {
+        uint64_t minute = since_ms / MINUTE_MS + paused;
+        uint64_t gap = larger(least, usual_gap(habit, minute / SLOT_MINUTES));
+        uint64_t rest_of_slot = SLOT_MINUTES - minute % SLOT_MINUTES;
+        uint64_t missed = (rest_of_slot * ONE_ARRIVAL + gap - 1) / gap;
+        paused += missed < left ? rest_of_slot : (left * gap + ONE_ARRIVAL - 1) / ONE_ARRIVAL;
+        left -= missed < left ? missed : left;
+    }
+    paused = paused < PAUSE_MAX_MINUTES ? paused : PAUSE_MAX_MINUTES;
+    return since_ms + larger(paused * MINUTE_MS, HABIT_SILENCE_MIN_MS);
+}
