@@ -17,6 +17,7 @@ add_room(protocol
         rpc/join_proof.c
         rpc/join_token.c
         rpc/protocol.c
+        rpc/protocol_appliances.c
         rpc/protocol_casebook.c
         rpc/protocol_cluster.c
         rpc/protocol_common.c
@@ -38,6 +39,7 @@ add_room(protocol
         extract/mail_parts.c
         extract/pasted.c
     DOOR
+        appliances.h
         cases.h
         cluster_key.h
         csv.h

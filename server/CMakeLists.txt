@@ -118,6 +118,8 @@ add_room(server
         reports/report.c
         reports/report_top.c
         reports/reporter.c
+        health/appliance_list.c
+        health/arrivals.c
         health/checks.c
         health/checkup.c
         health/checkup_node.c
@@ -125,10 +127,12 @@ add_room(server
         health/made_through.c
         health/problems.c
         health/problems_access.c
+        health/problems_intake.c
         health/problems_mail.c
         health/views.c
         handlers/case_view.c
         handlers/handle_admit.c
+        handlers/handle_appliance.c
         handlers/handle_case_cloud.c
         handlers/handle_casebook.c
         handlers/handle_certificates.c

@@ -6,6 +6,7 @@
  */
 #include "protocol/protocol.h"
 
+#include "protocol/appliances.h"
 #include "protocol/cases.h"
 #include "protocol/cluster_key.h"
 #include "protocol/mail_report.h"
@@ -90,10 +91,12 @@ bool rpc_role_allows(enum rpc_role caller, enum rpc_method method)
         return caller == RPC_ROLE_GATEWAY || caller == RPC_ROLE_ADMIN;
     }
     if (caller == RPC_ROLE_GATEWAY) {
-        return method == RPC_CLUSTER_STATUS || method == RPC_NODE_STATUS;
+        return method == RPC_CLUSTER_STATUS || method == RPC_NODE_STATUS ||
+               method == RPC_APPLIANCE_LIST;
     }
     if (caller == RPC_ROLE_FEED) {
-        return method == RPC_RECORDS_SUBMIT || method == RPC_NODE_VERSION;
+        return method == RPC_RECORDS_SUBMIT || method == RPC_APPLIANCE_REPORT ||
+               method == RPC_NODE_VERSION;
     }
     return needed != RPC_ROLE_PEER && caller >= needed;
 }

@@ -62,6 +62,7 @@ static const struct codec_field cluster_status_fields[] = {
     CODEC_OPTIONAL(struct rpc_cluster_status, 25, lineage, CODEC_U64, UINT32_MAX),
     CODEC_OPTIONAL(struct rpc_cluster_status, 26, recovered_at_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_cluster_status, 27, level, CODEC_U64, RPC_LEVEL_MAX),
+    CODEC_OPTIONAL(struct rpc_cluster_status, 28, not_storing, CODEC_TEXT, RPC_WORD_SIZE_MAX),
 };
 const struct codec rpc_cluster_status_codec =
     CODEC(struct rpc_cluster_status, "cluster_status", cluster_status_fields);

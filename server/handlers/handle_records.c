@@ -3,7 +3,9 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/clock.h"
 #include "handlers.h"
+#include "health/arrivals.h"
 #include "merge/ingest.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -75,6 +77,8 @@ static void reply(void *context, struct status status, size_t accepted)
         call_fail(call, status);
         return;
     }
+    arrivals_add_records(call->daemon->arrivals, ingest->request.feed, ingest->request.records,
+                         accepted, clock_now_ms());
     size_t duplicates = ingest->request.records.count - accepted;
     call_reply(call, &(struct rpc_submitted){.accepted = accepted, .duplicates = duplicates});
 }

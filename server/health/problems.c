@@ -8,12 +8,14 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "appliance_list.h"
 #include "base/clock.h"
 #include "cloud/exchange_error.h"
 #include "cluster/neighbours.h"
 #include "cluster/retention.h"
 #include "cluster/saved.h"
 #include "problem_list.h"
+#include "problems_intake.h"
 #include "repair/comparer.h"
 #include "repair/damage.h"
 #include "repair/rebuild.h"
@@ -421,6 +423,16 @@ static void look_at_store(struct daemon *daemon, struct problem_list *list,
     }
 }
 
+/* Without a quorum nothing can arrive, which says nothing about the appliances. */
+static struct codec_list appliances_to_judge(struct daemon *daemon, struct arena *arena,
+                                             const struct rpc_cluster_status *view)
+{
+    struct codec_list appliances;
+    bool is_known = daemon->store != NULL && view->quorum &&
+                    !failed(appliance_list(daemon->store, arena, clock_now_ms(), &appliances));
+    return is_known ? appliances : (struct codec_list){0};
+}
+
 struct status problems_list(struct daemon *daemon, struct arena *arena,
                             const struct consensus_status *raft, struct rpc_cluster_status *out)
 {
@@ -458,8 +470,12 @@ struct status problems_list(struct daemon *daemon, struct arena *arena,
     look_at_store(daemon, &list, out);
     list.about = "cluster";
     problems_key(daemon, &list);
+    list.about = "appliances";
+    struct codec_list appliances = appliances_to_judge(daemon, arena, out);
+    problems_appliances(&list, appliances);
     list.about = "mail";
     problems_mail(daemon, &list);
     out->problems = (struct codec_list){.items = list.items, .count = list.count};
+    out->not_storing = slice_of(problems_not_storing(out, appliances, clock_now_ms()));
     return OK;
 }

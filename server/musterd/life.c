@@ -119,6 +119,7 @@ static void on_tick(uv_timer_t *timer)
         membership_step(daemon->membership);
         upkeep_step(&life->upkeep, daemon);
         rekeyer_step(&life->rekeyer, daemon);
+        arrivals_step(&life->arrivals, daemon, now_ms);
         file_verdicts_step(daemon->file_verdicts, daemon->store,
                            daemon_leads(daemon) ? daemon->event.term : 0, now_ms);
         audit_journal_step(&life->audit_journal, daemon);
@@ -466,6 +467,7 @@ int life_run(const struct config *config, struct life_next *next)
     daemon->sessions = &life->sessions;
     daemon->reads = &life->reads;
     daemon->ingests = &life->ingests;
+    daemon->arrivals = &life->arrivals;
     daemon->inspector = &life->inspector;
     daemon->loop = &loop;
     daemon->config = *config;

@@ -12,6 +12,7 @@
 #include "cluster/renewal.h"
 #include "cluster/upkeep.h"
 #include "handlers/session.h"
+#include "health/arrivals.h"
 #include "merge/file_verdicts.h"
 #include "merge/ingest.h"
 #include "node/daemon.h"
@@ -43,6 +44,7 @@ struct life {
     struct succession succession; /* this one, carried out if `restart` when all is closed, */
     struct sessions sessions;     /* this one, */
     struct ingest_list ingests;   /* this one, */
+    struct arrivals arrivals;     /* this one, */
     struct reads reads;           /* and this one. */
 
     uv_timer_t tick_timer;    /* Every DAEMON_TICK_MS. */

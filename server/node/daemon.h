@@ -24,6 +24,7 @@
 #include "suspension.h"
 
 struct announcer;
+struct arrivals;
 struct call;
 struct caller;
 struct checkup;
@@ -128,6 +129,7 @@ struct daemon {
     struct sessions *sessions;     /* Of the web page. Never NULL. */
     struct reads *reads;           /* That callers wait for. Never NULL. */
     struct ingest_list *ingests;   /* Of submitted records. Never NULL. */
+    struct arrivals *arrivals;     /* Of logs, by appliance. Never NULL. */
     struct inspector *inspector;
     uint32_t contacts_written; /* What damage_save_contacts() remembers. */
     struct disk_watch disk;

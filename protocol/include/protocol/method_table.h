@@ -336,6 +336,16 @@
         rpc_case_id_codec, rpc_case_codec, VIEWER, READ, WEB, NONE, STALE,                         \
         "Refresh a case from the cloud now, and show it with the changes that others made "        \
         "there.")                                                                                  \
+    ROW(RPC_APPLIANCE_LIST, appliance_list, "appliance.list",                                      \
+        rpc_empty_codec, rpc_appliances_codec, VIEWER, READ, WEB, NONE, STALE,                     \
+        "The appliances whose logs arrive, with their last arrival, rate and state.")              \
+    ROW(RPC_APPLIANCE_FORGET, appliance_forget, "appliance.forget",                                \
+        rpc_appliance_serial_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE, NEVER,            \
+        "Forget a retired appliance. Its records stay.")                                           \
+    ROW(RPC_APPLIANCE_REPORT, appliance_report, "appliance.report",                                \
+        rpc_appliance_report_codec, rpc_done_codec, OPERATOR, LEADER, NO, NONE, NEVER,             \
+        "Called by a feed: the host name of each appliance, and the lines read since the last "    \
+        "report.")                                                                                 \
     ROW(RPC_PEER_QUARANTINE, peer_quarantine, "peer.quarantine",                                   \
         rpc_quarantine_codec, rpc_quarantined_codec, PEER, HERE, NO, NONE, NEVER,                  \
         "Called by a member whose data is damaged: announce it, take the member out of the "       \

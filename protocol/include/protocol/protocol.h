@@ -243,6 +243,9 @@ struct rpc_cluster_status {
     uint64_t lineage; /* Of the cluster: 1 at first; every recovery adds one. */
     uint64_t recovered_at_ms;
     uint64_t level; /* Of commands that the cluster uses: what all members know. */
+    /* Why new mail is not being stored: quorum, outbox, disk, or silence (of all appliances). Empty
+     * if nothing is known to stop it. */
+    struct slice not_storing;
 };
 extern const struct codec rpc_cluster_status_codec;
 

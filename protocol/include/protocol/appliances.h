@@ -1,0 +1,67 @@
+/*
+ * Messages of the admin RPC about the appliances whose logs the cluster gets.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_APPLIANCES_H
+#define PROTOCOL_APPLIANCES_H
+
+#include "protocol/protocol.h"
+
+#define RPC_APPLIANCES_MAX 256
+#define RPC_APPLIANCE_LOGS_MAX 32
+
+struct rpc_appliance {
+    struct slice serial;
+    /* Of the member with this serial number, else the host name in its log, else the serial. */
+    struct slice name;
+    bool member;
+    /* Texts: mail_logs, cef, access, scanner; other for records of another program. */
+    struct codec_list logs;
+    /* active, silent, or learning while it has no habit to be judged by. */
+    struct slice state;
+    uint64_t first_arrival_ms;
+    uint64_t last_arrival_ms;
+    /* From when on it is silent unless something arrives; 0 while learning. */
+    uint64_t silent_at_ms;
+    /* Without duplicates. */
+    uint64_t records_last_hour;
+    /* Read by all feeds in the 24 hours up to the last arrival; 0 if no feed reports them. */
+    uint64_t lines;
+    uint64_t lines_not_understood;
+};
+extern const struct codec rpc_appliance_codec;
+
+struct rpc_appliances {
+    /* rpc_appliance, by serial number. */
+    struct codec_list appliances;
+    struct rpc_freshness freshness;
+};
+extern const struct codec rpc_appliances_codec;
+
+struct rpc_appliance_serial {
+    struct slice serial;
+};
+extern const struct codec rpc_appliance_serial_codec;
+
+/* What a feed has read of one appliance since its last report. */
+struct rpc_appliance_lines {
+    struct slice serial;
+    /* May be empty. */
+    struct slice host;
+    uint64_t lines;
+    uint64_t lines_not_understood;
+    /* The time of the newest of these lines; 0 if none had one. */
+    uint64_t newest_ms;
+};
+extern const struct codec rpc_appliance_lines_codec;
+
+struct rpc_appliance_report {
+    /* The kind of log, as in records.submit. */
+    struct slice feed;
+    /* rpc_appliance_lines; at least one. */
+    struct codec_list appliances;
+};
+extern const struct codec rpc_appliance_report_codec;
+
+#endif

@@ -1,0 +1,53 @@
+/*
+ * The admin RPC's tables about appliances. How they are written: see protocol_common.c.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/appliances.h"
+
+static const struct codec_field appliance_fields[] = {
+    CODEC_FIELD(struct rpc_appliance, 1, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
+    CODEC_FIELD(struct rpc_appliance, 2, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_appliance, 3, member, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_appliance, 4, logs, CODEC_TEXTS, RPC_APPLIANCE_LOGS_MAX),
+    CODEC_FIELD(struct rpc_appliance, 5, state, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_FIELD(struct rpc_appliance, 6, first_arrival_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_appliance, 7, last_arrival_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_appliance, 8, silent_at_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_appliance, 9, records_last_hour, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_appliance, 10, lines, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_appliance, 11, lines_not_understood, CODEC_U64, UINT64_MAX),
+};
+const struct codec rpc_appliance_codec = CODEC(struct rpc_appliance, "appliance", appliance_fields);
+
+static const struct codec_field appliances_fields[] = {
+    CODEC_NESTED_OPTIONAL(struct rpc_appliances, 1, appliances, CODEC_LIST, RPC_APPLIANCES_MAX,
+                          &rpc_appliance_codec),
+    CODEC_NESTED(struct rpc_appliances, 2, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+};
+const struct codec rpc_appliances_codec =
+    CODEC(struct rpc_appliances, "appliances", appliances_fields);
+
+static const struct codec_field serial_fields[] = {
+    CODEC_FIELD(struct rpc_appliance_serial, 1, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
+};
+const struct codec rpc_appliance_serial_codec =
+    CODEC(struct rpc_appliance_serial, "appliance_serial", serial_fields);
+
+static const struct codec_field lines_fields[] = {
+    CODEC_FIELD(struct rpc_appliance_lines, 1, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_appliance_lines, 2, host, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_FIELD(struct rpc_appliance_lines, 3, lines, CODEC_U64, UINT32_MAX),
+    CODEC_OPTIONAL(struct rpc_appliance_lines, 4, lines_not_understood, CODEC_U64, UINT32_MAX),
+    CODEC_OPTIONAL(struct rpc_appliance_lines, 5, newest_ms, CODEC_U64, UINT64_MAX),
+};
+const struct codec rpc_appliance_lines_codec =
+    CODEC(struct rpc_appliance_lines, "appliance_lines", lines_fields);
+
+static const struct codec_field report_fields[] = {
+    CODEC_OPTIONAL(struct rpc_appliance_report, 1, feed, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_NESTED(struct rpc_appliance_report, 2, appliances, CODEC_LIST, RPC_APPLIANCES_MAX,
+                 &rpc_appliance_lines_codec),
+};
+const struct codec rpc_appliance_report_codec =
+    CODEC(struct rpc_appliance_report, "appliance_report", report_fields);

@@ -1,0 +1,155 @@
+/*
+ * Counting what arrives from each appliance, and proposing it.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "arrivals.h"
+
+#include "node/daemon.h"
+
+#define PROPOSE_EVERY_MS 2000
+/* Older lines are an import. A day leaves room for a wrong time zone. */
+#define CURRENT_AGE_MAX_MS UINT64_C(86400000)
+
+_Static_assert(RPC_APPLIANCES_MAX == STORE_APPLIANCES_MAX, "appliance.list shows all of them");
+
+/* The index is the bit in the state: never reordered. */
+static const char *const log_names[] = {"other", "mail_logs", "cef", "access", "scanner"};
+#define LOG_COUNT (sizeof log_names / sizeof log_names[0])
+
+static uint64_t bit_of_feed(struct slice feed)
+{
+    for (size_t i = 0; i < LOG_COUNT; i++) {
+        if (slice_equal(feed, slice_of(log_names[i]))) {
+            return UINT64_C(1) << i;
+        }
+    }
+    return 1;
+}
+
+struct codec_list arrivals_log_names(struct arena *arena, uint64_t logs)
+{
+    struct slice *names = arena_alloc(arena, LOG_COUNT, sizeof *names);
+    size_t count = 0;
+    for (size_t i = 0; names != NULL && i < LOG_COUNT; i++) {
+        if ((logs >> i & 1U) != 0) {
+            names[count++] = slice_of(log_names[i]);
+        }
+    }
+    return (struct codec_list){.items = names, .count = count};
+}
+
+static struct arrival *find(struct arrivals *arrivals, struct slice serial)
+{
+    for (size_t i = 0; i < arrivals->count; i++) {
+        if (slice_equal(serial, slice_of(arrivals->items[i].serial))) {
+            return &arrivals->items[i];
+        }
+    }
+    return NULL;
+}
+
+/* NULL if there is no room for another appliance. */
+static struct arrival *find_or_add(struct arrivals *arrivals, struct slice serial)
+{
+    struct arrival *arrival = find(arrivals, serial);
+    if (arrival != NULL || arrivals->count == STORE_APPLIANCES_MAX || serial.size == 0) {
+        return arrival;
+    }
+    arrival = &arrivals->items[arrivals->count];
+    *arrival = (struct arrival){0};
+    if (!slice_to_text(serial, arrival->serial, sizeof arrival->serial)) {
+        return NULL;
+    }
+    arrivals->count++;
+    return arrival;
+}
+
+static bool is_current(uint64_t logged_ms, uint64_t now_ms)
+{
+    return logged_ms >= now_ms || now_ms - logged_ms <= CURRENT_AGE_MAX_MS;
+}
+
+static void add(uint64_t *sum, uint64_t count)
+{
+    *sum = *sum + count < UINT32_MAX ? *sum + count : UINT32_MAX;
+}
+
+void arrivals_add_records(struct arrivals *arrivals, struct slice feed, struct codec_list records,
+                          size_t new_count, uint64_t now_ms)
+{
+    const struct message_record *items = records.items;
+    uint64_t log = bit_of_feed(feed);
+    struct arrival *arrival = NULL;
+    for (size_t i = 0; i < records.count; i++) {
+        if (i == 0 || !slice_equal(items[i].serial, items[i - 1].serial)) {
+            arrival = find_or_add(arrivals, items[i].serial);
+        }
+        if (arrival != NULL) {
+            arrival->counts.logs |= log;
+            arrival->counts.current |= is_current(items[i].last_ms, now_ms);
+            add(&arrival->counts.records,
+                (i + 1) * new_count / records.count - i * new_count / records.count);
+        }
+    }
+}
+
+void arrivals_add_report(struct arrivals *arrivals, const struct rpc_appliance_report *report,
+                         uint64_t now_ms)
+{
+    const struct rpc_appliance_lines *items = report->appliances.items;
+    for (size_t i = 0; i < report->appliances.count; i++) {
+        struct arrival *arrival = find_or_add(arrivals, items[i].serial);
+        if (arrival == NULL) {
+            continue;
+        }
+        if (items[i].host.size > 0) {
+            (void)slice_to_text(items[i].host, arrival->host, sizeof arrival->host);
+        }
+        arrival->counts.logs |= bit_of_feed(report->feed);
+        arrival->counts.current |= is_current(items[i].newest_ms, now_ms);
+        add(&arrival->counts.lines, items[i].lines);
+        add(&arrival->counts.lines_not_understood, items[i].lines_not_understood);
+    }
+}
+
+void arrivals_remove(struct arrivals *arrivals, struct slice serial)
+{
+    struct arrival *arrival = find(arrivals, serial);
+    if (arrival != NULL) {
+        *arrival = arrivals->items[--arrivals->count];
+    }
+}
+
+/* A command that failed is not repeated: it may have been applied, and would then count twice. */
+static void on_done(void *argument, struct status status, struct apply_outcome outcome)
+{
+    struct arrivals *arrivals = argument;
+    (void)status;
+    (void)outcome;
+    arrivals->proposing = false;
+}
+
+void arrivals_step(struct arrivals *arrivals, struct daemon *daemon, uint64_t monotonic_ms)
+{
+    struct appliance_arrival items[STORE_APPLIANCES_MAX];
+    if (!daemon_leads(daemon)) {
+        arrivals->count = 0;
+    }
+    if (arrivals->count == 0 || arrivals->proposing || monotonic_ms < arrivals->next_at_ms) {
+        return;
+    }
+    for (size_t i = 0; i < arrivals->count; i++) {
+        items[i] = arrivals->items[i].counts;
+        items[i].serial = slice_of(arrivals->items[i].serial);
+        items[i].host = slice_of(arrivals->items[i].host);
+    }
+    const struct command command = {
+        .type = COMMAND_APPLIANCES_NOTE,
+        .body.appliances_note.arrivals = {.items = items, .count = arrivals->count},
+    };
+    /* Below level 3 the command is not proposed, and the counts are dropped. */
+    arrivals->proposing = !failed(daemon_propose(daemon, &command, on_done, arrivals));
+    arrivals->count = 0;
+    arrivals->next_at_ms = monotonic_ms + PROPOSE_EVERY_MS;
+}

@@ -1,0 +1,51 @@
+/*
+ * Arrivals: what the leader has received from each appliance and not yet written to the state.
+ *
+ * A batch of records or a feed's report only adds to counters in memory. The first arrival after a
+ * pause is proposed with the next tick, and those that follow together every few seconds. A leader
+ * that fails loses the counts of these seconds; no record depends on them.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_ARRIVALS_H
+#define SERVER_ARRIVALS_H
+
+#include "protocol/appliances.h"
+#include "store/command.h"
+
+struct daemon;
+
+struct arrival {
+    char serial[STORE_SERIAL_SIZE_MAX + 1];
+    char host[STORE_NAME_SIZE_MAX + 1];
+    /* Without its two texts. */
+    struct appliance_arrival counts;
+};
+
+/* Zero-initialised is empty. */
+struct arrivals {
+    struct arrival items[STORE_APPLIANCES_MAX];
+    size_t count;
+    bool proposing;
+    /* Monotonic. */
+    uint64_t next_at_ms;
+};
+
+/* Records (struct message_record) were submitted, and `new_count` of them were no duplicates. The
+ * store does not say which: appliances that share the batch get that number in proportion. */
+void arrivals_add_records(struct arrivals *arrivals, struct slice feed, struct codec_list records,
+                          size_t new_count, uint64_t now_ms);
+
+void arrivals_add_report(struct arrivals *arrivals, const struct rpc_appliance_report *report,
+                         uint64_t now_ms);
+
+/* So that an appliance that is being forgotten does not come back. */
+void arrivals_remove(struct arrivals *arrivals, struct slice serial);
+
+/* With every tick. */
+void arrivals_step(struct arrivals *arrivals, struct daemon *daemon, uint64_t monotonic_ms);
+
+/* The names of the kinds of log whose bits are set, as texts. Empty if memory runs out. */
+struct codec_list arrivals_log_names(struct arena *arena, uint64_t logs);
+
+#endif

@@ -1,0 +1,124 @@
+/*
+ * Silent appliances, and why new mail is not being stored.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "problems_intake.h"
+
+#include <stdio.h>
+
+#include "appliance_list.h"
+#include "base/clock.h"
+
+/* An appliance that has no habit yet counts as sending for so long after an arrival. */
+#define LEARNING_ACTIVE_MS UINT64_C(3600000)
+
+static void add_silent(struct problem_list *list, const struct rpc_appliance *appliance)
+{
+    char since[CLOCK_TEXT_SIZE];
+    struct slice name = slice_equal(appliance->name, appliance->serial)
+                            ? appliance->serial
+                            : view_text(list->arena, "%.*s (%.*s)", SLICE_ARG(appliance->name),
+                                        SLICE_ARG(appliance->serial));
+    topic_of(list, "appliance", appliance->serial);
+    add_told(list,
+             view_text(list->arena,
+                       "the appliance %.*s is silent: no log has arrived since %s, which is "
+                       "unusual for it",
+                       SLICE_ARG(name), clock_format(appliance->last_arrival_ms, since)),
+             slice_of("Check the appliance, its log subscription, and the muster-feed that reads "
+                      "its log. If it is retired: `muster appliance forget SERIAL`."));
+    severe(list);
+}
+
+void problems_appliances(struct problem_list *list, struct codec_list appliances)
+{
+    const struct rpc_appliance *items = appliances.items;
+    size_t silent_count = 0;
+    for (size_t i = 0; i < appliances.count; i++) {
+        if (appliance_is_silent(&items[i]) && ++silent_count <= PROBLEMS_SILENT_MAX) {
+            add_silent(list, &items[i]);
+        }
+    }
+    if (silent_count > PROBLEMS_SILENT_MAX) {
+        topic(list, "appliances-silent");
+        add(list, view_text(list->arena, "%zu appliances are silent in all", silent_count),
+            "`muster appliance list` shows them. Check the feeds that they share.");
+        severe(list);
+    }
+    if (appliances.count == RPC_APPLIANCES_MAX) {
+        topic(list, "appliances-full");
+        add(list,
+            view_text(list->arena,
+                      "the list of appliances is full (%d): the logs of further ones are stored, "
+                      "but their silence would not be noticed",
+                      RPC_APPLIANCES_MAX),
+            "Remove retired ones with `muster appliance forget SERIAL`.");
+    }
+}
+
+static bool has_failure(const struct rpc_cluster_status *view, const char *word, struct slice name)
+{
+    const struct rpc_problem *problems = view->problems.items;
+    char wanted[RPC_ID_SIZE_MAX + 1];
+    (void)snprintf(wanted, sizeof wanted, "%s%.*s", word, SLICE_ARG(name));
+    for (size_t i = 0; i < view->problems.count; i++) {
+        if (problems[i].severe && is(problems[i].topic, wanted)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool cannot_write(const struct rpc_cluster_status *view, struct slice name)
+{
+    return has_failure(view, "disk:", name) || has_failure(view, "suspended:", name);
+}
+
+/* A suspended node does not know whether the other members go on; it does if there are none. */
+static bool disks_refuse(const struct rpc_cluster_status *view)
+{
+    const struct rpc_member *members = view->members.items;
+    size_t member_count = 0;
+    size_t voter_count = 0;
+    size_t refusing_count = 0;
+    for (size_t i = 0; i < view->members.count; i++) {
+        bool votes = is(members[i].role, "voter");
+        member_count += !is(members[i].standing, "removed");
+        voter_count += votes;
+        refusing_count += votes && cannot_write(view, members[i].name);
+    }
+    return cannot_write(view, member_count == 1 ? view->node_name : view->leader) ||
+           (refusing_count > 0 && 2 * refusing_count >= voter_count);
+}
+
+/* One is silent, and no other is known to be sending or in a usual pause. */
+static bool all_are_silent(struct codec_list appliances, uint64_t now_ms)
+{
+    const struct rpc_appliance *items = appliances.items;
+    bool any = false;
+    for (size_t i = 0; i < appliances.count; i++) {
+        if (appliance_is_silent(&items[i])) {
+            any = true;
+        } else if (items[i].silent_at_ms != 0 ||
+                   items[i].last_arrival_ms + LEARNING_ACTIVE_MS > now_ms) {
+            return false;
+        }
+    }
+    return any;
+}
+
+const char *problems_not_storing(const struct rpc_cluster_status *view,
+                                 struct codec_list appliances, uint64_t now_ms)
+{
+    if (disks_refuse(view)) {
+        return "disk";
+    }
+    if (has_failure(view, "quorum", slice_of(""))) {
+        return "quorum";
+    }
+    if (has_failure(view, "outbox", slice_of(""))) {
+        return "outbox";
+    }
+    return all_are_silent(appliances, now_ms) ? "silence" : "";
+}

@@ -1,0 +1,21 @@
+/*
+ * Problems on the way in: appliances that are silent, and whether new mail is stored at all.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_PROBLEMS_INTAKE_H
+#define SERVER_PROBLEMS_INTAKE_H
+
+#include "problem_list.h"
+
+/* So many silent appliances are a problem each. The others share one, so that they all fit. */
+#define PROBLEMS_SILENT_MAX 20
+
+/* Add the problems of `appliances` (struct rpc_appliance). */
+void problems_appliances(struct problem_list *list, struct codec_list appliances);
+
+/* The value of rpc_cluster_status.not_storing, from the rest of `view`, its problems included. */
+const char *problems_not_storing(const struct rpc_cluster_status *view,
+                                 struct codec_list appliances, uint64_t now_ms);
+
+#endif

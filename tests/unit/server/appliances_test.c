@@ -1,0 +1,245 @@
+/*
+ * The list of appliances, from arrivals to problems, with a real store and a clock of our own.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdio.h>
+
+#include "health/appliance_list.h"
+#include "health/arrivals.h"
+#include "health/problems_intake.h"
+#include "store_fixture.h"
+
+#define MINUTE_MS UINT64_C(60000)
+#define START_MS UINT64_C(1767571200000)
+
+struct world {
+    struct fixture fixture;
+    struct arena arena;
+    struct codec_list appliances;
+    struct rpc_problem problems[RPC_PROBLEMS_MAX];
+    struct rpc_cluster_status view;
+};
+
+static void open_world(struct world *world, uint64_t level)
+{
+    struct command init = cluster_init_command();
+    init.body.cluster_init.member.level = level;
+    init.body.cluster_init.member.serial = slice_of("NODE");
+    init.body.cluster_init.member.name = slice_of("mx1");
+    *world = (struct world){0};
+    fixture_open(&world->fixture);
+    CHECK_U64(fixture_apply(&world->fixture, init), REFUSAL_NONE);
+}
+
+static void close_world(struct world *world)
+{
+    arena_release(&world->arena);
+    fixture_close(&world->fixture);
+}
+
+static uint64_t note(struct world *world, uint64_t minute, struct appliance_arrival arrival)
+{
+    return fixture_apply(
+        &world->fixture,
+        (struct command){
+            .type = COMMAND_APPLIANCES_NOTE,
+            .stamp = {.at_ms = START_MS + minute * MINUTE_MS, .actor = slice_of("muster")},
+            .body.appliances_note.arrivals = {.items = &arrival, .count = 1},
+        });
+}
+
+/* 100 records every ten minutes, for an hour. */
+static void push(struct world *world, const char *serial, uint64_t from, bool current)
+{
+    const struct appliance_arrival arrival = {.serial = slice_of(serial),
+                                              .records = 100,
+                                              .lines = 1000,
+                                              .lines_not_understood = 10,
+                                              .current = current};
+    for (uint64_t minute = from; minute <= from + 60; minute += 10) {
+        CHECK_U64(note(world, minute, arrival), REFUSAL_NONE);
+    }
+}
+
+static void forget(struct world *world, const char *serial)
+{
+    const struct command command = {.type = COMMAND_APPLIANCE_FORGET,
+                                    .stamp = {.at_ms = START_MS, .actor = slice_of("ann")},
+                                    .body.appliance_forget.serial = slice_of(serial)};
+    CHECK_U64(fixture_apply(&world->fixture, command), REFUSAL_NONE);
+}
+
+/* Fills the world's list and problems, and says why mail is not stored. */
+static const char *look(struct world *world, uint64_t minute)
+{
+    uint64_t now_ms = START_MS + minute * MINUTE_MS;
+    struct problem_list list = {.arena = &world->arena, .items = world->problems, .about = ""};
+    CHECK_OK(appliance_list(world->fixture.store, &world->arena, now_ms, &world->appliances));
+    problems_appliances(&list, world->appliances);
+    world->view.problems = (struct codec_list){.items = list.items, .count = list.count};
+    return problems_not_storing(&world->view, world->appliances, now_ms);
+}
+
+static void test_names_and_counts(void **state)
+{
+    struct world world;
+    (void)state;
+    open_world(&world, STORE_LEVEL);
+    note(&world, 0, (struct appliance_arrival){slice_of("A"), slice_of("esa1"), .logs = 2});
+    note(&world, 0, (struct appliance_arrival){slice_of("A"), .logs = 16});
+    note(&world, 0, (struct appliance_arrival){slice_of("NODE"), slice_of("esa2"), .logs = 1});
+    push(&world, "B", 0, true);
+    look(&world, 65);
+    const struct rpc_appliance *items = world.appliances.items;
+    CHECK_U64(world.appliances.count, 3);
+    CHECK_SLICE(items[0].name, slice_of("esa1"));
+    CHECK_U64(items[0].logs.count, 2);
+    CHECK_SLICE(((struct slice *)items[0].logs.items)[1], slice_of("scanner"));
+    CHECK_SLICE(items[1].name, slice_of("B"));
+    CHECK_U64(items[1].records_last_hour, 600);
+    CHECK_U64(items[1].lines, 7000);
+    CHECK_U64(items[1].lines_not_understood, 70);
+    CHECK_SLICE(items[2].name, slice_of("mx1"));
+    assert_true(items[2].member && !items[1].member);
+
+    note(&world, 25 * 60, (struct appliance_arrival){slice_of("B"), .lines = 5});
+    look(&world, 25 * 60);
+    items = world.appliances.items;
+    CHECK_U64(items[1].records_last_hour, 0);
+    CHECK_U64(items[1].lines, 5);
+    CHECK_U64(items[1].lines_not_understood, 0);
+    close_world(&world);
+}
+
+static void test_silence_and_recovery(void **state)
+{
+    struct world world;
+    (void)state;
+    open_world(&world, STORE_LEVEL);
+    push(&world, "A", 0, true);
+    push(&world, "B", 60, true);
+    push(&world, "IMPORT", 0, false);
+    assert_string_equal(look(&world, 99), "");
+    CHECK_U64(world.view.problems.count, 0);
+
+    assert_string_equal(look(&world, 125), "");
+    CHECK_U64(world.view.problems.count, 1);
+    CHECK_SLICE(world.problems[0].topic, slice_of("appliance:A"));
+    assert_true(world.problems[0].severe);
+
+    assert_string_equal(look(&world, 165), "silence");
+    CHECK_U64(world.view.problems.count, 2);
+
+    note(&world, 170, (struct appliance_arrival){slice_of("B"), .current = true});
+    assert_string_equal(look(&world, 170), "");
+    CHECK_U64(world.view.problems.count, 1);
+    forget(&world, "A");
+    look(&world, 170);
+    CHECK_U64(world.view.problems.count, 0);
+    CHECK_U64(world.appliances.count, 2);
+    close_world(&world);
+}
+
+static void test_limits(void **state)
+{
+    struct world world;
+    char serial[16];
+    (void)state;
+    open_world(&world, STORE_LEVEL);
+    for (unsigned i = 0; i <= STORE_APPLIANCES_MAX; i++) {
+        (void)snprintf(serial, sizeof serial, "S%03u", i);
+        note(&world, 0, (struct appliance_arrival){.serial = slice_of(serial)});
+        if (i < PROBLEMS_SILENT_MAX + 5) {
+            push(&world, serial, 0, true);
+        }
+    }
+    look(&world, 200);
+    CHECK_U64(world.appliances.count, STORE_APPLIANCES_MAX);
+    CHECK_U64(world.view.problems.count, PROBLEMS_SILENT_MAX + 2);
+    CHECK_SLICE(world.problems[PROBLEMS_SILENT_MAX].what,
+                slice_of("25 appliances are silent in all"));
+    CHECK_SLICE(world.problems[PROBLEMS_SILENT_MAX + 1].topic, slice_of("appliances-full"));
+    forget(&world, "S000");
+    look(&world, 200);
+    CHECK_U64(world.appliances.count, STORE_APPLIANCES_MAX - 1);
+    close_world(&world);
+
+    open_world(&world, 2);
+    CHECK_U64(note(&world, 0, (struct appliance_arrival){.serial = slice_of("A")}), REFUSAL_LEVEL);
+    close_world(&world);
+}
+
+static void test_only_current_lines_make_a_habit(void **state)
+{
+    static struct arrivals arrivals;
+    struct message_record records[] = {
+        {.serial = slice_of("OLD"), .last_ms = START_MS - 25 * 60 * MINUTE_MS},
+        {.serial = slice_of("NEW"), .last_ms = START_MS - 14 * 60 * MINUTE_MS},
+    };
+    const struct codec_list list = {.items = records, .count = 2};
+    (void)state;
+    arrivals_add_records(&arrivals, slice_of("cef"), list, 2, START_MS);
+    arrivals_add_records(&arrivals, slice_of("cef"), list, 0, START_MS);
+    CHECK_U64(arrivals.count, 2);
+    assert_true(!arrivals.items[0].counts.current && arrivals.items[1].counts.current);
+    CHECK_U64(arrivals.items[1].counts.records, 1);
+    arrivals_remove(&arrivals, slice_of("OLD"));
+    CHECK_U64(arrivals.count, 1);
+    assert_string_equal(arrivals.items[0].serial, "NEW");
+}
+
+static void test_why_mail_is_not_stored(void **state)
+{
+    static const struct {
+        size_t member_count;
+        const char *leader;
+        const char *topics[2];
+        bool severe;
+        const char *reason;
+    } rows[] = {
+        {3, "", {"quorum"}, true, "quorum"},
+        {3, "a", {"outbox"}, true, "outbox"},
+        {3, "a", {"outbox"}, false, ""},
+        {3, "a", {"disk:a"}, true, "disk"},
+        {3, "a", {"disk:a"}, false, ""},
+        {3, "a", {"disk:b"}, true, ""},
+        {3, "a", {"disk:b", "suspended:c"}, true, "disk"},
+        {3, "", {"suspended:a"}, true, ""},
+        {1, "", {"suspended:a"}, true, "disk"},
+        {3, "a", {"member:b", "export"}, true, ""},
+    };
+    struct rpc_member members[] = {{.name = slice_of("a"), .role = slice_of("voter")},
+                                   {.name = slice_of("b"), .role = slice_of("voter")},
+                                   {.name = slice_of("c"), .role = slice_of("voter")}};
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct rpc_problem problems[] = {
+            {.topic = slice_of(rows[i].topics[0]), .severe = rows[i].severe},
+            {.topic = slice_of(rows[i].topics[1]), .severe = rows[i].severe},
+        };
+        const struct rpc_cluster_status view = {
+            .node_name = slice_of("a"),
+            .leader = slice_of(rows[i].leader),
+            .members = {.items = members, .count = rows[i].member_count},
+            .problems = {.items = problems, .count = 2},
+        };
+        const char *reason = problems_not_storing(&view, (struct codec_list){0}, START_MS);
+        if (!is(slice_of(reason), rows[i].reason)) {
+            print_error("row %zu: \"%s\", not \"%s\"\n", i, reason, rows[i].reason);
+            _fail(__FILE__, __LINE__);
+        }
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_names_and_counts),
+        cmocka_unit_test(test_silence_and_recovery),
+        cmocka_unit_test(test_limits),
+        cmocka_unit_test(test_only_current_lines_make_a_habit),
+        cmocka_unit_test(test_why_mail_is_not_stored),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
