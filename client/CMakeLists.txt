@@ -66,6 +66,7 @@ add_program(muster
         muster/cli_pasted.c
         muster/cli_terms.c
         muster/cmd.c
+        muster/cmd_appliance.c
         muster/cmd_casebook.c
         muster/cmd_cluster.c
         muster/cmd_credentials.c
@@ -102,6 +103,7 @@ add_program(muster-feed
         feed/feed_losses.c
         feed/feed_main.c
         feed/feed_options.c
+        feed/feed_report.c
         feed/feed_summary.c
         feed/feed_unnamed.c
         feed/syslog_server.c

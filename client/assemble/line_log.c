@@ -64,6 +64,8 @@ struct status line_log_give(struct line_log *log, struct message_record *record)
     if (record->serial.size == 0 || record->serial.size > RECORD_SERIAL_SIZE_MAX) {
         return pass_over(log);
     }
+    (void)slice_to_text(record->serial, log->last_serial, sizeof log->last_serial);
+    log->last_ms = record->last_ms;
     log->counts.records++;
     log->counts.complete += record->complete;
     return log->on_record(log->record_context, record, log->position);
@@ -97,19 +99,49 @@ struct status line_log_other(struct line_log *log, struct slice line)
     return OK;
 }
 
+/* A line without a record belongs to its host's appliance, or to that of the host's last record. */
+static void report_line(struct line_log *log, bool has_record, bool is_understood)
+{
+    struct slice host = log->host.size > 0 ? log->host : syslog_line_host(log->line);
+    struct mail_line line = {.host = slice_cut(host, MAIL_HOST_SIZE_MAX),
+                             .is_understood = is_understood};
+    const struct mail_appliance *known =
+        has_record ? NULL : mail_appliances_known(&log->appliances, host);
+    if (has_record) {
+        (void)slice_to_text(line.host, log->last_host, sizeof log->last_host);
+    }
+    if (known != NULL && known->context.serial[0] != '\0') {
+        line.serial = slice_of(known->context.serial);
+        line.at_ms = known->now_ms;
+    } else if (slice_equal(line.host, slice_of(log->last_host))) {
+        line.serial = slice_of(log->last_serial);
+        line.at_ms = log->last_ms;
+    }
+    if (line.serial.size == 0) {
+        line.serial = mail_appliances_given(&log->appliances, host);
+    }
+    log->options.on_line(log->options.line_context, &line);
+}
+
 static struct status on_line(void *context, struct slice line, uint64_t start, uint64_t end)
 {
     struct line_log *log = context;
     uint64_t records = log->counts.records;
+    uint64_t not_understood = log->counts.lines_bad + log->counts.lines_unknown;
     (void)end;
     log->position = start;
     log->line = line;
+    log->host = (struct slice){0};
     log->has_implausible_date = false;
     struct status status = line.size == 0 ? OK : log->format->read(log, log->state, line);
     bool is_stranger = log->counts.records == records &&
                        (status.code == STATUS_INVALID || status.code == STATUS_FULL);
     if (is_stranger && log->options.is_open) {
         return pass_over(log);
+    }
+    if (log->options.on_line != NULL && line.size > 0 && !failed(status)) {
+        report_line(log, log->counts.records > records,
+                    log->counts.lines_bad + log->counts.lines_unknown == not_understood);
     }
     return status;
 }

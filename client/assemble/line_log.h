@@ -36,6 +36,10 @@ struct line_log {
     struct mail_logs_counts counts;
     mail_record_fn on_record;
     void *record_context;
+    /* Of the last record, and the host of its line: CEF names the appliance in each record. */
+    char last_serial[RECORD_SERIAL_SIZE_MAX + 1];
+    char last_host[MAIL_HOST_SIZE_MAX + 1];
+    uint64_t last_ms;
 };
 
 /* As the functions of mail_logs.h. Bytes go to `reader`. */

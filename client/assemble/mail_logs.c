@@ -13,6 +13,7 @@
 #include "base/alloc.h"
 #include "mail_memory.h"
 #include "parse/line_reader.h"
+#include "parse/syslog.h"
 #include "parse/text_scan.h"
 
 struct mail_logs {
@@ -21,6 +22,8 @@ struct mail_logs {
     struct slice line; /* The one being read, and its host. */
     struct slice host;
     bool has_implausible_date;
+    /* Whose file it is, only the next line says. */
+    bool begins_file;
 };
 
 /* ----------------------------------------------------------------------------------- connections */
@@ -494,16 +497,15 @@ static struct status on_appliance_line(struct mail_logs *logs, const struct mail
     return failed(status) ? status : on_event(logs, event);
 }
 
-static struct status on_line(void *context, struct slice line, uint64_t start, uint64_t end)
+static struct status read_line(struct mail_logs *logs, struct slice line, uint64_t start)
 {
-    struct mail_logs *logs = context;
     struct mail_frame frame;
-    (void)end;
     logs->memory.line_start = start;
     if (line.size == 0) {
         return OK;
     }
     if (!mail_frame_parse(line, &frame)) {
+        logs->host = syslog_line_host(line);
         logs->memory.counts.lines_bad++;
         mail_samples_add(&logs->memory.counts.samples, line);
         return OK;
@@ -512,6 +514,7 @@ static struct status on_line(void *context, struct slice line, uint64_t start, u
     struct mail_appliances *all = &logs->memory.appliances;
     logs->line = line;
     logs->host = frame.host;
+    logs->begins_file = event.kind == MAIL_LOG_BEGIN;
     if (all->is_open && event.kind != MAIL_VERSION && event.kind != MAIL_OFFSET &&
         mail_appliances_known(all, frame.host) == NULL) {
         if (!event.has_mid && event.kind < MAIL_ICID_NEW) { /* Any program may have sent it. */
@@ -527,6 +530,31 @@ static struct status on_line(void *context, struct slice line, uint64_t start, u
         return pass_over(logs, status);
     }
     return on_appliance_line(logs, &frame, &event);
+}
+
+static struct status on_line(void *context, struct slice line, uint64_t start, uint64_t end)
+{
+    struct mail_logs *logs = context;
+    struct mail_memory *memory = &logs->memory;
+    const struct mail_logs_counts *counts = &memory->counts;
+    uint64_t not_understood = counts->lines_bad + counts->lines_unknown;
+    (void)end;
+    logs->begins_file = false;
+    struct status status = read_line(logs, line, start);
+    const struct mail_appliance *appliance =
+        memory->options.on_line == NULL || line.size == 0 || logs->begins_file
+            ? NULL
+            : mail_appliances_known(&memory->appliances, logs->host);
+    if (appliance != NULL) {
+        const struct mail_line read = {
+            .serial = slice_of(appliance->context.serial),
+            .host = logs->host,
+            .at_ms = appliance->now_ms,
+            .is_understood = counts->lines_bad + counts->lines_unknown == not_understood,
+        };
+        memory->options.on_line(memory->options.line_context, &read);
+    }
+    return status;
 }
 
 struct status mail_logs_read(struct mail_logs *logs, struct slice chunk)

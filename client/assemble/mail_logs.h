@@ -48,6 +48,16 @@
 #define MAIL_LOGS_CONNECTION_AGE_S 3600 /* A connection is forgotten then, close line or not. */
 #define MAIL_LOGS_SETTLED_MS UINT64_C(10000) /* A finished message is remembered for so long. */
 
+/* A line that was read, and whose it is. */
+struct mail_line {
+    /* Empty if it is not known. */
+    struct slice serial;
+    struct slice host;
+    /* Of the appliance's last line that had a time; else 0. */
+    uint64_t at_ms;
+    bool is_understood;
+};
+
 struct mail_logs_options {
     const char *serial;                /* Used instead of what headers say; NULL: the headers'. */
     const struct mail_serial *serials; /* The same for single hosts. */
@@ -73,6 +83,10 @@ struct mail_logs_options {
     /* Gets each line that could be used if its host had a serial. May be NULL. */
     void (*on_unnamed)(void *context, struct slice host, struct slice line);
     void *unnamed_context;
+
+    /* Gets each line, after its records. May be NULL. */
+    void (*on_line)(void *context, const struct mail_line *line);
+    void *line_context;
 };
 
 static inline void mail_logs_unnamed(const struct mail_logs_options *options, struct slice host,

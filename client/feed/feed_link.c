@@ -40,6 +40,19 @@ static struct status connect_again(struct feed_link *link)
     return status;
 }
 
+struct status feed_link_call(struct feed_link *link, enum rpc_method method, const void *params)
+{
+    struct arena arena = {0};
+    struct rpc_done done;
+    const struct connection_request request = {.method = method, .params = params};
+    struct status status = connect_again(link);
+    if (!failed(status)) {
+        status = connection_call(link->connection, &request, &arena, &done, NULL);
+    }
+    arena_release(&arena);
+    return status;
+}
+
 static void report_recovery(struct feed_link *link)
 {
     if (link->node != link->accepting_node) {

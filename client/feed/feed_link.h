@@ -48,4 +48,8 @@ void feed_link_close(struct feed_link *link);
  * when told to stop, or as the last try did; then part of the batch may be with the cluster. */
 MUST_USE struct status feed_link_submit(struct feed_link *link, const struct feed_batch *batch);
 
+/* Call a method whose result is rpc_done, once, at the node in use. */
+MUST_USE struct status feed_link_call(struct feed_link *link, enum rpc_method method,
+                                      const void *params);
+
 #endif

@@ -31,6 +31,7 @@
 #include "feed_link.h"
 #include "feed_losses.h"
 #include "feed_options.h"
+#include "feed_report.h"
 #include "feed_summary.h"
 #include "feed_unnamed.h"
 #include "parse/log_kind.h"
@@ -60,6 +61,7 @@ struct feed {
     struct feed_link link;
     struct feed_unnamed unnamed;
     struct feed_losses losses;
+    struct feed_report report;
     int watch; /* inotify, -1: none. */
     uint64_t start_ms;
     uint64_t saved_ms;
@@ -100,6 +102,7 @@ static struct status submit(struct feed *feed)
     }
     if (!failed(status)) {
         feed_batch_clear(&feed->batch);
+        feed_report_send(&feed->report, &feed->link, false);
     }
     return status;
 }
@@ -418,7 +421,11 @@ static struct status finish(struct feed *feed)
     status = waits ? input_flush(feed->input) : input_finish(feed->input);
     status = failed(status) ? status : note_losses(feed, 1);
     status = failed(status) ? status : submit(feed);
-    return failed(status) ? status : check_complete(feed);
+    if (failed(status)) {
+        return status;
+    }
+    feed_report_send(&feed->report, &feed->link, true);
+    return check_complete(feed);
 }
 
 static struct status run(struct feed *feed)
@@ -529,6 +536,8 @@ int main(int argc, char **argv)
     (void)signal(SIGPIPE, SIG_IGN);
 
     feed.losses.options = &feed.options;
+    feed.options.mail_logs.on_line = feed.options.dry_run ? NULL : feed_report_on_line;
+    feed.options.mail_logs.line_context = &feed.report;
     feed_batch_init(&feed.batch, feed.options.batch);
     feed.link = (struct feed_link){
         .nodes = feed.options.nodes,

@@ -67,6 +67,7 @@ static const struct {
     {"pending_discard", "up to *", "discarded the pending records up to *"},
     {"dead_letter_retry", "record *", "retried dead letter *"},
     {"dead_letter_discard", "record *", "discarded dead letter *"},
+    {"appliance_forget", "*", "forgot the appliance *"},
     {"case_new", "*", "created the case \"*\""},
     {"case_add", "casebook *", "added observables to case *"},
     {"case_drop", "casebook *", "removed observables from case *"},

@@ -27,6 +27,7 @@ static const struct {
     {"registration", "Register the cluster with the cloud"},
     {"credentials", "API clients for the cloud"},
     {"export", "Export of records to the cloud, and dead letters"},
+    {"appliance", "The appliances whose logs arrive"},
     {"records", "Search messages and web requests"},
     {"report", "Mail volume, top senders and web requests"},
     {"case", "Cases: groups of related observables"},

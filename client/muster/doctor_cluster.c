@@ -9,6 +9,7 @@
 #include "cli_output.h"
 #include "cmd.h"
 #include "doctor.h"
+#include "protocol/appliances.h"
 #include "way.h"
 
 #define QUOTA_WARNING 800U          /* Calls: a tenth of what an organisation has in an hour, */
@@ -151,6 +152,35 @@ static void look_at_service(struct doctor *doctor, const struct rpc_cluster_stat
     }
 }
 
+/* One that has no habit yet is no problem in `status`. Here a day without a log is worth a look. */
+static void look_at_appliances(struct doctor *doctor, const struct rpc_cluster_status *status)
+{
+    struct rpc_appliances list = {0};
+    struct connection_error error;
+    char ago[OUTPUT_TEXT_SIZE];
+    bool found = add_problems(doctor, status, "appliances");
+    if (failed(cli_try(doctor->cli, RPC_APPLIANCE_LIST, &(struct rpc_empty){0}, &list, &error))) {
+        return;
+    }
+    const struct rpc_appliance *items = list.appliances.items;
+    for (size_t i = 0; i < list.appliances.count; i++) {
+        if (is(items[i].state, "learning") &&
+            items[i].last_arrival_ms + FEED_SILENCE_WARNING_MS < clock_now_ms()) {
+            found = true;
+            doctor_add(doctor, "appliances", DOCTOR_WARNING, "feed-silent",
+                       doctor_text(doctor, "the last log of %.*s arrived %s",
+                                   SLICE_ARG(items[i].name),
+                                   output_ago(items[i].last_arrival_ms, ago)),
+                       slice_of("Check its feed. If it is retired, or its log was imported once: "
+                                "`muster appliance forget SERIAL`."));
+        }
+    }
+    if (!found && list.appliances.count > 0 && status->quorum) {
+        add_ok(doctor, "appliances",
+               doctor_text(doctor, "%zu, none silent", list.appliances.count));
+    }
+}
+
 /* How old records are when they come, and when the last one came. */
 static void look_at_feed(struct doctor *doctor)
 {
@@ -209,5 +239,6 @@ void doctor_look_at_cluster(struct doctor *doctor)
     look_at_service(doctor, &status);
     if (!cmd_is_suspended(&status)) {
         look_at_feed(doctor);
+        look_at_appliances(doctor, &status);
     }
 }

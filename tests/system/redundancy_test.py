@@ -135,6 +135,42 @@ def two_receivers(site: Site, form: str) -> None:
                                  for one in found}, {(True, "198.51.100.7", "Offer", "delivered")})
 
 
+def appliances(site: Site) -> None:
+    """Two feeds read one log, a third finds no record in its own; the list outlasts the leader."""
+    def listed() -> dict[str, dict]:
+        answer = site.cluster.leader().muster("appliance", "list", "-o", "json")
+        return {one["serial"]: one for one in json.loads(answer)["appliances"]}
+
+    texts = [line.split(" Info: ")[1] for line in log_of("mail_logs", "")] + ["MID 1 has lines of a new shape\n"] * 4
+    logs = {"TWICE": texts, "IDLE": [texts[0], texts[5]]}
+    for node, serial in zip(site.cluster.nodes, ("TWICE", "TWICE", "IDLE")):
+        path = site.folder / f"{serial}.log"
+        path.write_text("".join(f"2026-01-02T03:04:05Z gw-{serial.lower()} log: Info: {text}" for text in logs[serial]))
+        process, log = site.start_feed(f"{serial}-{node.name}", f"--serial={serial}",
+                                       f"--address={node.settings['rpc_listen']}", *site.files, str(path))
+        wait_for("the log is read", lambda process=process: process.poll() is not None)
+        check_equal(log.read_text(), process.returncode, 0)
+    wait_for("the last one is listed", lambda: "IDLE" in listed())
+    before = listed()
+    fields = ("name", "logs", "state", "records_last_hour", "lines", "lines_not_understood")
+    check_equal("the appliance with two feeds", [before["TWICE"][field] for field in fields],
+                ["gw-twice", ["mail_logs"], "learning", COUNT, 2 * len(texts), 2 * 4])
+    check_equal("the one without records", [before["IDLE"][field] for field in fields[:5]],
+                ["gw-idle", ["mail_logs"], "learning", 0, 2])
+    check_equal("kinds of log", (before["cef-cut-first"]["logs"], before["F"]["logs"]), (["cef"], ["access"]))
+    table = site.cluster.leader().muster("appliance", "list")
+    check(any(row.startswith("gw-twice") and "4.0 %" in row for row in table.splitlines()), table)
+
+    site.cluster.leader().kill()
+    check_equal("the list of the next leader", wait_for("it answers", listed, ignore=PASSING), before)
+    site.cluster.leader().muster("appliance", "forget", "TWICE")
+    check_equal("the others, and its records", (set(listed()), len(site.found("TWICE"))),
+                (set(before) - {"TWICE"}, COUNT))
+    check("forgot the appliance TWICE" in site.cluster.leader().muster("audit", "list"), "no entry in the audit log")
+    code, _, said = site.world.muster(site.cluster.leader(), "appliance", "forget", "TWICE")
+    check(code != 0 and "no appliance has this serial number" in said, said)
+
+
 def main() -> None:
     with World("redundancy") as world:
         cluster = Cluster(world, export_interval_ms=100)
@@ -146,6 +182,7 @@ def main() -> None:
         failover(site)
         for form in ("mail_logs", "cef", "access"):
             two_receivers(site, form)
+        appliances(site)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,39 @@
+/*
+ * What only a feed knows of each appliance: its host name, and how many of its lines were read and
+ * not understood. It is sent as appliance.report, also when no line gave a record.
+ *
+ * A report is tried once and never holds up the records. If it fails, its counts go with the next.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef FEED_REPORT_H
+#define FEED_REPORT_H
+
+#include "assemble/mail_logs.h"
+#include "feed_link.h"
+#include "protocol/appliances.h"
+
+struct feed_tally {
+    char serial[RECORD_SERIAL_SIZE_MAX + 1];
+    char host[RPC_NAME_SIZE_MAX + 1];
+    /* Without its two texts. */
+    struct rpc_appliance_lines counts;
+};
+
+/* Zero-initialised is empty. */
+struct feed_report {
+    struct feed_tally items[RPC_APPLIANCES_MAX];
+    size_t count;
+    /* The item of the last line. */
+    size_t last;
+    /* Monotonic. */
+    uint64_t next_at_ms;
+};
+
+/* For mail_logs_options.on_line, with a struct feed_report. */
+void feed_report_on_line(void *report, const struct mail_line *line);
+
+/* Send what was counted, if the last report is a few seconds old or this is the final one. */
+void feed_report_send(struct feed_report *report, struct feed_link *link, bool is_final);
+
+#endif
