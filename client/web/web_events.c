@@ -68,6 +68,7 @@ static uint64_t hash_cluster(const struct rpc_cluster_status *status)
     mix_number(&hash, status->term);
     mix_number(&hash, status->quorum);
     mix_number(&hash, status->voters);
+    mix(&hash, status->not_storing);
     for (size_t i = 0; i < status->members.count; i++) {
         mix(&hash, members[i].name);
         mix(&hash, members[i].standing);
@@ -79,6 +80,7 @@ static uint64_t hash_cluster(const struct rpc_cluster_status *status)
     }
     for (size_t i = 0; i < status->problems.count; i++) {
         mix(&hash, problems[i].about);
+        mix(&hash, problems[i].topic);
         mix_number(&hash, problems[i].severe);
     }
     return hash;

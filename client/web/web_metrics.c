@@ -6,6 +6,7 @@
 #include "web_metrics.h"
 
 #include "base/clock.h"
+#include "protocol/appliances.h"
 
 static const char ready_word[] = "ready";
 
@@ -86,6 +87,62 @@ static bool print_members(struct buffer *out, const struct rpc_cluster_status *c
     return done;
 }
 
+/* A serial number or a host name can be any text. */
+static bool print_label(struct buffer *out, const char *start, struct slice value)
+{
+    const char *bytes = value.data;
+    bool done = buffer_print(out, "%s=\"", start);
+    for (size_t i = 0; i < value.size && done; i++) {
+        bool needs_escape = bytes[i] == '"' || bytes[i] == '\\' || bytes[i] == '\n';
+        done =
+            buffer_print(out, "%s%c", needs_escape ? "\\" : "", bytes[i] == '\n' ? 'n' : bytes[i]);
+    }
+    return done && buffer_print(out, "\"");
+}
+
+static uint64_t is_silent(const struct rpc_appliance *appliance)
+{
+    return slice_equal(appliance->state, slice_of("silent"));
+}
+
+static uint64_t last_arrival_s(const struct rpc_appliance *appliance)
+{
+    return appliance->last_arrival_ms / 1000;
+}
+
+static uint64_t records_last_hour(const struct rpc_appliance *appliance)
+{
+    return appliance->records_last_hour;
+}
+
+static bool print_appliances(struct buffer *out, const struct codec_list *list)
+{
+    static const struct {
+        const char *name;
+        const char *help;
+        uint64_t (*number)(const struct rpc_appliance *appliance);
+    } rows[] = {
+        {"appliance_silent", "No log has arrived for unusually long.", is_silent},
+        {"appliance_last_arrival_timestamp_seconds", "When a log last arrived.", last_arrival_s},
+        {"appliance_records_last_hour", "New records in the last hour.", records_last_hour},
+    };
+    const struct rpc_appliance *appliances = list->items;
+    bool done = true;
+    for (size_t row = 0; row < sizeof rows / sizeof rows[0] && done; row++) {
+        const char *name = rows[row].name;
+        done = buffer_print(out, "# HELP muster_%s %s\n# TYPE muster_%s gauge\n", name,
+                            rows[row].help, name);
+        for (size_t i = 0; i < list->count && done; i++) {
+            done =
+                buffer_print(out, "muster_%s", name) &&
+                print_label(out, "{serial", appliances[i].serial) &&
+                print_label(out, ",name", appliances[i].name) &&
+                buffer_print(out, "} %llu\n", (unsigned long long)rows[row].number(&appliances[i]));
+        }
+    }
+    return done;
+}
+
 static bool print_alarms(struct buffer *out, const struct rpc_cluster_status *cluster)
 {
     const struct rpc_problem *problems = cluster->problems.items;
@@ -95,7 +152,9 @@ static bool print_alarms(struct buffer *out, const struct rpc_cluster_status *cl
     }
     return print_number(out, "alarms", "gauge", "Problems that muster status shows.",
                         cluster->problems.count) &&
-           print_number(out, "alarms_severe", "gauge", "Severe problems among them.", severe);
+           print_number(out, "alarms_severe", "gauge", "Severe problems among them.", severe) &&
+           print_number(out, "not_storing", "gauge", "New mail is not being stored.",
+                        cluster->not_storing.size > 0);
 }
 
 static bool print_cluster(struct buffer *out, const struct rpc_cluster_status *cluster)
@@ -153,6 +212,11 @@ bool web_metrics_print(struct web_node *node, struct buffer *out)
         /* A suspended node's zeros would look like a lost quorum and like counters that were reset. */
         done = print_alarms(out, &view.cluster) &&
                (view.node.suspended || print_cluster(out, &view.cluster));
+    }
+    struct rpc_appliances appliances = {0};
+    if (done && view.cluster_known && !view.node.suspended &&
+        ask(node, RPC_APPLIANCE_LIST, &view.arena, &appliances)) {
+        done = print_appliances(out, &appliances.appliances);
     }
     arena_release(&view.arena);
     return done;

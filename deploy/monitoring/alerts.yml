@@ -32,6 +32,20 @@ groups:
         annotations:
           summary: "The leader cannot reach {{ $labels.node }}"
           description: "muster status lists the unreachable members"
+      - alert: MusterApplianceSilent
+        expr: muster_appliance_silent == 1 and on (instance) muster_is_leader == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No log has arrived from {{ $labels.name }} for unusually long"
+          description: "muster appliance list shows the last arrival"
+      - alert: MusterNotStoring
+        expr: muster_not_storing == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "New mail is not being stored"
+          description: "muster status shows the reason and how to fix it"
       - alert: MusterProblem
         expr: muster_alarms_severe > 0
         for: 10m

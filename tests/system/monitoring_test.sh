@@ -32,7 +32,28 @@ tests:
       - {series: 'muster_export_delivered_total{instance="a"}', values: '0+10x5 50x55'}
       - {series: 'muster_disk_free_bytes{instance="a"}', values: '5x60'}
       - {series: 'muster_disk_size_bytes{instance="a"}', values: '100x60'}
+      - {series: 'muster_appliance_silent{instance="a",serial="1",name="esa1"}', values: '0x19 1x9 0x30'}
+      - {series: 'muster_appliance_silent{instance="b",serial="1",name="esa1"}', values: '0x19 1x9 0x30'}
+      - {series: 'muster_appliance_silent{instance="a",serial="2",name="esa2"}', values: '0x60'}
+      - {series: 'muster_not_storing{instance="a"}', values: '0x4 1 0x4 1x50'}
     alert_rule_test:
+      - {eval_time: 21m, alertname: MusterApplianceSilent, exp_alerts: []}
+      - eval_time: 23m
+        alertname: MusterApplianceSilent
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, serial: '1', name: esa1}
+            exp_annotations:
+              summary: No log has arrived from esa1 for unusually long
+              description: muster appliance list shows the last arrival
+      - {eval_time: 31m, alertname: MusterApplianceSilent, exp_alerts: []}
+      - {eval_time: 8m, alertname: MusterNotStoring, exp_alerts: []}
+      - eval_time: 15m
+        alertname: MusterNotStoring
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations:
+              summary: New mail is not being stored
+              description: muster status shows the reason and how to fix it
       - {eval_time: 10m, alertname: MusterNoQuorum, exp_alerts: []}
       - eval_time: 13m
         alertname: MusterNoQuorum

@@ -34,6 +34,8 @@ const pages: (Visit & { waits: string; act?: (page: Page) => Promise<unknown> })
   { at: 'overview', waits: 'table' },
   { at: 'overview', state: 'fresh cluster', waits: 'table' },
   { at: 'overview', state: 'no quorum', waits: '.note.bad' },
+  { at: 'overview', state: 'silent appliances', waits: '.appliances' },
+  { at: 'cases', state: 'silent appliances', waits: '.not-storing a' },
   { at: 'cloud', waits: '.kv' },
   { at: 'cloud', state: 'not registered', waits: 'input[type=password]' },
   { at: 'members', waits: 'table' },

@@ -24,6 +24,7 @@ const openPivot = (page: Page) =>
 const pictures: Record<string, Picture> = {
   'sign-in': { at: '', who: '' },
   overview: { at: 'overview' },
+  'silent-appliances': { at: 'overview', state: 'silent appliances' },
   'overview-dark': { at: 'overview', theme: 'dark' },
   'overview-fresh': { at: 'overview', state: 'fresh cluster' },
   'overview-no-quorum': { at: 'overview', state: 'no quorum' },

@@ -136,6 +136,24 @@ test('without a quorum all can be read, as of when, and what changes things is o
   });
 });
 
+test('while new mail is not being stored every page says so, and a retired appliance can be forgotten', async () => {
+  await stage.visit({}, async page => {
+    await page.getByRole('row', { name: /wsa1.* Active .* Access .* 1,840 2\.5 %/ }).waitFor();
+    assert.equal(await page.getByText('New mail is not being stored.').count(), 0);
+  });
+  await stage.visit({ state: 'silent appliances' }, async page => {
+    for (const name of ['Reports', 'Messages', 'Cases', 'Cloud service', 'Members', 'Users', 'Audit log']) {
+      await page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name }).click();
+      await page.getByRole('alert').getByText('All appliances are silent.').waitFor();
+    }
+    await page.getByRole('link', { name: 'Show the problems' }).press('Enter');
+    await page.getByRole('row', { name: /esa1.* Silent .* 25 min/ }).waitFor();
+    await page.getByRole('button', { name: 'Forget esa1.corp.test' }).press('Enter');
+    await page.getByRole('dialog').getByRole('button', { name: 'Forget' }).press('Enter');
+    await page.getByRole('row', { name: /esa1/ }).waitFor({ state: 'detached' });
+  });
+});
+
 test('when updates stop the time of the data takes the place of "up to date"', async () => {
   await stage.visit({ state: 'no updates' }, async page => {
     await page.getByText(/^up to date/).waitFor();

@@ -389,6 +389,11 @@ function cloudMethods(world: World, confirmed: Set<string>) {
       world.clients = world.clients.filter(one => one.name !== name);
       return done();
     },
+    'appliance.list': () => ({ appliances: world.appliances }),
+    'appliance.forget': ({ serial }) => {
+      world.appliances = world.appliances.filter(appliance => appliance.serial !== serial);
+      return done();
+    },
     'export.pause': ({ reason }) => {
       Object.assign(world.status.export, { paused: true, pause_reason: reason ?? '' });
       return done();

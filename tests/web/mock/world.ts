@@ -7,6 +7,7 @@
 import type {
   Answer,
   ApiClient,
+  Appliance,
   AuditLine,
   Case,
   ClusterStatus,
@@ -50,6 +51,7 @@ export interface World {
   settings: { voters: number };
   clients: ApiClient[];
   tokens: JoinToken[];
+  appliances: Appliance[];
   operators: Operator[];
   audit: AuditLine[];
   mail: StoredRecord[];
@@ -112,6 +114,11 @@ let lines = 0;
 
 export function line(actor: string, command: string, target: string, backMs: number, origin: string): AuditLine {
   return { sequence: ++lines, at: ago(backMs), actor, origin, command, target, outcome: 'done', comment: '' };
+}
+
+function appliance(name: string, serial: string, more: Partial<Appliance> = {}): Appliance {
+  const counts = { records_last_hour: 1840, lines: 412_000, lines_not_understood: 12 };
+  return { name, serial, logs: ['mail_logs', 'scanner'], state: 'active', last_arrival: ago(3000), ...counts, ...more };
 }
 
 export function emptyCase(id: string, title: string, more: Partial<Case>): Case {
@@ -275,6 +282,10 @@ export function makeWorld(messages = 4000): World {
     settings: { voters: 3 },
     clients: [client('main')],
     tokens: [],
+    appliances: [
+      appliance('esa1.corp.test', '564D0A1B2C3D-0001'),
+      appliance('wsa1.corp.test', '564D0A1B2C3D-0002', { logs: ['access'], lines_not_understood: 10_300 }),
+    ],
     operators: [
       { name: 'admin', role: 'admin', fingerprint: '', not_after: null, web: true },
       { name: 'analyst', role: 'operator', fingerprint: '', not_after: null, web: true },
@@ -398,16 +409,23 @@ export const states: Record<string, (world: World) => void> = {
     }
   },
   'no quorum': world => {
-    Object.assign(world.status, { quorum: false, leader: '', problems: [] });
+    Object.assign(world.status, { quorum: false, leader: '', problems: [], not_storing: 'quorum' });
     Object.assign(world.status.freshness, { stale: true, age_ms: 6 * MINUTE_MS });
     for (const one of world.status.members) {
       Object.assign(one, { leader: false, connected: one.self, heard_ms_ago: one.self ? 0 : 6 * MINUTE_MS });
     }
   },
+  'silent appliances': world => {
+    for (const one of world.appliances) {
+      Object.assign(one, { state: 'silent', last_arrival: ago(25 * MINUTE_MS) });
+    }
+    world.status.not_storing = 'silence';
+  },
   'no updates': world => {
     world.faults.noEvents = true;
   },
   'hostile text': world => {
+    world.appliances.push(appliance(hostile, hostile, { state: 'learning' }));
     addRequests(world.mail, hostile, hostile);
     for (const one of world.mail.slice(-20)) {
       Object.assign(one.record, {

@@ -20,6 +20,7 @@ import { looking, slow } from '../wire/call';
 import { atLeast, exists, here, role, session, signOut } from '../wire/session';
 import type { Method } from '../wire/types';
 import { number, t, word } from '../words/words';
+import { NotStoring } from './appliances';
 import { AuditPage } from './audit';
 import { CasePage } from './case';
 import { CasesPage } from './cases';
@@ -327,6 +328,7 @@ export function Frame() {
       </header>
       <Pages />
       <main ref={main} tabIndex={-1} id="main">
+        <NotStoring />
         {admin && !atLeast('admin') ? <div class="none">{t('needs_admin', { page: t(`page_${page}`) })}</div> : show()}
       </main>
       <Casebook shown={Boolean(casebook) && route.value.id !== current.value?.id} />

@@ -18,6 +18,7 @@ import { call } from '../wire/call';
 import { atLeast, exists } from '../wire/session';
 import type { Balance, ClusterStatus, Problem } from '../wire/types';
 import { number, t, word } from '../words/words';
+import { Appliances } from './appliances';
 import { Deeds, useLatest } from './audit';
 import { Spark } from './charts';
 import { Failed, Freshness } from './freshness';
@@ -308,6 +309,7 @@ export function OverviewPage() {
       <Facts status={status} />
       <LeftToDo status={status} />
       <div class="gap">
+        <Appliances />
         <ExportBalance balance={status.export} />
         <div class="panel">
           <header>

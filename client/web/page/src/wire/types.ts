@@ -100,6 +100,19 @@ export interface ClusterStatus {
   problems: Problem[];
   freshness: Freshness;
   voters?: number;
+  /* Why new mail is not being stored: quorum, outbox, disk or silence; else empty. */
+  not_storing?: string;
+}
+
+export interface Appliance {
+  serial: string;
+  name: string;
+  logs: string[];
+  state: 'active' | 'silent' | 'learning';
+  last_arrival: Time;
+  records_last_hour: number;
+  lines: number;
+  lines_not_understood: number;
 }
 
 export interface NodeStatus {
@@ -453,6 +466,8 @@ export interface Methods {
   'credentials.select': [Named, Done];
   'credentials.remove': [Named, Done];
   'records.search': [Search, Records];
+  'appliance.list': [None, { appliances: Appliance[] }];
+  'appliance.forget': [{ serial: string }, Done];
   'export.pause': [{ reason?: string }, Done];
   'export.resume': [None, Done];
   'export.dead_letters': [{ after?: number; limit?: number }, { dead_letters: DeadLetter[] }];
@@ -527,6 +542,7 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'operator.remove': 'admin',
   'session.list': 'admin',
   'node.check': 'operator',
+  'appliance.forget': 'operator',
   'export.pause': 'operator',
   'export.resume': 'operator',
   'export.retry': 'operator',

@@ -1,0 +1,134 @@
+/*
+ * The appliances whose logs arrive, and the banner that says when new mail is not being stored.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { useEffect, useState } from 'preact/hooks';
+import { cluster } from '../live/cluster';
+import { useReply } from '../live/reply';
+import { Button, Dialog } from '../show/controls';
+import { Foreign, plain } from '../show/foreign';
+import { Icon } from '../show/icon';
+import { address, route } from '../show/route';
+import { ago, moment } from '../show/time';
+import { call } from '../wire/call';
+import type { Appliance } from '../wire/types';
+import { number, t, word } from '../words/words';
+import { Failed } from './freshness';
+
+/* Lines that give no record move no counter of the live updates. */
+const REFRESH_MS = 15_000;
+
+const dots = { active: 'dot', silent: 'dot b', learning: 'dot o' };
+
+export function NotStoring() {
+  const reason = cluster.value?.not_storing;
+  if (!reason) {
+    return null;
+  }
+  return (
+    <div class="note bad not-storing" role="alert">
+      <Icon name="warn" />
+      <span>
+        <b>{t('not_storing')}</b> {word('not_storing', reason)}{' '}
+        {route.value.page !== 'overview' && <a href={address('overview')}>{t('see_problems')}</a>}
+      </span>
+    </div>
+  );
+}
+
+/* A few lines among many never look like none. */
+function shareNotUnderstood({ lines, lines_not_understood }: Appliance): string {
+  if (lines === 0) {
+    return '–';
+  }
+  const percent = (100 * lines_not_understood) / lines;
+  return percent > 0 && percent < 0.1 ? '< 0.1 %' : `${percent.toFixed(1)} %`;
+}
+
+function Row({ appliance, onForget }: { appliance: Appliance; onForget: () => void }) {
+  const { name, serial, state, last_arrival } = appliance;
+  return (
+    <tr>
+      <td>
+        <Foreign text={name} />
+      </td>
+      <td class="nowrap" title={state === 'learning' ? t('learning_about') : undefined}>
+        <span class={dots[state]} /> {word('appliance', state)}
+      </td>
+      <td class="mono hide">
+        <Foreign text={serial} />
+      </td>
+      <td class="hide">{appliance.logs.map(log => word('log', log)).join(', ')}</td>
+      <td class="nowrap" title={moment(new Date(last_arrival))}>
+        {ago(last_arrival)}
+      </td>
+      <td class="num hide">{number(appliance.records_last_hour)}</td>
+      <td class="num hide">{shareNotUnderstood(appliance)}</td>
+      <td class="num">
+        {state !== 'active' && (
+          <Button kind="quiet" does="appliance.forget" onPress={onForget}>
+            {t('forget')}
+            <span class="unseen"> {plain(name)}</span>
+          </Button>
+        )}
+      </td>
+    </tr>
+  );
+}
+
+export function Appliances() {
+  const reply = useReply('appliance.list', {}, ['cluster', 'export']);
+  const [retired, setRetired] = useState<Appliance | null>(null);
+  useEffect(() => {
+    const timer = setInterval(reply.again, REFRESH_MS);
+    return () => clearInterval(timer);
+  }, []);
+  const appliances = [...(reply.value?.appliances ?? [])].sort(
+    (a, b) =>
+      Number(b.state === 'silent') - Number(a.state === 'silent') ||
+      a.name.localeCompare(b.name, 'en', { numeric: true }),
+  );
+  if (appliances.length === 0) {
+    return null;
+  }
+  return (
+    <div class="panel appliances">
+      <header>
+        <h2>{t('appliances')}</h2>
+      </header>
+      <Failed reply={reply} />
+      <table>
+        <thead>
+          <tr>
+            <th>{t('name')}</th>
+            <th>{t('state')}</th>
+            <th class="hide">{t('serial_number')}</th>
+            <th class="hide">{t('logs')}</th>
+            <th>{t('last_arrival')}</th>
+            <th class="num hide">{t('records_last_hour')}</th>
+            <th class="num hide">{t('not_understood')}</th>
+            <th>
+              <span class="unseen">{t('forget')}</span>
+            </th>
+          </tr>
+        </thead>
+        <tbody>
+          {appliances.map(one => (
+            <Row key={one.serial} appliance={one} onForget={() => setRetired(one)} />
+          ))}
+        </tbody>
+      </table>
+      {retired && (
+        <Dialog
+          title={t('forget_title', { name: plain(retired.name) })}
+          about={t('forget_about')}
+          ok={t('forget')}
+          does="appliance.forget"
+          onOk={() => call('appliance.forget', { serial: retired.serial })}
+          onClose={() => setRetired(null)}
+        />
+      )}
+    </div>
+  );
+}
