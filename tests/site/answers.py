@@ -15,6 +15,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 import chromium
+from company import PROXIES
 from expected import CLASSES, Row
 from installation import Installation, check, wait_for
 from questions import Count, Export, Flow, History, Investigation, LastSeen, Question, Search, Shares, Top, Week
@@ -43,17 +44,18 @@ def lower(addresses: Iterable[str]) -> list[str]:
 
 def record_row(found: Json) -> Row:
     record = found["record"]
-    is_web = record.get("direction") == "web"
+    is_mail = record.get("direction") not in ("web", "file")
     request, outcomes, files = record.get("request") or {}, record.get("outcomes", []), record.get("attachments", [])
     return {"at_ms": time_ms(record, "start"), "serial": record["serial"],
-            "number": 0 if is_web else record["mid"] or record["icid"], "direction": record.get("direction", ""),
+            "number": record["mid"] or record["icid"] if is_mail else 0, "direction": record.get("direction", ""),
             "class": found.get("class"), "result": record["disposition"], "ip": record.get("sender_ip", ""),
-            "sender": record.get("sender", "").lower(), "subject": "" if is_web else record.get("subject", ""),
+            "sender": record.get("sender", "").lower(), "subject": record.get("subject", "") if is_mail else "",
             "message_id": record.get("message_id", "").strip("<>"), "size": record.get("size", 0),
             "user": request.get("user", ""), "url": request.get("url", ""),
-            "from": "" if is_web else record.get("from", ""),
+            "from": record.get("from", "") if is_mail else "",
             "recipients": lower([*record.get("recipients", []), *(one.get("recipient", "") for one in outcomes)]),
             "reached": lower(one.get("recipient", "") for one in outcomes if one["disposition"] == "delivered"),
+            "verdicts": " | ".join(record.get("verdicts", [])),
             "file_names": sorted(file.get("name", "") for file in files),
             "sha256": sorted(file["sha256"] for file in files if file.get("sha256"))}
 
@@ -67,13 +69,20 @@ def csv_cells(text: str) -> list[dict[str, str]]:
 def csv_row(cells: dict[str, str]) -> Row:
     def cell(*titles: str) -> str:
         return next((cells[title] for title in titles if title in cells), "")
-    serial = cell("serial", "appliance")
-    row = {"second": parse_ms(cells["time"]) // 1000, "serial": serial, "size": int(cell("size") or 0),
-           "result": cell("result", "outcome"), "ip": cell("address", "sender ip", "client")}
-    if "WEB" in serial:
-        return {**row, "user": cell("user", "from")}
-    return {**row, "sender": cell("from").lower(), "recipients": lower(re.split("[;, ]+", cell("to"))),
-            "subject": cell("subject"), "message_id": cell("message id").strip("<>")}
+    files = [re.fullmatch(r"(.*?)(?: ?\(?([0-9a-f]{64})\)?)?", file).groups()
+             for file in cell("files").split(" | ") if file]
+    row = {"second": parse_ms(cells["time"]) // 1000, "serial": cell("serial", "appliance"),
+           "size": int(cell("size") or 0), "result": cell("result", "outcome"), "user": cell("user"),
+           "ip": cell("address", "sender ip", "client"), "verdicts": cell("verdicts"),
+           "file_names": sorted(name for name, _ in files), "sha256": sorted(digest for _, digest in files if digest)}
+    if "url" in cells:
+        return {**row, "url": cells["url"]}
+    row["class"] = cell("class")
+    if row["serial"] in (proxy.serial for proxy in PROXIES):
+        return {**row, "url": cell("subject").partition(" ")[2]}
+    return {**row, "sender": cell("from").lower(), "recipients": lower(cell("to").split(", ")),
+            "subject": "" if row["result"] == "finished" else cell("subject"), "from": cell("header from"),
+            "message_id": cell("message id").strip("<>")}
 
 
 def history_rows(answer: Json) -> list[Row]:
@@ -86,8 +95,9 @@ def flow_rows(flow: Json) -> list[Row]:
 
 
 def top_rows(top: Json) -> list[Row]:
-    return [{**{name: value[name] for name in ("value", "messages", "threats", "delivered", "blocked")},
-             "last_seen_ms": time_ms(value, "last_seen")} for value in top.get("values", [])]
+    return [{**{name: value[name] for name in ("value", "label", "messages", "threats", "delivered", "blocked")},
+             "last_seen_ms": time_ms(value, "last_seen"), "exact": top.get("exact", False)}
+            for value in top.get("values", [])]
 
 
 def sighting_row(sightings: list[Json]) -> Row:
@@ -98,8 +108,9 @@ def sighting_row(sightings: list[Json]) -> Row:
     noun, number, serial, result = re.fullmatch(r"(.*) (\d+) of (\S+): (.*)", sightings[-1]["title"]).groups()
     relations = [relation for sighting in sightings for relation in sighting["relations"]]
     return {"at_ms": min(parse_ms(sighting["observed_time"]["start_time"]) for sighting in sightings),
-            "serial": serial, "number": 0 if noun == "Web request" else int(number), "result": result,
-            "sender": " ".join(lower(values("email"))), "message_id": " ".join(values("email_messageid")).strip("<>"),
+            "serial": serial, "number": int(number) if noun in ("Message", "Connection") else 0, "result": result,
+            "sender": " ".join(lower(values("email"))),
+            "message_id": " ".join({value.strip("<>") for value in values("email_messageid")}),
             "subject": " ".join({one["source"]["value"] for one in relations
                                  if one["source"]["type"] == "email_subject"}),
             "recipients": lower([*(one["related"]["value"] for one in relations if one["relation"] == "Sent_To"),
@@ -140,7 +151,7 @@ class Answers:
         size = search.limit // 3 + 1 if search.limit else PAGE_ROWS
         page: Json = {"more": True}
         while page["more"] and len(rows) < (search.limit or len(rows) + 1):
-            place = {"before_sequence": page.get("next"), "before_ms": page.get("next_ms")}
+            place = {"before_sequence": page.get("next"), "before_time_ms": page.get("next_time_ms")}
             page = call("records.search", {**search_params(search), **without_empty(place), "limit": size})
             rows += map(record_row, page.get("records", []))
         return rows[:search.limit or None]
@@ -158,8 +169,9 @@ class Answers:
                     "direction": question.direction})))
             case Shares():
                 flow = call("report.flow", without_empty({**dataclasses.asdict(question), "step": "day"}))
-                return sorted(({"serial": one["serial"], "messages": one["messages"]}
-                               for one in flow.get("appliances", []) if one["messages"]), key=lambda row: row["serial"])
+                shares = sorted((one["serial"], one["messages"]) for one in flow.get("appliances", []))
+                shares.append(("of unknown direction", flow.get("unknown_direction", 0)))
+                return [{"serial": serial, "messages": count} for serial, count in shares if count]
             case Top():
                 return top_rows(call("report.top", without_empty(dataclasses.asdict(question))))
             case History():
@@ -179,8 +191,8 @@ class Answers:
     def browser(self, question: Week) -> list[Row]:
         """The week's first day may be shown in part, and is not compared."""
         def day_of(label: str) -> str:
-            month, day = re.search("[A-Z][a-z]{2}(?= \\d|$)", label), re.search(r"\d+", label)
-            return f"{day[0]} {month[0]}" if month and day else label
+            date = re.search(r"\d+ [A-Z][a-z]{2}", label)
+            return date[0] if date else label
         names = ("clean", "graymail", "spam", "threat", "refused")
         return [{"day": day_of(label), **{name: int(cell.replace(",", "")) for name, cell in zip(names, cells)}}
                 for label, *cells in chromium.last_week(self.installation, question.zone, question.now_ms)[-6:]]
@@ -193,15 +205,15 @@ class Answers:
             case Search():
                 words = ["records", "search", *(word for one in question.criteria for word in (one.key, one.typed))]
                 options = {"since": question.since_ms and iso(question.since_ms), "serial": question.serial,
-                           "until": question.until_ms and iso(question.until_ms), "limit": question.limit}
+                           "until": question.until_ms and iso(question.until_ms), "limit": question.limit or "all"}
             case Flow():
                 words, zone = ["report", "flow"], question.zone
-                options = {"since": question.first_day,
+                options = {"since": question.first_day, "serial": question.serial,
                            "until": question.first_day + datetime.timedelta(question.days - 1)}
             case Top():
                 words = ["report", "web" if question.direction == "web" else "top", question.kind]
                 options = {"since": iso(question.from_ms), "until": iso(question.until_ms), "by": question.by,
-                           "limit": question.limit}
+                           "limit": question.limit, "serial": question.serial}
             case History():
                 words, options = ["records", "show", str(question.mid)], {"serial": question.serial}
             case _:
@@ -227,8 +239,9 @@ class Answers:
         check(status == 200, f"{path}: {status} {text}")
         if is_search:
             return list(map(csv_row, csv_cells(text)))
-        return [{"value": cells["value"], "messages": int(cells["messages"]), "threats": int(cells["threats"]),
-                 "delivered": int(cells["threats delivered"]), "last_seen_ms": parse_ms(cells["last seen"])}
+        return [{"value": cells["value"], "label": cells["name"], "messages": int(cells["messages"]),
+                 "threats": int(cells["threats"]), "delivered": int(cells["threats delivered"]),
+                 "last_seen_ms": parse_ms(cells["last seen"])}
                 for cells in csv_cells(text)]
 
     # ---- The cloud ----
@@ -251,6 +264,7 @@ class Answers:
         messages: dict[str, list[Json]] = {}
         with self.installation.sightings.open(encoding="utf-8") as lines:
             for sighting in (json.loads(line) for line in lines if f" of {question.serial}: " in line):
-                messages.setdefault(sighting["title"].partition(":")[0], []).append(sighting)
+                if parse_ms(sighting["observed_time"]["start_time"]) >= question.since_ms:
+                    messages.setdefault(sighting["title"].partition(":")[0], []).append(sighting)
         return sorted((sighting_row(sightings) for sightings in messages.values()),
                       key=lambda row: -row["at_ms"])

@@ -22,6 +22,7 @@ FINDINGS = {
     Found.MALWARE: {"ESAAMPVerdict": "MALICIOUS"},
     Found.OUTBREAK: {"ESAOFVerdict": "POSITIVE"},
     Found.PHISHING_LINK: {},  # Said with the link.
+    Found.BAD_LINK: {},
     Found.SPF_FAILED: {"ESASPFVerdict": "{'mailfrom': {'result': 'Fail'}}"},
     Found.DKIM_FAILED: {"ESADKIMVerdict": "permfail"},
     Found.DMARC_FAILED: {"ESADMARCVerdict": "failure"},
@@ -45,8 +46,8 @@ def content(message: Message) -> dict[str, object]:
             "AMP": {"Verdict": "MALICIOUS" if file == harmful else "FILE UNKNOWN", "fileHash": file.sha256},
             "BodyScanner": {}} for file in mail.files})
     if mail.links:
-        details = {"Category": "Phishing", "WbrsScore": -9.4} if Found.PHISHING_LINK in message.findings else {
-            "WbrsScore": 0.0}
+        details = {"Category": "Phishing"} if Found.PHISHING_LINK in message.findings else {}
+        details |= {"WbrsScore": -9.4 if Found.BAD_LINK in message.findings else 0.0}
         fields["ESAURLDetails"] = {link: details for link in mail.links}
     return fields
 
@@ -58,10 +59,10 @@ def message_lines(message: Message) -> Iterator[Line]:
               **NOTHING_FOUND, **content(message),
               "start": clock_text(gateway, message.at), "end": clock_text(gateway, step.at), "dvc": gateway.address,
               "ESAFriendlyFrom": from_header(mail), "deviceDirection": int(message.direction == "outgoing"),
-              "ESAMailFlowPolicy": "RELAY" if is_relayed else "ACCEPT", "suser": as_typed(mail.sender, message.mid),
+              "ESAMailFlowPolicy": "RELAY" if is_relayed else "ACCEPT", "suser": as_typed(mail.sender, message),
               "cs1Label": "MailPolicy", "cs1": message.policy, "act": ACTS[step.action],
               "cs4Label": "ExternalMsgID", "cs4": f"'<{mail.message_id}>'", "ESAMsgSize": mail.size,
-              "duser": ";".join(as_typed(address, message.mid) for address in message.recipients),
+              "duser": ";".join(as_typed(address, message) for address in message.recipients),
               "cfp1Label": "SBRSScore", "cfp1": "rfc1918" if is_relayed else "2.1",
               "ESASenderGroup": "RELAYLIST" if is_relayed else "UNKNOWNLIST", "src": mail.host.address,
               "shost": mail.host.name or "unknown", "msg": repr(header_text(mail.subject))}

@@ -24,16 +24,22 @@ SET_CLOCK = """{
     static now() { return super.now() + offset; }
   };
 }"""
-CLICK = """[...document.querySelectorAll('button, [role^=menuitem]')].filter(one => /%s/i.test(one.textContent))
-    .slice(0, 1).map(one => one.click()).length"""
-ROWS = """[...document.querySelectorAll('main .scroll tbody tr')]
-    .map(row => [...row.children].map(cell => cell.textContent))"""
+# Takes the next step towards the table of the last 7 days. Gives its cells, or until then the page's text.
+NEXT_STEP = """{
+  const button = pattern => [...document.querySelectorAll('button')].find(one => pattern.test(one.textContent));
+  const rows = [...document.querySelectorAll('main .scroll tbody tr')];
+  const next = button(/Last 24 hours/) ? button(/Last 7 days/) ?? button(/Last 24 hours/) : button(/as (a )?table/);
+  next?.click();
+  !next && rows.length > 0 && rows.length < 24
+    ? rows.map(row => [...row.children].map(cell => cell.textContent)) : document.body?.innerText;
+}"""
 
 
 @contextlib.contextmanager
 def new_tab(directory: str) -> Iterator[Command]:
     program = os.environ.get("CHROMIUM") or shutil.which("chromium-headless-shell") or shutil.which("chromium")
     check(program, "chromium is missing: deploy/packages web")
+    profile = os.path.join(directory, "chromium")
     ours, theirs = socket.socketpair()
     ours.settimeout(PATIENCE_S)
     # It takes commands from descriptor 3, and answers on 4.
@@ -41,7 +47,7 @@ def new_tab(directory: str) -> Iterator[Command]:
         process = subprocess.Popen(
             ["sh", "-c", 'exec "$@" 3<&0 4<&0', "sh", program, "--headless", "--remote-debugging-pipe", "--no-sandbox",
              "--disable-gpu", "--disable-background-networking", "--ignore-certificate-errors",
-             f"--user-data-dir={directory}/chromium"], stdin=theirs, stdout=log, stderr=log)
+             "--accept-lang=en-GB", f"--user-data-dir={profile}"], stdin=theirs, stdout=log, stderr=log)
     numbers, session, received = itertools.count(1), {}, bytearray()
 
     def command(method: str, **params: Any) -> dict[str, Any]:
@@ -65,20 +71,21 @@ def new_tab(directory: str) -> Iterator[Command]:
         ours.close()
         process.terminate()
         process.wait()
+        shutil.rmtree(profile, ignore_errors=True)
 
 
 def last_week(installation: Installation, zone: str, now_ms: int) -> list[list[str]]:
     """Reports, all mail, "Last 7 days", as a table: its cells."""
     address = f"https://{installation.page.address}/"
     with new_tab(installation.world.directory) as command:
-        def value_of(script: str) -> Any:
-            return command("Runtime.evaluate", expression=script, returnByValue=True)["result"].get("value")
+        def table() -> list[list[str]]:
+            shown = command("Runtime.evaluate", expression=NEXT_STEP, returnByValue=True)["result"].get("value")
+            if not isinstance(shown, list):
+                raise LookupError(shown)
+            return shown
         command("Page.enable")
         command("Emulation.setTimezoneOverride", timezoneId=zone)
         command("Page.addScriptToEvaluateOnNewDocument", source=SET_CLOCK % now_ms)
         command("Network.setCookie", name="__Host-muster", value=installation.page.cookie, url=address, secure=True)
         command("Page.navigate", url=f"{address}#/reports?direction=both")
-        for text in ("last 24 hours", "last 7 days", "table"):
-            wait_for(f"the page offers {text!r}", lambda: value_of(CLICK % text), poll_s=0.1)
-        # Until then it has the 24 hours.
-        return wait_for("the table has the days", lambda: 0 < len(rows := value_of(ROWS)) < 24 and rows, poll_s=0.1)
+        return wait_for("the page shows the days", table, ignore=(LookupError,), poll_s=0.1)

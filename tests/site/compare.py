@@ -19,7 +19,7 @@ from expected import RELAY_ROWS_MAX, Expected, open_truth
 from installation import Failure, Installation, RpcError, World
 from make_site import add_plan_options, names_among, plan_of, write_site
 from questions import (KEYS, MAIL_TOPS, OBSERVABLES, WEB_TOPS, ZONES, Count, Criterion, Investigation, LastSeen,
-                       Question, Questioner, Search, Top, Week, export_of)
+                       Question, Questioner, Search, Top, Week)
 from stories import PAYROLL_LINK, SUPPLIER, TERMS
 from traffic import Plan
 
@@ -37,13 +37,13 @@ def search_topics(key: str, keys: list[str]) -> Iterator[Topic]:
     for way in ("rpc", "page", "terminal", "terminal_csv"):
         yield Topic(f"search-{key}", way, lambda q: q.search(key, keys))
     yield Topic(f"count-{key}", "rpc", lambda q: Count(q.search(key, keys)))
-    yield Topic(f"search-{key}", "page_csv", lambda q: dataclasses.replace(q.search(key, keys), limit=0))
+    yield Topic(f"search-{key}", "page_csv", lambda q: q.unlimited(q.search(key, keys)))
 
 
 def top_topics(kind: str, is_web: bool) -> Iterator[Topic]:
     for way in ("rpc", "page", "terminal") + (() if is_web else ("page_csv",)):
         yield Topic(f"{'web' if is_web else 'top'}-{kind}", way,
-                    lambda q, way=way: q.top(kind, is_web, is_scoped=way != "terminal"))
+                    lambda q, way=way: q.top(kind, is_web, has_direction=way != "terminal"))
 
 
 def story_topics() -> Iterator[Topic]:
@@ -60,10 +60,10 @@ def story_topics() -> Iterator[Topic]:
 
 
 def topics(keys: list[str]) -> Iterator[Topic]:
-    for way in ("page", "page_csv"):
-        yield Topic("everything", way, lambda q: Search(), False)
+    for way in ("page", "page_csv", "terminal_csv"):
+        yield Topic("everything", way, lambda q: q.unlimited(Search()), False)
     for appliance in GATEWAYS + PROXIES:
-        yield Topic("export", "cloud", lambda q, serial=appliance.serial: export_of(q.plan.seed, serial), False)
+        yield Topic("export", "cloud", lambda q, serial=appliance.serial: q.export(serial), False)
     for zone in ZONES:
         yield Topic("week", "browser", lambda q, zone=zone: Week(zone, q.plan.end * 1000), False)
     yield from story_topics()
@@ -74,11 +74,11 @@ def topics(keys: list[str]) -> Iterator[Topic]:
     for kind in WEB_TOPS:
         yield from top_topics(kind, True)
     for way in ("rpc", "page"):
-        yield Topic("hours", way, lambda q: q.flow((1, 2, 3), is_scoped=True))
+        yield Topic("hours", way, lambda q: q.flow((1, 2, 3), has_direction=True))
         yield Topic("appliances", way, Questioner.shares)
         yield Topic("last-seen", way, Questioner.last_seen)
-    yield Topic("hours", "terminal", lambda q: q.flow((1, 2), is_scoped=False))
-    yield from [Topic("days", "terminal", lambda q: q.flow((4, 7, 30), is_scoped=False))] * 3
+    yield Topic("hours", "terminal", lambda q: q.flow((1, 2), has_direction=False))
+    yield from [Topic("days", "terminal", lambda q: q.flow((4, 7, 30), has_direction=False))] * 3
     for way in ("rpc", "page", "terminal") * 6:
         yield Topic("history", way, Questioner.history)
     for kind in list(OBSERVABLES) * 2:

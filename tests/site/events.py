@@ -75,6 +75,7 @@ class Found(enum.Enum):
     MALWARE = enum.auto()
     OUTBREAK = enum.auto()
     PHISHING_LINK = enum.auto()
+    BAD_LINK = enum.auto()  # By its reputation.
     LISTED_LINK = enum.auto()  # By a threat feed.
     LINK_IN_FILE = enum.auto()
     FORGED_FROM = enum.auto()

@@ -6,6 +6,7 @@ rows with the same "_rank" may come in any order.
 SPDX-License-Identifier: Apache-2.0
 """
 import datetime
+import functools
 import ipaddress
 import itertools
 import pathlib
@@ -34,12 +35,37 @@ class Mentions(list):
         return not self == text
 
 
+class CountOrUnknown(int):
+    """Equal to its number, and to what muster says in place of a count that it cannot know."""
+
+    def __eq__(self, count: object) -> bool:
+        return count in (int(self), 2 ** 64 - 1)
+
+    def __ne__(self, count: object) -> bool:
+        return not self == count
+
+
+def is_whole_value(criterion: Criterion) -> bool:
+    """Parts of addresses, networks and words are not counted."""
+    if criterion.key in ("sender", "recipient", "from"):
+        return criterion.value.find("@") > 0
+    return criterion.key not in ("mailbox", "network", "subject")
+
+
+@functools.lru_cache(maxsize=10_000)
+def parsed(text: str) -> Any:
+    return ipaddress.ip_network(text) if "/" in text else ipaddress.ip_address(text)
+
+
+def in_network(address: str, network: str) -> bool:
+    return bool(address) and parsed(address) in parsed(network)
+
+
 def open_truth(path: pathlib.Path) -> sqlite3.Connection:
     truth = sqlite3.connect(path)
     truth.row_factory = sqlite3.Row
     truth.create_function("fold", 1, fold, deterministic=True)
-    truth.create_function("in_network", 2, lambda address, network: bool(address) and (
-        ipaddress.ip_address(address) in ipaddress.ip_network(network)), deterministic=True)
+    truth.create_function("in_network", 2, in_network, deterministic=True)
     return truth
 
 
@@ -129,18 +155,19 @@ def report_condition(from_ms: int, until_ms: int, direction: str, serial: str = 
 
 
 def values_of(kind: str) -> str:
-    """A table of record and value."""
+    """A query for record, value and label."""
     if kind in ("sender", "user"):
-        return f"SELECT id AS record, fold({kind}) AS value FROM records"
+        return f"SELECT id, fold({kind}), '' FROM records"
     if kind == "ip":
-        return ("SELECT id AS record, ip AS value FROM records "
-                "UNION SELECT record, value FROM facts WHERE kind = 'server_ip'")
+        return "SELECT id, ip, '' FROM records UNION SELECT record, value, '' FROM facts WHERE kind = 'server_ip'"
     if kind == "recipient":
-        return "SELECT record, address AS value FROM recipients"
+        return "SELECT record, address, '' FROM recipients"
     if kind == "sha256":
-        return "SELECT DISTINCT record, sha256 AS value FROM files"
+        return "SELECT DISTINCT record, sha256, name FROM files"
+    if kind == "threat":
+        return "SELECT DISTINCT record, fold(value), value FROM facts WHERE kind = 'threat'"
     kinds = DOMAINS if kind == "domain" else (kind,)
-    return f"SELECT DISTINCT record, value FROM facts WHERE kind IN ({', '.join(map(quote, kinds))})"
+    return f"SELECT DISTINCT record, value, '' FROM facts WHERE kind IN ({', '.join(map(quote, kinds))})"
 
 
 def is_private(address: str) -> bool:
@@ -174,7 +201,12 @@ class Expected:
                 "from": f"{record['from_name']} <{record['from_address']}>" if record["from_address"] else "",
                 "recipients": [row["address"] for row in recipients],
                 "reached": [row["address"] for row in recipients if row["result"] == "delivered"],
+                "verdicts": Mentions(self.facts(record, "threat")),
                 "file_names": sorted(row["name"] for row in files), "sha256": sorted(row["sha256"] for row in files)}
+
+    def count(self, search: Search) -> list[Row]:
+        count = self.truth.execute(f"SELECT count(*) FROM records WHERE {search_condition(search)}").fetchone()[0]
+        return [{"count": count if all(map(is_whole_value, search.criteria)) else CountOrUnknown(count)}]
 
     def history(self, question: History) -> list[Row]:
         """The message, its original and its copies."""
@@ -197,12 +229,21 @@ class Expected:
         return [{"day": f"{day.day} {day:%b}", **row}
                 for day, row in zip(days, self.flow(Flow(question.zone, days[0], len(days))))]
 
+    def shares(self, question: Shares) -> list[Row]:
+        period = question.from_ms, question.until_ms
+        return self.rows(f"""
+            SELECT serial, count(*) AS messages FROM records WHERE {report_condition(*period, question.direction)}
+            GROUP BY serial UNION ALL
+            SELECT 'of unknown direction', count(*) FROM records WHERE {report_condition(*period, "")}
+            GROUP BY direction HAVING direction = '' ORDER BY serial""")
+
     def top(self, question: Top) -> list[Row]:
         return self.rows(f"""
-            SELECT value, count(*) AS messages, sum(class = 'threat') AS threats,
+            WITH named (record, value, label) AS ({values_of(question.kind)})
+            SELECT value, label, count(*) AS messages, sum(class = 'threat') AS threats,
                 sum(class = 'threat' AND {REACHED}) AS delivered,
-                sum(kind = 'request' AND result = 'dropped') AS blocked, max(at_ms) AS last_seen_ms
-            FROM records JOIN ({values_of(question.kind)}) ON record = id
+                sum(kind = 'request' AND result = 'dropped') AS blocked, max(at_ms) AS last_seen_ms, 1 AS exact
+            FROM records JOIN named ON record = id
             WHERE value != ''
                 AND {report_condition(question.from_ms, question.until_ms, question.direction, question.serial)}
             GROUP BY value HAVING {question.by} > 0 ORDER BY {question.by} DESC, value LIMIT {question.limit}""")
@@ -247,14 +288,13 @@ class Expected:
             case Search():
                 return [self.listed(record) for record in self.newest(search_condition(question), question.limit)]
             case Count():
-                return self.rows(f"SELECT count(*) AS count FROM records WHERE {search_condition(question.search)}")
+                return self.count(question.search)
             case Flow():
                 return self.flow(question)
             case Week():
                 return self.week(question)
             case Shares():
-                return self.rows("SELECT serial, count(*) AS messages FROM records WHERE " + report_condition(
-                    question.from_ms, question.until_ms, question.direction) + " GROUP BY serial ORDER BY serial")
+                return self.shares(question)
             case Top():
                 return self.top(question)
             case History():
@@ -266,4 +306,4 @@ class Expected:
                 return self.investigation(question)
             case Export():
                 return [self.sighting(record, question.omitted)
-                        for record in self.newest(f"serial = '{question.serial}'")]
+                        for record in self.newest(f"serial = '{question.serial}' AND at_ms >= {question.since_ms}")]

@@ -148,6 +148,7 @@ class Fate:
 
 
 DELIVER = just(Action.DELIVER)
+PHISHING = (Found.PHISHING_LINK, Found.BAD_LINK)
 FATES = {
     "delivered": Fate(380, "firm", DELIVER, fits_cef=True),
     "marketing": Fate(90, "firm", DELIVER, (Found.MARKETING,), "link", True),
@@ -160,11 +161,12 @@ FATES = {
     "virus-repaired": Fate(3, "firm", DELIVER, (Found.VIRUS_REPAIRED,), "harmful file", True),
     "malware-dropped": Fate(6, "shady", just(Action.DROP, reason="amp"), (Found.MALWARE,), "harmful file", True),
     "outbreak": Fate(4, "shady", just(Action.HOLD, quarantine="Outbreak"), (Found.OUTBREAK,), fits_cef=True),
-    "phishing-delivered": Fate(3, "shady", DELIVER, (Found.PHISHING_LINK,), "link", True),
+    "phishing-delivered": Fate(3, "shady", DELIVER, PHISHING, "link", True),
     "phishing-held": Fate(5, "shady", just(Action.HOLD, quarantine="Phishing", filter="Bad_Links"),
-                          (Found.PHISHING_LINK,), "link", True),
-    "phishing-rewritten": Fate(3, "shady", rewritten("Redirect_Links", DELIVER), (Found.PHISHING_LINK,), "link"),
-    "phishing-remediated": Fate(2, "shady", remediated, (Found.PHISHING_LINK,), "link"),
+                          PHISHING, "link", True),
+    "phishing-rewritten": Fate(3, "shady", rewritten("Redirect_Links", DELIVER), PHISHING, "link"),
+    "phishing-remediated": Fate(2, "shady", remediated, PHISHING, "link"),
+    "bad-link": Fate(3, "shady", DELIVER, (Found.BAD_LINK,), "link", True),
     "listed-link": Fate(2, "shady", DELIVER, (Found.LISTED_LINK,), "link"),
     "link-in-file": Fate(3, "firm", DELIVER, (Found.LINK_IN_FILE,), "link"),
     "bare-link": Fate(4, "firm", DELIVER, (), "bare link", True),

@@ -20,6 +20,7 @@ FINDINGS = {
     Found.MALWARE: ["AMP file reputation verdict : MALWARE"],
     Found.OUTBREAK: ["Outbreak Filters: verdict positive", "Threat Level=5 Category=Phish Type=Phish"],
     Found.PHISHING_LINK: ["URL {link} has category Phishing matched Condition: URL Category Rule"],
+    Found.BAD_LINK: ["URL {link} has reputation -9.4 matched Condition: URL Reputation Rule"],
     Found.LISTED_LINK: ["Threat feeds source 'partners' detected malicious URL: '{link}'. Action: URL defanged"],
     Found.LINK_IN_FILE: ["Attachment scan.pdf URL {link} has reputation 0.0 matched Condition: URL Reputation Rule"],
     Found.FORGED_FROM: ["Forged Email Detection on the From: header with score of 96, against the dictionary entry "
@@ -33,7 +34,7 @@ FINDINGS = {
     Found.DATA_LOSS: ["DLP violation. Severity: HIGH (Risk Factor: 72). DLP policy match: 'Bank Accounts'."],
     Found.TOO_BIG_TO_SCAN: ["was too big (9437184/2097152) for scanning by CASE"],
 }
-ABOUT_THE_LINK = {Found.PHISHING_LINK, Found.LISTED_LINK, Found.LINK_IN_FILE}
+ABOUT_THE_LINK = {Found.PHISHING_LINK, Found.BAD_LINK, Found.LISTED_LINK, Found.LINK_IN_FILE}
 HOLD_REASONS = {"Outbreak": "Outbreak rule: Phish: Phish", "File Analysis": "UNKNOWN: File analysis pending",
                 "Policy": "DLP violation"}
 
@@ -51,9 +52,9 @@ def quoted_printable(name: str) -> str:
     return re.sub(rb"[^!-<>-~]", lambda byte: b"=%02X" % byte[0][0], name.encode()).decode()
 
 
-def as_typed(address: str, mid: int) -> str:
-    """Some senders write addresses with capitals."""
-    return address.title() if mid % 13 == 0 else address
+def as_typed(address: str, message: Message) -> str:
+    """Some senders write addresses with capitals; those of the stories do not."""
+    return address.title() if message.mid % 13 == 0 and message.mail.gateway is None else address
 
 
 def new_connection(gateway: Appliance, icid: int, host: Host) -> str:
@@ -82,7 +83,7 @@ def arrival(message: Message) -> Iterator[str]:
     if message.is_received:
         yield f"MID {mid} Message-ID '<{mail.message_id}>'"
         yield f"MID {mid} Subject {header_text(mail.subject)!r}"
-        yield f"MID {mid} ready {mail.size} bytes from <{as_typed(mail.sender, mid)}>"
+        yield f"MID {mid} ready {mail.size} bytes from <{as_typed(mail.sender, message)}>"
         if icid:
             yield f"ICID {icid} close"
     if message.policy:
@@ -91,9 +92,9 @@ def arrival(message: Message) -> Iterator[str]:
 
 
 def envelope(message: Message) -> Iterator[str]:
-    yield f"MID {message.mid} ICID {message.icid} From: <{as_typed(message.mail.sender, message.mid)}>"
+    yield f"MID {message.mid} ICID {message.icid} From: <{as_typed(message.mail.sender, message)}>"
     for rid, address in enumerate([message.alias] if message.alias else message.recipients):
-        yield f"MID {message.mid} ICID {message.icid} RID {rid} To: <{as_typed(address, message.mid)}>"
+        yield f"MID {message.mid} ICID {message.icid} RID {rid} To: <{as_typed(address, message)}>"
 
 
 def content(message: Message) -> Iterator[str]:
@@ -134,7 +135,9 @@ def transfer(message: Message, step: Step, port: int = 25, target: str = "") -> 
 
 def done(message: Message, step: Step, remark: str) -> Iterator[str]:
     yield f"Message done DCID {dcid_of(message, step)} MID {message.mid} to RID {step.rids} {remark}"
-    yield f"MID {message.mid} RID {step.rids} Response '2.0.0 Ok: queued as {message.mid * 7919:X}'"
+    response = (f"2.0.0 Ok: queued as {message.mid * 7919:X}" if step.action is Action.DELIVER else
+                f"ok:  Message {message.mid + 70_000} accepted")
+    yield f"MID {message.mid} RID {step.rids} Response '{response}'"
     yield f"DCID {dcid_of(message, step)} close"
 
 

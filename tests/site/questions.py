@@ -16,6 +16,7 @@ from traffic import Plan
 from truth import DOMAINS
 
 HOUR_MS = 3_600_000
+WHOLE_RECORDS_MAX = 50_000  # About so many records of an answer without a limit are held in memory.
 ZONES = ("Europe/Berlin", "America/New_York", "Asia/Kolkata")
 KEYS = ("sender", "recipient", "mailbox", "subject", "result", "verdict", "class", "ip", "network", "domain",
         "parent_domain", "url", "sha256", "mid", "message_id", "origin", "user", "category", "from", "file",
@@ -115,6 +116,7 @@ class Export:
     """What the cloud holds of one appliance."""
     serial: str
     omitted: tuple[str, ...]
+    since_ms: int = 0
 
 
 Question = Search | Count | Flow | Week | Shares | Top | History | LastSeen | Investigation | Export
@@ -149,11 +151,12 @@ class Questioner:
         return [row[0] for row in self.truth.execute(query, values)]
 
     def record(self) -> sqlite3.Row:
-        """The next record of a random fate, so that rare fates are asked about as often as common ones."""
+        """Rare fates are asked about as often as common ones. Copies directly follow their original."""
         fate = self.chance.choice(self.column("SELECT fate FROM fates ORDER BY fate"))
         first = self.chance.randrange(self.column("SELECT max(id) FROM records")[0])
-        query = "SELECT * FROM records WHERE fate = ? AND id > ? ORDER BY id LIMIT 1"
-        return self.truth.execute(query, (fate, first)).fetchone() or self.truth.execute(query, (fate, 0)).fetchone()
+        query = "SELECT * FROM records WHERE fate = ? AND id > ? ORDER BY id LIMIT 3"
+        return self.chance.choice(self.truth.execute(query, (fate, first)).fetchall()
+                                  or self.truth.execute(query, (fate, 0)).fetchall())
 
     def values(self, record: sqlite3.Row, key: str) -> list[str]:
         """Values of the key that this record has."""
@@ -175,7 +178,7 @@ class Questioner:
             case "subject":
                 long = [word for word in record["subject_words"].split() if len(word) > 2 and record["subject"]]
                 return [*long, " ".join(long[-2:]), "請求" if "請求" in record["subject"] else ""]
-            case "class":
+            case "class" if record["kind"] != "conviction":
                 return [record["direction"], f"{record['direction']} {record['class']}".strip(),
                         "" if record["kind"] == "request" else record["class"]]
             case "ip":
@@ -247,6 +250,19 @@ class Questioner:
                       second_ms + margin_ms() if chance.random() < 0.3 else 0,
                       record["serial"] if chance.random() < 0.2 else "", chance.choice((5, 100, 100, 250)))
 
+    def affordable_since_ms(self) -> int:
+        """Where a question without a limit begins: 0, unless the site is large."""
+        share = WHOLE_RECORDS_MAX / (self.plan.mails + self.plan.requests + 1)
+        return 0 if share >= 1 else (self.plan.end - int(share * (self.plan.end - self.plan.start))) * 1000
+
+    def unlimited(self, search: Search) -> Search:
+        since_ms = max(search.since_ms, self.affordable_since_ms())
+        return dataclasses.replace(search, limit=0, since_ms=since_ms,
+                                   until_ms=search.until_ms if search.until_ms >= since_ms else 0)
+
+    def export(self, serial: str) -> Export:
+        return dataclasses.replace(export_of(self.plan.seed, serial), since_ms=self.affordable_since_ms())
+
     def whole_period(self) -> tuple[int, int]:
         return (self.plan.start // 3600 - 1) * HOUR_MS, (self.plan.end // 3600 + 1) * HOUR_MS
 
@@ -257,24 +273,24 @@ class Questioner:
             first, last = sorted(self.chance.sample(range(first, last + 1, HOUR_MS), 2))
         return first, last
 
-    def scope(self) -> dict[str, str]:
+    def scope(self, has_direction: bool = True) -> dict[str, str]:
         return {"serial": self.chance.choice(("", "", self.chance.choice(GATEWAYS).serial)),
-                "direction": self.chance.choice(("", "incoming", "outgoing"))}
+                "direction": self.chance.choice(("", "incoming", "outgoing")) if has_direction else ""}
 
-    def flow(self, days: tuple[int, ...], is_scoped: bool) -> Flow:
+    def flow(self, days: tuple[int, ...], has_direction: bool) -> Flow:
         zone, count = self.chance.choice(ZONES), self.chance.choice(days)
         at = self.plan.start + self.chance.randrange(max(1, self.plan.days - count + 2)) * 86400
         return Flow(zone, datetime.datetime.fromtimestamp(at, zoneinfo.ZoneInfo(zone)).date(), count,
-                    **(self.scope() if is_scoped else {}))
+                    **self.scope(has_direction))
 
     def shares(self) -> Shares:
         return Shares(*self.period(), self.scope()["direction"])
 
-    def top(self, kind: str, is_web: bool, is_scoped: bool) -> Top:
+    def top(self, kind: str, is_web: bool, has_direction: bool) -> Top:
         by = self.chance.choice(("messages", "messages", "blocked" if is_web else "threats"))
-        scope = self.scope() if is_scoped else {}
+        scope = self.scope(has_direction)
         if is_web:
-            scope = {"direction": "web", "serial": self.chance.choice(PROXIES).serial if scope.get("serial") else ""}
+            scope = {"direction": "web", "serial": self.chance.choice(PROXIES).serial if scope["serial"] else ""}
         return Top(kind, by, *self.period(), self.chance.choice((10, 20, 100)), **scope)
 
     def history(self) -> History:

@@ -1,8 +1,8 @@
 """Events as tables in SQLite: what an administrator who had read all the logs would know.
 
 Nothing here reads a log or anything that muster wrote. A fact that no log of the appliance can state is left out:
-a mail log shows the From header only at a delivery, and CEF names neither threats nor filters. Times are those of
-the appliance's clock, as no reader can know better. Addresses and domains are in lower case and in ASCII.
+a mail log shows the From header only at a delivery, and CEF names no threat, filter or kind of outbreak. Times are
+those of the appliance's clock, as no reader can know better. Addresses and domains are in lower-case ASCII.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -18,25 +18,25 @@ from events import Action, Answer, Appliance, Conviction, Event, Found, Message,
 SCHEMA = """
 CREATE TABLE records (
     id INTEGER PRIMARY KEY,
-    kind TEXT,  -- message, connection or request
+    kind TEXT,  -- message, connection, request or conviction
     fate TEXT, serial TEXT, at_ms INTEGER,
     number INTEGER DEFAULT 0,  -- MID or ICID
     origin INTEGER,  -- the MID that a copy was made from
-    counts INTEGER DEFAULT 1,  -- 0 if its copies count in its place
+    counts INTEGER DEFAULT 1,  -- in reports; 0 if its copies count in its place, and for a conviction
     direction TEXT, class TEXT, result TEXT, size INTEGER DEFAULT 0,
     ip TEXT DEFAULT '',  -- of the sending host, or of the proxy's client
     sender TEXT DEFAULT '', from_name TEXT DEFAULT '', from_address TEXT DEFAULT '',
     subject TEXT DEFAULT '', message_id TEXT DEFAULT '',
-    user TEXT DEFAULT '', url TEXT DEFAULT '',  -- of a request, as logged
+    user TEXT DEFAULT '', url TEXT DEFAULT '',  -- as logged
     subject_words TEXT DEFAULT '', name_words TEXT DEFAULT ''  -- of a request: those of its URL and user
 );
 CREATE TABLE recipients (record INTEGER, address TEXT, result TEXT);  -- an alias has no result
 CREATE TABLE files (record INTEGER, name TEXT, sha256 TEXT);
 
 -- kind is one of: url, link_host, sender_domain, from_domain, sending_host, server_ip, verdict, threat, policy,
--- filter, quarantine, category, account (at the proxy), and remark (words that the history of a message must have).
+-- filter, quarantine, category, account (a plain user name), and remark (words that its history must have).
 CREATE TABLE facts (record INTEGER, kind TEXT, value TEXT);
-CREATE TABLE convictions (sha256 TEXT, threat TEXT, serial TEXT, at_ms INTEGER);
+CREATE TABLE convictions (sha256 TEXT, threat TEXT);
 """
 FINISH = """
 CREATE INDEX records_by_time ON records (at_ms);
@@ -50,7 +50,8 @@ CREATE INDEX facts_by_value ON facts (kind, value);
 ANALYZE;
 
 -- A verdict that comes later holds for every message with the file, whichever gateway carried it.
-CREATE TEMP VIEW convicted AS SELECT DISTINCT record, threat FROM files JOIN convictions USING (sha256);
+CREATE TEMP VIEW convicted AS SELECT DISTINCT record, threat FROM files JOIN convictions USING (sha256)
+    WHERE name != '';
 UPDATE records SET class = 'threat' WHERE id IN (SELECT record FROM convicted);
 INSERT INTO facts SELECT record, 'verdict', 'malware' FROM convicted
     UNION SELECT record, 'threat', threat FROM convicted;
@@ -59,7 +60,8 @@ INSERT INTO facts SELECT record, 'verdict', 'malware' FROM convicted
 VERDICTS = {Found.SPAM: "spam", Found.SUSPECT: "suspect", Found.MARKETING: "marketing", Found.VIRUS: "virus",
             Found.VIRUS_REPAIRED: "virus", Found.MALWARE: "malware", Found.OUTBREAK: "outbreak",
             Found.PHISHING_LINK: "phishing", Found.LISTED_LINK: "malware", Found.UNTRUSTED_SENDER: "sender",
-            Found.SPF_FAILED: "spf", Found.DKIM_FAILED: "dkim", Found.DMARC_FAILED: "dmarc", Found.DATA_LOSS: "dlp"}
+            Found.SPF_FAILED: "spf", Found.DKIM_FAILED: "dkim", Found.DMARC_FAILED: "dmarc", Found.DATA_LOSS: "dlp",
+            Found.BAD_LINK: "link", Found.FORGED_FROM: "forged", Found.TOO_BIG_TO_SCAN: "unscanned"}
 REMARKS = {Found.FORGED_FROM: "Forged Email", Found.TOO_BIG_TO_SCAN: "too big"}
 RESULTS = {Action.DELIVER: "delivered", Action.DELAY: "pending", Action.BOUNCE: "bounced", Action.DROP: "dropped",
            Action.HOLD: "quarantined", Action.HOLD_CENTRALLY: "quarantined", Action.HOLD_AS_SPAM: "quarantined",
@@ -87,7 +89,7 @@ def words(text: str) -> str:
 
 
 def class_of(verdicts: set[str], result: str) -> str:
-    if verdicts & {"virus", "malware", "phishing", "outbreak"}:
+    if verdicts & {"virus", "malware", "phishing", "outbreak", "link"}:
         return "threat"
     if verdicts & {"spam", "suspect"}:
         return "spam"
@@ -115,7 +117,7 @@ def handling_facts(message: Message) -> Facts:
     """A copy shares in what made it."""
     made_by = [step for step in message.original.steps if step.copy == message.mid] if message.original else []
     has_mail_log = "mail_logs" in message.gateway.logs
-    facts = {("policy", message.policy), ("remark", message.mail.account)}
+    facts = {("policy", message.policy), ("account", message.mail.account)}
     for step in message.steps + made_by:
         facts |= {("quarantine", step.quarantine), ("filter", step.filter if has_mail_log else "")}
     if message.did(Action.HOLD_AS_SPAM):
@@ -135,7 +137,7 @@ def content_facts(message: Message) -> Facts:
     for link in mail.links if shows_content(message) else ():
         facts |= {("link_host", host_of(link)), ("url", link if "://" in link else "")}
     if "mail_logs" in message.gateway.logs:
-        facts.add(("threat", mail.threat))
+        facts |= {("threat", mail.threat), ("verdict", "phishing" if Found.OUTBREAK in message.findings else "")}
     return facts
 
 
@@ -159,7 +161,8 @@ class Truth:
         row = {"kind": "message", "fate": mail.fate, "serial": message.gateway.serial, "number": message.mid,
                "at_ms": time_ms(message.gateway, message.at), "origin": message.original and message.original.mid,
                "counts": distinct != {"split"}, "direction": message.direction, "ip": mail.host.address,
-               "sender": mail.sender, "result": distinct.pop() if len(distinct) == 1 else "partial"}
+               "sender": mail.sender, "user": mail.account,
+               "result": distinct.pop() if len(distinct) == 1 else "partial"}
         if message.is_received:
             row |= {"subject": mail.subject, "subject_words": words(mail.subject), "message_id": mail.message_id,
                     "size": mail.size}
@@ -196,6 +199,14 @@ class Truth:
             self.database.execute("INSERT INTO files VALUES (?, ?, ?)",
                                   (record, request.file.name, request.file.sha256))
 
+    def add_conviction(self, conviction: Conviction) -> None:
+        """It is listed as an event of its own, which names the file by its digest alone."""
+        record = self.insert({"kind": "conviction", "fate": "convictions", "serial": conviction.gateway.serial,
+                              "at_ms": time_ms(conviction.gateway, conviction.at), "counts": False, "direction": "file",
+                              "result": "finished"}, {("verdict", "malware"), ("threat", conviction.threat)})
+        self.database.execute("INSERT INTO files VALUES (?, '', ?)", (record, conviction.file.sha256))
+        self.database.execute("INSERT INTO convictions VALUES (?, ?)", (conviction.file.sha256, conviction.threat))
+
     def add(self, event: Event) -> None:
         match event:
             case Message():
@@ -205,8 +216,7 @@ class Truth:
             case Request():
                 self.add_request(event)
             case Conviction():
-                self.database.execute("INSERT INTO convictions VALUES (?, ?, ?, ?)", (
-                    event.file.sha256, event.threat, event.gateway.serial, time_ms(event.gateway, event.at)))
+                self.add_conviction(event)
 
     def close(self) -> None:
         self.database.executescript(FINISH)

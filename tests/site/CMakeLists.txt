@@ -1,0 +1,11 @@
+# muster's answers against the truth of an invented site. See docs/testing.md.
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+add_test(NAME site.compare
+    COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/compare.py
+        --seed 1 --mails 4000 --requests 6000 --rounds 1)
+add_test(NAME site.compare_can_fail
+    COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/compare_test.py)
+set_tests_properties(site.compare site.compare_can_fail PROPERTIES
+    TIMEOUT 1200 LABELS "long;released"
+    ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};MUSTER_TIMEOUT_S=1160")
+set_tests_properties(site.compare PROPERTIES COST 45)
