@@ -621,6 +621,12 @@ static size_t copy_text(struct slice text, size_t size_max, char *room)
     return size;
 }
 
+/* The kinds whose key is a whole name. */
+static bool is_name(enum record_key_kind kind)
+{
+    return kind >= RECORD_KEY_USER && kind != RECORD_KEY_FROM && kind != RECORD_KEY_SENDER_DOMAIN;
+}
+
 size_t record_derived_normalise(enum record_key_kind kind, struct slice text,
                                 char room[RECORD_KEY_SIZE_MAX + 1])
 {
@@ -631,7 +637,7 @@ size_t record_derived_normalise(enum record_key_kind kind, struct slice text,
     if (kind == RECORD_KEY_PARENT_DOMAIN || kind == RECORD_KEY_SENDER_DOMAIN) {
         return record_key_normalise(RECORD_KEY_DOMAIN, text, room, &value) ? value.size : 0;
     }
-    if (kind >= RECORD_KEY_USER && kind != RECORD_KEY_FROM) { /* Names. */
+    if (is_name(kind)) {
         return slice_is_text(text) ? unicode_fold(text, room, MESSAGE_TEXT_SIZE_MAX).size : 0;
     }
     if (kind == RECORD_KEY_CLASS || kind == RECORD_KEY_SERIAL) { /* As they are stored. */

@@ -534,6 +534,21 @@ bool record_key_as_logged(enum record_key_kind kind, struct slice text,
     return finish(room, text.size == 0 ? 0 : normalise(kind, text, room), out);
 }
 
+bool record_domain_decode(struct slice text, char buffer[RECORD_KEY_SIZE_MAX + 1],
+                          struct slice *out)
+{
+    char *decoded = NULL;
+    if (!record_key_normalise(RECORD_KEY_DOMAIN, text, buffer, out)) {
+        return false;
+    }
+    if (idn2_to_unicode_8z8z(buffer, &decoded, 0) == IDN2_OK &&
+        strlen(decoded) <= RECORD_KEY_SIZE_MAX) {
+        out->size = (size_t)(stpcpy(buffer, decoded) - buffer);
+    }
+    idn2_free(decoded);
+    return true;
+}
+
 /* ---- Keys of earlier levels ---- */
 
 static bool may_be_international(struct slice text)

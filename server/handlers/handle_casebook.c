@@ -209,7 +209,8 @@ static void add_other_forms(struct arena *arena, struct slice text, struct case_
                     record_key_as_logged(RECORD_KEY_DOMAIN, text, buffer, &value) ||
                     record_key_normalise(RECORD_KEY_SENDER, text, buffer, &value);
     filter->values[0] = is_known ? arena_copy(arena, value) : (struct slice){0};
-    filter->values[1] = older_link(arena, text);
+    filter->values[1] = record_domain_decode(text, buffer, &value) ? arena_copy(arena, value)
+                                                                   : older_link(arena, text);
     if (record_key_normalise(RECORD_KEY_MESSAGE_ID, text, buffer, &value)) {
         filter->values[2] = arena_copy(arena, value);
     }
@@ -342,26 +343,30 @@ void handle_case_new(struct call *call)
     propose_change(call, status, &command, 0, 0);
 }
 
+static void use_form_of(const struct rpc_case_observable *stored, struct codec_list *observables)
+{
+    struct observable *taken = observables->items;
+    const struct kind *kind = find_kind(stored->type);
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice value;
+    bool differs = kind != NULL && unify(kind, stored->value, buffer, &value) &&
+                   !slice_equal(value, stored->value);
+    for (size_t i = 0; differs && i < observables->count; i++) {
+        if (slice_equal(taken[i].type, stored->type) && slice_equal(taken[i].value, value)) {
+            taken[i].value = stored->value;
+        }
+    }
+}
+
 /* Where the case holds a value in another form, of an earlier release or from the cloud, name it
  * by that form: otherwise it would be added twice, or not be dropped. */
 static struct status match_stored(struct call *call, uint64_t id, struct codec_list *observables)
 {
     struct rpc_case casebook;
     struct status status = case_view(call, id, &casebook);
-    struct observable *taken = observables->items;
     for (size_t i = 0; !failed(status) && i < casebook.observables.count; i++) {
-        const struct rpc_case_observable *stored =
-            (const struct rpc_case_observable *)casebook.observables.items + i;
-        const struct kind *kind = find_kind(stored->type);
-        char buffer[RECORD_KEY_SIZE_MAX + 1];
-        struct slice value;
-        bool differs = kind != NULL && unify(kind, stored->value, buffer, &value) &&
-                       !slice_equal(value, stored->value);
-        for (size_t k = 0; differs && k < observables->count; k++) {
-            if (slice_equal(taken[k].type, stored->type) && slice_equal(taken[k].value, value)) {
-                taken[k].value = stored->value;
-            }
-        }
+        use_form_of((const struct rpc_case_observable *)casebook.observables.items + i,
+                    observables);
     }
     /* The state refuses a change of a case that is gone. */
     return status.code == STATUS_NO_MEMORY ? status : OK;

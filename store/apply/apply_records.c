@@ -193,11 +193,12 @@ static bool rekeys_are_sound(struct txn *txn, const struct index_rekey *rekey)
             return false;
         }
         before = records[i].sequence;
-        if (record_row_get(txn, before, &row)) {
-            const struct record_put put = put_of_row(&row, records[i].packed_keys);
-            if (packed_keys_count(&put) > STORE_RECORD_KEYS_MAX) {
-                return false;
-            }
+        if (!record_row_get(txn, before, &row)) {
+            continue;
+        }
+        const struct record_put put = put_of_row(&row, records[i].packed_keys);
+        if (packed_keys_count(&put) > STORE_RECORD_KEYS_MAX) {
+            return false;
         }
     }
     return true;

@@ -121,6 +121,10 @@ bool record_key_normalise(enum record_key_kind kind, struct slice text,
 bool record_key_as_logged(enum record_key_kind kind, struct slice text,
                           char room[RECORD_KEY_SIZE_MAX + 1], struct slice *out);
 
+/* The Unicode spelling of a domain; false if the text is no domain. `*out` points into `buffer`. */
+bool record_domain_decode(struct slice text, char buffer[RECORD_KEY_SIZE_MAX + 1],
+                          struct slice *out);
+
 /* Whether a normalised address is of no meaning outside: private, shared, loopback, link-local,
  * unique local, unspecified or multicast (RFC 1918, 6598, 1122, 3927, 4193, 4291). */
 bool record_ip_is_internal(struct slice ip);

@@ -90,6 +90,16 @@ static void test_forms(void **state)
     }
 }
 
+static void test_decoded_domain(void **state)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice out;
+    (void)state;
+    CHECK(record_domain_decode(slice_of("XN--bcher-kva.example"), buffer, &out));
+    CHECK_SLICE(out, slice_of("b\u00FCcher.example"));
+    CHECK(!record_domain_decode(slice_of("no domain"), buffer, &out));
+}
+
 /* FNV-1a over the form of each code point, with a zero byte after each. */
 static uint64_t checksum(struct slice (*convert)(struct slice, char *, size_t))
 {
@@ -302,9 +312,13 @@ static void test_export(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_forms),          cmocka_unit_test(test_every_code_point),
-        cmocka_unit_test(test_long_expansion), cmocka_unit_test(test_questions),
-        cmocka_unit_test(test_forged_name),    cmocka_unit_test(test_keys_of_level_2),
+        cmocka_unit_test(test_forms),
+        cmocka_unit_test(test_decoded_domain),
+        cmocka_unit_test(test_every_code_point),
+        cmocka_unit_test(test_long_expansion),
+        cmocka_unit_test(test_questions),
+        cmocka_unit_test(test_forged_name),
+        cmocka_unit_test(test_keys_of_level_2),
         cmocka_unit_test(test_export),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -103,7 +103,7 @@ static const struct {
     const char *text;
     uint64_t count;
 } questions[] = {
-    {RECORD_KEY_URL, "https://a.example/x", MESSAGES / 3 * 2},
+    {RECORD_KEY_URL, "https://a.example/x", MESSAGES - MESSAGES / 3},
     {RECORD_KEY_DOMAIN, "xn--bcher-kva.example", MESSAGES / 3},
     {RECORD_KEY_FROM, "ann@shop.example", MESSAGES / 2},
     {RECORD_KEY_FILE, "a.pdf", MESSAGES / 10},
