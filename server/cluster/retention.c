@@ -14,14 +14,29 @@ static uint64_t excess(uint64_t count, uint64_t limit)
     return over < TRIM_BATCH ? over : TRIM_BATCH;
 }
 
-/* If something else fills the store, deleting records would not help. The newest batch stays. */
+enum retention_outlook retention_outlook(struct store *store, const struct export_view *view)
+{
+    struct store_size size;
+    store_size(store, &size);
+    /* If something else fills the store, deleting records would not help. */
+    if (size.used_by_records <= size.used / 2 || !store_takes(store, COMMAND_PENDING_TRIM)) {
+        return RETENTION_DELETES_NOTHING;
+    }
+    if (!view->enabled || view->trimmed < view->mark) {
+        return RETENTION_DELETES_OLDEST;
+    }
+    return view->outbox_max == OUTBOX_UNLIMITED ? RETENTION_DELETES_UNEXPORTED
+                                                : RETENTION_DELETES_NOTHING;
+}
+
+/* The newest batch always stays. */
 static uint64_t excess_of_size(struct store *store, const struct export_view *view)
 {
     struct store_size size;
     store_size(store, &size);
-    bool full = size.used > size.max / 100 * RETENTION_FULL_PERCENT &&
-                size.used_by_records > size.used / 2 && store_takes(store, COMMAND_PENDING_TRIM);
-    return full ? excess(view->last_sequence - view->trimmed, TRIM_BATCH) : 0;
+    bool deletes = size.used > size.max / 100 * RETENTION_FULL_PERCENT &&
+                   retention_outlook(store, view) != RETENTION_DELETES_NOTHING;
+    return deletes ? excess(view->last_sequence - view->trimmed, TRIM_BATCH) : 0;
 }
 
 /* How many of the oldest records go although they are pending. */
@@ -29,7 +44,7 @@ static uint64_t pending_to_delete(const struct config *config, const struct expo
                                   uint64_t too_many, uint64_t too_large)
 {
     if (view->enabled) {
-        return config->outbox_max == 0 ? too_large : 0;
+        return too_large;
     }
     uint64_t beyond_outbox = excess(view->pending, config->outbox_max);
     uint64_t count = too_many < beyond_outbox ? too_many : beyond_outbox;

@@ -30,4 +30,16 @@
 bool retention_next(struct store *store, const struct config *config, struct arena *arena,
                     struct command *command);
 
+/* What goes when the store reaches RETENTION_FULL_PERCENT. */
+enum retention_outlook {
+    /* Records that are exported, or that need not be. */
+    RETENTION_DELETES_OLDEST,
+    /* Records that wait for an enabled export. */
+    RETENTION_DELETES_UNEXPORTED,
+    /* Nothing: the store will fill up. */
+    RETENTION_DELETES_NOTHING,
+};
+
+enum retention_outlook retention_outlook(struct store *store, const struct export_view *view);
+
 #endif

@@ -342,7 +342,8 @@ static void look_at_registration(struct problem_list *list, const struct rpc_reg
     }
 }
 
-static void look_at_export(struct problem_list *list, const struct rpc_export *view)
+static void look_at_export(struct daemon *daemon, struct problem_list *list,
+                           const struct rpc_export *view)
 {
     topic(list, "dead-letters");
     if (view->dead_lettered > 0) {
@@ -374,9 +375,12 @@ static void look_at_export(struct problem_list *list, const struct rpc_export *v
                       "new mail is not being stored: %llu records are pending export, and the "
                       "limit is %llu",
                       (unsigned long long)view->pending, (unsigned long long)view->outbox_max),
-            "`muster export status` says why they are pending. To go on storing: remove outbox_max "
-            "from the configuration of every node, or `muster export disable`, or `muster export "
-            "discard-pending`.");
+            store_takes(daemon->store, COMMAND_OUTBOX_LIMIT)
+                ? "`muster export status` says why they are pending. To go on storing, remove "
+                  "outbox_max from the configuration of every node, or run `muster export "
+                  "discard-pending`."
+                : "`muster export status` says why they are pending. To go on storing, upgrade the "
+                  "remaining nodes, or run `muster export discard-pending`.");
         severe(list);
     } else if (view->outbox_max > 0 && view->pending >= view->outbox_max / 100 * FILLED_PERCENT) {
         add(list,
@@ -387,38 +391,40 @@ static void look_at_export(struct problem_list *list, const struct rpc_export *v
     }
 }
 
-/* Deleting keeps the store just below the level at which it begins. */
-static bool is_deleting_for_space(const struct rpc_cluster_status *view)
-{
-    return view->store_used >= view->store_max / 100 * (RETENTION_FULL_PERCENT - 5);
-}
-
-static bool is_losing_pending(struct daemon *daemon, struct arena *arena)
-{
-    struct export_view export;
-    return !failed(store_export(daemon->store, arena, &export)) && export.enabled &&
-           export.outbox_max == OUTBOX_UNLIMITED && export.trimmed == export.mark &&
-           export.pending > 0;
-}
-
 static void look_at_store(struct daemon *daemon, struct problem_list *list,
                           const struct rpc_cluster_status *view)
 {
+    static const struct {
+        const char *then;
+        const char *remedy;
+    } texts[] = {
+        [RETENTION_DELETES_OLDEST] =
+            {"from 90 % on, the oldest records are deleted",
+             "To keep them, raise store_size_max_mib on every node. Otherwise lower records_max."},
+        [RETENTION_DELETES_UNEXPORTED] =
+            {"from 90 % on, the oldest records are deleted, although they are not exported yet",
+             "`muster export status` says why they are pending. To keep them, raise "
+             "store_size_max_mib on every node."},
+        [RETENTION_DELETES_NOTHING] = {"nothing can be deleted, and a full store suspends the node",
+                                       "Raise store_size_max_mib on every node, or lower what "
+                                       "fills the store: outbox_max, records_max or audit_max."},
+    };
+    _Static_assert(RETENTION_FULL_PERCENT == 90, "the texts name it");
+    struct export_view export;
     topic(list, "store");
-    if (view->store_max == 0 || view->store_used < view->store_max / 100 * FILLED_PERCENT) {
+    if (view->store_max == 0 || view->store_used < view->store_max / 100 * FILLED_PERCENT ||
+        failed(store_export(daemon->store, list->arena, &export))) {
         return;
     }
-    bool loses = is_deleting_for_space(view) && is_losing_pending(daemon, list->arena);
+    enum retention_outlook outlook = retention_outlook(daemon->store, &export);
     add(list,
-        view_text(list->arena,
-                  "the store uses %llu of %llu MiB; from %d %% on the oldest records are deleted%s",
+        view_text(list->arena, "the store uses %llu of %llu MiB; %s",
                   (unsigned long long)(view->store_used >> 20U),
-                  (unsigned long long)(view->store_max >> 20U), RETENTION_FULL_PERCENT,
-                  loses ? ", and they are not exported yet" : ""),
-        loses ? "`muster export status` says why they are pending. To keep them, raise "
-                "store_size_max_mib on every node."
-              : "Raise store_size_max_mib, or lower records_max, on every node.");
-    if (loses) {
+                  (unsigned long long)(view->store_max >> 20U), texts[outlook].then),
+        texts[outlook].remedy);
+    /* Deleting keeps the store a little below the level at which it begins. */
+    if (outlook != RETENTION_DELETES_OLDEST &&
+        view->store_used >= view->store_max / 100 * (RETENTION_FULL_PERCENT - 5)) {
         severe(list);
     }
 }
@@ -464,7 +470,7 @@ struct status problems_list(struct daemon *daemon, struct arena *arena,
     topic(&list, "registration");
     look_at_registration(&list, &out->registration);
     list.about = "export";
-    look_at_export(&list, &out->export);
+    look_at_export(daemon, &list, &out->export);
     problems_credentials(daemon, &list, out);
     list.about = "store";
     look_at_store(daemon, &list, out);

@@ -111,13 +111,17 @@ static void test_pending_beyond_records_max(void **state)
         uint64_t outbox_max;
         uint64_t pending;
         enum refusal next_record;
+        enum retention_outlook when_full;
     } rows[] = {
-        {"never enabled", CONSENT_UNSAID, 0, 100, REFUSAL_NONE},
-        {"disabled", CONSENT_REFUSED, 0, 100, REFUSAL_NONE},
-        {"disabled, outbox_max keeps more", CONSENT_REFUSED, 500, 500, REFUSAL_NONE},
-        {"enabled", CONSENT_GIVEN, 0, RECORDS, REFUSAL_NONE},
-        {"enabled, below outbox_max", CONSENT_GIVEN, RECORDS + 1, RECORDS, REFUSAL_NONE},
-        {"enabled, at outbox_max", CONSENT_GIVEN, RECORDS, RECORDS, REFUSAL_OUTBOX_FULL},
+        {"never enabled", CONSENT_UNSAID, 0, 100, REFUSAL_NONE, RETENTION_DELETES_OLDEST},
+        {"disabled", CONSENT_REFUSED, 0, 100, REFUSAL_NONE, RETENTION_DELETES_OLDEST},
+        {"disabled, outbox_max keeps more", CONSENT_REFUSED, 500, 500, REFUSAL_NONE,
+         RETENTION_DELETES_OLDEST},
+        {"enabled", CONSENT_GIVEN, 0, RECORDS, REFUSAL_NONE, RETENTION_DELETES_UNEXPORTED},
+        {"enabled, below outbox_max", CONSENT_GIVEN, RECORDS + 1, RECORDS, REFUSAL_NONE,
+         RETENTION_DELETES_NOTHING},
+        {"enabled, at outbox_max", CONSENT_GIVEN, RECORDS, RECORDS, REFUSAL_OUTBOX_FULL,
+         RETENTION_DELETES_NOTHING},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -130,6 +134,7 @@ static void test_pending_beyond_records_max(void **state)
         CHECK_U64(view.pending, rows[i].pending);
         CHECK_U64(view.retained, rows[i].pending);
         CHECK_U64(view.discarded, RECORDS - rows[i].pending);
+        CHECK_U64(retention_outlook(fixture.store, &view), rows[i].when_full);
         CHECK_OK(store_outbox(fixture.store, &fixture.arena, 0, 1, SIZE_MAX, &oldest));
         CHECK_U64(((struct record_view *)oldest.items)->sequence, RECORDS - rows[i].pending + 1);
         CHECK_U64(fixture_apply(&fixture, record_command(RECORDS + 1)), rows[i].next_record);
