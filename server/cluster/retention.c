@@ -29,13 +29,30 @@ enum retention_outlook retention_outlook(struct store *store, const struct expor
                                                 : RETENTION_DELETES_NOTHING;
 }
 
-/* The newest batch always stays. */
-static uint64_t excess_of_size(struct store *store, const struct export_view *view)
+static bool is_full(struct store *store)
 {
     struct store_size size;
     store_size(store, &size);
-    bool deletes = size.used > size.max / 100 * RETENTION_FULL_PERCENT &&
-                   retention_outlook(store, view) != RETENTION_DELETES_NOTHING;
+    return size.used > size.max / 100 * RETENTION_FULL_PERCENT;
+}
+
+/* Where pending records must be kept, a full store closes the queue as outbox_max does. Otherwise
+ * the nodes would be suspended, and could not export even when the cloud is back. */
+static uint64_t wanted_limit(struct store *store, const struct config *config,
+                             const struct export_view *view)
+{
+    if (config->outbox_max == 0) {
+        return OUTBOX_UNLIMITED;
+    }
+    bool closes = view->enabled && view->trimmed == view->mark && view->pending > 0 &&
+                  view->pending < config->outbox_max && is_full(store);
+    return closes ? view->pending : config->outbox_max;
+}
+
+/* The newest batch always stays. */
+static uint64_t excess_of_size(struct store *store, const struct export_view *view)
+{
+    bool deletes = is_full(store) && retention_outlook(store, view) != RETENTION_DELETES_NOTHING;
     return deletes ? excess(view->last_sequence - view->trimmed, TRIM_BATCH) : 0;
 }
 
@@ -58,7 +75,7 @@ bool retention_next(struct store *store, const struct config *config, struct are
     if (failed(store_export(store, arena, &view))) {
         return false;
     }
-    uint64_t limit = config->outbox_max == 0 ? OUTBOX_UNLIMITED : config->outbox_max;
+    uint64_t limit = wanted_limit(store, config, &view);
     if (view.outbox_limit != limit && store_takes(store, COMMAND_OUTBOX_LIMIT)) {
         *command = (struct command){.type = COMMAND_OUTBOX_LIMIT, .body.outbox_limit = {limit}};
         return true;

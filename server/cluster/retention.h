@@ -9,7 +9,7 @@
  *   disabled  not set     deleted                                deleted
  *   disabled  set         deleted once outbox_max are pending    deleted
  *   enabled   not set     kept                                   deleted
- *   enabled   set         kept                                   kept
+ *   enabled   set         kept                                   kept; new ones are refused
  *
  * A pending record that is deleted counts as discarded. Only in the last row can the export stop the
  * storing: records are refused at outbox_max (store/apply/apply_outbox.c). Below level 3 pending
@@ -36,7 +36,7 @@ enum retention_outlook {
     RETENTION_DELETES_OLDEST,
     /* Records that wait for an enabled export. */
     RETENTION_DELETES_UNEXPORTED,
-    /* Nothing: the store will fill up. */
+    /* Nothing: new records will be refused, or the store will fill up. */
     RETENTION_DELETES_NOTHING,
 };
 

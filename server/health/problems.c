@@ -362,8 +362,8 @@ static void look_at_export(struct daemon *daemon, struct problem_list *list,
     topic(list, "export");
     if (view->last_error.size > 0) {
         add(list, view_text(list->arena, "export: %.*s", SLICE_ARG(view->last_error)),
-            "`muster export status` shows whether the export is progressing; nothing is lost in "
-            "the meantime.");
+            "`muster export status` shows whether the export is progressing. The records stay "
+            "pending in the meantime, for as long as the store has space.");
     }
     topic(list, "outbox");
     /* Records are refused a batch at a time, so the last places may never be taken. */
@@ -405,9 +405,10 @@ static void look_at_store(struct daemon *daemon, struct problem_list *list,
             {"from 90 % on, the oldest records are deleted, although they are not exported yet",
              "`muster export status` says why they are pending. To keep them, raise "
              "store_size_max_mib on every node."},
-        [RETENTION_DELETES_NOTHING] = {"nothing can be deleted, and a full store suspends the node",
-                                       "Raise store_size_max_mib on every node, or lower what "
-                                       "fills the store: outbox_max, records_max or audit_max."},
+        [RETENTION_DELETES_NOTHING] =
+            {"nothing can be deleted, so new mail cannot be stored when it is full",
+             "Raise store_size_max_mib on every node, or lower what "
+             "fills the store: outbox_max, records_max or audit_max."},
     };
     _Static_assert(RETENTION_FULL_PERCENT == 90, "the texts name it");
     struct export_view export;

@@ -188,6 +188,37 @@ static void test_store_never_fills(void **state)
     fixture_close(&fixture);
 }
 
+/* The same outage, with an outbox_max that the store cannot hold. */
+static void test_full_store_closes_the_queue(void **state)
+{
+    const uint64_t outbox_max = 100000000;
+    struct export_view view;
+    uint64_t number = 0;
+    (void)state;
+    open_with_pending(CONSENT_GIVEN, 0);
+    CHECK_OK(store_flush(fixture.store));
+    fixture.options.map_size_max = (size_t)4 << 20U;
+    fixture_reopen(&fixture);
+    while (fixture_apply(&fixture, record_command(number + 1)) == REFUSAL_NONE) {
+        if (++number % 100 == 0) {
+            CHECK_OK(store_flush(fixture.store));
+            keep_up(UINT64_MAX, outbox_max);
+        }
+    }
+    CHECK_U64(fixture.outcome.refusal, REFUSAL_OUTBOX_FULL);
+    CHECK_OK(store_export(fixture.store, &fixture.arena, &view));
+    CHECK_U64(view.pending, number);
+
+    check_row("the cloud is back");
+    CHECK_U64(fixture_apply(&fixture, advance_command(0, 2000)), REFUSAL_NONE);
+    keep_up(UINT64_MAX, outbox_max);
+    CHECK_U64(fixture_apply(&fixture, record_command(number + 1)), REFUSAL_NONE);
+    CHECK_OK(store_export(fixture.store, &fixture.arena, &view));
+    CHECK_U64(view.outbox_max, outbox_max);
+    CHECK_U64(view.discarded, 0);
+    fixture_close(&fixture);
+}
+
 /* More records arrive between two steps than a step converts on an idle node. */
 static void test_conversion_catches_up(void **state)
 {
@@ -218,9 +249,11 @@ static void test_conversion_catches_up(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_trim), cmocka_unit_test(test_pending_beyond_records_max),
-        cmocka_unit_test(test_enabled_after_the_decision), cmocka_unit_test(test_store_never_fills),
-        cmocka_unit_test(test_conversion_catches_up)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_trim),
+                                       cmocka_unit_test(test_pending_beyond_records_max),
+                                       cmocka_unit_test(test_enabled_after_the_decision),
+                                       cmocka_unit_test(test_store_never_fills),
+                                       cmocka_unit_test(test_full_store_closes_the_queue),
+                                       cmocka_unit_test(test_conversion_catches_up)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
