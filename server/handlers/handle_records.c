@@ -12,7 +12,7 @@
 
 _Static_assert(RPC_RECORDS_MAX <= STORE_RECORDS_MAX, "ingest takes a full request");
 
-/* The call has its answer already: the reason why a proposal failed, or that the deadline passed. */
+/* The call has its answer already: why a proposal failed, or that the deadline passed. */
 static struct status answered(void)
 {
     return fail(STATUS_UNKNOWN, "the call was answered");

@@ -479,26 +479,32 @@ bool file_verdicts_are_idle(const struct file_verdicts *worker)
            !table->is_loading && table->queued_count == 0 && table->swept == NULL;
 }
 
+/* Insert into `count` alerts, newest first. The oldest drops out if there would be too many. */
+static void insert_alert(const struct malicious_file *file, struct file_alert *alerts, size_t count,
+                         size_t count_max)
+{
+    size_t at = count;
+    for (; at > 0 && alerts[at - 1].changed_ms < file->changed_ms; at--) {
+        if (at < count_max) {
+            alerts[at] = alerts[at - 1];
+        }
+    }
+    if (at < count_max) {
+        alerts[at] = (struct file_alert){.sha256 = digest_of(file),
+                                         .text = buffer_slice(&file->alert),
+                                         .changed_ms = file->changed_ms};
+    }
+}
+
 size_t file_verdicts_alerts(const struct file_verdicts *worker, uint64_t now_ms,
                             struct file_alert *out, size_t count_max)
 {
     size_t count = 0;
     for (size_t i = 0; i < worker->table.count; i++) {
         const struct malicious_file *file = worker->table.files[i];
-        if (file->alert.size == 0 || file->changed_ms + FILE_ALERT_LIFE_MS <= now_ms) {
-            continue;
-        }
-        size_t at = count < count_max ? count : count_max;
-        count++;
-        for (; at > 0 && out[at - 1].changed_ms < file->changed_ms; at--) {
-            if (at < count_max) {
-                out[at] = out[at - 1];
-            }
-        }
-        if (at < count_max) {
-            out[at] = (struct file_alert){.sha256 = digest_of(file),
-                                          .text = buffer_slice(&file->alert),
-                                          .changed_ms = file->changed_ms};
+        if (file->alert.size > 0 && now_ms < file->changed_ms + FILE_ALERT_LIFE_MS) {
+            insert_alert(file, out, count < count_max ? count : count_max, count_max);
+            count++;
         }
     }
     return count;

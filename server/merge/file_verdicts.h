@@ -3,8 +3,9 @@
  *
  * A feed submits such a verdict as a record of its own (record_is_file_verdict()). This worker on
  * the leader gives the verdict to every stored message with that file, whichever appliance carried
- * it. For each message it submits one more part through ingest (ingest.h). So the message gets a new
- * revision, which has the verdict and the class "threat", and which the cloud gets like any other.
+ * it. For each message it submits one more part through ingest (ingest.h). So the message gets a
+ * new revision, which has the verdict and the class "threat", and which the cloud gets like any
+ * other.
  *
  * The worker has no replicated state. It does two things, a bounded step in each tick:
  *
@@ -13,15 +14,15 @@
  *           revision lacks the verdict, and for their split and rewritten copies
  *
  * A sweep changes nothing that is right already, so it may be repeated at any time. A file is swept
- * when it is loaded, when ingest has stored a record with its digest, and after a sweep that changed
- * something. A new leader loads all verdicts again. So does every leader once an hour, because
- * records can also move within the store, as retried dead letters do.
+ * when it is loaded, when ingest has stored a record with its digest, and after a sweep that
+ * changed something. A new leader loads all verdicts again. So does every leader once an hour,
+ * because records can also move within the store, as retried dead letters do.
  *
  * The verdict's log is fed before the mail's:
  *   1. Ingest stores the verdict. The worker loads it, and the sweep finds nothing.
  *   2. Ingest stores the message as clean, and finds its digest in the table.
- *   3. The next sweep finds the message. Had it been stored before the verdict was loaded, the sweep
- *      of step 1 would have found it.
+ *   3. The next sweep finds the message. Had it been stored before the verdict was loaded, the
+ *      sweep of step 1 would have found it.
  *
  * A sweep also notes who has received the file. For a day after the last such message changed, that
  * is an alert, which `cluster status` lists and `muster notify` sends.

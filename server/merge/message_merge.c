@@ -55,7 +55,7 @@ bool message_continues(const struct message_record *earlier, const struct messag
     return !was_started(later) && later->start_ms - earlier->last_ms <= MESSAGE_SILENCE_MAX_MS;
 }
 
-/* --------------------------------------------------------------------------------------- scalars */
+/* ---- Scalars ---- */
 
 static struct slice longer(struct slice one, struct slice other)
 {
@@ -146,7 +146,7 @@ static void merge_scalars(const struct message_record *one, const struct message
     merge_origin(one, other, out);
 }
 
-/* ----------------------------------------------------------------------------------------- lists */
+/* ---- Lists ---- */
 
 /* How the items of a list are told apart. */
 struct item_rules {
@@ -436,8 +436,8 @@ static struct status unite(const struct item_rules *rules, const struct codec_li
     return OK;
 }
 
-/* A part lists quarantine events only once the message has left a quarantine. Until then its overall
- * outcome says where the message is held and why, and the release in `other` will replace that. */
+/* A part lists quarantine events only once the message has left a quarantine. Until then, its
+ * overall outcome says where it is held and why. The release in `other` will replace that. */
 static struct status events_of(const struct message_record *part,
                                const struct message_record *other, struct arena *arena,
                                struct codec_list *out)

@@ -1,5 +1,5 @@
 /*
- * Messages as the state knows them: the stored revisions of one, put together.
+ * Reading messages: the stored revisions of a serial and MID, grouped and merged. See ingest.h.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -24,8 +24,8 @@ struct message_story {
     size_t revision_count;
 };
 
-/* The messages that a serial and an id have stood for, oldest first: more than one if the appliance gave its
- * numbers out anew. A list of struct message_story. From any thread, of what was flushed last. */
+/* The messages that a serial and an id have stood for, oldest first: more than one if the appliance
+ * reused the MID. A list of struct message_story. From any thread, of what was flushed last. */
 MUST_USE struct status message_stories(struct store *store, struct arena *arena,
                                        const struct story_query *query, struct codec_list *out);
 

@@ -158,6 +158,15 @@ static struct status check_record(const struct message_record *record, uint64_t 
     return status;
 }
 
+/* Bytes that the next merged put may take, after puts of `size` bytes. */
+static size_t merged_size_left(const struct record_puts_options *options, size_t size)
+{
+    if (options->may_split) {
+        return SIZE_MAX;
+    }
+    return size < options->merged_size_max ? options->merged_size_max - size : 0;
+}
+
 /* Fill `puts`; `*count` gets how many records the command takes. */
 static struct status make_puts(const struct record_puts_options *options,
                                const struct record_batch *batch, struct record_put *puts,
@@ -170,10 +179,9 @@ static struct status make_puts(const struct record_puts_options *options,
     for (size_t i = 0; i < batch->count; i++) {
         /* Records after a split are checked, too, so that a bad one refuses the whole batch. */
         struct status status = check_record(&batch->records[i], options->level);
-        size_t space = size < options->merged_size_max ? options->merged_size_max - size : 0;
         if (!failed(status) && i < *count) {
-            status = make_merged_put(options, &lookup, i, options->may_split ? SIZE_MAX : space,
-                                     &puts[i]);
+            status =
+                make_merged_put(options, &lookup, i, merged_size_left(options, size), &puts[i]);
             size += size_of(&puts[i]);
         }
         if (failed(status)) {

@@ -19,7 +19,7 @@
 #define FILE_VERDICT "MALICIOUS W32.Test-1 (retrospective verdict)"
 
 /* Each part of a message at most twice. */
-#define PARTS_MAX (2U * (PART_WHOLE + 1U))
+#define PARTS_MAX ((size_t)2 * (PART_WHOLE + 1U))
 #define REPEAT_PERCENT 15U
 
 /* One message in so many is of a kind that has no form in the cloud. */
@@ -45,6 +45,14 @@ static void add_part(struct whole *whole, uint64_t mid, unsigned kind)
     whole->part_count++;
 }
 
+static void add_once_or_twice(struct world *world, uint64_t mid, unsigned kind)
+{
+    add_part(world->whole, mid, kind);
+    if (whole_chance(world, REPEAT_PERCENT)) {
+        add_part(world->whole, mid, kind);
+    }
+}
+
 bool mail_add(struct world *world, bool is_in_parts)
 {
     /* Most lines of a message share their second. */
@@ -68,10 +76,7 @@ bool mail_add(struct world *world, bool is_in_parts)
         message->at_ms[kind] = at_ms;
         at_ms += is_in_parts ? gaps_ms[whole_draw(world, 0, 4)] : 0;
         if (is_in_parts && has_part(message, kind)) {
-            add_part(whole, mid, kind);
-            if (whole_chance(world, REPEAT_PERCENT)) {
-                add_part(whole, mid, kind);
-            }
+            add_once_or_twice(world, mid, kind);
         }
     }
     if (!is_in_parts || whole_chance(world, REPEAT_PERCENT)) {
@@ -314,7 +319,7 @@ static bool is_in_cloud(const struct world *world, const struct record_view *vie
     return vendor_sighting(world, external_id) != NULL;
 }
 
-/* Returns how many of the message's revisions the cloud has; adds all of them to `*stored_count`. */
+/* Returns how many of the message's revisions the cloud has. `*stored_count` gets all added. */
 static size_t check_message(struct world *world, struct store *store, uint64_t mid,
                             uint64_t *stored_count)
 {
@@ -340,7 +345,7 @@ static size_t check_message(struct world *world, struct store *store, uint64_t m
                        shown);
         }
     }
-    /* A late part is stored twice, under its own revision and raised. A verdict is one more part. */
+    /* A late part is stored twice, as it came and raised. A verdict is one more part. */
     size_t part_count = message->part_count + world->whole->is_malicious[message->file];
     if (revisions.count > (message->is_in_parts ? 2 * part_count : 1)) {
         check_fail(world, VERDICT_RULE, "record %llu is in the store %zu times", shown,

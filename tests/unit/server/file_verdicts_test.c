@@ -407,6 +407,21 @@ static void test_campaign(void **state)
           memmem(alert.text.data, alert.text.size, end, strlen(end)) != NULL);
 }
 
+static void test_newest_alerts_first(void **state)
+{
+    static const unsigned files[] = {2, 4, 1, 3};
+    struct file_alert alerts[2];
+    (void)state;
+    for (size_t i = 0; i < 4; i++) {
+        submit(with_file(mail("A", files[i], "ann@corp.test", "delivered"), files[i]));
+        submit(verdict(files[i]));
+        (void)settle();
+    }
+    CHECK_U64(file_verdicts_alerts(node.worker, node.fixture.at_ms, alerts, 2), 4);
+    CHECK_SLICE(alerts[0].sha256, digest(3));
+    CHECK_SLICE(alerts[1].sha256, digest(1));
+}
+
 static void test_refused_and_retried(void **state)
 {
     (void)state;
@@ -466,15 +481,11 @@ int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, open_node, close_node)
     const struct CMUnitTest tests[] = {
-        TEST(test_verdict_after_mail),
-        TEST(test_verdict_before_mail),
-        TEST(test_released_after_verdict),
-        TEST(test_copies),
-        TEST(test_mid_used_again),
-        TEST(test_campaign),
-        TEST(test_refused_and_retried),
-        TEST(test_full_list_of_verdicts),
-        TEST(test_more_files_than_the_table_holds),
+        TEST(test_verdict_after_mail),     TEST(test_verdict_before_mail),
+        TEST(test_released_after_verdict), TEST(test_copies),
+        TEST(test_mid_used_again),         TEST(test_campaign),
+        TEST(test_newest_alerts_first),    TEST(test_refused_and_retried),
+        TEST(test_full_list_of_verdicts),  TEST(test_more_files_than_the_table_holds),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

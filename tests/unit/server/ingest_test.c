@@ -33,7 +33,7 @@ struct submission {
 static char last_letter(const struct submission *submission)
 {
     size_t count = strlen(submission->letters);
-    return count > 0 ? submission->letters[count - 1] : '\0';
+    return submission->letters[count > 0 ? count - 1 : 0];
 }
 
 static struct status write_letter(struct submission *submission, char letter)
