@@ -125,6 +125,9 @@ class Node:
         stream.close()
 
     def answer(self, method, params):
+        if method == "appliance.report":
+            # As a node of 0.2.0 answers; the feed must go on.
+            return [[2, "no such method"], None]
         assert method == "records.submit", method
         with self.lock:
             self.requests += 1
