@@ -79,16 +79,16 @@ enum refusal apply_appliances_note(struct apply *apply, const struct appliances_
     size_t row_count = SIZE_MAX;
     for (size_t i = 0; i < note->arrivals.count; i++) {
         struct appliance_row row;
-        if (!appliance_row_get(apply->txn, arrivals[i].serial, &row)) {
+        const struct appliance_row first = {.serial = arrivals[i].serial,
+                                            .first_arrival_ms = apply->stamp->at_ms};
+        bool is_known = appliance_row_get(apply->txn, arrivals[i].serial, &row);
+        if (!is_known) {
             row_count = row_count == SIZE_MAX ? appliance_rows(apply->txn, NULL) : row_count;
-            if (row_count == STORE_APPLIANCES_MAX) {
-                continue;
-            }
             row_count++;
-            row = (struct appliance_row){.serial = arrivals[i].serial,
-                                         .first_arrival_ms = apply->stamp->at_ms};
         }
-        put_arrival(apply, row, &arrivals[i]);
+        if (is_known || row_count <= STORE_APPLIANCES_MAX) {
+            put_arrival(apply, is_known ? row : first, &arrivals[i]);
+        }
     }
     return REFUSAL_NONE;
 }

@@ -22,7 +22,7 @@
 
 #include <stdint.h>
 
-#define HABIT_SLOTS (15 * 48)
+#define HABIT_SLOTS (15 * UINT64_C(48))
 #define HABIT_LATEST 9
 #define HABIT_MISSED 4
 #define HABIT_SILENCE_MIN_MS (5 * UINT64_C(60000))

@@ -11,6 +11,7 @@
 #include "store_fixture.h"
 
 #define MINUTE_MS UINT64_C(60000)
+#define HOUR UINT64_C(60)
 #define START_MS UINT64_C(1767571200000)
 
 struct world {
@@ -103,8 +104,8 @@ static void test_names_and_counts(void **state)
     CHECK_SLICE(items[2].name, slice_of("mx1"));
     assert_true(items[2].member && !items[1].member);
 
-    note(&world, 25 * 60, (struct appliance_arrival){slice_of("B"), .lines = 5});
-    look(&world, 25 * 60);
+    note(&world, 25 * HOUR, (struct appliance_arrival){slice_of("B"), .lines = 5});
+    look(&world, 25 * HOUR);
     items = world.appliances.items;
     CHECK_U64(items[1].records_last_hour, 0);
     CHECK_U64(items[1].lines, 5);
@@ -174,8 +175,8 @@ static void test_only_current_lines_make_a_habit(void **state)
 {
     static struct arrivals arrivals;
     struct message_record records[] = {
-        {.serial = slice_of("OLD"), .last_ms = START_MS - 25 * 60 * MINUTE_MS},
-        {.serial = slice_of("NEW"), .last_ms = START_MS - 14 * 60 * MINUTE_MS},
+        {.serial = slice_of("OLD"), .last_ms = START_MS - 25 * HOUR * MINUTE_MS},
+        {.serial = slice_of("NEW"), .last_ms = START_MS - 14 * HOUR * MINUTE_MS},
     };
     const struct codec_list list = {.items = records, .count = 2};
     (void)state;

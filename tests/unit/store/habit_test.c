@@ -104,20 +104,25 @@ static const struct {
     {"sparse", sparse, 3 * WEEK, 3 * WEEK + HOUR, 3 * WEEK + 8 * HOUR},
 };
 
+static uint64_t silent_from(rhythm arrives, uint64_t stop)
+{
+    struct habit habit = {0};
+    uint64_t last = 0;
+    for (uint64_t minute = 0; minute <= stop; minute++) {
+        if (arrives(minute)) {
+            habit_note(&habit, ms_of(minute));
+            last = minute;
+        }
+    }
+    uint64_t at_ms = habit_silent_at_ms(&habit, ms_of(last));
+    return at_ms == 0 ? NEVER : (at_ms - MONDAY_MS) / MINUTE_MS;
+}
+
 static void test_when_a_stop_is_noticed(void **state)
 {
     (void)state;
     for (size_t i = 0; i < sizeof stops / sizeof stops[0]; i++) {
-        struct habit habit = {0};
-        uint64_t last = 0;
-        for (uint64_t minute = 0; minute <= stops[i].stop; minute++) {
-            if (stops[i].arrives(minute)) {
-                habit_note(&habit, ms_of(minute));
-                last = minute;
-            }
-        }
-        uint64_t at_ms = habit_silent_at_ms(&habit, ms_of(last));
-        uint64_t at = at_ms == 0 ? NEVER : (at_ms - MONDAY_MS) / MINUTE_MS;
+        uint64_t at = silent_from(stops[i].arrives, stops[i].stop);
         if (at < stops[i].earliest || at > stops[i].latest) {
             print_error("%s: silent from minute %llu on\n", stops[i].name, (unsigned long long)at);
             _fail(__FILE__, __LINE__);
@@ -141,27 +146,37 @@ static const struct {
     {"sparse", sparse, DAY},
 };
 
+/* The first arrival after `known_from` that ends a silence. */
+static uint64_t first_alarm(rhythm arrives, uint64_t known_from)
+{
+    struct habit habit = {0};
+    uint64_t silent_at_ms = 0;
+    for (uint64_t minute = 0; minute < 6 * WEEK; minute++) {
+        if (!arrives(minute)) {
+            continue;
+        }
+        if (minute > known_from && silent_at_ms != 0 && silent_at_ms <= ms_of(minute)) {
+            return minute;
+        }
+        habit_note(&habit, ms_of(minute));
+        silent_at_ms = habit_silent_at_ms(&habit, ms_of(minute));
+    }
+    CHECK(silent_at_ms != 0);
+    return NEVER;
+}
+
 static void test_no_false_alarm(void **state)
 {
     (void)state;
     for (size_t i = 0; i < sizeof healthy / sizeof healthy[0]; i++) {
-        struct habit habit = {0};
-        uint64_t silent_at_ms = 0;
-        for (uint64_t minute = 0; minute < 6 * WEEK; minute++) {
-            if (!healthy[i].arrives(minute)) {
-                continue;
-            }
-            if (minute > healthy[i].known_from && silent_at_ms != 0 &&
-                silent_at_ms <= ms_of(minute)) {
-                print_error("%s: silent before minute %llu\n", healthy[i].name,
-                            (unsigned long long)minute);
-                _fail(__FILE__, __LINE__);
-            }
-            habit_note(&habit, ms_of(minute));
-            silent_at_ms = habit_silent_at_ms(&habit, ms_of(minute));
+        uint64_t at = first_alarm(healthy[i].arrives, healthy[i].known_from);
+        if (at != NEVER) {
+            print_error("%s: silent before minute %llu\n", healthy[i].name, (unsigned long long)at);
+            _fail(__FILE__, __LINE__);
         }
-        assert_true(silent_at_ms != 0);
     }
+    /* Nothing predicts the first quiet night. */
+    CHECK_U64(first_alarm(by_day, 0), DAY + 8 * HOUR);
 }
 
 static void test_clocks_that_go_back(void **state)
