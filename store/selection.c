@@ -184,25 +184,42 @@ static void mark_by_reading(struct selection *selection, struct txn *txn,
     }
 }
 
+/* Set the bit `entry - origin` for each entry from `low` to `high`. True if the page ends with them.
+ * A word is collected in a register: setting its bits in memory one by one takes twice as long. */
+static bool mark_page(struct numbers entries, uint64_t low, uint64_t high, uint64_t origin,
+                      uint64_t *words)
+{
+    const size_t end = numbers_below(&entries, high + 1);
+    const uint64_t word_last = (high - origin) / 64;
+    uint64_t word = word_last;
+    uint64_t bits = 0;
+    for (size_t i = numbers_below(&entries, low); i < end; i++) {
+        const uint64_t bit = numbers_get(&entries, i) - origin;
+        if (bit / 64 != word) {
+            words[word] |= bits;
+            bits = 0;
+            /* Entries that do not ascend must not lead outside the set. */
+            word = bit / 64 < word_last ? bit / 64 : word_last;
+        }
+        bits |= UINT64_C(1) << bit % 64;
+    }
+    words[word] |= bits;
+    return end == entries.count;
+}
+
 /* `part` lies within the stretch. */
 static void mark_stretch(struct scan *scan, const struct stretch *stretch, uint64_t hash,
                          struct bit_range range, struct bit_range part)
 {
-    const uint64_t origin = run_entry(hash, part.first);
-    const uint64_t low = origin > stretch->from ? origin : stretch->from;
+    const uint64_t first = run_entry(hash, part.first);
+    const uint64_t origin = first - (part.first - range.first);
+    const uint64_t low = first > stretch->from ? first : stretch->from;
     const uint64_t high = run_entry(hash, part.last);
     struct run_page page;
     bool more = low <= high && low < stretch->end && run_seek(scan, stretch->run, low, &page);
     while (more) {
-        const struct numbers entries = page.entries;
-        size_t end = numbers_below(&entries, high + 1);
-        for (size_t i = numbers_below(&entries, low); i < end; i++) {
-            uint64_t offset = numbers_get(&entries, i) - origin;
-            if (offset <= high - origin) {
-                bit_set(range.words, part.first - range.first + offset);
-            }
-        }
-        more = end == entries.count && run_next(scan, stretch->run, &page);
+        more = mark_page(page.entries, low, high, origin, range.words) &&
+               run_next(scan, stretch->run, &page);
     }
 }
 
