@@ -171,6 +171,14 @@ void checks_no_region(struct findings *findings)
                  "use `muster doctor --region`."));
 }
 
+void checks_sse_skipped(struct findings *findings)
+{
+    findings->group = "cloud";
+    add(findings, "SSE host", VERDICT_OK, "skipped",
+        slice_of("not checked, because visibility_url and ctia_url name another cloud"),
+        slice_of(""));
+}
+
 void checks_clock(struct findings *findings, bool known, int64_t skew_ms)
 {
     uint64_t off_ms = skew_ms < 0 ? (uint64_t)-skew_ms : (uint64_t)skew_ms;

@@ -39,6 +39,9 @@ void checks_host(struct findings *findings, const char *url, const char *proxy,
 /* No host can be looked at, for no region is chosen. */
 void checks_no_region(struct findings *findings);
 
+/* The region's SSE host was left out, because the configuration names another cloud. */
+void checks_sse_skipped(struct findings *findings);
+
 /* Ours minus the cloud's; `known` is false when no host told the time. */
 void checks_clock(struct findings *findings, bool known, int64_t skew_ms);
 

@@ -98,6 +98,13 @@ static void close_parts(struct checkup *checkup)
 
 /* ---- The answer ---- */
 
+/* A node that was pointed at another cloud has no business with the vendor's SSE host. */
+static bool skips_sse(const struct config *config)
+{
+    return config->visibility_url[0] != '\0' && config->ctia_url[0] != '\0' &&
+           config->sse_url[0] == '\0';
+}
+
 static void report_hosts(struct checkup *checkup, struct findings *findings)
 {
     const char *proxy = checkup->daemon->config.cloud_proxy;
@@ -114,9 +121,12 @@ static void report_hosts(struct checkup *checkup, struct findings *findings)
     }
     if (checkup->host_count == 0) {
         checks_no_region(findings);
-    } else {
-        checks_clock(findings, known, skew_ms);
+        return;
     }
+    if (skips_sse(&checkup->daemon->config)) {
+        checks_sse_skipped(findings);
+    }
+    checks_clock(findings, known, skew_ms);
 }
 
 static void report_disk(struct checkup *checkup, struct findings *findings)
@@ -235,6 +245,9 @@ static struct status look_at_region(struct checkup *checkup, enum region region)
     }
     checkup->open += checkup->http != NULL;
     for (int family = 0; !failed(status) && family < FAMILY_COUNT; family++) {
+        if (family == FAMILY_EXCHANGE && skips_sse(config)) {
+            continue;
+        }
         const char *own = replacement(config, (enum host_family)family);
         status = look_at_host(
             checkup, own[0] != '\0' ? own : region_url(region, (enum host_family)family, NULL));

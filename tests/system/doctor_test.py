@@ -94,6 +94,17 @@ def all_well(node, cloud):
     check("how to fix: " in text and "\ncluster\n" in text, f"the tree: {text}")
 
 
+def another_cloud(node: Node, cloud: Cloud) -> None:
+    """With the cloud's URLs replaced, only those hosts are tried."""
+    urls = cloud.endpoints["regions"]["nam"]
+    restart(node, sse_url="")
+    found = doctor(node, (WARNING, FAILURE), "--region", "AMERICAS")
+    expect_code(found, "cloud", "SSE host", "skipped", "not checked")
+    subjects = {subject for group, subject in found if group == "cloud"}
+    check(subjects == {host_of(urls["visibility"]), host_of(urls["private_intel"]), "SSE host", "clock"}, f"{subjects}")
+    restart(node, sse_url=urls["sse"])
+
+
 def broken_hosts(node, cloud):
     urls = cloud.endpoints["regions"]["nam"]
     closed = f"https://127.0.0.1:{node.world.free_port()}"
@@ -198,6 +209,7 @@ def main():
         os.chmod(node.data, 0o700)
         restart(node)
         all_well(node, cloud)
+        another_cloud(node, cloud)
         credentials(node, cloud)
         broken_hosts(node, cloud)
         wrong_ca_and_full_disk(node, cloud)
