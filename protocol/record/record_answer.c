@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "network.h"
+#include "protocol/record_outcome.h"
 #include "record_derived.h"
 #include "unicode_fold.h"
 
@@ -123,6 +124,9 @@ bool record_answers(const struct message_record *record, enum record_key_kind ki
         return has_words(record->subject, text) || has_words(record->request.user, text) ||
                has_words(record->request.url, text) ||
                has_words(record_display_name(record->from), text);
+    }
+    if (kind == RECORD_KEY_DISPOSITION) {
+        return !slice_equal(text, slice_of("rewritten")) || message_was_rewritten(record);
     }
     if (kind == RECORD_KEY_FROM) {
         return is_whole_address(kind, text) || has_words(record->from, text);

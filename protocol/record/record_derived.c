@@ -553,11 +553,73 @@ static bool collect_from_whole(struct collector *to, struct slice text)
     return domain.size > 0 || collect_from_address(to, address_in(text));
 }
 
+/* An outcome as it is stored, or as tables show it. */
+static void collect_outcome_asked(struct collector *to, struct slice text)
+{
+    static const struct {
+        const char *shown;
+        enum message_disposition stored;
+        bool is_web;
+    } rows[] = {
+        {"allowed", MESSAGE_DELIVERED, true}, {"blocked", MESSAGE_DROPPED, true},
+        {"denied", MESSAGE_REJECTED, true},   {"partly delivered", MESSAGE_PARTIAL, false},
+        {"rewritten", MESSAGE_SPLIT, false},
+    };
+    enum message_disposition disposition;
+    if (message_disposition_parse(text, &disposition)) {
+        collect(to, RECORD_KEY_DISPOSITION, text);
+    }
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        if (slice_equal(text, slice_of(rows[i].shown))) {
+            collect(to, RECORD_KEY_DISPOSITION, slice_of(message_disposition_name(rows[i].stored)));
+            collect(to, RECORD_KEY_CLASS, slice_of(rows[i].is_web ? RECORD_DIRECTION_WEB : ""));
+        }
+    }
+}
+
+/* The class as it is stored; NULL if the word is none. */
+static const char *class_asked(struct slice word)
+{
+    static const char *const classes[] = {"clean", "graymail", "refused", "spam", "threat"};
+    for (size_t i = 0; i < COUNT(classes); i++) {
+        if (slice_equal(word, slice_of(classes[i]))) {
+            return classes[i];
+        }
+    }
+    return slice_equal(word, slice_of("rejected")) ? "refused" : NULL;
+}
+
+/* A class, a direction, or both; no key for any other text. */
+static void collect_class_asked(struct collector *to, struct slice text)
+{
+    static const char *const directions[] = {"incoming", "outgoing", RECORD_DIRECTION_WEB,
+                                             RECORD_DIRECTION_FILE};
+    const char *blank = text.size > 0 ? memchr(text.data, ' ', text.size) : NULL;
+    size_t size = blank != NULL ? (size_t)(blank - (const char *)text.data) : text.size;
+    const char *class = class_asked(blank != NULL ? part(text, size + 1, text.size) : text);
+    if (blank == NULL && (class != NULL || slice_equal(text, slice_of(RECORD_CLASS_MAIL)))) {
+        collect(to, RECORD_KEY_CLASS, class != NULL ? slice_of(class) : text);
+    }
+    for (size_t i = 0; i < COUNT(directions); i++) {
+        char both[3 * RECORD_WORD_SIZE_MAX];
+        if (slice_equal(text, slice_of(directions[i]))) {
+            collect(to, RECORD_KEY_CLASS, text);
+        } else if (class != NULL && slice_equal(part(text, 0, size), slice_of(directions[i]))) {
+            (void)snprintf(both, sizeof(both), "%s %s", directions[i], class);
+            collect(to, RECORD_KEY_CLASS, slice_of(both));
+        }
+    }
+}
+
 static void collect_question(struct collector *to, enum record_key_kind kind, struct slice text)
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
     struct slice value = {0};
-    if (kind == RECORD_KEY_WORD) {
+    if (kind == RECORD_KEY_DISPOSITION) {
+        collect_outcome_asked(to, text);
+    } else if (kind == RECORD_KEY_CLASS) {
+        collect_class_asked(to, text);
+    } else if (kind == RECORD_KEY_WORD) {
         collect_words(to, RECORD_KEY_WORD, text);
     } else if (kind == RECORD_KEY_FROM) {
         if (!collect_from_whole(to, text)) {

@@ -103,16 +103,25 @@ static int compare_places(const void *left, const void *right)
     return slice_compare(l->recipient, r->recipient);
 }
 
-static bool went_on_as_others(const struct message_record *record)
+static bool has_relation(const struct message_record *record, const char *name)
 {
     const struct message_relation *relations = record->relations.items;
     for (size_t i = 0; i < record->relations.count; i++) {
-        if (slice_equal(relations[i].relation, slice_of("split_into")) ||
-            slice_equal(relations[i].relation, slice_of("rewritten_as"))) {
+        if (slice_equal(relations[i].relation, slice_of(name))) {
             return true;
         }
     }
     return false;
+}
+
+static bool went_on_as_others(const struct message_record *record)
+{
+    return has_relation(record, "split_into") || has_relation(record, "rewritten_as");
+}
+
+bool message_was_rewritten(const struct message_record *record)
+{
+    return has_relation(record, "rewritten_as") && !has_relation(record, "split_into");
 }
 
 /* What the whole message met, each recipient met whose own story had not ended. */

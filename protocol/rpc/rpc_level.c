@@ -64,7 +64,10 @@ static bool has_older_form(struct slice name, struct slice value)
     bool found =
         record_key_kind_parse(name, &kind) && failed(record_question(kind, value, &arena, &keys));
     for (size_t i = 0; !found && i < keys.count; i++) {
-        found = keys.items[i].older.size > 0;
+        /* Earlier releases know outcomes and classes only by their stored names. */
+        bool is_named = kind == RECORD_KEY_DISPOSITION || kind == RECORD_KEY_CLASS;
+        found =
+            keys.items[i].older.size > 0 || (is_named && !slice_equal(keys.items[i].value, value));
     }
     arena_release(&arena);
     return found;

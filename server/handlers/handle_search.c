@@ -69,9 +69,12 @@ static const char *example_of(enum record_key_kind kind)
     case RECORD_KEY_NETWORK: return "192.0.2.0/24 (at least /16, or /48 of version 6)";
     case RECORD_KEY_WORD: return "invoice July";
     case RECORD_KEY_DISPOSITION:
-        return "delivered, partial, pending, quarantined, dropped, bounced, rejected or aborted";
+        return "delivered, partial, pending, quarantined, dropped, bounced, rejected, aborted, "
+               "allowed, blocked or denied";
     case RECORD_KEY_VERDICT: return "spam";
-    case RECORD_KEY_CLASS: return "clean, graymail, spam, threat or refused";
+    case RECORD_KEY_CLASS:
+        return "clean, graymail, spam, threat, rejected, mail, web, incoming, outgoing, or "
+               "\"incoming spam\"";
     case RECORD_KEY_SERIAL: return "the appliance as `muster records show` prints it";
     case RECORD_KEY_USER: return "ann, or EXAMPLE\\ann@realm";
     case RECORD_KEY_USER_NAME: return "ann";

@@ -20,6 +20,9 @@ bool message_outcome_is_followed(const struct message_outcome *known,
 bool message_outcome_is_schedule(const struct message_outcome *outcome,
                                  const struct message_outcome *reason);
 
+/* Whether the message was rewritten and not split. MESSAGE_SPLIT stands for both. */
+bool message_was_rewritten(const struct message_record *record);
+
 /* Work out disposition and response of a record from its outcomes, which are put in order. */
 void message_record_settle(struct message_record *record);
 

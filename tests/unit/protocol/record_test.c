@@ -249,11 +249,56 @@ static const struct {
     {"what became of it", RECORD_KEY_DISPOSITION, "partial", true},
     {"for one recipient", RECORD_KEY_DISPOSITION, "bounced", true},
     {"what did not", RECORD_KEY_DISPOSITION, "dropped", false},
+    {"as tables show it", RECORD_KEY_DISPOSITION, "partly delivered", true},
     {"what was found", RECORD_KEY_VERDICT, "virus", true},
     {"what it was made of", RECORD_KEY_ORIGIN, "41", true},
     {"what was made of it", RECORD_KEY_ORIGIN, "43", false},
     {"nothing", RECORD_KEY_WORD, "", false},
 };
+
+/* The words that tables show find what they are shown for, and nothing else. */
+static void test_shown_words(void **state)
+{
+    static const struct {
+        const char *direction;
+        const char *disposition;
+        const char *relation;
+        enum record_key_kind kind;
+        const char *text;
+        bool found;
+    } rows[] = {
+        {"web", "dropped", "", RECORD_KEY_DISPOSITION, "blocked", true},
+        {"web", "delivered", "", RECORD_KEY_DISPOSITION, "allowed", true},
+        {"web", "rejected", "", RECORD_KEY_DISPOSITION, "denied", true},
+        {"web", "dropped", "", RECORD_KEY_DISPOSITION, "allowed", false},
+        {"incoming", "dropped", "", RECORD_KEY_DISPOSITION, "blocked", false},
+        {"incoming", "split", "rewritten_as", RECORD_KEY_DISPOSITION, "rewritten", true},
+        {"incoming", "split", "rewritten_as", RECORD_KEY_DISPOSITION, "split", true},
+        {"incoming", "split", "split_into", RECORD_KEY_DISPOSITION, "rewritten", false},
+        {"incoming", "rejected", "", RECORD_KEY_CLASS, "rejected", true},
+        {"incoming", "rejected", "", RECORD_KEY_CLASS, "refused", true},
+        {"incoming", "rejected", "", RECORD_KEY_CLASS, "incoming rejected", true},
+        {"incoming", "rejected", "", RECORD_KEY_CLASS, "outgoing rejected", false},
+    };
+    static const char *const no_classes[] = {"junk", "incoming junk", "inward spam", "web ", " "};
+    struct arena arena = {0};
+    struct record_key_list keys;
+    (void)state;
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        struct message_relation relation = {slice_of(rows[i].relation), 43, {0}};
+        const struct message_record record = {.direction = slice_of(rows[i].direction),
+                                              .disposition = slice_of(rows[i].disposition),
+                                              .relations = {.items = &relation, .count = 1}};
+        check_row(rows[i].text);
+        CHECK(record_answers(&record, rows[i].kind, slice_of(rows[i].text)) == rows[i].found);
+    }
+    for (size_t i = 0; i < sizeof(no_classes) / sizeof(no_classes[0]); i++) {
+        check_row(no_classes[i]);
+        CHECK_OK(record_question(RECORD_KEY_CLASS, slice_of(no_classes[i]), &arena, &keys));
+        CHECK(keys.count == 0);
+    }
+    arena_release(&arena);
+}
 
 /* What people ask for in parts is found, and nothing else. */
 static void test_questions(void **state)
@@ -422,6 +467,7 @@ int main(void)
         cmocka_unit_test(test_keys),
         cmocka_unit_test(test_names_parse),
         cmocka_unit_test(test_questions),
+        cmocka_unit_test(test_shown_words),
         cmocka_unit_test(test_derived_keys_are_limited),
         cmocka_unit_test(test_refused_from_outside),
         cmocka_unit_test(test_round_trip),
