@@ -72,13 +72,60 @@ static const struct {
     {"case_add", "casebook *", "added observables to case *"},
     {"case_drop", "casebook *", "removed observables from case *"},
     {"case_edit", "casebook *", "edited case *"},
-    {"case_note", "casebook *", "added or removed a note in case *"},
+    {"case_note", "casebook *", "changed the notes of case *"},
     {"case_remove", "casebook *", "deleted case *"},
     {"case_mirror", "*", "mirrored the case \"*\" from the cloud"},
     {"action_ask", "*", "requested the response action \"*\""},
     {"action_settle", "action *: done", "Response action * completed"},
     {"action_settle", "action *: failed", "Response action * failed"},
     {"action_settle", "action *: outcome unknown", "Response action * has an unknown outcome"},
+};
+
+/* How a sentence begins, and how it does after "tried to". The first row that matches is used. */
+static const struct {
+    const char *past;
+    const char *infinitive;
+} verbs[] = {
+    {"added or updated", "add or update"},
+    {"added", "add"},
+    {"changed", "change"},
+    {"confirmed", "confirm"},
+    {"could not register", "record a failure to register"},
+    {"created", "create"},
+    {"deleted", "delete"},
+    {"deregistered", "deregister"},
+    {"disabled", "disable"},
+    {"discarded", "discard"},
+    {"edited", "edit"},
+    {"enabled", "enable"},
+    {"forgot", "forget"},
+    {"handed", "hand"},
+    {"initialised", "initialise"},
+    {"mirrored", "mirror"},
+    {"paused", "pause"},
+    {"raised", "raise"},
+    {"re-encrypted", "re-encrypt"},
+    {"recorded", "record"},
+    {"recovered", "recover"},
+    {"registered", "register"},
+    {"removed", "remove"},
+    {"renewed", "renew"},
+    {"requested", "request"},
+    {"Response", "record that response"},
+    {"resumed", "resume"},
+    {"retried", "retry"},
+    {"retrieved", "retrieve"},
+    {"returned", "return"},
+    {"revoked", "revoke"},
+    {"saved", "save"},
+    {"selected", "select"},
+    {"sent", "send"},
+    {"set", "set"},
+    {"started", "start"},
+    {"tested", "test"},
+    {"took", "take"},
+    {"trimmed", "trim"},
+    {"updated", "update"},
 };
 
 /* Whether the text matches the pattern; `*part` gets what its * stands for. */
@@ -122,15 +169,45 @@ static struct slice fill(struct arena *arena, const char *sentence, struct slice
     return arena_copy(arena, slice_of(text));
 }
 
-struct slice audit_sentence(struct arena *arena, struct slice command, struct slice target)
+/* "tried to delete case *" for "deleted case *". */
+static const char *attempt(const char *sentence, char out[SENTENCE_SIZE])
 {
+    for (size_t i = 0; i < sizeof verbs / sizeof verbs[0]; i++) {
+        size_t size = strlen(verbs[i].past);
+        if (strncmp(sentence, verbs[i].past, size) == 0) {
+            (void)snprintf(out, SENTENCE_SIZE, "tried to %s%s", verbs[i].infinitive,
+                           sentence + size);
+            return out;
+        }
+    }
+    return "*";
+}
+
+/* Every other outcome is the name of a refusal. */
+static bool is_refusal(struct slice outcome)
+{
+    return outcome.size > 0 && !slice_equal(outcome, slice_of("done")) &&
+           !slice_equal(outcome, slice_of("failed"));
+}
+
+struct slice audit_outcome(struct arena *arena, struct slice outcome)
+{
+    return is_refusal(outcome) ? fill(arena, "refused [*]", outcome) : outcome;
+}
+
+struct slice audit_sentence(struct arena *arena, struct slice command, struct slice target,
+                            struct slice outcome)
+{
+    char tried[SENTENCE_SIZE];
     char names[SIGHTING_OMITTED_SIZE];
     struct slice part;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         if (slice_equal(command, slice_of(rows[i].command)) &&
             matches(rows[i].target, target, &part)) {
             bool omits = slice_equal(command, slice_of("export_omit"));
-            return fill(arena, rows[i].sentence, omits ? omission_names(part, names) : part);
+            const char *sentence =
+                is_refusal(outcome) ? attempt(rows[i].sentence, tried) : rows[i].sentence;
+            return fill(arena, sentence, omits ? omission_names(part, names) : part);
         }
     }
     return target;

@@ -88,7 +88,7 @@ static int write_identity(struct cli *cli, const struct rpc_operator_added *adde
     if (failed(status)) {
         (void)fprintf(stderr,
                       "muster: %s\n"
-                      "  The operator was stored, but the new key is lost.%s\n"
+                      "  The user was stored, but the new key is lost.%s\n"
                       "  how to fix: Repeat the command; if the certificate was your own, as root "
                       "on a member.\n",
                       status.message,
@@ -133,7 +133,7 @@ static int run_operator_add(struct cli *cli)
         (void)fprintf(stderr,
                       "muster: %s; nothing was changed\n"
                       "  how to fix: With --directory, name an existing folder that you can write "
-                      "to and that has no files of this operator.\n",
+                      "to and that has no files of this user.\n",
                       status.message);
         return CLI_EXIT_USAGE;
     }
@@ -153,7 +153,7 @@ static int show_operators(struct cli *cli, const void *result, bool compact)
     (void)compact;
     return output_list(cli, &rpc_operator_codec, &operators->operators, columns,
                        sizeof(columns) / sizeof(columns[0]),
-                       "There are no operators; root on a node has full access.");
+                       "There are no users; root on a node has full access.");
 }
 
 static int run_operator_list(struct cli *cli)
@@ -166,7 +166,7 @@ static int run_operator_remove(struct cli *cli)
 {
     struct rpc_name name = {.name = cli_argument(cli, 0)};
     int exit_code = 0;
-    if (!cli_confirm(cli, &exit_code, "Operator %.64s will lose all access.", cli->arguments[0])) {
+    if (!cli_confirm(cli, &exit_code, "User %.64s will lose all access.", cli->arguments[0])) {
         return exit_code;
     }
     return cli_call(cli, RPC_OPERATOR_REMOVE, &name, NULL);
@@ -269,7 +269,9 @@ static int show_audit(struct cli *cli, struct codec_list *lines)
     _Static_assert(sizeof screen == sizeof csv, "both have as many columns");
     struct rpc_audit_line *rows = lines->items;
     for (size_t i = 0; i < lines->count && !cli->csv; i++) {
-        rows[i].target = audit_sentence(&cli->arena, rows[i].command, rows[i].target);
+        rows[i].target =
+            audit_sentence(&cli->arena, rows[i].command, rows[i].target, rows[i].outcome);
+        rows[i].outcome = audit_outcome(&cli->arena, rows[i].outcome);
     }
     return output_list(cli, &rpc_audit_line_codec, lines, cli->csv ? csv : screen,
                        sizeof csv / sizeof csv[0], "No matching entries in the audit log.");
@@ -339,13 +341,13 @@ const struct cli_command certificate_commands[] = {
 const struct cli_command operator_commands[] = {
     {"operator add", "NAME ROLE", 2, 2,
      CLI_TAKES(CLI_DAYS) | CLI_TAKES(CLI_DIRECTORY) | CLI_TAKES(CLI_REPLACE), NULL,
-     "Create an operator (viewer, operator, admin or feed) and write NAME.crt and NAME.key",
+     "Create a user (role viewer, operator, admin or feed) and write NAME.crt and NAME.key",
      run_operator_add},
-    {"operator list", NULL, 0, 0, 0, NULL, "List the operators", run_operator_list},
+    {"operator list", NULL, 0, 0, 0, NULL, "List the users", run_operator_list},
     {"operator remove", "NAME", 1, 1, CLI_TAKES(CLI_YES), NULL,
-     "Remove an operator and close its connections", run_operator_remove},
+     "Remove a user and close their connections", run_operator_remove},
     {"operator password", "NAME", 1, 1, CLI_TAKES(CLI_PASSWORD_FILE), "a password",
-     "Set an operator's password for the web page", run_operator_password},
+     "Set a user's password for the web page", run_operator_password},
     {"audit list", NULL, 0, 0,
      CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT) | CLI_TAKES(CLI_BEFORE) | CLI_TAKES(CLI_SINCE) |
          CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_ACTOR) | CLI_TAKES(CLI_METHOD),

@@ -50,11 +50,20 @@ def unworded(commands: str, terminal: str, page: str) -> Iterator[str]:
             yield f"{name} has no sentence in {PAGE}"
 
 
+def without_infinitive(terminal: str) -> Iterator[str]:
+    verbs = tuple(re.findall(r'\{"([^"]+)", "[^"]+"\}', terminal))
+    for sentence in re.findall(r'\{"\w+", "[^"]+",\s+"(.+)"\},', terminal):
+        if not sentence.startswith(verbs):
+            yield f'"{sentence}" begins with none of the verbs of client/muster/audit_text.c'
+
+
 def can_fail() -> bool:
     wrong = c_texts('/* "given up" */ f("it is under "\n  "way", \'"\', "fine");')
     wrong += page_texts("a: ['What helps', ''],")
     rows = "ROW(COMMAND_A, 1, a, 1, TEXT, name) ROW(COMMAND_B, 2, b, 1, NONE, -)"
-    return len(list(retired(wrong))) == 2 and len(list(unworded(rows, "", ""))) == 2
+    verbs = '{"a", "*", "ran *"},\n{"b", "*", "took *"},\n{"took", "take"},'
+    return [len(list(found)) for found in (retired(wrong), unworded(rows, "", ""), without_infinitive(verbs))] == [
+        2, 2, 1]
 
 
 def main(tree: pathlib.Path) -> int:
@@ -68,6 +77,7 @@ def main(tree: pathlib.Path) -> int:
         found += [f"{path}: {what}" for path in paths for what in retired(c_texts(read(path)))]
     found += [f"{PAGE}: {what}" for what in retired(page_texts(read(PAGE)))]
     found += unworded(read("store/include/store/command_table.h"), read("client/muster/audit_text.c"), read(PAGE))
+    found += without_infinitive(read("client/muster/audit_text.c"))
     print("\n".join(found))
     return 1 if found else 0
 

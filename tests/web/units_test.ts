@@ -13,7 +13,7 @@ import { dayRuns, joinDays } from '../../client/web/page/src/pages/flow_days';
 import { keyFor, refanged } from '../../client/web/page/src/pages/search_key';
 import { decodeHost } from '../../client/web/page/src/show/punycode';
 import type { Flow } from '../../client/web/page/src/wire/types';
-import { actorName, auditSentence } from '../../client/web/page/src/words/audit_text';
+import { actorName, auditSentence, infinitive, isRefusal } from '../../client/web/page/src/words/audit_text';
 import { sentences } from '../../client/web/page/src/words/sentences';
 import { dist, quick } from './harness';
 
@@ -112,6 +112,15 @@ test('entries of the audit log read as sentences', () => {
   }
   const actors = ['uid 0', 'uid 1000', 'operator admin', 'operator root', 'operator muster', 'muster'];
   assert.deepEqual(actors.map(actorName), ['root', 'uid 1000', 'admin', 'operator root', 'operator muster', 'muster']);
+});
+
+test('a refused command is not worded as done', () => {
+  assert.deepEqual(['', 'done', 'failed', 'voters'].map(isRefusal), [false, false, false, true]);
+  assert.equal(infinitive('deleted the API client x'), 'delete the API client x');
+  assert.equal(infinitive('added or updated the user x'), 'add or update the user x');
+  for (const [name, [english]] of Object.entries(sentences)) {
+    assert.ok(!name.startsWith('did_') || english.startsWith('set ') || infinitive(english) !== english, name);
+  }
 });
 
 test('lock files name no registry', () => {

@@ -11,7 +11,7 @@ import { rangeOf } from '../show/range';
 import { refine, route } from '../show/route';
 import { Moment } from '../show/time';
 import type { AuditLine, Time } from '../wire/types';
-import { actorName, auditSentence } from '../words/audit_text';
+import { actorName, auditSentence, infinitive, isRefusal } from '../words/audit_text';
 import { parts, sentenceFor, t } from '../words/words';
 import { Failed, Freshness } from './freshness';
 import { TimeMenu, useRange } from './time_menu';
@@ -58,27 +58,21 @@ export function useLatest(count: number): Reply<AuditLine[]> {
   return useAnswer(`latest ${count}`, find, topics);
 }
 
-const done = (line: AuditLine) => line.outcome === 'done' || line.outcome === '';
-
-/* "saved the API client main"; a command without a sentence is named as it is. */
+/* "saved the API client main", or "tried to save ..." if it was refused; a command without a sentence is named as it is. */
 export function Deed({ line }: { line: AuditLine }) {
   const [name, text] = auditSentence(line.command, line.target ?? '');
   const sentence = sentenceFor('did', name) as 'did_credential_put' | undefined;
   const target = <Foreign text={text} max={200} />;
+  const [start, ...rest] = sentence ? parts(sentence, { target }) : [`${line.command.replaceAll('_', ' ')} `, target];
+  const refused = isRefusal(line.outcome);
   return (
     <>
-      {sentence ? (
-        parts(sentence, { target })
-      ) : (
-        <>
-          {line.command.replaceAll('_', ' ')} {target}
-        </>
-      )}
-      {!done(line) && (
+      {refused ? parts('tried_to', { deed: [infinitive(String(start)), ...rest] }) : [start, ...rest]}
+      {(refused || line.outcome === 'failed') && (
         <>
           {': '}
           <span class="tag">
-            <Foreign text={line.outcome} max={200} />
+            <Foreign text={refused ? t('was_refused', { name: line.outcome }) : line.outcome} max={200} />
           </span>
         </>
       )}

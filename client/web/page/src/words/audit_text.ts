@@ -37,7 +37,62 @@ export function auditSentence(command: string, target: string): [string, string]
   return [command, numbered.test(command) ? target.replace(/^[a-z ]+(?=\d)/, '') : target];
 }
 
+/* How an English sentence begins, and how it does after "tried to". The first that matches is used. */
+const verbs = Object.entries({
+  'added or updated': 'add or update',
+  added: 'add',
+  changed: 'change',
+  confirmed: 'confirm',
+  'could not register': 'record a failure to register',
+  created: 'create',
+  deleted: 'delete',
+  deregistered: 'deregister',
+  disabled: 'disable',
+  discarded: 'discard',
+  edited: 'edit',
+  enabled: 'enable',
+  forgot: 'forget',
+  handed: 'hand',
+  initialised: 'initialise',
+  mirrored: 'mirror',
+  paused: 'pause',
+  raised: 'raise',
+  're-encrypted': 're-encrypt',
+  recorded: 'record',
+  recovered: 'recover',
+  registered: 'register',
+  removed: 'remove',
+  renewed: 'renew',
+  requested: 'request',
+  Response: 'record that response',
+  resumed: 'resume',
+  retried: 'retry',
+  retrieved: 'retrieve',
+  returned: 'return',
+  revoked: 'revoke',
+  saved: 'save',
+  selected: 'select',
+  sent: 'send',
+  started: 'start',
+  tested: 'test',
+  took: 'take',
+  trimmed: 'trim',
+  updated: 'update',
+});
+
+/* "delete case 7" for "deleted case 7". Japanese sentences have no tense, and stay as they are. */
+export function infinitive(sentence: string): string {
+  const verb = verbs.find(([past]) => sentence.startsWith(`${past} `));
+  return verb ? verb[1] + sentence.slice(verb[0].length) : sentence;
+}
+
+/* Every other outcome is the name of a refusal. */
+export const isRefusal = (outcome: string) => !['', 'done', 'failed'].includes(outcome);
+
 /* "root" for "uid 0", "anna" for "operator anna". A user named root or muster keeps the prefix, to be told apart. */
 export function actorName(actor: string): string {
+  if (actor === 'no certificate') {
+    return 'joining node';
+  }
   return actor === 'uid 0' ? 'root' : actor.replace(/^operator (?!(root|muster)$)/, '');
 }
