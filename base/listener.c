@@ -157,7 +157,7 @@ static struct status remove_stale(const struct sockaddr_un *address)
         return errno == ENOENT ? OK : fail_errno(errno, "listen on %s", address->sun_path);
     }
     if (!S_ISSOCK(about.st_mode)) {
-        return fail(STATUS_INVALID, "listen on %s: it is there and not a socket",
+        return fail(STATUS_INVALID, "listen on %s: the file exists and is not a socket",
                     address->sun_path);
     }
     int probe = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
@@ -168,7 +168,8 @@ static struct status remove_stale(const struct sockaddr_un *address)
                    errno == ECONNREFUSED;
     (void)close(probe);
     if (!refused) {
-        return fail(STATUS_BUSY, "listen on %s: another process does", address->sun_path);
+        return fail(STATUS_BUSY, "listen on %s: another process is listening there",
+                    address->sun_path);
     }
     if (unlink(address->sun_path) != 0 && errno != ENOENT) {
         return fail_errno(errno, "remove the stale socket %s", address->sun_path);

@@ -275,7 +275,8 @@ static void on_ended(struct stream *stream, int error)
     } else if (stream->ssl == NULL && stream->state == STREAM_OPEN) {
         stream_shutdown(stream);
     } else {
-        stream_close_because(stream, fail(STATUS_IO, "the other side broke the connection off"));
+        stream_close_because(stream,
+                             fail(STATUS_IO, "the other side closed the connection unexpectedly"));
     }
 }
 

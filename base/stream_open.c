@@ -99,7 +99,7 @@ struct status stream_accept_tls(struct listener *listener, struct tls_context *t
     status = accept_into(stream, listener);
     if (!failed(status) && options->admit != NULL &&
         !options->admit(options->context, source_of(stream))) {
-        status = fail(STATUS_BUSY, "a connection was turned away");
+        status = fail(STATUS_BUSY, "a connection was refused");
     }
     if (!failed(status) && tls != NULL) {
         status = stream_secure(stream, tls, true);

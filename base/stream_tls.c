@@ -139,7 +139,7 @@ static X509 *peer_certificate(const struct stream *stream)
 
 static struct status fail_no_certificate(void)
 {
-    return fail(STATUS_NOT_FOUND, "the other side showed no certificate");
+    return fail(STATUS_NOT_FOUND, "the other side presented no certificate");
 }
 
 struct status stream_peer_certificate(const struct stream *stream, struct buffer *out)

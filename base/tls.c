@@ -57,7 +57,7 @@ static struct status fail_verification(const SSL *ssl)
     long result = SSL_get_verify_result(ssl);
     if (result == X509_V_ERR_APPLICATION_VERIFICATION) {
         return fail(STATUS_UNAUTHORIZED,
-                    "the certificate authority there is another one than was expected");
+                    "the other side's certificate authority is not the expected one");
     }
     return fail(STATUS_UNAUTHORIZED, "the other side's certificate was refused: %s",
                 X509_verify_cert_error_string(result));
@@ -70,7 +70,7 @@ struct status tls_fail(SSL *ssl, int ssl_error)
     const char *words = ERR_reason_error_string(error);
     ERR_clear_error();
     if (error == 0 || ssl_error == SSL_ERROR_SYSCALL) {
-        return fail(STATUS_IO, "the connection broke within TLS");
+        return fail(STATUS_IO, "the TLS connection was interrupted");
     }
     if (reason == ERR_R_MALLOC_FAILURE) {
         return fail(STATUS_NO_MEMORY, "TLS ran out of memory");
@@ -79,7 +79,7 @@ struct status tls_fail(SSL *ssl, int ssl_error)
         return fail_verification(ssl);
     }
     if (ERR_GET_LIB(error) == ERR_LIB_SSL && reason == SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE) {
-        return fail(STATUS_UNAUTHORIZED, "the other side showed no certificate");
+        return fail(STATUS_UNAUTHORIZED, "the other side presented no certificate");
     }
     if (ERR_GET_LIB(error) == ERR_LIB_SSL && is_certificate_alert(reason)) {
         return fail(STATUS_UNAUTHORIZED, "the other side refused our certificate: %s", words);

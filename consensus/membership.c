@@ -67,7 +67,7 @@ static struct status may_change(const struct consensus *node)
         return fail(STATUS_BUSY, "this leader has only just been elected");
     }
     if (is_changing(node)) {
-        return fail(STATUS_BUSY, "another change of the members is under way");
+        return fail(STATUS_BUSY, "another change of the members is in progress");
     }
     return OK;
 }
@@ -383,7 +383,8 @@ static struct status why_still_here(const struct change *change)
                     "the node that is to take over is catching up, it lacks %llu entries",
                     (unsigned long long)lag);
     }
-    return fail(STATUS_TIMEOUT, "nobody took over, though asked %u times", change->asked);
+    return fail(STATUS_TIMEOUT, "no node took over the leadership after %u requests",
+                change->asked);
 }
 
 /* ---- Answering ---- */
@@ -392,7 +393,7 @@ static struct status outcome_of(const struct change *change)
 {
     if (!change->is_transfer) {
         if (change->code == RAFT_NOCONNECTION) {
-            return fail(STATUS_TIMEOUT, "the node does not catch up; nothing was changed");
+            return fail(STATUS_TIMEOUT, "the node is not catching up; nothing was changed");
         }
         return node_status_of(change->code, "change the members");
     }

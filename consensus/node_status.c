@@ -15,7 +15,7 @@ struct status node_status_of(int code, const char *action)
     case RAFT_SHUTDOWN:
         return fail(STATUS_UNKNOWN, "%s: leadership was lost before the answer", action);
     case RAFT_CANTCHANGE:
-    case RAFT_BUSY: return fail(STATUS_BUSY, "%s: another change is under way", action);
+    case RAFT_BUSY: return fail(STATUS_BUSY, "%s: another change is in progress", action);
     case RAFT_NOTFOUND:
     case RAFT_BADID: return fail(STATUS_NOT_FOUND, "%s: no such voter or member", action);
     case RAFT_DUPLICATEID:

@@ -115,7 +115,7 @@ struct status transport_peer_key(const struct transport *transport, uint8_t out[
 {
     X509 *certificate = transport->tls == NULL ? NULL : SSL_get0_peer_certificate(transport->tls);
     if (certificate == NULL) {
-        return fail(STATUS_NOT_FOUND, "the node showed no certificate");
+        return fail(STATUS_NOT_FOUND, "the node presented no certificate");
     }
     unsigned char *der = NULL;
     unsigned hash_size = 0;

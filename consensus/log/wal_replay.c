@@ -180,14 +180,15 @@ static struct status begin_read(struct wal *wal, struct segment *segment, bool n
     *found = wal_record_decode(&segment->header, bytes, WAL_HEADER_SIZE, &record) &&
              record.type == WAL_RECORD_BEGIN && wal_begin_decode(record.payload, &segment->begin);
     if (*found && segment->begin.previous_sequence != 0 && segment->begin.previous_end == 0) {
-        return corrupt(segment->number, WAL_HEADER_SIZE, "the segment's begin has no sense");
+        return corrupt(segment->number, WAL_HEADER_SIZE, "the segment's first record is invalid");
     }
     if (*found) {
         segment->first_index = record.index;
         return OK;
     }
     if (!newest) {
-        return corrupt(segment->number, WAL_HEADER_SIZE, "the segment's begin does not verify");
+        return corrupt(segment->number, WAL_HEADER_SIZE,
+                       "the segment's first record does not verify");
     }
     uint8_t *whole = NULL;
     status = segment_load(wal, segment, &whole);
@@ -258,7 +259,7 @@ static const char *replay_begin(struct replay *replay, const struct wal_record *
 {
     struct wal_begin begin;
     if (!wal_begin_decode(record->payload, &begin) || record->index == 0) {
-        return "the segment's begin has no sense";
+        return "the segment's first record is invalid";
     }
     raft_index next = replay->start + replay->entries.count;
     if (replay->begun &&

@@ -363,7 +363,8 @@ void image_source_begin(struct link *link, uint64_t size, const uint8_t digest[I
         return;
     }
     if (peers->source_count >= PEER_IMAGES_MAX) {
-        link_refuse(link, REFUSAL_BUSY, "this node serves as many images as it may: ask again");
+        link_refuse(link, REFUSAL_BUSY,
+                    "this node is sending its maximum number of images; try again");
         return;
     }
     struct status status = make(link, size, digest);

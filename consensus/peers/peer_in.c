@@ -74,7 +74,7 @@ static void on_open(struct stream *stream, void *context)
     if (link->node_id == 0 || link->node_id == options->node_id ||
         !options->peer_allowed(options->context, link->node_id)) {
         peers_trouble(link->peers, link->node_id,
-                      fail(STATUS_UNAUTHORIZED, "a node that is not a member was turned away"));
+                      fail(STATUS_UNAUTHORIZED, "a node that is not a member was refused"));
         link_refuse(link, REFUSAL_NOT_MEMBER, "this node is not a member of the cluster");
     } else if (count_links(link->peers, link->node_id) > LINKS_PER_PEER_MAX) {
         link_refuse(link, REFUSAL_BUSY, "too many connections of this node");
@@ -117,7 +117,7 @@ static void on_hello(struct link *link, const struct frame *frame)
     }
     if (hello.version < FRAME_HELLO_VERSION_MIN) {
         link_refuse(link, REFUSAL_VERSION,
-                    "this version of the peer protocol is not spoken here any more");
+                    "this version of the peer protocol is no longer supported");
         return;
     }
     link->version = hello.version < FRAME_HELLO_VERSION ? hello.version : FRAME_HELLO_VERSION;

@@ -279,7 +279,7 @@ struct status raft_wire_decode(void *bytes, size_t size, struct raft_wire_messag
     struct cursor cursor = {.at = bytes, .left = size};
     struct header header = take_header(&cursor);
     if (header.version != RAFT_WIRE_VERSION) {
-        return fail(STATUS_INVALID, "decode a raft message: version %u is not spoken here",
+        return fail(STATUS_INVALID, "decode a raft message: version %u is not supported",
                     header.version);
     }
     struct status status = decode_body(&cursor, &header, bytes, out);

@@ -194,7 +194,7 @@ class Admission:
             self.lead(self.d)  # Whoever did not answer besides hides nothing.
             text = self.d.muster("cluster", "join", "--yes", "--token-file", "-",
                                  secret=forge(token[72:88], *addresses), expect=4)
-            expected = (imposter.address, "another one than was expected", "nothing secret was sent",
+            expected = (imposter.address, "is not the expected one", "nothing secret was sent",
                         "Check that address", "a new token")
             check(all(words in text for words in expected), f"of a false CA: {text}")
             check("root" not in text, f"a false CA is taken for a lack of rights: {text}")
