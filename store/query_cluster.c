@@ -169,7 +169,7 @@ struct status store_operator_by_fingerprint(struct store *store, struct arena *a
             return OK;
         }
     }
-    return failed(status) ? status : fail(STATUS_NOT_FOUND, "no operator has this certificate");
+    return failed(status) ? status : fail(STATUS_NOT_FOUND, "no user has this certificate");
 }
 
 uint64_t store_callers_version(const struct store *store)

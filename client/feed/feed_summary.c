@@ -48,7 +48,7 @@ static size_t rows_of(const struct feed_summary *summary, struct row rows[ROWS_M
         {"refused", "  of rejected connections", log->refused, true},
         {"no_connection", "Messages without their connection", log->no_connection, true},
         {"accepted", "Stored by the cluster", link->accepted, false},
-        {"duplicates", "  duplicates", link->duplicates, false},
+        {"duplicates", "Already stored", link->duplicates, false},
         {"rejected", "  refused as invalid", link->rejected, true},
         {"retries", "Retries", link->retries, true},
         {"rotations", "Rotations of the file", files->rotations, true},

@@ -31,7 +31,7 @@ static const struct explanation explanations[] = {
     {RPC_UNKNOWN_METHOD, "not supported by this node", "update musterd on the node you are asking"},
     {RPC_NOT_FOUND, "not found", NULL},
     {RPC_UNAUTHORIZED, "not authorised",
-     "run it as root on the node (the group muster may read), or with an operator's certificate "
+     "run it as root on the node (the group muster may read), or with a user's certificate "
      "that has the required role"},
     {RPC_NO_QUORUM, "no quorum",
      "bring voters back (`muster cluster status --stale` shows which are missing)"},
@@ -59,7 +59,7 @@ static const struct explanation *explanation_of(uint64_t code)
     return &explanations[code > RPC_REFUSED ? count - 1 : count - 2];
 }
 
-/* Take "[registered] " off; it is for programs. */
+/* Take "[registered] " off the message. */
 static struct slice strip_name(struct slice message, struct slice *name)
 {
     const char *text = message.data;
@@ -107,7 +107,9 @@ static const struct codec_field error_view_fields[] = {
 };
 static const struct codec error_view_codec = CODEC(struct error_view, "error", error_view_fields);
 
-static void print_error(const struct cli *cli, const struct error_view *view, const char *words)
+/* `label` stands before the message in the text: "[registered] ", or nothing. */
+static void print_error(const struct cli *cli, const struct error_view *view, const char *words,
+                        struct slice label)
 {
     struct arena arena = {0};
     struct buffer json = {0};
@@ -117,7 +119,8 @@ static void print_error(const struct cli *cli, const struct error_view *view, co
         /* Some messages begin with these words themselves. */
         size_t size = strlen(words);
         bool repeats = view->message.size > size && memcmp(view->message.data, words, size) == 0;
-        (void)fprintf(stderr, "muster: %s%s%s\n", repeats ? "" : words, repeats ? "" : ": ",
+        (void)fprintf(stderr, "muster: %s%s%s%s\n", repeats ? "" : words, repeats ? "" : ": ",
+                      repeats ? "" : output_safe(&arena, label),
                       output_safe(&arena, view->message));
         if (view->remedy.size > 0) {
             (void)fprintf(stderr, "  how to fix: %s\n", output_safe(&arena, view->remedy));
@@ -132,6 +135,10 @@ int cli_explain(const struct cli *cli, const struct connection_error *error)
     const struct explanation *explanation = explanation_of(error->code);
     struct slice name;
     struct slice message = strip_name(slice_of(error->message), &name);
+    /* The name of a refusal can be looked up in the manual; the kind of a suspension is for programs. */
+    const struct slice label = {
+        .data = error->message,
+        .size = error->code == RPC_SUSPENDED ? 0 : strlen(error->message) - message.size};
     struct slice remedy = split_remedy(&message, explanation->remedy);
     int exit_code =
         error->code >= RPC_REFUSED ? CLI_EXIT_REFUSED : rpc_exit_code((enum rpc_error)error->code);
@@ -142,7 +149,7 @@ int cli_explain(const struct cli *cli, const struct connection_error *error)
         .message = message,
         .remedy = remedy,
     };
-    print_error(cli, &view, explanation->words);
+    print_error(cli, &view, explanation->words, label);
     return exit_code;
 }
 

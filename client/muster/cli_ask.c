@@ -160,10 +160,11 @@ bool cli_confirm(const struct cli *cli, int *exit_code, const char *format, ...)
     va_end(arguments);
     *exit_code = CLI_EXIT_USAGE;
     if (isatty(STDIN_FILENO) == 0) {
-        (void)fprintf(stderr,
-                      "muster: %s Confirmation is required, but there is no terminal to ask on.\n"
-                      "  how to fix: --yes\n",
-                      text);
+        (void)fprintf(
+            stderr,
+            "muster: %s Confirmation is required, but this is not an interactive terminal.\n"
+            "  how to fix: --yes\n",
+            text);
         return false;
     }
     (void)fprintf(stderr, "%s Continue? [yes/no] ", text);
@@ -210,7 +211,7 @@ static struct status read_secret_prompt(const char *prompt, char *out, size_t *s
         if (fd >= 0) {
             (void)close(fd);
         }
-        return fail(STATUS_INVALID, "there is no terminal to ask on");
+        return fail(STATUS_INVALID, "this is not an interactive terminal");
     }
     struct termios silent = before;
     silent.c_lflag &= ~(tcflag_t)ECHO;
@@ -273,7 +274,7 @@ bool cli_secret(const struct cli *cli, enum cli_option file_option, const char *
     }
     secret_wipe(text, sizeof(text));
     if (failed(status)) {
-        (void)fprintf(stderr, "muster: read the secret: %s\n", status.message);
+        (void)fprintf(stderr, "muster: cannot read the password or token: %s\n", status.message);
         (void)fprintf(stderr, "  how to fix: --%s FILE, or --%s - for standard input\n",
                       cli_options[file_option].name, cli_options[file_option].name);
         *exit_code = CLI_EXIT_USAGE;

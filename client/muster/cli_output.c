@@ -499,6 +499,9 @@ int output_facts(const struct cli *cli, const struct codec *codec, const void *m
         char room[OUTPUT_TEXT_SIZE];
         const char *text = screen_text(&arena, codec, message, &columns[i], room);
         bool empty = text[0] == '\0' || (columns[i].format == COLUMN_TIME && text[0] == '-');
+        if (columns[i].format == COLUMN_COUNT && text[0] == '?') {
+            text = "unknown";
+        }
         if (!empty) {
             (void)printf("%s%-*s%s  %s\n", output_colour(cli, COLOUR_FAINT), width,
                          columns[i].title, output_plain(cli), text);

@@ -7,6 +7,8 @@
 
 #include <string.h>
 
+#include "protocol/record_outcome.h"
+
 static const struct {
     const char *field;
     const char *value;
@@ -18,6 +20,11 @@ static const struct {
     {"web_disposition", "delivered", "allowed"},
     {"web_disposition", "dropped", "blocked"},
     {"web_disposition", "rejected", "denied"},
+    {"actor", "no certificate", "joining node"},
+    {"check", "part", "service"},
+    {"heard", "never", "none since election"},
+    {"state", "idle", "running (idle)"},
+    {"state", "sending", "running (sending)"},
     {"state", "asked", "requested"},
     {"state", "done", "completed"},
     {"state", "no credentials", "no API client"},
@@ -32,11 +39,12 @@ static const struct {
     const char *title;
     const char *csv_title;
 } titles[] = {
-    {"heard", "LAST CONTACT", "HEARD"},  {"why", "NO VERDICT BECAUSE", "WHY NONE"},
-    {"at_ms", "FETCHED", "ASKED"},       {"title", "DESCRIPTION", "DOES"},
-    {"refused", "REJECTED", "REFUSED"},  {"undelivered", "UNEXPORTED", "UNDELIVERED"},
-    {"given", "KEY SENT", "GIVEN"},      {"held", "KEY CONFIRMED", "HOLDS"},
-    {"silent", "UNREACHABLE", "SILENT"}, {"says", "RESPONSE", "SAYS"},
+    {"heard", "LAST CONTACT", "HEARD"},   {"why", "NO VERDICT BECAUSE", "WHY NONE"},
+    {"at_ms", "FETCHED", "ASKED"},        {"title", "DESCRIPTION", "DOES"},
+    {"refused", "REJECTED", "REFUSED"},   {"undelivered", "UNEXPORTED", "UNDELIVERED"},
+    {"given", "KEY SENT", "GIVEN"},       {"held", "KEY CONFIRMED", "HOLDS"},
+    {"silent", "UNREACHABLE", "SILENT"},  {"says", "RESPONSE", "SAYS"},
+    {"disposition", "OUTCOME", "RESULT"}, {"messages", "MATCHES", "MESSAGES"},
 };
 
 /* A user named root or muster keeps the prefix, to be told apart. */
@@ -57,23 +65,33 @@ static struct slice actor_name(struct slice actor)
 
 struct slice terms_on_screen(const char *field, struct slice value)
 {
-    if (strcmp(field, "actor") == 0 || strcmp(field, "by") == 0 ||
-        strcmp(field, "created_by") == 0) {
-        return actor_name(value);
-    }
     for (size_t i = 0; i < sizeof values / sizeof values[0]; i++) {
         if (strcmp(values[i].field, field) == 0 && slice_equal(value, slice_of(values[i].value))) {
             return slice_of(values[i].shown);
         }
     }
-    return value;
+    bool is_actor =
+        strcmp(field, "actor") == 0 || strcmp(field, "by") == 0 || strcmp(field, "created_by") == 0;
+    return is_actor ? actor_name(value) : value;
+}
+
+struct slice terms_outcome(const struct cli *cli, const struct message_record *record,
+                           struct slice disposition)
+{
+    bool web = record_form_of(record)->kind == RECORD_WEB;
+    if (cli->csv) {
+        return disposition;
+    }
+    if (slice_equal(disposition, slice_of(message_disposition_name(MESSAGE_SPLIT))) &&
+        message_was_rewritten(record)) {
+        return slice_of("rewritten");
+    }
+    return terms_on_screen(web ? "web_disposition" : "disposition", disposition);
 }
 
 struct slice terms_result(const struct cli *cli, const struct message_record *record)
 {
-    bool web = record_form_of(record)->kind == RECORD_WEB;
-    return cli->csv ? record->disposition
-                    : terms_on_screen(web ? "web_disposition" : "disposition", record->disposition);
+    return terms_outcome(cli, record, record->disposition);
 }
 
 const char *terms_csv_title(const char *title, const char *field)

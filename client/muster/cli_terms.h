@@ -15,6 +15,10 @@ struct slice terms_on_screen(const char *field, struct slice value);
 /* A record's result for this output: on the screen a web request is "allowed" or "blocked". */
 struct slice terms_result(const struct cli *cli, const struct message_record *record);
 
+/* The same for the outcome of one of its recipients. */
+struct slice terms_outcome(const struct cli *cli, const struct message_record *record,
+                           struct slice disposition);
+
 /* The title that CSV has for a column with this title and field. */
 const char *terms_csv_title(const char *title, const char *field);
 

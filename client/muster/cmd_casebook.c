@@ -126,7 +126,7 @@ static int show_case(struct cli *cli, const struct rpc_case *casebook)
         {"description", "description", COLUMN_TEXT},
         {"TLP", "tlp", COLUMN_TEXT},
         {"current", "current", COLUMN_YES_NO},
-        {"opened", "created_ms", COLUMN_TIME},
+        {"created", "created_ms", COLUMN_TIME},
         {"by", "created_by", COLUMN_TEXT},
         {"changed", "changed_ms", COLUMN_TIME},
         {"cloud", "cloud", COLUMN_TEXT},
@@ -135,8 +135,8 @@ static int show_case(struct cli *cli, const struct rpc_case *casebook)
         {"investigate", "investigate_url", COLUMN_TEXT},
     };
     static const struct column observables[] = {
-        {"TYPE", "type", COLUMN_TEXT},          {"VALUE", "value", COLUMN_TEXT},
-        {"MESSAGES", "messages", COLUMN_COUNT}, {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
+        {"TYPE", "type", COLUMN_TEXT},         {"VALUE", "value", COLUMN_TEXT},
+        {"MATCHES", "messages", COLUMN_COUNT}, {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
         {"ADDED BY", "by", COLUMN_TEXT},
     };
     static const struct column notes[] = {
@@ -220,7 +220,7 @@ static int run_case_new(struct cli *cli)
     const struct rpc_case_new new = {.title = cli_argument(cli, 0), .current = true};
     struct rpc_case_change change = {0};
     int exit_code = cli_call(cli, RPC_CASE_NEW, &new, &change);
-    return exit_code != 0 ? exit_code : show_change(cli, &change, "opened");
+    return exit_code != 0 ? exit_code : show_change(cli, &change, "created");
 }
 
 /* A call takes RPC_CASE_CHANGE_MAX of them. The last answer has the counts of all. */

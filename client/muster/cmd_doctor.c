@@ -17,6 +17,7 @@
 #include <string.h>
 
 #include "cli_output.h"
+#include "cli_terms.h"
 #include "cmd.h"
 #include "doctor.h"
 
@@ -78,7 +79,8 @@ static void print_finding(const struct doctor *doctor, const struct rpc_finding 
     (void)printf("  %s%-8s%s ", output_colour(cli, colour_of(finding->verdict)),
                  failure ? "FAILURE" : output_safe(&cli->arena, finding->verdict),
                  output_plain(cli));
-    (void)printf("%-*s  %s\n", width, output_safe(&cli->arena, finding->subject),
+    (void)printf("%-*s  %s\n", width,
+                 output_safe(&cli->arena, terms_on_screen("check", finding->subject)),
                  output_safe(&cli->arena, finding->what));
     if (finding->remedy.size > 0) {
         (void)printf("           how to fix: %s\n", output_safe(&cli->arena, finding->remedy));
@@ -100,7 +102,7 @@ static void print_tree(const struct doctor *doctor)
     size_t failures = count_of(doctor, DOCTOR_FAILURE);
     size_t warnings = count_of(doctor, DOCTOR_WARNING);
     for (size_t i = 0; i < doctor->view.findings.count; i++) {
-        size_t size = doctor->items[i].subject.size;
+        size_t size = terms_on_screen("check", doctor->items[i].subject).size;
         width = size > width ? size : width;
     }
     for (size_t i = 0; i < doctor->view.findings.count; i++) {

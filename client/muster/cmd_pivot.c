@@ -356,7 +356,7 @@ const struct cli_command pivot_commands[] = {
     {"pivot find", "[FILE]", 0, 1, CLI_TAKES(CLI_CLOUD), NULL,
      "List the addresses, domains, URLs and SHA-256 in a text (default: stdin)", run_pivot_find},
     {"pivot verdicts", "VALUE ...", 1, CLI_ARGUMENTS_MAX, CLI_TAKES(CLI_AGAIN), NULL,
-     "Show Threat Response's verdicts on observables", run_pivot_verdicts},
+     "Show Cisco XDR's verdicts on observables", run_pivot_verdicts},
     {"pivot menu", "VALUE", 1, 1, 0, NULL, "List links and response actions for an observable",
      run_pivot_menu},
     {"pivot observe", "VALUE", 1, 1, 0, NULL,

@@ -92,7 +92,7 @@ static const struct column found_columns[] = {
     {"FROM", "sender", COLUMN_TEXT},
     {"TO", "recipient", COLUMN_TEXT},
     {"SUBJECT", "subject", COLUMN_TEXT},
-    {"RESULT", "disposition", COLUMN_TEXT},
+    {"OUTCOME", "disposition", COLUMN_TEXT},
     {"EXPORT", "fate", COLUMN_TEXT},
     /* A screen has no room for these; a spreadsheet does. */
     {"REASON", "response", COLUMN_TEXT},
@@ -167,7 +167,7 @@ static const struct column request_columns[] = {
     {"METHOD", "method", COLUMN_TEXT},
     {"URL", "url", COLUMN_TEXT},
     {"STATUS", "status", COLUMN_TEXT},
-    {"RESULT", "disposition", COLUMN_TEXT},
+    {"OUTCOME", "disposition", COLUMN_TEXT},
     {"ACTION", "action", COLUMN_TEXT},
     /* For a spreadsheet only. */
     {"CATEGORY", "category", COLUMN_TEXT},

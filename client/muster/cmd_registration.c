@@ -120,11 +120,15 @@ static void show_progress(struct cli *cli, char last[CMD_PROGRESS_SIZE],
 {
     char since[OUTPUT_TEXT_SIZE];
     char next[OUTPUT_TEXT_SIZE];
+    char attempt[OUTPUT_TEXT_SIZE] = "";
     bool retrying = registration->attempt > 1 && registration->next_try_ms > 0;
+    if (registration->attempt > 1) {
+        (void)snprintf(attempt, sizeof attempt, ", attempt %llu",
+                       (unsigned long long)registration->attempt);
+    }
     cmd_progress(
-        last, "%s since %s, attempt %llu%s%s%s%.100s ...",
-        output_safe(&cli->arena, registration->state), output_time(registration->since_ms, since),
-        (unsigned long long)registration->attempt, retrying ? ", next try " : "",
+        last, "%s since %s%s%s%s%s%.100s ...", output_safe(&cli->arena, registration->state),
+        output_time(registration->since_ms, since), attempt, retrying ? ", next try " : "",
         retrying ? output_time(registration->next_try_ms, next) : "",
         registration->error.size > 0 ? ": " : "", output_safe(&cli->arena, registration->error));
 }
@@ -403,7 +407,7 @@ const struct cli_command cloudserviceconfig_commands[] = {
     {"cloudserviceconfig disable", NULL, 0, 0, CLI_TAKES(CLI_YES) | MACHINE, NULL, disable_summary,
      run_registration_disable},
     {"cloudserviceconfig settrs", "REGION", 1, 1, MACHINE, NULL,
-     "Choose the Threat Response server", run_registration_enable},
+     "Choose the Cisco XDR (Threat Response) server", run_registration_enable},
     {"cloudserviceconfig register", NULL, 0, 0, REGISTER, REGISTRATION_TOKEN, register_summary,
      run_registration_register},
     {"cloudserviceconfig deregister", NULL, 0, 0, DEREGISTER, NULL, deregister_summary,

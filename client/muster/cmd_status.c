@@ -215,10 +215,15 @@ void cmd_print_export_line(struct cli *cli, const struct rpc_export *export, boo
     char room[OUTPUT_TEXT_SIZE];
     enum colour colour = export->paused || export->last_error.size > 0 ? COLOUR_WARN : COLOUR_NONE;
     print_coloured(cli, colour, terms_on_screen("state", export->state));
-    if (export->exporter.size > 0) {
-        (void)printf(", by %s", output_safe(&cli->arena, export->exporter));
+    bool runs = is_word(export->state, "idle") || is_word(export->state, "sending");
+    if (runs && export->exporter.size > 0) {
+        (void)printf(" on %s", output_safe(&cli->arena, export->exporter));
     }
-    (void)printf("; last export %s", output_ago(export->delivered_at_ms, room));
+    if (export->delivered_at_ms == 0) {
+        (void)printf("; nothing exported yet");
+    } else {
+        (void)printf("; last export %s", output_ago(export->delivered_at_ms, room));
+    }
     (void)printf(page ? "\n%*s" : "; %*s", page ? TITLE_WIDTH : 0, "");
     cmd_print_balance(export);
     (void)printf("\n");

@@ -79,15 +79,49 @@ static struct slice relation_of(struct cli *cli, const struct message_relation *
     return text;
 }
 
+/* The message ended while this recipient was pending: time and response are those of the delay. */
+static bool is_delay(const struct cli *cli, const struct message_outcome *outcome)
+{
+    return !cli->csv && outcome->response.size > 0 &&
+           slice_equal(outcome->disposition, slice_of(message_disposition_name(MESSAGE_FINISHED)));
+}
+
+static bool has_step(const struct steps *steps, uint64_t at_ms, struct step step)
+{
+    for (size_t i = 0; i < steps->count; i++) {
+        const struct step *other = &steps->items[i];
+        if (other->at_ms == at_ms && slice_equal(other->mid, step.mid) &&
+            slice_equal(other->who, step.who) && slice_equal(other->why, step.why)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void add_outcomes(struct steps *steps, const struct message_record *record,
                          const struct codec_list *list)
 {
     const struct message_outcome *outcomes = list->items;
     for (size_t i = 0; i < list->count; i++) {
-        add_step(steps, record, outcomes[i].at_ms != 0 ? outcomes[i].at_ms : record->last_ms,
-                 (struct step){.who = outcomes[i].recipient,
-                               .what = outcomes[i].disposition,
-                               .why = reason_of(steps->cli, &outcomes[i])});
+        uint64_t at_ms = outcomes[i].at_ms != 0 ? outcomes[i].at_ms : record->last_ms;
+        struct step step = {.who = outcomes[i].recipient,
+                            .what = terms_outcome(steps->cli, record, outcomes[i].disposition),
+                            .why = reason_of(steps->cli, &outcomes[i])};
+        if (!is_delay(steps->cli, &outcomes[i])) {
+            add_step(steps, record, at_ms, step);
+            continue;
+        }
+        struct step delay = {.mid = record_name(steps->cli, record),
+                             .who = step.who,
+                             .what = slice_of(message_disposition_name(MESSAGE_PENDING)),
+                             .why = step.why};
+        if (!has_step(steps, at_ms, delay)) {
+            add_step(steps, record, at_ms, delay);
+        }
+        if (list == &record->outcomes) {
+            step.why = slice_of("the log names no outcome");
+            add_step(steps, record, record->last_ms, step);
+        }
     }
 }
 
@@ -202,8 +236,9 @@ static int show_steps(struct cli *cli, const struct rpc_record *rows, size_t cou
     size_t most = 0;
     for (size_t i = 0; i < count; i++) {
         const struct message_record *record = &rows[i].record;
-        most += 3 + record->recipients.count + record->relations.count + record->outcomes.count +
-                record->quarantine_events.count + rows[i].history.count;
+        most += 3 + record->recipients.count + record->relations.count +
+                2 * record->outcomes.count + record->quarantine_events.count +
+                rows[i].history.count;
     }
     steps.items = arena_alloc(&cli->arena, most, sizeof(*steps.items));
     if (steps.items == NULL) {
@@ -263,7 +298,7 @@ static void print_message(struct cli *cli, const struct rpc_record *row)
             cli, i == 0 ? "files" : "",
             record_text(cli, "%.*s %.*s", SLICE_ARG(files[i].name), SLICE_ARG(files[i].sha256)));
     }
-    print_fact(cli, "export", row->fate);
+    print_fact(cli, "export", terms_on_screen("fate", row->fate));
 }
 
 /* The messages of one appliance: what is known of the one that was asked for, and what happened to all. */

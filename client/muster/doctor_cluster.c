@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "cli_output.h"
+#include "cli_terms.h"
 #include "cmd.h"
 #include "doctor.h"
 #include "protocol/appliances.h"
@@ -136,8 +137,10 @@ static void look_at_service(struct doctor *doctor, const struct rpc_cluster_stat
         describe_registration(doctor, &status->registration);
     }
     if (!add_problems(doctor, status, "export") && takes_part) {
+        struct slice state = doctor->cli->json ? status->export.state
+                                               : terms_on_screen("state", status->export.state);
         add_ok(doctor, "export",
-               doctor_text(doctor, "%.*s, %llu records pending", SLICE_ARG(status->export.state),
+               doctor_text(doctor, "%.*s, %llu records pending", SLICE_ARG(state),
                            (unsigned long long)status->export.pending));
     }
     if (takes_part) {

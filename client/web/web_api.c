@@ -115,10 +115,9 @@ static struct status check_added(const struct rpc_operator_added *added)
 {
     return added->key.size == 0
                ? OK
-               : fail(STATUS_REFUSED,
-                      "the leader is of an older version, and has added an operator "
-                      "without a password\nRemove that one, and add it again when "
-                      "all members are upgraded.");
+               : fail(STATUS_REFUSED, "the leader is of an older version, and has added a user "
+                                      "without a password\nRemove that one, and add it again when "
+                                      "all members are upgraded.");
 }
 
 static void call(const struct web_api *api, const struct web_request *request,

@@ -61,7 +61,7 @@ struct status cloud_check_client(struct cloud *cloud, const char *scope, enum re
     struct status status =
         store_credential(cloud->context.store, &arena, (struct slice){0}, &client);
     if (status.code == STATUS_NOT_FOUND) {
-        status = fail(STATUS_NOT_FOUND, "there is no API client to ask Threat Response with\n"
+        status = fail(STATUS_NOT_FOUND, "there is no API client to ask Cisco XDR with\n"
                                         "`muster credentials add NAME --client-id ID` stores one.");
     } else if (!failed(status)) {
         status = region_parse(client.region, region);
@@ -379,7 +379,7 @@ static struct status write_question(const struct cloud_ask *ask, struct buffer *
         json_close(&json, '}');
         json_close(&json, ']');
     }
-    return json.failed ? fail(STATUS_NO_MEMORY, "ask Threat Response") : OK;
+    return json.failed ? fail(STATUS_NO_MEMORY, "ask Cisco XDR") : OK;
 }
 
 static struct status post(struct cloud_ask *ask)

@@ -205,7 +205,7 @@ static void on_written(struct round *round)
 static void on_id(struct round *round, const json_t *body)
 {
     if (!instance_read_id(body, round->relay->id)) {
-        end(round, EXCHANGE_FAILED, "", "Threat Response: the answer names no module");
+        end(round, EXCHANGE_FAILED, "", "Cisco XDR: the answer names no module");
     } else if (round->relay->step == RELAY_MAKE) {
         on_written(round);
     } else {

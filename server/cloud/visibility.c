@@ -53,7 +53,7 @@ static void explain_code(const struct http_response *response, bool once,
         explain(out, VISIBILITY_LIMITED, "the organisation's quota of API calls is used up", "");
     } else {
         bool refused = response->code >= 400 && response->code < 500 && response->code != 408;
-        (void)snprintf(words, sizeof words, "Threat Response: HTTP status %u", response->code);
+        (void)snprintf(words, sizeof words, "Cisco XDR: HTTP status %u", response->code);
         /* Behind an error of a gateway the work may have been done. */
         explain(out,
                 refused ? VISIBILITY_REFUSED
@@ -69,7 +69,7 @@ static void explain_failure(const struct http_response *response, bool once,
     enum status_code code = response->status.code;
     bool unsent = code == STATUS_UNREACHABLE || code == STATUS_TIMEOUT;
 
-    explain(out, once && !unsent ? VISIBILITY_UNKNOWN : VISIBILITY_FAILED, "Threat Response",
+    explain(out, once && !unsent ? VISIBILITY_UNKNOWN : VISIBILITY_FAILED, "Cisco XDR",
             response->status.message);
 }
 
@@ -82,7 +82,7 @@ static json_t *read_body(const struct http_response *response, bool once,
     out->body = body;
     out->result = VISIBILITY_ANSWERED;
     if (body == NULL) {
-        explain(out, once ? VISIBILITY_UNKNOWN : VISIBILITY_FAILED, "Threat Response",
+        explain(out, once ? VISIBILITY_UNKNOWN : VISIBILITY_FAILED, "Cisco XDR",
                 "the answer is not JSON");
     }
     return body;
@@ -155,7 +155,7 @@ static struct status prepare(struct visibility_call *call, const struct authoris
     }
     return buffer_append(&call->body, request->body.data, request->body.size)
                ? OK
-               : fail(STATUS_NO_MEMORY, "ask Threat Response");
+               : fail(STATUS_NO_MEMORY, "ask Cisco XDR");
 }
 
 struct status visibility_start(struct visibility_call *call, const struct authorised_target *target,

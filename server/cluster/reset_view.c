@@ -48,7 +48,7 @@ static struct status list_shared(struct daemon *daemon, struct discarded *list)
         return status;
     }
     add(list, view_text(list->arena,
-                        "its copy of %zu API clients, %zu operators and the audit log; its "
+                        "its copy of %zu API clients, %zu users and the audit log; its "
                         "certificate and the cluster's key",
                         credentials.count, operators.count));
     if (registration.device_id.size > 0) {

@@ -80,7 +80,7 @@ static struct status check_replaced(struct call *call, const struct rpc_operator
         *replaced = true;
         if (all[i].role != role && !params->replace) {
             status = fail(STATUS_REFUSED,
-                          "%.*s is already an operator, with the role %s\n"
+                          "%.*s is already a user, with the role %s\n"
                           "Choose another name, or use --replace.",
                           SLICE_ARG(params->name), rpc_role_name((enum rpc_role)all[i].role));
         }
@@ -104,7 +104,7 @@ static struct status name_nodes(struct call *call, struct buffer *out)
         hex_encode((struct slice){.data = hash, .size = sizeof hash}, key);
         status = buffer_print(out, RPC_NODE_LINE "%.*s %s\n", SLICE_ARG(member[i].rpc_address), key)
                      ? OK
-                     : fail(STATUS_NO_MEMORY, "add operator");
+                     : fail(STATUS_NO_MEMORY, "add a user");
     }
     return status;
 }
@@ -137,7 +137,7 @@ static struct status make_operator(struct call *call, const struct rpc_operator_
         const struct buffer *ca = &daemon->identity.ca_certificate;
         out->key = arena_copy(&call->arena, secret_slice(&key));
         status =
-            buffer_append(&chain, ca->data, ca->size) ? OK : fail(STATUS_NO_MEMORY, "add operator");
+            buffer_append(&chain, ca->data, ca->size) ? OK : fail(STATUS_NO_MEMORY, "add a user");
         if (!failed(status)) {
             status = name_nodes(call, &chain);
         }
@@ -159,7 +159,7 @@ void handle_operator_add(struct call *call)
         return;
     }
     struct status status =
-        added == NULL ? fail(STATUS_NO_MEMORY, "add operator") : check_added(&params, &role);
+        added == NULL ? fail(STATUS_NO_MEMORY, "add a user") : check_added(&params, &role);
     if (!failed(status) && !cluster_knows_role(call, role)) {
         call_refuse(call, REFUSAL_LEVEL);
         return;
@@ -209,7 +209,7 @@ void handle_operator_list(struct call *call)
     struct rpc_operator *rows =
         failed(status) ? NULL : arena_alloc(&call->arena, operators.count, sizeof *rows);
     if (failed(status) || rows == NULL) {
-        call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "list operators"));
+        call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "list users"));
         return;
     }
     const struct operator_view *all = operators.items;

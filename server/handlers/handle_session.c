@@ -304,11 +304,11 @@ void add_web_operator(struct call *call, const struct rpc_operator_add *params, 
     struct web_operator *added = arena_alloc(&call->arena, 1, sizeof *added);
     struct status status = password_judge(params->web, params->name);
     if (!failed(status) && exists) {
-        status = fail(STATUS_REFUSED, "%.*s is already an operator\nSet the password instead.",
+        status = fail(STATUS_REFUSED, "%.*s is already a user\nSet the password instead.",
                       SLICE_ARG(params->name));
     }
     if (!failed(status) && added == NULL) {
-        status = fail(STATUS_NO_MEMORY, "add operator");
+        status = fail(STATUS_NO_MEMORY, "add a user");
     }
     if (failed(status)) {
         call_fail(call, status);

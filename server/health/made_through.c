@@ -82,7 +82,7 @@ static struct slice name_operators(const struct inquiry *inquiry, struct codec_l
             add_name(inquiry->arena, &list, all[i].name);
         }
     }
-    return sentence(inquiry->arena, "Operators or passwords", list, "operator remove NAME");
+    return sentence(inquiry->arena, "Users or passwords", list, "operator remove NAME");
 }
 
 static struct slice name_tokens(const struct inquiry *inquiry, struct codec_list tokens)
@@ -110,8 +110,7 @@ struct slice made_through(struct store *store, struct arena *arena, struct slice
         failed(store_join_tokens(store, arena, &tokens)) ||
         failed(store_audit_find(store, arena, &newest, STORE_AUDIT_LOOK_MAX, &inquiry.lines,
                                 &older))) {
-        return slice_of(
-            ". The audit log could not be searched for operators and tokens created on it");
+        return slice_of(". The audit log could not be searched for users and tokens created on it");
     }
     struct slice first = name_operators(&inquiry, operators);
     struct slice second = name_tokens(&inquiry, tokens);

@@ -334,7 +334,11 @@ static void look_at_registration(struct problem_list *list, const struct rpc_reg
         severe(list);
     } else if (view->error.size > 0) {
         add(list,
-            view_text(list->arena, "%.*s: %.*s", SLICE_ARG(view->state), SLICE_ARG(view->error)),
+            is(view->state, "registered")
+                ? view_text(list->arena, "the registration could not be checked: %.*s",
+                            SLICE_ARG(view->error))
+                : view_text(list->arena, "%.*s: %.*s", SLICE_ARG(view->state),
+                            SLICE_ARG(view->error)),
             is(view->through, "connector")
                 ? "Check that the registered machine and its connector program are running. The "
                   "cluster retries automatically."

@@ -20,8 +20,9 @@ void problem_certificate(struct problem_list *list, const char *kind, struct sli
     unsigned days = renewal_warning_days(not_after_ms, clock_now_ms());
     if (not_after_ms != 0 && days != RENEWAL_FAR) {
         list->topic = view_text(list->arena, "certificate:%s %.*s", kind, SLICE_ARG(name));
+        const char *owner = slice_equal(slice_of(kind), slice_of("operator")) ? "user" : kind;
         add(list,
-            view_text(list->arena, "the certificate of %s %.*s %s: %s", kind, SLICE_ARG(name),
+            view_text(list->arena, "the certificate of %s %.*s %s: %s", owner, SLICE_ARG(name),
                       renewal_warning_words(days), clock_format(not_after_ms, until)),
             remedy);
     }
@@ -39,7 +40,7 @@ void problems_certificates(struct daemon *daemon, struct problem_list *list)
     if (!failed(store_cluster(daemon->store, list->arena, &cluster)) &&
         !failed(x509_not_after_ms(cluster.ca_certificate, &not_after_ms))) {
         problem_certificate(list, "the CA of", cluster.name, not_after_ms,
-                            "Once it expires, members keep working but operators' tools cannot "
+                            "Once it expires, members keep working but users' tools cannot "
                             "connect: re-create the cluster before then.");
     }
     if (!failed(store_operators(daemon->store, list->arena, &operators))) {

@@ -12,7 +12,7 @@
 static void fail_question(struct life *life, const char *reason)
 {
     struct connector_answer answer = {.result = CONNECTOR_FAILED};
-    reason_say(answer.reason, "the registered machine: %s", reason);
+    reason_say(answer.reason, "no answer from the registered machine (%s)", reason);
     cloud_on_connector(life->daemon.cloud, &answer, (struct slice){0});
 }
 

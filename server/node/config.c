@@ -50,14 +50,14 @@ const struct config_row config_rows[] = {
          "UNIX group whose members have the role operator on the socket. They must be able to open "
          "it."),
     TEXT(web_user, CONFIG_NAME, CONFIG_WEB_USER,
-         "UNIX user that muster-web runs as. It may sign operators in, and act for those who are."),
+         "UNIX user that muster-web runs as. It may sign users in, and act for those who are."),
     TEXT(feed_user, CONFIG_NAME, CONFIG_FEED_USER,
          "UNIX user that muster-feed runs as. It may only submit records, whatever its groups."),
     TEXT(log_level, CONFIG_TEXT, "info",
          "Lowest level that is logged: error, warning, notice, info or debug."),
     TEXT(rpc_listen, CONFIG_ADDRESS, "127.0.0.1:7670",
          "Address on which the admin RPC listens with TLS, for members, joining nodes and "
-         "operators."),
+         "users."),
     TEXT(rpc_address, CONFIG_ADDRESS, "",
          "Address at which other nodes reach the admin RPC. Default: rpc_listen."),
     TEXT(peer_listen, CONFIG_ADDRESS, "127.0.0.1:7671",
@@ -70,7 +70,7 @@ const struct config_row config_rows[] = {
     TEXT(visibility_url, CONFIG_URL, "", "URL to use instead of the region's visibility host."),
     TEXT(ctia_url, CONFIG_URL, "", "URL to use instead of the region's private intelligence host."),
     TEXT(sse_url, CONFIG_URL, "",
-         "Deprecated. Switches on muster's own test protocol for registering, which only its "
+         "Deprecated. Enables muster's own test protocol for registering, which only its "
          "simulated cloud answers. Registering this way also allows the export."),
     TEXT(cloud_ca_file, CONFIG_PATH, "",
          "File with CA certificates (PEM) to verify the cloud with. Default: those of the system."),
@@ -79,7 +79,7 @@ const struct config_row config_rows[] = {
          "must not ask for a "
          "password. The proxy variables of the environment are ignored."),
     TEXT(verdicts, CONFIG_TEXT, "screen",
-         "Observables for which the leader asks Threat Response for verdicts: screen (those that "
+         "Observables for which the leader asks Cisco XDR for verdicts: screen (those that "
          "somebody sees), click (those that somebody asks about) or off."),
     TEXT(respond_role, CONFIG_TEXT, "operator",
          "Lowest role for response actions: operator or admin. Use the same value on all members."),

@@ -472,7 +472,7 @@ struct status rebuild_begin(struct daemon *daemon, bool check)
     if (damage->state != DAMAGE_NONE) {
         return OK; /* It is at it. */
     }
-    damage_begin(damage, daemon->identity.path, "an operator requested a rebuild", 0, true,
+    damage_begin(damage, daemon->identity.path, "an administrator requested a rebuild", 0, true,
                  clock_now_ms());
     damage->state = DAMAGE_LEAVING;
     status = damage_save(daemon->identity.path, damage);
@@ -480,7 +480,8 @@ struct status rebuild_begin(struct daemon *daemon, bool check)
         *damage = (struct damage){0};
         return status;
     }
-    daemon_suspend(daemon, SUSPENSION_DAMAGED,
-                   fail(STATUS_CORRUPT, "this node is being rebuilt, as its operator wants"));
+    daemon_suspend(
+        daemon, SUSPENSION_DAMAGED,
+        fail(STATUS_CORRUPT, "this node is being rebuilt, as an administrator requested"));
     return OK;
 }

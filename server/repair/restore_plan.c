@@ -145,7 +145,7 @@ static void judge_losses(struct restore_plan *plan)
     objections_loss(&plan->objections,
                     view_text(plan->arena,
                               "everything after entry %llu, taken at %s, is lost: changes, "
-                              "members, API clients, operators, records",
+                              "members, API clients, users, records",
                               (unsigned long long)header->index,
                               clock_format(header->taken_at_ms, at)));
     objections_loss(&plan->objections,

@@ -138,7 +138,7 @@ static void refuse_expired(const struct operator_view *found, struct caller *cal
     (void)snprintf(caller->actor, sizeof caller->actor, "operator %.*s, expired",
                    SLICE_ARG(found->name));
     (void)snprintf(caller->reason, sizeof caller->reason,
-                   "the certificate of operator %.*s expired %s\n"
+                   "the certificate of user %.*s expired %s\n"
                    "ask for another: `muster operator add %.*s %s`",
                    SLICE_ARG(found->name), clock_format(found->not_after_ms, ended),
                    SLICE_ARG(found->name), rpc_role_name((enum rpc_role)found->role));

@@ -241,10 +241,10 @@ def check_errors(c):
             ([8, "full"], 1, "busy"), ([9, "late"], 4, "timed out"), ([10, "disk"], 1, ""),
             ([11, "bug"], 1, ""), ([999, "new"], 1, "new"),
             ([1005, "[registered] node b is registered\nDeregister it first"], 3,
-             "muster: refused: node b is registered\n  how to fix: Deregister it first\n")]
+             "muster: refused: [registered] node b is registered\n  how to fix: Deregister it first\n")]
     for answer, code, words in rows:
         c.run(f"error {answer[0]}", ["registration", "status"], code=code,
-              answers={"registration.status": answer}, err=[words], not_out=["[registered]"])
+              answers={"registration.status": answer}, err=[words])
     ran = c.run("error as JSON", ["registration", "status", "-o", "json"], code=3,
                 answers={"registration.status": rows[-1][0]})
     error = json.loads(ran.stderr)
@@ -264,7 +264,7 @@ def check_views(c):
     c.run("status", ["status"], answers=answers, not_out=["\x1b"],
           out=["mail-eu", "esa2, term 7", "no redundancy", "registered, region AMERICAS",
                "1,234,567 produced = 1,234,500 exported + 60 pending + 5 dead letters + 2 "
-               "discarded", "Problems", "Check its power", "UNREACHABLE", "never"])
+               "discarded", "Problems", "Check its power", "UNREACHABLE", "none since election"])
     ran = c.run("status as JSON", ["-o", "json", "cluster", "status"], answers=answers)
     status = json.loads(ran.stdout)
     c.equal("node id", status["members"][0]["node_id"], str(2**62 + 4))
@@ -277,7 +277,7 @@ def check_views(c):
             {"stale": True, "comment": "looking", "deadline_ms": 3000})
     for command in ("registration status", "cloudserviceconfig status"):
         c.run(command, command.split(), answers=answers, out=["2023-11-14 22:13:20", "AMERICAS"])
-    c.run("export", ["export", "status"], answers=answers, out=["calls left", "hourly call limit           ?"])
+    c.run("export", ["export", "status"], answers=answers, out=["calls left", "hourly call limit           unknown"])
     c.run("credentials", ["credentials", "list"], answers=answers,
           out=["client-1", "yes", "main\n  pivot menu: not available; missing scopes: enrich"])
     c.run("empty list", ["export", "dead-letters", "list"], out=["no dead letters"],
@@ -347,6 +347,13 @@ def check_records(c):
                  out=["generated from 1"]).stdout
     steps = ["began", "bounced 5.1.1 unknown", "delivered 250 ok"]
     c.equal("in order of time", sorted(steps, key=" ".join(text.split()).index), steps)
+    delayed = {"recipient": "bob@x.test", "disposition": "finished", "response": "pending till noon"}
+    rewritten = {"disposition": "split", "relations": [{"relation": "rewritten_as", "mid": 2}]}
+    for fields, words in (({"outcomes": [delayed]}, ["pending pending till noon", "finished the log names no outcome"]),
+                          (rewritten, ["S: rewritten", "export exported"])):
+        answer = found({**stored(7, **{"serial": "S", **fields}), "fate": "delivered"})
+        text = " ".join(c.run("terms", ["records", "show", "1"], answers={"records.show": answer}).stdout.split())
+        c.equal("what is missing", [part for part in words if part not in text], [])
     c.run("a connection", ["records", "show", "icid", "7", "--serial", "S"], answers={"records.show": story})
     c.equal("by its ICID", (c.node.seen[0][1].get("icid"), c.node.seen[0][1]["serial"]), (7, "S"))
 

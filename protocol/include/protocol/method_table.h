@@ -91,7 +91,7 @@
         "The end of this node's log, and its leader. Members compare these.")                      \
     ROW(RPC_CLUSTER_CERTIFICATES, cluster_certificates, "cluster.certificates",                    \
         rpc_empty_codec, rpc_certificates_codec, VIEWER, READ, WEB, NONE, STALE,                   \
-        "The certificates of the CA, nodes and operators, with their expiry.")                     \
+        "The certificates of the CA, nodes and users, with their expiry.")                     \
     ROW(RPC_CLUSTER_RECOVER, cluster_recover, "cluster.recover",                                   \
         rpc_recover_codec, rpc_recovery_codec, ADMIN, HERE, NO, NONE, NEVER,                       \
         "Continue with this node alone after the quorum is permanently lost. Without `proceed`: "  \
@@ -217,19 +217,19 @@
         "Discard one dead letter, or all.")                                                        \
     ROW(RPC_OPERATOR_ADD, operator_add, "operator.add",                                            \
         rpc_operator_add_codec, rpc_operator_added_codec, ADMIN, LEADER, WEB, BOTH, NEVER,         \
-        "Create an operator with a role, and return its certificate and key.")                     \
+        "Create a user with a role, and return its certificate and key.")                     \
     ROW(RPC_OPERATOR_LIST, operator_list, "operator.list",                                         \
         rpc_empty_codec, rpc_operators_codec, VIEWER, READ, WEB, NONE, STALE,                      \
-        "The operators with their roles and the expiry of their certificates.")                    \
+        "The users with their roles and the expiry of their certificates.")                    \
     ROW(RPC_OPERATOR_REMOVE, operator_remove, "operator.remove",                                   \
         rpc_name_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                           \
-        "Remove an operator and close its connections.")                                           \
+        "Remove a user and close their connections.")                                           \
     ROW(RPC_OPERATOR_PASSWORD, operator_password, "operator.password",                             \
         rpc_operator_password_codec, rpc_done_codec, ADMIN, LEADER, WEB, PARAMS, NEVER,            \
-        "Set an operator's password for the web page; operators may set their own.")               \
+        "Set a user's password for the web page; users may set their own.")               \
     ROW(RPC_SESSION_OPEN, session_open, "session.open",                                            \
         rpc_session_open_codec, rpc_session_codec, GATEWAY, HERE, NO, BOTH, NEVER,                 \
-        "Called by the web gateway: check an operator's name and password, and begin a session "   \
+        "Called by the web gateway: check a user's name and password, and begin a session "   \
         "on this node.")                                                                           \
     ROW(RPC_SESSION_SHOW, session_show, "session.show",                                            \
         rpc_empty_codec, rpc_session_codec, VIEWER, HERE, NO, NONE, NEVER,                         \
@@ -246,10 +246,10 @@
     ROW(RPC_PIVOT_FIND, pivot_find, "pivot.find",                                                  \
         rpc_pivot_find_codec, rpc_pivot_found_codec, VIEWER, READ, WEB, NONE, STALE,               \
         "Find observables in a text, including defanged ones. Runs locally; with `cloud`, "        \
-        "Threat Response is asked as well.")                                                       \
+        "Cisco XDR is asked as well.")                                                       \
     ROW(RPC_PIVOT_VERDICTS, pivot_verdicts, "pivot.verdicts",                                      \
         rpc_pivot_ask_codec, rpc_verdicts_codec, VIEWER, READ, WEB, NONE, STALE,                   \
-        "Threat Response's verdict on each observable, or why there is none.")                     \
+        "Cisco XDR's verdict on each observable, or why there is none.")                     \
     ROW(RPC_PIVOT_MENU, pivot_menu, "pivot.menu",                                                  \
         rpc_pivot_one_codec, rpc_pivot_menu_codec, VIEWER, READ, WEB, NONE, STALE,                 \
         "Links and response actions for one observable, by the organisation's modules.")           \

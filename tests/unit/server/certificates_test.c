@@ -215,7 +215,7 @@ static void test_renewal(void **state)
     CHECK(row.days_left > UINT64_C(19) * 365 && row.days_left < UINT64_C(20) * 366);
     row = row_of(&arena, "operator");
     CHECK_SLICE(row.state, slice_of("ending"));
-    CHECK(has_problem("the certificate of operator short ends within 7 days"));
+    CHECK(has_problem("the certificate of user short ends within 7 days"));
     CHECK(!has_problem("the certificate of node"));
     struct connection *connection =
         daemon_harness_connect_tls(&node, "operator.crt", "operator.key");
@@ -255,7 +255,7 @@ static uint64_t ask_by_tls(struct connection *connection, struct connection_erro
 static void check_told(const struct connection_error *error)
 {
     CHECK_U64(error->code, RPC_UNAUTHORIZED);
-    CHECK(strstr(error->message, "the certificate of operator anna expired 2") == error->message);
+    CHECK(strstr(error->message, "the certificate of user anna expired 2") == error->message);
     CHECK(strstr(error->message, "\nask for another: `muster operator add anna viewer`") != NULL);
 }
 

@@ -27,11 +27,13 @@ function span(ms: number): string {
 }
 
 function State({ member }: { member: Member }) {
+  /* A leader knows nothing of the contact before its election. */
+  const since = member.heard_ms_ago;
   const [dot, text] =
     member.quarantine && member.quarantine !== 'none'
       ? ['b', t('member_damaged')]
       : !member.self && !member.connected
-        ? ['b', t('member_silent', { span: span(member.heard_ms_ago ?? 0) })]
+        ? ['b', typeof since === 'number' ? t('member_silent', { span: span(since) }) : t('member_unreachable')]
         : member.catching_up
           ? ['w', t('member_catching_up')]
           : ['', t('member_up')];

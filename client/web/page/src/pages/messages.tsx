@@ -113,8 +113,17 @@ export const machineOf = (serial: string) =>
 export const useHasWeb = () => Boolean(useCount({ key: 'class', value: 'web' }));
 
 const isWeb = (of: { direction?: string | undefined }) => of.direction === 'web';
-const outcomeOf = (of: { direction?: string | undefined }, disposition: string) =>
-  word(isWeb(of) ? 'web' : 'outcome', disposition);
+
+/* `split` is stored for every message that went on as others. */
+function outcomeOf(of: Pick<MessageRecord, 'direction' | 'relations'>, disposition: string): string {
+  const has = (name: string) => of.relations?.some(one => one.relation === name);
+  const rewritten = disposition === 'split' && has('rewritten_as') && !has('split_into');
+  return word(isWeb(of) ? 'web' : 'outcome', rewritten ? 'rewritten' : disposition);
+}
+
+/* A recipient that was delayed, and whose end the log does not name, was pending at the time of the delay. */
+const stepOf = (of: MessageRecord, disposition: string, response?: string) =>
+  outcomeOf(of, disposition === 'finished' && response ? 'pending' : disposition);
 
 /* A web request is from a user or an address, and to a host. */
 const senderOf = (record: MessageRecord) => (isWeb(record) ? record.from : record.sender) || record.sender_ip;
@@ -155,7 +164,7 @@ function Happened({ of }: { of: StoredRecord }) {
     ),
     ...(record.outcomes ?? []).map(
       ({ at, recipient, disposition = '', response }) =>
-        [at, plain([recipient, word('outcome', disposition), response].filter(Boolean).join(': '), 600)] as [
+        [at, plain([recipient, stepOf(record, disposition, response), response].filter(Boolean).join(': '), 600)] as [
           string,
           string,
         ],
