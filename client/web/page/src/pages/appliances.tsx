@@ -68,7 +68,7 @@ function Row({ appliance, onForget }: { appliance: Appliance; onForget: () => vo
       <td class="num">
         {state !== 'active' && (
           <Button kind="quiet" does="appliance.forget" onPress={onForget}>
-            {t('forget')}
+            {t('forget_appliance')}
             <span class="unseen"> {plain(name)}</span>
           </Button>
         )}
@@ -109,7 +109,7 @@ export function Appliances() {
             <th class="num hide">{t('records_last_hour')}</th>
             <th class="num hide">{t('not_understood')}</th>
             <th>
-              <span class="unseen">{t('forget')}</span>
+              <span class="unseen">{t('forget_appliance')}</span>
             </th>
           </tr>
         </thead>
@@ -123,7 +123,7 @@ export function Appliances() {
         <Dialog
           title={t('forget_title', { name: plain(retired.name) })}
           about={t('forget_about')}
-          ok={t('forget')}
+          ok={t('forget_appliance')}
           does="appliance.forget"
           onOk={() => call('appliance.forget', { serial: retired.serial })}
           onClose={() => setRetired(null)}

@@ -898,7 +898,7 @@ export const sentences = {
     'Too few current logs have arrived to tell a pause from a failure.',
     '最近のログの受信が少ないため、休止と障害をまだ区別できません。',
   ],
-  forget: ['Forget', '一覧から削除'],
+  forget_appliance: ['Forget', '一覧から削除'],
   forget_title: ['Forget {name}?', '{name} を一覧から削除しますか?'],
   forget_about: [
     'Its records stay, and its silence is no longer reported. It is listed again if more of its log arrives.',
