@@ -109,7 +109,7 @@ export interface Appliance {
   name: string;
   logs: string[];
   state: 'active' | 'silent' | 'learning';
-  last_arrival: Time;
+  last_arrival: NonNullable<Time>;
   records_last_hour: number;
   lines: number;
   lines_not_understood: number;
