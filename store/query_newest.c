@@ -156,9 +156,9 @@ static struct codec_list list_ranges(struct txn *txn, uint64_t last)
     return list;
 }
 
-/* The newest record of any kind in these ranges; zero if they have none. */
-static struct record_position find_frontier(const struct newest *newest, const struct range *ranges,
-                                            size_t count)
+/* Find the newest record of any kind in these ranges, and keep it if it fits. Zero if there is none. */
+static struct record_position stop_at_frontier(struct newest *newest, const struct range *ranges,
+                                               size_t count)
 {
     struct record_position frontier = {0};
     struct newest any = {
@@ -166,6 +166,10 @@ static struct record_position find_frontier(const struct newest *newest, const s
     for (size_t i = 0; i < count && ranges[i].highest_ms >= lowest_wanted_ms(&any, UINT64_MAX);
          i++) {
         (void)search_range(&any, ranges[i], UINT64_MAX);
+    }
+    if (frontier.sequence != 0) {
+        const struct range one = {.after = frontier.sequence - 1, .last = frontier.sequence};
+        (void)search_range(newest, one, UINT64_MAX);
     }
     return frontier;
 }
@@ -181,14 +185,7 @@ static struct record_position search_ranges(struct newest *newest, uint64_t last
         }
         /* Stopping in ranges that reach the window's end would not bring the caller forward. */
         if (newest->outer->effort == 0 && ranges[i].highest_ms < newest->query.until_ms) {
-            const struct record_position frontier =
-                find_frontier(newest, &ranges[i], list.count - i);
-            if (frontier.sequence != 0) {
-                const struct range one = {.after = frontier.sequence - 1,
-                                          .last = frontier.sequence};
-                (void)search_range(newest, one, UINT64_MAX);
-            }
-            return frontier;
+            return stop_at_frontier(newest, &ranges[i], list.count - i);
         }
         (void)search_range(newest, ranges[i], UINT64_MAX);
     }

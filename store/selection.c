@@ -351,15 +351,12 @@ static void visit_segment(struct selection *selection, size_t index, const uint6
         return;
     }
     struct search_time time = {.txn = &read.txn};
-    for (size_t block = 0; block < SEGMENT_WORDS; block += BLOCK_WORDS) {
-        if (are_empty(&words[block], BLOCK_WORDS)) {
-            continue;
+    for (size_t word = 0; word < SEGMENT_WORDS; word++) {
+        if (word % BLOCK_WORDS == 0 && !are_empty(&words[word], BLOCK_WORDS)) {
+            read_times(&time, selection->segments[index].first + word * 64, &words[word], times_ms);
         }
-        read_times(&time, selection->segments[index].first + block * 64, &words[block], times_ms);
-        for (size_t i = 0; i < BLOCK_WORDS; i++) {
-            if (words[block + i] != 0) {
-                visit(context, index * SEGMENT_WORDS + block + i, &times_ms[i * 64]);
-            }
+        if (words[word] != 0) {
+            visit(context, index * SEGMENT_WORDS + word, &times_ms[word % BLOCK_WORDS * 64]);
         }
     }
     selection_read_end(selection, &read);

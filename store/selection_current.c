@@ -120,6 +120,23 @@ static bool examine_id(struct pruning *pruning, struct txn *txn, const struct re
     return messages < count;
 }
 
+/* Returns how many bits the word has. */
+static size_t examine_word(struct pruning *pruning, struct txn *txn, size_t word, uint64_t bits,
+                           const struct record_query *query)
+{
+    size_t count = 0;
+    for (; bits != 0; count++) {
+        uint64_t sequence = selection_sequence(pruning->selection, word, bit_take(&bits));
+        struct record_row row;
+        if (record_row_get(txn, sequence, &row) && query_fits(query, &row)) {
+            (void)examine_id(pruning, txn, &row);
+        } else {
+            drop(pruning, sequence);
+        }
+    }
+    return count;
+}
+
 /* Examine the members in `words` one by one. They must fit the query. */
 static void examine_each(struct pruning *pruning, const uint64_t *words, size_t word_count,
                          const struct record_query *query)
@@ -132,15 +149,7 @@ static void examine_each(struct pruning *pruning, const uint64_t *words, size_t 
             check_time(selection, &read.txn);
         }
         for (size_t examined = 0; word < word_count && examined < EXAMINE_MAX; word++) {
-            for (uint64_t left = words[word]; left != 0; examined++) {
-                uint64_t sequence = selection_sequence(selection, word, bit_take(&left));
-                struct record_row row;
-                if (record_row_get(&read.txn, sequence, &row) && query_fits(query, &row)) {
-                    (void)examine_id(pruning, &read.txn, &row);
-                } else {
-                    drop(pruning, sequence);
-                }
-            }
+            examined += examine_word(pruning, &read.txn, word, words[word], query);
         }
         selection_read_end(selection, &read);
     }

@@ -76,16 +76,18 @@ static void tally_record(const struct record_row *row, uint64_t kind, struct val
 static void tally_cover(struct txn *txn, struct summary *summary, struct value_table *table)
 {
     struct scan scan;
+    if (bits_count(summary->cover, SEGMENT_WORDS) == 0) {
+        return;
+    }
     scan_open(&scan, txn, TABLE_RECORD);
-    for (size_t word = 0; word < SEGMENT_WORDS; word++) {
-        for (uint64_t left = summary->cover[word]; left != 0;) {
-            unsigned bit = bit_take(&left);
-            struct record_row row;
-            if (record_row_seek(&scan, summary->first + word * 64 + bit, &row)) {
-                tally_record(&row, summary->kind, table);
-            } else {
-                summary->cover[word] &= ~(UINT64_C(1) << bit);
-            }
+    for (uint64_t bit = 0; bit < SEGMENT_SIZE; bit++) {
+        const uint64_t mask = UINT64_C(1) << bit % 64;
+        struct record_row row;
+        if ((summary->cover[bit / 64] & mask) != 0 &&
+            record_row_seek(&scan, summary->first + bit, &row)) {
+            tally_record(&row, summary->kind, table);
+        } else {
+            summary->cover[bit / 64] &= ~mask;
         }
     }
     scan_close(&scan);

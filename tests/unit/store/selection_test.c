@@ -159,7 +159,7 @@ static int open_world(void **state)
     (void)state;
     fixture_open(fixture);
     fixture->options.map_size_max = (size_t)1 << 30U;
-    fixture->options.outbox_max = RECORDS_MAX;
+    fixture->options.outbox_max = (uint64_t)RECORDS_MAX;
     fixture_reopen(fixture);
     init.body.cluster_init.member.level = STORE_LEVEL_REKEY;
     CHECK_U64(fixture_apply(fixture, init), REFUSAL_NONE);
@@ -304,7 +304,8 @@ static bool has_no_time(void *context)
 /* The summaries that are cached give candidates, but no proof; and their counts are right. */
 static void test_without_time(void **state)
 {
-    const struct question part = {.kind = KIND_SKEWED, .since_ms = 90000 * STEP_MS, .limit = 5};
+    const struct question part = {
+        .kind = KIND_SKEWED, .since_ms = UINT64_C(90000) * STEP_MS, .limit = 5};
     const struct question all = {.kind = KIND_SKEWED, .limit = 5};
     struct arena arena = {0};
     struct selection selection;
