@@ -19,6 +19,8 @@ static const char *explain(enum log_keep reason)
     case LOG_KEEP_NO_SERIAL: return "it has lines without a serial number; restart with --serial";
     case LOG_KEEP_REJECTED: return "the cluster refused a record that may come from it";
     case LOG_KEEP_CUT: return "it is compressed, and truncated or damaged";
+    case LOG_KEEP_AMBIGUOUS:
+        return "it has no serial number, and the folder has several; read it alone, with --serial";
     case LOG_KEEP_UNFINISHED: return "its last line is incomplete";
     }
     return "not all of it is stored";
@@ -31,6 +33,7 @@ void feed_losses_report(void *context, const char *name, enum log_keep reason)
     struct feed_losses *losses = context;
     bool removes = losses->options->remove;
     losses->no_logs += reason == LOG_KEEP_NO_LOG;
+    losses->ambiguous += reason == LOG_KEEP_AMBIGUOUS;
     if (removes || (reason & only_for_removal) == 0) {
         (void)fprintf(stderr, "muster-feed: %s/%s%s: %s\n", losses->options->path, name,
                       removes ? " is not removed" : "", explain(reason));
@@ -90,6 +93,10 @@ struct status feed_losses_check(const struct feed_losses *losses,
                     "CEF lines skipped for lack of a time: %llu; add the start and end time to the "
                     "log's fields",
                     (unsigned long long)counts->lines_no_time);
+    }
+    if (losses->ambiguous > 0) {
+        return fail(STATUS_INVALID, "%.100s: files skipped for lack of a serial number: %llu", name,
+                    (unsigned long long)losses->ambiguous);
     }
     if (losses->no_logs > 0) {
         return fail(STATUS_INVALID, "%.100s: files that are not logs: %llu", name,

@@ -22,6 +22,8 @@ struct feed_losses {
     uint64_t lines_no_serial;
     /* Files of the folder that were found to be no log. */
     uint64_t no_logs;
+    /* Files that were skipped as LOG_KEEP_AMBIGUOUS. */
+    uint64_t ambiguous;
     /* As last reported. */
     uint64_t gaps;
     uint64_t truncations;

@@ -454,6 +454,7 @@ static struct status choose_files(struct feed *feed)
         .removes = feed->options.remove && !feed->options.dry_run,
         .is_live = is_spool,
         .ignores_unknown_lines = feed->options.remove_unknown,
+        .has_one_serial = feed->options.mail_logs.serial != NULL,
         .has_serials =
             feed->options.mail_logs.serial != NULL || feed->options.mail_logs.serial_count > 0,
         .on_kept = feed_losses_report,

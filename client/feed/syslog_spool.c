@@ -162,7 +162,8 @@ static struct status check_reserve(const struct syslog_spool *spool)
     return (uint64_t)disk.f_bavail * disk.f_frsize >= spool->reserve
                ? OK
                : fail(STATUS_FULL, "the disk of %s has less than %llu MiB free (--disk-reserve)",
-                      spool->folder, (unsigned long long)(spool->reserve >> 20U));
+                      spool->folder,
+                      (unsigned long long)((spool->reserve + (1U << 20U) - 1) >> 20U));
 }
 
 /* The last file may hold just the space that is missing. A new one with an empty line lets the

@@ -20,8 +20,11 @@
 #include "base/clock.h"
 #include "log_unpack.h"
 #include "parse/line_reader.h"
+#include "parse/mail_logs_line.h"
+#include "parse/text_scan.h"
 
 #define HEAD_SIZE ((size_t)64 << 10) /* Bytes that tell what a file is. */
+#define HEADER_LINES_MAX 20
 #define AHEAD_MAX_MS UINT64_C(60000) /* Further in the future, a time says nothing. */
 #define STAMP "@00000000T000000"     /* In the names of pushed files. */
 #define STAMP_TEXT "0000-00-00T00:00:00Z"
@@ -248,7 +251,30 @@ static struct status look_through(struct look *look, DIR *folder)
 
 /* -------------------------------------------------------------------------------------- one file */
 
-struct status log_folder_kind_of(int file, enum log_kind *out)
+static bool read_header(struct log_folder *folder, struct slice head)
+{
+    struct slice line;
+    struct mail_frame frame;
+    bool has_host = false;
+    for (size_t i = 0; i < HEADER_LINES_MAX && scan_until(&head, "\n", &line); i++) {
+        (void)scan_literal(&line, "\xEF\xBB\xBF");
+        line.size -= line.size > 0 && ((const char *)line.data)[line.size - 1] == '\r';
+        if (!mail_frame_parse(line, &frame)) {
+            continue;
+        }
+        has_host = has_host || frame.host.size > 0;
+        struct mail_event event = mail_event_parse(frame.text);
+        if (event.kind == MAIL_VERSION) {
+            uint64_t hash = scan_hash(event.text);
+            folder->serial_hash = folder->serial_hash == 0 ? hash : folder->serial_hash;
+            folder->has_several_serials |= hash != folder->serial_hash;
+            return true;
+        }
+    }
+    return has_host;
+}
+
+struct status log_folder_read_head(struct log_folder *folder, int file, struct log_head *out)
 {
     struct log_unpack *unpack = NULL;
     char *head = alloc_bytes(HEAD_SIZE);
@@ -264,7 +290,8 @@ struct status log_folder_kind_of(int file, enum log_kind *out)
         ssize_t got = pread(file, head, HEAD_SIZE, 0);
         size = got > 0 ? (size_t)got : 0;
     }
-    *out = log_kind_of((struct slice){.data = head, .size = size});
+    struct slice text = {.data = head, .size = size};
+    *out = (struct log_head){log_kind_of(text), read_header(folder, text)};
     log_unpack_close(unpack);
     free(head);
     return status;
@@ -276,9 +303,26 @@ static bool is_log(enum log_kind kind)
            kind == LOG_KIND_SCANNER;
 }
 
-/* Note a file in which nothing is to be read. `other_kind` is LOG_KIND_UNKNOWN if it was only touched. */
+/* Why a file must not be read at all (enum log_keep), or 0. */
+static unsigned reason_to_skip(const struct log_folder *folder, const struct log_head *head)
+{
+    if (head->kind == LOG_KIND_UNKNOWN) {
+        return 0;
+    }
+    if (head->kind != folder->options.kind) {
+        return is_log(head->kind) ? LOG_KEEP_OTHER_FORMAT : LOG_KEEP_NO_LOG;
+    }
+    /* The reader would take it for the appliance of the file before it. */
+    bool needs_header = head->kind == LOG_KIND_MAIL || head->kind == LOG_KIND_SCANNER;
+    return needs_header && !head->names_appliance && folder->has_several_serials &&
+                   !folder->options.has_one_serial
+               ? LOG_KEEP_AMBIGUOUS
+               : 0;
+}
+
+/* Note a file in which nothing is to be read. `reason` is 0 if it was only touched. */
 static struct status skip_file(struct log_folder *folder, int file, const struct stat *info,
-                               enum log_kind other_kind)
+                               unsigned reason)
 {
     struct log_file_identity identity;
     struct log_read_file *known = NULL;
@@ -290,12 +334,20 @@ static struct status skip_file(struct log_folder *folder, int file, const struct
     assert(known != NULL);
     known->size = (uint64_t)info->st_size;
     known->mtime_ns = mtime_ns(info);
-    if (other_kind != LOG_KIND_UNKNOWN) {
-        folder->others++;
+    if (reason != 0) {
+        folder->others += reason != LOG_KEEP_AMBIGUOUS;
         known->stays = true;
-        known->reasons |= is_log(other_kind) ? LOG_KEEP_OTHER_FORMAT : LOG_KEEP_NO_LOG;
+        known->reasons |= reason;
     }
     return OK;
+}
+
+/* Of a file that has changed: another one has got its inode, or it may have been cut within a line
+ * and is now complete. */
+static bool must_start_again(const struct log_read_file *known, int file)
+{
+    const unsigned maybe_cut = LOG_KEEP_CUT | LOG_KEEP_UNFINISHED | LOG_KEEP_EARLIER;
+    return (known->reasons & maybe_cut) != 0 || !log_identity_head_matches(file, &known->identity);
 }
 
 /* Whether there is something to be read in a file that is whole; if not, it is noted. */
@@ -303,22 +355,21 @@ static struct status judge(struct log_folder *folder, int file, const struct sta
                            uint64_t *offset, bool *is_next)
 {
     struct log_read_file *known = find(folder, info->st_dev, info->st_ino);
-    enum log_kind kind = LOG_KIND_UNKNOWN;
-    if (known != NULL && !log_identity_head_matches(file, &known->identity)) {
-        /* Another file has got the inode. */
+    struct log_head head = {.kind = LOG_KIND_UNKNOWN};
+    if (known != NULL && must_start_again(known, file)) {
         log_folder_reset(folder, &known->identity);
     }
     *offset = known == NULL || known->size == 0 ? 0 : known->offset;
     *is_next = known == NULL || (uint64_t)info->st_size > known->size;
     struct status status = *offset == 0 && folder->options.kind != LOG_KIND_UNKNOWN
-                               ? log_folder_kind_of(file, &kind)
+                               ? log_folder_read_head(folder, file, &head)
                                : OK;
-    bool is_other = kind != LOG_KIND_UNKNOWN && kind != folder->options.kind;
-    if (failed(status) || (*is_next && !is_other)) {
+    unsigned reason = reason_to_skip(folder, &head);
+    if (failed(status) || (*is_next && reason == 0)) {
         return status;
     }
     *is_next = false;
-    return skip_file(folder, file, info, is_other ? kind : LOG_KIND_UNKNOWN);
+    return skip_file(folder, file, info, reason);
 }
 
 static bool is_being_written(const struct stat *info)

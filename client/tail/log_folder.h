@@ -32,6 +32,8 @@ enum log_keep {
     LOG_KEEP_REJECTED = 1 << 5,
     LOG_KEEP_CUT = 1 << 6,        /* Compressed, and truncated or damaged. */
     LOG_KEEP_UNFINISHED = 1 << 7, /* It ends within a line: its upload may continue. */
+    /* A mail log without a header, in a folder of several appliances: it is not read. */
+    LOG_KEEP_AMBIGUOUS = 1 << 8,
 };
 
 struct log_folder_options {
@@ -39,6 +41,7 @@ struct log_folder_options {
     bool removes;       /* Files that nobody needs any more. */
     bool is_live; /* Files are only ever appended to, and one after the other: nothing waits. */
     bool ignores_unknown_lines; /* They are no reason to keep a log. */
+    bool has_one_serial;        /* It is given for all files, whatever their headers say. */
     bool has_serials;           /* Files that were kept for lack of one are read again. */
 
     /* `name` is printable. May be NULL. */
@@ -56,6 +59,9 @@ struct log_folder {
     struct log_folder_options options;
     bool waits;      /* A file is still being written. */
     uint64_t others; /* Files of other kinds, left out. */
+    /* Hash of the first serial number in a header that this run saw; 0: none. */
+    uint64_t serial_hash;
+    bool has_several_serials;
 
     struct log_read_file files[LOG_FOLDER_FILES_MAX]; /* By device and inode. */
     size_t count;
@@ -70,8 +76,15 @@ MUST_USE struct status log_folder_entry(struct log_folder *folder,
 /* Count a file as not read, if it has an entry. */
 void log_folder_reset(struct log_folder *folder, const struct log_file_identity *identity);
 
-/* What the first lines of an open file are. Moves the offset of the open file. */
-MUST_USE struct status log_folder_kind_of(int file, enum log_kind *out);
+/* What the first lines of a file say. */
+struct log_head {
+    enum log_kind kind;
+    bool names_appliance; /* By a serial number, or by a host in front of its lines. */
+};
+
+/* Also notes the serial number in `folder`. Moves the offset of the open file. */
+MUST_USE struct status log_folder_read_head(struct log_folder *folder, int file,
+                                            struct log_head *out);
 
 /*
  * Open the file to be read after the open file `current`, if there is one now. The `needed` files may have to

@@ -34,7 +34,7 @@ struct segment {
     struct log_file_identity identity;
     uint64_t base;  /* Stream position of the file's first byte; wraps for the first one. */
     uint64_t begin; /* Of the first byte that was read here: not the same where a file had grown. */
-    enum log_kind kind; /* Of a file in a folder. */
+    struct log_head head; /* Of a file in a folder. */
 };
 
 struct log_follow {
@@ -107,7 +107,7 @@ static struct status begin_segment(struct log_follow *follow, int file, uint64_t
     struct segment next = {0};
     struct status status = log_identity_read(file, LOG_HEAD_SIZE_MAX, &next.identity);
     if (!failed(status) && follow->folder != NULL) {
-        status = log_folder_kind_of(file, &next.kind);
+        status = log_folder_read_head(follow->folder, file, &next.head);
     }
     if (!failed(status)) {
         status = log_unpack_open(file, &unpack);
@@ -229,7 +229,7 @@ static struct status keep_file(struct log_folder *folder, const struct segment *
                                enum log_keep reason)
 {
     struct log_read_file *file = NULL;
-    if (reason == LOG_KEEP_UNKNOWN_LINES && segment->kind == LOG_KIND_UNKNOWN) {
+    if (reason == LOG_KEEP_UNKNOWN_LINES && segment->head.kind == LOG_KIND_UNKNOWN) {
         reason = LOG_KEEP_NO_LOG;
     }
     if (reason == LOG_KEEP_UNKNOWN_LINES && folder->options.ignores_unknown_lines) {
@@ -325,7 +325,16 @@ static struct status move_on(struct log_follow *follow, int file, uint64_t offse
     return begin_segment(follow, file, offset);
 }
 
-struct status log_follow_read(struct log_follow *follow, struct slice *out)
+/* The last file of a folder is not left, and must be reported all the same. */
+static struct status keep_if_cut(struct log_follow *follow)
+{
+    return follow->folder != NULL && follow->unpack != NULL && log_unpack_is_cut(follow->unpack)
+               ? keep_file(follow->folder, last_segment(follow), LOG_KEEP_CUT)
+               : OK;
+}
+
+/* Goes on to the next file at most once. */
+static struct status read_once(struct log_follow *follow, struct slice *out)
 {
     *out = (struct slice){.data = follow->chunk};
     if (was_truncated(follow)) {
@@ -338,7 +347,9 @@ struct status log_follow_read(struct log_follow *follow, struct slice *out)
     }
     struct log_folder_file next;
     struct stat before = {0};
-    status = next_file(follow, &next);
+    next.file = -1;
+    status = keep_if_cut(follow);
+    status = failed(status) ? status : next_file(follow, &next);
     if (failed(status) || next.file < 0) {
         return status;
     }
@@ -357,7 +368,21 @@ struct status log_follow_read(struct log_follow *follow, struct slice *out)
     if (failed(status) && next.file != follow->file) {
         close(next.file);
     }
-    return !failed(status) && out->size == 0 ? read_here(follow, out) : status;
+    return status;
+}
+
+struct status log_follow_read(struct log_follow *follow, struct slice *out)
+{
+    /* A damaged file may give no byte at all, and is not the end of the log. */
+    for (;;) {
+        size_t held = follow->segment_count;
+        uint64_t truncations = follow->counts.truncations;
+        struct status status = read_once(follow, out);
+        if (failed(status) || out->size > 0 || follow->segment_count == held ||
+            follow->counts.truncations != truncations) {
+            return status;
+        }
+    }
 }
 
 /* ----------------------------------------------------------------------------------- checkpoints */
@@ -509,7 +534,7 @@ static struct status begin_stream(struct log_follow *follow)
     follow->segment_count = 1;
     struct status status = log_identity_read(follow->file, LOG_HEAD_SIZE_MAX, &first->identity);
     if (!failed(status) && follow->folder != NULL) {
-        status = log_folder_kind_of(follow->file, &first->kind);
+        status = log_folder_read_head(follow->folder, follow->file, &first->head);
     }
     return failed(status) ? status : log_unpack_open(follow->file, &follow->unpack);
 }
@@ -572,15 +597,20 @@ static struct status rewind_folder(struct log_follow *follow)
 struct status log_follow_choose(struct log_follow *follow, const struct log_folder_options *options)
 {
     struct log_folder *folder = follow->folder;
+    struct stat current = {0};
     bool rewinds = false;
     if (folder == NULL) {
         return OK;
     }
     folder->options = *options;
-    for (size_t i = 0; options->has_serials && i < folder->count; i++) {
+    (void)fstat(follow->file, &current); /* Cannot fail: it is open. */
+    for (size_t i = 0; i < folder->count; i++) {
         const struct log_read_file *file = &folder->files[i];
-        if (file->stays && file->offset == 0) {
-            rewinds = rewinds || is_same_file(&file->identity, &follow->segments[0].identity);
+        bool is_current = is_same_file(&file->identity, &follow->segments[0].identity);
+        bool was_completed =
+            is_current && file->size > 0 && file->size != (uint64_t)current.st_size;
+        if (file->stays && (was_completed || (options->has_serials && file->offset == 0))) {
+            rewinds = rewinds || is_current;
             log_folder_reset(folder, &file->identity);
         }
     }

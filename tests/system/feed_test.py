@@ -459,10 +459,10 @@ class Test:
                                   timeout=DEADLINE_S, check=False)
             check(done.returncode == 7 and word in done.stderr.decode(), f"{word}: {done}")
 
-    def push(self, folder: str, files: dict[str, bytes]) -> None:
+    def push(self, folder: str, files: dict[str, bytes], first_s: int = 1) -> None:
         """Old enough to be read at once, and in this order."""
         os.makedirs(self.path(folder), exist_ok=True)
-        for age, (name, data) in enumerate(files.items(), 1):
+        for age, (name, data) in enumerate(files.items(), first_s):
             with open(self.path(f"{folder}/{name}"), "wb") as file:
                 file.write(data)
             os.utime(file.name, (age, age))
@@ -502,6 +502,21 @@ class Test:
             check(left == sorted(said) == list("abc") and not node.records, f"without a serial: {left}, {said}")
         check(self.remove("nameless", "--serial", "S") == (0, ["c"], {}), "with a serial")
         check(sorted(key[1] for key in node.records) == [21, 22, 23], f"{list(node.records)}")
+
+        node.records.clear()
+        header = b"Fri Jan  2 03:04:05 2026 Info: Version: 14.2.0-620 SN: %s\n"
+        damaged, late = bytearray(gzip.compress(message(30))), gzip.compress(header % b"A" + message(35) + message(36))
+        damaged[-6] ^= 1
+        self.push("several", {"0": damaged, "1": header % b"A" + message(31), "2": header % b"B" + message(32),
+                              "3": message(33), "4": late[:-14], "5": header % b"A" + message(34), "6": damaged})
+        code, left, said = self.remove("several")
+        check(code == 7 and {"0", "3", "4", "6"} == set(said) <= set(left), f"exit {code}, {left}, {said}")
+        self.push("several", {"4": late})
+        self.push("several", {"7": header % b"A" + message(37), "8": header % b"A" + message(900)}, 10)
+        _, left, said = self.remove("several")
+        check(left == ["0", "3", "6", "8"], f"after the file was completed: {left}, {said}")
+        stored = {key[:2] for key in node.records}
+        check(stored == {("B", 32), *(("A", mid) for mid in (31, 34, 35, 36, 37, 900))}, f"{stored}")
         self.push(".", {"one": message(INVALID_MID)})
         check(self.run("one", "--serial", "S")[0] == 3, "a refused record is no success")
         os.unlink(self.path("socket"))
