@@ -32,7 +32,7 @@ ACTS = {Action.DELIVER: "DELIVERED", Action.DROP: "DROPPED", Action.BOUNCE: "BOU
 
 
 def is_in_cef(message: Message) -> bool:
-    """No public sample shows the line of a message with a longer history, so none is invented."""
+    """No sample at hand shows the line of a message with a longer history, so none is invented."""
     return "cef" in message.gateway.logs and FATES[message.mail.fate].fits_cef
 
 

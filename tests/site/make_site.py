@@ -20,6 +20,7 @@ import math
 import pathlib
 import random
 import time
+from collections.abc import Callable
 
 import access_log
 import cef_log
@@ -89,7 +90,7 @@ def moment(text: str) -> int:
     return int(parsed.replace(tzinfo=parsed.tzinfo or datetime.timezone.utc).timestamp())
 
 
-def names_among(known: list[str]):
+def names_among(known: list[str]) -> Callable[[str], frozenset[str]]:
     def parse(text: str) -> frozenset[str]:
         names = frozenset(filter(None, text.split(",")))
         if not names <= set(known):

@@ -11,6 +11,7 @@ import math
 import random
 import time
 from collections.abc import Iterator
+from typing import TypeVar
 
 import fates
 import outside
@@ -20,6 +21,7 @@ from fates import DAY, FATES, HOUR
 from outside import zipf
 from stories import STORIES, Happening
 
+Choice = TypeVar("Choice")
 ANSWERS = {Answer.PASSED: 620, Answer.TUNNELLED: 230, Answer.PASSED_UNOPENED: 60, Answer.LOGIN_REQUIRED: 20,
            Answer.BLOCKED_CATEGORY: 40, Answer.BLOCKED_PHISHING: 8, Answer.BLOCKED_DOWNLOAD: 5,
            Answer.BLOCKED_UPLOAD: 3, Answer.FTP_DENIED: 4, Answer.NAME_UNKNOWN: 10}
@@ -68,7 +70,7 @@ class Traffic:
         if happening.at < self.plan.end - QUIET_END_S and name not in self.plan.without:
             heapq.heappush(self.agenda, (happening.at, next(self.order), happening))
 
-    def pick(self, shares: dict):
+    def pick(self, shares: dict[Choice, float]) -> Choice:
         return self.chance.choices(list(shares), list(shares.values()))[0]
 
     def person(self) -> Person:
