@@ -458,6 +458,49 @@ static struct status events_of(const struct message_record *part,
     return OK;
 }
 
+/* Set the outcomes that only repeat that the message was rejected or aborted back to pending. */
+static struct status reopen_outcomes(struct message_record *part, struct arena *arena)
+{
+    const struct message_outcome *overall = &part->overall;
+    enum message_disposition disposition = disposition_of_name(overall->disposition);
+    if (disposition != MESSAGE_REJECTED && disposition != MESSAGE_ABORTED) {
+        return OK;
+    }
+    struct message_outcome *outcomes = arena_alloc(arena, part->outcomes.count, sizeof *outcomes);
+    if (outcomes == NULL) {
+        return fail(STATUS_NO_MEMORY, "merge a message");
+    }
+    for (size_t i = 0; i < part->outcomes.count; i++) {
+        outcomes[i] = ((const struct message_outcome *)part->outcomes.items)[i];
+        if (slice_equal(outcomes[i].disposition, overall->disposition) &&
+            slice_equal(outcomes[i].response, overall->response)) {
+            outcomes[i].disposition = slice_of(message_disposition_name(MESSAGE_PENDING));
+            outcomes[i].response = (struct slice){0};
+        }
+    }
+    part->outcomes.items = outcomes;
+    return OK;
+}
+
+/* A rejected recipient is never paired with an accepted one. If only one part knows that the whole
+ * message was rejected, its recipients would be listed twice. So they are paired as pending, and get
+ * the overall outcome again when the result is settled. */
+static struct status merge_outcomes(const struct message_record *one,
+                                    const struct message_record *other, struct arena *arena,
+                                    struct message_record *out)
+{
+    if ((disposition_of_name(one->overall.disposition) == MESSAGE_REJECTED) ==
+        (disposition_of_name(other->overall.disposition) == MESSAGE_REJECTED)) {
+        return message_outcomes_merge(one, other, arena, out);
+    }
+    struct message_record parts[] = {*one, *other};
+    struct status status = reopen_outcomes(&parts[0], arena);
+    if (!failed(status)) {
+        status = reopen_outcomes(&parts[1], arena);
+    }
+    return failed(status) ? status : message_outcomes_merge(&parts[0], &parts[1], arena, out);
+}
+
 struct status message_merge(const struct message_record *one, const struct message_record *other,
                             struct arena *arena, struct message_record *out)
 {
@@ -487,7 +530,7 @@ struct status message_merge(const struct message_record *one, const struct messa
     };
     *out = (struct message_record){0};
     merge_scalars(one, other, out);
-    status = message_outcomes_merge(one, other, arena, out);
+    status = merge_outcomes(one, other, arena, out);
     for (size_t i = 0; !failed(status) && i < sizeof(lists) / sizeof(lists[0]); i++) {
         status = unite(lists[i].rules, lists[i].one, lists[i].other, arena, out, lists[i].out);
     }

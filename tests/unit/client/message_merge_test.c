@@ -329,6 +329,46 @@ static void test_rewritten_copy_inherits_recipients(void **state)
     harness_destroy(original);
 }
 
+/* clang-format off */
+#define REFUSED_HEAD \
+    DAY(2) "New SMTP ICID 7 interface D (192.0.2.1) address 203.0.113.7 reverse dns host unknown verified no\n" \
+    DAY(2) "Start MID 5 ICID 7\n" \
+    DAY(2) "MID 5 ICID 7 From: <ann@example.com>\n"
+#define REFUSED_RECIPIENTS \
+    DAY(2) "MID 5 ICID 7 RID 0 To: <bob@corp.test>\n" \
+    DAY(2) "MID 5 ICID 7 To: <gone@corp.test> Rejected by RAT\n"
+#define REFUSED_END \
+    DAY(2) "Message aborted MID 5 Receiving aborted\n" \
+    DAY(2) "Message finished MID 5 aborted\n"
+#define REFUSED_WHOLE \
+    REFUSED_HEAD REFUSED_RECIPIENTS \
+    DAY(2) "ICID 7 Receiving Failed: Message size exceeds limit\n" \
+    REFUSED_END
+/* clang-format on */
+
+/* Parts that do not know of the rejection add nothing to a record that does. */
+static void test_rejected_message(void **state)
+{
+    static const char *const parts[] = {HEADER REFUSED_HEAD REFUSED_RECIPIENTS,
+                                        HEADER REFUSED_RECIPIENTS REFUSED_END};
+    (void)state;
+    struct harness *whole = read_log(HEADER REFUSED_WHOLE);
+    CHECK_SLICE(harness_get(whole, 5)->disposition, slice_of("rejected"));
+    CHECK_U64(harness_get(whole, 5)->outcomes.count, 2);
+    for (size_t i = 0; i < 2; i++) {
+        struct arena arena = {0};
+        struct message_record merged;
+        struct harness *part = read_log(parts[i]);
+        CHECK_OK(message_merge(harness_get(part, 5), harness_get(whole, 5), &arena, &merged));
+        check_same_story(&merged, harness_get(whole, 5));
+        CHECK_OK(message_merge(harness_get(whole, 5), harness_get(part, 5), &arena, &merged));
+        check_same_story(&merged, harness_get(whole, 5));
+        arena_release(&arena);
+        harness_destroy(part);
+    }
+    harness_destroy(whole);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -338,6 +378,7 @@ int main(void)
         cmocka_unit_test(test_numbers_given_anew),
         cmocka_unit_test(test_records_of_old),
         cmocka_unit_test(test_reduced),
+        cmocka_unit_test(test_rejected_message),
         cmocka_unit_test(test_rewritten_copy_inherits_recipients),
         cmocka_unit_test(test_feed_and_leader_inherit_alike),
     };
