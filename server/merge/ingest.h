@@ -11,11 +11,11 @@
  *   The feed takes the time of the part's last line. Logs count whole seconds, so two different
  *   parts can have one identity. A part can also be *late*: it arrives after a higher revision.
  *   Therefore, if a command had duplicates or late parts, the leader compares the submitted records
- *   with the highest stored revisions. A part that adds something is proposed again, *raised* just
- *   above the highest revision (record_revision.c). So, within the limits below, no part is
- *   lost as a false duplicate, and the last revision that the cloud gets has the final state. A
- *   late part that has neither a result nor anything new, such as the head of a message from a
- *   second feed, is a duplicate.
+ *   with the highest stored revisions. A part that adds something, or was stored late, is proposed
+ *   again, *raised* just above the highest revision (record_revision.c). So, within the limits
+ *   below, no part is lost as a false duplicate, and the last record that the cloud gets has the
+ *   final state. A late part that has neither a result nor anything new, such as the head of a
+ *   message from a second feed, is a duplicate.
  *
  * How do parts combine?
  *   message_merge() has a rule for each field that depends neither on order nor on repetition, and
@@ -77,11 +77,9 @@
  *   - 512 KiB are compared in one turn of the loop; then other work goes first.
  *   - Each round raises one part of a message, and there are at most 32 rounds. A message is raised
  *     at most 2 s above its last line. Beyond either, a part of the same second is dropped.
- *   - If a message has all its results, or its lists were cut, a part is raised only for its start,
- *     end, sender's address, class or a new kind of finding. A supplement is never raised, nor is a
- *     record whose revision is not a time.
- *   - A part of the same second is not raised if its message already has a final result or was cut
- *     to the record's limits, and neither is a supplement or a record whose revision is not a time.
+ *   - A complete record of a message that has all its results, and any part of one whose lists were
+ *     cut, is not raised for a detail (see differ_in_substance()). A supplement is never raised,
+ *     nor is a record whose revision is not a time.
  *   - Below level 2 nothing is raised, because stored bodies lack fields and cannot be compared.
  *   - An ordinary record that arrives after a later part of its message is not seen to be late,
  *     unless its command has duplicates or other late parts. The later part stays current.

@@ -28,11 +28,14 @@ static bool lacks_result(const struct message_record *record)
     return false;
 }
 
-/* A settled message is not stored again for a detail, such as a field that an older feed did not
- * know. Nor is one whose lists are cut: its details might never agree. */
-static bool accepts_details(const struct message_record *stored)
+/* When a log is read again, a settled message is not stored again for a detail, such as a field
+ * that an older feed did not know. A mere part may fill a gap in its middle, though. Where lists
+ * are cut, details might never agree. */
+static bool accepts_details(const struct message_record *stored,
+                            const struct message_record *record)
 {
-    return !stored->cut && (message_may_change(stored) || lacks_result(stored));
+    return !stored->cut &&
+           (!record->complete || message_may_change(stored) || lacks_result(stored));
 }
 
 static bool has_new_finding(const struct message_record *before, const struct message_record *after)
@@ -53,6 +56,9 @@ static bool differ_in_substance(const struct message_record *before,
 {
     return before->started != after->started || before->finished != after->finished ||
            (before->sender_ip.size == 0) != (after->sender_ip.size == 0) ||
+           (before->sender.size == 0) != (after->sender.size == 0) ||
+           (before->subject.size == 0) != (after->subject.size == 0) ||
+           (before->recipient_count == 0) != (after->recipient_count == 0) ||
            strcmp(record_class(before), record_class(after)) != 0 || has_new_finding(before, after);
 }
 
@@ -94,46 +100,48 @@ static struct status compare(struct revision_reader *reader, const struct messag
     return *adds || !in_detail ? OK : compare_details(reader, &before, &after, adds);
 }
 
-/* The highest revision of the record's message that is no supplement. `*top` is its revision, or
- * that of the message's highest supplement above it. STATUS_NOT_FOUND. */
+/* The highest revision of a message that is no supplement. */
+struct highest {
+    struct message_record record;
+    uint64_t sequence;
+    /* Its revision, or that of the message's highest supplement above it. */
+    uint64_t top;
+};
+
+/* Of the message that `record` is a part of. STATUS_NOT_FOUND. */
 static struct status find_highest(struct revision_reader *reader,
-                                  const struct message_record *record, struct message_record *out,
-                                  uint64_t *top)
+                                  const struct message_record *record, struct highest *out)
 {
     struct revision_walk walk;
     struct message_record above = {0};
+    struct message_record *stored = &out->record;
     revision_walk_init(&walk, reader, record, SKIPPED_MAX);
-    struct status status = revision_walk_next(&walk, out);
-    while (!failed(status) && out->revision >= record->revision) {
-        if (!out->supplement && message_continues(record, out)) {
-            bool is_below = above.supplement && message_continues(out, &above);
-            *top = is_below ? above.revision : out->revision;
+    struct status status = revision_walk_next(&walk, stored);
+    while (!failed(status) && stored->revision >= record->revision) {
+        if (!stored->supplement && message_continues(record, stored)) {
+            bool is_below = above.supplement && message_continues(stored, &above);
+            out->top = is_below ? above.revision : stored->revision;
+            out->sequence = walk.sequence;
             return OK;
         }
-        if (!out->supplement || !above.supplement) {
-            above = *out;
+        if (!stored->supplement || !above.supplement) {
+            above = *stored;
         }
-        status = revision_walk_next(&walk, out);
+        status = revision_walk_next(&walk, stored);
     }
     return failed(status) ? status : fail(STATUS_NOT_FOUND, "there is no such revision");
 }
 
-/* The outcome of a command only counts the new records. This one was among them if the row with its
- * identity is newer than the submission and includes it. */
-static struct status check_stored(struct revision_reader *reader, uint64_t sequence_before,
-                                  const struct message_record *record, bool *was_stored)
+/* The row with the record's identity; `*sequence` is 0 if there is none. */
+static struct status find_own(struct revision_reader *reader, const struct message_record *record,
+                              struct message_record *out, uint64_t *sequence)
 {
     struct revision_walk walk;
-    struct message_record stored;
-    bool adds = true;
     revision_walk_init(&walk, reader, record, 1);
     walk.query.below = record->revision + 1;
-    struct status status = revision_walk_next(&walk, &stored);
-    if (!failed(status) && stored.revision == record->revision && walk.sequence > sequence_before) {
-        status = compare(reader, &stored, record, accepts_details(&stored), &adds);
-    }
-    *was_stored = !adds;
-    return status;
+    struct status status = revision_walk_next(&walk, out);
+    *sequence = !failed(status) && out->revision == record->revision ? walk.sequence : 0;
+    return status.code == STATUS_NOT_FOUND ? OK : status;
 }
 
 static bool may_be_raised(const struct message_record *record)
@@ -144,6 +152,38 @@ static bool may_be_raised(const struct message_record *record)
     bool has_number = record->mid != 0 || record->icid != 0;
     return record_form_of(record)->kind == RECORD_MESSAGE && !record->supplement &&
            revision_is_time && has_number;
+}
+
+static struct status choose(struct revision_reader *reader, uint64_t sequence_before,
+                            const struct message_record *record, struct revision_choice *out)
+{
+    struct highest highest;
+    struct status status = find_highest(reader, record, &highest);
+    if (failed(status) || highest.record.revision >= highest.record.last_ms + RAISE_MAX_MS) {
+        return status;
+    }
+    struct message_record own = highest.record;
+    uint64_t own_sequence = highest.sequence;
+    if (highest.record.revision != record->revision) {
+        status = find_own(reader, record, &own, &own_sequence);
+    }
+    /* Records are exported in the order of their sequences, and the last must not be a late one. */
+    bool is_raised = own_sequence > highest.sequence;
+    if (!failed(status) && !is_raised) {
+        status = compare(reader, &highest.record, record, accepts_details(&highest.record, record),
+                         &is_raised);
+    }
+    if (failed(status) || !is_raised) {
+        return status;
+    }
+    /* The outcome of a command only counts the new records. This one was among them if the row with
+     * its identity is newer than the submission and includes it. */
+    bool adds = true;
+    if (own_sequence > sequence_before) {
+        status = compare(reader, &own, record, accepts_details(&own, record), &adds);
+    }
+    *out = (struct revision_choice){.revision = highest.top + REVISION_STEP, .was_stored = !adds};
+    return status;
 }
 
 struct status record_revision_choose(struct revision_check *check,
@@ -157,17 +197,7 @@ struct status record_revision_choose(struct revision_check *check,
     struct arena arena = {0};
     struct revision_reader reader = {
         .store = check->store, .arena = &arena, .read_size_max = SIZE_MAX};
-    struct message_record highest;
-    uint64_t top = 0;
-    bool adds = false;
-    struct status status = find_highest(&reader, record, &highest, &top);
-    if (!failed(status) && highest.revision < highest.last_ms + RAISE_MAX_MS) {
-        status = compare(&reader, &highest, record, accepts_details(&highest), &adds);
-    }
-    if (!failed(status) && adds) {
-        out->revision = top + REVISION_STEP;
-        status = check_stored(&reader, check->sequence_before, record, &out->was_stored);
-    }
+    struct status status = choose(&reader, check->sequence_before, record, out);
     check->work_size += reader.read_size;
     arena_release(&arena);
     return status.code == STATUS_NOT_FOUND ? OK : status;
@@ -188,19 +218,18 @@ static bool has_result(const struct message_record *record)
 struct status record_revision_of_late(struct revision_reader *reader,
                                       const struct message_record *record, uint64_t *revision)
 {
-    struct message_record highest;
-    uint64_t top = 0;
+    struct highest highest;
     bool adds = true;
     *revision = record->revision;
     if (!may_be_raised(record) || has_result(record)) {
         return OK;
     }
-    struct status status = find_highest(reader, record, &highest, &top);
+    struct status status = find_highest(reader, record, &highest);
     if (!failed(status)) {
-        status = compare(reader, &highest, record, true, &adds);
+        status = compare(reader, &highest.record, record, true, &adds);
     }
     if (!failed(status) && !adds) {
-        *revision = highest.revision;
+        *revision = highest.record.revision;
     }
     return status.code == STATUS_NOT_FOUND ? OK : status;
 }

@@ -22,7 +22,8 @@ struct revision_check {
 };
 
 struct revision_choice {
-    /* Above the highest stored one if the record adds to that; otherwise the record's own. */
+    /* Above the highest stored one if the record adds to that, or was stored after it; otherwise
+     * the record's own. */
     uint64_t revision;
     /* Of a raised record: this submission has stored it already, under its own revision. */
     bool was_stored;

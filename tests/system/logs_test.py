@@ -244,7 +244,8 @@ def together(cluster: Cluster, node: Node) -> None:
     records = [part(mid, **fields) for mid in range(1, 61) for fields in (
         {"started": True, "recipients": people, "recipient_count": 60}, {"subject": "Offer"}, {"verdicts": virus})]
     records += [part(61, complete=True, disposition="delivered", subject="Offer"), part(61, verdicts=virus),
-                part(61, size=5), part(62, 1, subject="Offer"), part(62, 1, verdicts=virus)]
+                part(61, complete=True, disposition="delivered", size=5),
+                part(62, 1, subject="Offer"), part(62, 1, verdicts=virus)]
     before = cluster.export()["produced"]
     for _ in range(2):
         cluster.call("records.submit", {"feed": "parts", "records": records})

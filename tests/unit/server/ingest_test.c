@@ -299,6 +299,35 @@ static void test_head_after_whole(void **state)
     close_store();
 }
 
+/* The late part adds nothing, but the cloud would get it last. */
+static void test_final_state_is_last(void **state)
+{
+    (void)state;
+    open_at_level(STORE_LEVEL);
+    struct message_record whole;
+    struct message_record parts[] = {arrival(1000), delivery(2000), delivery(2000)};
+    parts[2].revision = parts[2].last_ms = 3000;
+    CHECK_OK(message_merge(&parts[0], &parts[2], &arena, &whole));
+    submit(&whole, 1, "PD", 1);
+    submit(&parts[1], 1, "PPD", 1);
+    submit(&parts[1], 1, "PD", 0);
+    check_revisions("2000 delivered, 3000 ann delivered pending, 3016 ann delivered pending");
+    close_store();
+}
+
+/* Start and end have met, and make the message look settled. */
+static void test_middle_comes_last(void **state)
+{
+    (void)state;
+    open_at_level(STORE_LEVEL);
+    struct message_record parts[] = {part(1000, NULL, 0), part(2000, NULL, 0), delivery(2000)};
+    parts[0].started = parts[1].finished = true;
+    submit(parts, 2, "PD", 2);
+    submit(&parts[2], 1, "PPD", 1);
+    check_revisions("1000, 2000, 2016 delivered");
+    close_store();
+}
+
 static void test_accepted(void **state)
 {
     (void)state;
@@ -463,6 +492,8 @@ int main(void)
         cmocka_unit_test(test_change_of_leader),
         cmocka_unit_test(test_result_after_end),
         cmocka_unit_test(test_head_after_whole),
+        cmocka_unit_test(test_final_state_is_last),
+        cmocka_unit_test(test_middle_comes_last),
         cmocka_unit_test(test_accepted),
         cmocka_unit_test(test_nothing_raised_at_level_1),
         cmocka_unit_test(test_failures),
