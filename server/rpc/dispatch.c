@@ -211,13 +211,17 @@ static void tell_denied(struct call *call)
 
 static void refuse_role(struct call *call)
 {
+    /* The actor of a user of any role is "operator NAME". */
+    static const char prefix[] = "operator ";
+    const char *actor = call->caller.actor[0] == '\0' ? "the caller" : call->caller.actor;
+    bool is_user = strncmp(actor, prefix, sizeof prefix - 1) == 0;
     if (call->caller.reason[0] != '\0') {
         call_fail(call, fail(STATUS_UNAUTHORIZED, "%s", call->caller.reason));
     } else {
         call_fail(call,
-                  fail(STATUS_UNAUTHORIZED, "%s needs the role %s, and %s has %s", call->row->name,
-                       rpc_role_name(call->row->role),
-                       call->caller.actor[0] == '\0' ? "the caller" : call->caller.actor,
+                  fail(STATUS_UNAUTHORIZED, "%s needs the role %s, and %s%s has %s",
+                       call->row->name, rpc_role_name(call->row->role), is_user ? "user " : "",
+                       is_user ? actor + sizeof prefix - 1 : actor,
                        call->caller.role == RPC_ROLE_ANYONE ? "no role"
                                                             : rpc_role_name(call->caller.role)));
     }

@@ -65,7 +65,7 @@ def who(cluster, world):
     for _ in range(2):
         text = leader.muster("--address", leader.settings["rpc_listen"], "--certificate", files[0], "--key", files[1],
                              "export", "pause", expect=DENIED)
-        check("export.pause needs the role operator, and operator vera has viewer" in text, text)
+        check("export.pause needs the role operator, and user vera has viewer" in text, text)
     with open(leader.log) as file:
         told = [json.loads(line) for line in file if "a call was not authorised" in line]
     check(told and told[0]["method"] == "export.pause" and told[0]["actor"] == "operator vera"
