@@ -178,14 +178,17 @@ static struct status merge_unapplied(struct record_lookup *lookup, size_t index)
 /* ---- Stored parts ---- */
 
 /* A revision that was not late includes all parts that arrived before it, unless it is a
- * supplement. The walk skips those, so it usually reads one record. */
+ * supplement. The walk skips those, so it usually reads one record. Even the highest revision can
+ * have been stored as late: the higher one was in flight, and was then refused. */
 static struct status merge_stored(struct record_lookup *lookup, size_t index)
 {
     const struct lookup_result *found = &lookup->batch->found[index];
     struct revision_walk walk;
     struct message_record part;
+    const struct record_query stored_as_late = {.keys = {STORE_KEY_LATE}, .key_count = 1};
     uint64_t lowest_sequence = UINT64_MAX;
     revision_walk_init(&walk, &lookup->reader, &lookup->batch->records[index], PARTS_MAX);
+    walk.query.fits = &stored_as_late;
     struct status status = revision_walk_next(&walk, &part);
     while (!failed(status)) {
         const struct message_record *before = found->merged;
@@ -196,7 +199,7 @@ static struct status merge_stored(struct record_lookup *lookup, size_t index)
         bool was_late = walk.sequence > lowest_sequence;
         if (!was_late) {
             lowest_sequence = walk.sequence;
-            bool includes_earlier = found->merged != before && !part.supplement;
+            bool includes_earlier = found->merged != before && !part.supplement && !walk.fits;
             walk.query.after_sequence = includes_earlier ? walk.sequence : 0;
         }
         status = revision_walk_next(&walk, &part);

@@ -29,6 +29,7 @@ struct status revision_walk_next(struct revision_walk *walk, struct message_reco
     walk->steps_left--;
     walk->query.below = view.revision;
     walk->sequence = view.sequence;
+    walk->fits = view.fits;
     reader->read_size += view.body.size;
     return codec_decode(&message_record_codec, CODEC_SHORT, view.body, reader->arena, out);
 }

@@ -23,12 +23,13 @@ struct revision_reader {
 /* Not to be copied. */
 struct revision_walk {
     struct revision_reader *reader;
-    /* The caller may lower `below` to skip revisions, and set `after_sequence`. */
+    /* The caller may lower `below` to skip revisions, and set `after_sequence` and `fits`. */
     struct story_query query;
     char id[RECORD_ID_SIZE];
     size_t steps_left;
     /* Of the revision that was read last. */
     uint64_t sequence;
+    bool fits;
 };
 
 static inline bool revision_reader_is_spent(const struct revision_reader *reader)

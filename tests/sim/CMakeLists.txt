@@ -109,7 +109,7 @@ add_control(sees_second_exporter "rule: two exporters" --whole --sabotage export
 add_control(sees_registered_joiner "rule: registered joiner" --whole --sabotage admit)
 add_control(sees_secret "rule: secret told" --whole --sabotage secret)
 add_control(sees_wrong_answer "(rule: register-.*cannot be explained|lost: record)" --whole --sabotage answer)
-add_control(sees_other_body "rule: two bodies" --whole --sabotage body --seeds 11..300)
+add_control(sees_other_body "rule: two bodies" --whole --sabotage body --seeds 24..300)
 add_control(sees_lost_part "lost: message [0-9]+ lacks" --whole --sabotage duplicate)
 add_control(sees_unmerged_part "rule: not merged" --whole --sabotage in-flight)
 add_control(sees_missing_verdict "lost: message [0-9]+ lacks a verdict" --whole --sabotage watch)

@@ -253,6 +253,24 @@ static void test_merged_with_batches_in_flight(void **state)
     close_store();
 }
 
+/* The delivery is late only because of a batch in flight, so it keeps its own body. That batch is
+ * refused, and submitted again. */
+static void test_late_after_refused_batch(void **state)
+{
+    (void)state;
+    open_at_level(STORE_LEVEL);
+    struct message_record parts[] = {arrival(1000), bounce_and_end(3000), delivery(2000)};
+    struct submission submissions[2] = {0};
+    submit(&parts[0], 1, "PD", 1);
+    CHECK_OK(start(&submissions[0], &parts[1], 1));
+    CHECK_OK(start(&submissions[1], &parts[2], 1));
+    ingest_on_failed(&submissions[0].ingest, fail(STATUS_REFUSED, "the outbox is full"));
+    run_to_end(&submissions[1]);
+    submit(&parts[1], 1, "PD", 1);
+    check_revisions("1000 ann pending pending, 2000 delivered, 3000 ann delivered bounced");
+    close_store();
+}
+
 /* The first command is applied, but the leader does not learn that. */
 static void test_change_of_leader(void **state)
 {
@@ -489,6 +507,7 @@ int main(void)
         cmocka_unit_test(test_example),
         cmocka_unit_test(test_same_second_in_flight),
         cmocka_unit_test(test_merged_with_batches_in_flight),
+        cmocka_unit_test(test_late_after_refused_batch),
         cmocka_unit_test(test_change_of_leader),
         cmocka_unit_test(test_result_after_end),
         cmocka_unit_test(test_head_after_whole),
