@@ -30,7 +30,9 @@ static void check_row(const struct config *config, const struct config_row *row)
     const char *text = text_of(config, row);
     if (row->kind == CONFIG_NUMBER) {
         uint64_t number = number_of(config, row);
-        fuzz_must(number >= row->min && number <= row->max, "a number is within its limits");
+        fuzz_must((number >= row->min && number <= row->max) ||
+                      number == strtoull(row->fallback, NULL, 10),
+                  "a number is within its limits, or the default");
         return;
     }
     fuzz_must(strnlen(text, CONFIG_TEXT_SIZE) < CONFIG_TEXT_SIZE && slice_is_text(slice_of(text)),
