@@ -20,6 +20,7 @@
 #include "base/skim.h"
 #include "daemon_harness.h"
 #include "identity.h"
+#include "protocol/appliances.h"
 #include "protocol/rpc_frame.h"
 
 static struct daemon_harness node;
@@ -257,12 +258,17 @@ static bool is_denied(struct connection *connection, enum rpc_method method)
     struct message_record record = {.serial = slice_of("SERIAL-a"), .mid = 1, .revision = 1};
     const struct rpc_submit submit = {.feed = slice_of("test"),
                                       .records = {.items = &record, .count = 1}};
-    const struct connection_request request = {
-        .method = method,
-        .params = method == RPC_RECORDS_SUBMIT
-                      ? (const void *)&submit /* Not without a record. */
-                      : arena_alloc(&arena, 1, rpc_methods[method].params->size),
-    };
+    struct rpc_appliance_lines lines = {.serial = record.serial};
+    const struct rpc_appliance_report report = {.feed = submit.feed,
+                                                .appliances = {.items = &lines, .count = 1}};
+    struct connection_request request = {
+        .method = method, .params = arena_alloc(&arena, 1, rpc_methods[method].params->size)};
+    /* These two cannot be encoded with an empty list. */
+    if (method == RPC_RECORDS_SUBMIT) {
+        request.params = &submit;
+    } else if (method == RPC_APPLIANCE_REPORT) {
+        request.params = &report;
+    }
     uint64_t error = error_of(connection, &request);
     arena_release(&arena);
     return error == RPC_UNAUTHORIZED;
