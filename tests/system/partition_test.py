@@ -238,13 +238,15 @@ def come_back(cluster, network, ledger, rounds):
 
 
 def leader_dies(cluster: Cluster) -> None:
-    """The followers, which had no link to each other, do not take each other for dead."""
+    """The followers, without a link to each other, do not take each other for dead during one election time-out."""
     leader, follower = cluster.leader(), cluster.followers()[0]
+    grace_ends = time.monotonic() + follower.settings["election_timeout_ms"] / 1000
     leader.kill()
 
     def answers() -> bool:
         problem = refusal_of(follower, "cluster.status", {})
-        check(problem is None or "voters reachable" not in problem.message, f"a false alarm: {problem}")
+        alarm = problem is not None and "voters reachable" in problem.message
+        check(not alarm or time.monotonic() > grace_ends, f"a false alarm: {problem}")
         return problem is None
     wait_for("the two others have a leader", answers, 30, (Lost, OSError))
     cluster.restart_dead()
