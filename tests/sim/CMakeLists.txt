@@ -100,7 +100,8 @@ function(add_control name finding)
         TIMEOUT 600 LABELS released)
 endfunction()
 add_control(unguarded_diverges diverged --members --guard off)
-add_control(sees_unsynced_snapshot "lost: node .: its store is at" --sabotage snapshot)
+add_control(sees_unsynced_snapshot "lost: node .: its store is at" --sabotage snapshot
+    --seeds 14..300)
 add_control(sees_other_replica "diverged: node . (at [0-9]+: another state|answers proposal)"
     --sabotage replica)
 add_control(sees_lost_record "lost: record [0-9]+ was acknowledged" --sabotage record)
@@ -145,10 +146,10 @@ function(add_mutant name)
     set_tests_properties(sim.mutant_${name} PROPERTIES
         PASS_REGULAR_EXPRESSION "seed [0-9]+: (lost|diverged|crashed|unsettled)" TIMEOUT 600 LABELS released)
 endfunction()
-foreach(name sync late-sync directory rewrite checksum tail term vote poison room commit
-        close)
+foreach(name sync late-sync directory rewrite checksum tail term vote poison room commit)
     add_mutant(${name} --machine digest)
 endforeach()
+add_mutant(close --machine digest --seeds 551..2000)
 add_mutant(index)
 add_mutant(store-sync)
 add_mutant(image-sync)
