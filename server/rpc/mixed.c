@@ -123,16 +123,13 @@ static bool keep_top_here(struct call *call, enum rpc_method method)
     return true;
 }
 
-bool mixed_take_call(struct call *call)
+/* As mixed_take_call(), for what a member of 0.1.0 would misunderstand. */
+static bool take_at_level_1(struct call *call, enum rpc_method method)
 {
     struct daemon *daemon = call->daemon;
-    enum rpc_method method = (enum rpc_method)(call->row - rpc_methods);
     bool reads = call->row->routing == RPC_READ;
     union params params;
     uint64_t level;
-    if (!keep_search_here(call, method) || !keep_top_here(call, method)) {
-        return false;
-    }
     if (!has_changed(method) ||
         (!failed(store_level(daemon->store, &level)) && level >= UNMIXED_LEVEL)) {
         return true;
@@ -166,4 +163,11 @@ bool mixed_take_call(struct call *call)
         call_refuse(call, REFUSAL_LEVEL);
     }
     return false;
+}
+
+bool mixed_take_call(struct call *call)
+{
+    enum rpc_method method = (enum rpc_method)(call->row - rpc_methods);
+    return keep_search_here(call, method) && keep_top_here(call, method) &&
+           take_at_level_1(call, method);
 }
