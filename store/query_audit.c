@@ -149,12 +149,11 @@ void store_size(struct store *store, struct store_size *out)
     if (!failed(txn.status)) {
         (void)mdb_env_stat(store->env, &stat_of_env);
         for (int table = 0; table < TABLE_COUNT; table++) {
-            uint64_t size = pages_of(&txn, (enum table)table) * stat_of_env.ms_psize;
-            out->used += size;
-            if (table == TABLE_RECORD || table == TABLE_IDENTITY || table == TABLE_SEARCH) {
-                out->used_by_records += size;
-            }
+            out->used += pages_of(&txn, (enum table)table) * stat_of_env.ms_psize;
         }
+        out->used_by_records = (pages_of(&txn, TABLE_RECORD) + pages_of(&txn, TABLE_IDENTITY) +
+                                pages_of(&txn, TABLE_SEARCH)) *
+                               stat_of_env.ms_psize;
         if (mdb_env_get_fd(store->env, &fd) == MDB_SUCCESS && fstat(fd, &file) == 0) {
             out->on_disk = (uint64_t)file.st_size;
         }

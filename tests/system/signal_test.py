@@ -1,6 +1,6 @@
 """A node that keeps being suspended and trying again ends in good order at SIGTERM, and SIGHUP never ends it.
 
-Each try is a new run of the daemon within the same process, so a signal can arrive in any phase of a run, or between two.
+Each try is a new run of the daemon in the same process, so a signal can arrive in any phase of a run, or between two.
 
 SPDX-License-Identifier: Apache-2.0
 """
