@@ -8,6 +8,7 @@ add_room(store
         db/txn_scan.c
         rows/action_row.c
         rows/appliance_row.c
+        rows/archive_row.c
         rows/case_difference.c
         rows/case_row.c
         rows/case_step.c
@@ -32,6 +33,7 @@ add_room(store
         apply/apply.c
         apply/apply_action.c
         apply/apply_appliance.c
+        apply/apply_archive.c
         apply/apply_audit.c
         apply/apply_case_cloud.c
         apply/apply_casebook.c
@@ -55,6 +57,7 @@ add_room(store
         image.c
         query_action.c
         query_appliance.c
+        query_archive.c
         query_audit.c
         query_casebook.c
         query_cluster.c
@@ -72,6 +75,6 @@ add_room(store
         unflushed.c
         verify.c
         verify_child.c
-    DOOR    appliance.h command.h command_table.h habit.h seal.h selection.h store.h
+    DOOR    appliance.h archive.h command.h command_table.h habit.h seal.h selection.h store.h
     USES    base
     NEEDS   PkgConfig::LMDB OpenSSL::Crypto Threads::Threads)

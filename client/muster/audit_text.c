@@ -68,6 +68,8 @@ static const struct {
     {"dead_letter_retry", "record *", "retried dead letter *"},
     {"dead_letter_discard", "record *", "discarded dead letter *"},
     {"appliance_forget", "*", "forgot the appliance *"},
+    {"archive_enable", "*", "enabled the archive at *"},
+    {"archive_disable", "*", "disabled the archive"},
     {"case_new", "*", "created the case \"*\""},
     {"case_add", "casebook *", "added observables to case *"},
     {"case_drop", "casebook *", "removed observables from case *"},

@@ -1,6 +1,6 @@
 /*
- * Sealed secrets: the CA's key, the token and the device keys of the registration, the client
- * passwords, in this order; credentials by name.
+ * Sealed secrets: the CA's key, the token and the device keys of the registration, the archive's
+ * password, the client passwords, in this order; credentials by name.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -10,12 +10,14 @@
 #include <endian.h>
 #include <openssl/evp.h>
 
+#include "archive_row.h"
 #include "rows.h"
 
 /* The fields of all rows that hold them. */
 struct sealed_rows {
     struct cluster_view cluster;
     struct registration_view registration;
+    struct archive_view archive;
     struct codec_list credentials; /* struct credential_view */
 };
 
@@ -23,6 +25,7 @@ static bool read_rows(struct txn *txn, struct sealed_rows *rows)
 {
     bool found = cluster_row_get(txn, &rows->cluster);
     registration_row_get(txn, &rows->registration);
+    (void)archive_row_get(txn, &rows->archive);
     rows->credentials = rows_all(txn, TABLE_CREDENTIAL, &credential_row_codec);
     return found && !failed(txn->status);
 }
@@ -35,6 +38,7 @@ static size_t list_fields(struct sealed_rows *rows, struct slice *out[STORE_SEAL
         &rows->registration.sealed_token,
         &rows->registration.sealed_key,
         &rows->registration.sealed_renewal_key,
+        &rows->archive.place.sealed_password,
     };
     struct credential_view *credentials = rows->credentials.items;
     size_t count = 0;
@@ -61,6 +65,9 @@ static struct seal_purpose purpose_of(const struct sealed_rows *rows, const stru
     if (field == &rows->registration.sealed_key ||
         field == &rows->registration.sealed_renewal_key) {
         return seal_purpose_of(slice_of("device_key"), rows->registration.epoch);
+    }
+    if (field == &rows->archive.place.sealed_password) {
+        return archive_seal_purpose();
     }
     size_t i = 0;
     while (field != &credentials[i].sealed_password) {
@@ -132,6 +139,9 @@ void sealed_rows_replace(struct txn *txn, const struct codec_list *values, uint6
         rows.registration.edition += relay;
         rows.registration.key_epoch = key_epoch;
         registration_row_put(txn, &rows.registration);
+    }
+    if (rows.archive.place.sealed_password.size > 0) {
+        archive_row_put(txn, &rows.archive);
     }
     rows.cluster.key_epoch = key_epoch;
     cluster_row_put(txn, &rows.cluster);

@@ -291,7 +291,7 @@ struct key_reseal {
     struct codec_list values; /* struct resealed */
 };
 
-#define STORE_SEALED_MAX (STORE_CREDENTIALS_MAX + 4) /* Sealed secrets of a state. */
+#define STORE_SEALED_MAX (STORE_CREDENTIALS_MAX + 5) /* Sealed secrets of a state. */
 
 /* Somebody is given a sealed snapshot of a node's state: written down, changes nothing else. */
 struct snapshot_take {
@@ -835,6 +835,43 @@ struct appliances_note {
 /* Its records stay. Forgetting one that is not known changes nothing. */
 struct appliance_forget {
     struct slice serial;
+};
+
+/* ---- The archive ---- */
+
+#define STORE_ARCHIVE_URLS_SIZE_MAX 512
+
+struct archive_place {
+    /* Of the nodes of one OpenSearch cluster, with commas between them. */
+    struct slice urls;
+    /* How the names of the indices begin. */
+    struct slice prefix;
+    /* The UUID of that cluster. */
+    struct slice instance;
+    /* Empty: the system's CAs. */
+    struct slice ca_pem;
+    /* Both are empty if it asks for no password. */
+    struct slice user;
+    struct slice sealed_password;
+};
+
+/* The mark stays if instance and prefix do. Otherwise all records are sent again. */
+struct archive_enable {
+    struct archive_place place;
+    uint64_t key_epoch;
+};
+
+/* Forgets the place, the password and the mark. */
+struct archive_disable {
+    uint64_t generation;
+};
+
+/* The archive has the records above `from` and up to `to`; or `error` says why it has no more. */
+struct archive_advance {
+    uint64_t generation;
+    uint64_t from;
+    uint64_t to;
+    struct slice error;
 };
 
 /* ---- Any of them ---- */

@@ -109,6 +109,10 @@
     /* 100 to 109: appliances. */                                                                  \
     ROW(COMMAND_APPLIANCES_NOTE,          100, appliances_note,         3, NONE,   -)              \
     ROW(COMMAND_APPLIANCE_FORGET,         101, appliance_forget,        3, TEXT,   serial)         \
+    /* 120 to 129: the archive. */                                                                 \
+    ROW(COMMAND_ARCHIVE_ENABLE,           120, archive_enable,          3, TEXT,   place.urls)     \
+    ROW(COMMAND_ARCHIVE_DISABLE,          121, archive_disable,         3, ALONE,  -)              \
+    ROW(COMMAND_ARCHIVE_ADVANCE,          122, archive_advance,         3, NONE,   -)              \
     COMMANDS_NEXT(ROW)
 /* clang-format on */
 

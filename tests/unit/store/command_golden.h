@@ -258,6 +258,13 @@
     "016484010102a26d6503a56c6f63616c04a37768798101918701a15302a168030204030509060107c3"},
 {{.type = COMMAND_APPLIANCE_FORGET, .body.appliance_forget = {.serial = TEXT("S")}},
     "016584010102a26d6503a56c6f63616c04a37768798101a153"},
+{{.type = COMMAND_ARCHIVE_ENABLE,
+  .body.archive_enable = {{TEXT("u"), TEXT("p"), TEXT("i"), TEXT("c"), TEXT("n"), TEXT("s")}, 2}},
+    "017884010102a26d6503a56c6f63616c04a377687982018601a17502a17003a16904a16305a16e06c401730202"},
+{{.type = COMMAND_ARCHIVE_DISABLE, .body.archive_disable = {.generation = 3}},
+    "017984010102a26d6503a56c6f63616c04a3776879810103"},
+{{.type = COMMAND_ARCHIVE_ADVANCE, .body.archive_advance = {3, 4, 5, TEXT("e")}},
+    "017a84010102a26d6503a56c6f63616c04a37768798401030204030504a165"},
 {{.type = COMMAND_CASE_NEW,
   .body.case_new = {
       .request = TEXT("r"), .key = TEXT("k"), .title = TEXT("t"),

@@ -503,6 +503,15 @@ static void live_records(struct life *life)
                                            {.serial = slice_of("B")}},
               2}});
     STEP(life, APPLIANCE_FORGET, .appliance_forget = {slice_of("B")});
+    STEP(life, ARCHIVE_ENABLE,
+         .archive_enable = {{.urls = slice_of("https://archive.example"),
+                             .prefix = slice_of("muster"),
+                             .instance = slice_of("uuid"),
+                             .user = slice_of("muster"),
+                             .sealed_password = seal(life, "archive_password", 0)},
+                            life->epoch});
+    STEP(life, ARCHIVE_ADVANCE, .archive_advance = {1, 0, 2, slice_of("429")});
+    STEP(life, ARCHIVE_DISABLE, .archive_disable = {1});
     STEP(life, CHECKPOINT, .checkpoint = {0});
     STEP(life, AUDIT_TRIM, .audit_trim = {5});
     STEP(life, SNAPSHOT_TAKE, .snapshot_take = {slice_of("A")});
