@@ -35,7 +35,9 @@ add_room(protocol
         ctim/ctim_report.c
         ctim/json_write.c
         ctim/kept_back.c
+        ctim/markdown.c
         ctim/sighting.c
+        ctim/withheld.c
         extract/mail_parts.c
         extract/pasted.c
     DOOR
@@ -47,6 +49,7 @@ add_room(protocol
         ctim_report.h
         json_write.h
         mail_report.h
+        markdown.h
         method_table.h
         observables.h
         pivot.h
@@ -60,5 +63,6 @@ add_room(protocol
         rpc_level.h
         sighting.h
         snapshot.h
+        withheld.h
     USES base
     NEEDS OpenSSL::Crypto PkgConfig::IDN2 PkgConfig::UTF8PROC)

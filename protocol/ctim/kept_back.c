@@ -11,63 +11,6 @@
 
 #define UTF8_SIZE_MAX 4
 
-static const struct {
-    const char *word;
-    uint64_t omission;
-} omissions[] = {
-    {"subjects", SIGHTING_OMIT_SUBJECTS},
-    {"recipients", SIGHTING_OMIT_RECIPIENTS},
-    {"internal", SIGHTING_OMIT_INTERNAL},
-    {"web-urls", SIGHTING_OMIT_WEB_URLS},
-};
-
-const char *sighting_omitted_words(uint64_t omitted, char out[SIGHTING_OMITTED_SIZE])
-{
-    size_t size = 0;
-
-    (void)snprintf(out, SIGHTING_OMITTED_SIZE, "nothing");
-    for (size_t i = 0; i < sizeof omissions / sizeof omissions[0]; i++) {
-        if ((omitted & omissions[i].omission) != 0) {
-            size += (size_t)snprintf(out + size, SIGHTING_OMITTED_SIZE - size, "%s%s",
-                                     size > 0 ? "," : "", omissions[i].word);
-        }
-    }
-    return out;
-}
-
-static uint64_t omission_of(struct slice word)
-{
-    for (size_t i = 0; i < sizeof omissions / sizeof omissions[0]; i++) {
-        if (slice_equal(word, slice_of(omissions[i].word))) {
-            return omissions[i].omission;
-        }
-    }
-    return 0;
-}
-
-bool sighting_omitted_parse(struct slice words, uint64_t *out)
-{
-    const char *at = words.data;
-    uint64_t omitted = 0;
-    bool known = words.size > 0;
-
-    if (slice_equal(words, slice_of("nothing"))) {
-        *out = 0;
-        return true;
-    }
-    for (size_t size = words.size; size > 0 && known;) {
-        const char *comma = memchr(at, ',', size);
-        size_t word_size = comma != NULL ? (size_t)(comma - at) : size;
-        uint64_t omission = omission_of((struct slice){at, word_size});
-        known = omission != 0 && (comma == NULL || word_size + 1 < size);
-        omitted |= omission;
-        at += comma != NULL ? word_size + 1 : word_size;
-        size -= comma != NULL ? word_size + 1 : word_size;
-    }
-    *out = omitted;
-    return known;
-}
-
 /* An address or a name that means nothing outside: RFC 6762 and 8375, and ICANN's ".internal". */
 static bool is_internal_host(struct slice host)
 {

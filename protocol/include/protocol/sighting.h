@@ -17,25 +17,12 @@
 #include "base/slice.h"
 #include "base/status.h"
 #include "protocol/record.h"
+#include "protocol/withheld.h"
 
 #define SIGHTING_PREFIX "muster-" /* Of every external id: what the cloud dedupes by. */
 #define SIGHTING_CLUSTER_DIGITS 8 /* Of the cluster id, for people who read the id. */
 #define SIGHTING_DIGEST_DIGITS 64
 #define SIGHTING_ID_SIZE 112 /* "muster-0123abcd-sighting-" and 64 digits, with the zero byte. */
-
-/* What an administrator keeps back: bits. */
-enum sighting_omission {
-    SIGHTING_OMIT_SUBJECTS = 1,
-    SIGHTING_OMIT_RECIPIENTS = 2,
-    SIGHTING_OMIT_INTERNAL = 4, /* Private addresses and local names, in links too. */
-    SIGHTING_OMIT_WEB_URLS = 8, /* Of a web request, only the host is sent. */
-};
-
-#define SIGHTING_OMITTED_SIZE 40 /* Of the words, with the zero byte. */
-
-/* "subjects,recipients", "nothing"; the reverse is false for any other word. */
-const char *sighting_omitted_words(uint64_t omitted, char out[SIGHTING_OMITTED_SIZE]);
-bool sighting_omitted_parse(struct slice words, uint64_t *out);
 
 /* What makes a record itself; as struct record_view has it. */
 struct sighting_key {
