@@ -10,6 +10,19 @@
 #include "store/store.h"
 #include "store_state.h"
 
+static bool is_screened(struct txn *txn, uint64_t sequence)
+{
+    struct export_row row;
+    export_row_get(txn, &row);
+    const struct screened_span *spans = row.screened.items;
+    for (size_t i = 0; i < row.screened.count; i++) {
+        if (sequence > spans[i].from && sequence <= spans[i].to) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static enum record_fate fate_of(struct txn *txn, uint64_t sequence, const struct record_row *row)
 {
     uint64_t key;
@@ -20,8 +33,10 @@ static enum record_fate fate_of(struct txn *txn, uint64_t sequence, const struct
     if ((row->flags & RECORD_FLAG_DISCARDED) != 0) {
         return RECORD_DISCARDED;
     }
-    return txn_get(txn, TABLE_DEAD_LETTER, u64_key(sequence, &key), &dead) ? RECORD_DEAD
-                                                                           : RECORD_DELIVERED;
+    if (txn_get(txn, TABLE_DEAD_LETTER, u64_key(sequence, &key), &dead)) {
+        return RECORD_DEAD;
+    }
+    return is_screened(txn, sequence) ? RECORD_SCREENED : RECORD_DELIVERED;
 }
 
 static struct slice copy(struct txn *txn, struct slice bytes)
@@ -101,6 +116,8 @@ struct status store_export(struct store *store, struct arena *arena, struct expo
         .enabled = outbox_is_exported(&txn, &row),
         .consent = row.consent,
         .omitted = row.omitted,
+        .only_threats = row.only_threats,
+        .not_selected = row.not_selected,
     };
     return reader_end(&txn, store, true, "export");
 }

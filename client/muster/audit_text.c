@@ -61,6 +61,7 @@ static const struct {
     {"operator_remove", "*", "removed the user *"},
     {"export_consent", "enable", "enabled the export"},
     {"export_consent", "disable", "disabled the export"},
+    {"export_select", "*", "enabled the export for * only"},
     {"export_pause", "pause", "paused the export"},
     {"export_pause", "resume", "resumed the export"},
     {"export_omit", "omitted *", "set the export to omit *"},

@@ -144,7 +144,8 @@ static void settle(struct casebook *casebook, enum case_fault fault, const char 
 
 static void begin_step(struct casebook *casebook)
 {
-    const struct command command = {.type = COMMAND_CASE_BEGIN, .body.case_begin = {casebook->id}};
+    const struct command command = {.type = COMMAND_CASE_BEGIN,
+                                    .body.case_begin.casebook = casebook->id};
     start(casebook, CASEBOOK_BEGINNING, casebook->ops->propose(casebook->context, &command));
 }
 

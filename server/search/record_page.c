@@ -18,13 +18,14 @@
 
 /* ---- Rows ---- */
 
-static const char *fate_name(enum record_fate fate)
+static const char *fate_name(const struct message_story *story)
 {
-    switch (fate) {
+    switch (story->newest.fate) {
     case RECORD_PENDING: return "pending";
     case RECORD_DELIVERED: return "delivered";
     case RECORD_DEAD: return "dead";
     case RECORD_DISCARDED: return "discarded";
+    case RECORD_SCREENED: return record_is_threat(&story->whole) ? "delivered" : "not_selected";
     }
     return "pending";
 }
@@ -62,7 +63,7 @@ struct status record_page_add(struct record_page *page, const struct message_sto
     sighting_external_id(&key, external_id);
     struct rpc_record row = {
         .sequence = story->place,
-        .fate = slice_of(fate_name(newest->fate)),
+        .fate = slice_of(fate_name(story)),
         .external_id = slice_of(external_id),
         .stored_at_ms = newest->stored_at_ms,
         .record = story->whole,

@@ -1,7 +1,7 @@
 /*
  * The export: the mark moves over what the cloud settled, what it refused becomes a dead letter,
  * and dead letters are sent again or given up. Pending records can be given up, too. After each command
- * produced = delivered + pending + dead-lettered + discarded.
+ * produced = delivered + pending + dead-lettered + discarded + not selected.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -39,8 +39,40 @@ static const struct codec_field export_advance_fields[] = {
     CODEC_FIELD(struct export_advance, 2, to, CODEC_U64, UINT64_MAX),
     CODEC_NESTED_OPTIONAL(struct export_advance, 3, rejects, CODEC_LIST, STORE_REJECTS_MAX,
                           &export_reject_codec),
+    CODEC_OPTIONAL(struct export_advance, 4, only_threats, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct export_advance, 5, not_selected, CODEC_U64, UINT64_MAX),
 };
 COMMAND_CODEC(export_advance);
+
+/* Spans, instead of a flag in each record, spare writing nearly all records a second time. */
+static void note_selection(struct txn *txn, const struct export_advance *advance)
+{
+    struct export_row row;
+    export_row_get(txn, &row);
+    const struct screened_span *old = row.screened.items;
+    size_t count = row.screened.count;
+    bool is_open = count > 0 && old[count - 1].to == UINT64_MAX;
+    if (!is_open && !advance->only_threats) {
+        return;
+    }
+    struct screened_span *spans = arena_alloc(txn->arena, count + 1, sizeof *spans);
+    if (spans == NULL) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "move the mark"));
+        return;
+    }
+    for (size_t i = 0; i < count; i++) {
+        spans[i] = old[i];
+    }
+    if (!advance->only_threats) {
+        spans[count - 1].to = advance->from;
+    } else if (!is_open) {
+        spans[count++] = (struct screened_span){.from = advance->from, .to = UINT64_MAX};
+    }
+    size_t forgotten = count > SCREENED_SPANS_MAX ? 1 : 0;
+    row.screened = (struct codec_list){.items = spans + forgotten, .count = count - forgotten};
+    row.not_selected += advance->not_selected;
+    export_row_put(txn, &row);
+}
 
 enum refusal apply_export_advance(struct apply *apply, const struct export_advance *advance)
 {
@@ -52,6 +84,11 @@ enum refusal apply_export_advance(struct apply *apply, const struct export_advan
         !rejects_are_sound(advance)) {
         return REFUSAL_FIELD;
     }
+    uint64_t not_rejected = advance->to - advance->from - advance->rejects.count;
+    if (advance->not_selected > (advance->only_threats ? not_rejected : 0)) {
+        return REFUSAL_FIELD;
+    }
+    note_selection(apply->txn, advance);
     const struct export_reject *reject = advance->rejects.items;
     for (size_t i = 0; i < advance->rejects.count; i++) {
         const struct dead_letter_row row = {
@@ -64,8 +101,10 @@ enum refusal apply_export_advance(struct apply *apply, const struct export_advan
     }
     export->mark = advance->to;
     export->dead_lettered += advance->rejects.count;
-    export->delivered += advance->to - advance->from - advance->rejects.count;
-    export->delivered_at_ms = apply->stamp->at_ms;
+    export->delivered += not_rejected - advance->not_selected;
+    if (advance->not_selected < advance->to - advance->from) {
+        export->delivered_at_ms = apply->stamp->at_ms;
+    }
     return REFUSAL_NONE;
 }
 
@@ -98,6 +137,22 @@ enum refusal apply_export_consent(struct apply *apply, const struct export_conse
     }
     export_row_get(apply->txn, &row);
     row.consent = consent->consent;
+    row.only_threats = row.only_threats && consent->consent != CONSENT_GIVEN;
+    export_row_put(apply->txn, &row);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field export_select_fields[] = {
+    CODEC_OPTIONAL(struct export_select, 1, only_threats, CODEC_BOOL, 1),
+};
+COMMAND_CODEC(export_select);
+
+enum refusal apply_export_select(struct apply *apply, const struct export_select *select)
+{
+    struct export_row row;
+    export_row_get(apply->txn, &row);
+    row.consent = CONSENT_GIVEN;
+    row.only_threats = select->only_threats;
     export_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }

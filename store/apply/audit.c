@@ -111,6 +111,13 @@ static void print_export_consent(struct txn *txn, const struct command *command,
     print_text(out, slice_of(given ? "enable" : "disable"), "");
 }
 
+static void print_export_select(struct txn *txn, const struct command *command,
+                                char out[AUDIT_TARGET_SIZE])
+{
+    (void)txn;
+    print_text(out, slice_of(command->body.export_select.only_threats ? "threats" : "all"), "");
+}
+
 /* "Block this domain: sender.example", cut at a character. */
 static void print_action_ask(struct txn *txn, const struct command *command,
                              char out[AUDIT_TARGET_SIZE])

@@ -550,6 +550,9 @@ struct export_advance {
     uint64_t from;
     uint64_t to;
     struct codec_list rejects; /* Of struct export_reject, ascending. */
+    /* Level 3: only threats were sent, and so many records were none. */
+    bool only_threats;
+    uint64_t not_selected;
 };
 
 struct export_pause {
@@ -573,6 +576,11 @@ struct export_consent {
 
 struct export_omit {
     uint64_t omitted;
+};
+
+/* As export_consent with CONSENT_GIVEN, but for some records only. That command selects all again. */
+struct export_select {
+    bool only_threats;
 };
 
 /* Give up the pending records up to this sequence, the oldest first: the mark passes them and they count as
@@ -781,6 +789,8 @@ struct case_mirror {
 /* Intent, before each write to the cloud: the case's next step is fixed in the state (struct case_step). */
 struct case_begin {
     uint64_t casebook;
+    struct codec_list
+        withheld; /* Level 3. Of struct observable: those that are not to be written. */
 };
 
 /* The leader has seen what the cloud has now. What was changed there since the last time is taken over;
@@ -789,6 +799,7 @@ struct case_merge {
     uint64_t casebook;
     struct case_content content;
     bool in_doubt; /* The step was not answered: if it does not show yet, it still may. */
+    struct codec_list withheld; /* As in case_begin. */
 };
 
 /* Why a case is not saved, until a person decides, or changes it. */

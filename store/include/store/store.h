@@ -7,7 +7,7 @@
  *   - what apply does depends on the store and the command alone;
  *   - a refusal changes nothing but the applied index, the digest and (for commands an operator
  *       can send) the audit;
- *   - produced = delivered + pending + dead-lettered + discarded, after every command;
+ *   - produced = delivered + pending + dead-lettered + discarded + not selected, after every command;
  *   - a record of a known identity (kind, serial, id, revision) changes nothing.
  *
  * Transactions: commands are applied within an open write transaction; store_flush() commits it
@@ -354,8 +354,10 @@ struct export_view {
     uint64_t outbox_limit;
     /* export_is_enabled() */
     bool enabled;
-    uint64_t consent; /* enum consent, as an operator said. */
-    uint64_t omitted; /* See export_omit. */
+    uint64_t consent;  /* enum consent, as an operator said. */
+    uint64_t omitted;  /* See export_omit. */
+    bool only_threats; /* See export_select. */
+    uint64_t not_selected;
 };
 
 /* Did an admin allow metadata of mail to be sent? Where nobody said anything, registering by muster's
@@ -379,6 +381,7 @@ enum record_fate {
     RECORD_DELIVERED,
     RECORD_DEAD,
     RECORD_DISCARDED, /* An operator gave up its export; stays until it is trimmed. */
+    RECORD_SCREENED,  /* Settled while only threats were selected: delivered if it is one. */
 };
 
 struct record_view {
@@ -705,6 +708,8 @@ struct case_step {
 struct case_work {
     struct case_view view;
     struct case_step step;
+    uint64_t omitted; /* See export_omit. */
+    uint64_t level;   /* Of the cluster. */
 };
 
 /* The first case above the id `after` that waits for the cloud, or the case `id` itself. STATUS_NOT_FOUND. */

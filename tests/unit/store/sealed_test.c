@@ -486,6 +486,7 @@ static void live_records(struct life *life)
     STEP(life, INDEX_REKEY, .index_rekey = {.steps = 1});
     STEP(life, EXPORT_PAUSE, .export_pause = {true, slice_of("maintenance")});
     STEP(life, EXPORT_CONSENT, .export_consent = {CONSENT_GIVEN});
+    STEP(life, EXPORT_SELECT, .export_select = {true});
     STEP(life, EXPORT_OMIT, .export_omit = {EXPORT_OMITTED_MAX});
     STEP(life, PENDING_DISCARD, .pending_discard = {4});
     STEP(life, OUTBOX_LIMIT, .outbox_limit = {100000});
@@ -550,7 +551,7 @@ static void live_cases(struct life *life)
     STEP(life, CASE_EDIT, .case_edit = {slice_of("r"), 1, 1, slice_of("new title"), {0}, TLP_RED});
     STEP(life, CASE_NOTE, .case_note = {slice_of("r"), 1, slice_of("note"), 0});
     STEP(life, CASE_CURRENT, .case_current = {slice_of("r"), 1});
-    STEP(life, CASE_BEGIN, .case_begin = {1});
+    STEP(life, CASE_BEGIN, .case_begin = {.casebook = 1});
     STEP(life, CASE_MERGE, .case_merge = {.casebook = 1, .content = content});
     STEP(life, CASE_SETTLE, .case_settle = {1, 4, CASE_FAULT_REFUSED, slice_of("error")});
     STEP(life, CASE_DROP, .case_drop = {slice_of("r"), 1, one});
