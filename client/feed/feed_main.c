@@ -46,7 +46,8 @@
 #define ARRIVAL_MAX_MS 30000 /* A file that others write to for longer is left to the next run. */
 #define STUCK_MAX_MS 3000    /* The syslog thread notices free space much sooner. */
 #define HELD_FILES (LOG_CHECKPOINT_FILES_MAX / 2)
-#define EXIT_NO_SUCH_LOG 7 /* The file is another one than was said. */
+#define AWAITING_SIZE_MAX (UINT64_C(256) << 20) /* Bytes that are kept for a silent appliance. */
+#define EXIT_NO_SUCH_LOG 7                      /* The file is another one than was said. */
 
 static volatile sig_atomic_t stop;
 
@@ -164,6 +165,11 @@ static struct status save(struct feed *feed)
     if (feed->options.dry_run) {
         log_follow_forget(feed->follow, log_follow_position(feed->follow));
         return OK;
+    }
+    if (log_follow_held(feed->follow) > HELD_FILES ||
+        (feed->saved_position != UINT64_MAX &&
+         log_follow_position(feed->follow) - feed->saved_position > AWAITING_SIZE_MAX)) {
+        input_stop_awaiting(feed->input);
     }
     struct status status = input_checkpoint(feed->input, feed->batch.position, &position, &bytes);
     position = position < feed->position_min ? feed->position_min : position;
