@@ -101,11 +101,17 @@ def top_rows(top: Json) -> list[Row]:
 
 
 def sighting_row(sightings: list[Json]) -> Row:
-    """All sightings of one message, the latest last."""
+    """All sightings of one message. Bundles overtake each other, so those that end last say what became of it."""
     def values(*kinds: str) -> list[str]:
         return sorted({one["value"] for sighting in sightings
                        for one in sighting["observables"] if one["type"] in kinds})
-    noun, number, serial, result = re.fullmatch(r"(.*) (\d+) of (\S+): (.*)", sightings[-1]["title"]).groups()
+    end = max(sighting["observed_time"]["end_time"] for sighting in sightings)
+    latest = [sighting for sighting in sightings if sighting["observed_time"]["end_time"] == end]
+    # Within one second, any result follows "pending".
+    latest = [sighting for sighting in latest if not sighting["title"].endswith(": pending")] or latest
+    titles = [re.fullmatch(r"(.*) (\d+) of (\S+): (.*)", sighting["title"]).groups() for sighting in latest]
+    noun, number, serial, _ = titles[0]
+    result = " or ".join(sorted({title[3] for title in titles}))
     relations = [relation for sighting in sightings for relation in sighting["relations"]]
     return {"at_ms": min(parse_ms(sighting["observed_time"]["start_time"]) for sighting in sightings),
             "serial": serial, "number": int(number) if noun in ("Message", "Connection") else 0, "result": result,
@@ -117,7 +123,7 @@ def sighting_row(sightings: list[Json]) -> Row:
                                  *(target["observables"][0]["value"] for sighting in sightings
                                    for target in sighting.get("targets", []))]),
             "ips": values("ip", "ipv6"), "domains": values("domain"), "urls": values("url"), "sha256": values("sha256"),
-            "description": sightings[-1]["description"]}
+            "description": " ".join(sighting["description"] for sighting in latest)}
 
 
 def without_empty(params: Json) -> Json:

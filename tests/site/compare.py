@@ -98,7 +98,7 @@ class Comparison:
         write_site(plan, site)
         self.truth = open_truth(site / "truth.sqlite")
         installation = Installation(world)
-        installation.feed(site, plan.seed, by_syslog)
+        installation.feed(site, plan.seed, by_syslog, self.truth.execute("SELECT * FROM convictions").fetchall())
         self.answers = Answers(installation)
 
     def question(self, number: int, topic: Topic) -> Question:
