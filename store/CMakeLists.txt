@@ -16,6 +16,7 @@ add_room(store
         rows/habit.c
         rows/packed_keys.c
         rows/record_row.c
+        rows/record_store.c
         rows/rows.c
         rows/sealed_rows.c
         search/key_filter.c

@@ -78,15 +78,6 @@ size_t page_count(size_t count_max)
     return count_max < STORE_PAGE_MAX ? count_max : STORE_PAGE_MAX;
 }
 
-static uint64_t oldest_sequence(struct txn *txn)
-{
-    struct scan scan;
-    scan_open(&scan, txn, TABLE_RECORD);
-    uint64_t sequence = scan_first(&scan) ? u64_of_key(txn, scan.key) : 0;
-    scan_close(&scan);
-    return sequence;
-}
-
 struct status store_export(struct store *store, struct arena *arena, struct export_view *out)
 {
     const struct export_counters *export = &store->head.export;
@@ -104,7 +95,7 @@ struct status store_export(struct store *store, struct arena *arena, struct expo
         .mark = export->mark,
         .last_sequence = export->last_sequence,
         .retained = export->retained,
-        .oldest_sequence = oldest_sequence(&txn),
+        .oldest_sequence = record_next(&txn, 1),
         .trimmed = export->trimmed,
         .paused = row.paused,
         .pause_reason = row.pause_reason,
@@ -139,34 +130,23 @@ struct status store_calls(struct store *store, struct arena *arena, uint64_t now
     return reader_end(&txn, store, true, "calls");
 }
 
-/* Add the record under the cursor; false when the answer is full. */
-static bool add_pending(struct scan *scan, size_t *size_left, struct codec_list *out)
+/* Add the record; false when the answer is full. Pending records have no gaps: the export would pass
+ * over one that damage hides, and count it as delivered. */
+static bool add_pending(struct txn *txn, uint64_t sequence, size_t *size_left,
+                        struct codec_list *out)
 {
     struct record_row row;
-    uint64_t sequence = u64_of_key(scan->txn, scan->key);
-    if (!record_row_parse(scan->value, &row)) {
-        txn_fail(scan->txn,
-                 fail(STATUS_CORRUPT, "record %llu does not parse", (unsigned long long)sequence));
+    if (!record_row_get(txn, sequence, &row)) {
+        txn_fail(txn, fail(STATUS_CORRUPT, "record %llu is missing", (unsigned long long)sequence));
         return false;
     }
     if (out->count > 0 && row.body.size > *size_left) {
         return false;
     }
     *size_left -= row.body.size < *size_left ? row.body.size : *size_left;
-    record_view_fill(scan->txn, sequence, &row, (struct record_view *)out->items + out->count);
+    record_view_fill(txn, sequence, &row, (struct record_view *)out->items + out->count);
     out->count++;
     return true;
-}
-
-/* Pending records have no gaps. The export would pass over one that damage hides, and count it as delivered. */
-static bool is_at_pending(struct scan *scan, bool found, uint64_t sequence)
-{
-    struct txn *txn = scan->txn;
-    if (sequence <= txn->head->export.last_sequence &&
-        (!found || u64_of_key(txn, scan->key) != sequence)) {
-        txn_fail(txn, fail(STATUS_CORRUPT, "record %llu is missing", (unsigned long long)sequence));
-    }
-    return found && !failed(txn->status);
 }
 
 struct status store_outbox(struct store *store, struct arena *arena, uint64_t sequence,
@@ -181,16 +161,9 @@ struct status store_outbox(struct store *store, struct arena *arena, uint64_t se
     if (pending < page) {
         page = (size_t)pending;
     }
-    if (page_begin(&txn, page, sizeof(struct record_view), out) && after < UINT64_MAX) {
-        uint64_t key;
-        struct scan scan;
-        scan_open(&scan, &txn, TABLE_RECORD);
-        bool more = scan_seek(&scan, u64_key(after + 1, &key));
-        while (out->count < page && is_at_pending(&scan, more, after + 1 + out->count) &&
-               add_pending(&scan, &size_max, out)) {
-            more = scan_next(&scan);
-        }
-        scan_close(&scan);
+    bool more = page_begin(&txn, page, sizeof(struct record_view), out);
+    while (more && out->count < page && after < store->head.export.last_sequence) {
+        more = add_pending(&txn, ++after, &size_max, out);
     }
     return reader_end(&txn, store, true, "outbox");
 }

@@ -7,49 +7,26 @@
 #include "store/store.h"
 #include "store_state.h"
 
-static void add_revision(struct scan *scan, const struct story_query *query, struct codec_list *out)
-{
-    uint64_t sequence = u64_of_key(scan->txn, scan->value);
-    struct record_row row;
-    if (sequence > query->after_sequence && record_row_get(scan->txn, sequence, &row)) {
-        struct record_view *view = (struct record_view *)out->items + out->count++;
-        record_view_fill(scan->txn, sequence, &row, view);
-        view->fits = query->fits == NULL || query_fits(query->fits, &row);
-    }
-}
-
-static void turn_round(struct codec_list *list)
-{
-    struct record_view *items = list->items;
-    for (size_t i = 0; i < list->count / 2; i++) {
-        struct record_view other = items[list->count - 1 - i];
-        items[list->count - 1 - i] = items[i];
-        items[i] = other;
-    }
-}
-
 static void read_story(struct txn *txn, const struct story_query *query, size_t count_max,
                        struct codec_list *out)
 {
-    uint8_t storage[RECORD_IDENTITY_SIZE_MAX];
-    bool down = query->below != 0;
-    struct slice from = record_identity(query->kind, query->serial, query->id,
-                                        down ? query->below : query->from_revision, storage);
-    struct scan scan;
-    scan_open(&scan, txn, TABLE_IDENTITY);
-    bool more = scan_seek(&scan, from);
-    if (down) {
-        more = more ? scan_previous(&scan) : scan_last(&scan);
+    uint64_t sequences[RECORD_REVISIONS_MAX];
+    const bool takes_all = query->after_sequence == 0 && count_max < RECORD_REVISIONS_MAX;
+    const size_t found =
+        record_story(txn, query, takes_all ? count_max : RECORD_REVISIONS_MAX, sequences);
+    size_t count = 0;
+    for (size_t i = 0; i < found; i++) {
+        sequences[count] = sequences[i];
+        count += sequences[count] > query->after_sequence;
     }
-    for (int i = 0; more && i < RECORD_REVISIONS_MAX && out->count < count_max &&
-                    record_is_message(from, scan.key);
-         i++) {
-        add_revision(&scan, query, out);
-        more = down ? scan_previous(&scan) : scan_next(&scan);
-    }
-    scan_close(&scan);
-    if (down) {
-        turn_round(out);
+    const size_t first = query->below != 0 && count > count_max ? count - count_max : 0;
+    for (size_t i = first; i < count && out->count < count_max; i++) {
+        struct record_row row;
+        if (record_row_get(txn, sequences[i], &row)) {
+            struct record_view *view = (struct record_view *)out->items + out->count++;
+            record_view_fill(txn, sequences[i], &row, view);
+            view->fits = query->fits == NULL || query_fits(query->fits, &row);
+        }
     }
 }
 

@@ -62,16 +62,11 @@ static struct search_time window_of(const struct selection *selection, struct tx
 /* The next sequence that may have a record. Below the trimmed there are only dead letters. */
 static uint64_t skip_trimmed(struct txn *txn, uint64_t sequence)
 {
-    uint64_t key;
-    struct scan scan;
     if (sequence > txn->head->export.trimmed) {
         return sequence;
     }
-    scan_open(&scan, txn, TABLE_RECORD);
-    uint64_t found =
-        scan_seek(&scan, u64_key(sequence, &key)) ? u64_of_key(txn, scan.key) : UINT64_MAX;
-    scan_close(&scan);
-    return found;
+    const uint64_t found = record_next(txn, sequence);
+    return found != 0 ? found : UINT64_MAX;
 }
 
 static void list_segments(const struct selection *selection, struct txn *txn, struct buffer *out)
@@ -470,43 +465,14 @@ uint64_t selection_oldest_ms(struct selection *selection, const struct index_key
 
 /* ---- Serial numbers ---- */
 
-/* Add the serial of the identity that the scan stands at, and move to the next serial. */
-static bool add_serial(struct selection *selection, struct scan *scan, struct codec_list *out)
-{
-    uint8_t storage[RECORD_IDENTITY_SIZE_MAX];
-    struct slice *serials = out->items;
-    struct slice serial;
-    struct slice next = record_identity_next_serial(scan->key, &serial, storage);
-    if (next.size == 0) {
-        txn_fail(scan->txn, fail(STATUS_CORRUPT, "the identity of a record does not parse"));
-        return false;
-    }
-    size_t index = 0;
-    while (index < out->count && !slice_equal(serials[index], serial)) {
-        index++;
-    }
-    if (index == out->count) {
-        serials[out->count++] = arena_copy(selection->arena, serial);
-    }
-    if (serials[index].data == NULL) {
-        txn_fail(scan->txn, fail(STATUS_NO_MEMORY, "list appliances"));
-    }
-    return scan_seek(scan, next);
-}
-
 struct codec_list selection_serials(struct selection *selection, size_t count_max)
 {
     struct codec_list list = {.items = selection_alloc(selection, count_max, sizeof(struct slice))};
     struct selection_read read;
-    struct scan scan;
     if (list.items == NULL || !selection_read_begin(selection, &read)) {
         return list;
     }
-    scan_open(&scan, &read.txn, TABLE_IDENTITY);
-    for (bool more = scan_first(&scan); more && list.count < count_max;) {
-        more = add_serial(selection, &scan, &list);
-    }
-    scan_close(&scan);
+    list.count = record_serials(&read.txn, selection->arena, count_max, list.items);
     selection_read_end(selection, &read);
     return failed(selection->status) ? (struct codec_list){0} : list;
 }

@@ -8,7 +8,7 @@
 #include <assert.h>
 
 #include "apply.h"
-#include "rows/record_row.h"
+#include "rows/record_store.h"
 #include "rows/rows.h"
 #include "search/search_block.h"
 #include "search/search_index.h"
@@ -224,34 +224,14 @@ enum refusal apply_cloud_calls(struct apply *apply, const struct cloud_calls *ca
     return REFUSAL_NONE;
 }
 
-/* Copy a record that must exist to the scratch buffer. False if the transaction has failed. */
+/* Read a record that must exist. False if the transaction has failed. */
 static bool take_record(struct txn *txn, uint64_t sequence, struct record_row *out)
 {
-    struct slice record;
-    uint64_t key;
-    if (!txn_get(txn, TABLE_RECORD, u64_key(sequence, &key), &record)) {
+    if (!record_row_get(txn, sequence, out)) {
         txn_fail(txn, fail(STATUS_CORRUPT, "record %llu is missing", (unsigned long long)sequence));
         return false;
     }
-    buffer_clear(&txn->scratch);
-    if (!buffer_append(&txn->scratch, record.data, record.size)) {
-        txn_fail(txn, fail(STATUS_NO_MEMORY, "copy a record"));
-        return false;
-    }
-    if (!record_row_parse(buffer_slice(&txn->scratch), out)) {
-        txn_fail(txn,
-                 fail(STATUS_CORRUPT, "record %llu does not parse", (unsigned long long)sequence));
-        return false;
-    }
     return true;
-}
-
-/* Store what take_record() copied. */
-static void put_back_discarded(struct txn *txn, uint64_t sequence, const struct record_row *row)
-{
-    uint64_t key;
-    record_row_flag(&txn->scratch, row->flags | RECORD_FLAG_DISCARDED);
-    txn_put(txn, TABLE_RECORD, u64_key(sequence, &key), buffer_slice(&txn->scratch));
 }
 
 static const struct codec_field pending_discard_fields[] = {
@@ -269,8 +249,8 @@ enum refusal apply_pending_discard(struct apply *apply, const struct pending_dis
     size_t size = 0;
     while (export->mark < last && apply->value < STORE_DISCARD_MAX &&
            size < STORE_DISCARD_SIZE_MAX && take_record(txn, export->mark + 1, &row)) {
-        size += txn->scratch.size;
-        put_back_discarded(txn, ++export->mark, &row);
+        size += row.stored.size;
+        record_set_flags(txn, ++export->mark, row.flags | RECORD_FLAG_DISCARDED);
         export->discarded++;
         apply->value++;
     }
@@ -286,16 +266,19 @@ static bool take_dead_letter(struct apply *apply, uint64_t sequence, struct reco
            take_record(apply->txn, sequence, out);
 }
 
-/* The search index lets go of a dead letter's place, where its record is no more. `row` does not lie in the
- * map. */
-static void release_letter(struct apply *apply, uint64_t sequence, const struct record_row *row)
+/* The search index lets go of a dead letter that is about to leave its place. */
+static void forget_letter(struct txn *txn, uint64_t sequence)
 {
-    uint64_t trimmed = apply->txn->head->export.trimmed;
-    if (sequence <= trimmed) {
-        search_letter_release(apply->txn, sequence, row);
+    if (sequence <= txn->head->export.trimmed) {
+        search_letter_forget(txn, sequence);
     }
-    if (search_block_first(search_block_of(sequence) + 1) - 1 <= trimmed) {
-        search_block_release(apply->txn, sequence);
+}
+
+/* After a dead letter has left its place. */
+static void release_block(struct txn *txn, uint64_t sequence)
+{
+    if (search_block_first(search_block_of(sequence) + 1) - 1 <= txn->head->export.trimmed) {
+        search_block_release(txn, sequence);
     }
 }
 
@@ -329,18 +312,13 @@ enum refusal apply_dead_letter_retry(struct apply *apply, const struct dead_lett
     if (outbox_space(apply) == 0) {
         return REFUSAL_OUTBOX_FULL;
     }
-    uint8_t identity_storage[RECORD_IDENTITY_SIZE_MAX];
-    struct slice identity =
-        record_identity(row.kind, row.serial, row.id, row.revision, identity_storage);
     uint64_t sequence = ++export->last_sequence;
     uint64_t key;
-    record_row_flag(&txn->scratch, moved_flags(apply, retry->sequence, row.flags));
-    txn_append(txn, TABLE_RECORD, u64_key(sequence, &key), buffer_slice(&txn->scratch));
-    txn_put(txn, TABLE_IDENTITY, identity, u64_key(sequence, &key));
-    txn_delete(txn, TABLE_RECORD, u64_key(retry->sequence, &key));
+    forget_letter(txn, retry->sequence);
+    record_move(txn, retry->sequence, sequence, moved_flags(apply, retry->sequence, row.flags));
     txn_delete(txn, TABLE_DEAD_LETTER, u64_key(retry->sequence, &key));
     export->dead_lettered--;
-    release_letter(apply, retry->sequence, &row);
+    release_block(txn, retry->sequence);
     search_index_add(txn, sequence);
     return REFUSAL_NONE;
 }
@@ -364,15 +342,11 @@ enum refusal apply_dead_letter_discard(struct apply *apply,
     export->dead_lettered--;
     export->discarded++;
     if (discard->sequence > export->trimmed) {
-        put_back_discarded(txn, discard->sequence, &row);
+        record_set_flags(txn, discard->sequence, row.flags | RECORD_FLAG_DISCARDED);
         return REFUSAL_NONE;
     }
-    uint8_t identity_storage[RECORD_IDENTITY_SIZE_MAX];
-    struct slice identity =
-        record_identity(row.kind, row.serial, row.id, row.revision, identity_storage);
-    txn_delete(txn, TABLE_IDENTITY, identity);
-    txn_delete(txn, TABLE_RECORD, u64_key(discard->sequence, &key));
-    export->retained--;
-    release_letter(apply, discard->sequence, &row);
+    forget_letter(txn, discard->sequence);
+    (void)record_delete(txn, discard->sequence);
+    release_block(txn, discard->sequence);
     return REFUSAL_NONE;
 }

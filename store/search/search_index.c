@@ -219,18 +219,6 @@ static void read_time(struct reading *reading, uint64_t sequence, uint64_t time_
     }
 }
 
-static void read_record(struct reading *reading, uint64_t sequence, struct slice stored)
-{
-    struct record_row row;
-    if (!record_row_parse(stored, &row)) {
-        txn_fail(reading->txn,
-                 fail(STATUS_CORRUPT, "record %llu does not parse", (unsigned long long)sequence));
-        return;
-    }
-    add_record(reading->txn, reading->state, sequence, &row);
-    read_time(reading, sequence, row.observed_at_ms);
-}
-
 /* Those that were not trimmed: their entries, unsorted, and their times. */
 static void read_records(struct reading *reading)
 {
@@ -238,20 +226,13 @@ static void read_records(struct reading *reading)
     uint64_t trimmed = txn->head->export.trimmed;
     uint64_t from = reading->first > trimmed ? reading->first : trimmed + 1;
     uint64_t last = reading->first + INDEX_STEP - 1;
-    uint64_t key;
-    struct scan scan;
+    struct record_row row;
     buffer_clear(&txn->words);
-    scan_open(&scan, txn, TABLE_RECORD);
-    /* Seeking a row that is there needs fewer checks than stepping to it. */
-    while (from <= last && scan_seek(&scan, u64_key(from, &key))) {
-        uint64_t sequence = u64_of_key(txn, scan.key);
-        if (sequence < from || sequence > last) {
-            break;
-        }
-        read_record(reading, sequence, scan.value);
-        from = sequence + 1;
+    for (uint64_t sequence = record_row_next(txn, from, last, &row); sequence != 0;
+         sequence = record_row_next(txn, sequence + 1, last, &row)) {
+        add_record(txn, reading->state, sequence, &row);
+        read_time(reading, sequence, row.observed_at_ms);
     }
-    scan_close(&scan);
     if (reading->timed > 0) {
         read_time(reading, last, reading->times_ms[reading->timed - 1]);
     }
@@ -336,15 +317,8 @@ void search_index_add(struct txn *txn, uint64_t sequence)
 static void pass_trimmed(struct txn *txn, struct search_state *state)
 {
     const struct export_counters *export = &txn->head->export;
-    uint64_t next = export->trimmed + 1;
-    uint64_t key;
-    struct scan scan;
-    scan_open(&scan, txn, TABLE_RECORD);
-    if (scan_seek(&scan, u64_key(state->unindexed, &key))) {
-        uint64_t sequence = u64_of_key(txn, scan.key);
-        next = sequence < next ? sequence : next;
-    }
-    scan_close(&scan);
+    uint64_t next = record_next(txn, state->unindexed);
+    next = next != 0 && next <= export->trimmed ? next : export->trimmed + 1;
     next = (next - 1) / INDEX_STEP * INDEX_STEP + 1;
     state->unindexed = next > state->unindexed ? next : state->unindexed;
 }
@@ -519,19 +493,15 @@ static void change_letter(struct txn *txn, uint64_t sequence, const struct recor
 static void change_stored_letter(struct txn *txn, uint64_t sequence, bool keep)
 {
     struct buffer copy = {0};
+    struct record_row stored;
     struct record_row row;
-    struct slice stored;
-    uint64_t key;
-    if (!txn_get(txn, TABLE_RECORD, u64_key(sequence, &key), &stored)) {
+    if (!record_row_get(txn, sequence, &stored)) {
         return;
     }
-    if (!buffer_append(&copy, stored.data, stored.size)) {
-        txn_fail(txn, fail(STATUS_NO_MEMORY, "keep a dead letter"));
-    } else if (!record_row_parse(buffer_slice(&copy), &row)) {
-        txn_fail(txn,
-                 fail(STATUS_CORRUPT, "record %llu does not parse", (unsigned long long)sequence));
-    } else {
+    if (record_row_copy(&stored, &copy, &row)) {
         change_letter(txn, sequence, &row, keep);
+    } else {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "keep a dead letter"));
     }
     buffer_release(&copy);
 }
@@ -544,9 +514,4 @@ void search_letter_keep(struct txn *txn, uint64_t sequence)
 void search_letter_forget(struct txn *txn, uint64_t sequence)
 {
     change_stored_letter(txn, sequence, false);
-}
-
-void search_letter_release(struct txn *txn, uint64_t sequence, const struct record_row *row)
-{
-    change_letter(txn, sequence, row, false);
 }

@@ -31,7 +31,7 @@
 #ifndef STORE_SEARCH_INDEX_H
 #define STORE_SEARCH_INDEX_H
 
-#include "rows/record_row.h"
+#include "rows/record_store.h"
 #include "search_run.h"
 
 #define INDEX_STEP ((uint64_t)256) /* Sequences. */
@@ -78,11 +78,8 @@ void search_index_add(struct txn *txn, uint64_t sequence);
 void search_index_trim(struct txn *txn, uint64_t sequence);
 
 /* A dead letter at or below `trimmed` stays when its run goes: it is kept by rows of its own, until it is
- * retried or discarded. */
+ * retried or discarded. Both need the record in its place. */
 void search_letter_keep(struct txn *txn, uint64_t sequence);
-void search_letter_release(struct txn *txn, uint64_t sequence, const struct record_row *row);
-
-/* The same as search_letter_release(), while the record is still in its place. */
 void search_letter_forget(struct txn *txn, uint64_t sequence);
 
 /* Was this sequence taken into the runs? */
