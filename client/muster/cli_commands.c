@@ -16,7 +16,7 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
                            "Read the password from FILE, or from stdin if it is -"},
     [CLI_FOR] = {"for", "NODE", "Allow only the node with this name to use it"},
     [CLI_TTL] = {"ttl", "SPAN", "Lifetime: 90s, 15m, 2h, 7d (default 1h)"},
-    [CLI_REGION] = {"region", "REGION", "AMERICAS or EUROPE"},
+    [CLI_REGION] = {"region", "REGION", "AMERICAS, EUROPE or APJC"},
     [CLI_CLIENT_ID] = {"client-id", "ID", "ID of the API client, as the cloud's portal shows it"},
     [CLI_REPLACE] = {"replace", NULL, "Replace an existing one with this name"},
     [CLI_WAIT] = {"wait", NULL, "Show progress until it is done (default)"},

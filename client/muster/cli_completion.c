@@ -15,7 +15,7 @@
 #define PLACE_SIZE 128
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
-#define REGIONS "AMERICAS EUROPE"
+#define REGIONS "AMERICAS EUROPE APJC"
 
 /* What may stand at a place: after an option, or as the argument with that number, from 0. */
 static const struct {

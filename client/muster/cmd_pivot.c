@@ -1,5 +1,5 @@
 /*
- * `muster pivot`: what Threat Response says of an observable, and what it can do about it.
+ * `muster pivot`: what Cisco XDR says of an observable, and what it can do about it.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -373,7 +373,7 @@ static int run_registration_watch(struct cli *cli)
 #define REGISTRATION_TOKEN "a registration token"
 
 static const char enable_summary[] =
-    "Enable the cloud service and choose its region: AMERICAS or EUROPE";
+    "Enable the cloud service and choose its region: AMERICAS, EUROPE, or APJC (relay only)";
 static const char disable_summary[] = "Disable the cloud service";
 static const char register_summary[] = "Register the cluster as the node that you are connected to";
 static const char deregister_summary[] = "Deregister the cluster";

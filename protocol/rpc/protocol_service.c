@@ -134,6 +134,7 @@ static const struct codec_field credentials_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_credentials, 1, credentials, CODEC_LIST, RPC_CREDENTIALS_MAX,
                           &rpc_credential_codec),
     CODEC_NESTED(struct rpc_credentials, 2, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+    CODEC_OPTIONAL(struct rpc_credentials, 3, portal_url, CODEC_TEXT, RELAY_URL_SIZE_MAX),
 };
 const struct codec rpc_credentials_codec =
     CODEC(struct rpc_credentials, "credentials", credentials_fields);

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "https/investigate.h"
+#include "https/region.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
@@ -171,9 +172,10 @@ static struct slice view_investigation(struct call *call, const struct case_view
 {
     const struct case_observable *items = view->observables.items;
     struct investigated *all = arena_alloc(&call->arena, view->observables.count, sizeof *all);
+    const char *portal = region_portal(region, call->daemon->config.portal_url);
     struct slice url = {0};
     if (view->saved_revision == view->revision && view->fault == CASE_FAULT_NONE) {
-        url = investigate_casebook(region, view->cloud_id, &call->arena);
+        url = investigate_casebook(portal, view->cloud_id, &call->arena);
     }
     if (url.size > 0 || all == NULL) {
         return url;
@@ -181,7 +183,7 @@ static struct slice view_investigation(struct call *call, const struct case_view
     for (size_t i = 0; i < view->observables.count; i++) {
         all[i] = (struct investigated){items[i].observable.type, items[i].observable.value};
     }
-    return investigate_observables(region, all, view->observables.count, &call->arena);
+    return investigate_observables(portal, all, view->observables.count, &call->arena);
 }
 
 static const char *cloud_word(const struct case_view *view)

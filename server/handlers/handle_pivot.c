@@ -205,7 +205,8 @@ static struct slice investigate_url(struct call *call, const struct record_obser
     return !failed(
                store_credential(call->daemon->store, &call->arena, (struct slice){0}, &client)) &&
                    !failed(region_parse(client.region, &region))
-               ? investigate_observables(region, &one, 1, &call->arena)
+               ? investigate_observables(region_portal(region, call->daemon->config.portal_url),
+                                         &one, 1, &call->arena)
                : (struct slice){0};
 }
 
@@ -254,7 +255,7 @@ static struct status join_faults(struct call *call, const struct menu_state *sta
     }
     *out = (struct codec_list){.items = rows};
     if (failed(state->failures[0])) {
-        const struct rpc_pivot_fault whole = {.module = slice_of("Threat Response"),
+        const struct rpc_pivot_fault whole = {.module = slice_of("Cisco XDR"),
                                               .what = sentence_of(&state->failures[0])};
         add_fault(out, &whole);
     }

@@ -172,6 +172,9 @@ void handle_registration_enable(struct call *call)
     if (!failed(status)) {
         status = check_way(&params);
     }
+    if (!failed(status) && !slice_equal(params.through, slice_of(REGISTRATION_THROUGH_RELAY))) {
+        status = region_check_appliance(region);
+    }
     if (failed(status)) {
         call_fail(call, status);
         return;

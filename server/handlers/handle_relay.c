@@ -262,7 +262,7 @@ static void observe(struct call *call, const struct type_row *row, struct slice 
 }
 
 /* The cloud may try an instance while it is being made. */
-static struct status check_caller(struct call *call, struct slice authorization)
+struct status relay_check_caller(struct call *call, struct slice authorization)
 {
     struct daemon *daemon = call->daemon;
     struct registration_view view;
@@ -290,7 +290,7 @@ void handle_relay_ask(struct call *call)
     if (!call_params(call, &question)) {
         return;
     }
-    struct status status = check_caller(call, question.authorization);
+    struct status status = relay_check_caller(call, question.authorization);
     if (failed(status)) {
         call_fail(call, status);
         return;

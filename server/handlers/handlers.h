@@ -11,6 +11,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/slice.h"
+#include "base/status.h"
 #include "protocol/method_table.h"
 
 struct call;
@@ -33,5 +35,7 @@ bool is_own_password(struct call *call);
 bool is_found_here(const struct call *call);
 /* A stale read may come to any node, one without its workers too. False: answered, for this one is not the leader. */
 bool asks_leader(struct call *call);
+/* STATUS_REFUSED: this is not the relay's secret. STATUS_NO_QUORUM: this node is cut off. */
+MUST_USE struct status relay_check_caller(struct call *call, struct slice authorization);
 
 #endif

@@ -69,6 +69,11 @@ const struct config_row config_rows[] = {
          "moved at once."),
     TEXT(visibility_url, CONFIG_URL, "", "URL to use instead of the region's visibility host."),
     TEXT(ctia_url, CONFIG_URL, "", "URL to use instead of the region's private intelligence host."),
+    TEXT(portal_url, CONFIG_URL, "",
+         "URL to use instead of the region's portal in links. Set it on all members."),
+    TEXT(page_url, CONFIG_URL, "",
+         "URL at which users open the web page. If set, sightings and the relay link back to it. "
+         "Set it on all members."),
     TEXT(sse_url, CONFIG_URL, "",
          "Deprecated. Enables muster's own test protocol for registering, which only its "
          "simulated cloud answers. Registering this way also allows the export."),

@@ -37,6 +37,8 @@ struct config {
     char peer_address[CONFIG_TEXT_SIZE];
     char contact[CONFIG_TEXT_SIZE];
     char visibility_url[CONFIG_TEXT_SIZE];
+    char portal_url[CONFIG_TEXT_SIZE];
+    char page_url[CONFIG_TEXT_SIZE];
     char ctia_url[CONFIG_TEXT_SIZE];
     char sse_url[CONFIG_TEXT_SIZE];
     char cloud_ca_file[CONFIG_TEXT_SIZE];

@@ -39,7 +39,9 @@ for (const { name: by, press, write } of hands) {
 
   test(`an administrator enables the cloud service and adds the API client, by ${by}`, async () => {
     await stage.visit({ at: 'cloud', state: 'fresh cluster' }, async page => {
-      await page.getByLabel('Threat Response server').selectOption('EUROPE');
+      await page.getByLabel('Cisco XDR (Threat Response) server').selectOption('APJC');
+      await page.getByText('Only a relay can be registered there.').waitFor();
+      await page.getByLabel('Cisco XDR (Threat Response) server').selectOption('EUROPE');
       await press(page.getByRole('button', { name: 'Enable' }));
       await page.getByText('4 checks passed on mx1').waitFor();
       await press(page.getByRole('button', { name: 'Add an API client' }));

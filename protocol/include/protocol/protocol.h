@@ -544,6 +544,7 @@ extern const struct codec rpc_credential_codec;
 struct rpc_credentials {
     struct codec_list credentials; /* rpc_credential */
     struct rpc_freshness freshness;
+    struct slice portal_url; /* If the configuration replaces the region's. */
 };
 extern const struct codec rpc_credentials_codec;
 

@@ -29,7 +29,7 @@ static void test_regions(void **state)
         {"europe", STATUS_OK, REGION_EUROPE},
         {"nam", STATUS_OK, REGION_AMERICAS},
         {"eu", STATUS_OK, REGION_EUROPE},
-        {"APJC", STATUS_REFUSED, 0},
+        {"APJC", STATUS_OK, REGION_APJC},
         {"mars", STATUS_INVALID, 0},
         {"", STATUS_INVALID, 0},
     };

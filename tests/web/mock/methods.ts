@@ -595,7 +595,7 @@ function pivotMethods(world: World) {
             ]
           : [],
       faults: world.faults.modules,
-      investigate_url: `https://visibility.eu.amp.cisco.com/investigate?q=${encodeURIComponent(observable.value)}`,
+      investigate_url: `https://xdr.eu.security.cisco.com/investigate?q=${encodeURIComponent(observable.value)}`,
     }),
     'pivot.observe': ({ observable }) => ({
       judgements: [

@@ -140,7 +140,7 @@ export function emptyCase(id: string, title: string, more: Partial<Case>): Case 
     notes: [],
     activity: [],
     related: [],
-    investigate_url: `https://visibility.eu.amp.cisco.com/investigate?spid=${id}`,
+    investigate_url: `https://xdr.eu.security.cisco.com/investigate?spid=${id}`,
     ...more,
   };
 }

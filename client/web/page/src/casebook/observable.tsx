@@ -6,6 +6,7 @@
  */
 import { signal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
+import { has, lacks } from '../live/cluster';
 import { Foreign, plain } from '../show/foreign';
 import { Icon, ShapeMark } from '../show/icon';
 import { clock } from '../show/time';
@@ -36,7 +37,10 @@ function missing(verdict: Verdict | undefined): string {
     case 'off':
       return t('verdict_off');
     default:
-      return t('verdict_waiting');
+      if (has('pivot_menu')) {
+        return t('verdict_waiting');
+      }
+      return lacks('pivot_menu') ? t('verdict_lacks', { scopes: lacks('pivot_menu') }) : t('verdict_no_client');
   }
 }
 

@@ -11,7 +11,7 @@ import { drag, Obs, VerdictMark } from '../casebook/observable';
 import { messagesOf } from '../casebook/pivot';
 import { quotaUntil, verdictOf } from '../casebook/verdicts';
 import { Investigate, makeCurrent } from '../casebook/widget';
-import { has } from '../live/cluster';
+import { has, lacks } from '../live/cluster';
 import { type Reply, useReply } from '../live/reply';
 import { Button, Dialog, Menu } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
@@ -80,11 +80,18 @@ function Editable(props: {
   );
 }
 
+function whyWaiting(): string {
+  if (lacks('casebook')) {
+    return t('cloud_lacks', { scopes: lacks('casebook') });
+  }
+  return quotaUntil.value ? t('saved_at_quota', { time: clock(quotaUntil.value) }) : t('cloud_waiting');
+}
+
 /* Where the case stands with the cloud. */
 function Saved({ of, put }: { of: Case; put: (value: Case) => void }) {
   const texts: Record<Case['cloud'], string> = {
     '': t('kept_here'),
-    waiting: quotaUntil.value ? t('saved_at_quota', { time: clock(quotaUntil.value) }) : t('cloud_waiting'),
+    waiting: whyWaiting(),
     saved: of.saved ? t('saved_at', { time: moment(of.saved) }) : '',
     deleted: t('cloud_deleted'),
     foreign: t('cloud_foreign'),
@@ -477,7 +484,7 @@ function Head({ of, put }: { of: Case; put: (value: Case) => void }) {
         >
           {t('more')}
         </Menu>
-        <Investigate url={of.investigate_url} text={t('investigate_case')} />
+        <Investigate of={of} />
       </div>
       <p class="row">
         <Editable

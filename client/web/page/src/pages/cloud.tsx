@@ -6,7 +6,7 @@
  */
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { ClientDialog, type Region, refreshClients, regionOf, regions } from '../casebook/client';
+import { ClientDialog, hostOf, type Region, refreshClients, regionOf, regions } from '../casebook/client';
 import { apiClients, cluster } from '../live/cluster';
 import { type Reply, useReply } from '../live/reply';
 import { Button, Dialog, Field, Menu, Problem, Select } from '../show/controls';
@@ -62,7 +62,8 @@ function useChoice(registration: Registration) {
         name={t('server')}
         value={region}
         onValue={setRegion}
-        choices={Object.entries(regions).map(([key, hosts]) => [key, `${word('region', key)} (${hosts.exchange})`])}
+        choices={Object.keys(regions).map(key => [key, `${word('region', key)} (${hostOf(key as Region)})`])}
+        help={!regions[region as Region].devices && t('region_relay_only')}
       />
       <Select
         name={t('through')}
@@ -128,7 +129,7 @@ function EnableStep({ registration, enabled }: { registration: Registration; ena
           )
         }
       >
-        <p class="dim">{t('server_is', { region: word('region', region), host: regions[region].exchange })}</p>
+        <p class="dim">{t('server_is', { region: word('region', region), host: hostOf(region) })}</p>
         {registration.through && <p class="dim">{wayOf(registration)}</p>}
         {changing && <ServerDialog registration={registration} onClose={() => setChanging(false)} />}
       </Step>
@@ -265,7 +266,7 @@ function RegisterStep({
               <p class="help">
                 {t('token_once')}{' '}
                 {region && (
-                  <a href={`https://${regions[region].portal}`} target="_blank" rel="noopener noreferrer">
+                  <a href={`https://${regions[region].devices}`} target="_blank" rel="noopener noreferrer">
                     {t('open_portal')} <Icon name="out" />
                   </a>
                 )}
@@ -439,7 +440,7 @@ function Registered({ registration }: { registration: Registration }) {
   const movable = !registration.through || registration.through === 'relay';
   const delivered = cluster.value?.export.delivered_at;
   const rows: [string, ComponentChildren][] = [
-    [t('server'), region ? `${word('region', region)}, ${regions[region].exchange}` : registration.region],
+    [t('server'), region ? `${word('region', region)}, ${hostOf(region)}` : registration.region],
     [t('registered_machine_name'), t('machine_serial', { machine: registration.machine, serial: registration.serial })],
     [t('since'), registration.since ? fullDay(registration.since) : '–'],
     [t('last_heard'), delivered ? ago(delivered) : '–'],

@@ -8,7 +8,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { current, openWidget, widgetOpen } from '../casebook/current';
 import { PivotMenu } from '../casebook/pivot';
 import { Casebook, openCasebook, useCurrentCase } from '../casebook/widget';
-import { apiClients, cluster } from '../live/cluster';
+import { apiClients, cluster, portalUrl } from '../live/cluster';
 import { silent } from '../live/events';
 import { useReply } from '../live/reply';
 import { Dialog, Menu } from '../show/controls';
@@ -301,6 +301,7 @@ export function Frame() {
   }, [status.value]);
   useEffect(() => {
     apiClients.value = clients.value?.credentials;
+    portalUrl.value = clients.value?.portal_url;
   }, [clients.value]);
 
   const page = pageNow();

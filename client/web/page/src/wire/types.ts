@@ -457,7 +457,7 @@ export interface Methods {
   'registration.register': [{ token?: string; mode: 'machine' }, Registration];
   'registration.deregister': [{ mode: 'machine'; forget?: boolean }, Registration];
   'registration.hand_over': [Named, Done];
-  'credentials.list': [None, { credentials: ApiClient[] }];
+  'credentials.list': [None, { credentials: ApiClient[]; portal_url?: string }];
   'credentials.add': [
     { name: string; client_id: string; password: string; region?: string; replace?: boolean },
     ApiClient,

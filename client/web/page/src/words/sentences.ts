@@ -404,7 +404,7 @@ export const sentences = {
   ],
   enable: ['Enable', '有効にする'],
   switch_off: ['Disable', '無効にする'],
-  server: ['Threat Response server', 'Threat Response サーバ'],
+  server: ['Cisco XDR (Threat Response) server', 'Cisco XDR (Threat Response) サーバ'],
   server_is: [
     'Cisco XDR server: {region} ({host}). Applies to the whole cluster.',
     'Cisco XDR サーバ: {region} ({host})。クラスタ全体で 1 つです。',
@@ -412,6 +412,10 @@ export const sentences = {
   server_one: ['Applies to the whole cluster.', 'クラスタ全体で 1 つです。'],
   choose_server: ['Choose a server', 'サーバの選択'],
   through: ['Registration method', '登録方法'],
+  region_relay_only: [
+    'The Asia-Pacific server does not accept appliances of this kind. Only a relay can be registered there.',
+    'アジア太平洋のサーバは、この種類のアプライアンスを受け付けません。登録できるのはリレーのみです。',
+  ],
   through_appliance: ['The appliance registers itself', 'アプライアンス自身が登録する'],
   through_connector: ['Connector program', 'コネクタプログラム'],
   through_relay: ['Relay', 'リレー'],
@@ -519,6 +523,7 @@ export const sentences = {
     'API クライアントは、作成したサーバでのみ使えます。',
   ],
   login_scopes: ['Scopes to select in the portal', 'ポータルで選択するスコープ'],
+  login_scopes_help: ['Only the relay needs Integration.', 'Integration はリレーにのみ必要です。'],
   login_sealed: ['The password is stored encrypted.', 'パスワードは暗号化して保存されます。'],
   authenticate: ['Authenticate', '認証'],
   client_works: [
@@ -708,6 +713,8 @@ export const sentences = {
   verdict_quota: ['no new verdicts until {time}', '{time} まで新しい判定はありません'],
   verdict_quota_used: ['no new verdicts: API quota exhausted', '割り当てを使い切ったため、新しい判定はありません'],
   verdict_scope: ['no verdicts: the Enrich scope is missing', 'スコープ「Enrich」がないため、判定はありません'],
+  verdict_lacks: ['no verdicts. Missing scope: {scopes}', 'スコープ {scopes} がないため、判定はありません'],
+  verdict_no_client: ['no verdicts without an API client', 'API クライアントがないため、判定はありません'],
   verdict_failed: ['no source responded', '応答した情報源がありません'],
   verdict_internal: [
     'Internal addresses are not looked up in the cloud.',
@@ -769,6 +776,10 @@ export const sentences = {
   edit_case: ['Open the case to edit it', 'ケースを開いて編集'],
   drop_here: ['Drop an observable here, or paste any text', '観測対象をドロップ、または文章を貼り付け'],
   investigate_case: ['Investigate this case', 'このケースを調査'],
+  investigate_copy: [
+    'Copy the observables, in case the investigation opens empty',
+    '調査が空で開いた場合に備えて、観測対象をコピー',
+  ],
   investigate_tip: [
     'Opens {host}. Changes made there are kept only if you save them there.',
     '{host} を開きます。そこでの作業は、そこで保存した場合にのみ残ります。',
@@ -829,6 +840,10 @@ export const sentences = {
   opened_by: ['Created {time} by {by}', '{time} に {by} が作成'],
   kept_here: ['stored in the cluster', 'クラスタに保存'],
   cloud_waiting: ['will be saved to the cloud', 'クラウドに保存されます'],
+  cloud_lacks: [
+    'not saved to the cloud. Missing scope: {scopes}',
+    'スコープ {scopes} がないため、クラウドには保存されません',
+  ],
   saved_at: ['saved to the cloud {time}', '{time} にクラウドに保存'],
   saved_at_quota: ['will be saved to the cloud at {time}', '{time} にクラウドに保存されます'],
   cloud_deleted: ['deleted in the cloud; kept in the cluster', 'クラウドで削除されましたが、ここには残っています'],
