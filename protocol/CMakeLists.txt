@@ -25,6 +25,7 @@ add_room(protocol
         rpc/protocol_records.c
         rpc/protocol_recovery.c
         rpc/protocol_report.c
+        rpc/protocol_search.c
         rpc/protocol_service.c
         rpc/recovery_key.c
         rpc/rpc_error.c
@@ -40,6 +41,9 @@ add_room(protocol
         ctim/withheld.c
         extract/mail_parts.c
         extract/pasted.c
+        extract/search_terms.c
+        extract/search_text.c
+        extract/search_value.c
     DOOR
         appliances.h
         cases.h
@@ -61,6 +65,8 @@ add_room(protocol
         relay.h
         rpc_frame.h
         rpc_level.h
+        search_answers.h
+        search_terms.h
         sighting.h
         snapshot.h
         withheld.h

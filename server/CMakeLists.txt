@@ -110,14 +110,18 @@ add_room(server
         merge/record_puts.c
         merge/record_revision.c
         merge/revision_walk.c
+        search/message_finder.c
         search/question.c
         search/reads.c
         search/record_page.c
         search/rekeyer.c
+        search/search_plan.c
         reports/case_trend.c
         reports/report.c
         reports/report_top.c
         reports/reporter.c
+        reports/search_count.c
+        reports/search_offers.c
         health/appliance_list.c
         health/arrivals.c
         health/checks.c

@@ -13,6 +13,7 @@
 #include "protocol/pivot.h"
 #include "protocol/recovery.h"
 #include "protocol/relay.h"
+#include "protocol/search_answers.h"
 
 /* The words of the table's columns `web` and `secrets`. */
 #define OFFERED_WEB true

@@ -171,6 +171,10 @@
     ROW(RPC_RECORDS_SEARCH, records_search, "records.search",                                      \
         rpc_search_codec, rpc_records_codec, VIEWER, READ, WEB, NONE, STALE,                       \
         "Find messages that match all the criteria, newest first.")                                \
+    ROW(RPC_RECORDS_EXPLAIN, records_explain, "records.explain",                                   \
+        rpc_search_codec, rpc_explanation_codec, VIEWER, READ, WEB, NONE, STALE,                   \
+        "How the text of a search (key `query`) is understood, and similar searches that find "    \
+        "something, with their counts.")                                                           \
     ROW(RPC_RECORDS_SHOW, records_show, "records.show",                                            \
         rpc_message_codec, rpc_records_codec, VIEWER, READ, WEB, NONE, STALE,                      \
         "The full history of a message, with the messages it came from and gave rise to, in "      \
