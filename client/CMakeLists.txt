@@ -44,6 +44,7 @@ add_room(client
         assemble/number_map.c
         assemble/scanner.c
         tail/log_checkpoint.c
+        tail/log_ends.c
         tail/log_files.c
         tail/log_folder.c
         tail/log_follow.c
@@ -106,6 +107,7 @@ add_program(muster-feed
         feed/feed_report.c
         feed/feed_summary.c
         feed/feed_unnamed.c
+        feed/syslog_losses.c
         feed/syslog_server.c
         feed/syslog_spool.c
         feed/syslog_tls.c

@@ -128,6 +128,7 @@ add_room(server
         health/checkup.c
         health/checkup_node.c
         health/deep_read.c
+        health/feed_troubles.c
         health/made_through.c
         health/problems.c
         health/problems_access.c

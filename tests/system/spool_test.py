@@ -72,8 +72,8 @@ class Receiver:
         return Node(f"{self.disk}.socket", False)
 
     def fill(self, free_mib: int = 0) -> None:
-        with open(self.disk / "ballast", "wb") as file:
-            os.posix_fallocate(file.fileno(), 0, shutil.disk_usage(self.disk).free - free_mib * MIB)
+        with open(self.disk / "ballast", "ab") as file:
+            os.posix_fallocate(file.fileno(), 0, file.tell() + shutil.disk_usage(self.disk).free - free_mib * MIB)
 
     def close(self) -> None:
         subprocess.run(["umount", "--lazy", self.disk], check=True)
@@ -138,7 +138,7 @@ def checkpoint(feed: Receiver) -> None:
 
 def drained(feed: Receiver) -> None:
     """What the system has acknowledged while the spool was full is there after a restart."""
-    feed.fill(7)
+    feed.fill(3)
     feed.start("--disk-reserve=8")
     feed.says("less than 8 MiB free")
     with feed.connect() as link, socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as datagrams:
@@ -150,6 +150,38 @@ def drained(feed: Receiver) -> None:
                 (600, 1, 0))
     feed.start("--disk-reserve=8")
     has_all(feed.node(), 300)
+    feed.stop()
+
+
+def spare(feed: Receiver) -> None:
+    """Stopped on a disk without a free byte, it writes what its spare file makes room for, and counts the rest."""
+    feed.start()
+    feed.connect().close()
+    for count, padding in ((300, 0), (500, 2)):
+        feed.fill()
+        feed.says("syslog over TCP waits")
+        sender = feed.send(messages(1, count, padding))
+        told = feed.stop()
+        sender.join()
+        written = sum(path.read_bytes().count(b"Info:") for path in feed.disk.glob("spool/syslog*"))
+        check_equal("received, cut", (told["syslog_messages"], told["syslog_broken"]), (count * (2 + padding), 0))
+        check_equal("lost", told["syslog_unwritten"], count * (2 + padding) + 600 - written if padding else 0)
+        check(written >= 600, f"{written} lines are written")
+        feed.start()
+        feed.connect().close()
+    node = feed.node()
+    has_all(node, 300)
+    wait_for("the next run reports the loss", lambda: node.health.get("messages_lost") == told["syslog_unwritten"] > 0)
+    feed.stop()
+
+
+def delayed(feed: Receiver) -> None:
+    """The end of a message waits for another receiver's whole record, but not for ever."""
+    node = feed.node()
+    feed.start()
+    feed.send(messages(1, 2).partition(b"\n")[2])
+    has_all(node, 2)
+    check_equal("the order", [key[1] for key in node.records], [2, 1])
     feed.stop()
 
 
@@ -187,7 +219,7 @@ def configured(feed: Receiver) -> None:
 def main() -> None:
     own_mounts()
     with World("spool") as world:
-        for scenario in (reserve, full, checkpoint, drained, cut, configured):
+        for scenario in (reserve, full, checkpoint, drained, spare, delayed, cut, configured):
             print(scenario.__name__, flush=True)
             with contextlib.closing(Receiver(world, scenario.__name__)) as feed:
                 scenario(feed)
