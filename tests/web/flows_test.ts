@@ -110,6 +110,30 @@ for (const { name: by, press, write } of hands) {
     });
   });
 
+  test(`a number that is no MID is offered as a subject, by ${by}`, async () => {
+    await stage.visit({ who: 'helpdesk' }, async page => {
+      await write(page.getByLabel('Search messages'), '4002');
+      await page.keyboard.press('Enter');
+      await page.getByText('No matching messages.').waitFor();
+      await press(page.getByRole('link', { name: 'subject 4002 1' }));
+      await page.getByRole('cell', { name: 'Overdue: invoice 4002' }).waitFor();
+    });
+  });
+
+  test(`the form writes the search text, and a chip takes its part away, by ${by}`, async () => {
+    await stage.visit({ who: 'helpdesk' }, async page => {
+      const box = page.getByLabel('Search messages');
+      await press(page.getByRole('button', { name: 'Filter' }));
+      await write(page.getByLabel('recipient', { exact: true }), 'hr@example.com');
+      await write(page.getByLabel('subject', { exact: true }), 'Order confirmation');
+      await press(page.getByRole('button', { name: 'Show', exact: true }));
+      await page.getByRole('button', { name: 'Remove the filter subject' }).waitFor();
+      assert.equal(await box.inputValue(), 'to:hr@example.com subject:"Order confirmation"');
+      await press(page.getByRole('button', { name: 'Remove the filter subject' }));
+      await until('the box follows', async () => (await box.inputValue()) === 'to:hr@example.com');
+    });
+  });
+
   test(`an analyst stops a threat, by ${by}`, async () => {
     await stage.visit({ who: 'analyst' }, async page => {
       await press(page.getByRole('button', { name: `Pivot menu for ${wave.domain}` }).first());
@@ -130,10 +154,7 @@ test('did we get this? Slash, paste, Enter; a defanged address will do', async (
     await page.keyboard.press('Enter');
     await page.getByText(/\d+ found, newest first/).waitFor();
     await atRest(page);
-    assert.equal(
-      stage.calls('records.search').findLast(call => call.value)?.value,
-      'http://invoice-portal.example/pay/4711',
-    );
+    await page.locator('.chip', { hasText: 'http://invoice-portal.example/pay/4711' }).waitFor();
   });
 });
 
@@ -151,7 +172,7 @@ test('help desk: where a message went, with its timeline beside the list', async
     await page.keyboard.press('Enter');
     await page.getByRole('heading', { name: 'Timeline' }).waitFor();
     await page.getByText(/^Connection from/).waitFor();
-    assert.match(page.url(), /address=hr%40example\.com&open=\d+/);
+    assert.match(page.url(), /q=hr%40example\.com&open=\d+/);
   });
 });
 

@@ -21,6 +21,7 @@ import {
   type Verdict,
 } from '../../../client/web/page/src/wire/types';
 import { clock } from './mail';
+import { kindsOf, termsOf } from './search_text';
 import { ago, client, emptyCase, line, type Person, type World } from './world';
 
 export class Refusal extends Error {
@@ -84,6 +85,15 @@ function valuesOf({ record, class: kindOf }: StoredRecord, kind: string): string
 function names(one: StoredRecord, key: string | undefined, value: string | undefined): boolean {
   if (!key) {
     return true;
+  }
+  if (key === 'query') {
+    return termsOf(value ?? '').every(
+      ({ values, excludes }) =>
+        excludes !== values.some(part => (kindsOf[part.key] ?? [part.key]).some(kind => names(one, kind, part.value))),
+    );
+  }
+  if (key === 'address') {
+    return names(one, 'query', `address:${value}`);
   }
   if (key === 'word') {
     return (one.record.subject ?? '').toLowerCase().includes((value ?? '').toLowerCase());
@@ -482,6 +492,15 @@ function mailMethods(world: World) {
         more: all.length > limit,
         freshness: world.status.freshness,
       };
+    },
+    'records.explain': params => {
+      const terms = termsOf(params.value ?? '');
+      const offers = terms.flatMap(({ values: [first], without }) => {
+        const query = `${without} subject:${first?.value}`.trim();
+        const count = first?.key === 'mid' ? search(world, { ...params, value: query }).length : 0;
+        return count ? [{ change: 'reading' as const, key: 'subject', value: first?.value ?? '', query, count }] : [];
+      });
+      return { terms, offers };
     },
     'report.count': params => ({ count: search(world, params).length, freshness: world.status.freshness }),
     'report.flow': params => flow(world, params),

@@ -26,10 +26,11 @@ import { CasePage } from './case';
 import { CasesPage } from './cases';
 import { CloudPage } from './cloud';
 import { MembersPage } from './members';
-import { MessagesPage, searchFor } from './messages';
+import { MessagesPage } from './messages';
 import { OverviewPage } from './overview';
 import { NewPassword, PeoplePage } from './people';
 import { ReportsPage } from './reports';
+import { SearchBox } from './search_box';
 import { PasswordDialog } from './sign_in';
 
 interface PageView {
@@ -70,36 +71,6 @@ effect(() => {
     go(address(pageNow()), { replace: true });
   }
 });
-
-function Find() {
-  const [text, setText] = useState('');
-  return (
-    <search class="find">
-      <form
-        onSubmit={event => {
-          event.preventDefault();
-          if (text.trim()) {
-            go(searchFor(text));
-            setText('');
-          }
-        }}
-      >
-        <Icon name="search" />
-        <input
-          id="find"
-          placeholder={t('search_hint')}
-          aria-label={t('search')}
-          aria-keyshortcuts="/"
-          value={text}
-          onInput={event => setText(event.currentTarget.value)}
-          spellcheck={false}
-          autocomplete="off"
-        />
-        <kbd>/</kbd>
-      </form>
-    </search>
-  );
-}
 
 function Health() {
   const status = cluster.value;
@@ -322,7 +293,7 @@ export function Frame() {
           <Brand />
           <b>muster</b> <span>{cluster.value?.name}</span>
         </a>
-        <Find />
+        <SearchBox />
         <div class="sp" />
         <Health />
         <Person showKeys={() => setKeys(true)} />

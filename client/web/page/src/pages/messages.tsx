@@ -8,43 +8,23 @@ import { tryAdd } from '../casebook/current';
 import { Obs } from '../casebook/observable';
 import { cluster } from '../live/cluster';
 import { type Reply, read, useAnswer, useReply } from '../live/reply';
-import { Button, Dialog, Field, Menu, moveByKeys, Select } from '../show/controls';
+import { Button, Menu, moveByKeys } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { type Range, rangeOf } from '../show/range';
 import { address, go, type Query, refine, route } from '../show/route';
 import { Moment } from '../show/time';
 import { messagesFile } from '../wire/files';
-import { exists, mayCall } from '../wire/session';
-import type { MessageRecord, Observable, Records, Search, StoredRecord } from '../wire/types';
+import { mayCall } from '../wire/session';
+import type { MessageRecord, Observable, Records, Search, StoredRecord, Term } from '../wire/types';
 import { number, t, word } from '../words/words';
 import { Failed, Freshness, feedCommand } from './freshness';
-import { keyFor, searchKeys as keys, nodeKey, refanged } from './search_key';
+import { Offers, SearchForm, TermChip } from './search_box';
+import { searchKeys as keys, searchOf } from './search_key';
 import { TimeMenu, useRange } from './time_menu';
 
 const STEP = 100;
 const SHOWN_MAX = 1000;
 const PAGES_MAX = 20;
-
-export function searchFor(text: string): string {
-  const value = refanged(text);
-  return address('messages', '', { [keyFor(value)]: value });
-}
-
-/* The URL's filters, by the node's names for them; a mail address comes first. */
-function searchOf(query: Query, range: Range | undefined): Search {
-  const direction = query.direction === 'mail' && query.class ? '' : query.direction; /* A bare class is mail's. */
-  const all: Query = { ...query, class: [direction, query.class].filter(Boolean).join(' ') };
-  const named = ['address', ...keys.filter(key => key !== 'address'), 'disposition', 'class', 'serial'].flatMap(key =>
-    all[key] ? [{ key: nodeKey(key), value: all[key] }] : [],
-  );
-  const last = range && new Date(Date.parse(range.until) - 1).toISOString();
-  return {
-    ...named[0],
-    ...(named.length > 1 ? { also: named.slice(1) } : {}),
-    ...(range ? { since: range.from, until: last ?? null } : {}),
-    newest: true,
-  };
-}
 
 /* The node answers with a short page, even an empty one, when it has looked at much. */
 async function readOn(search: Search): Promise<Records> {
@@ -59,51 +39,14 @@ async function readOn(search: Search): Promise<Records> {
   return { ...page, records };
 }
 
-const addressKeys = ['sender', 'recipient', 'from'];
-
-/* An address is asked for in each role; a message that has it in several is listed once. */
-async function find(search: Search): Promise<Records> {
-  if (search.key !== 'address') {
-    return readOn(search);
-  }
-  const pages = await Promise.all(addressKeys.map(key => readOn({ ...search, key })));
-  const all = new Map(pages.flatMap(page => page.records ?? []).map(one => [one.external_id, one]));
-  const began = (one: StoredRecord) => Date.parse(one.record.start ?? '');
-  const records = [...all.values()].sort((a, b) => began(b) - began(a) || b.sequence - a.sequence);
-  const limit = search.limit ?? STEP;
-  return {
-    records: records.slice(0, limit),
-    more: pages.some(page => page.more) || records.length > limit,
-    freshness: (pages[0] as Records).freshness,
-  };
-}
-
-/* Messages with the address in one of `roles`: those of the first, and of the rest, less those of both. */
-async function countAddress(search: Search, [key, ...rest]: string[]): Promise<number | null> {
-  if (!key) {
-    return 0;
-  }
-  const [first, others] = await Promise.all([
-    read('report.count', { ...search, key }).then(reply => reply.count ?? null),
-    countAddress(search, rest),
-  ]);
-  const also = [...(search.also ?? []), { key, value: search.value ?? '' }];
-  const both = first && others ? await countAddress({ ...search, also }, rest) : 0;
-  return first === null || others === null || both === null ? null : first + others - both;
-}
-
 /* null if the node cannot tell; undefined until it has answered. */
-function useCount(search: Search | null): number | null | undefined {
-  const isAddress = search?.key === 'address';
-  const one = useReply('report.count', isAddress ? null : search);
-  const key = isAddress && exists('report.count') ? `address ${JSON.stringify(search)}` : null;
-  const any = useAnswer(key, async () => ({ count: await countAddress(search ?? {}, addressKeys) }));
-  const { value, error } = isAddress ? any : one;
-  return search && !error ? value && (value.count ?? null) : null;
+function useCount(search: Search): number | null | undefined {
+  const { value, error } = useReply('report.count', search);
+  return error ? null : value && (value.count ?? null);
 }
 
 function useSearch(search: Search): Reply<Records> {
-  return useAnswer(`messages ${JSON.stringify(search)}`, () => find(search));
+  return useAnswer(`messages ${JSON.stringify(search)}`, () => readOn(search));
 }
 
 /* The member that bears the serial number; the number itself if none does. */
@@ -274,26 +217,17 @@ function Chip({ name, value }: { name: string; value: string }) {
   );
 }
 
-function AddFilter({ onClose }: { onClose: () => void }) {
-  const [key, setKey] = useState<string>('sender');
-  const [value, setValue] = useState('');
-  return (
-    <Dialog
-      title={t('filter')}
-      ok={t('show')}
-      onOk={async () => refine({ [key]: refanged(value), open: undefined })}
-      onClose={onClose}
-    >
-      <Select name={t('by')} value={key} onValue={setKey} choices={keys.map(one => [one, word('key', one)])} />
-      <Field name={t('value')} value={value} onValue={setValue} required autofocus spellcheck={false} />
-    </Dialog>
-  );
-}
-
-const outcomes = ['delivered', 'quarantined', 'dropped', 'bounced', 'rejected'];
+const outcomes = ['delivered', 'pending', 'quarantined', 'dropped', 'bounced', 'rejected'];
 const webOutcomes = ['delivered', 'dropped', 'rejected'];
 
-function Filters({ query, range, count }: { query: Query; range: Range | undefined; count: preact.ComponentChildren }) {
+interface FiltersProps {
+  query: Query;
+  terms: Term[] | undefined;
+  range: Range | undefined;
+  count: preact.ComponentChildren;
+}
+
+function Filters({ query, terms, range, count }: FiltersProps) {
   const [adding, setAdding] = useState(false);
   const shown = [...keys, 'class', 'serial'].filter(name => query[name]);
   const hasWeb = useHasWeb();
@@ -301,6 +235,9 @@ function Filters({ query, range, count }: { query: Query; range: Range | undefin
   const nameOf = (direction = '') => word('direction', direction || (hasWeb ? 'any' : 'both'));
   return (
     <div class="bar">
+      {terms?.map(term => (
+        <TermChip term={term} />
+      ))}
       {shown.map(name => (
         <Chip key={name} name={name} value={query[name] ?? ''} />
       ))}
@@ -336,7 +273,7 @@ function Filters({ query, range, count }: { query: Query; range: Range | undefin
         {t('filter')}
       </Button>
       {count}
-      {adding && <AddFilter onClose={() => setAdding(false)} />}
+      {adding && <SearchForm onClose={() => setAdding(false)} />}
     </div>
   );
 }
@@ -444,6 +381,8 @@ export function MessagesPage() {
   useEffect(() => setLimit(STEP), [key]);
   const narrowed = Object.keys(search).length > 1;
   const count = useCount(search);
+  const explained = useReply('records.explain', query.q ? search : null).value;
+  const { terms, offers } = (query.q && explained) || {};
   const records = reply.value?.records ?? [];
   const open = records.find(one => String(one.sequence) === query.open);
   const observables = observablesOf(records);
@@ -467,6 +406,7 @@ export function MessagesPage() {
       </div>
       <Filters
         query={query}
+        terms={terms}
         range={range}
         count={
           <>
@@ -481,10 +421,14 @@ export function MessagesPage() {
         }
       />
       <Failed reply={reply} />
+      {records.length > 0 && <Offers offers={offers} />}
       {reply.value && records.length === 0 && (
         <div class="panel none">
           {narrowed ? (
-            <p>{t(reply.value.more ? 'narrow_it' : 'nothing_found')}</p>
+            <>
+              <p>{t(reply.value.more ? 'narrow_it' : 'nothing_found')}</p>
+              <Offers offers={offers} instead />
+            </>
           ) : (
             <>
               <p>{t('no_feed')}</p>

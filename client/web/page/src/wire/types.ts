@@ -234,6 +234,21 @@ export interface Search extends Partial<Key> {
   limit?: number;
 }
 
+/* One criterion of a search text. */
+export interface Term {
+  values: Key[];
+  excludes?: boolean;
+  without: string;
+}
+
+/* A similar search that finds something. */
+export interface Offer extends Key {
+  change: 'reading' | 'without' | 'any_time';
+  query: string;
+  count: number;
+  at_least?: boolean;
+}
+
 export interface DeadLetter {
   sequence: number;
   serial: string;
@@ -466,6 +481,7 @@ export interface Methods {
   'credentials.select': [Named, Done];
   'credentials.remove': [Named, Done];
   'records.search': [Search, Records];
+  'records.explain': [Search, { terms?: Term[]; offers?: Offer[] }];
   'appliance.list': [None, { appliances: Appliance[] }];
   'appliance.forget': [{ serial: string }, Done];
   'export.pause': [{ reason?: string }, Done];
