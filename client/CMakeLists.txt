@@ -68,6 +68,7 @@ add_program(muster
         muster/cli_terms.c
         muster/cmd.c
         muster/cmd_appliance.c
+        muster/cmd_archive.c
         muster/cmd_casebook.c
         muster/cmd_cluster.c
         muster/cmd_credentials.c

@@ -18,6 +18,7 @@ add_room(protocol
         rpc/join_token.c
         rpc/protocol.c
         rpc/protocol_appliances.c
+        rpc/protocol_archive.c
         rpc/protocol_casebook.c
         rpc/protocol_cluster.c
         rpc/protocol_common.c
@@ -39,6 +40,7 @@ add_room(protocol
         ctim/markdown.c
         ctim/sighting.c
         ctim/withheld.c
+        ecs/ecs.c
         extract/mail_parts.c
         extract/pasted.c
         extract/search_terms.c
@@ -46,11 +48,13 @@ add_room(protocol
         extract/search_value.c
     DOOR
         appliances.h
+        archiving.h
         cases.h
         cluster_key.h
         csv.h
         ctim_casebook.h
         ctim_report.h
+        ecs.h
         json_write.h
         mail_report.h
         markdown.h

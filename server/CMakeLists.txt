@@ -110,6 +110,12 @@ add_room(server
         merge/record_puts.c
         merge/record_revision.c
         merge/revision_walk.c
+        archive/archive_batch.c
+        archive/archive_bulk.c
+        archive/archive_document.c
+        archive/archive_link.c
+        archive/archive_query.c
+        archive/archiver.c
         search/message_finder.c
         search/question.c
         search/reads.c
@@ -132,12 +138,14 @@ add_room(server
         health/made_through.c
         health/problems.c
         health/problems_access.c
+        health/problems_archive.c
         health/problems_intake.c
         health/problems_mail.c
         health/views.c
         handlers/case_view.c
         handlers/handle_admit.c
         handlers/handle_appliance.c
+        handlers/handle_archive.c
         handlers/handle_case_cloud.c
         handlers/handle_casebook.c
         handlers/handle_certificates.c

@@ -90,6 +90,9 @@ enum cli_option {
     CLI_IN_CLOUD,
     CLI_ALL,
     CLI_BY,
+    CLI_ARCHIVE_URL,
+    CLI_ARCHIVE_USER,
+    CLI_ARCHIVE_CA,
     CLI_OPTION_COUNT,
 };
 

@@ -70,6 +70,9 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
     [CLI_CLOUD] = {"cloud", NULL, "Also check with Cisco XDR; the text is sent to the cloud"},
     [CLI_ALL] = {"all", NULL, "Include removed members"},
     [CLI_BY] = {"by", "WHAT", "Order by messages (default), threats, or blocked web requests"},
+    [CLI_ARCHIVE_URL] = {"url", "URL", "https URL of OpenSearch; separate its nodes with commas"},
+    [CLI_ARCHIVE_USER] = {"user", "NAME", "User in OpenSearch; its password is asked for"},
+    [CLI_ARCHIVE_CA] = {"archive-ca", "FILE", "CA of OpenSearch (default: the system's CAs)"},
     [CLI_DRY_RUN] = {"dry-run", NULL,
                      "Show what would happen; change nothing (default without --yes)"},
     [CLI_TITLE] = {"title", "TEXT", "The new title"},
@@ -83,15 +86,13 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
 
 /* In the order of the help. */
 static const struct cli_command *const tables[] = {
-    status_commands,       join_commands,        cluster_commands,
-    settings_commands,     certificate_commands, recover_commands,
-    recovery_key_commands, key_commands,         token_commands,
-    registration_commands, credentials_commands, appliance_commands,
-    records_commands,      story_commands,       pivot_commands,
-    casebook_commands,     report_commands,      follow_commands,
-    export_commands,       snapshot_commands,    operator_commands,
-    node_commands,         saved_commands,       doctor_commands,
-    notify_commands,       inspect_commands,     cloudserviceconfig_commands,
+    status_commands,      join_commands,         cluster_commands,      settings_commands,
+    certificate_commands, recover_commands,      recovery_key_commands, key_commands,
+    token_commands,       registration_commands, credentials_commands,  appliance_commands,
+    records_commands,     story_commands,        pivot_commands,        casebook_commands,
+    report_commands,      follow_commands,       export_commands,       archive_commands,
+    snapshot_commands,    operator_commands,     node_commands,         saved_commands,
+    doctor_commands,      notify_commands,       inspect_commands,      cloudserviceconfig_commands,
 };
 
 const struct cli_command *cli_command_at(size_t index)

@@ -10,6 +10,7 @@
 
 /* Each is at the end of the file that has its functions, and ends with an empty row. */
 extern const struct cli_command appliance_commands[];
+extern const struct cli_command archive_commands[];
 extern const struct cli_command casebook_commands[];
 extern const struct cli_command certificate_commands[];
 extern const struct cli_command cloudserviceconfig_commands[];

@@ -7,6 +7,7 @@
 #include "protocol/protocol.h"
 
 #include "protocol/appliances.h"
+#include "protocol/archiving.h"
 #include "protocol/cases.h"
 #include "protocol/cluster_key.h"
 #include "protocol/mail_report.h"

@@ -479,6 +479,7 @@ struct status problems_list(struct daemon *daemon, struct arena *arena,
     problems_credentials(daemon, &list, out);
     list.about = "store";
     look_at_store(daemon, &list, out);
+    problems_archive(daemon, &list);
     list.about = "cluster";
     problems_key(daemon, &list);
     list.about = "appliances";

@@ -119,6 +119,7 @@ static void on_tick(uv_timer_t *timer)
         membership_step(daemon->membership);
         upkeep_step(&life->upkeep, daemon);
         rekeyer_step(&life->rekeyer, daemon);
+        archiver_step(&life->archiver, daemon);
         arrivals_step(&life->arrivals, daemon, now_ms);
         file_verdicts_step(daemon->file_verdicts, daemon->store,
                            daemon_leads(daemon) ? daemon->event.term : 0, now_ms);
@@ -244,6 +245,7 @@ static void close_parts(struct life *life)
     daemon->phase = DAEMON_CLOSING;
     close_handles(life);
     dispatch_early(daemon);
+    archiver_stop(&life->archiver);
     membership_stop(daemon->membership);
     joiner_stop(daemon->joiner);
     leaver_stop(daemon->leaver);
@@ -466,6 +468,8 @@ int life_run(const struct config *config, struct life_next *next)
     daemon->succession = &life->succession;
     daemon->sessions = &life->sessions;
     daemon->reads = &life->reads;
+    daemon->reads->archive = &life->archive_reads;
+    daemon->archiver = &life->archiver;
     daemon->ingests = &life->ingests;
     daemon->arrivals = &life->arrivals;
     daemon->inspector = &life->inspector;

@@ -7,6 +7,7 @@
 #ifndef SERVER_LIFE_H
 #define SERVER_LIFE_H
 
+#include "archive/archiver.h"
 #include "cluster/audit_journal.h"
 #include "cluster/key_rotation.h"
 #include "cluster/renewal.h"
@@ -45,7 +46,9 @@ struct life {
     struct sessions sessions;     /* this one, */
     struct ingest_list ingests;   /* this one, */
     struct arrivals arrivals;     /* this one, */
+    struct archiver archiver;     /* this one, */
     struct reads reads;           /* and this one. */
+    struct reads archive_reads;   /* `reads` points to it. */
 
     uv_timer_t tick_timer;    /* Every DAEMON_TICK_MS. */
     uv_check_t applied_check; /* Tells the workers once per turn of the loop. */

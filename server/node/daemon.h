@@ -24,6 +24,7 @@
 #include "suspension.h"
 
 struct announcer;
+struct archiver;
 struct arrivals;
 struct call;
 struct caller;
@@ -130,6 +131,7 @@ struct daemon {
     struct reads *reads;           /* That callers wait for. Never NULL. */
     struct ingest_list *ingests;   /* Of submitted records. Never NULL. */
     struct arrivals *arrivals;     /* Of logs, by appliance. Never NULL. */
+    struct archiver *archiver;     /* Never NULL. */
     struct inspector *inspector;
     uint32_t contacts_written; /* What damage_save_contacts() remembers. */
     struct disk_watch disk;

@@ -7,10 +7,12 @@
 
 #include <string.h>
 
+#include "base/clock.h"
 #include "node/call.h"
 #include "node/daemon.h"
 
 static void begin_next(struct reads *reads);
+static void line_up(struct reads *reads, struct read_job *job);
 
 static void finish(struct read_job *job)
 {
@@ -33,14 +35,20 @@ static void on_work(uv_work_t *work)
 static void on_worked(uv_work_t *work, int code)
 {
     struct read_job *job = work->data;
-    struct reads *reads = job->call->daemon->reads;
+    struct reads *reads = job->reads;
     for (size_t i = 0; i < READS_AT_ONCE; i++) {
         reads->running[i] = reads->running[i] == job ? NULL : reads->running[i];
     }
     if (code != 0) {
         job->status = fail(STATUS_IO, "read the state: %s", uv_strerror(code));
     }
-    finish(job);
+    if (failed(job->status) || job->run_in_archive == NULL || reads->archive == NULL) {
+        finish(job);
+    } else {
+        job->run = job->run_in_archive;
+        line_up(reads->archive, job);
+        begin_next(reads->archive);
+    }
     begin_next(reads);
 }
 
@@ -85,6 +93,7 @@ static void line_up(struct reads *reads, struct read_job *job)
     while (*first != NULL && strcmp((*first)->call->caller.actor, job->call->caller.actor) != 0) {
         first = &(*first)->other;
     }
+    job->reads = reads;
     job->number = reads->count++;
     job->next = job->other = NULL;
     if (*first == NULL) {
@@ -143,6 +152,14 @@ void reads_begin(struct read_job *job)
         finish(job);
         return;
     }
-    line_up(daemon->reads, job);
-    begin_next(daemon->reads);
+    struct reads *reads = job->run != NULL ? daemon->reads : daemon->reads->archive;
+    job->run = job->run != NULL ? job->run : job->run_in_archive;
+    line_up(reads, job);
+    begin_next(reads);
+}
+
+uint64_t reads_end_at_ms(const struct call *call)
+{
+    const uint64_t now_ms = clock_monotonic_ms();
+    return now_ms + (call->deadline_at_ms > now_ms ? call->deadline_at_ms - now_ms : 0) / 4 * 3;
 }

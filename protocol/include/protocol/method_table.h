@@ -350,6 +350,15 @@
         rpc_appliance_report_codec, rpc_done_codec, OPERATOR, LEADER, NO, NONE, NEVER,             \
         "Called by a feed: the host name of each appliance, and the lines read since the last "    \
         "report.")                                                                                 \
+    ROW(RPC_ARCHIVE_ENABLE, archive_enable, "archive.enable",                                      \
+        rpc_archive_enable_codec, rpc_archive_codec, ADMIN, LEADER, NO, PARAMS, NEVER,             \
+        "Try an OpenSearch cluster, install the index template, and send all records there.")      \
+    ROW(RPC_ARCHIVE_STATUS, archive_status, "archive.status",                                      \
+        rpc_empty_codec, rpc_archive_codec, VIEWER, READ, WEB, NONE, STALE,                        \
+        "The archive, how many records it still lacks, and why.")                                  \
+    ROW(RPC_ARCHIVE_DISABLE, archive_disable, "archive.disable",                                   \
+        rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
+        "Stop using the archive. Its indices stay.")                                               \
     ROW(RPC_PEER_QUARANTINE, peer_quarantine, "peer.quarantine",                                   \
         rpc_quarantine_codec, rpc_quarantined_codec, PEER, HERE, NO, NONE, NEVER,                  \
         "Called by a member whose data is damaged: announce it, take the member out of the "       \

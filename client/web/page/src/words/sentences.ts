@@ -377,6 +377,8 @@ export const sentences = {
   did_dead_letter_retry: ['retried dead letter {target}', 'デッドレター {target} を再試行'],
   did_dead_letter_discard: ['discarded dead letter {target}', 'デッドレター {target} を破棄'],
   did_appliance_forget: ['forgot the appliance {target}', 'アプライアンス {target} を一覧から削除'],
+  did_archive_enable: ['enabled the archive at {target}', '{target} のアーカイブを有効化'],
+  did_archive_disable: ['disabled the archive', 'アーカイブを無効化'],
   did_case_new: ['created the case “{target}”', 'ケース「{target}」を作成'],
   did_case_add: ['added observables to case {target}', 'ケース {target} に観測対象を追加'],
   did_case_drop: ['removed observables from case {target}', 'ケース {target} から観測対象を削除'],
