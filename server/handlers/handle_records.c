@@ -95,7 +95,6 @@ void handle_records_submit(struct call *call)
         .list = call->daemon->ingests,
         .feed = params.feed,
         .records = params.records,
-        .size = call->params.size,
         .ops = &ops,
         .context = call,
     };
