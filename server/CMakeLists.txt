@@ -88,6 +88,7 @@ add_room(server
         repair/comparer.c
         repair/damage.c
         repair/heir_restore.c
+        repair/image_compression.c
         repair/objections.c
         repair/position.c
         repair/rebuild.c
@@ -185,7 +186,7 @@ add_room(server
         musterd/life_suspended.c
         musterd/process.c
     USES base store consensus protocol
-    NEEDS PkgConfig::UV PkgConfig::CURL PkgConfig::JANSSON PkgConfig::CONFUSE OpenSSL::Crypto crypt)
+    NEEDS PkgConfig::UV PkgConfig::CURL PkgConfig::JANSSON PkgConfig::CONFUSE PkgConfig::ZSTD OpenSSL::Crypto crypt)
 
 if(MUSTER_NEXT)
     target_sources(server PRIVATE handlers/handle_next.c)

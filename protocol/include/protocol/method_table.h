@@ -107,7 +107,7 @@
         "Start replacing the cluster key. With `check`: only list the members that it would "      \
         "wait for.")                                                                               \
     ROW(RPC_SNAPSHOT_BEGIN, snapshot_begin, "snapshot.begin",                                      \
-        rpc_empty_codec, rpc_snapshot_begun_codec, ADMIN, HERE, NO, NONE, NEVER,                   \
+        rpc_snapshot_begin_codec, rpc_snapshot_begun_codec, ADMIN, HERE, NO, NONE, NEVER,          \
         "Start an encrypted snapshot of this node's state. Read it with `snapshot.read`.")         \
     ROW(RPC_SNAPSHOT_NOTE, snapshot_note, "snapshot.note",                                         \
         rpc_name_codec, rpc_noted_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
