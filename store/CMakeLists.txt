@@ -17,12 +17,15 @@ add_room(store
         rows/packed_keys.c
         rows/record_row.c
         rows/record_store.c
+        rows/retention_row.c
         rows/rows.c
         rows/sealed_rows.c
+        search/inventory.c
         search/key_filter.c
         search/run_filter.c
         search/search_block.c
         search/search_index.c
+        search/search_purge.c
         search/search_row.c
         search/search_run.c
         search/search_stretch.c
@@ -48,11 +51,13 @@ add_room(store
         apply/apply_records.c
         apply/apply_recovery.c
         apply/apply_registration.c
+        apply/apply_retention.c
         apply/audit.c
         apply/case_change.c
         apply/checkpoint.c
         apply/command.c
         apply/command_fields_records.c
+        apply/expiry.c
         apply/refusal.c
         digest.c
         image.c
@@ -65,6 +70,7 @@ add_room(store
         query_newest.c
         query_records.c
         query_rekey.c
+        query_retention.c
         query_search.c
         query_story.c
         reader.c
@@ -76,6 +82,7 @@ add_room(store
         unflushed.c
         verify.c
         verify_child.c
-    DOOR    appliance.h archive.h command.h command_table.h habit.h seal.h selection.h store.h
+    DOOR    appliance.h archive.h command.h command_table.h habit.h retention_view.h
+            retention_class.h seal.h selection.h store.h
     USES    base
     NEEDS   PkgConfig::LMDB OpenSSL::Crypto Threads::Threads)

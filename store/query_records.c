@@ -7,6 +7,7 @@
 
 #include "apply/apply.h"
 #include "rows/rows.h"
+#include "search/inventory.h"
 #include "store/store.h"
 #include "store_state.h"
 
@@ -88,7 +89,7 @@ struct status store_export(struct store *store, struct arena *arena, struct expo
     *out = (struct export_view){
         .produced = export->produced,
         .delivered = export->delivered,
-        .pending = export->last_sequence - export->mark,
+        .pending = export_pending(export),
         .dead_lettered = export->dead_lettered,
         .discarded = export->discarded,
         .duplicates = export->duplicates,
@@ -154,7 +155,7 @@ struct status store_outbox(struct store *store, struct arena *arena, uint64_t se
 {
     uint64_t mark = store->head.export.mark;
     uint64_t after = sequence > mark ? sequence : mark;
-    uint64_t pending = store->head.export.last_sequence - mark;
+    uint64_t pending = export_pending(&store->head.export);
     size_t page = page_count(count_max);
     struct txn txn;
     reader_begin(&txn, store, arena);
@@ -162,8 +163,11 @@ struct status store_outbox(struct store *store, struct arena *arena, uint64_t se
         page = (size_t)pending;
     }
     bool more = page_begin(&txn, page, sizeof(struct record_view), out);
+    struct inventory_reader inventory = {.txn = &txn};
     while (more && out->count < page && after < store->head.export.last_sequence) {
-        more = add_pending(&txn, ++after, &size_max, out);
+        after = inventory_skip_expired(&inventory, after + 1);
+        more =
+            after <= store->head.export.last_sequence && add_pending(&txn, after, &size_max, out);
     }
     return reader_end(&txn, store, true, "outbox");
 }

@@ -213,6 +213,8 @@ static uint64_t visit_indexed(struct finding *finding, uint64_t sequence)
     if (next == sequence) {
         if (record_row_get(finding->txn, next--, &row)) {
             consider(finding, sequence, &row);
+        } else if (next > 0) {
+            next = record_previous(finding->txn, next);
         }
     }
     return search_time_pass(&finding->time, next);

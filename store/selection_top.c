@@ -173,6 +173,7 @@ static void add_segment(struct ranking *ranking, struct txn *txn, const uint64_t
         ranking->is_partial = true;
     } else if (ranking->uses_summaries && summarise(txn, ranking->bounds.seed, summary)) {
         if (search_rekey_phase(txn) >= REKEY_CLEARING) {
+            summary->expired = txn->head->export.expired;
             summary_cache_put(&ranking->selection->store->summaries, summary, SUMMARY_VARIANTS_MAX);
         }
         add_summary(ranking, &summary->content);

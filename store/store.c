@@ -287,6 +287,7 @@ static void writer_begin(struct store *store)
     txn->head = &store->head;
     txn->arena = &store->arena;
     txn->divergence = &store->divergence;
+    txn->summaries = &store->summaries;
     txn->written = 0;
     txn->status = OK;
     int rv = mdb_txn_begin(store->env, NULL, 0, &txn->mdb);
@@ -388,6 +389,11 @@ static void mix_counters(struct head *head)
     mix_u64(&head->mix, head->export.retained);
     mix_u64(&head->mix, head->export.trimmed);
     mix_u64(&head->mix, head->export.delivered_at_ms);
+    if (head->export.counted != 0) {
+        mix_u64(&head->mix, head->export.counted);
+        mix_u64(&head->mix, head->export.expired);
+        mix_u64(&head->mix, head->export.expired_pending);
+    }
 }
 
 static struct status apply_entry(struct store *store, uint64_t index, const struct slice *commands,

@@ -68,6 +68,7 @@ static const struct {
     {"pending_discard", "up to *", "discarded the pending records up to *"},
     {"dead_letter_retry", "record *", "retried dead letter *"},
     {"dead_letter_discard", "record *", "discarded dead letter *"},
+    {"retention_set", "*", "set the retention: *"},
     {"appliance_forget", "*", "forgot the appliance *"},
     {"archive_enable", "*", "enabled the archive at *"},
     {"archive_disable", "*", "disabled the archive"},

@@ -10,6 +10,7 @@
 #include "apply.h"
 #include "rows/record_store.h"
 #include "rows/rows.h"
+#include "search/inventory.h"
 #include "search/search_block.h"
 #include "search/search_index.h"
 
@@ -45,7 +46,8 @@ static const struct codec_field export_advance_fields[] = {
 COMMAND_CODEC(export_advance);
 
 /* Spans, instead of a flag in each record, spare writing nearly all records a second time. */
-static void note_selection(struct txn *txn, const struct export_advance *advance)
+static void note_selection(struct txn *txn, const struct export_advance *advance,
+                           uint64_t not_selected)
 {
     struct export_row row;
     export_row_get(txn, &row);
@@ -70,8 +72,29 @@ static void note_selection(struct txn *txn, const struct export_advance *advance
     }
     size_t forgotten = count > SCREENED_SPANS_MAX ? 1 : 0;
     row.screened = (struct codec_list){.items = spans + forgotten, .count = count - forgotten};
-    row.not_selected += advance->not_selected;
+    row.not_selected += not_selected;
     export_row_put(txn, &row);
+}
+
+/* Returns how many of the records are still there. */
+static uint64_t put_dead_letters(struct apply *apply, const struct codec_list *rejects)
+{
+    const struct export_reject *reject = rejects->items;
+    struct inventory_reader inventory = {.txn = apply->txn};
+    uint64_t count = 0;
+    for (size_t i = 0; i < rejects->count; i++) {
+        const struct dead_letter_row row = {
+            .reason = reject[i].reason,
+            .at_ms = apply->stamp->at_ms,
+        };
+        uint64_t key;
+        if (!inventory_is_expired(&inventory, reject[i].sequence)) {
+            row_put(apply->txn, TABLE_DEAD_LETTER, u64_key(reject[i].sequence, &key),
+                    &dead_letter_row_codec, &row);
+            count++;
+        }
+    }
+    return count;
 }
 
 enum refusal apply_export_advance(struct apply *apply, const struct export_advance *advance)
@@ -88,21 +111,14 @@ enum refusal apply_export_advance(struct apply *apply, const struct export_advan
     if (advance->not_selected > (advance->only_threats ? not_rejected : 0)) {
         return REFUSAL_FIELD;
     }
-    note_selection(apply->txn, advance);
-    const struct export_reject *reject = advance->rejects.items;
-    for (size_t i = 0; i < advance->rejects.count; i++) {
-        const struct dead_letter_row row = {
-            .reason = reject[i].reason,
-            .at_ms = apply->stamp->at_ms,
-        };
-        uint64_t key;
-        row_put(apply->txn, TABLE_DEAD_LETTER, u64_key(reject[i].sequence, &key),
-                &dead_letter_row_codec, &row);
-    }
-    export->mark = advance->to;
-    export->dead_lettered += advance->rejects.count;
-    export->delivered += not_rejected - advance->not_selected;
-    if (advance->not_selected < advance->to - advance->from) {
+    /* Records that were deleted for space while their bundle was in flight count as discarded already. */
+    const uint64_t rejected = put_dead_letters(apply, &advance->rejects);
+    const uint64_t settled = outbox_move_mark(apply->txn, advance->to) - rejected;
+    const uint64_t not_selected = advance->not_selected < settled ? advance->not_selected : settled;
+    note_selection(apply->txn, advance, not_selected);
+    export->dead_lettered += rejected;
+    export->delivered += settled - not_selected;
+    if (not_selected < settled + rejected) {
         export->delivered_at_ms = apply->stamp->at_ms;
     }
     return REFUSAL_NONE;
@@ -247,12 +263,20 @@ enum refusal apply_pending_discard(struct apply *apply, const struct pending_dis
     uint64_t last = discard->up_to < export->last_sequence ? discard->up_to : export->last_sequence;
     struct record_row row;
     size_t size = 0;
+    struct inventory_reader inventory = {.txn = txn};
     while (export->mark < last && apply->value < STORE_DISCARD_MAX &&
-           size < STORE_DISCARD_SIZE_MAX && take_record(txn, export->mark + 1, &row)) {
-        size += row.stored.size;
-        record_set_flags(txn, ++export->mark, row.flags | RECORD_FLAG_DISCARDED);
-        export->discarded++;
-        apply->value++;
+           size < STORE_DISCARD_SIZE_MAX) {
+        const uint64_t sequence = inventory_skip_expired(&inventory, export->mark + 1);
+        if (sequence > last) {
+            (void)outbox_move_mark(txn, last);
+        } else if (take_record(txn, sequence, &row)) {
+            size += row.stored.size;
+            record_set_flags(txn, sequence, row.flags | RECORD_FLAG_DISCARDED);
+            export->discarded += outbox_move_mark(txn, sequence);
+            apply->value++;
+        } else {
+            break;
+        }
     }
     return REFUSAL_NONE;
 }
@@ -272,6 +296,23 @@ static void forget_letter(struct txn *txn, uint64_t sequence)
     if (sequence <= txn->head->export.trimmed) {
         search_letter_forget(txn, sequence);
     }
+}
+
+/* Retention has put off the lot of a dead letter. Now that the letter leaves it, or stays as an ordinary record,
+ * the lot is due at its records' times again. */
+static void update_inventory(struct txn *txn, uint64_t sequence, bool leaves)
+{
+    struct inventory inventory;
+    struct record_row row;
+    if (sequence <= txn->head->export.trimmed || sequence > txn->head->export.counted) {
+        return;
+    }
+    inventory_open(&inventory, txn);
+    if (leaves && record_row_get(txn, sequence, &row)) {
+        inventory_remove(&inventory, sequence, &row);
+    }
+    inventory_refresh(&inventory, sequence);
+    inventory_flush(&inventory);
 }
 
 /* After a dead letter has left its place. */
@@ -315,11 +356,13 @@ enum refusal apply_dead_letter_retry(struct apply *apply, const struct dead_lett
     uint64_t sequence = ++export->last_sequence;
     uint64_t key;
     forget_letter(txn, retry->sequence);
+    update_inventory(txn, retry->sequence, true);
     record_move(txn, retry->sequence, sequence, moved_flags(apply, retry->sequence, row.flags));
     txn_delete(txn, TABLE_DEAD_LETTER, u64_key(retry->sequence, &key));
     export->dead_lettered--;
     release_block(txn, retry->sequence);
     search_index_add(txn, sequence);
+    inventory_follow(txn, sequence);
     return REFUSAL_NONE;
 }
 
@@ -343,6 +386,7 @@ enum refusal apply_dead_letter_discard(struct apply *apply,
     export->discarded++;
     if (discard->sequence > export->trimmed) {
         record_set_flags(txn, discard->sequence, row.flags | RECORD_FLAG_DISCARDED);
+        update_inventory(txn, discard->sequence, false);
         return REFUSAL_NONE;
     }
     forget_letter(txn, discard->sequence);

@@ -6,8 +6,11 @@
 #include <assert.h>
 
 #include "apply.h"
+#include "rows/archive_row.h"
 #include "rows/record_store.h"
+#include "rows/retention_row.h"
 #include "rows/rows.h"
+#include "search/inventory.h"
 #include "search/search_index.h"
 
 static bool record_is_sound(const struct record_put *put)
@@ -56,6 +59,7 @@ static bool take_in(struct apply *apply, const struct record_put *put, unsigned 
     export->produced++;
     export->retained++;
     search_index_add(txn, sequence);
+    inventory_follow(txn, sequence);
     return true;
 }
 
@@ -97,14 +101,51 @@ static void drop_settled(struct apply *apply, uint64_t sequence)
     (void)record_delete(txn, sequence);
 }
 
+/* Take the sequences up to `last` out of the inventory, and note how new their records are. */
+static void note_trimming(struct apply *apply, uint64_t last)
+{
+    struct txn *txn = apply->txn;
+    struct retention_row retention;
+    struct inventory inventory;
+    retention_row_get(txn, apply->stamp->at_ms, &retention);
+    retention.is_noted = true;
+    inventory_open(&inventory, txn);
+    for (uint64_t sequence = txn->head->export.trimmed + 1; sequence <= last; sequence++) {
+        struct record_row row;
+        if (record_row_get(txn, sequence, &row)) {
+            retention_row_note_deletion(&retention, &row);
+            inventory_remove(&inventory, sequence, &row);
+        }
+        inventory_trim(&inventory, sequence);
+    }
+    inventory_refresh(&inventory, last + 1);
+    inventory_flush(&inventory);
+    retention_row_put(txn, &retention);
+}
+
+/* The last sequence below this one that one command may trim, whether it is pending or not. */
+static uint64_t last_to_trim(struct txn *txn, uint64_t sequence)
+{
+    const uint64_t bounds[] = {txn->head->export.last_sequence,
+                               txn->head->export.trimmed + STORE_TRIM_MAX, archive_row_limit(txn)};
+    uint64_t last = sequence == 0 ? 0 : sequence - 1;
+    for (size_t i = 0; i < sizeof bounds / sizeof bounds[0]; i++) {
+        last = bounds[i] < last ? bounds[i] : last;
+    }
+    return last;
+}
+
 enum refusal apply_records_trim(struct apply *apply, const struct records_trim *trim)
 {
     struct export_counters *export = &apply->txn->head->export;
-    uint64_t last = trim->sequence == 0 ? 0 : trim->sequence - 1;
+    uint64_t last = last_to_trim(apply->txn, trim->sequence);
     if (last > export->mark) {
         last = export->mark;
     }
-    while (export->trimmed < last && apply->value < STORE_TRIM_MAX) {
+    if (export->trimmed < last && inventory_is_possible(apply->txn)) {
+        note_trimming(apply, last);
+    }
+    while (export->trimmed < last) {
         uint64_t sequence = ++export->trimmed;
         apply->value++;
         drop_settled(apply, sequence);
@@ -125,14 +166,9 @@ enum refusal apply_pending_trim(struct apply *apply, const struct pending_trim *
     struct export_counters *export = &apply->txn->head->export;
     struct export_row row;
     export_row_get(apply->txn, &row);
-    uint64_t last = trim->sequence == 0 ? 0 : trim->sequence - 1;
-    last = last < export->last_sequence ? last : export->last_sequence;
-    last = last < export->trimmed + STORE_TRIM_MAX ? last : export->trimmed + STORE_TRIM_MAX;
-    bool may_delete = !outbox_is_exported(apply->txn, &row) ||
-                      (trim->for_space && row.outbox_limit == OUTBOX_UNLIMITED);
-    if (last > export->mark && may_delete) {
-        export->discarded += last - export->mark;
-        export->mark = last;
+    const uint64_t last = last_to_trim(apply->txn, trim->sequence);
+    if (last > export->mark && outbox_may_lose(apply->txn, &row, trim->for_space)) {
+        export->discarded += outbox_move_mark(apply->txn, last);
     }
     return apply_records_trim(apply, &(struct records_trim){trim->sequence});
 }

@@ -12,6 +12,7 @@
 #include "base/hex.h"
 #include "rows/command_fields.h"
 #include "rows/rows.h"
+#include "store/retention_view.h"
 
 /* Bytes of a recovery's source that fit beside lineage and name; the row of the cluster has it
  * whole. It is plain ASCII, so that a cut is never within a character. */
@@ -81,6 +82,19 @@ static void print_export_pause(struct txn *txn, const struct command *command,
 {
     (void)txn;
     print_text(out, slice_of(command->body.export_pause.paused ? "pause" : "resume"), "");
+}
+
+static void print_retention_set(struct txn *txn, const struct command *command,
+                                char out[AUDIT_TARGET_SIZE])
+{
+    const struct retention_set *set = &command->body.retention_set;
+    const char *name = retention_class_name((enum retention_class)set->retention_class);
+    (void)txn;
+    if (set->days == RETENTION_FOREVER) {
+        (void)snprintf(out, AUDIT_TARGET_SIZE, "%s forever", name);
+    } else {
+        (void)snprintf(out, AUDIT_TARGET_SIZE, "%s %llud", name, (unsigned long long)set->days);
+    }
 }
 
 /* A title may be longer than a line of the audit. */

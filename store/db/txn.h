@@ -55,10 +55,11 @@ struct txn {
     struct buffer sealed;  /* A value and its checksum, on their way into a page. */
     struct buffer words;   /* Entries of the search index that are being sorted or merged. */
     struct divergence *divergence; /* Where apply notes what it found to differ; NULL in readers. */
-    size_t written;                /* Bytes of keys and values put or deleted. */
-    bool map_full;                 /* It was for want of room in the map, not on the disk. */
-    uint64_t callers_version;      /* Of a writer: as store_callers_version(). */
-    struct status status;          /* The first failure, or OK. */
+    struct summary_cache *summaries; /* Where apply drops what was deleted; NULL in readers. */
+    size_t written;                  /* Bytes of keys and values put or deleted. */
+    bool map_full;                   /* It was for want of room in the map, not on the disk. */
+    uint64_t callers_version;        /* Of a writer: as store_callers_version(). */
+    struct status status;            /* The first failure, or OK. */
 };
 
 /* Translate what LMDB returned; the only place that does. `action` is what was tried. */

@@ -500,8 +500,39 @@ struct pending_trim {
     bool for_space;
 };
 
+#define RETENTION_DAYS_MAX 36500
+#define RETENTION_FOREVER UINT32_MAX
+
+/* How long the records of an enum retention_class are kept. It also confirms the leader's clock. */
+struct retention_set {
+    uint64_t retention_class;
+    /* 1 to RETENTION_DAYS_MAX, or RETENTION_FOREVER. */
+    uint64_t days;
+};
+
+/* Delete some thousand records that are too old at the stamp's time (apply/expiry.h). Those that were pending
+ * count as discarded. The outcome's value is how many were deleted. */
+struct records_expire {
+    /* Not 0: instead, about so many of the oldest of the class, whatever their age. */
+    uint64_t count;
+    uint64_t retention_class;
+    /* With `count`: pending records go too, as in pending_trim. */
+    bool with_pending;
+    bool for_space;
+};
+
+#define STORE_PURGE_MAX 1000000
+
+/* A step that takes expired records out of the search index; it reads about so many entries. */
+struct index_purge {
+    uint64_t entries;
+};
+
 /* The highest number that is exact in every JSON reader. */
 #define OUTBOX_UNLIMITED ((UINT64_C(1) << 53U) - 1)
+
+/* Instead of a limit: the store is full and the archive is behind, so no record is taken. */
+#define OUTBOX_CLOSED (OUTBOX_UNLIMITED - 1)
 
 /* How many records may be pending while the export is enabled. Not 0. */
 struct outbox_limit {

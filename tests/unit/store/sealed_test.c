@@ -504,6 +504,9 @@ static void live_records(struct life *life)
                                            {.serial = slice_of("B")}},
               2}});
     STEP(life, APPLIANCE_FORGET, .appliance_forget = {slice_of("B")});
+    STEP(life, RETENTION_SET, .retention_set = {0, 90});
+    STEP(life, RECORDS_EXPIRE, .records_expire = {0});
+    STEP(life, INDEX_PURGE, .index_purge = {1000});
     STEP(life, ARCHIVE_ENABLE,
          .archive_enable = {{.urls = slice_of("https://archive.example"),
                              .prefix = slice_of("muster"),
