@@ -36,9 +36,9 @@ add_room(protocol
         ctim/ctim_casebook.c
         ctim/ctim_report.c
         ctim/json_write.c
-        ctim/kept_back.c
         ctim/markdown.c
         ctim/sighting.c
+        ctim/sighting_text.c
         ctim/withheld.c
         ecs/ecs.c
         extract/mail_parts.c

@@ -111,6 +111,7 @@ add_room(server
         merge/record_puts.c
         merge/record_revision.c
         merge/revision_walk.c
+        merge/scanned_threats.c
         archive/archive_batch.c
         archive/archive_bulk.c
         archive/archive_document.c
@@ -170,6 +171,7 @@ add_room(server
         handlers/handle_show.c
         handlers/password.c
         handlers/session.c
+        handlers/withheld_view.c
         rpc/dispatch.c
         rpc/forward.c
         rpc/mixed.c

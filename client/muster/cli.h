@@ -58,6 +58,7 @@ enum cli_option {
     CLI_FROM,
     CLI_POSITION_FILE,
     CLI_REASON,
+    CLI_ONLY,
     CLI_DAYS,
     CLI_DIRECTORY,
     CLI_DEEP,

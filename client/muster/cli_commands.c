@@ -39,6 +39,7 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
     [CLI_FROM] = {"from", "SEQUENCE", "Begin after the record with this number (default 0: all)"},
     [CLI_POSITION_FILE] = {"position-file", "FILE",
                            "Resume at the position in FILE, and keep it up to date"},
+    [CLI_ONLY] = {"only", "threats", "Send only threats (recommended)"},
     [CLI_REASON] = {"reason", "TEXT", "Reason, shown in the status"},
     [CLI_DAYS] = {"days", "COUNT", "Lifetime of the certificate in days (default 365)"},
     [CLI_DIRECTORY] = {"directory", "FOLDER",

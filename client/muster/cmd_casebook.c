@@ -118,6 +118,22 @@ static void show_list(struct cli *cli, const char *title, const char *field_name
     }
 }
 
+static void tell_withheld(const struct rpc_case *casebook)
+{
+    const struct rpc_case_observable *items = casebook->observables.items;
+    size_t count = 0;
+    for (size_t i = 0; i < casebook->observables.count; i++) {
+        count += items[i].withheld.size > 0;
+    }
+    if (count > 0) {
+        (void)fprintf(
+            stderr,
+            "`muster export omit` withholds %zu of the observables from the cloud. Title, "
+            "description and notes are sent as written.\n",
+            count);
+    }
+}
+
 static int show_case(struct cli *cli, const struct rpc_case *casebook)
 {
     static const struct column facts[] = {
@@ -137,7 +153,7 @@ static int show_case(struct cli *cli, const struct rpc_case *casebook)
     static const struct column observables[] = {
         {"TYPE", "type", COLUMN_TEXT},         {"VALUE", "value", COLUMN_TEXT},
         {"MATCHES", "messages", COLUMN_COUNT}, {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
-        {"ADDED BY", "by", COLUMN_TEXT},
+        {"ADDED BY", "by", COLUMN_TEXT},       {"WITHHELD", "withheld", COLUMN_TEXT},
     };
     static const struct column notes[] = {
         {"NOTE", "id", COLUMN_TEXT},
@@ -156,6 +172,7 @@ static int show_case(struct cli *cli, const struct rpc_case *casebook)
               sizeof observables / sizeof *observables);
     show_list(cli, "Notes", "notes", casebook, notes, sizeof notes / sizeof *notes);
     show_list(cli, "Related cases", "related", casebook, related, sizeof related / sizeof *related);
+    tell_withheld(casebook);
     return exit_code;
 }
 
@@ -263,6 +280,7 @@ static int run_case_add(struct cli *cli)
     int exit_code = change_observables(cli, RPC_CASE_ADD, id, &values, &change);
     (void)snprintf(what, sizeof what, "%llu added, %llu already in the case",
                    (unsigned long long)change.changed, (unsigned long long)change.known);
+    tell_withheld(&change.casebook);
     return exit_code != 0 ? exit_code : show_change(cli, &change, what);
 }
 
@@ -412,6 +430,7 @@ static int run_case_find(struct cli *cli)
         {"TITLE", "title", COLUMN_TEXT},
         {"OBSERVABLES", "count", COLUMN_TEXT},
         {"OWNER", "by", COLUMN_TEXT},
+        {"TOO LARGE TO MIRROR", "too_large", COLUMN_YES_NO},
     };
     const struct rpc_case_find find = {.text = cli_argument(cli, 0)};
     struct rpc_cloud_cases found = {0};

@@ -16,6 +16,7 @@ static int show_export(struct cli *cli, const void *result, bool compact)
     static const struct column columns[] = {
         {"state", "state", COLUMN_TEXT},
         {"enabled", "enabled", COLUMN_TEXT},
+        {"only", "only", COLUMN_TEXT},
         {"omitted", "omitted", COLUMN_TEXT},
         {"exporter", "exporter", COLUMN_TEXT},
         {"paused", "paused", COLUMN_YES_NO},
@@ -52,16 +53,38 @@ static int run_export_status(struct cli *cli)
     return cmd_read(cli, RPC_EXPORT_STATUS, &export, show_export);
 }
 
+static int enable_for_threats(struct cli *cli)
+{
+    const struct rpc_select select = {.only = cli_value(cli, CLI_ONLY)};
+    int exit_code = CLI_EXIT_USAGE;
+    if (!slice_equal(select.only, slice_of("threats"))) {
+        return cli_usage(cli, "--only takes one value: threats");
+    }
+    if (!cli_confirm(
+            cli, &exit_code,
+            "For every message that is a threat, the sender, recipients, subject, addresses, "
+            "links, and file names and hashes will be sent to your organisation's private "
+            "intelligence store in the cloud, and so will the full URL of every web request "
+            "that is one. Other records, even those pending now, will never be sent. `muster "
+            "export omit` leaves more out.")) {
+        return exit_code;
+    }
+    return cli_call(cli, RPC_EXPORT_SELECT, &select, NULL);
+}
+
 static int run_export_enable(struct cli *cli)
 {
     struct rpc_empty empty = {0};
     int exit_code = CLI_EXIT_USAGE;
+    if (cli_has(cli, CLI_ONLY)) {
+        return enable_for_threats(cli);
+    }
     if (!cli_confirm(cli, &exit_code,
                      "For every message that the appliances handle, the sender, recipients, "
                      "subject, addresses, links, and file names and hashes will be sent to your "
                      "organisation's private intelligence store in the cloud. If access logs are "
                      "read, now or later, so will the full URL of every web request. `muster "
-                     "export omit` leaves some of it out.")) {
+                     "export omit` leaves some of it out, and `--only threats` is recommended.")) {
         return exit_code;
     }
     return cli_call(cli, RPC_EXPORT_ENABLE, &empty, NULL);
@@ -171,8 +194,8 @@ static int run_dead_letters_discard(struct cli *cli)
 const struct cli_command export_commands[] = {
     {"export status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL, "Show the export's state and totals",
      run_export_status},
-    {"export enable", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
-     "Enable the export of mail metadata to the cloud", run_export_enable},
+    {"export enable", NULL, 0, 0, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_ONLY), NULL,
+     "Enable the export of mail metadata to the cloud: all, or only threats", run_export_enable},
     {"export disable", NULL, 0, 0, 0, NULL,
      "Stop sending records, cases and automatic lookups to the cloud", run_export_disable},
     {"export omit", "WHAT[,WHAT]", 1, 1, 0, NULL,

@@ -207,6 +207,9 @@ void cmd_print_balance(const struct rpc_export *export)
         (void)printf(" + %s dead letters", output_count(export->dead_lettered, dead));
         (void)printf(" + %s discarded", output_count(export->discarded, dead));
     }
+    if (export->not_selected > 0 || export->only.size > 0) {
+        (void)printf(" + %s not selected", output_count(export->not_selected, dead));
+    }
 }
 
 /* On one line, or on two that fit a page. */

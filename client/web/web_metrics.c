@@ -179,6 +179,8 @@ static bool print_cluster(struct buffer *out, const struct rpc_cluster_status *c
          export->dead_lettered},
         {"export_discarded_total", "counter", "Records discarded from the export.",
          export->discarded},
+        {"export_not_selected_total", "counter",
+         "Records not exported because they are no threats.", export->not_selected},
         {"export_paused", "gauge", "Export is paused by an operator.", export->paused},
         {"cloud_calls_last_hour", "gauge", "Cloud API calls by this cluster.",
          export->calls_last_hour},

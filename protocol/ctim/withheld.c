@@ -138,8 +138,10 @@ static size_t internal_at(const struct withheld *withheld, struct slice text, si
     if (!begins_word(text, at)) {
         return 0;
     }
+    const char *bytes = text.data;
+    bool is_within_ipv6 = at > 1 && bytes[at - 1] == ':' && is_ipv6_byte(bytes[at - 2]);
     struct slice ipv6 = word_at(text, at, is_ipv6_byte);
-    if (ipv6.size > strlen("::") && record_ip_is_internal(ipv6)) {
+    if (!is_within_ipv6 && ipv6.size > strlen("::") && record_ip_is_internal(ipv6)) {
         return ipv6.size;
     }
     struct slice name = word_at(text, at, is_name_byte);

@@ -111,6 +111,7 @@ static const struct codec_field case_observable_fields[] = {
     CODEC_OPTIONAL(struct rpc_case_observable, 7, last_seen_ms, CODEC_U64, UINT64_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_case_observable, 8, days, CODEC_LIST, RPC_CASE_DAYS,
                           &day_codec),
+    CODEC_OPTIONAL(struct rpc_case_observable, 9, withheld, CODEC_TEXT, RPC_NAME_SIZE_MAX),
 };
 static const struct codec case_observable_codec =
     CODEC(struct rpc_case_observable, "case_observable", case_observable_fields);
@@ -195,6 +196,7 @@ static const struct codec_field cloud_case_fields[] = {
     CODEC_OPTIONAL(struct rpc_cloud_case, 2, title, CODEC_TEXT, RPC_TITLE_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_cloud_case, 3, count, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_cloud_case, 4, by, CODEC_TEXT, RPC_ACTOR_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_cloud_case, 5, too_large, CODEC_BOOL, 1),
 };
 const struct codec rpc_cloud_case_codec =
     CODEC(struct rpc_cloud_case, "cloud_case", cloud_case_fields);

@@ -164,8 +164,15 @@ static const struct codec_field export_fields[] = {
     CODEC_OPTIONAL(struct rpc_export, 20, calls_last_hour, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_export, 21, enabled, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_export, 22, omitted, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_export, 23, only, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_export, 24, not_selected, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_export_codec = CODEC(struct rpc_export, "export", export_fields);
+
+static const struct codec_field select_fields[] = {
+    CODEC_FIELD(struct rpc_select, 1, only, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+};
+const struct codec rpc_select_codec = CODEC(struct rpc_select, "select", select_fields);
 
 static const struct codec_field omit_fields[] = {
     CODEC_FIELD(struct rpc_omit, 1, omitted, CODEC_TEXT, RPC_NAME_SIZE_MAX),

@@ -14,6 +14,7 @@
 #include "node/daemon.h"
 #include "node/view_text.h"
 #include "protocol/record.h"
+#include "withheld_view.h"
 
 struct slice case_view_name(struct slice actor)
 {
@@ -87,7 +88,7 @@ static const char *deed_name(uint64_t deed)
     return "changed";
 }
 
-static bool view_observables(struct arena *arena, const struct case_view *view,
+static bool view_observables(struct arena *arena, uint64_t omitted, const struct case_view *view,
                              struct codec_list *out)
 {
     const struct case_observable *items = view->observables.items;
@@ -103,6 +104,7 @@ static bool view_observables(struct arena *arena, const struct case_view *view,
             .by = case_view_name(items[i].by),
             .at_ms = items[i].at_ms,
             .messages = UINT64_MAX,
+            .withheld = withheld_view(omitted, observable->type, observable->value, arena),
         };
     }
     *out = (struct codec_list){.items = rows, .count = view->observables.count};
@@ -180,10 +182,15 @@ static struct slice view_investigation(struct call *call, const struct case_view
     if (url.size > 0 || all == NULL) {
         return url;
     }
+    const struct withheld withheld = {.omitted = withheld_view_omitted(call)};
+    size_t count = 0;
     for (size_t i = 0; i < view->observables.count; i++) {
-        all[i] = (struct investigated){items[i].observable.type, items[i].observable.value};
+        const struct observable *one = &items[i].observable;
+        if (withheld_by(&withheld, one->type, one->value) == 0) {
+            all[count++] = (struct investigated){one->type, one->value};
+        }
     }
-    return investigate_observables(portal, all, view->observables.count, &call->arena);
+    return investigate_observables(portal, all, count, &call->arena);
 }
 
 static const char *cloud_word(const struct case_view *view)
@@ -254,7 +261,7 @@ struct status case_view(struct call *call, uint64_t id, struct rpc_case *out)
         .current = current == id,
         .freshness = daemon_freshness(call->daemon, call->options.stale),
     };
-    if (!view_observables(&call->arena, &view, &out->observables) ||
+    if (!view_observables(&call->arena, withheld_view_omitted(call), &view, &out->observables) ||
         !view_notes(&call->arena, &view, &out->notes) ||
         !view_activity(&call->arena, &view, &out->activity)) {
         return fail(STATUS_NO_MEMORY, "show a case");

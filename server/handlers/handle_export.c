@@ -27,7 +27,9 @@ void handle_export_status(struct call *call)
 static void on_enabled(struct call *call, struct apply_outcome outcome)
 {
     (void)outcome;
-    call_done(call, "enabled; `muster export status` shows the progress");
+    call_done(call, "enabled%s; `muster export status` shows the progress",
+              call->row == &rpc_methods[RPC_EXPORT_SELECT] ? " for threats only"
+                                                           : " for all records");
 }
 
 void handle_export_enable(struct call *call)
@@ -36,6 +38,22 @@ void handle_export_enable(struct call *call)
         .type = COMMAND_EXPORT_CONSENT,
         .body.export_consent = {.consent = CONSENT_GIVEN},
     };
+    call_propose(call, &command, on_enabled);
+}
+
+/* A method of its own: an older node would ignore a new parameter of export.enable, and send all. */
+void handle_export_select(struct call *call)
+{
+    struct rpc_select params;
+    struct command command = {.type = COMMAND_EXPORT_SELECT,
+                              .body.export_select.only_threats = true};
+    if (!call_params(call, &params)) {
+        return;
+    }
+    if (!slice_equal(params.only, slice_of("threats"))) {
+        call_fail(call, fail(STATUS_INVALID, "only threats can be selected"));
+        return;
+    }
     call_propose(call, &command, on_enabled);
 }
 

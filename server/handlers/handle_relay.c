@@ -49,7 +49,7 @@ struct observation {
     const struct type_row *row;
     struct slice value; /* Normalised. */
     struct slice cluster_id;
-    uint64_t omitted;
+    struct sighting_options options;
     uint64_t end_at_ms; /* Monotonic. */
     struct buffer sightings;
     /* The key that is being searched, and the sightings under it. */
@@ -118,12 +118,15 @@ static struct status add_message(struct observation *observation, const struct m
         .revision = story->newest.revision,
     };
     struct buffer text = {0};
-    struct status status = sighting_write_message(&key, observation->omitted, &story->whole, &text);
+    const struct sighting_options unasked = {.omitted = observation->options.omitted};
+    struct status status = sighting_write_message(&key, &unasked, &story->whole, &text);
     json_t *sighting = json_read(buffer_slice(&text));
     if (sighting == NULL) {
         status = fail(STATUS_NO_MEMORY, "write a sighting");
     } else if (is_named(observation, sighting)) {
-        status = append(observation, buffer_slice(&text));
+        buffer_clear(&text);
+        status = sighting_write_message(&key, &observation->options, &story->whole, &text);
+        status = failed(status) ? status : append(observation, buffer_slice(&text));
     }
     json_decref(sighting);
     buffer_release(&text);
@@ -196,8 +199,9 @@ static struct status add_all(struct observation *observation, enum record_key_ki
 static bool is_omitted(const struct observation *observation, enum record_key_kind kind)
 {
     return (kind == RECORD_KEY_RECIPIENT &&
-            (observation->omitted & SIGHTING_OMIT_RECIPIENTS) != 0) ||
-           (kind == RECORD_KEY_WORD && (observation->omitted & SIGHTING_OMIT_SUBJECTS) != 0) ||
+            (observation->options.omitted & SIGHTING_OMIT_RECIPIENTS) != 0) ||
+           (kind == RECORD_KEY_WORD &&
+            (observation->options.omitted & SIGHTING_OMIT_SUBJECTS) != 0) ||
            (kind == RECORD_KEY_IP && record_ip_is_internal(observation->value));
 }
 
@@ -246,12 +250,18 @@ static void observe(struct call *call, const struct type_row *row, struct slice 
     observation->job.status = store_export(call->daemon->store, &call->arena, &export);
     observation->store = call->daemon->store;
     observation->row = row;
-    observation->omitted = export.omitted;
+    observation->options = (struct sighting_options){
+        .omitted = export.omitted,
+        .page_url = arena_copy(&observation->arena, slice_of(call->daemon->config.page_url)),
+        .asked_type = slice_of(row->type),
+        .asked_value = arena_copy(&observation->arena, value),
+    };
     observation->end_at_ms = now_ms + left_ms / 2; /* Other observables of the question wait. */
     observation->value = arena_copy(&observation->arena, normal_form(row, value, room));
     observation->cluster_id =
         arena_copy(&observation->arena, slice_of(call->daemon->identity.cluster_id));
-    if (observation->value.data == NULL || observation->cluster_id.data == NULL) {
+    if (observation->value.data == NULL || observation->cluster_id.data == NULL ||
+        observation->options.asked_value.data == NULL) {
         observation->job.status = fail(STATUS_NO_MEMORY, "search records");
     }
     if (failed(observation->job.status)) {

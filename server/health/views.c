@@ -179,6 +179,8 @@ struct status view_export(struct daemon *daemon, struct arena *arena, bool stale
         .pending = view.pending,
         .dead_lettered = view.dead_lettered,
         .discarded = view.discarded,
+        .not_selected = view.not_selected,
+        .only = slice_of(view.only_threats ? "threats" : ""),
         .duplicates = view.duplicates,
         .paused = view.paused,
         .pause_reason = view.pause_reason,

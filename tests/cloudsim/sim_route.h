@@ -43,6 +43,9 @@ sim_answer sim_answer_token, sim_answer_whoami, sim_answer_jwks, sim_answer_meta
 sim_answer sim_answer_inspect, sim_answer_deliberate, sim_answer_observe, sim_answer_refer,
     sim_answer_respond, sim_answer_trigger, sim_admin_modules, sim_report_executions;
 sim_answer sim_answer_import, sim_answer_version, sim_answer_ctia_status;
+sim_answer sim_answer_sightings_of, sim_answer_sighting, sim_answer_sighting_external,
+    sim_answer_sighting_delete;
+sim_answer sim_admin_transcript, sim_report_transcript;
 sim_answer sim_answer_casebook_count, sim_answer_casebook_put, sim_answer_casebook_bundle;
 sim_answer sim_answer_casebook_new, sim_answer_casebook, sim_answer_casebook_external,
     sim_answer_casebook_search, sim_answer_casebook_patch, sim_answer_casebook_delete,

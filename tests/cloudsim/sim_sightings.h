@@ -17,6 +17,7 @@
 #define SIM_SOURCES_MAX 64 /* Told apart in the summary. */
 #define SIM_RECENT_MAX 100 /* Entities kept as they came. */
 #define SIM_PREFIXES_MAX 16
+#define SIM_STORED_SIZE_MAX ((size_t)64 << 20) /* Bytes of the newest, which can be read back. */
 
 /* An external id that has been seen, and the entity that has it. */
 struct sim_sighting {
@@ -29,10 +30,24 @@ struct sim_sighting {
     char key[];
 };
 
+/* A sighting as it came. */
+struct sim_stored {
+    struct sim_stored *next; /* The next newer one. */
+    uint64_t found_ms;
+    uint8_t id[SIM_UUID_BYTES];
+    bool deleted;
+    char place[160];
+    size_t size;
+    char text[];
+};
+
 struct sim_sightings {
     struct sim_map by_external_id;
     struct sim_sighting **list; /* In the order in which they came. */
     size_t list_capacity;
+    struct sim_stored *oldest;
+    struct sim_stored *newest;
+    size_t stored_size;
     struct slice recent[SIM_RECENT_MAX]; /* A ring; its texts are ours. */
     size_t recent_next;
     size_t recent_count;

@@ -113,12 +113,13 @@ def sighting_row(sightings: list[Json]) -> Row:
     noun, number, serial, _ = titles[0]
     result = " or ".join(sorted({title[3] for title in titles}))
     relations = [relation for sighting in sightings for relation in sighting["relations"]]
+    findable = set(lower(values("email")))  # The cloud's lookup sees nothing but the observables.
     return {"at_ms": min(parse_ms(sighting["observed_time"]["start_time"]) for sighting in sightings),
             "serial": serial, "number": int(number) if noun in ("Message", "Connection") else 0, "result": result,
-            "sender": " ".join(lower(values("email"))),
+            "sender": " ".join(findable.intersection(lower([one["source"]["value"] for one in relations
+                                                            if one["relation"] == "Sent"]))),
             "message_id": " ".join({value.strip("<>") for value in values("email_messageid")}),
-            "subject": " ".join({one["source"]["value"] for one in relations
-                                 if one["source"]["type"] == "email_subject"}),
+            "subject": " ".join(values("email_subject")),
             "recipients": lower([*(one["related"]["value"] for one in relations if one["relation"] == "Sent_To"),
                                  *(target["observables"][0]["value"] for sighting in sightings
                                    for target in sighting.get("targets", []))]),

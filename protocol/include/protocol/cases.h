@@ -118,6 +118,7 @@ struct rpc_case_observable {
     uint64_t last_seen_ms;
     struct codec_list
         days; /* struct rpc_case_day, the last seven, today's last; empty: not counted. */
+    struct slice withheld; /* The omissions that keep it from being saved in the cloud. */
 };
 
 struct rpc_case_remark {
@@ -179,6 +180,7 @@ struct rpc_cloud_case {
     struct slice title;
     uint64_t count; /* Of observables. */
     struct slice by;
+    bool too_large; /* To be mirrored. */
 };
 extern const struct codec rpc_cloud_case_codec;
 

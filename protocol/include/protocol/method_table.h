@@ -192,13 +192,16 @@
         rpc_empty_codec, rpc_export_codec, VIEWER, READ, WEB, NONE, STALE,                         \
         "The export's state and totals.")                                                          \
     ROW(RPC_EXPORT_ENABLE, export_enable, "export.enable",                                         \
-        rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
+        rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                          \
         "Enable the export of mail metadata to the cloud.")                                        \
+    ROW(RPC_EXPORT_SELECT, export_select, "export.select",                                         \
+        rpc_select_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                         \
+        "Enable the export for threats only. export.enable selects all records again.")            \
     ROW(RPC_EXPORT_DISABLE, export_disable, "export.disable",                                      \
-        rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
+        rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                          \
         "Stop sending records, cases and automatic lookups to the cloud.")                         \
     ROW(RPC_EXPORT_OMIT, export_omit, "export.omit",                                               \
-        rpc_omit_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                            \
+        rpc_omit_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                           \
         "Choose which parts of each message are withheld from the cloud: subjects, recipients, "   \
         "internal, web-urls, or nothing.")                                                         \
     ROW(RPC_EXPORT_PAUSE, export_pause, "export.pause",                                            \

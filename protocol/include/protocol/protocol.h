@@ -189,7 +189,7 @@ struct rpc_registration {
 extern const struct codec rpc_registration_codec;
 
 struct rpc_export {
-    uint64_t produced; /* = delivered + pending + dead_lettered + discarded, always. */
+    uint64_t produced; /* = delivered + pending + dead_lettered + discarded + not_selected. */
     uint64_t delivered;
     uint64_t pending;
     uint64_t dead_lettered;
@@ -212,6 +212,8 @@ struct rpc_export {
     uint64_t calls_last_hour; /* By this cluster: bundles, and tokens asked for. */
     struct slice enabled;     /* yes, no, or by registration: what allows it to send. */
     struct slice omitted;     /* subjects, recipients, internal, web-urls, with commas; nothing */
+    struct slice only;        /* "threats"; empty: all records are selected. */
+    uint64_t not_selected;
 };
 extern const struct codec rpc_export_codec;
 
@@ -597,7 +599,7 @@ extern const struct codec rpc_message_codec;
 /* A message: all that its stored revisions say. Fate, external id and time are those of the newest. */
 struct rpc_record {
     uint64_t sequence; /* Its place among others. */
-    struct slice fate; /* pending, delivered, dead */
+    struct slice fate; /* pending, delivered, dead, discarded, not_selected */
     struct slice external_id;
     uint64_t stored_at_ms;
     struct message_record record;
@@ -619,6 +621,11 @@ struct rpc_records {
 extern const struct codec rpc_records_codec;
 
 /* ---- export ---- */
+
+struct rpc_select {
+    struct slice only; /* As in rpc_export. */
+};
+extern const struct codec rpc_select_codec;
 
 struct rpc_omit {
     struct slice omitted; /* As in rpc_export. */

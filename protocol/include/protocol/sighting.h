@@ -4,7 +4,7 @@
  * The vocabulary (sensor, relations, observable types) is that of threatgrid/ctim; which relation
  * says what about an e-mail is our choice where a comment says INFERRED. The same record gives the
  * same bytes, whichever node writes them and whenever: nothing of the node or of the time of
- * sending is in it (one key never has two bodies, unless an administrator has another omission).
+ * sending is in it (one key never has two bodies, unless an administrator changes the options).
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -36,17 +36,29 @@ struct sighting_key {
 /* "muster-<cluster id, 8 digits>-sighting-<SHA-256 over all of the key>": the idempotency key. */
 void sighting_external_id(const struct sighting_key *key, char out[SIGHTING_ID_SIZE]);
 
+/* Zero, or NULL, sends everything, without a link. */
+struct sighting_options {
+    uint64_t omitted;      /* Bits of enum sighting_omission. */
+    struct slice page_url; /* "https://host[:port]" of the web page, for `source_uri`. */
+    /* An observable that the cloud asked the relay about, spelt as it was asked. It is listed too, so
+     * the caller must have seen that the sighting names it. */
+    struct slice asked_type;
+    struct slice asked_value;
+};
+
 /*
  * Append the sighting of a stored record, one JSON object, to `out`, without what is omitted. STATUS_INVALID if the body is
  * not a record of its kind, or the kind has no mapping (a record that can never be sent; the
  * message is the reason for its dead letter); STATUS_NO_MEMORY. Both leave `out` as it was.
  */
-MUST_USE struct status sighting_write(const struct sighting_key *key, uint64_t omitted,
-                                      struct slice body, struct buffer *out);
+MUST_USE struct status sighting_write(const struct sighting_key *key,
+                                      const struct sighting_options *options, struct slice body,
+                                      struct buffer *out);
 
 /* The same of a message that is decoded already: one that was merged from several revisions, say.
  * Fails with STATUS_NO_MEMORY only. */
-MUST_USE struct status sighting_write_message(const struct sighting_key *key, uint64_t omitted,
+MUST_USE struct status sighting_write_message(const struct sighting_key *key,
+                                              const struct sighting_options *options,
                                               const struct message_record *record,
                                               struct buffer *out);
 

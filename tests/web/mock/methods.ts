@@ -404,6 +404,22 @@ function cloudMethods(world: World, confirmed: Set<string>) {
       world.appliances = world.appliances.filter(appliance => appliance.serial !== serial);
       return done();
     },
+    'export.enable': () => {
+      Object.assign(world.status.export, { enabled: 'yes', only: '' });
+      return done();
+    },
+    'export.select': ({ only }) => {
+      Object.assign(world.status.export, { enabled: 'yes', only });
+      return done();
+    },
+    'export.disable': () => {
+      world.status.export.enabled = 'no';
+      return done();
+    },
+    'export.omit': ({ omitted }) => {
+      world.status.export.omitted = omitted;
+      return done();
+    },
     'export.pause': ({ reason }) => {
       Object.assign(world.status.export, { paused: true, pause_reason: reason ?? '' });
       return done();
@@ -592,7 +608,10 @@ function pivotMethods(world: World) {
   return {
     'pivot.find': ({ text }) => ({ found: findObservables(text) }),
     'pivot.verdicts': ({ observables }) => ({ verdicts: observables.map(one => verdictOf(world, one)) }),
-    'pivot.menu': ({ observable }) => ({
+    'pivot.menu': ({ observable, unless_withheld }) => ({
+      ...(unless_withheld && observable.type === 'url' && world.status.export.omitted?.includes('web-urls')
+        ? { withheld: 'web-urls' }
+        : {}),
       links: [
         {
           module: 'Talos Intelligence',

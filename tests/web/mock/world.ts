@@ -256,6 +256,8 @@ export function makeWorld(messages = 4000): World {
         pending: 128,
         dead_lettered: 8,
         discarded: 0,
+        enabled: 'yes',
+        omitted: 'nothing',
         paused: false,
         pause_reason: '',
         delivered_at: ago(1000),

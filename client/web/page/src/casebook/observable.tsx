@@ -30,6 +30,8 @@ function missing(verdict: Verdict | undefined): string {
       return verdict.until ? t('verdict_quota', { time: clock(verdict.until) }) : t('verdict_quota_used');
     case 'internal':
       return t('verdict_internal');
+    case 'withheld':
+      return t('verdict_withheld');
     case 'scope':
       return t('verdict_scope');
     case 'failed':

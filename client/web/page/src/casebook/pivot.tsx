@@ -110,15 +110,46 @@ function copy(text: string): void {
   void navigator.clipboard.writeText(text).then(() => tell({ text: t('copied') }));
 }
 
-function Modules({ of, act, more }: { of: Observable; act: (action: PivotAction) => void; more: () => void }) {
-  const reply = useReply('pivot.menu', has('pivot_menu') && !of.internal ? { observable: of } : null);
-  const menu = reply.value;
+/* Opening the menu does not ask for a value that `export omit` withholds: the user must say so. */
+function useMenu(of: Observable) {
+  const [insists, insist] = useState(false);
+  const question = insists ? { observable: of } : { observable: of, unless_withheld: true };
+  const reply = useReply('pivot.menu', has('pivot_menu') && !of.internal ? question : null);
+  const withheld = insists ? undefined : reply.value?.withheld;
+  const menu = reply.value?.withheld ? undefined : reply.value;
+  return { menu, error: reply.error, withheld, maySend: insists || Boolean(menu), insist: () => insist(true) };
+}
+
+interface ModulesProps {
+  of: Observable;
+  reply: ReturnType<typeof useMenu>;
+  act: (action: PivotAction) => void;
+  more: () => void;
+}
+
+function Modules({ of, reply, act, more }: ModulesProps) {
+  const { menu } = reply;
   const byModule = (links: PivotLink[]) => links.filter(link => safeLink(link.url));
   if (of.internal) {
     return <p>{t('verdict_internal')}</p>;
   }
   if (!has('pivot_menu') && !menu) {
     return <p>{lacks('pivot_menu') ? t('pivot_lacks', { scopes: lacks('pivot_menu') }) : t('pivot_no_client')}</p>;
+  }
+  if (reply.withheld) {
+    const send = () => {
+      reply.insist();
+      void askAgain(of);
+    };
+    return (
+      <div class="modules">
+        <p>{t('pivot_withheld', { omitted: reply.withheld })}</p>
+        <button type="button" class="it" data-item onClick={send}>
+          <Icon name="search" />
+          <span>{t('send_anyway')}</span>
+        </button>
+      </div>
+    );
   }
   return (
     <div class="modules">
@@ -128,9 +159,11 @@ function Modules({ of, act, more }: { of: Observable; act: (action: PivotAction)
         byModule(menu.links).map(link => (
           <LinkItem url={link.url} title={`${link.module}: ${link.title}`} about={link.about} />
         ))}
-      <Item icon="search" act={more}>
-        {t('more_sources')}
-      </Item>
+      {reply.maySend && (
+        <Item icon="search" act={more}>
+          {t('more_sources')}
+        </Item>
+      )}
       {!menu && !reply.error && <p>{t('asking_modules')}</p>}
       {reply.error && <p class="danger">{reply.error.message}</p>}
       {menu?.faults.map(fault => (
@@ -158,6 +191,7 @@ function Open({ observable: of, anchor, next }: Pivot & { next: (next: Next) => 
   const key = keyOf(of.type) === 'address' ? 'sender' : keyOf(of.type);
   const count = useReply('report.count', { key, value: of.value }).value?.count ?? null;
   const change = mayCall('case.add');
+  const reply = useMenu(of);
   return (
     <Popup
       anchor={anchor}
@@ -180,7 +214,7 @@ function Open({ observable: of, anchor, next }: Pivot & { next: (next: Next) => 
             <Foreign text={of.value} max={2048} />
           </b>
           <span class="sp" />
-          {has('pivot_menu') && !of.internal && (
+          {reply.maySend && (
             <button
               type="button"
               class="quiet"
@@ -233,6 +267,7 @@ function Open({ observable: of, anchor, next }: Pivot & { next: (next: Next) => 
           <hr />
           <Modules
             of={of}
+            reply={reply}
             act={action => next({ kind: 'act', observable: of, action })}
             more={() => next({ kind: 'more', observable: of })}
           />

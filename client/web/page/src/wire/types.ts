@@ -72,6 +72,10 @@ export interface Balance {
   pending: number;
   dead_lettered: number;
   discarded: number;
+  not_selected?: number;
+  enabled?: string;
+  only?: string;
+  omitted?: string;
   paused: boolean;
   pause_reason: string;
   delivered_at: Time;
@@ -345,6 +349,7 @@ export interface CaseBrief {
 }
 
 export interface CaseObservable extends Observable {
+  withheld?: string;
   by: string;
   at: Time;
   /* null: counting it would have taken too long. */
@@ -395,7 +400,7 @@ export interface Verdict extends Observable {
   say?: number;
   sources?: number;
   at?: Time;
-  why?: '' | 'waiting' | 'quota' | 'scope' | 'failed' | 'internal' | 'off';
+  why?: '' | 'waiting' | 'quota' | 'scope' | 'failed' | 'internal' | 'withheld' | 'off';
   until?: Time;
   what?: string;
 }
@@ -415,6 +420,7 @@ export interface PivotAction {
 }
 
 export interface PivotMenu {
+  withheld?: string;
   links: PivotLink[];
   actions: PivotAction[];
   faults: { module: string; what: string }[];
@@ -484,6 +490,10 @@ export interface Methods {
   'records.explain': [Search, { terms?: Term[]; offers?: Offer[] }];
   'appliance.list': [None, { appliances: Appliance[] }];
   'appliance.forget': [{ serial: string }, Done];
+  'export.enable': [None, Done];
+  'export.select': [{ only: 'threats' }, Done];
+  'export.disable': [None, Done];
+  'export.omit': [{ omitted: string }, Done];
   'export.pause': [{ reason?: string }, Done];
   'export.resume': [None, Done];
   'export.dead_letters': [{ after?: number; limit?: number }, { dead_letters: DeadLetter[] }];
@@ -528,7 +538,7 @@ export interface Methods {
   'case.remove': [{ case: string; in_cloud: boolean }, Done];
   'pivot.find': [{ text: string; cloud?: boolean }, { found: Found[]; more?: boolean }];
   'pivot.verdicts': [{ observables: Observable[]; again?: boolean }, { verdicts: Verdict[] }];
-  'pivot.menu': [{ observable: Observable }, PivotMenu];
+  'pivot.menu': [{ observable: Observable; unless_withheld?: boolean }, PivotMenu];
   'pivot.observe': [{ observable: Observable }, PivotReport];
   'pivot.act': [{ observable: Observable; module: string; action: string; reason: string }, Answer];
   'pivot.actions': [{ after?: number; limit?: number }, { actions: Answer[] }];
@@ -559,6 +569,10 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'session.list': 'admin',
   'node.check': 'operator',
   'appliance.forget': 'operator',
+  'export.enable': 'admin',
+  'export.select': 'admin',
+  'export.disable': 'admin',
+  'export.omit': 'admin',
   'export.pause': 'operator',
   'export.resume': 'operator',
   'export.retry': 'operator',
