@@ -181,7 +181,7 @@
         "time order.")                                                                             \
     ROW(RPC_REPORT_COUNT, report_count, "report.count",                                            \
         rpc_search_codec, rpc_count_codec, VIEWER, READ, WEB, NONE, STALE,                         \
-        "The total number of messages that `records.search` finds.")                               \
+        "The total number of messages that `records.search` finds; 2^64-1 if it is not known.")    \
     ROW(RPC_REPORT_FLOW, report_flow, "report.flow",                                               \
         rpc_flow_query_codec, rpc_flow_codec, VIEWER, READ, WEB, NONE, STALE,                      \
         "Message counts per hour or day, by category.")                                            \
