@@ -140,6 +140,7 @@ function ObservableRow({ of, ticked, tick }: { of: CaseObservable; ticked: boole
       </td>
       <td>
         <Obs of={of} />
+        {of.withheld && <span class="dim"> {t('verdict_withheld')}</span>}
       </td>
       <td class="wide">
         {has('pivot_menu') || verdictOf(of).value ? <VerdictMark of={of} /> : <span class="dim">–</span>}

@@ -56,7 +56,9 @@ export function ExportSettings({ balance, onClose }: { balance: Balance; onClose
           ['all', t('records_all')],
           ['none', t('records_none')],
         ]}
-        help={t(records === 'threats' ? 'records_threats_help' : records === 'all' ? 'records_all_help' : 'records_none_help')}
+        help={t(
+          records === 'threats' ? 'records_threats_help' : records === 'all' ? 'records_all_help' : 'records_none_help',
+        )}
       />
       {omissions.map(([name, sentence]) => (
         <label class="tick">
