@@ -117,15 +117,18 @@ add_room(server
         archive/archive_document.c
         archive/archive_link.c
         archive/archive_query.c
+        archive/archive_reach.c
         archive/archiver.c
         search/message_finder.c
         search/question.c
         search/reads.c
         search/record_page.c
         search/rekeyer.c
+        search/search_archive.c
         search/search_plan.c
         reports/case_trend.c
         reports/report.c
+        reports/report_archive.c
         reports/report_top.c
         reports/reporter.c
         reports/search_count.c

@@ -20,9 +20,6 @@
 #define INDEX_TIME_MIN_MS UINT64_C(946684800000)
 #define INDEX_TIME_MAX_MS UINT64_C(4102358400000)
 
-/* Two logs can each have the start of one message, at slightly different times. */
-#define START_SPREAD_MS UINT64_C(3600000)
-
 #define TEXT_SIZE 320
 
 /* ---- The stored form, which stays readable for ever ---- */
@@ -53,6 +50,11 @@ static const struct codec_field stored_fields[] = {
 static const struct codec stored_codec = CODEC(struct stored, "archived", stored_fields);
 
 /* ---- Writing ---- */
+
+void archive_document_key_field(enum record_key_kind kind, char out[ARCHIVE_FIELD_SIZE])
+{
+    (void)snprintf(out, ARCHIVE_FIELD_SIZE, "muster.keys.%s", record_key_kind_name(kind));
+}
 
 struct slice archive_document_name(struct slice serial, struct slice id,
                                    char out[ARCHIVE_NAME_SIZE])
@@ -190,6 +192,7 @@ struct status archive_document_read(const json_t *hit, struct arena *arena, stru
         revisions[i].serial = stored.serial;
         revisions[i].id = stored.id;
         revisions[i].fits = true;
+        revisions[i].fate = RECORD_ARCHIVED;
         status = check_body(revisions[i].body);
     }
     if (failed(status) && status.code != STATUS_NO_MEMORY) {
@@ -210,8 +213,14 @@ static int compare_revisions(const void *left, const void *right)
         return one->revision < other->revision ? -1 : 1;
     }
     const int by_body = slice_compare(one->body, other->body);
-    return by_body != 0 ? by_body
-                        : (one->sequence > other->sequence) - (one->sequence < other->sequence);
+    if (by_body != 0) {
+        return by_body;
+    }
+    if (one->sequence != other->sequence) {
+        return one->sequence < other->sequence ? -1 : 1;
+    }
+    /* The cluster's copy knows what became of its export. */
+    return (one->fate == RECORD_ARCHIVED) - (other->fate == RECORD_ARCHIVED);
 }
 
 bool archive_revisions_add(struct codec_list *revisions, const struct codec_list *more,
@@ -242,7 +251,7 @@ bool archive_may_have_more(const struct message_record *message, uint64_t comple
 {
     const bool has_start = message->started || message->complete;
     return complete_from_ms > 0 && message->mid != 0 &&
-           (!has_start || message->start_ms < complete_from_ms + START_SPREAD_MS);
+           (!has_start || message->start_ms < complete_from_ms + ARCHIVE_START_SPREAD_MS);
 }
 
 /* ---- The template ---- */
@@ -262,10 +271,9 @@ static void write_properties(struct json_writer *json)
     json_key(json, "muster.class");
     json_put_raw(json, "{\"type\":\"keyword\"}");
     for (int kind = 1; kind < RECORD_KEY_KIND_END; kind++) {
-        char path[TEXT_SIZE];
-        (void)snprintf(path, sizeof path, "muster.keys.%s",
-                       record_key_kind_name((enum record_key_kind)kind));
-        json_key(json, path);
+        char field[ARCHIVE_FIELD_SIZE];
+        archive_document_key_field((enum record_key_kind)kind, field);
+        json_key(json, field);
         json_put_raw(json, "{\"type\":\"keyword\"}");
     }
 }

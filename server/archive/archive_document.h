@@ -17,6 +17,15 @@
 /* Of a message with more, the first revision and the newest ones are kept. */
 #define ARCHIVE_REVISIONS_SIZE_MAX ((size_t)512 << 10U)
 
+/* Two logs can each have the start of one message, at slightly different times. */
+#define ARCHIVE_START_SPREAD_MS UINT64_C(3600000)
+
+#define ARCHIVE_FIELD_SERIAL "observer.serial_number"
+#define ARCHIVE_FIELD_SIZE 64
+
+/* The field that has the search keys of a kind. */
+void archive_document_key_field(enum record_key_kind kind, char out[ARCHIVE_FIELD_SIZE]);
+
 #define ARCHIVE_NAME_SIZE (STORE_SERIAL_SIZE_MAX + STORE_RECORD_ID_SIZE_MAX + 2)
 
 /* "SERIAL/ID", the field muster.name. Messages share it if an appliance reuses a MID. */

@@ -26,8 +26,8 @@ json_t *archive_query_term(const char *field, struct slice value)
 
 json_t *archive_query_key(enum record_key_kind kind, struct slice value)
 {
-    char field[PATH_SIZE];
-    (void)snprintf(field, sizeof field, "muster.keys.%s", record_key_kind_name(kind));
+    char field[ARCHIVE_FIELD_SIZE];
+    archive_document_key_field(kind, field);
     return archive_query_term(field, value);
 }
 
@@ -130,19 +130,38 @@ struct status archive_query_read_hits(const json_t *answer, struct arena *arena,
     return status;
 }
 
+struct status archive_hit_story(const struct archive_hit *hit, struct arena *arena,
+                                struct message_story *out)
+{
+    struct codec_list stories = {0};
+    struct status status = message_stories_group(&hit->revisions, arena, &stories);
+    if (!failed(status)) {
+        /* If revisions were left out, the rest may look like several messages. */
+        *out = ((const struct message_story *)stories.items)[stories.count - 1];
+        out->place = hit->position.sequence;
+        out->place_ms = hit->position.time_ms;
+    }
+    return status;
+}
+
+json_t *archive_query_newest(size_t count_max)
+{
+    return json_pack("{s:I,s:[s],s:[{s:s},{s:s}]}", "size", (json_int_t)count_max, "_source",
+                     "muster.stored", "sort", "@timestamp", "desc", "muster.sequence", "desc");
+}
+
 struct status archive_query_find(struct archive_link *link, json_t *query,
                                  struct record_position after, size_t count_max,
                                  struct arena *arena, struct codec_list *out)
 {
     json_t *answer = NULL;
-    json_t *body =
-        json_pack("{s:o,s:I,s:b,s:[s],s:[{s:s},{s:s}]}", "query", query, "size",
-                  (json_int_t)count_max, "track_total_hits", 0, "_source", "muster.stored", "sort",
-                  "@timestamp", "desc", "muster.sequence", "desc");
+    json_t *body = archive_query_newest(count_max);
     const json_int_t sequence = after.sequence < INT64_MAX ? (json_int_t)after.sequence : INT64_MAX;
-    if (sequence != 0 &&
-        json_object_set_new(body, "search_after",
-                            json_pack("[I,I]", time_of(after.time_ms), sequence)) != 0) {
+    if (json_object_set_new(body, "query", query) != 0 ||
+        json_object_set_new(body, "track_total_hits", json_false()) != 0 ||
+        (sequence != 0 &&
+         json_object_set_new(body, "search_after",
+                             json_pack("[I,I]", time_of(after.time_ms), sequence)) != 0)) {
         json_decref(body);
         body = NULL;
     }

@@ -38,6 +38,12 @@ struct archive_hit {
     struct codec_list revisions;
 };
 
+MUST_USE struct status archive_hit_story(const struct archive_hit *hit, struct arena *arena,
+                                         struct message_story *out);
+
+/* The part of a search that asks for such hits, the newest first. */
+json_t *archive_query_newest(size_t count_max);
+
 /* The hits of an answer, as a list of struct archive_hit in `arena`. STATUS_IO. */
 MUST_USE struct status archive_query_read_hits(const json_t *answer, struct arena *arena,
                                                struct codec_list *out);

@@ -20,17 +20,6 @@
 
 static const struct back_off pauses = {.min_ms = 250, .max_ms = 30000};
 
-uint64_t archiver_complete_from_ms(struct store *store, bool of_mail, bool of_web)
-{
-    struct arena arena = {0};
-    struct export_view view = {0};
-    (void)of_mail;
-    (void)of_web;
-    bool has_all = !failed(store_export(store, &arena, &view)) && view.trimmed == 0;
-    arena_release(&arena);
-    return has_all ? 0 : clock_now_ms();
-}
-
 static void drop_link(struct archiver *archiver)
 {
     archive_link_destroy(archiver->link);
@@ -119,6 +108,7 @@ static struct status begin_sending(struct archiver *archiver, const struct archi
                                    struct arena *arena)
 {
     struct daemon *daemon = archiver->daemon;
+    uint64_t from_ms[RETENTION_CLASS_COUNT];
     struct cluster_view cluster = {0};
     struct status status = store_flush(daemon->store);
     status = failed(status) ? status : store_cluster(daemon->store, arena, &cluster);
@@ -131,7 +121,8 @@ static struct status begin_sending(struct archiver *archiver, const struct archi
     }
     archiver->batch.link = archiver->link;
     archiver->batch.lineage = cluster.lineage;
-    archiver->batch.complete_from_ms = archiver_complete_from_ms(daemon->store, true, false);
+    store_complete_from(daemon->store, clock_now_ms(), from_ms);
+    archiver->batch.complete_from_ms = from_ms[RETENTION_MAIL];
     archiver->work.data = archiver;
     int rv = uv_queue_work(daemon->loop, &archiver->work, on_work, on_worked);
     return rv == 0 ? OK : fail(STATUS_IO, "archive records: %s", uv_strerror(rv));

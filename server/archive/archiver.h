@@ -59,7 +59,4 @@ void archiver_step(struct archiver *archiver, struct daemon *daemon);
 /* End all calls to the archive, the readers' too. The loop ends when their threads are back. */
 void archiver_stop(struct archiver *archiver);
 
-/* From this time on the cluster has all mail, all web requests, or both; 0 if it has deleted none. */
-uint64_t archiver_complete_from_ms(struct store *store, bool of_mail, bool of_web);
-
 #endif

@@ -172,6 +172,7 @@ void handle_archive_enable(struct call *call)
         return;
     }
     archive_link_set_deadline(trial->link, reads_end_at_ms(call));
-    trial->job = (struct read_job){.call = call, .run_in_archive = try_archive, .done = on_tried};
+    trial->job = (struct read_job){
+        .call = call, .run = try_archive, .done = on_tried, .reach.may_wait = true};
     reads_begin(&trial->job);
 }

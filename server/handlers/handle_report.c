@@ -18,6 +18,13 @@
 /* A count that must read records gives up soon. */
 #define COUNT_READING_MS 500
 
+union view {
+    struct rpc_count count;
+    struct rpc_flow flow;
+    struct rpc_top top;
+    struct rpc_explanation explanation;
+};
+
 /* A report under way. What it needs lies in its own arena: its call may be answered meanwhile, by its
  * deadline. */
 struct job {
@@ -30,12 +37,9 @@ struct job {
         struct rpc_top_query top;
     } asked;
     struct search_plan plan; /* Of a search. */
-    union {
-        struct rpc_count count;
-        struct rpc_flow flow;
-        struct rpc_top top;
-        struct rpc_explanation explanation;
-    } view;
+    union view view;
+    /* The view before the first run. */
+    union view blank;
     struct rpc_freshness *freshness; /* In `view`. */
 };
 
@@ -76,6 +80,8 @@ static void run_job(struct read_job *read)
 {
     struct job *job = (struct job *)read;
     job->report.end_at_ms = clock_monotonic_ms() + REPORT_MS_MAX;
+    job->report.status = OK;
+    job->view = job->blank;
     job->run(job);
     read->status = job->report.status;
 }
@@ -87,7 +93,7 @@ static void on_done(struct read_job *read)
     if (!call->answered && failed(read->status)) {
         call_fail(call, read->status);
     } else if (!call->answered) {
-        *job->freshness = daemon_freshness(call->daemon, call->options.stale);
+        *job->freshness = reads_freshness(read);
         call_reply(call, &job->view);
     }
     end_job(job);
@@ -103,6 +109,9 @@ static void start_job(struct job *job, struct status status)
         return;
     }
     job->report.store = call->daemon->store;
+    job->report.reach = &job->read.reach;
+    job->blank = job->view;
+    job->read.may_reach = true;
     job->read.run = run_job;
     job->read.done = on_done;
     reads_begin(&job->read);

@@ -3,7 +3,6 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "base/clock.h"
 #include "handlers.h"
 #include "search/message_finder.h"
 #include "search/record_page.h"
@@ -21,6 +20,8 @@ struct search {
     struct record_page page; /* First. */
     struct search_plan plan;
     struct message_finder finder;
+    /* The finder as it begins. */
+    struct message_finder start;
 };
 
 static struct status add_message(void *context, const struct message_story *story)
@@ -41,7 +42,8 @@ static bool find_some(struct search *search, struct status *status)
     /* A look that ended early was a long one: a caller for whom something was found is answered. */
     return !failed(*status) && !finder->is_full && !message_finder_is_spent(finder) &&
            finder->position.sequence != 0 &&
-           (search->page.view.records.count == 0 || found_count > search->page.limit);
+           (search->page.view.records.count == 0 || found_count > search->page.limit ||
+            finder->is_at_cut);
 }
 
 /* The last stored record below a sequence, or of all with 0. Zero if there is none. */
@@ -60,12 +62,32 @@ static struct status find_below(struct store *store, uint64_t sequence, struct r
     return status;
 }
 
-/* For a caller who pages by the sequence alone. One above all records stands for the start. */
-static struct status complete_position(struct store *store, struct record_position *position)
+/* False, too, if the archive cannot be asked. */
+static bool find_archived(struct archive_reach *reach, uint64_t sequence,
+                          struct record_position *out)
 {
+    struct arena arena = {0};
+    struct codec_list hits = {0};
+    struct archive_link *link =
+        archive_reach_cut_ms(reach, ARCHIVE_ALL) > 0 ? archive_reach_link(reach, NULL) : NULL;
+    if (link != NULL && sequence <= INT64_MAX) {
+        json_t *query = json_pack("{s:{s:I}}", "term", "muster.sequence", (json_int_t)sequence);
+        (void)archive_reach_note(
+            reach, archive_query_find(link, query, (struct record_position){0}, 1, &arena, &hits));
+    }
+    *out = hits.count > 0 ? ((const struct archive_hit *)hits.items)->position : *out;
+    arena_release(&arena);
+    return hits.count > 0;
+}
+
+/* For a caller who pages by the sequence alone. One above all records stands for the start. */
+static struct status complete_position(struct record_page *page, struct record_position *position)
+{
+    struct store *store = page->store;
     const uint64_t sequence = position->sequence;
     struct status status = find_below(store, sequence + 1, position);
-    if (failed(status) || position->sequence == sequence) {
+    if (failed(status) || position->sequence == sequence ||
+        find_archived(&page->job.reach, sequence, position)) {
         return status;
     }
     status = find_below(store, 0, position);
@@ -84,8 +106,9 @@ static struct status find_messages(struct record_page *page)
     struct search *search = (struct search *)page;
     struct record_position *position = &search->finder.position;
     struct status status = OK;
+    search->finder = search->start;
     if (!search->finder.each_revision && position->sequence != 0 && position->time_ms == 0) {
-        status = complete_position(page->store, position);
+        status = complete_position(page, position);
     }
     for (int i = 0; i < SEARCH_ROUNDS_MAX && !failed(status) && find_some(search, &status); i++) {
     }
@@ -106,14 +129,13 @@ void handle_records_search(struct call *call)
     if (search == NULL) {
         return;
     }
-    uint64_t now_ms = clock_monotonic_ms();
-    uint64_t left_ms = call->deadline_at_ms > now_ms ? call->deadline_at_ms - now_ms : 0;
-    search->finder = (struct message_finder){
+    search->start = (struct message_finder){
         .store = search->page.store,
+        .reach = &search->page.job.reach,
         .plan = &search->plan,
         .each_revision = params.each_revision,
         .position = {.time_ms = params.before_time_ms, .sequence = params.before_sequence},
-        .end_at_ms = now_ms + left_ms / 4 * 3,
+        .end_at_ms = reads_end_at_ms(call),
         .revision_max = SEARCH_REVISIONS_MAX,
         .context = search,
         .visit = add_message,

@@ -6,6 +6,7 @@
 #include "search_count.h"
 
 #include "base/clock.h"
+#include "report_archive.h"
 #include "search/message_finder.h"
 #include "search/question.h"
 
@@ -158,6 +159,10 @@ struct search_count search_count(struct report *report, const struct search_plan
                                  uint64_t reading_ms)
 {
     struct search_count out = {0};
+    if (report_archive_count(report, plan, &out)) {
+        return out;
+    }
+    out = (struct search_count){0};
     const uint64_t end_at_ms = report->end_at_ms;
     const uint64_t reading_end_ms = clock_monotonic_ms() + reading_ms;
     /* Without a key, the index has to read records, too. */

@@ -13,6 +13,9 @@
 #define RUN_STEP_COUNT 1000
 #define RUN_BRANCH_COUNT_MIN 20
 
+/* A request to the archive costs more than the documents in it. */
+#define ARCHIVE_STEP_COUNT_MIN 50
+
 struct hit {
     struct record_position at;
     size_t branch;
@@ -77,6 +80,29 @@ static struct status find_other_place(const struct message_finder *finder, size_
     return status;
 }
 
+/* Whether the message starts before the cut, perhaps with parts that only the archive still has. */
+static struct status find_before_cut(const struct message_finder *finder,
+                                     const struct message_story *story, struct arena *arena,
+                                     bool *found)
+{
+    const uint64_t from_ms =
+        finder->cut_ms == 0 ? 0 : finder->reach->complete_from_ms[ARCHIVE_MAIL];
+    *found = story->whole.start_ms < finder->cut_ms;
+    if (*found || !archive_may_have_more(&story->whole, from_ms)) {
+        return OK;
+    }
+    const struct story_query query = story_query_of(&story->newest, NULL);
+    struct codec_list list;
+    struct status status =
+        archive_reach_stories(finder->reach, finder->store, arena, &query, &list);
+    const struct message_story *stories = list.items;
+    for (size_t i = 0; !failed(status) && i < list.count; i++) {
+        *found = *found || (stories[i].whole.start_ms < finder->cut_ms &&
+                            stories[i].newest.revision >= story->newest.revision);
+    }
+    return status;
+}
+
 /* Visit the message of a record if this is its place. */
 static struct status consider(struct message_finder *finder, const struct hit *hit, bool *visited)
 {
@@ -96,6 +122,9 @@ static struct status consider(struct message_finder *finder, const struct hit *h
         finder->revision_count += stories[i].revision_count;
         if (!is_elsewhere && !finder->each_revision) {
             status = find_other_place(finder, hit->branch, &stories[i], &arena, &is_elsewhere);
+        }
+        if (!is_elsewhere && !failed(status)) {
+            status = find_before_cut(finder, &stories[i], &arena, &is_elsewhere);
         }
         if (!is_elsewhere && !failed(status)) {
             *visited = true;
@@ -125,6 +154,7 @@ static struct status look_up(const struct message_finder *finder, size_t branch,
 {
     struct record_query query = finder->plan->branches[branch].query;
     if (!finder->each_revision) {
+        query.since_ms = query.since_ms > finder->cut_ms ? query.since_ms : finder->cut_ms;
         *next = finder->position;
         return store_find_newest(finder->store, arena, &query, count_max, out, next);
     }
@@ -172,8 +202,8 @@ bool message_finder_is_spent(const struct message_finder *finder)
            clock_monotonic_ms() >= finder->end_at_ms;
 }
 
-struct status message_finder_step(struct message_finder *finder, size_t count_max,
-                                  size_t *found_count)
+static struct status step_in_cluster(struct message_finder *finder, size_t count_max,
+                                     size_t *found_count)
 {
     struct arena arena = {0};
     struct codec_list list = {0};
@@ -195,6 +225,95 @@ struct status message_finder_step(struct message_finder *finder, size_t count_ma
     finder->position = next;
     *found_count = list.count;
     arena_release(&arena);
+    return status;
+}
+
+/* ---- The archive ---- */
+
+/* The link, once the archive has what the cluster would find before the cut. */
+static struct archive_link *link_for(const struct message_finder *finder, uint64_t until_ms)
+{
+    struct archive_link *link = NULL;
+    for (size_t i = 0; i < finder->plan->branch_count; i++) {
+        struct record_query query = finder->plan->branches[i].query;
+        query.until_ms = until_ms;
+        link = archive_reach_link(finder->reach, &query);
+    }
+    return link;
+}
+
+static struct status visit_hits(struct message_finder *finder, const struct codec_list *list,
+                                size_t count_max)
+{
+    const struct archive_hit *hits = list->items;
+    struct status status = OK;
+    for (size_t i = 0; i < list->count && !failed(status) && !finder->is_full; i++) {
+        struct arena arena = {0};
+        struct message_story story;
+        status = archive_hit_story(&hits[i], &arena, &story);
+        finder->revision_count += hits[i].revisions.count;
+        if (!failed(status) && search_terms_match(&finder->plan->terms, &story.whole)) {
+            status = finder->visit(finder->context, &story);
+            finder->last_visited = finder->is_full ? finder->last_visited : hits[i].position;
+        }
+        finder->position = finder->is_full ? finder->last_visited : hits[i].position;
+        arena_release(&arena);
+    }
+    if (!finder->is_full && list->count < count_max) {
+        finder->position = (struct record_position){0};
+    }
+    return status;
+}
+
+/* If the archive fails, the cluster takes the step, with what it still has. */
+static struct status step_in_archive(struct message_finder *finder, size_t count_max,
+                                     size_t *found_count)
+{
+    struct arena arena = {0};
+    struct codec_list hits = {0};
+    struct search_plan before = *finder->plan;
+    const uint64_t until_ms = before.window.until_ms;
+    before.window.until_ms =
+        until_ms != 0 && until_ms < finder->cut_ms ? until_ms : finder->cut_ms - 1;
+    count_max = count_max > ARCHIVE_STEP_COUNT_MIN ? count_max : ARCHIVE_STEP_COUNT_MIN;
+    struct archive_link *link = link_for(finder, before.window.until_ms);
+    struct status status = archive_reach_check(finder->reach);
+    if (link != NULL &&
+        archive_reach_note(finder->reach,
+                           archive_query_find(link, search_archive_query(&before), finder->position,
+                                              count_max, &arena, &hits))) {
+        status = visit_hits(finder, &hits, count_max);
+        *found_count = hits.count;
+    } else if (!failed(status)) {
+        finder->cut_ms = 0;
+        status = step_in_cluster(finder, count_max, found_count);
+    }
+    arena_release(&arena);
+    return status;
+}
+
+/* ---- Both ---- */
+
+struct status message_finder_step(struct message_finder *finder, size_t count_max,
+                                  size_t *found_count)
+{
+    const struct record_query *window = &finder->plan->window;
+    const enum archive_scope scope = search_archive_scope(&finder->plan->terms);
+    struct archive_reach *reach = finder->each_revision ? NULL : finder->reach;
+    finder->cut_ms = archive_reach_cut_ms(reach, scope);
+    /* No record at the cut or after it is older than this. */
+    const struct record_position cut = {.time_ms = finder->cut_ms, .sequence = 1};
+    const bool reaches = window->since_ms < finder->cut_ms;
+    const bool is_past =
+        (window->until_ms != 0 && window->until_ms < finder->cut_ms) ||
+        (finder->position.sequence != 0 && !record_position_is_before(cut, finder->position));
+    struct status status = reaches && is_past ? step_in_archive(finder, count_max, found_count)
+                                              : step_in_cluster(finder, count_max, found_count);
+    finder->is_at_cut = reaches && !is_past && !finder->is_full && finder->position.sequence == 0;
+    finder->position = finder->is_at_cut ? cut : finder->position;
+    archive_reach_cover(
+        reach, scope, finder->position.sequence == 0 ? window->since_ms : finder->position.time_ms,
+        window->until_ms);
     return status;
 }
 

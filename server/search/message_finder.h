@@ -7,12 +7,15 @@
  * message, so whoever pages on meets each message once. A message that several branches find belongs
  * to the first of them.
  *
+ * With an archive, the walk leaves the cluster at the cut (archive/archive_reach.h), and continues
+ * through the archive's documents in the same order.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_MESSAGE_FINDER_H
 #define SERVER_MESSAGE_FINDER_H
 
-#include "search_plan.h"
+#include "search_archive.h"
 
 /* The story is valid during the call. */
 typedef struct status (*message_finder_visit)(void *context, const struct message_story *story);
@@ -20,6 +23,8 @@ typedef struct status (*message_finder_visit)(void *context, const struct messag
 struct message_finder {
     /* The caller sets these, and zeroes the rest. */
     struct store *store;
+    /* NULL: the cluster alone, as also with `each_revision`. */
+    struct archive_reach *reach;
     const struct search_plan *plan;
     /* A message comes again for each of its records, and the last stored comes first. */
     bool each_revision;
@@ -34,10 +39,13 @@ struct message_finder {
 
     /* `visit` sets this to refuse its message. The position is then that of the one before. */
     bool is_full;
+    /* The last step has ended at the cut. The next one asks the archive. */
+    bool is_at_cut;
 
     /* Private. */
     struct record_position last_visited;
     size_t revision_count;
+    uint64_t cut_ms;
 };
 
 /* One look at the index, for up to `count_max` records of each branch. `*found_count` gets the

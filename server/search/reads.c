@@ -19,6 +19,7 @@ static void finish(struct read_job *job)
     struct call *call = job->call;
     struct daemon *daemon = call->daemon;
     struct status status = job->status;
+    archive_reach_end(&job->reach);
     job->done(job);
     call_release(call);
     if (status.code == STATUS_CORRUPT && daemon->phase == DAEMON_RUNNING) {
@@ -42,10 +43,12 @@ static void on_worked(uv_work_t *work, int code)
     if (code != 0) {
         job->status = fail(STATUS_IO, "read the state: %s", uv_strerror(code));
     }
-    if (failed(job->status) || job->run_in_archive == NULL || reads->archive == NULL) {
+    if (!job->reach.is_needed) {
         finish(job);
     } else {
-        job->run = job->run_in_archive;
+        job->status = OK;
+        job->reach.is_needed = false;
+        job->reach.may_wait = true;
         line_up(reads->archive, job);
         begin_next(reads->archive);
     }
@@ -152,8 +155,10 @@ void reads_begin(struct read_job *job)
         finish(job);
         return;
     }
-    struct reads *reads = job->run != NULL ? daemon->reads : daemon->reads->archive;
-    job->run = job->run != NULL ? job->run : job->run_in_archive;
+    if (job->may_reach) {
+        archive_reach_begin(&job->reach, daemon, reads_end_at_ms(job->call));
+    }
+    struct reads *reads = job->reach.may_wait ? daemon->reads->archive : daemon->reads;
     line_up(reads, job);
     begin_next(reads);
 }
@@ -162,4 +167,11 @@ uint64_t reads_end_at_ms(const struct call *call)
 {
     const uint64_t now_ms = clock_monotonic_ms();
     return now_ms + (call->deadline_at_ms > now_ms ? call->deadline_at_ms - now_ms : 0) / 4 * 3;
+}
+
+struct rpc_freshness reads_freshness(const struct read_job *job)
+{
+    struct rpc_freshness freshness = daemon_freshness(job->call->daemon, job->call->options.stale);
+    freshness.missing = job->reach.missing;
+    return freshness;
 }

@@ -25,6 +25,7 @@ static const char *fate_name(const struct message_story *story)
     case RECORD_DELIVERED: return "delivered";
     case RECORD_DEAD: return "dead";
     case RECORD_DISCARDED: return "discarded";
+    case RECORD_ARCHIVED: return "archived";
     case RECORD_SCREENED: return record_is_threat(&story->whole) ? "delivered" : "not_selected";
     }
     return "pending";
@@ -103,6 +104,8 @@ static void destroy(struct record_page *page)
 static void run(struct read_job *job)
 {
     struct record_page *page = (struct record_page *)job;
+    page->view = (struct rpc_records){.records.items = page->view.records.items};
+    page->size = page->value_count = 0;
     job->status = page->read(page);
 }
 
@@ -113,7 +116,7 @@ static void on_read(struct read_job *job)
     if (!call->answered && failed(job->status)) {
         call_fail(call, job->status);
     } else if (!call->answered) {
-        page->view.freshness = daemon_freshness(call->daemon, call->options.stale);
+        page->view.freshness = reads_freshness(job);
         call_reply(call, &page->view);
     }
     destroy(page);
@@ -126,7 +129,7 @@ void *record_page_create(struct call *call, size_t size, size_t limit)
         call_fail(call, fail(STATUS_NO_MEMORY, "search records"));
         return NULL;
     }
-    page->job = (struct read_job){.call = call, .run = run, .done = on_read};
+    page->job = (struct read_job){.call = call, .run = run, .may_reach = true, .done = on_read};
     page->store = call->daemon->store;
     page->limit = limit;
     return page;

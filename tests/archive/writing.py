@@ -178,7 +178,7 @@ def check_late_request(cluster: Cluster, archive: Archive) -> None:
 def check_password(cluster: Cluster, archive: Archive) -> None:
     """It outlives a rotation of the cluster key, stands in no file, and can be replaced without sending anew."""
     cluster.leader().muster("cluster", "rotate-key", "--yes")
-    wait_for("the key is rotated", lambda: cluster.call("cluster.key")["epoch"] == 2)
+    wait_for("the key is rotated", lambda: cluster.call("cluster.key")["key_epoch"] == 2)
     cluster.leader().muster("cluster", "transfer", cluster.followers()[0].name)
     submit(cluster, [message(8, MARCH)])
     archive.wait_complete()

@@ -119,11 +119,21 @@ struct rpc_done {
 };
 extern const struct codec rpc_done_codec;
 
+/* The archive should have answered for this period, and did not. Both times are included; all is zero if nothing is
+ * missing. What the cluster still has of the period is in the answer. */
+struct rpc_missing {
+    uint64_t since_ms;
+    uint64_t until_ms;
+    struct slice reason;
+};
+extern const struct codec rpc_missing_codec;
+
 /* Where an answer comes from: stands in the answers of reads. */
 struct rpc_freshness {
     uint64_t index;  /* Log index applied. */
     bool stale;      /* Asked for, or given because there is no leader. */
     uint64_t age_ms; /* Stale: since the leader was last heard; 0 otherwise. */
+    struct rpc_missing missing;
 };
 extern const struct codec rpc_freshness_codec;
 

@@ -6,6 +6,7 @@
 #ifndef STORE_ARCHIVE_H
 #define STORE_ARCHIVE_H
 
+#include "store/retention_class.h"
 #include "store/store.h"
 
 struct archive_view {
@@ -25,6 +26,9 @@ struct archive_view {
 /* STATUS_NOT_FOUND while no archive is enabled. */
 MUST_USE struct status store_archive(struct store *store, struct arena *arena,
                                      struct archive_view *out);
+
+/* For each class, `complete_from_ms` of store_retention(), without its cost. After a failure, now. */
+void store_complete_from(struct store *store, uint64_t now_ms, uint64_t out[RETENTION_CLASS_COUNT]);
 
 /* Of archive_place.sealed_password. */
 struct seal_purpose archive_seal_purpose(void);

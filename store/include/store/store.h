@@ -382,6 +382,7 @@ enum record_fate {
     RECORD_DEAD,
     RECORD_DISCARDED, /* An operator gave up its export; stays until it is trimmed. */
     RECORD_SCREENED,  /* Settled while only threats were selected: delivered if it is one. */
+    RECORD_ARCHIVED,  /* Never from the store: read from the archive, which does not know. */
 };
 
 struct record_view {
