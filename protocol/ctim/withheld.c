@@ -11,7 +11,6 @@
 #include <strings.h>
 
 #define UTF8_SIZE_MAX 4
-#define WORD_SIZE_MAX 255 /* Of a host name: RFC 1035. */
 #define MASK "..."
 /* A shorter subject, such as "spam", stands in texts by chance, and masking it there would reveal it. */
 #define QUOTED_SUBJECT_SIZE_MIN 8
@@ -114,6 +113,11 @@ static bool is_internal_host(struct slice host)
                                                         memchr(host.data, ':', host.size) == NULL));
 }
 
+static bool is_ipv4_byte(char byte)
+{
+    return isdigit((unsigned char)byte) || byte == '.';
+}
+
 static bool is_ipv6_byte(char byte)
 {
     return isxdigit((unsigned char)byte) || byte == ':';
@@ -123,7 +127,7 @@ static struct slice word_at(struct slice text, size_t at, bool (*belongs)(char b
 {
     const char *bytes = text.data;
     size_t end = at;
-    while (end < text.size && end - at < WORD_SIZE_MAX && belongs(bytes[end])) {
+    while (end < text.size && belongs(bytes[end])) {
         end++;
     }
     while (end > at && bytes[end - 1] == '.') {
@@ -132,27 +136,42 @@ static struct slice word_at(struct slice text, size_t at, bool (*belongs)(char b
     return (struct slice){bytes + at, end - at};
 }
 
+/* The whole run of such bytes that begins here; empty within one, so that no byte is read twice. */
+static struct slice run_at(struct slice text, size_t at, bool (*belongs)(char byte))
+{
+    const char *bytes = text.data;
+    bool begins = at == 0 || !belongs(bytes[at - 1]) || (at >= 3 && bytes[at - 3] == '%');
+    return begins ? word_at(text, at, belongs) : (struct slice){bytes + at, 0};
+}
+
 static size_t internal_at(const struct withheld *withheld, struct slice text, size_t at)
 {
     (void)withheld;
+    struct slice name = run_at(text, at, is_name_byte);
+    if (name.size > 0 && is_internal_name(name)) {
+        return name.size;
+    }
     if (!begins_word(text, at)) {
         return 0;
     }
-    const char *bytes = text.data;
-    bool is_within_ipv6 = at > 1 && bytes[at - 1] == ':' && is_ipv6_byte(bytes[at - 2]);
-    struct slice ipv6 = word_at(text, at, is_ipv6_byte);
-    if (!is_within_ipv6 && ipv6.size > strlen("::") && record_ip_is_internal(ipv6)) {
-        return ipv6.size;
+    /* These also stand within names: "ip-10.1.2.3". */
+    const struct slice addresses[] = {run_at(text, at, is_ipv4_byte),
+                                      run_at(text, at, is_ipv6_byte)};
+    for (size_t i = 0; i < sizeof addresses / sizeof addresses[0]; i++) {
+        if (addresses[i].size > strlen("::") && record_ip_is_internal(addresses[i])) {
+            return addresses[i].size;
+        }
     }
-    struct slice name = word_at(text, at, is_name_byte);
-    return is_internal_name(name) ? name.size : 0;
+    return 0;
 }
 
 /* Links write "@" as "%40", and return addresses of lists as "=". */
 static size_t address_at(struct slice text, size_t at, struct slice address)
 {
     static const char *const signs[] = {"@", "%40", "%2540", "="};
-    const char *sign = address.size > 0 ? memrchr(address.data, '@', address.size) : NULL;
+    bool may_be = address.size > 0 && tolower(*(const unsigned char *)address.data) ==
+                                          tolower(((const unsigned char *)text.data)[at]);
+    const char *sign = may_be ? memrchr(address.data, '@', address.size) : NULL;
     if (sign == NULL) {
         return 0;
     }
@@ -175,7 +194,7 @@ static size_t recipient_at(const struct withheld *withheld, struct slice text, s
     }
     if (record == NULL) {
         const char *bytes = text.data;
-        size_t sign = at + word_at(text, at, is_name_byte).size;
+        size_t sign = at + run_at(text, at, is_name_byte).size;
         bool is_address = sign > at && sign < text.size && bytes[sign] == '@';
         return is_address ? sign + 1 + word_at(text, sign + 1, is_name_byte).size - at : 0;
     }

@@ -262,6 +262,10 @@ class Answers:
             return None if "connection error" in json.dumps(answer.get("errors")) else answer
         self.installation.omit(question.omitted)
         sightings = wait_for("the relay answers", answered, 60)["data"].get("sightings", {}).get("docs", [])
+        asked = {"type": question.type, "value": question.observable.typed}
+        for sighting in sightings:
+            sighting["observables"].remove(asked)  # Each must list it as it was spelt.
+            sighting["observables"].append({**asked, "value": question.observable.value})
         rows = [sighting_row([sighting]) for sighting in sightings]
         # Of an address, what it sent and what it received are two lists.
         return sorted(rows, key=lambda row: -row["at_ms"]) if question.type == "email" else rows

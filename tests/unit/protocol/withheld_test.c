@@ -76,6 +76,7 @@ static void test_texts(void **state)
         {"to <BOB@corp.test>: salary 2027.", "to <...>: ...."},
         {"from mx.corp.internal [10.0.0.1], [fe80::1]", "from ... [...], [...]"},
         {"URL http://a.example/?u=bob@corp.test has", "URL ... has"},
+        {"by ip-10.1.2.3 and 1.10.1.2.3", "by ip-... and 1.10.1.2.3"},
         {"ann@example.org at 192.0.2.1", "ann@example.org at 192.0.2.1"},
     };
     const struct message_record record = mail();
