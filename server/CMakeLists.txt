@@ -111,6 +111,7 @@ add_room(server
         merge/record_puts.c
         merge/record_revision.c
         merge/revision_walk.c
+        merge/second_copy.c
         merge/scanned_threats.c
         archive/archive_batch.c
         archive/archive_bulk.c

@@ -11,6 +11,7 @@
 static const struct codec_field submit_fields[] = {
     CODEC_OPTIONAL(struct rpc_submit, 1, feed, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_NESTED(struct rpc_submit, 2, records, CODEC_LIST, RPC_RECORDS_MAX, &message_record_codec),
+    CODEC_OPTIONAL(struct rpc_submit, 3, inexact_times, CODEC_BOOL, 1),
 };
 const struct codec rpc_submit_codec = CODEC(struct rpc_submit, "submit", submit_fields);
 

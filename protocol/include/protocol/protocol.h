@@ -565,6 +565,7 @@ extern const struct codec rpc_credentials_codec;
 struct rpc_submit {
     struct slice feed;
     struct codec_list records; /* message_record (record.h); 1 to RPC_RECORDS_MAX. */
+    bool inexact_times;        /* Another feed may have them with times a few seconds apart. */
 };
 extern const struct codec rpc_submit_codec;
 
