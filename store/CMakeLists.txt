@@ -9,12 +9,16 @@ add_room(store
         rows/action_row.c
         rows/appliance_row.c
         rows/archive_row.c
+        rows/block_cache.c
+        rows/block_table.c
         rows/case_difference.c
         rows/case_row.c
         rows/case_step.c
         rows/command_fields.c
         rows/habit.c
+        rows/identity_pages.c
         rows/packed_keys.c
+        rows/record_block.c
         rows/record_row.c
         rows/record_store.c
         rows/retention_row.c
@@ -42,6 +46,7 @@ add_room(store
         apply/apply_case_cloud.c
         apply/apply_casebook.c
         apply/apply_cluster.c
+        apply/apply_compress.c
         apply/apply_credential.c
         apply/apply_deregistration.c
         apply/apply_export.c
@@ -67,6 +72,7 @@ add_room(store
         query_audit.c
         query_casebook.c
         query_cluster.c
+        query_compress.c
         query_newest.c
         query_records.c
         query_rekey.c
@@ -82,7 +88,7 @@ add_room(store
         unflushed.c
         verify.c
         verify_child.c
-    DOOR    appliance.h archive.h command.h command_table.h habit.h retention_view.h
+    DOOR    appliance.h archive.h command.h command_table.h compress.h habit.h retention_view.h
             retention_class.h seal.h selection.h store.h
     USES    base
-    NEEDS   PkgConfig::LMDB OpenSSL::Crypto Threads::Threads)
+    NEEDS   PkgConfig::LMDB PkgConfig::ZSTD OpenSSL::Crypto Threads::Threads)

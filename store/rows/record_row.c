@@ -91,7 +91,8 @@ bool record_row_parse(struct slice stored, struct record_row *out)
     size_t serial_size = at[2];
     size_t id_size = at[3];
     size_t body_size = read_u16(at + 6) << 16U | read_u16(at + 8);
-    if (serial_size + id_size + body_size > stored.size - HEADER_SIZE) {
+    if (serial_size > STORE_SERIAL_SIZE_MAX || id_size > STORE_RECORD_ID_SIZE_MAX ||
+        serial_size + id_size + body_size > stored.size - HEADER_SIZE) {
         return false;
     }
     *out = (struct record_row){

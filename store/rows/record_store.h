@@ -1,6 +1,10 @@
 /*
  * The stored records, by sequence and by identity. Nothing else reads or writes their tables.
  *
+ * A record is first stored *plain*: a row in TABLE_RECORD, and one in TABLE_IDENTITY. Later it moves
+ * into a compressed block (block_table.h, identity_pages.h). A block that loses a record is dissolved
+ * at the end of the command, and its other records are plain again: nothing deleted stays in a block.
+ *
  * A row that was read is valid until the next write, the end of the transaction, or until
  * RECORD_ROWS_HELD more rows were read. The records that record_current() reads do not count.
  *
@@ -9,9 +13,9 @@
 #ifndef STORE_RECORD_STORE_H
 #define STORE_RECORD_STORE_H
 
-#include "record_row.h"
+#include "record_block.h"
 
-#define RECORD_ROWS_HELD 7
+#define RECORD_ROWS_HELD (TXN_BLOCKS_HELD - 1)
 
 /* ---- By sequence ---- */
 
@@ -27,6 +31,10 @@ uint64_t record_row_next(struct txn *txn, uint64_t from, uint64_t last, struct r
 uint64_t record_row_previous(struct txn *txn, uint64_t from, uint64_t first,
                              struct record_row *out);
 
+/* As record_row_get() and record_next(), of the plain records only. These rows do not count as held. */
+bool record_row_get_plain(struct txn *txn, uint64_t sequence, struct record_row *out);
+uint64_t record_next_plain(struct txn *txn, uint64_t from);
+
 /* ---- Changes. They use the transaction's scratch buffer. ---- */
 
 /* Store the record under a sequence above all others. False, with nothing changed, if its identity
@@ -40,11 +48,19 @@ void record_set_flags(struct txn *txn, uint64_t sequence, unsigned flags);
 /* Give a record that exists a sequence above all others, and these flags. */
 void record_move(struct txn *txn, uint64_t sequence, uint64_t new_sequence, unsigned flags);
 
-/* Give a record that exists other keys, and these flags. */
+/* Give a plain record other keys, and these flags. */
 void record_set_keys(struct txn *txn, uint64_t sequence, struct slice packed_keys, unsigned flags);
 
 /* Delete the record and its identity, and count it off `retained`. False if there is none. */
 bool record_delete(struct txn *txn, uint64_t sequence);
+
+/* If the block's records are stored plain, byte for byte, put the block in their place. The caller
+ * then enters their identities (identity_pages_add()). */
+bool record_replace_by_block(struct txn *txn, struct slice frame,
+                             const struct block_records *records);
+
+/* After each command: dissolve the blocks that lost records, and let go of all rows. */
+void record_store_settle(struct txn *txn);
 
 /* ---- By identity ---- */
 

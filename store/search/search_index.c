@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "rows/identity_pages.h"
 #include "search_block.h"
 #include "search_time.h"
 
@@ -180,6 +181,11 @@ static bool add_keys(const struct search_state *state, uint64_t sequence,
     return true;
 }
 
+static bool is_listed_by_id(const struct record_row *row)
+{
+    return (row->flags & RECORD_FLAG_KEYED) != 0 && identity_is_hashed(row->kind, row->id);
+}
+
 static void add_record(struct txn *txn, const struct search_state *state, uint64_t sequence,
                        const struct record_row *row)
 {
@@ -189,6 +195,10 @@ static void add_record(struct txn *txn, const struct search_state *state, uint64
     bool added = add_keys(state, sequence, row, false, out);
     if (added && record_row_is_bare(row)) {
         added = add_entry(search_hash(state, &SEARCH_KEY_BARE, false), sequence, out);
+    }
+    if (added && is_listed_by_id(row)) {
+        const struct index_key key = search_key_of_id(row->id);
+        added = add_entry(search_hash(state, &key, false), sequence, out);
     }
     if (added && before != 0) {
         added = add_keys(state, sequence, &replaced, true, out) &&
@@ -416,6 +426,12 @@ enum rekey_phase search_rekey_phase(struct txn *txn)
     return search_state_get(txn, &state) ? state.phase : REKEY_NOT_BEGUN;
 }
 
+uint64_t search_final_last(struct txn *txn)
+{
+    struct search_state state;
+    return search_state_get(txn, &state) && state.phase >= REKEY_CLEARING ? state.unindexed - 1 : 0;
+}
+
 bool search_rekey_due(struct txn *txn, struct search_state *out)
 {
     uint64_t last = txn->head->export.last_sequence;
@@ -467,6 +483,18 @@ bool search_index_rebuild(struct txn *txn, struct search_state *state, uint64_t 
 
 /* ---- Dead letters below the trimmed ---- */
 
+static void change_letter_key(struct txn *txn, uint64_t hash, uint64_t sequence, bool keep)
+{
+    uint64_t storage[2];
+    struct slice place =
+        search_row_pair(search_row_word(SEARCH_ROW_LETTER, hash), sequence, storage);
+    if (keep) {
+        txn_put(txn, TABLE_SEARCH, place, slice_of(""));
+    } else {
+        txn_delete(txn, TABLE_SEARCH, place);
+    }
+}
+
 /* Put or delete its rows. The record's bytes must not lie in the map. */
 static void change_letter(struct txn *txn, uint64_t sequence, const struct record_row *row,
                           bool keep)
@@ -479,14 +507,11 @@ static void change_letter(struct txn *txn, uint64_t sequence, const struct recor
     }
     for (bool more = record_row_is_bare(row) || packed_keys_next(&keys, &key); more;
          more = packed_keys_next(&keys, &key)) {
-        uint64_t storage[2];
-        uint64_t word = search_row_word(SEARCH_ROW_LETTER, search_hash(&state, &key, false));
-        struct slice place = search_row_pair(word, sequence, storage);
-        if (keep) {
-            txn_put(txn, TABLE_SEARCH, place, slice_of(""));
-        } else {
-            txn_delete(txn, TABLE_SEARCH, place);
-        }
+        change_letter_key(txn, search_hash(&state, &key, false), sequence, keep);
+    }
+    if (is_listed_by_id(row)) {
+        key = search_key_of_id(row->id);
+        change_letter_key(txn, search_hash(&state, &key, false), sequence, keep);
     }
 }
 

@@ -91,6 +91,9 @@ uint64_t search_index_convert(struct txn *txn, uint64_t seed, uint64_t steps);
 
 enum rekey_phase search_rekey_phase(struct txn *txn);
 
+/* Up to this sequence the records have their final keys, and are in the runs with them. */
+uint64_t search_final_last(struct txn *txn);
+
 /* False if index_rekey is done, or must wait for index_convert. Otherwise `*out` is the state, as it
  * is once index_rekey has begun. */
 bool search_rekey_due(struct txn *txn, struct search_state *out);
@@ -107,6 +110,12 @@ uint64_t search_replaced(struct txn *txn, uint64_t sequence, const struct record
 
 /* The index lists bare records under this key. No record has a key of kind 0. */
 #define SEARCH_KEY_BARE ((struct index_key){.value = {"bare", 4}})
+
+/* And under this one each record whose id is a hash (identity_pages.h), from level 3 on. */
+static inline struct index_key search_key_of_id(struct slice id)
+{
+    return (struct index_key){.value = id};
+}
 
 /* Runs of a level when `indexed` sequences are: those that are begun, and of them those that are whole. */
 struct run_extent {

@@ -40,6 +40,7 @@ set(store_sources
     ${unit}/support/scratch.c)
 add_fuzzer(store command_fuzz SOURCES ${store_sources} NEEDS PkgConfig::LMDB PkgConfig::CMOCKA)
 add_fuzzer(store store_rows_fuzz SOURCES ${store_sources} NEEDS PkgConfig::LMDB PkgConfig::CMOCKA)
+add_fuzzer(store record_block_fuzz NEEDS PkgConfig::LMDB PkgConfig::ZSTD)
 add_fuzzer(consensus wal_fuzz
     SOURCES ${unit}/support/sim_disk.c
     NEEDS PkgConfig::RAFT PkgConfig::UV)

@@ -26,6 +26,7 @@
 #include "base/address.h"
 #include "base/codec.h"
 #include "store/command_table.h"
+#include "store/compress.h"
 
 /* Limits, in bytes unless a name says otherwise. */
 #define STORE_NAME_SIZE_MAX 64   /* Node, operator, credential and cluster names. */

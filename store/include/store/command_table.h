@@ -114,6 +114,8 @@
     ROW(COMMAND_RETENTION_SET,        110, retention_set,           3, OWN,    -)                  \
     ROW(COMMAND_RECORDS_EXPIRE,       111, records_expire,          3, NONE,   -)                  \
     ROW(COMMAND_INDEX_PURGE,          112, index_purge,             3, NONE,   -)                  \
+    /* 115 to 119: compression. */                                                                 \
+    ROW(COMMAND_RECORDS_COMPRESS,         115, records_compress,        3, NONE,   -)              \
     /* 120 to 129: the archive. */                                                                 \
     ROW(COMMAND_ARCHIVE_ENABLE,           120, archive_enable,          3, TEXT,   place.urls)     \
     ROW(COMMAND_ARCHIVE_DISABLE,          121, archive_disable,         3, ALONE,  -)              \

@@ -517,6 +517,9 @@ struct story_query {
     uint64_t below;                  /* Not 0: the last ones below this revision instead. */
     uint64_t after_sequence;         /* Only revisions that arrived after this one. */
     const struct record_query *fits; /* For record_view.fits; NULL: every record fits. */
+    /* Optional: the observed_at_ms of one of its records. It spares a look at the search index if the
+     * id is a hash. */
+    uint64_t time_ms;
 };
 
 /* The revisions in their order, at most `count_max`: a list of struct record_view. */

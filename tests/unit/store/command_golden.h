@@ -139,6 +139,10 @@
       .after = 7, .through = 9, .steps = 16,
       .records = {.items = (struct record_rekey[]){{8, TEXT("keys")}}, .count = 1}}},
     "013984010102a26d6503a56c6f63616c04a37768798401070209039182010802c4046b6579730410"},
+{{.type = COMMAND_RECORDS_COMPRESS,
+  .body.records_compress = {
+      .blocks = {.items = (struct compressed_block[]){{TEXT("zstd")}}, .count = 1}}},
+    "017384010102a26d6503a56c6f63616c04a37768798101918101c4047a737464"},
 {{.type = COMMAND_EXPORT_ADVANCE,
   .body.export_advance = {
       .from = 7, .to = 9, .rejects = {.items = rejects, .count = 1}}},

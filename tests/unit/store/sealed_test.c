@@ -50,6 +50,7 @@ static const char *const plain_fields[] = {
     "records_put.records.keys.value",
     "records_put.records.packed_keys",
     "index_rekey.records.packed_keys",
+    "records_compress.blocks.frame",
     "case_new.request",
     "case_new.key",
     "case_add.request",
@@ -484,6 +485,8 @@ static void live_records(struct life *life)
     STEP(life, RECORDS_TRIM, .records_trim = {3});
     STEP(life, INDEX_CONVERT, .index_convert = {7, 1});
     STEP(life, INDEX_REKEY, .index_rekey = {.steps = 1});
+    STEP(life, RECORDS_COMPRESS,
+         .records_compress = {{&(struct compressed_block){slice_of("no frame")}, 1}});
     STEP(life, EXPORT_PAUSE, .export_pause = {true, slice_of("maintenance")});
     STEP(life, EXPORT_CONSENT, .export_consent = {CONSENT_GIVEN});
     STEP(life, EXPORT_SELECT, .export_select = {true});
