@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "protocol/appliances.h"
+#include "protocol/archiving.h"
 
 static const char ready_word[] = "ready";
 
@@ -197,6 +198,16 @@ static bool print_cluster(struct buffer *out, const struct rpc_cluster_status *c
     return done && print_members(out, cluster);
 }
 
+static bool print_archive(struct buffer *out, const struct rpc_archive *archive)
+{
+    return print_number(out, "archive_enabled", "gauge", "An archive is enabled.",
+                        archive->enabled) &&
+           print_number(out, "archive_waiting", "gauge", "Records that the archive still lacks.",
+                        archive->waiting) &&
+           print_number(out, "archive_failing", "gauge",
+                        "The last attempt to archive records failed.", archive->error.size > 0);
+}
+
 bool web_metrics_print(struct web_node *node, struct buffer *out)
 {
     struct view view;
@@ -219,6 +230,11 @@ bool web_metrics_print(struct web_node *node, struct buffer *out)
     if (done && view.cluster_known && !view.node.suspended &&
         ask(node, RPC_APPLIANCE_LIST, &view.arena, &appliances)) {
         done = print_appliances(out, &appliances.appliances);
+    }
+    struct rpc_archive archive = {0};
+    if (done && view.cluster_known && !view.node.suspended &&
+        ask(node, RPC_ARCHIVE_STATUS, &view.arena, &archive)) {
+        done = print_archive(out, &archive);
     }
     arena_release(&view.arena);
     return done;

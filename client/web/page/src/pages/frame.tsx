@@ -25,6 +25,7 @@ import { AuditPage } from './audit';
 import { CasePage } from './case';
 import { CasesPage } from './cases';
 import { CloudPage } from './cloud';
+import { Incomplete } from './freshness';
 import { MembersPage } from './members';
 import { MessagesPage } from './messages';
 import { OverviewPage } from './overview';
@@ -301,6 +302,7 @@ export function Frame() {
       <Pages />
       <main ref={main} tabIndex={-1} id="main">
         <NotStoring />
+        <Incomplete />
         {admin && !atLeast('admin') ? <div class="none">{t('needs_admin', { page: t(`page_${page}`) })}</div> : show()}
       </main>
       <Casebook shown={Boolean(casebook) && route.value.id !== current.value?.id} />

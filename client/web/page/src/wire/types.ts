@@ -12,6 +12,14 @@ export interface Freshness {
   index: number;
   stale: boolean;
   age_ms: number;
+  missing?: Missing;
+}
+
+/* The archive did not answer for this period. */
+export interface Missing {
+  since?: Time;
+  until: Time;
+  reason: string;
 }
 
 export interface Done {

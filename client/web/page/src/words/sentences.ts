@@ -626,6 +626,14 @@ export const sentences = {
   threats_alone: ['Threats only', '脅威のみ'],
   as_table: ['Show as table', '表で表示'],
   as_chart: ['Show as chart', 'グラフで表示'],
+  archive_missing: [
+    'Incomplete: the archive’s records from {since} until {until} are missing.',
+    '不完全な結果です: {since} から {until} までのアーカイブの記録が含まれていません。',
+  ],
+  archive_missing_all: [
+    'Incomplete: the archive’s records until {until} are missing.',
+    '不完全な結果です: {until} までのアーカイブの記録が含まれていません。',
+  ],
   begins: ['Data available since {time}.', '{time} から集計しています。'],
   n_messages: ['{n} {n:message|messages}', 'メッセージ {n} 件'],
   on_machine: ['On {name}', '{name}'],
