@@ -1,6 +1,7 @@
 # Programs of this folder.
 add_unit_test(server address_book_test)
 add_unit_test(server admission_test)
+add_unit_test(server archive_test NEEDS store_fixture PkgConfig::JANSSON)
 add_unit_test(server checks_test NEEDS PkgConfig::CURL)
 add_unit_test(server file_verdicts_test NEEDS store_fixture)
 add_unit_test(server appliances_test NEEDS store_fixture)
