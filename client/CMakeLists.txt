@@ -70,6 +70,7 @@ add_program(muster
         muster/cmd_appliance.c
         muster/cmd_archive.c
         muster/cmd_casebook.c
+        muster/cmd_cloud.c
         muster/cmd_cluster.c
         muster/cmd_credentials.c
         muster/cmd_doctor.c

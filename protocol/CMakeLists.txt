@@ -23,8 +23,10 @@ add_room(protocol
         rpc/protocol_cluster.c
         rpc/protocol_common.c
         rpc/protocol_pivot.c
+        rpc/protocol_probe.c
         rpc/protocol_records.c
         rpc/protocol_recovery.c
+        rpc/protocol_relay.c
         rpc/protocol_report.c
         rpc/protocol_search.c
         rpc/protocol_service.c
@@ -50,6 +52,7 @@ add_room(protocol
         appliances.h
         archiving.h
         cases.h
+        cloud_check.h
         cluster_key.h
         csv.h
         ctim_casebook.h

@@ -27,6 +27,7 @@ add_room(server
         cloud/cloud_lookup.c
         cloud/cloud_loop.c
         cloud/cloud_pivot.c
+        cloud/cloud_probe.c
         cloud/cloud_registration.c
         cloud/cloud_relay.c
         cloud/cloud_reports.c
@@ -40,6 +41,8 @@ add_room(server
         cloud/exporter.c
         cloud/instance.c
         cloud/pivot_answer.c
+        cloud/probe.c
+        cloud/probe_steps.c
         cloud/registrar.c
         cloud/verdict_cache.c
         cloud/verdicts.c
@@ -132,6 +135,7 @@ add_room(server
         reports/report_archive.c
         reports/report_top.c
         reports/reporter.c
+        reports/tiles.c
         reports/search_count.c
         reports/search_offers.c
         health/appliance_list.c
@@ -164,10 +168,12 @@ add_room(server
         handlers/handle_operators.c
         handlers/handle_pivot.c
         handlers/handle_pivot_act.c
+        handlers/handle_probe.c
         handlers/handle_records.c
         handlers/handle_recovery.c
         handlers/handle_registration.c
         handlers/handle_relay.c
+        handlers/handle_relay_show.c
         handlers/handle_report.c
         handlers/handle_saved.c
         handlers/handle_search.c

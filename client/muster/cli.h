@@ -91,6 +91,7 @@ enum cli_option {
     CLI_IN_CLOUD,
     CLI_ALL,
     CLI_BY,
+    CLI_LEAVE,
     CLI_ARCHIVE_URL,
     CLI_ARCHIVE_USER,
     CLI_ARCHIVE_CA,

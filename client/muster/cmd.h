@@ -13,6 +13,7 @@ extern const struct cli_command appliance_commands[];
 extern const struct cli_command archive_commands[];
 extern const struct cli_command casebook_commands[];
 extern const struct cli_command certificate_commands[];
+extern const struct cli_command cloud_commands[];
 extern const struct cli_command cloudserviceconfig_commands[];
 extern const struct cli_command cluster_commands[];
 extern const struct cli_command credentials_commands[];

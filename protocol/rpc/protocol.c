@@ -9,6 +9,7 @@
 #include "protocol/appliances.h"
 #include "protocol/archiving.h"
 #include "protocol/cases.h"
+#include "protocol/cloud_check.h"
 #include "protocol/cluster_key.h"
 #include "protocol/mail_report.h"
 #include "protocol/pivot.h"

@@ -86,7 +86,7 @@ static void reply_found(const struct sim *sim, const struct sim_request *request
         json_t *sighting = is_own(request, stored) && stored->found_ms <= sim_now_ms(sim)
                                ? read_stored(request, stored)
                                : NULL;
-        if (has(sighting, type, value)) {
+        if (sighting != NULL && (value == NULL || has(sighting, type, value))) {
             (void)json_array_append(found, sighting);
         }
         json_decref(sighting);
@@ -120,6 +120,13 @@ void sim_answer_sighting_external(struct sim *sim, struct sim_request *request,
     reply_found(sim, request, NULL, request->capture, reply);
 }
 
+/* Knows no filter, and no order but the oldest first. */
+void sim_answer_sighting_search(struct sim *sim, struct sim_request *request,
+                                struct sim_reply *reply)
+{
+    reply_found(sim, request, NULL, NULL, reply);
+}
+
 /* NULL, and answered, if there is none. */
 static struct sim_stored *find(struct sim *sim, const struct sim_request *request,
                                struct sim_reply *reply)
@@ -148,7 +155,7 @@ void sim_answer_sighting_delete(struct sim *sim, struct sim_request *request,
 {
     struct sim_stored *stored = find(sim, request, reply);
     if (stored != NULL) {
-        stored->deleted = true;
+        sim_sightings_delete(&sim->sightings, stored);
         (void)sim_reply_begin(reply, 204);
     }
 }

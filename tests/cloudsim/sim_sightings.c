@@ -150,7 +150,7 @@ enum sim_outcome sim_sightings_import(struct sim_sightings *sightings,
     bool named;
     struct sim_sighting *known = look_up(sightings, import, entity, &named);
     sightings->unnamed += !named;
-    if (known != NULL) {
+    if (known != NULL && !known->deleted) {
         sightings->duplicates++;
         sightings->different += sim_hash(entity->raw) != known->body_hash;
         if (known->found_ms <= import->now_ms && known->bundle != sightings->bundles) {
@@ -161,6 +161,13 @@ enum sim_outcome sim_sightings_import(struct sim_sightings *sightings,
         sightings->doubled++;
     }
     make_id(id);
+    if (known != NULL && known->deleted) {
+        known->deleted = false;
+        known->body_hash = sim_hash(entity->raw);
+        known->found_ms = import->now_ms + import->refresh_ms;
+        known->bundle = sightings->bundles;
+        memcpy(known->id, id, SIM_UUID_BYTES);
+    }
     sightings->created++;
     remember_all(sightings, import, entity, id);
     store(sightings, import, entity->raw, id);
@@ -185,6 +192,16 @@ static void count_source(struct sim_sightings *sightings, struct slice source, s
         size_t at = sightings->source_count++;
         memcpy(sightings->sources[at].name, name, sizeof name);
         sightings->sources[at].entities = entities;
+    }
+}
+
+void sim_sightings_delete(struct sim_sightings *sightings, struct sim_stored *stored)
+{
+    stored->deleted = true;
+    for (size_t i = 0; i < sightings->by_external_id.count; i++) {
+        if (memcmp(sightings->list[i]->id, stored->id, SIM_UUID_BYTES) == 0) {
+            sightings->list[i]->deleted = true;
+        }
     }
 }
 

@@ -25,6 +25,7 @@ struct sim_sighting {
     uint64_t found_ms;  /* From when on the service finds it. */
     uint64_t bundle;    /* Which one brought it: within it, it is not found yet. */
     uint8_t id[SIM_UUID_BYTES];
+    bool deleted;        /* The next entity with this external id takes its place. */
     uint32_t place_size; /* The key begins with "org|region|"; the external id follows. */
     uint32_t key_size;
     char key[];
@@ -89,6 +90,8 @@ bool sim_import_prefixes(struct sim_import *import, const char *text);
 enum sim_outcome sim_sightings_import(struct sim_sightings *sightings,
                                       const struct sim_import *import,
                                       const struct sim_entity *entity, uint8_t id[SIM_UUID_BYTES]);
+
+void sim_sightings_delete(struct sim_sightings *sightings, struct sim_stored *stored);
 
 /* Count a bundle that was accepted. */
 void sim_sightings_on_bundle(struct sim_sightings *sightings, struct slice source, size_t entities,

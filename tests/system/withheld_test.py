@@ -100,6 +100,12 @@ class Exits:
             return None if "errors" in answer or "data" not in answer else answer
         return wait_for("the relay answers", whole, 60, (OSError,))["data"].get("sightings", {}).get("docs", [])
 
+    def ask_module(self, api: str, body: Any) -> Any:
+        def whole() -> dict[str, Any] | None:
+            answer = self.cloud.post(f"/instances/{self.instance}/ask?api={api}", body)
+            return None if "errors" in answer else answer
+        return wait_for(f"the relay answers {api}", whole, 60, (OSError,))["data"]
+
     def submit(self, *records: dict[str, Any]) -> None:
         self.cluster.call("records.submit", {"feed": "test", "records": list(records)})
 
@@ -145,6 +151,10 @@ class Exits:
             check(sent in transcript, f"{sent} is not withheld")
         answers = self.ask_relay(("cisco_mid", "1"), ("domain", "app.example"))
         check_equal("marks in the relay's two answers", (len(answers), marks_in(json.dumps(answers))), (2, []))
+        for tile in self.ask_module("tiles", {}):
+            content = self.ask_module("tiles/tile-data", {"tile_id": tile["id"], "period": "last_90_days"})
+            check_equal(f"marks in the tile {tile['id']}", marks_in(json.dumps(content)), [])
+        check_equal("links to what is withheld", self.ask_module("refer/observables", kept), [])
         check_equal("what the relay confirms", self.ask_relay(
             *((one["type"], one["value"]) for one in kept), ("email", f"root@{HOST}"),
             ("file_name", f"{SUBJECT}.eml"), ("email_messageid", f"1@{HOST}")), [])

@@ -102,7 +102,7 @@ for (const { name: by, press, write } of hands) {
       const link = casebook.getByRole('link', { name: 'Investigate this case' });
       assert.match(
         (await link.getAttribute('href')) ?? '',
-        /^https:\/\/visibility\.eu\.amp\.cisco\.com\/investigate\?spid=/,
+        /^https:\/\/xdr\.eu\.security\.cisco\.com\/investigate\?spid=/,
       );
       assert.equal(await link.getAttribute('rel'), 'noopener noreferrer');
       await press(page.getByRole('button', { name: 'Undo' }));

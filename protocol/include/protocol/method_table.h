@@ -149,6 +149,15 @@
     ROW(RPC_RELAY_ASK, relay_ask, "relay.ask",                                                     \
         rpc_relay_question_codec, rpc_relay_answer_codec, GATEWAY, HERE, NO, PARAMS, NEVER,        \
         "Called by the web gateway, with the relay's secret: the sightings of an observable.")     \
+    ROW(RPC_RELAY_REFER, relay_refer, "relay.refer",                                               \
+        rpc_relay_question_codec, rpc_relay_data_codec, GATEWAY, HERE, NO, PARAMS, NEVER,          \
+        "Called by the web gateway, with the relay's secret: links to searches for an observable.")\
+    ROW(RPC_RELAY_TILE, relay_tile, "relay.tile",                                                  \
+        rpc_relay_tile_codec, rpc_relay_data_codec, GATEWAY, HERE, NO, PARAMS, NEVER,              \
+        "Called by the web gateway, with the relay's secret: reports as dashboard tiles.")         \
+    ROW(RPC_CLOUD_CHECK, cloud_check, "cloud.check",                                               \
+        rpc_probe_order_codec, rpc_probe_codec, ADMIN, LEADER, NO, NONE, NEVER,                    \
+        "Begin to try each call of the cloud with test data. Without `begin`: show the progress.") \
     ROW(RPC_CREDENTIALS_LIST, credentials_list, "credentials.list",                                \
         rpc_empty_codec, rpc_credentials_codec, VIEWER, READ, WEB, NONE, STALE,                    \
         "The API clients, without their passwords.")                                               \
