@@ -683,6 +683,8 @@ int main(int argc, char **argv)
         .nodes = feed.options.nodes,
         .node_count = feed.options.node_count,
         .feed = slice_of(input_format_name(feed.options.format)),
+        .inexact_times =
+            feed.options.syslog.door_count > 0 && feed.options.format == INPUT_MAIL_LOGS,
         .give_up_after_ms = feed.options.give_up_after_s * 1000,
         .stop = &stop,
     };
