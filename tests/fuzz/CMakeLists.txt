@@ -55,6 +55,7 @@ if(FUZZERS)
     target_include_directories(mail_logs_fuzz PRIVATE ${PROJECT_SOURCE_DIR}/server)
 endif()
 add_fuzzer(protocol pasted_fuzz)
+add_fuzzer(protocol withheld_fuzz)
 add_fuzzer(protocol search_text_fuzz)
 add_fuzzer(client syslog_fuzz)
 add_fuzzer(client relay_fuzz
