@@ -67,6 +67,7 @@ add_program(muster
         muster/cli_pasted.c
         muster/cli_terms.c
         muster/cmd.c
+        muster/cmd_affected.c
         muster/cmd_appliance.c
         muster/cmd_archive.c
         muster/cmd_casebook.c
@@ -96,6 +97,7 @@ add_program(muster
         muster/muster_main.c
         muster/notice_channel.c
         muster/notices.c
+        muster/result_text.c
         muster/snapshot_folder.c
         muster/way.c
     USES client

@@ -11,12 +11,15 @@ add_room(protocol
         record/record_key.c
         record/record_names.c
         record/record_outcome.c
+        record/record_result.c
         record/record_verdict.c
         record/unicode_fold.c
         record/unicode_repertoire.c
+        record/web_category.c
         rpc/join_proof.c
         rpc/join_token.c
         rpc/protocol.c
+        rpc/protocol_affected.c
         rpc/protocol_appliances.c
         rpc/protocol_archive.c
         rpc/protocol_casebook.c
@@ -49,6 +52,7 @@ add_room(protocol
         extract/search_text.c
         extract/search_value.c
     DOOR
+        affected.h
         appliances.h
         archiving.h
         cases.h
@@ -68,6 +72,7 @@ add_room(protocol
         record.h
         record_names.h
         record_outcome.h
+        record_result.h
         recovery.h
         relay.h
         rpc_frame.h

@@ -130,7 +130,10 @@ add_room(server
         search/rekeyer.c
         search/search_archive.c
         search/search_plan.c
+        reports/affected_people.c
+        reports/affected_tally.c
         reports/case_trend.c
+        reports/held_mail.c
         reports/report.c
         reports/report_archive.c
         reports/report_top.c

@@ -9,6 +9,7 @@
 #include "cli.h"
 
 /* Each is at the end of the file that has its functions, and ends with an empty row. */
+extern const struct cli_command affected_commands[];
 extern const struct cli_command appliance_commands[];
 extern const struct cli_command archive_commands[];
 extern const struct cli_command casebook_commands[];

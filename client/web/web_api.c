@@ -322,6 +322,7 @@ static void handle_download(const struct web_api *api, const struct web_request 
     } rows[] = {
         [WEB_FILE_MESSAGES] = {"messages.csv", "text/csv; charset=utf-8"},
         [WEB_FILE_REPORT] = {"report.csv", "text/csv; charset=utf-8"},
+        [WEB_FILE_AFFECTED] = {"affected.csv", "text/csv; charset=utf-8"},
         [WEB_FILE_CASE_CSV] = {"case.csv", "text/csv; charset=utf-8"},
         [WEB_FILE_CASE_JSON] = {"case.json", JSON_TYPE},
     };
@@ -403,6 +404,8 @@ void web_api_handle(void *context, const struct web_request *request, struct web
         handle_download(api, request, WEB_FILE_MESSAGES, answer);
     } else if (strcmp(path, "/api/v1/file/report/top.csv") == 0) {
         handle_download(api, request, WEB_FILE_REPORT, answer);
+    } else if (strcmp(path, "/api/v1/file/report/affected.csv") == 0) {
+        handle_download(api, request, WEB_FILE_AFFECTED, answer);
     } else if (strcmp(path, "/api/v1/file/case/case.csv") == 0) {
         handle_download(api, request, WEB_FILE_CASE_CSV, answer);
     } else if (strcmp(path, "/api/v1/file/case/case.json") == 0) {

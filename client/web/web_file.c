@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "base/secret.h"
 #include "client/json_params.h"
+#include "protocol/affected.h"
 #include "protocol/csv.h"
 #include "protocol/ctim_casebook.h"
 #include "protocol/mail_report.h"
@@ -227,6 +228,49 @@ static struct status write_report(struct web_node *node, struct slice session, s
     return good ? status : fail(STATUS_NO_MEMORY, "write a file");
 }
 
+/* One page of `query->list`. `query->after` moves on, and is empty at the end. */
+static struct status add_affected(struct web_node *node, const struct connection_request *ask,
+                                  struct rpc_affected_query *query, struct arena *arena,
+                                  struct buffer *out, struct connection_error *error)
+{
+    struct rpc_affected page = {0};
+    struct status status = web_node_call(node, ask, arena, &page, error);
+    const struct rpc_affected_list *lists = page.lists.items;
+    bool done = true;
+    query->after = (struct slice){0};
+    for (size_t i = 0; i < page.lists.count && !failed(status); i++) {
+        done = done && affected_csv_rows(out, &lists[i]);
+        query->after = lists[i].next.size > 0 ? lists[i].next : query->after;
+    }
+    if (!failed(status) && !page.complete && query->after.size == 0) {
+        done =
+            done && csv_text(out, slice_of(CSV_INCOMPLETE ": the search finds too much"), "\r\n");
+    }
+    return done ? status : fail(STATUS_NO_MEMORY, "write a file");
+}
+
+static struct status write_affected(struct web_node *node, const struct web_request *request,
+                                    struct buffer *out, struct connection_error *error)
+{
+    static const char titles[] = CSV_MARK AFFECTED_CSV_TITLES;
+    struct arena arena = {0};
+    struct rpc_affected_query query = {0};
+    const struct connection_request ask = {
+        .method = RPC_REPORT_AFFECTED, .params = &query, .options.session = request->session};
+    struct status status = json_params(&rpc_affected_query_codec, request->params, &arena, &query);
+    if (!failed(status) && query.list.size == 0) {
+        status = fail(STATUS_INVALID, "name a `list`");
+    }
+    if (!failed(status) && !buffer_append(out, titles, sizeof titles - 1)) {
+        status = fail(STATUS_NO_MEMORY, "write a file");
+    }
+    for (bool more = !failed(status); more; more = !failed(status) && query.after.size > 0) {
+        status = add_affected(node, &ask, &query, &arena, out, error);
+    }
+    arena_release(&arena);
+    return status;
+}
+
 struct status web_file_write(struct web_node *node, enum web_file file,
                              const struct web_request *request, struct web_answer *answer,
                              struct connection_error *error)
@@ -235,6 +279,7 @@ struct status web_file_write(struct web_node *node, enum web_file file,
     case WEB_FILE_MESSAGES: return open_download(node, request, &answer->stream, error);
     case WEB_FILE_REPORT:
         return write_report(node, request->session, request->params, &answer->body, error);
+    case WEB_FILE_AFFECTED: return write_affected(node, request, &answer->body, error);
     case WEB_FILE_CASE_CSV:
     case WEB_FILE_CASE_JSON: break;
     }

@@ -6,6 +6,7 @@
  */
 #include "protocol/protocol.h"
 
+#include "protocol/affected.h"
 #include "protocol/appliances.h"
 #include "protocol/archiving.h"
 #include "protocol/cases.h"

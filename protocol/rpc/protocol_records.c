@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "protocol/protocol.h"
+#include "protocol/record_result.h"
 
 /* ---- records ---- */
 
@@ -60,6 +61,9 @@ static const struct codec_field record_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_record, 6, history, CODEC_LIST, MESSAGE_OUTCOMES_MAX,
                           &message_outcome_codec),
     CODEC_OPTIONAL(struct rpc_record, 7, class, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_record, 8, results, CODEC_LIST, MESSAGE_OUTCOMES_MAX,
+                          &record_result_codec),
+    CODEC_OPTIONAL(struct rpc_record, 9, findings, CODEC_TEXTS, RECORD_FINDINGS_MAX),
 };
 const struct codec rpc_record_codec = CODEC(struct rpc_record, "record", record_fields);
 

@@ -7,9 +7,13 @@
 
 #include "base/alloc.h"
 #include "base/clock.h"
+#include "case_view.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "reports/affected_people.h"
+#include "reports/case_trend.h"
+#include "reports/held_mail.h"
 #include "reports/report.h"
 #include "reports/search_count.h"
 #include "reports/search_offers.h"
@@ -23,6 +27,8 @@ union view {
     struct rpc_flow flow;
     struct rpc_top top;
     struct rpc_explanation explanation;
+    struct rpc_affected affected;
+    struct rpc_held held;
 };
 
 /* A report under way. What it needs lies in its own arena: its call may be answered meanwhile, by its
@@ -35,6 +41,7 @@ struct job {
         struct rpc_search search;
         struct rpc_flow_query flow;
         struct rpc_top_query top;
+        struct rpc_affected_query affected;
     } asked;
     struct search_plan plan; /* Of a search. */
     union view view;
@@ -149,6 +156,94 @@ void handle_records_explain(struct call *call)
         start_job(job, slice_equal(job->asked.search.key, slice_of(SEARCH_KEY_QUERY))
                            ? search_plan_of(&job->asked.search, &job->report.arena, &job->plan)
                            : fail(STATUS_INVALID, "`key` must be " SEARCH_KEY_QUERY));
+    }
+}
+
+/* ---- report.affected and report.held ---- */
+
+/* Any one of the case's observables. An address counts as sender and as From header, a domain with
+ * those below it. */
+static struct status add_case(struct job *job, struct slice name)
+{
+    struct arena *arena = &job->report.arena;
+    struct search_terms *terms = &job->plan.terms;
+    struct case_view view;
+    uint64_t id = 0;
+    struct status status = case_parse_id(name, &id);
+    status = failed(status) ? status : store_case(job->read.call->daemon->store, arena, id, &view);
+    if (failed(status)) {
+        return status;
+    }
+    const struct case_observable *items = view.observables.items;
+    struct search_term term = {
+        .choices = arena_alloc(arena, 2 * view.observables.count, sizeof *term.choices)};
+    for (size_t i = 0; term.choices != NULL && i < view.observables.count; i++) {
+        struct search_choice choice = {.text = items[i].observable.value};
+        if (!case_key_kind(items[i].observable.type, &choice.kind) ||
+            !search_choice_is_key(&choice)) {
+            continue;
+        }
+        choice.kind = choice.kind == RECORD_KEY_DOMAIN ? RECORD_KEY_PARENT_DOMAIN : choice.kind;
+        term.choices[term.count++] = choice;
+        if (choice.kind == RECORD_KEY_SENDER) {
+            term.choices[term.count++] = (struct search_choice){RECORD_KEY_FROM, choice.text};
+        }
+    }
+    if (term.choices == NULL) {
+        return fail(STATUS_NO_MEMORY, "make a report");
+    }
+    if (term.count == 0 || terms->count == SEARCH_TERMS_MAX) {
+        return fail(STATUS_INVALID, "%s",
+                    term.count == 0 ? "the case has no observable that mail can be searched by"
+                                    : "the search has too many criteria");
+    }
+    terms->items[terms->count++] = term;
+    return search_plan_branch(&job->plan, arena);
+}
+
+static struct status check_list(struct slice name)
+{
+    bool is_known = name.size == 0;
+    for (unsigned list = 0; list < AFFECTED_LIST_COUNT; list++) {
+        is_known =
+            is_known || slice_equal(name, slice_of(affected_list_name((enum affected_list)list)));
+    }
+    return is_known ? OK
+                    : fail(STATUS_INVALID, "the list must be received, held, waiting, stopped, "
+                                           "unknown, clicked, blocked or same_host");
+}
+
+static void run_affected(struct job *job)
+{
+    affected_people(&job->report, &job->plan, &job->asked.affected, &job->view.affected);
+}
+
+void handle_report_affected(struct call *call)
+{
+    struct job *job = begin_job(call, run_affected);
+    if (job == NULL) {
+        return;
+    }
+    const struct rpc_affected_query *asked = &job->asked.affected;
+    struct status status = check_list(asked->list);
+    job->freshness = &job->view.affected.freshness;
+    status =
+        failed(status) ? status : search_plan_of(&asked->search, &job->report.arena, &job->plan);
+    start_job(job,
+              failed(status) || asked->case_id.size == 0 ? status : add_case(job, asked->case_id));
+}
+
+static void run_held(struct job *job)
+{
+    held_mail(&job->report, &job->plan, &job->view.held);
+}
+
+void handle_report_held(struct call *call)
+{
+    struct job *job = begin_job(call, run_held);
+    if (job != NULL) {
+        job->freshness = &job->view.held.freshness;
+        start_job(job, search_plan_of(&job->asked.search, &job->report.arena, &job->plan));
     }
 }
 

@@ -112,8 +112,7 @@ static bool count_by_reading(struct trend *trend, const struct question *questio
     return !failed(status) || status.code == STATUS_BUSY;
 }
 
-/* False for a type that no record is found by. */
-static bool kind_of(struct slice type, enum record_key_kind *out)
+bool case_key_kind(struct slice type, enum record_key_kind *out)
 {
     static const struct {
         const char *type;
@@ -141,7 +140,7 @@ static bool look_for(struct trend *trend, struct rpc_case_observable *observable
     struct slice normal;
     struct arena arena = {0};
     struct record_key_list keys;
-    if (!kind_of(observable->type, kind) ||
+    if (!case_key_kind(observable->type, kind) ||
         !record_key_normalise(*kind, observable->value, buffer, &normal)) {
         return true;
     }

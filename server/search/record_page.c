@@ -10,6 +10,7 @@
 #include "base/alloc.h"
 #include "base/skim.h"
 #include "node/daemon.h"
+#include "protocol/record_result.h"
 #include "protocol/sighting.h"
 
 /* What stands in an answer beside the rows. */
@@ -71,7 +72,9 @@ struct status record_page_add(struct record_page *page, const struct message_sto
         .class = slice_of(record_class(&story->whole)),
         .history = page->tells_history ? story->history : (struct codec_list){0},
     };
-    if (!record_add_caption(&row.record, &page->arena)) {
+    if (!record_results(&story->whole, &page->arena, &row.results) ||
+        !record_findings(&story->whole, &page->arena, &row.findings) ||
+        !record_add_caption(&row.record, &page->arena)) {
         return fail(STATUS_NO_MEMORY, "list records");
     }
     buffer_clear(&page->scratch);

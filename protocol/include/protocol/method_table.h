@@ -191,6 +191,13 @@
     ROW(RPC_REPORT_COUNT, report_count, "report.count",                                            \
         rpc_search_codec, rpc_count_codec, VIEWER, READ, WEB, NONE, STALE,                         \
         "The total number of messages that `records.search` finds; 2^64-1 if it is not known.")    \
+    ROW(RPC_REPORT_AFFECTED, report_affected, "report.affected",                                   \
+        rpc_affected_query_codec, rpc_affected_codec, VIEWER, READ, WEB, NONE, STALE,              \
+        "The recipients of the mail that a search or a case finds, by outcome, and the users "     \
+        "who requested its links.")                                                                \
+    ROW(RPC_REPORT_HELD, report_held, "report.held",                                               \
+        rpc_search_codec, rpc_held_codec, VIEWER, READ, WEB, NONE, STALE,                          \
+        "What each quarantine holds and why, and waiting mail with its last answer.")              \
     ROW(RPC_REPORT_FLOW, report_flow, "report.flow",                                               \
         rpc_flow_query_codec, rpc_flow_codec, VIEWER, READ, WEB, NONE, STALE,                      \
         "Message counts per hour or day, by category.")                                            \

@@ -617,6 +617,9 @@ struct rpc_record {
     struct codec_list
         history;        /* Of struct message_outcome: what was true earlier. records.show only. */
     struct slice class; /* record_class() */
+    /* Of record_results() and record_findings(). */
+    struct codec_list results;
+    struct codec_list findings;
 };
 extern const struct codec rpc_record_codec;
 
