@@ -75,6 +75,7 @@ add_program(muster
         muster/cmd_cluster.c
         muster/cmd_credentials.c
         muster/cmd_doctor.c
+        muster/cmd_domain.c
         muster/cmd_export.c
         muster/cmd_follow.c
         muster/cmd_inspect.c

@@ -25,6 +25,7 @@ add_room(protocol
         rpc/protocol_casebook.c
         rpc/protocol_cluster.c
         rpc/protocol_common.c
+        rpc/protocol_own_domains.c
         rpc/protocol_pivot.c
         rpc/protocol_probe.c
         rpc/protocol_records.c
@@ -67,6 +68,7 @@ add_room(protocol
         markdown.h
         method_table.h
         observables.h
+        own_domains.h
         pivot.h
         protocol.h
         record.h

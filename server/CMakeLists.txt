@@ -165,6 +165,7 @@ add_room(server
         handlers/handle_cluster.c
         handlers/handle_credentials.c
         handlers/handle_damage.c
+        handlers/handle_domain.c
         handlers/handle_export.c
         handlers/handle_key.c
         handlers/handle_node.c

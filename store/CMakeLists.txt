@@ -53,6 +53,7 @@ add_room(store
         apply/apply_key.c
         apply/apply_member.c
         apply/apply_outbox.c
+        apply/apply_own_domains.c
         apply/apply_records.c
         apply/apply_recovery.c
         apply/apply_registration.c
@@ -74,6 +75,7 @@ add_room(store
         query_cluster.c
         query_compress.c
         query_newest.c
+        query_own_domains.c
         query_records.c
         query_rekey.c
         query_retention.c
@@ -88,7 +90,7 @@ add_room(store
         unflushed.c
         verify.c
         verify_child.c
-    DOOR    appliance.h archive.h command.h command_table.h compress.h habit.h retention_view.h
+    DOOR    appliance.h archive.h command.h command_table.h compress.h domain_list.h habit.h retention_view.h
             retention_class.h seal.h selection.h store.h
     USES    base
     NEEDS   PkgConfig::LMDB PkgConfig::ZSTD OpenSSL::Crypto Threads::Threads)

@@ -19,6 +19,7 @@ extern const struct cli_command cloudserviceconfig_commands[];
 extern const struct cli_command cluster_commands[];
 extern const struct cli_command credentials_commands[];
 extern const struct cli_command doctor_commands[];
+extern const struct cli_command domain_commands[];
 extern const struct cli_command export_commands[];
 extern const struct cli_command follow_commands[];
 extern const struct cli_command inspect_commands[];

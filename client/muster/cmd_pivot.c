@@ -11,6 +11,8 @@
 #include "cli_output.h"
 #include "cli_pasted.h"
 #include "cmd.h"
+#include "cmd_domain.h"
+#include "protocol/cases.h"
 #include "protocol/pivot.h"
 #include "protocol/withheld.h"
 
@@ -353,6 +355,34 @@ static int exit_of_state(struct slice state)
     return slice_equal(state, slice_of("failed")) ? CLI_EXIT_ERROR : CLI_EXIT_UNKNOWN;
 }
 
+/* What somebody should know before confirming the action. */
+static void warn_of_action(struct cli *cli, const struct record_observable *observable,
+                           const struct rpc_pivot_action *action)
+{
+    const struct rpc_own_domains own = cmd_own_domains(cli);
+    const struct rpc_own_domain *domain = own_domain_find(&own, observable);
+    const struct rpc_pivot_history params = {.value = observable->value};
+    struct rpc_pivot_answers history = {0};
+    struct connection_error error;
+    char time[OUTPUT_TEXT_SIZE];
+    if (domain != NULL) {
+        (void)fprintf(stderr,
+                      "WARNING: %s is your own domain. This may cut off your own mail or sites.\n",
+                      output_safe(&cli->arena, domain->domain));
+    }
+    const bool is_known = !failed(cli_try(cli, RPC_PIVOT_HISTORY, &params, &history, &error));
+    const struct rpc_pivot_answer *rows = history.actions.items;
+    for (size_t i = 0; is_known && i < history.actions.count; i++) {
+        if (slice_equal(rows[i].module, action->module) &&
+            slice_equal(rows[i].state, slice_of("done"))) {
+            (void)fprintf(stderr, "Already done: \"%s\", %s.\n",
+                          output_safe(&cli->arena, rows[i].title),
+                          output_time(rows[i].at_ms, time));
+            return;
+        }
+    }
+}
+
 static int run_pivot_act(struct cli *cli)
 {
     struct rpc_pivot_act act = {.reason = cli_value(cli, CLI_REASON)};
@@ -368,6 +398,9 @@ static int run_pivot_act(struct cli *cli)
     }
     be_patient(cli, MENU_PATIENCE_MS);
     const struct rpc_pivot_action *action = find_action(cli, &act.observable, &exit_code);
+    if (action != NULL) {
+        warn_of_action(cli, &act.observable, action);
+    }
     if (action == NULL || !cli_confirm(cli, &exit_code, "%s: \"%s\" for %s. muster cannot undo it.",
                                        output_safe(&cli->arena, action->module),
                                        output_safe(&cli->arena, action->title),

@@ -13,6 +13,7 @@
 #include "protocol/cloud_check.h"
 #include "protocol/cluster_key.h"
 #include "protocol/mail_report.h"
+#include "protocol/own_domains.h"
 #include "protocol/pivot.h"
 #include "protocol/recovery.h"
 #include "protocol/relay.h"

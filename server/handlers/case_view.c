@@ -84,6 +84,9 @@ static const char *deed_name(uint64_t deed)
     case CASE_CLOUD_ADDED: return "cloud_added";
     case CASE_CLOUD_DROPPED: return "cloud_dropped";
     case CASE_CLOUD_EDITED: return "cloud_edited";
+    case CASE_CLOSED: return "closed";
+    case CASE_REOPENED: return "reopened";
+    case CASE_ASSIGNED: return "assigned";
     }
     return "changed";
 }
@@ -137,6 +140,7 @@ static bool view_activity(struct arena *arena, const struct case_view *view, str
             .by = case_view_name(items[i].by),
             .what = slice_of(deed_name(items[i].deed)),
             .count = items[i].count,
+            .detail = items[i].owner,
         };
     }
     *out = (struct codec_list){.items = rows, .count = view->activity.count};
@@ -259,6 +263,8 @@ struct status case_view(struct call *call, uint64_t id, struct rpc_case *out)
         .saved_revision = view.saved_revision,
         .error = view.error,
         .current = current == id,
+        .closed_ms = view.closed_ms,
+        .owner = view.owner,
         .freshness = daemon_freshness(call->daemon, call->options.stale),
     };
     if (!view_observables(&call->arena, withheld_view_omitted(call), &view, &out->observables) ||

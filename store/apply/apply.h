@@ -38,6 +38,9 @@ void registration_enter(struct apply *apply, struct registration_view *registrat
                         enum registration_state state);
 void registration_clear_device(struct registration_view *registration);
 
+/* In apply_own_domains.c: what own_domains_set stored. */
+struct slice own_domains_get(struct txn *txn);
+
 /* In apply_key.c. */
 
 /* A secret that is sealed by another key than the present one would open for nobody later. */

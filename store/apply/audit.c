@@ -103,6 +103,13 @@ static void print_title(char out[AUDIT_TARGET_SIZE], struct slice title)
     print_text(out, slice_cut(title, AUDIT_TARGET_SIZE - 1), "");
 }
 
+static void print_own_domains_set(struct txn *txn, const struct command *command,
+                                  char out[AUDIT_TARGET_SIZE])
+{
+    (void)txn;
+    print_title(out, command->body.own_domains_set.domains);
+}
+
 static void print_case_new(struct txn *txn, const struct command *command,
                            char out[AUDIT_TARGET_SIZE])
 {

@@ -78,6 +78,19 @@ struct rpc_case_note {
 };
 extern const struct codec rpc_case_note_codec;
 
+struct rpc_case_assign {
+    struct slice casebook;
+    struct slice owner; /* A name; empty: nobody. */
+};
+extern const struct codec rpc_case_assign_codec;
+
+/* pivot.history: of `value` if it is not empty, else of the case. */
+struct rpc_pivot_history {
+    struct slice casebook;
+    struct slice value;
+};
+extern const struct codec rpc_pivot_history_codec;
+
 struct rpc_case_remove {
     struct slice casebook;
     bool in_cloud;
@@ -94,6 +107,8 @@ struct rpc_case_brief {
     uint64_t changed_ms;
     uint64_t saved_ms;            /* In the cloud; 0: never. */
     struct codec_list current_of; /* Texts: names. */
+    uint64_t closed_ms;           /* 0: it is open. */
+    struct slice owner;
 };
 extern const struct codec rpc_case_brief_codec;
 
@@ -164,6 +179,8 @@ struct rpc_case {
     struct slice
         investigate_url; /* Empty: it cannot be said in an address, and is not saved yet. */
     struct rpc_freshness freshness;
+    uint64_t closed_ms; /* 0: it is open. */
+    struct slice owner;
 };
 extern const struct codec rpc_case_codec;
 

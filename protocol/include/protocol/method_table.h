@@ -343,6 +343,24 @@
     ROW(RPC_CASE_NOTE, case_note, "case.note",                                                     \
         rpc_case_note_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,            \
         "Add a note to a case, or remove one.")                                                    \
+    ROW(RPC_CASE_CLOSE, case_close, "case.close",                                                  \
+        rpc_case_id_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,              \
+        "Close a case. It can still be read and changed.")                                         \
+    ROW(RPC_CASE_REOPEN, case_reopen, "case.reopen",                                               \
+        rpc_case_id_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,              \
+        "Open a closed case again.")                                                               \
+    ROW(RPC_CASE_ASSIGN, case_assign, "case.assign",                                               \
+        rpc_case_assign_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,          \
+        "Give a case an owner, or none.")                                                          \
+    ROW(RPC_PIVOT_HISTORY, pivot_history, "pivot.history",                                         \
+        rpc_pivot_history_codec, rpc_pivot_answers_codec, VIEWER, READ, WEB, NONE, STALE,          \
+        "The newest response actions on an observable, or on those of a case.")                    \
+    ROW(RPC_DOMAIN_LIST, domain_list, "domain.list",                                               \
+        rpc_empty_codec, rpc_own_domains_codec, VIEWER, READ, WEB, NONE, STALE,                    \
+        "The site's own domains: those that were set, and those that receive its incoming mail.")  \
+    ROW(RPC_DOMAIN_SET, domain_set, "domain.set",                                                  \
+        rpc_domain_names_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                   \
+        "Name the site's own domains, in place of those that were set before.")                    \
     ROW(RPC_CASE_CURRENT, case_current, "case.current",                                            \
         rpc_case_id_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE, NEVER,                     \
         "Make a case the caller's current one.")                                                   \

@@ -789,6 +789,27 @@ struct case_current {
     uint64_t casebook;
 };
 
+/* State and owner stay in the cluster, so these three make no new revision. Each has no effect if it
+ * comes again. */
+struct case_close {
+    uint64_t casebook;
+};
+
+struct case_reopen {
+    uint64_t casebook;
+};
+
+struct case_assign {
+    uint64_t casebook;
+    struct slice owner; /* A name; empty: nobody. */
+};
+
+#define STORE_OWN_DOMAINS_SIZE_MAX 4096
+
+struct own_domains_set {
+    struct slice domains; /* With commas between them. */
+};
+
 struct case_remove {
     struct slice request;
     uint64_t casebook;

@@ -103,6 +103,10 @@
     ROW(COMMAND_CASE_BEGIN,                78, case_begin,              2, NONE,   -)              \
     ROW(COMMAND_CASE_MERGE,                79, case_merge,              2, NONE,   -)              \
     ROW(COMMAND_CASE_SETTLE,               80, case_settle,             2, NONE,   -)              \
+    ROW(COMMAND_CASE_CLOSE,                81, case_close,              3, NUMBER, casebook)       \
+    ROW(COMMAND_CASE_REOPEN,               82, case_reopen,             3, NUMBER, casebook)       \
+    ROW(COMMAND_CASE_ASSIGN,               83, case_assign,             3, NUMBER, casebook)       \
+    ROW(COMMAND_OWN_DOMAINS_SET,           84, own_domains_set,         3, OWN,    -)              \
     ROW(COMMAND_ACTION_ASK,                85, action_ask,              2, OWN,    -)              \
     ROW(COMMAND_ACTION_SETTLE,             86, action_settle,           2, OWN,    -)              \
     /* 90 to 99: sessions and reports. */                                                          \

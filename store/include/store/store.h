@@ -608,13 +608,17 @@ enum case_deed {
     CASE_CLOUD_ADDED = 6,
     CASE_CLOUD_DROPPED = 7,
     CASE_CLOUD_EDITED = 8,
+    CASE_CLOSED = 9,
+    CASE_REOPENED = 10,
+    CASE_ASSIGNED = 11,
 };
 
 struct case_activity {
     uint64_t at_ms;
     struct slice by;
-    uint64_t deed;  /* enum case_deed */
-    uint64_t count; /* Of observables. */
+    uint64_t deed;      /* enum case_deed */
+    uint64_t count;     /* Of observables. */
+    struct slice owner; /* Of CASE_ASSIGNED. */
 };
 
 struct case_view {
@@ -639,6 +643,8 @@ struct case_view {
     struct codec_list observables; /* struct case_observable, the oldest first. */
     struct codec_list notes;       /* struct case_note_view, the same. */
     struct codec_list activity;    /* struct case_activity, the newest first. */
+    uint64_t closed_ms;            /* 0: it is open. */
+    struct slice owner;
 };
 
 struct case_brief {
@@ -647,6 +653,8 @@ struct case_brief {
     uint64_t count; /* Of observables. */
     uint64_t changed_ms;
     uint64_t saved_ms;
+    uint64_t closed_ms;
+    struct slice owner;
 };
 
 struct case_filter {

@@ -562,6 +562,10 @@ static void live_cases(struct life *life)
     STEP(life, CASE_SETTLE, .case_settle = {1, 4, CASE_FAULT_REFUSED, slice_of("error")});
     STEP(life, CASE_DROP, .case_drop = {slice_of("r"), 1, one});
     STEP(life, CASE_MIRROR, .case_mirror = {slice_of("r"), slice_of("key"), other});
+    STEP(life, CASE_CLOSE, .case_close = {1});
+    STEP(life, CASE_REOPEN, .case_reopen = {1});
+    STEP(life, CASE_ASSIGN, .case_assign = {1, slice_of("anna")});
+    STEP(life, OWN_DOMAINS_SET, .own_domains_set = {slice_of("example.com")});
     STEP(life, CASE_REMOVE, .case_remove = {slice_of("r"), 2, false});
 }
 

@@ -354,6 +354,8 @@ export interface CaseBrief {
   changed: Time;
   saved: Time;
   current_of: string[];
+  closed?: Time;
+  owner?: string;
 }
 
 export interface CaseObservable extends Observable {
@@ -388,6 +390,8 @@ export interface Case {
   cloud: '' | 'waiting' | 'saved' | 'deleted' | 'foreign' | 'failed';
   error: string;
   current: boolean;
+  closed?: Time;
+  owner?: string;
   observables: CaseObservable[];
   notes: { id: string; by: string; at: Time; text: string }[];
   activity: Activity[];
@@ -455,6 +459,11 @@ export interface Answer {
   value: string;
   reason: string;
   error?: string;
+}
+
+export interface OwnDomain {
+  domain: string;
+  set: boolean;
 }
 
 export interface Found extends Observable {
@@ -539,6 +548,12 @@ export interface Methods {
   /* The description is replaced, even by nothing; a title or TLP that is not given stays. */
   'case.edit': [{ case: string; revision: number; title?: string; description: string; tlp?: string }, CaseChange];
   'case.note': [{ case: string; text?: string; remove?: string }, CaseChange];
+  'case.close': [InCase, CaseChange];
+  'case.reopen': [InCase, CaseChange];
+  'case.assign': [InCase & { owner: string }, CaseChange];
+  'domain.list': [None, { domains: OwnDomain[] }];
+  'domain.set': [{ domains: string[] }, Done];
+  'pivot.history': [InCase & { value?: string }, { actions: Answer[] }];
   'case.current': [{ case: string }, Done];
   'case.find': [{ text: string }, { cases: { cloud_id: string; title: string; count: number; by: string }[] }];
   'case.mirror': [{ cloud_id: string }, CaseChange];
@@ -590,6 +605,10 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'case.drop': 'operator',
   'case.edit': 'operator',
   'case.note': 'operator',
+  'case.close': 'operator',
+  'case.reopen': 'operator',
+  'case.assign': 'operator',
+  'domain.set': 'admin',
   'case.current': 'operator',
   'case.find': 'operator',
   'case.mirror': 'operator',
