@@ -214,12 +214,25 @@ export interface MessageRecord {
   cut?: boolean;
 }
 
+/* One outcome, and the recipients who share it. */
+export interface RecordResult {
+  disposition: string;
+  recipients?: string[];
+  quarantine?: string;
+  cause?: string;
+  name?: string;
+  response?: string;
+  category?: string;
+}
+
 export interface StoredRecord {
   sequence: number;
   fate: string;
   external_id: string;
   stored_at: Time;
   class?: MailClass;
+  results?: RecordResult[];
+  findings?: string[];
   record: MessageRecord;
 }
 
@@ -259,6 +272,40 @@ export interface Offer extends Key {
   query: string;
   count: number;
   at_least?: boolean;
+}
+
+export interface AffectedList {
+  list: 'received' | 'held' | 'waiting' | 'stopped' | 'unknown' | 'clicked' | 'blocked' | 'same_host';
+  people: number;
+  rows?: { person: string; count: number; last: Time; detail: string }[];
+  next?: string;
+}
+
+export interface AffectedQuery {
+  search?: Search;
+  case_id?: string;
+  list?: string;
+}
+
+export interface Affected {
+  lists: AffectedList[];
+  messages: number;
+  requests: number;
+  unnamed: number;
+  complete: boolean;
+}
+
+/* A quarantine, or a domain that mail is waiting to go to. */
+export interface HeldPlace {
+  disposition: string;
+  place: string;
+  messages: number;
+  recipients: number;
+  oldest: Time;
+  reasons?: { cause: string; name: string; messages: number }[];
+  answer?: string;
+  answered?: Time;
+  query: string;
 }
 
 export interface DeadLetter {
@@ -526,6 +573,8 @@ export interface Methods {
   ];
   'session.confirm': [{ password: string }, Done];
   'session.list': [None, { sessions: WebSession[] }];
+  'report.affected': [AffectedQuery, Affected];
+  'report.held': [Search, { places: HeldPlace[]; complete: boolean }];
   'report.count': [Search, Count];
   'report.flow': [{ from: Time; until: Time; step: 'hour' | 'day'; serial?: string; direction?: string }, Flow];
   'report.top': [
