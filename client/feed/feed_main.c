@@ -365,20 +365,24 @@ static struct status note_losses(struct feed *feed, size_t size)
                                   log_follow_position(feed->follow) - size);
 }
 
+static struct status examine(struct feed *feed, struct slice chunk, size_t size, bool is_first)
+{
+    struct status status = recognise(feed, chunk, size);
+    return is_first && !failed(status) ? judge(feed, chunk) : status;
+}
+
 static struct status take_chunk(struct feed *feed, struct slice chunk)
 {
     struct buffer text = {0};
     size_t size = chunk.size;
     bool is_first = !feed->is_begun;
-    struct status status = feed->is_utf16 ? OK : recognise(feed, chunk, size);
-    status = is_first && !failed(status) ? judge(feed, chunk) : status;
+    struct status status = feed->is_utf16 ? OK : examine(feed, chunk, size, is_first);
     if (!failed(status) && feed->is_utf16) {
         status = utf16_read(&feed->utf16, chunk, &text)
                      ? OK
                      : fail(STATUS_NO_MEMORY, "read text in UTF-16");
         chunk = buffer_slice(&text);
-        status = is_first && !failed(status) ? recognise(feed, chunk, size) : status;
-        status = is_first && !failed(status) ? judge(feed, chunk) : status;
+        status = is_first && !failed(status) ? examine(feed, chunk, size, true) : status;
     }
     if (!failed(status)) {
         status = input_read(feed->input, chunk);

@@ -81,11 +81,12 @@ static uint64_t next_start(struct slice *text)
     struct slice line;
     struct mail_frame frame;
     while (text->size > 0 && scan_until(text, "\n", &line)) {
-        if (mail_frame_parse(scan_trim(line), &frame)) {
-            struct mail_event event = mail_event_parse(frame.text);
-            if (event.kind == MAIL_START) {
-                return event.mid;
-            }
+        if (!mail_frame_parse(scan_trim(line), &frame)) {
+            continue;
+        }
+        struct mail_event event = mail_event_parse(frame.text);
+        if (event.kind == MAIL_START) {
+            return event.mid;
         }
     }
     return 0;

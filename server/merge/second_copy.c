@@ -107,9 +107,8 @@ static struct status align_record(struct revision_reader *reader, struct arena *
     struct status status = {.code = STATUS_NOT_FOUND};
     for (size_t seen = 0; batch != NULL && seen < IN_FLIGHT_MAX; batch = batch->newer) {
         for (size_t i = 0; status.code == STATUS_NOT_FOUND && i < batch->count; i++) {
-            if (batch->records[i].mid == record->mid) {
-                status = align(reader, arena, &batch->records[i], record);
-            }
+            const struct message_record *first = &batch->records[i];
+            status = first->mid == record->mid ? align(reader, arena, first, record) : status;
         }
         seen += batch->count;
     }

@@ -144,6 +144,21 @@ def other_times(site: Site) -> None:
     check_equal("what is new within the same seconds", site.totals()[0], before[0] + COUNT + 3)
 
 
+def whole_after_parts(site: Site) -> None:
+    """One receiver was restarted while a message was in quarantine. The other one's whole record adds nothing."""
+    head = [*mail_lines(70)[:6], f'{stamp(START + 281)} Info: MID 70 quarantined to "Policy" (filter)\n']
+    tail = [f"{stamp(START + 9000)} Info: {text}\n" for text in (
+        'MID 70 released from quarantine "Policy" (manual) t=1',
+        "Message done DCID 70 MID 70 to RID [0] [('from', 'Ann <ann@b.test>')]", "Message finished MID 70 done")]
+    before, path = site.totals()[0], site.folder / "parts"
+    for lines in (head, tail, head + tail):
+        path.write_text("".join(lines))
+        process, log = site.start_feed("parts", "--serial=PARTS", "--socket", site.cluster.leader().socket, str(path))
+        wait_for("the log is read", lambda process=process: process.poll() is not None)
+        check_equal(log.read_text(), process.returncode, 0)
+    check_equal("records", site.totals()[0], before + 2)
+
+
 def appliances(site: Site) -> None:
     """Two feeds read one log, a third finds no record in its own; the list outlasts the leader."""
     def listed() -> dict[str, dict]:
@@ -192,6 +207,7 @@ def main() -> None:
         for form in ("mail_logs", "cef", "access"):
             two_receivers(site, form)
         other_times(site)
+        whole_after_parts(site)
         appliances(site)
 
 
