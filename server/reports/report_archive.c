@@ -14,8 +14,12 @@
 #define TEXT_SIZE 64
 #define DAY_MS (24 * REPORT_HOUR_MS)
 
-/* Documents of one request, of those that must be read to be counted. */
+/* Of the documents that must be read to be counted: so many in one request, and in all. */
 #define READ_COUNT 500
+#define READ_COUNT_MAX 20000
+
+/* Reading may take so many times as long as in the cluster. */
+#define READ_SLOWNESS 4
 
 /* Values that each shard ranks. If the rest could matter, OpenSearch says so. */
 #define SHARD_VALUES 5000
@@ -101,14 +105,15 @@ static json_t *histogram(uint64_t from_ms, uint64_t step_ms)
 
 /* ---- Searches ---- */
 
-/* Add the doubtful messages that match. False if the time runs out. */
-static bool count_doubtful(struct report *report, const struct search_plan *plan, uint64_t *count)
+/* Add the doubtful messages that match, those of one request at least. False if the time runs out. */
+static bool count_doubtful(struct report *report, const struct search_plan *plan,
+                           uint64_t end_at_ms, uint64_t *count)
 {
     struct record_position after = {0};
     struct codec_list found = {.count = READ_COUNT};
     struct status status = OK;
     while (!failed(status) && found.count == READ_COUNT &&
-           clock_monotonic_ms() < report->end_at_ms) {
+           (after.sequence == 0 || clock_monotonic_ms() < end_at_ms)) {
         struct arena arena = {0};
         json_t *query = both(search_archive_query(plan), search_archive_doubts(plan));
         status = archive_query_find(report->reach->link, query, after, READ_COUNT, &arena, &found);
@@ -126,7 +131,7 @@ static bool count_doubtful(struct report *report, const struct search_plan *plan
 }
 
 bool report_archive_count(struct report *report, const struct search_plan *plan,
-                          struct search_count *out)
+                          uint64_t reading_ms, struct search_count *out)
 {
     struct archive_link *link;
     if (!begin(report, search_archive_scope(&plan->terms), &plan->window, &link) || link == NULL) {
@@ -139,7 +144,9 @@ bool report_archive_count(struct report *report, const struct search_plan *plan,
         json_number(json_object_get(json_object_get(answer, "hits"), "total"), "value", 0);
     json_decref(answer);
     out->count = total > doubtful ? total - doubtful : 0;
-    out->is_exact = doubtful == 0 || count_doubtful(report, plan, &out->count);
+    const uint64_t end_at_ms =
+        doubtful > READ_COUNT_MAX ? 0 : clock_monotonic_ms() + READ_SLOWNESS * reading_ms;
+    out->is_exact = doubtful == 0 || count_doubtful(report, plan, end_at_ms, &out->count);
     return !failed(report->reach->status);
 }
 

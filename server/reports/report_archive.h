@@ -12,8 +12,9 @@
 
 #include "search_count.h"
 
+/* See search_count(). */
 bool report_archive_count(struct report *report, const struct search_plan *plan,
-                          struct search_count *out);
+                          uint64_t reading_ms, struct search_count *out);
 
 /* `out` has its steps, with their times, and the members in `appliances`. */
 bool report_archive_flow(struct report *report, const struct rpc_flow_query *asked,

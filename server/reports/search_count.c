@@ -159,7 +159,7 @@ struct search_count search_count(struct report *report, const struct search_plan
                                  uint64_t reading_ms)
 {
     struct search_count out = {0};
-    if (report_archive_count(report, plan, &out)) {
+    if (report_archive_count(report, plan, reading_ms, &out)) {
         return out;
     }
     out = (struct search_count){0};

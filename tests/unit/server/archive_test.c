@@ -146,7 +146,8 @@ static void test_places(void **state)
         {"https://me:secret@a.example", "muster", false},
         {"https://a.example/?q=", "muster", false},
         {"https://a.example\r\nX: y", "muster", false},
-        {"https://a,https://a,https://a,https://a,https://a,https://a,https://a,https://a,https://a",
+        {"https://a,https://a,https://a,https://a,https://a,https://a,https://a,https://a,https://"
+         "a",
          "muster", false},
         {"https://a.example", "", false},
         {"https://a.example", "*", false},
@@ -172,8 +173,8 @@ static enum refusal apply_at(struct fixture *fixture, uint64_t at_ms, struct com
 
 static struct command enabling(const char *instance)
 {
-    const struct archive_place place = {slice_of("https://a.example"), slice_of("muster"),
-                                        slice_of(instance), {0}, {0}, {0}};
+    const struct archive_place place = {
+        slice_of("https://a.example"), slice_of("muster"), slice_of(instance), {0}, {0}, {0}};
     return (struct command){.type = COMMAND_ARCHIVE_ENABLE, .body.archive_enable = {place, 1}};
 }
 
@@ -191,8 +192,8 @@ static void open_with_records(struct fixture *fixture, struct arena *arena, size
     init.body.cluster_init.member.level = STORE_LEVEL;
     fixture_open(fixture);
     CHECK_U64(fixture_apply(fixture, init), REFUSAL_NONE);
-    (void)fixture_apply(fixture, (struct command){.type = COMMAND_LEVEL_RAISE,
-                                                  .body.level_raise = {STORE_LEVEL}});
+    (void)fixture_apply(
+        fixture, (struct command){.type = COMMAND_LEVEL_RAISE, .body.level_raise = {STORE_LEVEL}});
     for (size_t i = 0; i < count; i++) {
         records[i] = (struct record_put){.kind = 1,
                                          .serial = slice_of("S"),
@@ -200,9 +201,10 @@ static void open_with_records(struct fixture *fixture, struct arena *arena, size
                                          .revision = i,
                                          .body = {body, sizeof body}};
     }
-    CHECK_U64(fixture_apply(fixture, (struct command){.type = COMMAND_RECORDS_PUT,
-                                                      .body.records_put.records = {records, count}}),
-              REFUSAL_NONE);
+    CHECK_U64(
+        fixture_apply(fixture, (struct command){.type = COMMAND_RECORDS_PUT,
+                                                .body.records_put.records = {records, count}}),
+        REFUSAL_NONE);
 }
 
 static uint64_t mark_of(struct fixture *fixture, struct arena *arena)
