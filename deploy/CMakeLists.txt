@@ -70,6 +70,11 @@ install(FILES ${CMAKE_CURRENT_BINARY_DIR}/musterd.conf
     DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
 install(DIRECTORY monitoring DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
 install(FILES debian/copyright ${CMAKE_CURRENT_BINARY_DIR}/changelog.gz DESTINATION ${CMAKE_INSTALL_DOCDIR})
+# The licences of the libraries that are linked statically.
+install(FILES ${RAFT_PREFIX}/share/doc/libraft-dev/copyright
+    DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright.libraft)
+install(FILES ${UTF8PROC_PREFIX}/share/doc/libutf8proc-dev/copyright
+    DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright.utf8proc)
 # The manual, as it stands in the tree, so that its links lead somewhere.
 install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/ARCHITECTURE.md
     ${PROJECT_SOURCE_DIR}/CHANGELOG.md
