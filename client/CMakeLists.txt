@@ -93,6 +93,7 @@ add_program(muster
         muster/cmd_snapshot.c
         muster/cmd_status.c
         muster/cmd_story.c
+        muster/cmd_try.c
         muster/doctor_cluster.c
         muster/doctor_outside.c
         muster/muster_main.c
@@ -100,6 +101,8 @@ add_program(muster
         muster/notices.c
         muster/result_text.c
         muster/snapshot_folder.c
+        muster/try_programs.c
+        muster/try_sources.c
         muster/way.c
     USES client
     NEEDS PkgConfig::SMARTCOLS)

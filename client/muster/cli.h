@@ -70,6 +70,7 @@ enum cli_option {
     CLI_ALONE,
     CLI_STATE_FILE,
     CLI_KEEP,
+    CLI_KEEP_IN,
     CLI_YES,
     CLI_DRY_RUN,
     CLI_RECOVERY_KEY_FILE,

@@ -40,6 +40,7 @@ extern const struct cli_command snapshot_commands[];
 extern const struct cli_command status_commands[];
 extern const struct cli_command story_commands[];
 extern const struct cli_command token_commands[];
+extern const struct cli_command try_commands[];
 
 /* Shows one answer; `compact` is a line for a stream. The exit code. */
 typedef int cmd_show(struct cli *cli, const void *result, bool compact);

@@ -157,6 +157,12 @@ static const struct codec_field session_open_fields[] = {
 const struct codec rpc_session_open_codec =
     CODEC(struct rpc_session_open, "session_open", session_open_fields);
 
+static const struct codec_field invitation_fields[] = {
+    CODEC_FIELD(struct rpc_invitation, 1, code, CODEC_TEXT, RPC_PASSWORD_SIZE_MAX),
+};
+const struct codec rpc_invitation_codec =
+    CODEC(struct rpc_invitation, "invitation", invitation_fields);
+
 static const struct codec_field session_fields[] = {
     CODEC_OPTIONAL(struct rpc_session, 1, session, CODEC_BYTES, RPC_SECRET_SIZE),
     CODEC_FIELD(struct rpc_session, 2, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),

@@ -105,8 +105,32 @@ void handle_session_open(struct call *call)
                    SLICE_ARG(params->origin));
     /* A name that does not exist takes as long. */
     bool known = find_operator(call, params->name, &found);
+    if (known && session_take_invitation(call->daemon->sessions, params->name, params->password,
+                                         clock_monotonic_ms())) {
+        on_opened(call, OK, found.password);
+        return;
+    }
     password_hash(&call->daemon->sessions->passwords, call, params->password,
                   known ? found.password : (struct slice){0}, on_opened);
+}
+
+void handle_session_invite(struct call *call)
+{
+    struct rpc_name params;
+    struct operator_view found;
+    char code[2 * RPC_SECRET_SIZE + 1];
+    if (!call_params(call, &params)) {
+        return;
+    }
+    if (!find_operator(call, params.name, &found)) {
+        call_fail(call, fail(STATUS_NOT_FOUND, "there is no user of that name with a password"));
+        return;
+    }
+    session_invite(call->daemon->sessions, params.name, clock_monotonic_ms(), code);
+    log_event(LOG_LEVEL_NOTICE, "a user is invited to sign in", log_slice("operator", params.name),
+              log_text("actor", call->caller.actor));
+    call_reply(call, &(struct rpc_invitation){.code = slice_of(code)});
+    secret_wipe(code, sizeof code);
 }
 
 /* ---- One's own session ---- */

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/hex.h"
 #include "base/random.h"
 #include "base/secret.h"
 #include "node/call.h"
@@ -115,6 +116,35 @@ struct session *session_find(struct sessions *sessions, struct store *store, str
         return NULL;
     }
     return session;
+}
+
+/* ---- The invitation ---- */
+
+void session_invite(struct sessions *sessions, struct slice name, uint64_t now_ms,
+                    char code[2 * RPC_SECRET_SIZE + 1])
+{
+    struct invitation *invitation = &sessions->invitation;
+    uint8_t bytes[RPC_SECRET_SIZE];
+    random_bytes(bytes, sizeof bytes);
+    hex_encode((struct slice){.data = bytes, .size = sizeof bytes}, code);
+    secret_wipe(bytes, sizeof bytes);
+    (void)slice_to_text(name, invitation->name, sizeof invitation->name);
+    hash_of(slice_of(code), invitation->hash);
+    invitation->ends_at_ms = now_ms + SESSION_INVITED_MS;
+}
+
+bool session_take_invitation(struct sessions *sessions, struct slice name, struct slice code,
+                             uint64_t now_ms)
+{
+    struct invitation *invitation = &sessions->invitation;
+    uint8_t hash[STORE_HASH_SIZE];
+    hash_of(code, hash);
+    if (now_ms >= invitation->ends_at_ms || !same_hash(hash, invitation->hash) ||
+        !slice_equal(name, slice_of(invitation->name))) {
+        return false;
+    }
+    *invitation = (struct invitation){0};
+    return true;
 }
 
 /* ---- Calls ---- */

@@ -21,8 +21,9 @@
 #define SESSION_IDLE_MS UINT64_C(1800000)
 #define SESSION_LIFE_MS UINT64_C(43200000)
 #define SESSION_CONFIRMED_MS UINT64_C(600000) /* How long a password that was given is good. */
-#define SESSION_PER_NAME_MAX 16               /* The one used least recently makes room. */
-#define SESSION_STRIKES_MAX 1024              /* Wrong passwords that are remembered. */
+#define SESSION_INVITED_MS UINT64_C(3600000)
+#define SESSION_PER_NAME_MAX 16  /* The one used least recently makes room. */
+#define SESSION_STRIKES_MAX 1024 /* Wrong passwords that are remembered. */
 
 struct call;
 
@@ -46,7 +47,15 @@ struct strike {
     uint64_t before_ms; /* When the one before was: it counts again if this one was none. */
 };
 
+/* Stands for a user's password in one sign-in. */
+struct invitation {
+    char name[RPC_NAME_SIZE_MAX + 1];
+    uint8_t hash[STORE_HASH_SIZE]; /* Of its code. */
+    uint64_t ends_at_ms;           /* Monotonic; 0: there is none. */
+};
+
 struct sessions {
+    struct invitation invitation;
     struct session all[RPC_SESSIONS_MAX];
     struct strike strikes[SESSION_STRIKES_MAX];
     struct passwords passwords;
@@ -67,6 +76,14 @@ bool session_lives(const struct session *session, uint64_t now_ms);
 bool session_has_password(const struct session *session, const struct operator_view *found);
 
 void session_end(struct session *session);
+
+/* Replace the invitation by a new one, and write its code. */
+void session_invite(struct sessions *sessions, struct slice name, uint64_t now_ms,
+                    char code[2 * RPC_SECRET_SIZE + 1]);
+
+/* Whether this is the invitation, which is then used up. */
+bool session_take_invitation(struct sessions *sessions, struct slice name, struct slice code,
+                             uint64_t now_ms);
 
 /* A call with the option `session` becomes that of its operator. False: answered, for there is no such
  * session, or the password is wanted again. */

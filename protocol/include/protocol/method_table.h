@@ -254,6 +254,9 @@
         rpc_session_open_codec, rpc_session_codec, GATEWAY, HERE, NO, BOTH, NEVER,                 \
         "Called by the web gateway: check a user's name and password, and begin a session "   \
         "on this node.")                                                                           \
+    ROW(RPC_SESSION_INVITE, session_invite, "session.invite",                                      \
+        rpc_name_codec, rpc_invitation_codec, ADMIN, HERE, NO, RESULT, NEVER,                      \
+        "A code that signs the user in once, on this node, within an hour. It ends the last one.") \
     ROW(RPC_SESSION_SHOW, session_show, "session.show",                                            \
         rpc_empty_codec, rpc_session_codec, VIEWER, HERE, NO, NONE, NEVER,                         \
         "Whose session the call was made with, and when it expires.")                              \

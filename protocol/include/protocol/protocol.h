@@ -756,6 +756,11 @@ struct rpc_session_open {
 };
 extern const struct codec rpc_session_open_codec;
 
+struct rpc_invitation {
+    struct slice code; /* A secret: it stands for the password in one session.open. */
+};
+extern const struct codec rpc_invitation_codec;
+
 struct rpc_session {
     struct slice session; /* 32 random bytes, a secret: from session.open alone, once. */
     struct slice name;
