@@ -287,6 +287,8 @@ static int find_records(struct cli *cli, struct rpc_search *search, struct rpc_r
         /* A node of 0.1.0 does not say where to go on. */
         out->next = page.next != 0 || count == 0 ? page.next : found[count - 1].sequence;
         out->more = page.more && out->next != 0;
+        page.freshness.missing =
+            page.freshness.missing.until_ms != 0 ? page.freshness.missing : out->freshness.missing;
         out->freshness = page.freshness;
         out->next_time_ms = page.next_time_ms;
         search->before_sequence = out->next;

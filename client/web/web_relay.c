@@ -24,6 +24,7 @@
 #define OBSERVABLES_MAX 1000
 #define ANSWER_SIZE_MAX ((size_t)4 << 20U) /* Beyond it, no further observable is looked up. */
 #define TOO_MANY "too-many-messages-warning"
+#define INCOMPLETE "archive-warning"
 #define SCHEMA_VERSION "1.1.3"
 
 /* One request. */
@@ -144,6 +145,14 @@ static struct status look_up(struct inquiry *inquiry, struct rpc_relay_question 
         json_decref(sightings);
         inquiry->size += answer.sightings.size;
         status = unless_out_of_memory(added);
+    }
+    if (!failed(status) && answer.missing.until_ms != 0) {
+        char until[CLOCK_TEXT_SIZE];
+        status = add_warning(
+            inquiry, INCOMPLETE,
+            json_sprintf(
+                "muster's archive did not answer. Messages with %.*s until %s may be missing.",
+                SLICE_ARG(question.value), clock_format(answer.missing.until_ms, until)));
     }
     if (!failed(status) && answer.more) {
         status = add_warning(

@@ -90,6 +90,8 @@ const struct codec rpc_relay_question_codec =
 static const struct codec_field relay_answer_fields[] = {
     CODEC_FIELD(struct rpc_relay_answer, 1, sightings, CODEC_TEXT, RELAY_ANSWER_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_relay_answer, 2, more, CODEC_BOOL, 1),
+    CODEC_NESTED_OPTIONAL(struct rpc_relay_answer, 3, missing, CODEC_MESSAGE, 0,
+                          &rpc_missing_codec),
 };
 const struct codec rpc_relay_answer_codec =
     CODEC(struct rpc_relay_answer, "relay_answer", relay_answer_fields);

@@ -80,8 +80,11 @@ static struct status skip_gap(struct work *work, uint64_t *from)
 /* The first record of a message in this batch stands for all of them. */
 static struct status add_entry(struct work *work, const struct record_view *record)
 {
-    const struct story_query query = {
-        .kind = record->kind, .serial = record->serial, .id = record->id, .below = UINT64_MAX};
+    const struct story_query query = {.kind = record->kind,
+                                      .serial = record->serial,
+                                      .id = record->id,
+                                      .below = UINT64_MAX,
+                                      .time_ms = record->observed_at_ms};
     struct arena arena = {0};
     struct codec_list stored = {0};
     struct status status =
@@ -99,7 +102,12 @@ static struct status add_entry(struct work *work, const struct record_view *reco
         revisions[i].body = arena_copy(&work->arena, revisions[i].body);
         status = revisions[i].body.data == NULL ? fail(STATUS_NO_MEMORY, "read records") : status;
     }
-    if (is_first && stored.count > 0 && !failed(status)) {
+    /* The mark must never pass a record that was not sent. */
+    if (!failed(status) && stored.count == 0) {
+        status = fail(STATUS_IO, "record %llu is not found by its name",
+                      (unsigned long long)record->sequence);
+    }
+    if (is_first && !failed(status)) {
         struct entry *entry = &work->entries[work->count++];
         *entry = (struct entry){
             .named = {.serial = record->serial, .id = record->id},

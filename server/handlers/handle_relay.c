@@ -13,12 +13,11 @@
 #include "cloud/instance.h"
 #include "handlers.h"
 #include "https/json_read.h"
-#include "merge/message_story.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/relay.h"
 #include "protocol/sighting.h"
-#include "search/question.h"
+#include "search/message_finder.h"
 #include "search/reads.h"
 
 /* Longer than an election. A node that is cut off would not learn of a new secret, or of more to leave out. */
@@ -52,8 +51,7 @@ struct observation {
     struct sighting_options options;
     uint64_t end_at_ms; /* Monotonic. */
     struct buffer sightings;
-    /* The key that is being searched, and the sightings under it. */
-    enum record_key_kind kind;
+    /* Of the sightings under the key that is being searched. */
     size_t count;
     bool more;
 };
@@ -108,8 +106,9 @@ static struct status append(struct observation *observation, struct slice sighti
                : fail(STATUS_NO_MEMORY, "list sightings");
 }
 
-static struct status add_message(struct observation *observation, const struct message_story *story)
+static struct status add_message(void *context, const struct message_story *story)
 {
+    struct observation *observation = context;
     const struct sighting_key key = {
         .cluster_id = observation->cluster_id,
         .kind = story->newest.kind,
@@ -133,63 +132,29 @@ static struct status add_message(struct observation *observation, const struct m
     return status;
 }
 
-static struct status check_time(const struct observation *observation)
-{
-    return clock_monotonic_ms() < observation->end_at_ms
-               ? OK
-               : fail(STATUS_BUSY, "the time limit was reached");
-}
-
-/* As in a search, a message stands where its oldest revision that fits is found. */
-static struct status add_record(struct observation *observation, const struct record_query *query,
-                                const struct record_view *found)
-{
-    struct arena arena = {0};
-    struct codec_list list;
-    const struct story_query story = {
-        .kind = found->kind, .serial = found->serial, .id = found->id, .fits = query};
-    struct status status = message_stories(observation->store, &arena, &story, &list);
-    const struct message_story *stories = list.items;
-    for (size_t i = 0; !failed(status) && i < list.count; i++) {
-        if (stories[i].place == found->sequence &&
-            (found->fits ||
-             record_answers(&stories[i].whole, observation->kind, observation->value))) {
-            status = add_message(observation, &stories[i]);
-        }
-    }
-    arena_release(&arena);
-    return failed(status) ? status : check_time(observation);
-}
-
-/* One look at the index; the position is left where the next one begins. */
-static struct status add_some(struct observation *observation, const struct record_query *query,
-                              struct record_position *position)
-{
-    struct arena arena = {0};
-    struct codec_list found = {0};
-    struct status status = store_find_newest(observation->store, &arena, query,
-                                             RELAY_SIGHTINGS_MAX + 1, &found, position);
-    const struct record_view *records = found.items;
-    for (size_t i = 0; !failed(status) && i < found.count; i++) {
-        status = add_record(observation, query, &records[i]);
-    }
-    arena_release(&arena);
-    return failed(status) || position->sequence == 0 ? status : check_time(observation);
-}
-
 static struct status add_all(struct observation *observation, enum record_key_kind kind)
 {
-    struct record_key_list keys = {0};
-    struct record_query query = {0};
-    struct record_position position = {0};
-    struct status status = record_question(kind, observation->value, &observation->arena, &keys);
-    for (size_t i = 0; !failed(status) && i < keys.count; i++) {
-        question_add_key(&query, &keys.items[i]);
+    struct search_plan plan = {0};
+    struct message_finder finder = {.store = observation->store,
+                                    .reach = &observation->job.reach,
+                                    .plan = &plan,
+                                    .end_at_ms = observation->end_at_ms,
+                                    .context = observation,
+                                    .visit = add_message};
+    struct status status = search_terms_add(
+        &plan.terms, (struct search_choice){kind, observation->value}, &observation->arena);
+    if (status.code == STATUS_INVALID) {
+        return OK;
     }
-    observation->kind = kind;
+    status = failed(status) ? status : search_plan_branch(&plan, &observation->arena);
     observation->count = 0;
-    for (bool left = query.key_count > 0; left && !failed(status); left = position.sequence != 0) {
-        status = add_some(observation, &query, &position);
+    for (bool left = true; left && !failed(status);) {
+        size_t found_count = 0;
+        status = message_finder_step(&finder, RELAY_SIGHTINGS_MAX + 1, &found_count);
+        left = finder.position.sequence != 0;
+        if (left && !failed(status) && message_finder_is_spent(&finder)) {
+            status = fail(STATUS_BUSY, "the time limit was reached");
+        }
     }
     observation->more = observation->more || status.code == STATUS_BUSY;
     return status.code == STATUS_BUSY ? OK : status;
@@ -210,6 +175,8 @@ static void run(struct read_job *job)
     struct observation *observation = (struct observation *)job;
     const enum record_key_kind *kinds = observation->row->kinds;
     struct buffer *out = &observation->sightings;
+    buffer_clear(out);
+    observation->more = false;
     for (size_t i = 0; i < KINDS_MAX && kinds[i] != 0 && !failed(job->status); i++) {
         job->status = is_omitted(observation, kinds[i]) ? OK : add_all(observation, kinds[i]);
     }
@@ -224,7 +191,8 @@ static void on_read(struct read_job *job)
 {
     struct observation *observation = (struct observation *)job;
     const struct rpc_relay_answer answer = {.sightings = buffer_slice(&observation->sightings),
-                                            .more = observation->more};
+                                            .more = observation->more,
+                                            .missing = job->reach.missing};
     if (!job->call->answered && failed(job->status)) {
         call_fail(job->call, job->status);
     } else if (!job->call->answered) {
@@ -246,7 +214,8 @@ static void observe(struct call *call, const struct type_row *row, struct slice 
         call_fail(call, fail(STATUS_NO_MEMORY, "search records"));
         return;
     }
-    observation->job = (struct read_job){.call = call, .run = run, .done = on_read};
+    observation->job =
+        (struct read_job){.call = call, .run = run, .may_reach = true, .done = on_read};
     observation->job.status = store_export(call->daemon->store, &call->arena, &export);
     observation->store = call->daemon->store;
     observation->row = row;

@@ -25,6 +25,7 @@ extern const struct codec rpc_relay_question_codec;
 struct rpc_relay_answer {
     struct slice sightings; /* A JSON array of them, as the export writes them; the newest first. */
     bool more;              /* There may be older ones. */
+    struct rpc_missing missing;
 };
 extern const struct codec rpc_relay_answer_codec;
 
