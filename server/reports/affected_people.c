@@ -6,6 +6,7 @@
 #include "affected_people.h"
 
 #include "affected_tally.h"
+#include "archive/archive_reach.h"
 #include "base/clock.h"
 #include "protocol/record_result.h"
 #include "search/message_finder.h"
@@ -213,7 +214,7 @@ static void add_message(struct gathering *gathering, const struct message_story 
 }
 
 /* The appliance may have used the MID before. `*out` stays NULL if the copy is not stored. */
-static struct status find_copy(struct store *store, const struct message_story *original,
+static struct status find_copy(const struct report *report, const struct message_story *original,
                                uint64_t mid, struct arena *arena, const struct message_story **out)
 {
     char id[RECORD_ID_SIZE];
@@ -222,7 +223,11 @@ static struct status find_copy(struct store *store, const struct message_story *
         .serial = original->newest.serial,
         .id = slice_of(message_record_id(&(struct message_record){.mid = mid}, id))};
     struct codec_list list;
-    struct status status = message_stories(store, arena, &query, &list);
+    const bool is_archived =
+        original->whole.start_ms < archive_reach_cut_ms(report->reach, ARCHIVE_MAIL);
+    struct status status =
+        is_archived ? archive_reach_stories(report->reach, report->store, arena, &query, &list)
+                    : message_stories(report->store, arena, &query, &list);
     const struct message_story *stories = list.items;
     for (size_t i = 0; !failed(status) && i < list.count && *out == NULL; i++) {
         *out = stories[i].whole.last_ms >= original->whole.start_ms ? &stories[i] : NULL;
@@ -256,8 +261,7 @@ static struct status add_copies(struct gathering *gathering, const struct messag
             !slice_equal(relations[i].relation, slice_of("rewritten_as"))) {
             continue;
         }
-        status =
-            find_copy(gathering->report->store, story, relations[i].mid, &family->arena, &copy);
+        status = find_copy(gathering->report, story, relations[i].mid, &family->arena, &copy);
         if (copy != NULL && family->count == COPIES_MAX) {
             gathering->is_complete = false;
         } else if (copy != NULL && !is_excluded(&gathering->plan->terms, &copy->whole)) {
@@ -295,6 +299,7 @@ static void walk(struct gathering *gathering, const struct search_plan *plan, ui
     struct report *report = gathering->report;
     bool is_complete = false;
     gathering->finder = (struct message_finder){.store = report->store,
+                                                .reach = report->reach,
                                                 .plan = plan,
                                                 .end_at_ms = end_at_ms,
                                                 .context = gathering,

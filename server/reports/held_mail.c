@@ -164,6 +164,7 @@ static void walk(struct holding *holding, struct search_plan plan, uint64_t span
 {
     struct report *report = holding->report;
     struct message_finder finder = {.store = report->store,
+                                    .reach = report->reach,
                                     .plan = &plan,
                                     .end_at_ms = clock_monotonic_ms() + span_ms,
                                     .context = holding,

@@ -87,9 +87,12 @@ static void try_readings(struct offering *offering, size_t index)
     const char *keys[SEARCH_READINGS_MAX];
     const size_t key_count = search_readings(typed->value, keys);
     for (size_t i = 0; i < key_count; i++) {
+        const struct slice host = record_url_host(typed->value);
+        const bool takes_host = host.size > 0 && strcmp(keys[i], "domain") == 0;
         if (!slice_equal(slice_of(keys[i]), typed->key)) {
-            try_reading(offering, index, index + 1,
-                        (struct rpc_search_key){slice_of(keys[i]), typed->value});
+            try_reading(
+                offering, index, index + 1,
+                (struct rpc_search_key){slice_of(keys[i]), takes_host ? host : typed->value});
         }
     }
 }
