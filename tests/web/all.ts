@@ -10,6 +10,7 @@ describe('the page', () => {
   after(() => stage.close());
   require('./units_test');
   require('./flows_test');
+  require('./daily_test');
   require('./states_test');
   require('./hostile_test');
   require('./axe_test');

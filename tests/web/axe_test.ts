@@ -51,6 +51,8 @@ const pages: (Visit & { waits: string; act?: (page: Page) => Promise<unknown> })
     act: page => page.locator('a.row-link').first().click(),
   },
   { at: 'messages?q=4002 -to:hr@example.com', waits: '.offers', act: page => page.locator('.bar > .quiet').click() },
+  { at: 'messages?q=invoice-portal.example&view=affected', waits: '.halves table' },
+  { at: 'quarantines', waits: 'table' },
   { at: 'cases', who: 'analyst', waits: 'table' },
   { at: 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031', who: 'analyst', waits: '.v.malicious' },
   { at: 'reports', state: 'no API client', waits: 'table', act: page => page.locator('.launch').click() },

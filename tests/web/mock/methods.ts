@@ -20,6 +20,7 @@ import {
   type StoredRecord,
   type Verdict,
 } from '../../../client/web/page/src/wire/types';
+import { affected, explained, heldPlaces } from './daily';
 import { clock } from './mail';
 import { kindsOf, termsOf } from './search_text';
 import { ago, client, emptyCase, line, type Person, type World } from './world';
@@ -91,6 +92,9 @@ function names(one: StoredRecord, key: string | undefined, value: string | undef
       ({ values, excludes }) =>
         excludes !== values.some(part => (kindsOf[part.key] ?? [part.key]).some(kind => names(one, kind, part.value))),
     );
+  }
+  if (key === 'parent_domain') {
+    return names(one, 'domain', value);
   }
   if (key === 'address') {
     return names(one, 'query', `address:${value}`);
@@ -499,12 +503,13 @@ function peopleMethods(world: World, confirmed: Set<string>) {
 }
 
 function mailMethods(world: World) {
+  let setDomains: string[] = [];
   return {
     'records.search': params => {
       const all = search(world, params).reverse();
       const limit = params.limit ?? 100;
       return {
-        records: all.slice(0, limit),
+        records: all.slice(0, limit).map(explained),
         more: all.length > limit,
         freshness: world.status.freshness,
       };
@@ -517,6 +522,20 @@ function mailMethods(world: World) {
         return count ? [{ change: 'reading' as const, key: 'subject', value: first?.value ?? '', query, count }] : [];
       });
       return { terms, offers };
+    },
+    'report.affected': ({ search: asked = {}, case_id }) => {
+      const wanted = world.cases.find(one => one.id === case_id)?.observables;
+      return affected(
+        search(world, asked).filter(one => !wanted || wanted.some(({ type, value }) => names(one, type, value))),
+      );
+    },
+    'report.held': params => ({ places: heldPlaces(search(world, params)), complete: true }),
+    'domain.list': () => ({
+      domains: [...setDomains.map(domain => ({ domain, set: true })), { domain: 'example.com', set: false }],
+    }),
+    'domain.set': ({ domains }) => {
+      setDomains = domains;
+      return done();
     },
     'report.count': params => ({ count: search(world, params).length, freshness: world.status.freshness }),
     'report.flow': params => flow(world, params),
@@ -532,9 +551,19 @@ function caseMethods(world: World) {
     count: one.observables.length,
     changed: one.changed,
     saved: one.saved,
+    closed: one.closed ?? null,
+    owner: one.owner ?? '',
     current_of: [...world.current].filter(([, id]) => id === one.id).map(([name]) => name),
   });
+  const handle = (id: string | undefined, who: Person, what: string, to: Partial<Case>) => {
+    const one = Object.assign(caseOf(world, id, who), to);
+    one.activity.unshift({ at: ago(0), by: who.name, what, detail: to.owner ?? '' });
+    return answer(one, who);
+  };
   return {
+    'case.close': (params, who) => handle(params.case, who, 'closed', { closed: ago(0) }),
+    'case.reopen': (params, who) => handle(params.case, who, 'reopened', { closed: null }),
+    'case.assign': (params, who) => handle(params.case, who, 'assigned', { owner: params.owner }),
     'case.list': ({ text = '', limit = 100 }) => {
       const wanted = text.toLowerCase();
       const all = world.cases
@@ -663,6 +692,10 @@ function pivotMethods(world: World) {
       };
       world.actions.unshift(answer);
       return answer;
+    },
+    'pivot.history': (params, who) => {
+      const values = params.value ? [params.value] : caseOf(world, params.case, who).observables.map(one => one.value);
+      return { actions: world.actions.filter(one => values.includes(one.value)) };
     },
     'pivot.actions': () => ({ actions: world.actions }),
   } satisfies Partial<Handlers>;

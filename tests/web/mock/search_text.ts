@@ -1,5 +1,6 @@
 /*
- * As much of the node's search text as the page's tests type: key:value, a dash before it, and bare values.
+ * As much of the node's search text as the page's tests type: key:value, a dash before it, one "or" after it,
+ * and bare values.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -25,11 +26,11 @@ function guess(value: string): string {
 }
 
 export function termsOf(text: string): Term[] {
-  const tokens = [...text.matchAll(/(-?)(?:([a-z_0-9]+):(?!\/))?(?:"([^"]*)"|(\S+))/g)];
+  const tokens = [...text.matchAll(/(-?)(?:([a-z_0-9]+):(?!\/))?(?:"([^"]*)"|(\S+))(?: or (\S+))?/g)];
   return tokens.map(token => {
     const value = (token[3] ?? token[4] ?? '').replace('hxxp', 'http').replaceAll('[.]', '.');
     return {
-      values: [{ key: token[2] ?? guess(value), value }],
+      values: [value, token[5]].flatMap(one => (one ? [{ key: token[2] ?? guess(one), value: one }] : [])),
       excludes: token[1] === '-',
       without: tokens.flatMap(other => (other === token ? [] : [other[0]])).join(' '),
     };

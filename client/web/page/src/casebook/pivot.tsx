@@ -12,19 +12,21 @@ import { defanged, Foreign, plain } from '../show/foreign';
 import { Icon, type IconName } from '../show/icon';
 import { attempt, tell } from '../show/notice';
 import { address, go } from '../show/route';
-import { ago, Moment } from '../show/time';
+import { ago, Moment, moment } from '../show/time';
 import { call } from '../wire/call';
 import { exists, mayCall } from '../wire/session';
 import type { Observable, PivotAction, PivotLink } from '../wire/types';
+import { actorName } from '../words/audit_text';
 import { number, t, word } from '../words/words';
 import { add, choosingCase, current, newCase } from './current';
 import { type Pivot, pivot, VerdictMark } from './observable';
+import { useOwnDomains } from './own_domains';
 import { askAgain, verdictOf } from './verdicts';
 
 const keyOf = (type: string) => (type === 'ipv6' ? 'ip' : type === 'email' ? 'address' : type);
 
-export const messagesOf = ({ type, value }: Observable, times: { from?: string; until?: string } = {}) =>
-  address('messages', '', { [keyOf(type)]: value, ...times });
+export const messagesOf = ({ type, value }: Observable, more: { from?: string; until?: string; view?: string } = {}) =>
+  address('messages', '', { [keyOf(type)]: value, ...more });
 
 /* Others' text is no address before it was looked at. */
 export function safeLink(url: string): URL | null {
@@ -88,6 +90,29 @@ export function LinkItem({ url, title, about }: { url: string; title: string; ab
         )}
       </a>
     )
+  );
+}
+
+/* The last action that each module has completed: a later one may have undone an earlier one. */
+function Done({ of }: { of: Observable }) {
+  const done = useReply('pivot.history', { value: of.value }, ['actions']).value?.actions?.filter(
+    one => one.state === 'done',
+  );
+  return (
+    <>
+      {done?.map(
+        one =>
+          one === done.find(other => other.module === one.module) && (
+            <div class="done-already">
+              {t('done_already', {
+                action: plain(`${one.module}: ${one.title ?? one.action}`),
+                time: one.at ? moment(one.at) : '',
+                by: plain(actorName(one.by), 64),
+              })}
+            </div>
+          ),
+      )}
+    </>
   );
 }
 
@@ -239,6 +264,7 @@ function Open({ observable: of, anchor, next }: Pivot & { next: (next: Next) => 
           </button>
         </div>
         <Says of={of} />
+        <Done of={of} />
       </div>
       {change && (
         <>
@@ -262,6 +288,11 @@ function Open({ observable: of, anchor, next }: Pivot & { next: (next: Next) => 
       <Item icon="mail" short="M" act={() => go(messagesOf(of))}>
         {count === null ? t('show_messages') : t('show_n_messages', { n: count })}
       </Item>
+      {exists('report.affected') && (
+        <Item icon="user" act={() => go(messagesOf(of, { view: 'affected' }))}>
+          {t('who_affected')}
+        </Item>
+      )}
       {exists('pivot.menu') && (
         <>
           <hr />
@@ -289,7 +320,9 @@ function Respond({
 }) {
   const [reason, setReason] = useState(current.value?.title ?? '');
   const day = { since: new Date(Math.floor(Date.now() / 3_600_000 - 23) * 3_600_000).toISOString() };
-  const [search] = useState({ key: keyOf(of.type), value: of.value, ...day });
+  const [search] = useState({ key: of.type === 'domain' ? 'parent_domain' : keyOf(of.type), value: of.value, ...day });
+  const domains = useOwnDomains();
+  const own = domains.find(of);
   const mail = { key: 'class', value: 'mail' };
   const named = useReply('report.count', { ...search, also: [mail] }).value;
   const also = [mail, { key: 'disposition', value: 'delivered' }];
@@ -303,6 +336,8 @@ function Respond({
       }
       ok={plain(action.title, 40)}
       does="pivot.act"
+      danger={Boolean(own)}
+      off={domains.waiting && t('act_count_unknown')}
       onOk={async () => {
         const answer = await call('pivot.act', {
           observable: of,
@@ -318,6 +353,20 @@ function Respond({
       }}
       onClose={onClose}
     >
+      {own && (
+        <div class="note bad" role="alert">
+          <Icon name="warn" />
+          <div>
+            {t('own_warning', { domain: plain(own) })}
+            <label class="tick">
+              <input type="checkbox" required />
+              {t('own_confirm')}
+            </label>
+          </div>
+        </div>
+      )}
+      {domains.failed && <p class="danger">{t('own_unknown')}</p>}
+      <Done of={of} />
       {action.about && <p>{plain(action.about, 500)}</p>}
       <p>{t('act_for_all', { module: plain(action.module) })}</p>
       <p class="dim">

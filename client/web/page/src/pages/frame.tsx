@@ -30,6 +30,7 @@ import { MembersPage } from './members';
 import { MessagesPage } from './messages';
 import { OverviewPage } from './overview';
 import { NewPassword, PeoplePage } from './people';
+import { QuarantinesPage } from './quarantines';
 import { ReportsPage } from './reports';
 import { SearchBox } from './search_box';
 import { PasswordDialog } from './sign_in';
@@ -46,6 +47,7 @@ const pages: Record<Page, PageView> = {
   overview: { icon: 'home', show: () => <OverviewPage />, asks: 'cluster.status' },
   reports: { icon: 'chart', show: () => <ReportsPage />, asks: 'report.flow', casebook: true },
   messages: { icon: 'mail', show: () => <MessagesPage />, asks: 'records.search', casebook: true },
+  quarantines: { icon: 'stop', show: () => <QuarantinesPage />, asks: 'report.held' },
   cases: {
     icon: 'book',
     show: () => (route.value.id ? <CasePage key={route.value.id} id={route.value.id} /> : <CasesPage />),
@@ -121,7 +123,8 @@ function Person({ showKeys }: { showKeys: () => void }) {
 }
 
 function Pages() {
-  const cases = useReply('case.list', { limit: 100 }, ['cases']).value;
+  const cases = useReply('case.list', { limit: 1000 }, ['cases']).value;
+  const open = cases?.cases.filter(one => !one.closed).length ?? 0;
   const link = (page: Page) => (
     <a
       href={address(page)}
@@ -130,12 +133,7 @@ function Pages() {
     >
       <Icon name={pages[page].icon} />
       <span>{t(`page_${page}`)}</span>
-      {page === 'cases' && cases && cases.cases.length > 0 && (
-        <b>
-          {number(cases.cases.length)}
-          {cases.more && '+'}
-        </b>
-      )}
+      {page === 'cases' && open > 0 && <b>{number(open)}</b>}
     </a>
   );
   const names = (Object.keys(pages) as Page[]).filter(page => exists(pages[page].asks));

@@ -6,6 +6,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { tryAdd } from '../casebook/current';
 import { Obs } from '../casebook/observable';
+import { useOwnDomains } from '../casebook/own_domains';
 import { cluster } from '../live/cluster';
 import { type Reply, read, useAnswer, useReply } from '../live/reply';
 import { Button, Menu, moveByKeys } from '../show/controls';
@@ -14,10 +15,12 @@ import { type Range, rangeOf } from '../show/range';
 import { address, go, type Query, refine, route } from '../show/route';
 import { Moment } from '../show/time';
 import { messagesFile } from '../wire/files';
-import { mayCall } from '../wire/session';
+import { exists, mayCall } from '../wire/session';
 import type { MessageRecord, Observable, Records, Search, StoredRecord, Term } from '../wire/types';
 import { number, t, word } from '../words/words';
+import { Affected } from './affected';
 import { Failed, Freshness, feedCommand } from './freshness';
+import { Findings, Results } from './result_text';
 import { Offers, SearchForm, TermChip } from './search_box';
 import { searchKeys as keys, searchOf } from './search_key';
 import { TimeMenu, useRange } from './time_menu';
@@ -40,9 +43,12 @@ async function readOn(search: Search): Promise<Records> {
 }
 
 /* null if the node cannot tell; undefined until it has answered. */
-function useCount(search: Search): number | null | undefined {
+type Counted = number | null | undefined;
+
+/* Without a search, 0. */
+function useCount(search: Search | null): Counted {
   const { value, error } = useReply('report.count', search);
-  return error ? null : value && (value.count ?? null);
+  return search ? (error ? null : value && (value.count ?? null)) : 0;
 }
 
 function useSearch(search: Search): Reply<Records> {
@@ -97,6 +103,7 @@ function Happened({ of }: { of: StoredRecord }) {
     record.sender_group && t('in_group', { group: record.sender_group }),
     record.sbrs && t('reputation', { score: record.sbrs }),
   ];
+  const end = [outcomeOf(record, record.disposition), record.response];
   const lines: [string | null, preact.ComponentChildren][] = [
     [record.start, t('connection_from', { from: plain([from || '?', ...rest.filter(Boolean)].join(', '), 400) })],
     ...(record.verdicts ?? []).map(verdict => [null, <Foreign text={verdict} />] as [null, preact.ComponentChildren]),
@@ -112,10 +119,7 @@ function Happened({ of }: { of: StoredRecord }) {
           string,
         ],
     ),
-    [
-      record.last,
-      plain([outcomeOf(record, record.disposition), record.policy, record.response].filter(Boolean).join(', '), 400),
-    ],
+    ...(record.outcomes?.length ? [] : [[record.last, plain(end.filter(Boolean).join(': '), 400)] as [string, string]]),
     ...(of.fate === 'delivered' ? [[null, t('is_sighting')] as [string | null, string]] : []),
   ];
   return (
@@ -141,10 +145,25 @@ function titleOf(record: MessageRecord): string {
 
 type Row = [string, preact.ComponentChildren];
 
-function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
+function Message({
+  of,
+  foreign,
+  onClose,
+}: {
+  of: StoredRecord;
+  foreign: (all: Observable[]) => Observable[];
+  onClose: () => void;
+}) {
   const { record } = of;
   const more = to(record);
   const title = titleOf(record);
+  const web = isWeb(record) ? of.results?.[0] : undefined;
+  const facts: [string, string | undefined][] = [
+    [t('key_category'), web?.category],
+    [t('key_policy'), [record.policy, web?.response].filter(Boolean).join(', ')],
+    [t('key_message_id'), record.message_id],
+    [t('message_size'), record.size ? t('n_bytes', { n: record.size }) : ''],
+  ];
   const rows: Row[] = [
     [t('from'), <Foreign text={senderOf(record)} max={400} />],
     ...(record.from && !isWeb(record) ? [[t('key_header_from'), <Foreign text={record.from} max={400} />] as Row] : []),
@@ -156,7 +175,8 @@ function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
       </>,
     ],
     [t(isWeb(record) ? 'request' : 'subject'), <Foreign text={record.subject} max={600} />],
-    [t('outcome'), <Outcome of={of} />],
+    ...(of.findings?.length ? [[t('verdict'), <Findings of={of} />] as Row] : []),
+    ...facts.flatMap(([name, text]) => (text ? [[name, <Foreign text={text} max={400} />] as Row] : [])),
   ];
   return (
     <section class="panel one" aria-label={title}>
@@ -166,6 +186,7 @@ function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
         <Button kind="quiet" icon="x" label={t('close')} onPress={onClose} />
       </header>
       <div class="body grid">
+        <Results of={of} />
         <dl class="kv tight">
           {rows.map(([name, value]) => [<dt>{name}</dt>, <dd>{value}</dd>])}
           {record.attachments?.map(one => [
@@ -181,7 +202,7 @@ function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
             <div class="row">
               <h2>{t('observables')}</h2>
               <span class="sp" />
-              <Button kind="link" does="case.add" onPress={() => tryAdd(record.observables ?? [])}>
+              <Button kind="link" does="case.add" onPress={() => tryAdd(foreign(record.observables ?? []))}>
                 {t('add_all')}
               </Button>
             </div>
@@ -291,10 +312,11 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
       <thead>
         <tr>
           <th class="w-l">{t('time')}</th>
-          <th class="w-24">{t('from')}</th>
+          <th class="w-20">{t('from')}</th>
           <th class="w-20">{t('to')}</th>
           <th>{t('subject')}</th>
           <th class="w-m">{t('on')}</th>
+          <th class="w-l">{t('verdict')}</th>
           <th class="w-l">{t('outcome')}</th>
         </tr>
       </thead>
@@ -333,6 +355,9 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
               {isWeb(one.record) && <span class="tag">{t('tab_web')}</span>} <Foreign text={one.record.subject} />
             </td>
             <td class="cut dim">{machineOf(one.record.serial)}</td>
+            <td class="cut">
+              <Findings of={one} />
+            </td>
             <td>
               <Outcome of={one} />
             </td>
@@ -362,13 +387,17 @@ function OutcomeCounts({ query }: { query: Query }) {
   );
 }
 
-/* If the list is whole, its length is the total. */
-function totalOf({ records = [], more }: Records, count: number | null | undefined): string {
+/* If the list is whole, its length is the total. Mail and web requests are never added up. */
+function totalOf({ records = [], more }: Records, count: Counted, webCount: Counted): string {
   const total = more ? count : records.length;
-  if (total === null) {
+  const web = more ? webCount : records.filter(one => isWeb(one.record)).length;
+  if (total === null || web === null) {
     return t('n_of_unknown', { n: records.length });
   }
-  return total === undefined ? t('newest_first') : t('n_found', { n: total });
+  if (total === undefined || web === undefined) {
+    return t('newest_first');
+  }
+  return web > 0 && web < total ? t('n_found_both', { n: total - web, web }) : t('n_found', { n: total });
 }
 
 export function MessagesPage() {
@@ -385,20 +414,35 @@ export function MessagesPage() {
   const { terms, offers } = (query.q && explained) || {};
   const records = reply.value?.records ?? [];
   const open = records.find(one => String(one.sequence) === query.open);
-  const observables = observablesOf(records);
+  const own = useOwnDomains();
+  const foreign = (all: Observable[]) => all.filter(one => !own.find(one));
+  const observables = own.waiting ? [] : foreign(observablesOf(records));
+  const people = query.view === 'affected';
+  const hasWeb = useHasWeb();
+  const isMixed = hasWeb && !query.direction && !query.class;
+  const webCount = useCount(isMixed ? searchOf({ ...query, direction: 'web' }, rangeOf()) : null);
   return (
     <>
       <div class="head">
         <h1>{t('page_messages')}</h1>
         {reply.value && (
           <span class="dim" role="status">
-            {totalOf(reply.value, count)}
+            {totalOf(reply.value, count, webCount)}
           </span>
         )}
         <Button kind="quiet" icon="refresh" label={t('look_again')} onPress={() => reply.again()} />
         {reply.value?.freshness?.stale && <Freshness reply={reply} age={reply.value.freshness.age_ms} />}
         <span class="sp" />
-        {records.length > 0 && (
+        {narrowed && (records.length > 0 || people) && exists('report.affected') && (
+          <Button
+            icon="user"
+            aria-pressed={people}
+            onPress={() => refine({ view: people ? undefined : 'affected', open: undefined })}
+          >
+            {t('who_affected')}
+          </Button>
+        )}
+        {records.length > 0 && !people && (
           <a class="btn wide" href={messagesFile(search)} download="messages.csv">
             {t('export_csv')}
           </a>
@@ -437,7 +481,8 @@ export function MessagesPage() {
           )}
         </div>
       )}
-      {records.length > 0 && (
+      {records.length > 0 && people && <Affected key={key} query={{ search }} hasWeb={hasWeb} />}
+      {records.length > 0 && !people && (
         <div class={`split ${open ? '' : 'only'}`}>
           <div>
             <div class="panel">
@@ -453,7 +498,7 @@ export function MessagesPage() {
               </p>
             )}
           </div>
-          {open && <Message of={open} onClose={() => refine({ open: undefined })} />}
+          {open && <Message of={open} foreign={foreign} onClose={() => refine({ open: undefined })} />}
         </div>
       )}
     </>

@@ -705,6 +705,10 @@ export const sentences = {
 
   /* Messages */
   n_found: ['{n} found, newest first', '{n} 件、新しい順'],
+  n_found_both: [
+    '{n} {n:message|messages} and {web} web {web:request|requests} found, newest first',
+    'メッセージ {n} 件、Web リクエスト {web} 件、新しい順',
+  ],
   n_of_unknown: ['{n} shown, total unknown, newest first', '{n} 件を表示、総数は不明、新しい順'],
   n_web_allowed: ['{n} web {n:request|requests} allowed', 'Web リクエスト {n} 件を許可'],
   n_web_blocked: ['{n} web {n:request|requests} blocked', 'Web リクエスト {n} 件をブロック'],
@@ -720,8 +724,8 @@ export const sentences = {
   search_other: ['Other field', 'その他の項目'],
   search_exclude: ['Exclude messages with this value', 'この値を持つメッセージを除外する'],
   search_syntax: [
-    'All fields must match. You can also type in the search box: from:ann to:bob or carla -subject:invoice',
-    'すべての項目に一致するものを探します。検索ボックスにも入力できます: from:ann to:bob or carla -subject:invoice',
+    'All fields must match. You can also type in the search box: from:ann -to:bob',
+    'すべての項目に一致するものを探します。検索ボックスにも入力できます: from:ann -to:bob',
   ],
   search_not: ['not', '除外'],
   search_or: ['or', 'または'],
@@ -983,8 +987,8 @@ export const sentences = {
   ],
   found_none_ticked: ['Nothing is selected.', '何も選択されていません。'],
   found_help: [
-    'Clean, common and internal observables are not preselected.',
-    '正常、一般的、内部のものは選択されていません。',
+    'Clean, common and internal observables and your own domains are not preselected.',
+    '正常、一般的、内部のものと自組織のドメインは選択されていません。',
   ],
   in_the_case: ['already in the case', 'ケースにあります'],
   add_n: ['Add {n} {n:observable|observables}', '観測対象 {n} 件を追加'],
