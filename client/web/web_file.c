@@ -56,6 +56,16 @@ static bool print_row(struct buffer *out, const struct rpc_record *row)
            buffer_print(out, "%s\r\n", record->cut ? "yes" : "");
 }
 
+/* The last row of a file that lacks records of the archive. False when memory runs out. */
+static bool print_missing(struct buffer *out, uint64_t until_ms)
+{
+    char until[CLOCK_TEXT_SIZE];
+    return until_ms == 0 ||
+           buffer_print(out,
+                        "\"" CSV_INCOMPLETE ": the archive's records until %s are missing\"\r\n",
+                        clock_format(until_ms, until));
+}
+
 /* The file is made while it is sent, a page at a time. */
 struct download {
     struct web_stream stream; /* First. */
@@ -65,6 +75,8 @@ struct download {
     struct arena arena;
     struct rpc_search search;
     bool has_more;
+    /* Of the first page that lacked something; the later ones are older. */
+    uint64_t missing_until_ms;
     struct buffer text;
     size_t sent;
     struct status status;
@@ -88,6 +100,13 @@ static struct status add_rows(struct download *download, struct connection_error
                                            : rows[page.records.count - 1].sequence;
     download->search.before_time_ms = page.next_time_ms;
     download->has_more = page.more && download->search.before_sequence != 0;
+    if (download->missing_until_ms == 0) {
+        download->missing_until_ms = page.freshness.missing.until_ms;
+    }
+    if (!failed(status) && !download->has_more &&
+        !print_missing(&download->text, download->missing_until_ms)) {
+        status = fail(STATUS_NO_MEMORY, "write a file");
+    }
     arena_release(&arena);
     return status;
 }
@@ -224,6 +243,7 @@ static struct status write_report(struct web_node *node, struct slice session, s
     for (size_t i = 0; i < top.values.count && good; i++) {
         good = print_top(out, &values[i], top.exact);
     }
+    good = good && print_missing(out, top.freshness.missing.until_ms);
     arena_release(&arena);
     return good ? status : fail(STATUS_NO_MEMORY, "write a file");
 }
@@ -245,6 +265,9 @@ static struct status add_affected(struct web_node *node, const struct connection
     if (!failed(status) && !page.complete && query->after.size == 0) {
         done =
             done && csv_text(out, slice_of(CSV_INCOMPLETE ": the search finds too much"), "\r\n");
+    }
+    if (!failed(status) && query->after.size == 0) {
+        done = done && print_missing(out, page.freshness.missing.until_ms);
     }
     return done ? status : fail(STATUS_NO_MEMORY, "write a file");
 }

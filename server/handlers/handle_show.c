@@ -174,8 +174,9 @@ static struct status read_messages(struct record_page *page)
     archive_reach_cover(reach, show->asked.mid != 0 ? ARCHIVE_MAIL : ARCHIVE_ALL, 0, 0);
     struct status status = add_asked(show);
     if (!failed(status) && list->count == 0 && failed(reach->status)) {
-        return fail(STATUS_BUSY,
-                    "the cluster has no such message, and the archive cannot be asked: %s",
+        return fail(STATUS_UNREACHABLE,
+                    "the cluster has no such message, and the archive cannot be asked: %.120s\n"
+                    "See `muster archive status`.",
                     reach->status.message);
     }
     if (!failed(status) && list->count == 0) {
