@@ -279,6 +279,23 @@ test('an address has its times in it, and shows the same tomorrow', async () => 
   });
 });
 
+test('a case names the scopes that it waits for, and its observables can be copied', async () => {
+  const at = 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031';
+  await stage.visit({ who: 'analyst', at, state: 'inspect scope only' }, async page => {
+    await page.getByText('not saved to the cloud. Missing scope: casebook').waitFor();
+    await page.getByRole('button', { name: 'Copy the observables' }).first().click();
+    await page.getByText('Copied').waitFor();
+    const copied = (await page.evaluate(() => navigator.clipboard.readText())).split('\n');
+    assert.ok(copied.length > 1);
+    for (const value of copied) {
+      const name = value.slice(0, 8);
+      await page.getByRole('cell', { name }).first().waitFor();
+    }
+    await page.locator('main .obs button').first().click();
+    await page.getByRole('dialog').getByTitle('no verdicts. Missing scope: enrich').waitFor();
+  });
+});
+
 test('a case: paste text, add what was found, note, rename', async () => {
   await stage.visit({ who: 'analyst', at: 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031' }, async page => {
     await page

@@ -388,6 +388,16 @@ export const states: Record<string, (world: World) => void> = {
   'no API client': world => {
     Object.assign(world, { clients: [], cases: [], current: new Map() });
   },
+  'inspect scope only': world => {
+    const features = [
+      { feature: 'casebook', available: false, missing: 'casebook' },
+      { feature: 'pivot_menu', available: false, missing: 'enrich' },
+    ] as const;
+    world.clients = [client('main', { scopes: 'inspect', features: [...features] })];
+    for (const one of world.cases) {
+      one.cloud = 'waiting';
+    }
+  },
   'no response scope': world => {
     world.clients = [
       client('main', {
