@@ -88,6 +88,7 @@ add_program(muster
         muster/cmd_recover.c
         muster/cmd_registration.c
         muster/cmd_report.c
+        muster/cmd_retention.c
         muster/cmd_saved.c
         muster/cmd_settings.c
         muster/cmd_snapshot.c

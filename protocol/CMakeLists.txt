@@ -33,6 +33,7 @@ add_room(protocol
         rpc/protocol_relay.c
         rpc/protocol_report.c
         rpc/protocol_search.c
+        rpc/protocol_retention.c
         rpc/protocol_service.c
         rpc/recovery_key.c
         rpc/rpc_error.c
@@ -77,6 +78,7 @@ add_room(protocol
         record_result.h
         recovery.h
         relay.h
+        retention_messages.h
         rpc_frame.h
         rpc_level.h
         search_answers.h

@@ -148,12 +148,14 @@ add_room(server
         health/checkup_node.c
         health/deep_read.c
         health/feed_troubles.c
+        health/forecast.c
         health/made_through.c
         health/problems.c
         health/problems_access.c
         health/problems_archive.c
         health/problems_intake.c
         health/problems_mail.c
+        health/problems_retention.c
         health/views.c
         handlers/case_view.c
         handlers/handle_admit.c
@@ -179,6 +181,7 @@ add_room(server
         handlers/handle_relay.c
         handlers/handle_relay_show.c
         handlers/handle_report.c
+        handlers/handle_retention.c
         handlers/handle_saved.c
         handlers/handle_search.c
         handlers/handle_session.c

@@ -114,6 +114,19 @@ struct status store_retention(struct store *store, uint64_t now_ms, struct reten
     return reader_end(&txn, store, true, "retention");
 }
 
+void retention_view_set(struct retention_view *view, const struct retention_set *set)
+{
+    struct retention_row row = {0};
+    view->classes[set->retention_class].days_set = set->days;
+    view->waits_until_ms = 0;
+    for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
+        row.days_set[i] = view->classes[i].days_set;
+    }
+    for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
+        view->classes[i].days = retention_row_days(&row, (enum retention_class)i);
+    }
+}
+
 bool store_expire_due(struct store *store, uint64_t now_ms, const struct records_expire *expire)
 {
     struct arena arena = {0};

@@ -34,6 +34,7 @@ extern const struct cli_command recover_commands[];
 extern const struct cli_command recovery_key_commands[];
 extern const struct cli_command registration_commands[];
 extern const struct cli_command report_commands[];
+extern const struct cli_command retention_commands[];
 extern const struct cli_command saved_commands[];
 extern const struct cli_command settings_commands[];
 extern const struct cli_command snapshot_commands[];
@@ -69,6 +70,8 @@ void cmd_print_discarded(struct cli *cli, const struct rpc_discarded *discarded)
 /* Parts of `cluster status` that other commands show, too. */
 void cmd_print_registration_line(struct cli *cli, const struct rpc_registration *registration);
 void cmd_print_export_line(struct cli *cli, const struct rpc_export *export, bool page);
+struct rpc_retention;
+void cmd_print_retention_line(struct cli *cli, const struct rpc_retention *retention);
 void cmd_print_balance(const struct rpc_export *export);
 size_t cmd_count_members(const struct codec_list *members); /* Without those that were removed. */
 

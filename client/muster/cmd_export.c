@@ -123,7 +123,7 @@ static int run_export_discard_pending(struct cli *cli)
     if (exit_code != 0 ||
         !cli_confirm(cli, &exit_code,
                      "The pending records (currently %s) will never be exported. They stay "
-                     "searchable until records_max deletes them. This cannot be undone.",
+                     "searchable until retention deletes them. This cannot be undone.",
                      output_count(export.pending, count))) {
         return exit_code;
     }

@@ -24,6 +24,7 @@
 #include "cli_output.h"
 #include "cli_terms.h"
 #include "cmd.h"
+#include "protocol/retention_messages.h"
 
 #define TITLE_WIDTH 14
 
@@ -371,6 +372,20 @@ static void print_storage(struct cli *cli, const struct rpc_cluster_status *stat
     (void)printf("\n");
 }
 
+/* From the node's own copy, so that it needs no quorum. A node of an earlier release says nothing. */
+static void print_retention(struct cli *cli)
+{
+    struct rpc_retention retention = {0};
+    struct connection_error error;
+    const bool stale = cli->stale;
+    cli->stale = true;
+    if (!failed(cli_try(cli, RPC_RETENTION_STATUS, &(struct rpc_empty){0}, &retention, &error))) {
+        print_title(cli, "retention");
+        cmd_print_retention_line(cli, &retention);
+    }
+    cli->stale = stale;
+}
+
 static int print_state(struct cli *cli, const struct rpc_cluster_status *status)
 {
     print_cluster(cli, status);
@@ -386,6 +401,7 @@ static int print_state(struct cli *cli, const struct rpc_cluster_status *status)
     if (cmd_is_suspended(status)) {
         return 0;
     }
+    print_retention(cli);
     print_catching_up(cli, &status->members);
     (void)printf("\n");
     return print_members(cli, &status->members, cmd_told_by_leader(status));

@@ -17,6 +17,7 @@
 #include "protocol/pivot.h"
 #include "protocol/recovery.h"
 #include "protocol/relay.h"
+#include "protocol/retention_messages.h"
 #include "protocol/search_answers.h"
 
 /* The words of the table's columns `web` and `secrets`. */
@@ -97,7 +98,7 @@ bool rpc_role_allows(enum rpc_role caller, enum rpc_method method)
     }
     if (caller == RPC_ROLE_GATEWAY) {
         return method == RPC_CLUSTER_STATUS || method == RPC_NODE_STATUS ||
-               method == RPC_APPLIANCE_LIST;
+               method == RPC_APPLIANCE_LIST || method == RPC_RETENTION_STATUS;
     }
     if (caller == RPC_ROLE_FEED) {
         return method == RPC_RECORDS_SUBMIT || method == RPC_APPLIANCE_REPORT ||

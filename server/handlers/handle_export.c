@@ -5,6 +5,8 @@
  */
 #include <stdbool.h>
 
+#include "base/clock.h"
+#include "cluster/retention.h"
 #include "handlers.h"
 #include "health/views.h"
 #include "node/call.h"
@@ -65,8 +67,10 @@ static void on_disabled(struct call *call, struct apply_outcome outcome)
                  registration.state == REGISTRATION_REGISTERED &&
                  registration_is_through(&registration, REGISTRATION_THROUGH_RELAY);
     struct export_view export;
+    struct retention_view retention;
     bool deletes = !failed(store_export(call->daemon->store, &call->arena, &export)) &&
-                   export.pending > call->daemon->config.records_max &&
+                   !failed(store_retention(call->daemon->store, clock_now_ms(), &retention)) &&
+                   export.pending > retention_records_max(&call->daemon->config, &retention) &&
                    export.pending > call->daemon->config.outbox_max;
     call_done(
         call, "disabled; %s. An observable is sent only when somebody looks it up%s",
@@ -195,7 +199,7 @@ static void discard_next(struct call *call, struct apply_outcome outcome)
     } else if (state->count == 0) {
         call_done(call, "no records are pending");
     } else {
-        call_done(call, "%llu discarded; they stay searchable until records_max deletes them",
+        call_done(call, "%llu discarded; they stay searchable until retention deletes them",
                   (unsigned long long)state->count);
     }
 }

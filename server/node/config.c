@@ -114,9 +114,10 @@ const struct config_row config_rows[] = {
     NUMBER(outbox_max, "0", 1000, 100000000, "records",
            "Maximum number of records pending for an enabled export. Beyond it feeds must wait. 0: "
            "as many as the store holds. Use the same value on all nodes."),
-    NUMBER(records_max, "5000000", 1000, 1000000000, "records",
-           "Maximum number of records kept for search. Beyond it the oldest are deleted, unless "
-           "they are pending for an enabled export."),
+    NUMBER(records_max, "0", 1000, 1000000000, "records",
+           "Maximum number of records kept for search. Beyond it the oldest are deleted, web "
+           "requests first, unless they are pending for an enabled export. 0: 5000000 until "
+           "`muster retention set` was used, then no limit."),
     NUMBER(audit_max, "1000000", 100, 100000000, "lines",
            "Maximum number of audit log entries. Beyond it the oldest tenth is deleted."),
     NUMBER(audit_journal, "0", 0, 1, "",

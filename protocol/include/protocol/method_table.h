@@ -390,6 +390,13 @@
         rpc_appliance_report_codec, rpc_done_codec, OPERATOR, LEADER, NO, NONE, NEVER,             \
         "Called by a feed: the host name of each appliance, and the lines read since the last "    \
         "report.")                                                                                 \
+    ROW(RPC_RETENTION_STATUS, retention_status, "retention.status",                                \
+        rpc_empty_codec, rpc_retention_codec, VIEWER, READ, WEB, NONE, STALE,                      \
+        "How long each kind of record is kept, how far back it reaches, and how many days fit.")   \
+    ROW(RPC_RETENTION_SET, retention_set, "retention.set",                                         \
+        rpc_retention_set_codec, rpc_retention_codec, ADMIN, LEADER, WEB, NONE, NEVER,             \
+        "Keep mail, web (allowed requests) or blocked (and harmful ones) for so many days, or "    \
+        "forever. Older records are deleted. With trial nothing changes.")                         \
     ROW(RPC_ARCHIVE_ENABLE, archive_enable, "archive.enable",                                      \
         rpc_archive_enable_codec, rpc_archive_codec, ADMIN, LEADER, NO, PARAMS, NEVER,             \
         "Try an OpenSearch cluster, install the index template, and send all records there.")      \

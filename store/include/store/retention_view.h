@@ -43,6 +43,9 @@ struct retention_view {
 MUST_USE struct status store_retention(struct store *store, uint64_t now_ms,
                                        struct retention_view *out);
 
+/* Make the view as it would be after this command, which must be valid. */
+void retention_view_set(struct retention_view *view, const struct retention_set *set);
+
 /* Would this command change anything at this time? */
 bool store_expire_due(struct store *store, uint64_t now_ms, const struct records_expire *expire);
 

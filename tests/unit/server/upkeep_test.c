@@ -150,7 +150,7 @@ static void test_enabled_after_the_decision(void **state)
     (void)state;
     open_with_pending(CONSENT_UNSAID, 10);
     keep_up(UINT64_MAX, 0);
-    CHECK(retention_next(fixture.store, &config, &fixture.arena, &trim));
+    CHECK(retention_next(fixture.store, &config, fixture.at_ms, &fixture.arena, &trim));
     set_consent(CONSENT_GIVEN);
     CHECK_U64(fixture_apply(&fixture, trim), REFUSAL_NONE);
     CHECK_OK(store_export(fixture.store, &fixture.arena, &view));
