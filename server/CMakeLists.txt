@@ -124,6 +124,7 @@ add_room(server
         archive/archive_reach.c
         archive/archiver.c
         search/message_finder.c
+        search/compressor.c
         search/question.c
         search/reads.c
         search/record_page.c

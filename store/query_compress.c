@@ -7,7 +7,6 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "query_records.h"
-#include "rows/block_table.h"
 #include "rows/record_retention.h"
 #include "search/search_index.h"
 #include "store/compress.h"
@@ -100,13 +99,5 @@ struct status store_compress_work(struct store *store, struct arena *arena,
             position->idle_at = last;
         }
     }
-    return reader_end(&txn, store, true, "records");
-}
-
-struct status store_compressed_count(struct store *store, uint64_t *out)
-{
-    struct txn txn;
-    reader_begin(&txn, store, NULL);
-    (void)block_table_count(&txn, out);
     return reader_end(&txn, store, true, "records");
 }

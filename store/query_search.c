@@ -14,6 +14,10 @@
 
 #define EFFORT_OF_BLOCK ((uint64_t)500) /* It is verified whole. */
 
+/* Of a record that does not fit, and for which a compressed block was read. Those that fit are limited
+ * by the size of the page. */
+#define EFFORT_OF_DECOMPRESSING (16 * EFFORT_OF_RECORD)
+
 /* ---- What fits ---- */
 
 static bool may_have(const struct record_row *row, uint64_t kind)
@@ -209,9 +213,13 @@ static void read_unindexed(struct finding *finding, uint64_t first, uint64_t las
 static uint64_t visit_indexed(struct finding *finding, uint64_t sequence)
 {
     struct record_row row;
+    const uint64_t blocks_read = finding->txn->blocks_read;
     uint64_t next = search_time_skip(&finding->time, sequence);
     if (next == sequence) {
         if (record_row_get(finding->txn, next--, &row)) {
+            if (finding->txn->blocks_read != blocks_read && !query_fits(finding->query, &row)) {
+                spend(finding, EFFORT_OF_DECOMPRESSING);
+            }
             consider(finding, sequence, &row);
         } else if (next > 0) {
             next = record_previous(finding->txn, next);

@@ -85,6 +85,7 @@ static void on_check(uv_check_t *check)
     cloud_on_applied(daemon->cloud);
     membership_step(daemon->membership);
     joiner_on_applied(daemon->joiner);
+    compressor_step(&life->compressor, daemon);
     review_callers(life);
     dispatch_early(daemon);
 }
@@ -119,6 +120,7 @@ static void on_tick(uv_timer_t *timer)
         membership_step(daemon->membership);
         upkeep_step(&life->upkeep, daemon);
         rekeyer_step(&life->rekeyer, daemon);
+        compressor_step(&life->compressor, daemon);
         archiver_step(&life->archiver, daemon);
         arrivals_step(&life->arrivals, daemon, now_ms);
         file_verdicts_step(daemon->file_verdicts, daemon->store,

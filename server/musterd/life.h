@@ -23,6 +23,7 @@
 #include "repair/scrubber.h"
 #include "repair/succession.h"
 #include "reports/reporter.h"
+#include "search/compressor.h"
 #include "search/reads.h"
 #include "search/rekeyer.h"
 
@@ -34,6 +35,7 @@ struct life {
 
     struct upkeep upkeep;
     struct rekeyer rekeyer;
+    struct compressor compressor;
     struct audit_journal audit_journal;
     struct renewal renewal;
     struct reporter reporter;

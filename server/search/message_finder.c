@@ -40,8 +40,11 @@ static void place_at(const struct record_view *found, struct codec_list *list)
 static struct story_query story_query_of(const struct record_view *record,
                                          const struct record_query *fits)
 {
-    return (struct story_query){
-        .kind = record->kind, .serial = record->serial, .id = record->id, .fits = fits};
+    return (struct story_query){.kind = record->kind,
+                                .serial = record->serial,
+                                .id = record->id,
+                                .fits = fits,
+                                .time_ms = record->observed_at_ms};
 }
 
 /* Whether a revision of the same message fits the query. */

@@ -45,7 +45,4 @@ MUST_USE struct status store_compress_work(struct store *store, struct arena *ar
                                            struct compress_position *position,
                                            struct records_compress *out);
 
-/* How many records are compressed, of all that was applied. */
-MUST_USE struct status store_compressed_count(struct store *store, uint64_t *out);
-
 #endif

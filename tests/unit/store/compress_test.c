@@ -157,7 +157,10 @@ static const struct export_counters *counters(void)
 static uint64_t compressed_count(void)
 {
     uint64_t count;
-    CHECK_OK(store_compressed_count(world.store.store, &count));
+    struct txn txn;
+    reader_begin(&txn, world.store.store, NULL);
+    (void)block_table_count(&txn, &count);
+    CHECK_OK(reader_end(&txn, world.store.store, true, "count"));
     return count;
 }
 
