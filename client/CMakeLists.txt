@@ -103,6 +103,7 @@ add_program(muster
         muster/result_text.c
         muster/snapshot_folder.c
         muster/try_programs.c
+        muster/try_read.c
         muster/try_sources.c
         muster/way.c
     USES client

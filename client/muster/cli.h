@@ -71,6 +71,8 @@ enum cli_option {
     CLI_STATE_FILE,
     CLI_KEEP,
     CLI_KEEP_IN,
+    CLI_LOG_SERIAL,
+    CLI_TIMEZONE,
     CLI_YES,
     CLI_DRY_RUN,
     CLI_RECOVERY_KEY_FILE,
@@ -99,8 +101,9 @@ enum cli_option {
     CLI_OPTION_COUNT,
 };
 
-#define CLI_TAKES(option) (UINT64_C(1) << (option))
-_Static_assert(CLI_OPTION_COUNT <= 64, "each option is a bit of cli_command.options");
+__extension__ typedef unsigned __int128 cli_option_set;
+#define CLI_TAKES(option) ((cli_option_set)1 << (option))
+_Static_assert(CLI_OPTION_COUNT <= 128, "each option is a bit of cli_command.options");
 
 struct cli;
 
@@ -109,9 +112,9 @@ struct cli_command {
     const char *arguments; /* "NAME", "[NAME]", "KEY VALUE"; NULL: none. */
     size_t arguments_min;
     size_t arguments_max;
-    uint64_t options;    /* CLI_TAKES(...) | ... */
-    const char *secret;  /* What a person might wrongly give as an argument: "a join token". */
-    const char *summary; /* One sentence. */
+    cli_option_set options; /* CLI_TAKES(...) | ... */
+    const char *secret;     /* What a person might wrongly give as an argument: "a join token". */
+    const char *summary;    /* One sentence. */
     int (*run)(struct cli *cli);
 };
 

@@ -22,6 +22,7 @@ extern const struct cli_command doctor_commands[];
 extern const struct cli_command domain_commands[];
 extern const struct cli_command export_commands[];
 extern const struct cli_command follow_commands[];
+extern const struct cli_command import_commands[];
 extern const struct cli_command inspect_commands[];
 extern const struct cli_command join_commands[];
 extern const struct cli_command key_commands[];

@@ -1,5 +1,6 @@
 /*
  * `muster try LOG...`: a node of its own in a temporary folder, the logs read into it, and the web page.
+ * `muster records import LOG...` reads them into a node that is there.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -11,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -19,7 +21,7 @@
 #include "cmd.h"
 #include "protocol/mail_report.h"
 #include "try_programs.h"
-#include "try_sources.h"
+#include "try_read.h"
 
 #define USER "guest"
 #define PAGE_PORT 8443U
@@ -40,7 +42,7 @@ struct trial {
     unsigned page_port;
     struct try_program node;
     struct try_program web;
-    size_t failures; /* Sources that were not read whole. */
+    int feed_exit_code;
     uint64_t from_ms;
     uint64_t until_ms;
 };
@@ -163,34 +165,6 @@ static struct status start_page(struct trial *trial)
     return start_and_wait(trial, &trial->web, argv, page_listens);
 }
 
-static struct status feed(struct trial *trial, const struct try_source *source)
-{
-    struct try_program program = {0};
-    const char *argv[12] = {"muster-feed", "--socket", trial->socket, "--batch=1000"};
-    size_t count = 4;
-    const char *serial = trial->cli->values[CLI_SERIAL];
-    (void)fprintf(stderr, "\nReading %s\n", source->path);
-    if (source->serial[0] != '\0') {
-        serial = serial != NULL ? serial : source->serial;
-        (void)fprintf(stderr, "It does not name its appliance, which is shown as %s.\n", serial);
-        argv[count++] = "--serial";
-        argv[count++] = serial;
-    }
-    if (source->format != NULL) {
-        argv[count++] = "--format";
-        argv[count++] = source->format;
-    }
-    argv[count++] = "--";
-    argv[count] = source->path;
-    struct status status = try_start(&program, argv, NULL);
-    while (try_is_running(&program) && !try_is_interrupted()) {
-        (void)try_pause(1000, -1);
-    }
-    try_stop(&program);
-    trial->failures += program.exit_code != 0;
-    return status;
-}
-
 /* ---- The link ---- */
 
 static struct status find_period(struct trial *trial)
@@ -280,8 +254,8 @@ static struct status serve(struct trial *trial)
 static struct status read_logs(struct trial *trial)
 {
     struct status status = start_node(trial);
-    for (size_t i = 0; i < trial->sources.count && !failed(status) && !try_is_interrupted(); i++) {
-        status = feed(trial, &trial->sources.all[i]);
+    if (!failed(status)) {
+        status = try_read(trial->cli, &trial->sources, true, &trial->feed_exit_code);
     }
     return failed(status) || try_is_interrupted() ? status : find_period(trial);
 }
@@ -295,9 +269,8 @@ static struct status run_trial(struct trial *trial)
     if (failed(status) || try_is_interrupted()) {
         return status;
     }
-    if (trial->failures > 0) {
-        (void)fprintf(stderr, "\nWarning: %zu of %zu sources were not read whole; see above.\n",
-                      trial->failures, trial->sources.count);
+    if (trial->feed_exit_code != 0) {
+        (void)fprintf(stderr, "\nWarning: not everything could be read; see above.\n");
     }
     (void)fputc('\n', stderr);
     status = print_link(trial);
@@ -308,11 +281,8 @@ static struct status run_trial(struct trial *trial)
 static int run_try(struct cli *cli)
 {
     static struct trial trial;
-    struct status status = OK;
     trial.cli = cli;
-    for (size_t i = 0; i < cli->argument_count && !failed(status); i++) {
-        status = try_sources_add(&trial.sources, cli->arguments[i], &cli->arena);
-    }
+    struct status status = try_read_arguments(cli, &trial.sources);
     if (failed(status)) {
         return cli_explain_status(cli, status);
     }
@@ -326,11 +296,33 @@ static int run_try(struct cli *cli)
     if (trial.folder[0] != '\0' && nftw(trial.folder, remove_entry, 8, FTW_DEPTH | FTW_PHYS) != 0) {
         status = fail_errno(errno, "remove %s", trial.folder);
     }
-    return failed(status) ? cli_explain_status(cli, status) : 0;
+    int exit_code = failed(status) ? cli_explain_status(cli, status) : 0;
+    return exit_code != 0 && trial.feed_exit_code != 0 ? trial.feed_exit_code : exit_code;
 }
 
+static int run_import(struct cli *cli)
+{
+    static struct try_sources sources;
+    int exit_code = 0;
+    struct status status = try_read_arguments(cli, &sources);
+    if (!failed(status)) {
+        try_catch_signals();
+        status = try_read(cli, &sources, false, &exit_code);
+    }
+    if (!failed(status) && try_is_interrupted()) {
+        status = fail(STATUS_IO, "interrupted; it is safe to import the same logs again");
+    }
+    return failed(status) ? cli_explain_status(cli, status) : exit_code;
+}
+
+const struct cli_command import_commands[] = {
+    {"records import", "LOG...", 1, CLI_ARGUMENTS_MAX, TRY_READ_OPTIONS, NULL,
+     "Read log files or folders once, whatever their formats are", run_import},
+    {0},
+};
+
 const struct cli_command try_commands[] = {
-    {"try", "LOG...", 1, CLI_ARGUMENTS_MAX, CLI_TAKES(CLI_KEEP_IN) | CLI_TAKES(CLI_SERIAL), NULL,
+    {"try", "LOG...", 1, CLI_ARGUMENTS_MAX, CLI_TAKES(CLI_KEEP_IN) | TRY_READ_OPTIONS, NULL,
      "Read log files or folders into a temporary node, and open its web page", run_try},
     {0},
 };
