@@ -105,7 +105,7 @@ static int show_retention(struct cli *cli, const void *result, bool compact)
 {
     static const struct column columns[] = {
         {"KIND", "kind", COLUMN_TEXT},        {"KEPT", "kept", COLUMN_TEXT},
-        {"OLDEST", "oldest_ms", COLUMN_TIME}, {"DELETED BEFORE", "complete_from_ms", COLUMN_TIME},
+        {"OLDEST", "oldest_ms", COLUMN_TIME}, {"COMPLETE FROM", "complete_from_ms", COLUMN_TIME},
         {"RECORDS", "records", COLUMN_COUNT}, {"SIZE", "size", COLUMN_TEXT},
         {"A DAY", "daily", COLUMN_TEXT},
     };

@@ -1,5 +1,5 @@
 /*
- * Retention: which records the leader deletes (docs/adr/0012-retention.md).
+ * Retention: which records the leader deletes (docs/adr/0014-retention.md).
  *
  * First those that are older than the setting of their class. Then, while there are more than
  * records_max, or while the store is more than RETENTION_FULL_PERCENT full and they take most of it:

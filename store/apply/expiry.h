@@ -1,5 +1,5 @@
 /*
- * Expiry: deleting records out of the middle, by class and time (docs/adr/0012-retention.md).
+ * Expiry: deleting records out of the middle, by class and time (docs/adr/0014-retention.md).
  *
  * The inventory says which lots are due. Their records of the class are read, and each message goes with all
  * its revisions. A message stays while one of them is too young, a dead letter, pending for an enabled export,

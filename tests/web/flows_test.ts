@@ -334,6 +334,19 @@ test('people: a protected change asks for the password once', async () => {
   });
 });
 
+test('a shorter retention says what it deletes before it is saved', async () => {
+  await stage.visit({ at: 'overview' }, async page => {
+    await page.getByRole('button', { name: 'Change Retention: Mail' }).click();
+    await page.getByLabel('Days').fill('30');
+    await page.getByText('Mail: records older than 30 days will be deleted.').waitFor();
+    await page.getByText('Blocked or harmful requests: records older than 30 days').waitFor();
+    assert.equal(stage.mock.world.retention.mail, 90);
+    await page.getByRole('button', { name: 'Save and delete' }).click();
+    await page.getByRole('row', { name: /^Mail 30 days/ }).waitFor();
+  });
+  await stage.visit({ at: 'messages' }, page => page.getByText(/In the cluster: Mail since .* 94 days/).waitFor());
+});
+
 test('anybody changes their own password', async () => {
   await stage.visit({ who: 'helpdesk' }, async page => {
     await page.getByRole('button', { name: /account and settings for helpdesk/ }).click();

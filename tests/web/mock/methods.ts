@@ -228,6 +228,23 @@ function addTo(one: Case, observables: Observable[], who: Person): number {
   return fresh.length;
 }
 
+function retentionOf(settings: Record<string, number>): Result<'retention.status'> {
+  const stored = [
+    ['mail', 61, 2_440_000, 1.1e9],
+    ['blocked', 61, 183_000, 5.2e7],
+    ['web', 3, 1_500_000, 4.3e8],
+  ] as const;
+  const kinds = stored.map(([kind, reach, records, size]) => ({
+    kind,
+    days: settings[kind] ?? settings.mail ?? 0,
+    is_set: kind in settings,
+    records,
+    size,
+    oldest: new Date(Date.now() - reach * 86_400_000 + 3_600_000).toISOString(),
+  }));
+  return { kinds, outlook: 'fits', limit: 'store', days_held: 94 };
+}
+
 /* The four kinds, defanged or not. */
 export function findObservables(text: string): Found[] {
   const plain = text.replaceAll(/\[\.\]/g, '.').replaceAll(/hxxp/gi, 'http');
@@ -407,6 +424,12 @@ function cloudMethods(world: World, confirmed: Set<string>) {
     'appliance.forget': ({ serial }) => {
       world.appliances = world.appliances.filter(appliance => appliance.serial !== serial);
       return done();
+    },
+    'retention.status': () => retentionOf(world.retention),
+    'retention.set': ({ kind, days = 0, trial }) => {
+      const settings = { ...world.retention, [kind]: days };
+      world.retention = trial ? world.retention : settings;
+      return retentionOf(settings);
     },
     'export.enable': () => {
       Object.assign(world.status.export, { enabled: 'yes', only: '' });

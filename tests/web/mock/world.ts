@@ -52,6 +52,8 @@ export interface World {
   clients: ApiClient[];
   tokens: JoinToken[];
   appliances: Appliance[];
+  /* Days by kind; 0 is forever. */
+  retention: Record<string, number>;
   operators: Operator[];
   audit: AuditLine[];
   mail: StoredRecord[];
@@ -284,6 +286,7 @@ export function makeWorld(messages = 4000): World {
     settings: { voters: 3 },
     clients: [client('main')],
     tokens: [],
+    retention: { mail: 90, web: 3 },
     appliances: [
       appliance('esa1.corp.test', '564D0A1B2C3D-0001'),
       appliance('wsa1.corp.test', '564D0A1B2C3D-0002', { logs: ['access'], lines_not_understood: 10_300 }),

@@ -21,6 +21,7 @@ import { number, t, word } from '../words/words';
 import { Affected } from './affected';
 import { Failed, Freshness, feedCommand } from './freshness';
 import { Findings, Results } from './result_text';
+import { Reach } from './retention';
 import { Offers, SearchForm, TermChip } from './search_box';
 import { searchKeys as keys, searchOf } from './search_key';
 import { TimeMenu, useRange } from './time_menu';
@@ -501,6 +502,7 @@ export function MessagesPage() {
           {open && <Message of={open} foreign={foreign} onClose={() => refine({ open: undefined })} />}
         </div>
       )}
+      {reply.value && <Reach />}
     </>
   );
 }

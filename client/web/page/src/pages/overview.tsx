@@ -24,6 +24,7 @@ import { Spark } from './charts';
 import { ExportSettings } from './export_settings';
 import { Failed, Freshness } from './freshness';
 import { AddMachine, MembersTable } from './members';
+import { RetentionPanel } from './retention';
 
 function ProblemNote({ problem }: { problem: Problem }) {
   return (
@@ -318,6 +319,7 @@ export function OverviewPage() {
       <div class="gap">
         <Appliances />
         <ExportBalance balance={status.export} />
+        <RetentionPanel />
         <div class="panel">
           <header>
             <h2>{t('page_members')}</h2>

@@ -127,6 +127,24 @@ export interface Appliance {
   lines_not_understood: number;
 }
 
+export interface RetentionKind {
+  kind: 'mail' | 'blocked' | 'web';
+  days: number;
+  is_set?: boolean;
+  records: number;
+  size: number;
+  oldest?: Time;
+  complete_from?: Time;
+}
+
+export interface Retention {
+  kinds: RetentionKind[];
+  outlook: 'converting' | 'unknown' | 'fits' | 'fills' | 'full';
+  limit: 'store' | 'disk' | 'records_max';
+  full_in_days?: number;
+  days_held?: number;
+}
+
 export interface NodeStatus {
   name: string;
   suspended: boolean;
@@ -554,6 +572,8 @@ export interface Methods {
   'records.explain': [Search, { terms?: Term[]; offers?: Offer[] }];
   'appliance.list': [None, { appliances: Appliance[] }];
   'appliance.forget': [{ serial: string }, Done];
+  'retention.status': [None, Retention];
+  'retention.set': [{ kind: string; days?: number; forever?: boolean; trial?: boolean }, Retention];
   'export.enable': [None, Done];
   'export.select': [{ only: 'threats' }, Done];
   'export.disable': [None, Done];
@@ -641,6 +661,7 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'session.list': 'admin',
   'node.check': 'operator',
   'appliance.forget': 'operator',
+  'retention.set': 'admin',
   'export.enable': 'admin',
   'export.select': 'admin',
   'export.disable': 'admin',

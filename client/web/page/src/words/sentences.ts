@@ -414,6 +414,7 @@ export const sentences = {
   did_pending_discard: ['discarded the pending records up to {target}', '{target} までの待機中の記録を破棄'],
   did_dead_letter_retry: ['retried dead letter {target}', 'デッドレター {target} を再試行'],
   did_dead_letter_discard: ['discarded dead letter {target}', 'デッドレター {target} を破棄'],
+  did_retention_set: ['set the retention: {target}', '保持期間を設定: {target}'],
   did_appliance_forget: ['forgot the appliance {target}', 'アプライアンス {target} を一覧から削除'],
   did_archive_enable: ['enabled the archive at {target}', '{target} のアーカイブを有効化'],
   did_archive_disable: ['disabled the archive', 'アーカイブを無効化'],
@@ -1109,6 +1110,59 @@ export const sentences = {
     '自組織のドメインかどうかを確認できませんでした。',
   ],
   case_did_acted: ['{by} requested {detail}', '{by} が {detail} を依頼'],
+
+  /* Retention */
+  retention: ['Retention', '保持期間'],
+  retention_of: ['Retention: {kind}', '保持期間: {kind}'],
+  retained_kind: ['Kind', '種類'],
+  retained_count: ['Records', 'レコード数'],
+  retained_size: ['Size', 'サイズ'],
+  retained_mail: ['Mail', 'メール'],
+  retained_blocked: ['Blocked or harmful requests', 'ブロックされた、または有害なリクエスト'],
+  retained_web: ['Other web requests', 'その他の Web リクエスト'],
+  retained_mail_about: [
+    'Blocked or harmful requests follow this setting, unless they have their own.',
+    'ブロックされた、または有害なリクエストも、個別の設定がなければこの設定に従います。',
+  ],
+  retained_blocked_about: [
+    'They are kept at least as long as other web requests.',
+    '少なくともその他の Web リクエストと同じ期間は保持されます。',
+  ],
+  retained_web_about: ['They go first when space is short.', '容量が不足すると最初に削除されます。'],
+  kept_for: ['Kept for', '保持する期間'],
+  kept_days: ['{n} {n:day|days}', '{n} 日'],
+  kept_forever: ['forever', '無期限'],
+  kept_unset: ['no limit', '制限なし'],
+  reaches_back_to: ['Reaches back to', '保持の開始日'],
+  days_to_keep: ['Days', '日数'],
+  days_to_keep_help: ['1 to 36,500. Empty: forever.', '1 から 36,500。空欄の場合は無期限です。'],
+  save_and_delete: ['Save and delete', '保存して削除'],
+  retention_deletes: [
+    '{kind}: records older than {n} {n:day|days} will be deleted. This cannot be undone.',
+    '{kind}: {n} 日より古いレコードは削除されます。元に戻すことはできません。',
+  ],
+  holds_store: [
+    'The store holds about {n} {n:day|days} of all kinds.',
+    'ストアには全種類で約 {n} 日分を保存できます。',
+  ],
+  holds_disk: [
+    'The disk holds about {n} {n:day|days} of all kinds.',
+    'ディスクには全種類で約 {n} 日分を保存できます。',
+  ],
+  holds_records_max: [
+    'The limit on records allows about {n} {n:day|days} of all kinds.',
+    'レコード数の上限は全種類で約 {n} 日分です。',
+  ],
+  outlook_converting: ['Older records are still being counted.', '以前のレコードを集計しています。'],
+  outlook_unknown: [
+    'How many days fit is known after a day of logs.',
+    '保存できる日数は、1 日分のログが届くと表示されます。',
+  ],
+  outlook_fits: ['With these settings the limit is not reached.', 'この設定では上限に達しません。'],
+  outlook_fills: ['The limit is reached within {n} {n:day|days}.', '{n} 日以内に上限に達します。'],
+  outlook_full: ['The limit is reached.', '上限に達しています。'],
+  cluster_reaches: ['In the cluster: {kinds}.', 'クラスター内: {kinds}。'],
+  reach_of: ['{kind} since {time}', '{kind}は {time} 以降'],
 
   /* Appliances */
   appliances: ['Appliances', 'アプライアンス'],
