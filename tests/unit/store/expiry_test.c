@@ -3,7 +3,7 @@
  * the export, dead letters, trimming and the purge go on. Counts, searches, top lists, the outbox and the
  * inventory must agree with the model at every point.
  *
- * MUSTER_ROUNDS=1300 reaches the runs of the highest level.
+ * EXPIRY_ROUNDS=2600 reaches the runs of the highest level.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -110,7 +110,8 @@ static void begin(size_t records_max, bool is_keyed)
     }
 }
 
-static void end(void)
+/* Returns the bytes of all keys and values. */
+static uint64_t end(void)
 {
     struct store_report report;
     CHECK_OK(store_sync(world.fixture.store));
@@ -121,6 +122,7 @@ static void end(void)
     free(world.entries);
     free(world.last_revision);
     free(world.is_reused);
+    return report.bytes;
 }
 
 static void set_days(enum retention_class retention_class, uint64_t days)
@@ -425,8 +427,8 @@ static void pass_hours(uint64_t hours)
 
 static void test_against_model(void **state)
 {
-    const char *asked = getenv("MUSTER_ROUNDS");
-    const unsigned long rounds = asked != NULL && strlen(asked) > 2 ? strtoul(asked, NULL, 10) : 76;
+    const char *asked = getenv("EXPIRY_ROUNDS");
+    const unsigned long rounds = asked != NULL ? strtoul(asked, NULL, 10) : 76;
     (void)state;
     begin((rounds + 1) * (BATCH + 50), true);
     set_days(RETENTION_MAIL, rounds < 100 ? 14 : 300);
@@ -435,6 +437,7 @@ static void test_against_model(void **state)
     for (unsigned long round = 0; round < rounds; round++) {
         pass_hours(6);
         add_mixed(BATCH - draw(100));
+        (void)fixture_compress(&world.fixture);
         if (round % 20 == 12 || round % 20 == 19) {
             set_exported(!world.is_exported);
         }
@@ -457,7 +460,7 @@ static void test_against_model(void **state)
     }
     purge_all();
     compare();
-    end();
+    (void)end();
 }
 
 /* ---- Single rules ---- */
@@ -474,14 +477,6 @@ static void add_many(enum retention_class retention_class, size_t count, uint64_
 static uint64_t count_of(enum retention_class retention_class)
 {
     return view_now().classes[retention_class].count;
-}
-
-static uint64_t used_size(void)
-{
-    struct store_size size;
-    CHECK_OK(store_flush(world.fixture.store));
-    store_size(world.fixture.store, &size);
-    return size.used_by_records;
 }
 
 /* The same mail, alone or among 19 times as many requests that have expired. */
@@ -505,19 +500,15 @@ static uint64_t size_of_mail(size_t requests)
     purge_all();
     CHECK_U64(count_of(RETENTION_MAIL), 2000);
     compare();
-    const uint64_t size = used_size();
-    end();
-    return size;
+    return end();
 }
 
-/* LMDB leaves pages a quarter full. Index entries alone would take 20 bytes for each request. */
+/* Each request had four entries in the index, of several bytes each, and two bytes of time. */
 static void test_dead_requests_leave_little(void **state)
 {
     (void)state;
     const uint64_t alone = size_of_mail(0);
-    const uint64_t among = size_of_mail(950);
-    printf("alone %llu among %llu\n", (unsigned long long)alone, (unsigned long long)among);
-    CHECK(among < 3 * alone);
+    CHECK(size_of_mail(950) < alone + (uint64_t)40 * 950 * 3 / 2);
 }
 
 static void test_settings(void **state)
@@ -547,7 +538,7 @@ static void test_settings(void **state)
         run_expire((struct records_expire){0});
         CHECK_U64(view_now().classes[RETENTION_BLOCKED].days, rows[i].blocked);
         CHECK_U64(count_of(RETENTION_BLOCKED), rows[i].blocked > 45);
-        end();
+        (void)end();
     }
 }
 
@@ -565,7 +556,7 @@ static void test_revisions_go_together(void **state)
     pass_hours(50);
     run_expire((struct records_expire){0});
     CHECK_U64(count_of(RETENTION_MAIL), 0);
-    end();
+    (void)end();
 }
 
 static void test_clock_jumps(void **state)
@@ -594,7 +585,7 @@ static void test_clock_jumps(void **state)
     pass_hours(25);
     run_expire((struct records_expire){0});
     CHECK_U64(count_of(RETENTION_MAIL), 0);
-    end();
+    (void)end();
 }
 
 static void test_archive_comes_first(void **state)
@@ -616,7 +607,7 @@ static void test_archive_comes_first(void **state)
     run_expire((struct records_expire){0});
     CHECK_U64(export_now().retained, 0);
     CHECK_U64(export_now().trimmed, 600);
-    end();
+    (void)end();
 }
 
 /* Requests are deleted for space while their bundle is in flight; the rest is discarded and trimmed. */
@@ -646,7 +637,7 @@ static void test_gaps_among_pending(void **state)
     CHECK_U64(count_of(RETENTION_MAIL), 50);
     CHECK_U64(view_now().classes[RETENTION_MAIL].oldest_ms, START_MS);
     CHECK_U64(view_now().classes[RETENTION_MAIL].complete_from_ms, START_MS + 1);
-    end();
+    (void)end();
 }
 
 /* Records of an earlier level, some of them trimmed, are taken in once they have their keys. */
@@ -667,7 +658,7 @@ static void test_older_records(void **state)
     run_expire((struct records_expire){0});
     CHECK_U64(count_of(RETENTION_MAIL), 5000);
     CHECK_U64(export_now().retained, 5000);
-    end();
+    (void)end();
 }
 
 int main(void)
