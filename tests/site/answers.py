@@ -248,7 +248,7 @@ class Answers:
             return list(map(csv_row, csv_cells(text)))
         return [{"value": cells["value"], "label": cells["name"], "messages": int(cells["messages"]),
                  "threats": int(cells["threats"]), "delivered": int(cells["threats delivered"]),
-                 "last_seen_ms": parse_ms(cells["last seen"])}
+                 "last_seen_ms": parse_ms(cells["last seen"]), "exact": cells["ranking"] == "exact"}
                 for cells in csv_cells(text)]
 
     # ---- The cloud ----
