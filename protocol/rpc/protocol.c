@@ -98,7 +98,8 @@ bool rpc_role_allows(enum rpc_role caller, enum rpc_method method)
     }
     if (caller == RPC_ROLE_GATEWAY) {
         return method == RPC_CLUSTER_STATUS || method == RPC_NODE_STATUS ||
-               method == RPC_APPLIANCE_LIST || method == RPC_RETENTION_STATUS;
+               method == RPC_APPLIANCE_LIST || method == RPC_RETENTION_STATUS ||
+               method == RPC_ARCHIVE_STATUS;
     }
     if (caller == RPC_ROLE_FEED) {
         return method == RPC_RECORDS_SUBMIT || method == RPC_APPLIANCE_REPORT ||
