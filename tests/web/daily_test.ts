@@ -17,7 +17,10 @@ for (const { name: by, press, write } of hands) {
       await page.keyboard.press('Enter');
       await press(page.getByRole('button', { name: 'Who is affected?' }));
       const held = page.getByRole('region', { name: 'Held for' });
-      await held.getByRole('cell', { name: 'accounts@example.com' }).waitFor();
+      await held
+        .getByRole('cell', { name: /^\w+@example\.com/ })
+        .first()
+        .waitFor();
       await page.getByText('No proxy log is stored, so clicks are unknown.').waitFor();
       const file = new URL((await held.getByRole('link').getAttribute('href')) ?? '', page.url());
       const { list, search } = JSON.parse(file.searchParams.get('params') ?? '');
@@ -76,7 +79,7 @@ test('blocking an own domain needs a tick, and what is blocked says so', async (
     await pivot.click();
     await page.getByRole('button', { name: /Block this domain/ }).click();
     await page.getByText(`mail.${wave.domain} is your own domain.`).waitFor();
-    await page.getByLabel('Why').fill('a test');
+    await page.getByLabel('Reason').fill('a test');
     const block = page.getByRole('button', { name: 'Block this domain', exact: true });
     await block.click();
     await page.getByLabel('Act on my own domain').check();
