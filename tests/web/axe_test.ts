@@ -91,7 +91,7 @@ test('axe finds what is wrong', async () => {
 test('at phone width no page is wider than the window', async () => {
   for (const { waits: _, act: __, ...where } of pages) {
     await stage.visit({ ...where, width: 390, height: 800 }, async page => {
-      await page.locator('main :is(table, form, dl)').first().waitFor();
+      await page.locator('main :is(table, form, dl, .offers)').first().waitFor();
       const width = await page.evaluate(() => document.documentElement.scrollWidth);
       assert.ok(width <= 390, `${where.at} ${where.state ?? ''} is ${width} wide`);
     });
