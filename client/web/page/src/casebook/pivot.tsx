@@ -11,7 +11,7 @@ import { closePopup, Dialog, Field, Popup } from '../show/controls';
 import { defanged, Foreign, plain } from '../show/foreign';
 import { Icon, type IconName } from '../show/icon';
 import { attempt, tell } from '../show/notice';
-import { address, go } from '../show/route';
+import { address, go, type Query } from '../show/route';
 import { ago, Moment, moment } from '../show/time';
 import { call } from '../wire/call';
 import { exists, mayCall } from '../wire/session';
@@ -23,9 +23,9 @@ import { type Pivot, pivot, VerdictMark } from './observable';
 import { useOwnDomains } from './own_domains';
 import { askAgain, verdictOf } from './verdicts';
 
-const keyOf = (type: string) => (type === 'ipv6' ? 'ip' : type === 'email' ? 'address' : type);
+export const keyOf = (type: string) => (type === 'ipv6' ? 'ip' : type === 'email' ? 'address' : type);
 
-export const messagesOf = ({ type, value }: Observable, more: { from?: string; until?: string; view?: string } = {}) =>
+export const messagesOf = ({ type, value }: Observable, more: Query = {}) =>
   address('messages', '', { [keyOf(type)]: value, ...more });
 
 /* Others' text is no address before it was looked at. */

@@ -8,7 +8,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { choosingCase, current, drop, took } from '../casebook/current';
 import { FoundInText } from '../casebook/found';
 import { drag, Obs, VerdictMark } from '../casebook/observable';
-import { messagesOf } from '../casebook/pivot';
+import { keyOf, messagesOf } from '../casebook/pivot';
 import { quotaUntil, verdictOf } from '../casebook/verdicts';
 import { Investigate, makeCurrent } from '../casebook/widget';
 import { has, lacks } from '../live/cluster';
@@ -131,6 +131,28 @@ function Saved({ of, put }: { of: Case; put: (value: Case) => void }) {
   );
 }
 
+/* Mail and web requests are never added up. */
+function Matches({ of }: { of: CaseObservable }) {
+  const mayBeWeb = useHasWeb() && of.messages && ['ip', 'ipv6', 'domain', 'url', 'sha256'].includes(of.type);
+  const search = { key: keyOf(of.type), value: of.value, also: [{ key: 'class', value: 'web' }] };
+  const web = useReply('report.count', mayBeWeb ? search : null).value?.count;
+  if (typeof of.messages !== 'number') {
+    return <>–</>;
+  }
+  return web ? (
+    <>
+      <a href={messagesOf(of, { q: '-class:web' })}>{number(Math.max(of.messages - web, 0))}</a>
+      <div class="nowrap">
+        <a href={messagesOf(of, { direction: 'web' })}>
+          {t('tab_web')} {number(web)}
+        </a>
+      </div>
+    </>
+  ) : (
+    <a href={messagesOf(of)}>{number(of.messages)}</a>
+  );
+}
+
 interface RowProps {
   of: CaseObservable;
   /* The last response action that was completed on it. */
@@ -163,7 +185,9 @@ function ObservableRow({ of, done, ticked, tick }: RowProps) {
       <td class="wide">
         {has('pivot_menu') || verdictOf(of).value ? <VerdictMark of={of} /> : <span class="dim">–</span>}
       </td>
-      <td class="num">{typeof of.messages === 'number' ? <a href={messagesOf(of)}>{number(of.messages)}</a> : '–'}</td>
+      <td class="num">
+        <Matches of={of} />
+      </td>
       <td class="wide">{days && <Trend days={days} bad={verdictOf(of).value?.disposition === 'malicious'} />}</td>
       <td class="num dim wide">
         <Moment at={of.last_seen} briefly />
