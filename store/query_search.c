@@ -217,9 +217,9 @@ static uint64_t visit_indexed(struct finding *finding, uint64_t sequence)
     uint64_t next = search_time_skip(&finding->time, sequence);
     if (next == sequence) {
         if (record_row_get(finding->txn, next--, &row)) {
-            if (finding->txn->blocks_read != blocks_read && !query_fits(finding->query, &row)) {
-                spend(finding, EFFORT_OF_DECOMPRESSING);
-            }
+            const bool is_wasted =
+                finding->txn->blocks_read != blocks_read && !query_fits(finding->query, &row);
+            spend(finding, is_wasted ? EFFORT_OF_DECOMPRESSING : 0);
             consider(finding, sequence, &row);
         } else if (next > 0) {
             next = record_previous(finding->txn, next);

@@ -149,17 +149,27 @@ static uint64_t find_neighbour(struct txn *txn, uint64_t base, bool upwards)
                : 0;
 }
 
+/* The nearest sequence from this one on that is in a block, within its directory. 0: none. */
+static uint64_t find_in_directory(struct txn *txn, uint64_t from, bool upwards)
+{
+    const uint64_t base = base_of(from);
+    const uint8_t *places = find_places(txn, base);
+    for (; places != NULL && from != 0 && base_of(from) == base;
+         from = upwards ? from + 1 : from - 1) {
+        if (place_get(places, from).block != 0) {
+            return from;
+        }
+    }
+    return 0;
+}
+
 uint64_t block_table_next(struct txn *txn, uint64_t from)
 {
-    for (from += from == 0; from != 0;) {
-        const uint64_t base = base_of(from);
-        const uint8_t *places = find_places(txn, base);
-        for (; places != NULL && from - base - 1 < DIRECTORY_PLACES; from++) {
-            if (place_get(places, from).block != 0) {
-                return from;
-            }
+    for (from += from == 0; from != 0; from = find_neighbour(txn, base_of(from), true)) {
+        const uint64_t found = find_in_directory(txn, from, true);
+        if (found != 0) {
+            return found;
         }
-        from = find_neighbour(txn, base, true);
     }
     return 0;
 }
@@ -167,14 +177,11 @@ uint64_t block_table_next(struct txn *txn, uint64_t from)
 uint64_t block_table_previous(struct txn *txn, uint64_t from)
 {
     while (from != 0) {
-        const uint64_t base = base_of(from);
-        const uint8_t *places = find_places(txn, base);
-        for (; places != NULL && from > base; from--) {
-            if (place_get(places, from).block != 0) {
-                return from;
-            }
+        const uint64_t found = find_in_directory(txn, from, false);
+        if (found != 0) {
+            return found;
         }
-        from = find_neighbour(txn, base, false);
+        from = find_neighbour(txn, base_of(from), false);
         from = from == 0 ? 0 : base_of(from) + DIRECTORY_PLACES;
     }
     return 0;

@@ -50,6 +50,21 @@ static struct slice print(struct arena *arena, const char *prefix, uint64_t numb
     return arena_copy(arena, slice_of(text));
 }
 
+/* `of` is the number of the message's first record. */
+static struct slice make_id(struct arena *arena, uint64_t of)
+{
+    const uint64_t round = of / 16;
+    switch (of % 16) {
+    case 9:
+    case 10:
+    case 11: return print(arena, "", of);
+    case 13: return slice_of("7");
+    case 14: return slice_of("no number");
+    case 15: return print(arena, round % 2 == 0 ? "icid 0" : "icid ", round / 2);
+    default: return print(arena, "request ", HASH_BASE + of * 2654435761U % 4294967291U);
+    }
+}
+
 /* Records with the same number have the same identity, and no others. Of each 16:
  *
  *     0-7      web requests; 7 is blocked
@@ -70,16 +85,12 @@ static struct record_put make_record(struct arena *arena, uint64_t number)
     struct record_put put = {
         .kind = place <= 8 ? RETENTION_KIND_WEB : 1,
         .serial = slice_of(serials[place == 13 ? 0 : of % 5 % 3]),
+        .id = make_id(arena, of),
         .revision = place == 12 ? 500000 - number : 1000 + number / 3,
         .observed_at_ms = place == 13 ? 1000 : 1000 + of / 3,
         .body = print(arena, "the body of record ", number),
         .keys = {.items = keys, .count = 3},
     };
-    put.id = place <= 8    ? print(arena, "request ", HASH_BASE + of * 2654435761U % 4294967291U)
-             : place <= 12 ? print(arena, "", of)
-             : place == 13 ? slice_of("7")
-             : place == 14 ? slice_of("no number")
-                           : print(arena, round % 2 == 0 ? "icid 0" : "icid ", round / 2);
     keys[0] = (struct index_key){2, print(arena, "d", of % 11)};
     keys[1] = (struct index_key){RETENTION_KEY_CLASS, slice_of("web clean")};
     keys[2] = (struct index_key){RETENTION_KEY_DISPOSITION,
