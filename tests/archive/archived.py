@@ -12,6 +12,17 @@ from muster_cluster import Cluster, Node
 from muster_wait import wait_for
 
 
+def count_stored(cluster: Cluster, **params: int) -> int:
+    """The records that the cluster itself has: a search for each revision never asks the archive."""
+    count = 0
+    while True:
+        page = cluster.call("records.search", {"each_revision": True, "limit": 1000, **params})
+        count += len(page.get("records", []))
+        if not page.get("more"):
+            return count
+        params["before_sequence"] = page["next"]
+
+
 class Archive:
     def __init__(self, cluster: Cluster, ports: list[int]) -> None:
         self.cluster = cluster

@@ -136,7 +136,7 @@ def check_faults(cluster: Cluster, archive: Archive) -> None:
     mids = [hit["_source"]["email"]["local_id"]
             for hit in archive.search({"term": {"email.sender.address": "many@example.org"}})]
     check(not faults and mids == [str(mid) for mid in range(100, 1300)], f"{len(mids)} documents after {bulks}")
-    check(bulks[2] < bulks[1], f"less is sent after a 429: {bulks}")
+    check(bulks[4] <= 2000 // 8, f"each 429 and 413 halves the batch: {bulks}")
 
 
 def check_blocked_index(cluster: Cluster, archive: Archive) -> None:
