@@ -552,6 +552,46 @@ static void test_format(void **state)
     compare_twins();
 }
 
+#define BYTES(text) ((struct slice){.data = (text), .size = sizeof(text) - 1})
+
+static void check_row_begins(struct txn *txn, struct slice key, struct slice beginning)
+{
+    struct slice value;
+    CHECK(txn_get(txn, TABLE_BLOCK, key, &value) && value.size >= beginning.size);
+    assert_memory_equal(value.data, beginning.data, beginning.size);
+}
+
+/* The bytes are spelled out from the headers of the formats. If this fails, stores can no longer be read. */
+static void test_stored_bytes(void **state)
+{
+    struct arena arena = {0};
+    struct record_block *block = NULL;
+    struct txn txn;
+    (void)state;
+    submit_new(300);
+    const struct slice frame = make_frame(&arena, 3, 0);
+    CHECK_U64(offer(frame), 2);
+    CHECK_OK(record_block_decode(frame, &block));
+    /* 34 bytes of head, 2 of serial, 24 of id, 20 of body, 29 of keys; the other serial has 15. */
+    const struct slice content = BYTES("\0\0\0\0\0\0\0\1\2"
+                                       "\0\0\0\0\0\x6D"
+                                       "\0\2\0\0\0\x7A");
+    assert_memory_equal(block->bytes, content.data, content.size);
+    free(block);
+    reader_begin(&txn, world.store.store, NULL);
+    check_row_begins(&txn, BYTES("\0"), BYTES("\0\0\0\0\0\0\0\2"));
+    check_row_begins(&txn, BYTES("\2\0\0\0\0\0\0\0\0\0\0"), BYTES("\0\1\4\0\0\0\0\1\4"));
+    check_row_begins(&txn,
+                     BYTES("\1\2\2S1\1\x08request "
+                           "\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF\xFF"),
+                     BYTES("\1\0\0\0\0\0\0\x03\xE8"
+                           "\1\0\x0E\x35\xFA\x93\x1A\0\0"
+                           "\1\0\0\0\0\0\0\0\1"
+                           "\0\0\0"));
+    CHECK_OK(reader_end(&txn, world.store.store, true, "row"));
+    arena_release(&arena);
+}
+
 /* Every record is read, and submitted again, without the cache. */
 static struct status read_everything(struct store *store)
 {
@@ -683,6 +723,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_wrong_blocks, open_world, close_world),
         cmocka_unit_test_setup_teardown(test_deleted_leave_nothing, open_world, close_world),
         cmocka_unit_test_setup_teardown(test_format, open_world, close_world),
+        cmocka_unit_test_setup_teardown(test_stored_bytes, open_world, close_world),
         cmocka_unit_test_setup_teardown(test_damage, open_world, close_world),
         cmocka_unit_test_setup_teardown(test_faults, open_world, close_world),
     };
