@@ -165,10 +165,24 @@ static size_t internal_at(const struct withheld *withheld, struct slice text, si
     return 0;
 }
 
-/* Links write "@" as "%40", and return addresses of lists as "=". */
+/* Return addresses of lists write "@" as "=", and links as "%40". */
+static const char *const signs[] = {"=", "@", "%40", "%2540"};
+
+/* Not with "=", which stands in every query of a link. */
+static size_t any_address_at(struct slice text, size_t at)
+{
+    size_t sign = at + run_at(text, at, is_name_byte).size;
+    for (size_t i = 1; i < sizeof signs / sizeof signs[0] && sign > at; i++) {
+        if (has_at(text, sign, slice_of(signs[i]))) {
+            size_t domain = sign + strlen(signs[i]);
+            return domain + word_at(text, domain, is_name_byte).size - at;
+        }
+    }
+    return 0;
+}
+
 static size_t address_at(struct slice text, size_t at, struct slice address)
 {
-    static const char *const signs[] = {"@", "%40", "%2540", "="};
     bool may_be = address.size > 0 && tolower(*(const unsigned char *)address.data) ==
                                           tolower(((const unsigned char *)text.data)[at]);
     const char *sign = may_be ? memrchr(address.data, '@', address.size) : NULL;
@@ -186,18 +200,15 @@ static size_t address_at(struct slice text, size_t at, struct slice address)
     return 0;
 }
 
-static size_t recipient_at(const struct withheld *withheld, struct slice text, size_t at)
+/* A web request names nobody, a later part of a message may not, and a long list is cut. */
+static bool lists_all_recipients(const struct message_record *record)
 {
-    const struct message_record *record = withheld->record;
-    if (!begins_word(text, at)) {
-        return 0;
-    }
-    if (record == NULL) {
-        const char *bytes = text.data;
-        size_t sign = at + run_at(text, at, is_name_byte).size;
-        bool is_address = sign > at && sign < text.size && bytes[sign] == '@';
-        return is_address ? sign + 1 + word_at(text, sign + 1, is_name_byte).size - at : 0;
-    }
+    return record != NULL && record->recipients.count > 0 &&
+           record->recipients.count >= record->recipient_count;
+}
+
+static size_t listed_recipient_at(const struct message_record *record, struct slice text, size_t at)
+{
     const struct slice *accepted = record->recipients.items;
     const struct message_outcome *outcomes = record->outcomes.items; /* Also of rejected ones. */
     size_t size = 0;
@@ -208,6 +219,25 @@ static size_t recipient_at(const struct withheld *withheld, struct slice text, s
         size = address_at(text, at, outcomes[i].recipient);
     }
     return size;
+}
+
+static size_t recipient_at(const struct withheld *withheld, struct slice text, size_t at)
+{
+    if (!begins_word(text, at)) {
+        return 0;
+    }
+    size_t size = withheld->record != NULL ? listed_recipient_at(withheld->record, text, at) : 0;
+    return size > 0 || lists_all_recipients(withheld->record) ? size : any_address_at(text, at);
+}
+
+static bool has_listed_recipient(const struct message_record *record, struct slice value)
+{
+    for (size_t at = 0; at < value.size && record != NULL; at++) {
+        if (begins_word(value, at) && listed_recipient_at(record, value, at) > 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static size_t subject_at(const struct withheld *withheld, struct slice text, size_t at)
@@ -295,8 +325,11 @@ uint64_t withheld_by(const struct withheld *withheld, struct slice type, struct 
     if (!is_type(type, "file_name")) { /* A subject that names the sender does not withhold it. */
         within.omitted &= ~(uint64_t)SIGHTING_OMIT_SUBJECTS;
     }
-    if (withheld->record == NULL && is_type(type, "email_messageid")) { /* Its "@" is no address. */
+    /* An "@" alone does not make a sender or a Message-ID a recipient. */
+    if ((is_type(type, "email") || is_type(type, "email_messageid")) &&
+        (within.omitted & SIGHTING_OMIT_RECIPIENTS) != 0) {
         within.omitted &= ~(uint64_t)SIGHTING_OMIT_RECIPIENTS;
+        found |= has_listed_recipient(withheld->record, value) ? SIGHTING_OMIT_RECIPIENTS : 0;
     }
     for (size_t at = 0; at < value.size && (within.omitted & ~found) != 0; at++) {
         (void)withheld_at(&within, value, at, &found);

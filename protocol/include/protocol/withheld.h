@@ -6,7 +6,8 @@
  *
  * With the record that a value came from, the filter is exact: it knows the recipients, the subject,
  * and whether a URL is a web request. Without one it withholds whatever could be such a value: every
- * address under `recipients`, and every URL under `web-urls`.
+ * address under `recipients`, and every URL under `web-urls`. So it does with the addresses in links
+ * and texts of a record that does not list all its recipients.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

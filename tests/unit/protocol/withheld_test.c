@@ -46,7 +46,9 @@ static void test_values(void **state)
         {"email_subject", "a", SUBJECTS, SUBJECTS},
         {"file_name", "salary 2027.xlsx", SUBJECTS, 0},
         {"url", "http://a.example/", 0, WEB_URLS},
-        {"url", "http://a.example/?u=eve%40corp.test", RECIPIENTS, WEB_URLS},
+        {"url", "http://a.example/?u=eve%40corp.test", RECIPIENTS, RECIPIENTS | WEB_URLS},
+        {"url", "http://a.example/?r=%3Fu%3Dann%2540b.test", 0, RECIPIENTS | WEB_URLS},
+        {"url", "http://a.example/@ann?to=b.test", 0, WEB_URLS},
         {"url", "http://a.example/?to=http%3A%2F%2F10.1.2.3", INTERNAL, INTERNAL | WEB_URLS},
         {"url", "http://wiki/", INTERNAL, INTERNAL | WEB_URLS},
         {"domain", "printer.LOCAL", INTERNAL, INTERNAL},
@@ -67,6 +69,21 @@ static void test_values(void **state)
         CHECK_U64(withheld_by(&(struct withheld){ALL, NULL}, type, value),
                   rows[i].of_unknown_origin);
         CHECK_U64(withheld_by(&(struct withheld){ALL & ~rows[i].of_mail, &record}, type, value), 0);
+    }
+}
+
+static void test_unlisted_recipients(void **state)
+{
+    struct message_record records[] = {mail(), mail()};
+    const struct slice link = slice_of("http://a.example/?u=joe%40corp.test");
+    (void)state;
+    records[0].recipient_count = 300;
+    records[1].recipients.count = records[1].recipient_count = 0;
+    for (size_t i = 0; i < sizeof records / sizeof records[0]; i++) {
+        const struct withheld withheld = {RECIPIENTS, &records[i]};
+        CHECK_U64(withheld_by(&withheld, slice_of("url"), link), RECIPIENTS);
+        CHECK_U64(withheld_by(&withheld, slice_of("email"), slice_of("ann@example.org")), 0);
+        CHECK_U64(withheld_by(&withheld, slice_of("email_messageid"), slice_of("<1@a.test>")), 0);
     }
 }
 
@@ -150,6 +167,7 @@ static void test_description(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(test_values), cmocka_unit_test(test_texts),
+                                       cmocka_unit_test(test_unlisted_recipients),
                                        cmocka_unit_test(test_markdown),
                                        cmocka_unit_test(test_description)};
     return cmocka_run_group_tests(tests, NULL, NULL);
