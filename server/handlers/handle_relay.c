@@ -4,8 +4,12 @@
  * A message is an answer only if its sighting, written as the export would write it, names the observable. So what
  * the export leaves out is not shown, and cannot be confirmed by asking for it either.
  *
+ * The copy may lag behind. A missing record does no harm, but a missing omission would let out what an administrator
+ * was told is withheld. So the omissions come from the leader, for each call.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <assert.h>
 #include <stdlib.h>
 
 #include "base/alloc.h"
@@ -16,11 +20,12 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/relay.h"
+#include "protocol/rpc_frame.h"
 #include "protocol/sighting.h"
 #include "search/message_finder.h"
 #include "search/reads.h"
 
-/* Longer than an election. A node that is cut off would not learn of a new secret, or of more to leave out. */
+/* Longer than an election. A node that is cut off would not learn of a new secret. */
 #define CUT_OFF_MS 30000U
 #define KINDS_MAX 2
 
@@ -203,10 +208,10 @@ static void on_read(struct read_job *job)
     free(observation);
 }
 
-static void observe(struct call *call, const struct type_row *row, struct slice value)
+static void observe(struct call *call, const struct type_row *row, struct slice value,
+                    uint64_t omitted)
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
-    struct export_view export = {0};
     uint64_t now_ms = clock_monotonic_ms();
     uint64_t left_ms = call->deadline_at_ms > now_ms ? call->deadline_at_ms - now_ms : 0;
     struct observation *observation = alloc_zeroed(1, sizeof *observation);
@@ -216,11 +221,10 @@ static void observe(struct call *call, const struct type_row *row, struct slice 
     }
     observation->job =
         (struct read_job){.call = call, .run = run, .may_reach = true, .done = on_read};
-    observation->job.status = store_export(call->daemon->store, &call->arena, &export);
     observation->store = call->daemon->store;
     observation->row = row;
     observation->options = (struct sighting_options){
-        .omitted = export.omitted,
+        .omitted = omitted,
         .page_url = arena_copy(&observation->arena, slice_of(call->daemon->config.page_url)),
         .asked_type = slice_of(row->type),
         .asked_value = arena_copy(&observation->arena, value),
@@ -241,7 +245,7 @@ static void observe(struct call *call, const struct type_row *row, struct slice 
 }
 
 /* The cloud may try an instance while it is being made. */
-struct status relay_check_caller(struct call *call, struct slice authorization)
+static struct status check_caller(struct call *call, struct slice authorization)
 {
     struct daemon *daemon = call->daemon;
     struct registration_view view;
@@ -263,22 +267,87 @@ struct status relay_check_caller(struct call *call, struct slice authorization)
     return status;
 }
 
+static bool read_omitted(struct slice bytes, struct arena *arena, uint64_t *out)
+{
+    struct rpc_frame frame = {0};
+    struct rpc_export export = {0};
+    bool id_known;
+    return !failed(rpc_frame_parse(bytes, &frame, &id_known)) && frame.error == 0 &&
+           !failed(codec_decode(&rpc_export_codec, CODEC_NAMES, frame.result, arena, &export)) &&
+           sighting_omitted_parse(export.omitted, out);
+}
+
+static void on_export_status(struct call *question, struct slice bytes)
+{
+    struct call *call = question->connection;
+    const relay_admitted *admitted = call->state;
+    uint64_t omitted = 0;
+    if (call->answered) {
+        /* Its deadline passed. */
+    } else if (call->daemon->phase > DAEMON_RUNNING || daemon_is_suspended(call->daemon) ||
+               !read_omitted(bytes, &call->arena, &omitted)) {
+        call_fail(call, fail(STATUS_NO_QUORUM, "no leader has confirmed what is withheld"));
+    } else {
+        (*admitted)(call, omitted);
+    }
+    call_release(call);
+}
+
+void relay_admit(struct call *call, struct slice authorization, relay_admitted admitted)
+{
+    const struct rpc_frame question = {.id = 1,
+                                       .method = slice_of(rpc_methods[RPC_EXPORT_STATUS].name)};
+    const struct caller relay = {
+        .role = RPC_ROLE_VIEWER, .actor = "relay", .node_id = call->caller.node_id};
+    relay_admitted *kept = call->state = arena_alloc(&call->arena, 1, sizeof *kept);
+    struct status status = check_caller(call, authorization);
+    if (failed(status) || kept == NULL) {
+        call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "answer the cloud"));
+        return;
+    }
+    *kept = admitted;
+    call_hold(call);
+    if (!call->daemon->ops->dispatch(call->daemon, &question, &relay, call, on_export_status)) {
+        call_fail(call, fail(STATUS_NO_MEMORY, "answer the cloud"));
+        call_release(call);
+    }
+}
+
+/* NULL: no record can have such an observable. */
+static const struct type_row *find_type(const struct rpc_relay_question *question)
+{
+    for (size_t i = 0; i < sizeof types / sizeof types[0] && question->value.size > 0; i++) {
+        if (slice_equal(question->type, slice_of(types[i].type))) {
+            return &types[i];
+        }
+    }
+    return NULL;
+}
+
+static void on_admitted(struct call *call, uint64_t omitted)
+{
+    struct rpc_relay_question question;
+    if (call_params(call, &question)) {
+        const struct type_row *row = find_type(&question);
+        assert(row != NULL);
+        observe(call, row, question.value, omitted);
+    }
+}
+
 void handle_relay_ask(struct call *call)
 {
     struct rpc_relay_question question;
     if (!call_params(call, &question)) {
         return;
     }
-    struct status status = relay_check_caller(call, question.authorization);
-    if (failed(status)) {
-        call_fail(call, status);
+    if (find_type(&question) != NULL) {
+        relay_admit(call, question.authorization, on_admitted);
         return;
     }
-    for (size_t i = 0; i < sizeof types / sizeof types[0] && question.value.size > 0; i++) {
-        if (slice_equal(question.type, slice_of(types[i].type))) {
-            observe(call, &types[i], question.value);
-            return;
-        }
+    struct status status = check_caller(call, question.authorization);
+    if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        call_reply(call, &(struct rpc_relay_answer){.sightings = slice_of("[]")});
     }
-    call_reply(call, &(struct rpc_relay_answer){.sightings = slice_of("[]")});
 }

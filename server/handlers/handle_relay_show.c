@@ -13,9 +13,9 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/relay.h"
+#include "protocol/withheld.h"
 #include "reports/tiles.h"
 #include "search/reads.h"
-#include "withheld_view.h"
 
 /* Takes `data` over; NULL: memory ran out. */
 static void reply_data(struct call *call, json_t *data)
@@ -28,17 +28,6 @@ static void reply_data(struct call *call, json_t *data)
     }
     free(text);
     json_decref(data);
-}
-
-/* False: answered. */
-static bool admit(struct call *call, struct slice authorization, uint64_t *omitted)
-{
-    struct status status = relay_check_caller(call, authorization);
-    if (failed(status)) {
-        call_fail(call, status);
-    }
-    *omitted = withheld_view_omitted(call);
-    return !failed(status);
 }
 
 /* ---- relay.tile ---- */
@@ -87,11 +76,12 @@ static void begin_tile(struct call *call, const struct tile_query *query)
     reads_begin(&job->read);
 }
 
-void handle_relay_tile(struct call *call)
+static void answer_tile(struct call *call, uint64_t omitted)
 {
     struct rpc_relay_tile asked;
-    struct tile_query query = {.now_ms = clock_now_ms(), .page_url = call->daemon->config.page_url};
-    if (!call_params(call, &asked) || !admit(call, asked.authorization, &query.omitted)) {
+    struct tile_query query = {
+        .now_ms = clock_now_ms(), .page_url = call->daemon->config.page_url, .omitted = omitted};
+    if (!call_params(call, &asked)) {
         return;
     }
     query.tile = tile_find(asked.tile);
@@ -104,6 +94,14 @@ void handle_relay_tile(struct call *call)
         begin_tile(call, &query);
     } else {
         reply_data(call, tile_define(query.tile));
+    }
+}
+
+void handle_relay_tile(struct call *call)
+{
+    struct rpc_relay_tile asked;
+    if (call_params(call, &asked)) {
+        relay_admit(call, asked.authorization, answer_tile);
     }
 }
 
@@ -147,16 +145,24 @@ static json_t *make_link(const char *page_url, const char *key,
 }
 
 /* No record is read, so a link does not tell whether there is one. */
-void handle_relay_refer(struct call *call)
+static void answer_refer(struct call *call, uint64_t omitted)
 {
     struct rpc_relay_question asked;
-    struct withheld withheld = {0};
+    const struct withheld withheld = {.omitted = omitted};
     const char *page_url = call->daemon->config.page_url;
-    if (!call_params(call, &asked) || !admit(call, asked.authorization, &withheld.omitted)) {
+    if (!call_params(call, &asked)) {
         return;
     }
     const char *key = find_key(asked.type);
     bool links = key != NULL && page_url[0] != '\0' && asked.value.size > 0 &&
                  withheld_by(&withheld, asked.type, asked.value) == 0;
     reply_data(call, links ? make_link(page_url, key, &asked) : json_array());
+}
+
+void handle_relay_refer(struct call *call)
+{
+    struct rpc_relay_question asked;
+    if (call_params(call, &asked)) {
+        relay_admit(call, asked.authorization, answer_refer);
+    }
 }
