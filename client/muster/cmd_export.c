@@ -75,16 +75,21 @@ static int enable_for_threats(struct cli *cli)
 static int run_export_enable(struct cli *cli)
 {
     struct rpc_empty empty = {0};
-    int exit_code = CLI_EXIT_USAGE;
+    struct rpc_export export = {0};
     if (cli_has(cli, CLI_ONLY)) {
         return enable_for_threats(cli);
     }
-    if (!cli_confirm(cli, &exit_code,
-                     "For every message that the appliances handle, the sender, recipients, "
+    int exit_code = cli_has(cli, CLI_YES) ? 0 : cli_call(cli, RPC_EXPORT_STATUS, &empty, &export);
+    const char *warning =
+        export.only.size > 0 ? "The export is limited to threats; this ends that limit. " : "";
+    if (exit_code != 0 ||
+        !cli_confirm(cli, &exit_code,
+                     "%sFor every message that the appliances handle, the sender, recipients, "
                      "subject, addresses, links, and file names and hashes will be sent to your "
                      "organisation's private intelligence store in the cloud. If access logs are "
                      "read, now or later, so will the full URL of every web request. `muster "
-                     "export omit` leaves some of it out, and `--only threats` is recommended.")) {
+                     "export omit` leaves some of it out, and `--only threats` is recommended.",
+                     warning)) {
         return exit_code;
     }
     return cli_call(cli, RPC_EXPORT_ENABLE, &empty, NULL);

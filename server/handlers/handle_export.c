@@ -34,13 +34,23 @@ static void on_enabled(struct call *call, struct apply_outcome outcome)
                                                            : " for all records");
 }
 
+static void on_widened(struct call *call, struct apply_outcome outcome)
+{
+    (void)outcome;
+    call_done(call, "enabled for all records, no longer for threats only; `muster export enable "
+                    "--only threats` limits it again");
+}
+
 void handle_export_enable(struct call *call)
 {
+    struct export_view export;
+    bool widens =
+        !failed(store_export(call->daemon->store, &call->arena, &export)) && export.only_threats;
     struct command command = {
         .type = COMMAND_EXPORT_CONSENT,
         .body.export_consent = {.consent = CONSENT_GIVEN},
     };
-    call_propose(call, &command, on_enabled);
+    call_propose(call, &command, widens ? on_widened : on_enabled);
 }
 
 /* A method of its own: an older node would ignore a new parameter of export.enable, and send all. */

@@ -219,7 +219,8 @@ class Exits:
             check_equal("a later threat is sent whole", (one["severity"], len(one["targets"])),
                         ("High", len(message["recipients"])))
 
-        self.node.muster("export", "enable", "--yes")
+        check("ends that limit" in self.node.muster("export", "enable", expect=2), "the question names the limit")
+        check("no longer for threats only" in self.node.muster("export", "enable", "--yes"), "so does the answer")
         self.submit(record("ESA-1", 16))
         check_equal("not selected in the end", balance_of(wait_delivered(self.cluster))["not_selected"], 5)
         check_equal("fates", [fate(mid) for mid in (2, 10, 11, 14, 16)],
