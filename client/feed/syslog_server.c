@@ -524,6 +524,17 @@ bool syslog_options_have_port(const struct syslog_options *options, bool is_tls)
     return false;
 }
 
+static void recover_spool(struct syslog_server *server)
+{
+    const struct syslog_loss loss = {.messages = syslog_spool_recover(&server->spool)};
+    if (loss.messages > 0) {
+        (void)fputs("muster-feed: the spool ended within a line, as after a power cut; the last "
+                    "syslog messages before that are lost\n",
+                    stderr);
+    }
+    syslog_losses_add(&server->losses, loss, clock_now_ms());
+}
+
 static struct status open_all(struct syslog_server *server, const struct syslog_options *options,
                               const char *folder)
 {
@@ -541,6 +552,9 @@ static struct status open_all(struct syslog_server *server, const struct syslog_
     }
     for (size_t i = 0; !failed(status) && i < options->door_count; i++) {
         status = open_door(server, options->doors[i]);
+    }
+    if (!failed(status)) { /* With the ports ours, no other process writes to the spool. */
+        recover_spool(server);
     }
     return status;
 }

@@ -102,6 +102,62 @@ struct status syslog_spool_open(const char *folder, uint64_t size_max, uint64_t 
     return measure(out);
 }
 
+/* The time that begin_file() has put into a name; 0 if it is no such name. */
+static uint64_t time_of_name(const char *name)
+{
+    char text[CLOCK_TEXT_SIZE];
+    uint64_t at_ms = 0;
+    if (strlen(name) != strlen(PREFIX "20260302T100000.123") ||
+        strncmp(name, PREFIX, strlen(PREFIX)) != 0) {
+        return 0;
+    }
+    const char *stamp = name + strlen(PREFIX);
+    (void)snprintf(text, sizeof(text), "%.4s-%.2s-%.5s:%.2s:%.6sZ", stamp, stamp + 4, stamp + 6,
+                   stamp + 11, stamp + 13);
+    return clock_parse(slice_of(text), &at_ms) ? at_ms : 0;
+}
+
+/* Cut the file after its last line end. True if that removed something. */
+static bool cut_partial_line(int file)
+{
+    char block[4096];
+    const off_t size = lseek(file, 0, SEEK_END);
+    const char *end = NULL;
+    off_t at = size;
+    while (at > 0 && end == NULL) {
+        size_t count = at < (off_t)sizeof(block) ? (size_t)at : sizeof(block);
+        at -= (off_t)count;
+        if (pread(file, block, count, at) != (ssize_t)count) {
+            return false;
+        }
+        end = memrchr(block, '\n', count);
+    }
+    at += end != NULL ? end + 1 - block : 0;
+    return at < size && ftruncate(file, at) == 0 && fdatasync(file) == 0;
+}
+
+uint64_t syslog_spool_recover(struct syslog_spool *spool)
+{
+    uint64_t cut_count = 0;
+    DIR *folder = opendir(spool->folder);
+    if (folder == NULL) {
+        return 0;
+    }
+    for (const struct dirent *entry = readdir(folder); entry != NULL; entry = readdir(folder)) {
+        uint64_t at_ms = time_of_name(entry->d_name);
+        int file = at_ms == 0 ? -1
+                              : openat(dirfd(folder), entry->d_name,
+                                       O_RDWR | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+        spool->last_ms = at_ms > spool->last_ms ? at_ms : spool->last_ms;
+        if (file >= 0) {
+            cut_count += cut_partial_line(file);
+            close(file);
+        }
+    }
+    closedir(folder);
+    return cut_count;
+}
+
 static void close_file(struct syslog_spool *spool)
 {
     if (spool->file < 0) {

@@ -53,6 +53,14 @@ struct syslog_spool {
 MUST_USE struct status syslog_spool_open(const char *folder, uint64_t size_max, uint64_t reserve,
                                          struct syslog_spool *out);
 
+/*
+ * Take over from an earlier run, before the first write. New files get later names than its files,
+ * whatever the clock says: the reader goes by names, and would remove a file that is still written
+ * if a later one existed. Half a line that a power cut left is removed, because it would be read as
+ * another message. Returns how many of those there were.
+ */
+uint64_t syslog_spool_recover(struct syslog_spool *spool);
+
 /* Syncs what was written. */
 void syslog_spool_close(struct syslog_spool *spool);
 

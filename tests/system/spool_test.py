@@ -72,8 +72,12 @@ class Receiver:
         return Node(f"{self.disk}.socket", False)
 
     def fill(self, free_mib: int = 0) -> None:
-        with open(self.disk / "ballast", "ab") as file:
-            os.posix_fallocate(file.fileno(), 0, file.tell() + shutil.disk_usage(self.disk).free - free_mib * MIB)
+        """Again if the feed took some of the free space meanwhile."""
+        def filled() -> bool:
+            with open(self.disk / "ballast", "ab") as file:
+                os.posix_fallocate(file.fileno(), 0, file.tell() + shutil.disk_usage(self.disk).free - free_mib * MIB)
+            return True
+        wait_for("the disk is filled", filled, ignore=(OSError,))
 
     def close(self) -> None:
         subprocess.run(["umount", "--lazy", self.disk], check=True)
@@ -199,6 +203,21 @@ def cut(feed: Receiver) -> None:
     check_equal("received and cut", (told["syslog_messages"], told["syslog_broken"]), (4, 2))
 
 
+def power_cut(feed: Receiver) -> None:
+    """The last file ends with half a line and unwritten blocks, and the clock has gone back."""
+    old = feed.disk / "spool/syslog.@20990102T030405.678"
+    old.parent.mkdir()
+    old.write_bytes(messages(1, 2).replace(b"<14>", b"").replace(b" Info:", b" 127.0.0.1 -: Info:")[:-6] + bytes(9000))
+    node = feed.node()
+    feed.start()
+    feed.says("the spool ended within a line")
+    feed.send(messages(3, 1))
+    wait_for("message 3 is stored", lambda: any(key[1] == 3 for key in list(node.records)))
+    check_equal("the new file's name", max(old.parent.glob("syslog.*")).name, "syslog.@20990102T030405.679")
+    feed.stop()
+    check_equal("finished", {key[1] for key, record in node.records.items() if record.get("finished")}, {1, 3})
+
+
 def configured(feed: Receiver) -> None:
     """The reserve follows the node's configuration, which only this mount namespace sees."""
     upper, work = feed.disk / "upper", feed.disk / "work"
@@ -219,7 +238,7 @@ def configured(feed: Receiver) -> None:
 def main() -> None:
     own_mounts()
     with World("spool") as world:
-        for scenario in (reserve, full, checkpoint, drained, spare, delayed, cut, configured):
+        for scenario in (reserve, full, checkpoint, drained, spare, delayed, cut, power_cut, configured):
             print(scenario.__name__, flush=True)
             with contextlib.closing(Receiver(world, scenario.__name__)) as feed:
                 scenario(feed)
