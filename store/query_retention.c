@@ -24,15 +24,16 @@ static bool add_tail(struct txn *txn, struct inventory_total *totals, struct ret
     }
     while (++sequence <= export->last_sequence) {
         struct record_row row;
-        if (record_row_get(txn, sequence, &row)) {
-            const enum retention_class retention_class = record_retention_class(&row);
-            struct retention_class_view *view = &out->classes[retention_class];
-            const uint64_t time_ms = record_retention_time(&row);
-            if (totals[retention_class].count == 0 || time_ms < view->oldest_ms) {
-                view->oldest_ms = time_ms;
-            }
-            inventory_total_add(&totals[retention_class], &row);
+        if (!record_row_get(txn, sequence, &row)) {
+            continue;
         }
+        const enum retention_class retention_class = record_retention_class(&row);
+        struct retention_class_view *view = &out->classes[retention_class];
+        const uint64_t time_ms = record_retention_time(&row);
+        if (totals[retention_class].count == 0 || time_ms < view->oldest_ms) {
+            view->oldest_ms = time_ms;
+        }
+        inventory_total_add(&totals[retention_class], &row);
     }
     return true;
 }

@@ -5,6 +5,7 @@
  */
 #include "retention.h"
 
+#include "base/clock.h"
 #include "protocol/record.h"
 #include "store/archive.h"
 
@@ -62,7 +63,8 @@ static bool waits_for_archive(struct store *store, const struct export_view *vie
     return waits;
 }
 
-enum retention_outlook retention_outlook(struct store *store, const struct export_view *view)
+/* Of the record that was stored first. */
+static enum retention_outlook outlook_of_oldest(struct store *store, const struct export_view *view)
 {
     struct store_size size;
     store_size(store, &size);
@@ -76,6 +78,26 @@ enum retention_outlook retention_outlook(struct store *store, const struct expor
     }
     return view->outbox_max == OUTBOX_UNLIMITED ? RETENTION_DELETES_UNEXPORTED
                                                 : RETENTION_DELETES_NOTHING;
+}
+
+enum retention_outlook retention_outlook(struct store *store, const struct export_view *view)
+{
+    const enum retention_outlook outlook = outlook_of_oldest(store, view);
+    if (outlook != RETENTION_DELETES_OLDEST || !view->enabled) {
+        return outlook;
+    }
+    /* Pending web requests go before exported mail. */
+    for (unsigned i = RETENTION_WEB; i > RETENTION_MAIL; i--) {
+        const struct records_expire settled = {.count = 1, .retention_class = i};
+        const struct records_expire pending = {1, i, .with_pending = true, .for_space = true};
+        if (store_expire_due(store, clock_now_ms(), &settled)) {
+            break;
+        }
+        if (store_expire_due(store, clock_now_ms(), &pending)) {
+            return RETENTION_DELETES_UNEXPORTED;
+        }
+    }
+    return outlook;
 }
 
 static bool is_full(struct store *store)
@@ -106,7 +128,7 @@ static uint64_t wanted_limit(const struct plan *plan)
 static uint64_t excess_of_size(const struct plan *plan)
 {
     bool deletes = is_full(plan->store) &&
-                   retention_outlook(plan->store, &plan->export) != RETENTION_DELETES_NOTHING;
+                   outlook_of_oldest(plan->store, &plan->export) != RETENTION_DELETES_NOTHING;
     return deletes ? excess(plan->export.retained, TRIM_BATCH) : 0;
 }
 

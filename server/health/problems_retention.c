@@ -25,6 +25,15 @@ static void look_at_clock(struct problem_list *list, uint64_t waits_until_ms)
     }
 }
 
+static struct slice when_text(struct arena *arena, uint64_t full_in_days)
+{
+    if (full_in_days == 0) {
+        return slice_of("is reached");
+    }
+    return view_text(arena, "will be reached within %llu day%s", (unsigned long long)full_in_days,
+                     full_in_days == 1 ? "" : "s");
+}
+
 static void look_at_records_max(struct daemon *daemon, struct problem_list *list,
                                 const struct rpc_retention *forecast, struct slice when)
 {
@@ -54,10 +63,7 @@ void problems_retention(struct daemon *daemon, struct problem_list *list, bool i
     if (!is_full && (!is(forecast.outlook, "fills") || forecast.full_in_days > WARNING_DAYS)) {
         return;
     }
-    const struct slice when = is_full ? slice_of("is reached")
-                                      : view_text(list->arena, "will be reached within %llu day%s",
-                                                  (unsigned long long)forecast.full_in_days,
-                                                  forecast.full_in_days == 1 ? "" : "s");
+    const struct slice when = when_text(list->arena, forecast.full_in_days);
     topic(list, "retention");
     if (is(forecast.limit, "records_max")) {
         /* A records_max without any retention is how the administrator wants records to go. */

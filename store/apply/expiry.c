@@ -104,10 +104,11 @@ static size_t find_message(struct expiry *expiry, uint64_t sequence, const struc
     bool may_go = true;
     for (size_t i = 0; i < total; i++) {
         const struct revision revision = read_revision(expiry, sequences[i]);
-        if (i > 0 && !are_one_message(before, revision)) {
-            if (has_record) {
-                break;
-            }
+        const bool begins_another = i > 0 && !are_one_message(before, revision);
+        if (begins_another && has_record) {
+            break;
+        }
+        if (begins_another) {
             count = 0;
             may_go = true;
         }

@@ -64,7 +64,7 @@ static void words_get(struct txn *txn, struct slice key, void *out, size_t size)
 static void words_put(struct txn *txn, struct slice key, const void *row, size_t size)
 {
     const uint64_t *words = row;
-    uint64_t stored[sizeof(struct inventory_total[RETENTION_CLASS_COUNT]) / (sizeof(uint64_t))];
+    uint64_t stored[RETENTION_CLASS_COUNT * sizeof(struct inventory_total) / 8];
     _Static_assert(sizeof(struct lot) <= sizeof stored, "the totals are the larger row");
     for (size_t i = 0; i < size / sizeof *words; i++) {
         stored[i] = htobe64(words[i]);
@@ -269,20 +269,18 @@ void inventory_refresh(struct inventory *inventory, uint64_t sequence)
     struct lot *lot = &inventory->lot;
     bool is_seen[RETENTION_CLASS_COUNT] = {0};
     inventory_load(inventory, lot_of(sequence));
-    for (size_t word = 0; word < LOT_WORDS; word++) {
-        for (uint64_t bits = lot->low[word] | lot->high[word]; bits != 0;) {
-            const uint64_t at = inventory->number * LOT_SIZE + word * 64 + bit_take(&bits) + 1;
-            struct record_row row;
-            if (!record_row_get(inventory->txn, at, &row)) {
-                continue;
-            }
-            const enum retention_class retention_class = record_retention_class(&row);
-            const uint64_t time_ms = record_retention_time(&row);
-            if (!is_seen[retention_class] || time_ms < lot->due_ms[retention_class]) {
-                lot->due_ms[retention_class] = time_ms;
-            }
-            is_seen[retention_class] = true;
+    for (uint64_t bit = 0; bit < LOT_SIZE; bit++) {
+        struct record_row row;
+        if (((lot->low[bit / 64] | lot->high[bit / 64]) >> bit % 64 & 1U) == 0 ||
+            !record_row_get(inventory->txn, inventory->number * LOT_SIZE + bit + 1, &row)) {
+            continue;
         }
+        const enum retention_class retention_class = record_retention_class(&row);
+        const uint64_t time_ms = record_retention_time(&row);
+        if (!is_seen[retention_class] || time_ms < lot->due_ms[retention_class]) {
+            lot->due_ms[retention_class] = time_ms;
+        }
+        is_seen[retention_class] = true;
     }
 }
 

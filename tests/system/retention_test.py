@@ -1,4 +1,4 @@
-"""Retention on real nodes, with real logs: by age and kind, across a killed leader; and web requests never displace mail.
+"""Retention on real nodes, with real logs: by age and kind, across a killed leader, and by number.
 
 SPDX-License-Identifier: Apache-2.0
 """

@@ -3,7 +3,7 @@
  * the export, dead letters, trimming and the purge go on. Counts, searches, top lists, the outbox and the
  * inventory must agree with the model at every point.
  *
- * EXPIRY_ROUNDS=2600 reaches the runs of the highest level.
+ * EXPIRY_ROUNDS=1300 reaches the runs of the highest level.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -127,7 +127,9 @@ static uint64_t end(void)
 
 static void set_days(enum retention_class retention_class, uint64_t days)
 {
-    APPLY(RETENTION_SET, .retention_set = {retention_class, days});
+    if (days != 0) {
+        APPLY(RETENTION_SET, .retention_set = {retention_class, days});
+    }
     world.days[retention_class] = days;
 }
 
@@ -203,24 +205,30 @@ static void add_successor(struct entry earlier)
     world.last_revision[entry->message] = entry->revision;
 }
 
-static void add_mixed(size_t count)
+/* Most come within the hour, some days late, and a few from an appliance whose clock is wrong. */
+static void add_new(enum retention_class retention_class)
 {
     const uint64_t now_ms = world.fixture.at_ms;
+    const uint64_t late_ms = draw(50) == 0 ? draw(9 * DAY_MS) : draw(HOUR_MS);
+    struct entry *entry = add(retention_class, now_ms - late_ms);
+    if (draw(300) == 0) {
+        entry->time_ms = draw(2) == 0 ? 1 + draw(DAY_MS) : now_ms + 400 * DAY_MS;
+        entry->age_ms = now_ms;
+    }
+}
+
+static void add_mixed(size_t count)
+{
     const uint64_t first = world.last + 1;
+    const uint64_t recent = world.last < 30000 ? world.last : 30000;
     while (world.last + 1 - first < count) {
-        const uint32_t lot = draw(100);
-        if (lot < 6 && first > 1) {
-            add_successor(world.entries[first - 1 - draw(first - 1 < 30000 ? first - 1 : 30000)]);
-            continue;
-        }
-        const uint64_t late_ms = draw(50) == 0 ? draw(9 * DAY_MS) : draw(HOUR_MS);
-        struct entry *entry = add(lot < 22   ? RETENTION_MAIL
-                                  : lot < 27 ? RETENTION_BLOCKED
-                                             : RETENTION_WEB,
-                                  now_ms - late_ms);
-        if (draw(300) == 0) {
-            entry->time_ms = draw(2) == 0 ? 1 + draw(DAY_MS) : now_ms + 400 * DAY_MS;
-            entry->age_ms = now_ms;
+        const uint32_t percent = draw(100);
+        if (percent < 6 && recent > 0) {
+            add_successor(world.entries[first - 1 - draw(recent)]);
+        } else if (percent < 22) {
+            add_new(RETENTION_MAIL);
+        } else {
+            add_new(percent < 27 ? RETENTION_BLOCKED : RETENTION_WEB);
         }
     }
     store_from(first);
@@ -269,6 +277,14 @@ static void expire(void)
     run_expire((struct records_expire){0});
 }
 
+static uint64_t next_stored(uint64_t sequence)
+{
+    do {
+        sequence++;
+    } while (!world.entries[sequence].is_stored);
+    return sequence;
+}
+
 /* Export all but the newest records, in bundles; now and then one is refused. */
 static void export_some(void)
 {
@@ -279,8 +295,7 @@ static void export_some(void)
             store_outbox(world.fixture.store, &world.fixture.arena, 0, 600, SIZE_MAX, &bundle));
         const struct record_view *records = bundle.items;
         for (size_t i = 0; i < bundle.count; i++) {
-            while (!world.entries[++expected].is_stored) {
-            }
+            expected = next_stored(expected);
             CHECK_U64(records[i].sequence, expected);
         }
         struct export_reject reject = {.sequence = records[draw(bundle.count)].sequence};
@@ -425,6 +440,25 @@ static void pass_hours(uint64_t hours)
     world.fixture.at_ms = (world.fixture.at_ms / HOUR_MS + hours) * HOUR_MS + 1;
 }
 
+static void play_round(unsigned long round, uint64_t purged_max)
+{
+    pass_hours(6);
+    add_mixed(BATCH - draw(100));
+    (void)fixture_compress(&world.fixture);
+    if (round % 20 == 12 || round % 20 == 19) {
+        set_exported(!world.is_exported);
+    }
+    if (world.is_exported && round % 20 != 12) {
+        export_some();
+    }
+    settle_letters();
+    expire();
+    /* So small that merges overtake the pass. */
+    for (unsigned i = 0; i < 3; i++) {
+        APPLY(INDEX_PURGE, .index_purge = {1 + draw(purged_max)});
+    }
+}
+
 static void test_against_model(void **state)
 {
     const char *asked = getenv("EXPIRY_ROUNDS");
@@ -435,21 +469,7 @@ static void test_against_model(void **state)
     set_days(RETENTION_BLOCKED, 6);
     set_days(RETENTION_WEB, 2);
     for (unsigned long round = 0; round < rounds; round++) {
-        pass_hours(6);
-        add_mixed(BATCH - draw(100));
-        (void)fixture_compress(&world.fixture);
-        if (round % 20 == 12 || round % 20 == 19) {
-            set_exported(!world.is_exported);
-        }
-        if (world.is_exported && round % 20 != 12) {
-            export_some();
-        }
-        settle_letters();
-        expire();
-        /* So small that merges overtake the pass. */
-        for (unsigned i = 0; i < 3; i++) {
-            APPLY(INDEX_PURGE, .index_purge = {1 + draw(rounds < 100 ? 12000 : 40000)});
-        }
+        play_round(round, rounds < 100 ? 12000 : 40000);
         if (round % (rounds / 15) == 0 || round + 3 >= rounds) {
             compare();
         }
@@ -531,9 +551,7 @@ static void test_settings(void **state)
         begin(10, true);
         add_many(RETENTION_BLOCKED, 1, START_MS - 45 * DAY_MS);
         for (unsigned k = 0; k < RETENTION_CLASS_COUNT; k++) {
-            if (rows[i].set[k] != 0) {
-                set_days((enum retention_class)k, rows[i].set[k]);
-            }
+            set_days((enum retention_class)k, rows[i].set[k]);
         }
         run_expire((struct records_expire){0});
         CHECK_U64(view_now().classes[RETENTION_BLOCKED].days, rows[i].blocked);
