@@ -83,27 +83,34 @@ static int print_csv_rows(struct cli *cli, const struct rpc_affected_list *list)
     return done ? 0 : cli_explain_status(cli, fail(STATUS_NO_MEMORY, "write the list"));
 }
 
-/* The first rows of each list are in `first`. */
+/* Print a list whose first rows are in `first`, and ask for the others. */
+static int print_csv_list(struct cli *cli, struct rpc_affected_query *query,
+                          struct rpc_affected *first, size_t index)
+{
+    const struct rpc_affected_list *list = (struct rpc_affected_list *)first->lists.items + index;
+    int exit_code = print_csv_rows(cli, list);
+    while (exit_code == 0 && list->next.size > 0) {
+        struct rpc_affected page = {0};
+        query->list = list->list;
+        query->after = list->next;
+        exit_code = cli_call(cli, RPC_REPORT_AFFECTED, query, &page);
+        if (exit_code != 0 || index >= page.lists.count) {
+            first->complete = false;
+            break;
+        }
+        first->complete = first->complete && page.complete;
+        list = (struct rpc_affected_list *)page.lists.items + index;
+        exit_code = print_csv_rows(cli, list);
+    }
+    return exit_code;
+}
+
 static int print_csv(struct cli *cli, struct rpc_affected_query *query, struct rpc_affected *first)
 {
     int exit_code = 0;
     (void)fputs(AFFECTED_CSV_TITLES, stdout);
     for (size_t i = 0; i < first->lists.count && exit_code == 0; i++) {
-        const struct rpc_affected_list *list = (struct rpc_affected_list *)first->lists.items + i;
-        exit_code = print_csv_rows(cli, list);
-        while (exit_code == 0 && list->next.size > 0) {
-            struct rpc_affected page = {0};
-            query->list = list->list;
-            query->after = list->next;
-            exit_code = cli_call(cli, RPC_REPORT_AFFECTED, query, &page);
-            if (exit_code != 0 || i >= page.lists.count) {
-                first->complete = false;
-                break;
-            }
-            first->complete = first->complete && page.complete;
-            list = (struct rpc_affected_list *)page.lists.items + i;
-            exit_code = print_csv_rows(cli, list);
-        }
+        exit_code = print_csv_list(cli, query, first, i);
     }
     if (exit_code != 0 || !first->complete) {
         (void)fputs("\"" CSV_INCOMPLETE "\"\r\n", stdout);

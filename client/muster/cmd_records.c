@@ -261,6 +261,13 @@ static int show_records(struct cli *cli, const struct rpc_records *records)
     return exit_code;
 }
 
+/* A period that an earlier page lacked stays missing. */
+static void take_freshness(struct rpc_freshness *all, struct rpc_freshness page)
+{
+    page.missing = page.missing.until_ms != 0 ? page.missing : all->missing;
+    *all = page;
+}
+
 /* Page after page, until there are as many as are wanted. */
 static int find_records(struct cli *cli, struct rpc_search *search, struct rpc_records *out)
 {
@@ -287,9 +294,7 @@ static int find_records(struct cli *cli, struct rpc_search *search, struct rpc_r
         /* A node of 0.1.0 does not say where to go on. */
         out->next = page.next != 0 || count == 0 ? page.next : found[count - 1].sequence;
         out->more = page.more && out->next != 0;
-        page.freshness.missing =
-            page.freshness.missing.until_ms != 0 ? page.freshness.missing : out->freshness.missing;
-        out->freshness = page.freshness;
+        take_freshness(&out->freshness, page.freshness);
         out->next_time_ms = page.next_time_ms;
         search->before_sequence = out->next;
         search->before_time_ms = out->next_time_ms;

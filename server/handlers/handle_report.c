@@ -161,8 +161,21 @@ void handle_records_explain(struct call *call)
 
 /* ---- report.affected and report.held ---- */
 
-/* Any one of the case's observables. An address counts as sender and as From header, a domain with
- * those below it. */
+/* An address counts as sender and as From header, a domain with those below it. */
+static void add_observable(struct search_term *term, const struct observable *observable)
+{
+    struct search_choice choice = {.text = observable->value};
+    if (!case_key_kind(observable->type, &choice.kind) || !search_choice_is_key(&choice)) {
+        return;
+    }
+    choice.kind = choice.kind == RECORD_KEY_DOMAIN ? RECORD_KEY_PARENT_DOMAIN : choice.kind;
+    term->choices[term->count++] = choice;
+    if (choice.kind == RECORD_KEY_SENDER) {
+        term->choices[term->count++] = (struct search_choice){RECORD_KEY_FROM, choice.text};
+    }
+}
+
+/* Add a term for any one of the case's observables. */
 static struct status add_case(struct job *job, struct slice name)
 {
     struct arena *arena = &job->report.arena;
@@ -178,16 +191,7 @@ static struct status add_case(struct job *job, struct slice name)
     struct search_term term = {
         .choices = arena_alloc(arena, 2 * view.observables.count, sizeof *term.choices)};
     for (size_t i = 0; term.choices != NULL && i < view.observables.count; i++) {
-        struct search_choice choice = {.text = items[i].observable.value};
-        if (!case_key_kind(items[i].observable.type, &choice.kind) ||
-            !search_choice_is_key(&choice)) {
-            continue;
-        }
-        choice.kind = choice.kind == RECORD_KEY_DOMAIN ? RECORD_KEY_PARENT_DOMAIN : choice.kind;
-        term.choices[term.count++] = choice;
-        if (choice.kind == RECORD_KEY_SENDER) {
-            term.choices[term.count++] = (struct search_choice){RECORD_KEY_FROM, choice.text};
-        }
+        add_observable(&term, &items[i].observable);
     }
     if (term.choices == NULL) {
         return fail(STATUS_NO_MEMORY, "make a report");

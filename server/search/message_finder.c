@@ -205,6 +205,21 @@ bool message_finder_is_spent(const struct message_finder *finder)
            clock_monotonic_ms() >= finder->end_at_ms;
 }
 
+/* Consider the hits of one record, from `*index` on, until one is visited. Moves past them all. */
+static struct status consider_record(struct message_finder *finder, const struct codec_list *list,
+                                     size_t *index)
+{
+    const struct hit *hits = list->items;
+    const struct record_position at = hits[*index].at;
+    struct status status = OK;
+    bool visited = false;
+    for (; *index < list->count && hits[*index].at.sequence == at.sequence; (*index)++) {
+        status = visited || failed(status) ? status : consider(finder, &hits[*index], &visited);
+    }
+    finder->last_visited = visited && !finder->is_full ? at : finder->last_visited;
+    return status;
+}
+
 static struct status step_in_cluster(struct message_finder *finder, size_t count_max,
                                      size_t *found_count)
 {
@@ -215,11 +230,7 @@ static struct status step_in_cluster(struct message_finder *finder, size_t count
     const struct hit *hits = list.items;
     for (size_t i = 0; i < list.count && !failed(status);) {
         const struct record_position at = hits[i].at;
-        bool visited = false;
-        for (; i < list.count && hits[i].at.sequence == at.sequence; i++) {
-            status = visited || failed(status) ? status : consider(finder, &hits[i], &visited);
-        }
-        finder->last_visited = visited && !finder->is_full ? at : finder->last_visited;
+        status = consider_record(finder, &list, &i);
         if (finder->is_full || (i < list.count && message_finder_is_spent(finder))) {
             next = finder->is_full ? finder->last_visited : at;
             break;

@@ -26,21 +26,38 @@ static bool is_broad(const struct search_term *term)
     return found;
 }
 
-/* Mark the terms that are looked up, the narrow ones first. Returns the number of branches. */
-static size_t choose_terms(const struct search_terms *terms, bool is_chosen[SEARCH_TERMS_MAX])
+/* Mark the broad or the narrow terms that are looked up. Returns the new number of branches. */
+static size_t choose_terms(const struct search_terms *terms, bool broad, size_t count,
+                           bool is_chosen[SEARCH_TERMS_MAX])
 {
-    size_t count = 1;
-    for (int pass = 0; pass < 2; pass++) {
-        for (size_t i = 0; i < terms->count; i++) {
-            const struct search_term *term = &terms->items[i];
-            if (!term->excludes && is_broad(term) == (pass == 1) &&
-                (count == 1 || term->count == 1 || count * term->count <= SEARCH_BRANCHES_MAX)) {
-                is_chosen[i] = true;
-                count *= term->count;
-            }
+    for (size_t i = 0; i < terms->count; i++) {
+        const struct search_term *term = &terms->items[i];
+        if (!term->excludes && is_broad(term) == broad &&
+            (count == 1 || term->count == 1 || count * term->count <= SEARCH_BRANCHES_MAX)) {
+            is_chosen[i] = true;
+            count *= term->count;
         }
     }
     return count;
+}
+
+/* The branch's number has one digit for each chosen term, in the base of its choices. */
+static void choose_choices(const struct search_terms *terms, const bool is_chosen[SEARCH_TERMS_MAX],
+                           size_t number, struct search_branch *branch)
+{
+    for (size_t i = 0; i < terms->count; i++) {
+        if (is_chosen[i]) {
+            branch->chosen[i] = &terms->items[i].choices[number % terms->items[i].count];
+            number /= terms->items[i].count;
+        }
+    }
+}
+
+static void add_key_at(struct record_query *query, const struct record_key_list *keys, size_t index)
+{
+    if (index < keys->count) {
+        question_add_key(query, &keys->items[index]);
+    }
 }
 
 /* The first key of each choice, and then as many of the others as a query takes. */
@@ -62,9 +79,7 @@ static struct status add_keys(struct search_branch *branch, size_t term_count, s
     }
     for (size_t key = 1; key < STORE_QUERY_KEYS_MAX; key++) {
         for (size_t i = 0; i < term_count; i++) {
-            if (key < keys[i].count) {
-                question_add_key(query, &keys[i].items[key]);
-            }
+            add_key_at(query, &keys[i], key);
         }
     }
     return OK;
@@ -74,20 +89,14 @@ struct status search_plan_branch(struct search_plan *plan, struct arena *arena)
 {
     const struct search_terms *terms = &plan->terms;
     bool is_chosen[SEARCH_TERMS_MAX] = {0};
-    plan->branch_count = choose_terms(terms, is_chosen);
+    const size_t narrow_count = choose_terms(terms, false, 1, is_chosen);
+    plan->branch_count = choose_terms(terms, true, narrow_count, is_chosen);
     plan->branches = arena_alloc(arena, plan->branch_count, sizeof *plan->branches);
     struct status status = plan->branches != NULL ? OK : fail(STATUS_NO_MEMORY, "plan a search");
     for (size_t number = 0; number < plan->branch_count && !failed(status); number++) {
         struct search_branch *branch = &plan->branches[number];
-        /* The branch's number has one digit for each term, in the base of its choices. */
-        size_t digits = number;
         branch->query = plan->window;
-        for (size_t i = 0; i < terms->count; i++) {
-            if (is_chosen[i]) {
-                branch->chosen[i] = &terms->items[i].choices[digits % terms->items[i].count];
-                digits /= terms->items[i].count;
-            }
-        }
+        choose_choices(terms, is_chosen, number, branch);
         status = add_keys(branch, terms->count, arena);
     }
     return status;

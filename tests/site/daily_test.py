@@ -47,7 +47,8 @@ def random_search(questioner: Questioner) -> tuple[str, str]:
                     for record in (records[1:2] if excludes else records)]
         if chosen := [one for one in criteria if one]:
             texts.append("-" * excludes + " or ".join(map(written, chosen)))
-            conditions.append("NOT " * excludes + f"coalesce({' OR '.join(f'({condition(one)})' for one in chosen)}, 0)")
+            either = " OR ".join(f"({condition(one)})" for one in chosen)
+            conditions.append("NOT " * excludes + f"coalesce({either}, 0)")
     return " ".join(texts), " AND ".join(conditions)
 
 
@@ -89,12 +90,12 @@ def check_plain_values(site: Installation, truth: sqlite3.Connection) -> None:
 
 
 def check_offers(site: Installation, truth: sqlite3.Connection) -> None:
-    for text, window, offered, pair in (
+    for text, window, offered, *pairs in (
             ("8841", {}, "subject:8841", ("subject", "8841")),
-            ("orders", {}, "address:orders", ("mailbox", "orders")),
+            ("orders", {}, "address:orders", ("mailbox", "orders"), ("from", "orders")),
             (f"{TERMS.name} to:nobody", {}, TERMS.name, ("file", TERMS.name)),
             (TERMS.name, {"until_ms": 1}, TERMS.name, ("file", TERMS.name))):
-        (count,) = truth.execute(f"SELECT count(*) FROM records WHERE {where_of(pair)}").fetchone()
+        (count,) = truth.execute(f"SELECT count(*) FROM records WHERE {where_of(*pairs)}").fetchone()
         offers = site.node.call("records.explain", {"key": "query", "value": text, **window}).get("offers", [])
         check(any(one["query"] == offered and (one["count"] == count or one.get("at_least")) for one in offers),
               f"{text}: {offered} is not offered with {count}: {offers}")
@@ -181,12 +182,15 @@ def check_held(site: Installation, truth: sqlite3.Connection) -> None:
 
 
 def check_sentences(site: Installation, truth: sqlite3.Connection) -> None:
-    for serial, mid, address, name in truth.execute("""
+    held = truth.execute("""
             SELECT serial, number, address, value FROM records JOIN recipients ON id = recipients.record
                 JOIN facts ON id = facts.record AND facts.kind = 'filter'
-            WHERE ip = '203.0.113.66' AND records.result = 'quarantined'"""):
+            WHERE ip = '203.0.113.66' AND records.result = 'quarantined'""").fetchall()
+    check(held, "no filter held a message of the wave")
+    for serial, mid, address, name in held:
         shown = site.run("muster", "records", "show", mid, "--serial", serial)
-        check(f"Held for {address} in the quarantine Phishing: the filter {name} matched.".lower() in shown.lower(), shown)
+        sentence = f"Held for {address} in the quarantine Phishing: the filter {name} matched."
+        check(sentence.lower() in shown.lower(), shown)
 
 
 def check_own_domains(site: Installation, _truth: sqlite3.Connection) -> None:
@@ -215,7 +219,8 @@ def check_case(site: Installation, _truth: sqlite3.Connection) -> None:
         (listed,) = (one for one in site.node.call("case.list")["cases"] if one["id"] == case)
         check((listed.get("owner", ""), "closed_ms" in listed) == (owner, is_closed), f"after {words}: {listed}")
     deeds = [(one["what"], one.get("detail", "")) for one in site.node.call("case.show", {"case": case})["activity"]]
-    check(deeds == [("reopened", ""), ("assigned", ""), ("closed", ""), ("assigned", "anna"), ("opened", "")], f"{deeds}")
+    check(deeds == [("reopened", ""), ("assigned", ""), ("closed", ""), ("assigned", "anna"), ("opened", "")],
+          f"{deeds}")
 
 
 def check_notice(site: Installation, _truth: sqlite3.Connection) -> None:
