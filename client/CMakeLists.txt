@@ -76,6 +76,7 @@ add_program(muster
         muster/cmd_credentials.c
         muster/cmd_doctor.c
         muster/cmd_domain.c
+        muster/cmd_entry.c
         muster/cmd_export.c
         muster/cmd_follow.c
         muster/cmd_inspect.c

@@ -25,6 +25,7 @@ add_room(protocol
         rpc/protocol_casebook.c
         rpc/protocol_cluster.c
         rpc/protocol_common.c
+        rpc/protocol_entries.c
         rpc/protocol_own_domains.c
         rpc/protocol_pivot.c
         rpc/protocol_probe.c
@@ -64,6 +65,7 @@ add_room(protocol
         ctim_casebook.h
         ctim_report.h
         ecs.h
+        entries.h
         json_write.h
         mail_report.h
         markdown.h

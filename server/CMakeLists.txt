@@ -69,6 +69,11 @@ add_room(server
         node/sealed_file.c
         node/suspension.c
         node/view_text.c
+        appliance/dialogue.c
+        appliance/entry_form.c
+        appliance/shell.c
+        appliance/survey.c
+        appliance/visit.c
         cluster/admission.c
         cluster/announce.c
         cluster/audit_journal.c
@@ -154,6 +159,7 @@ add_room(server
         health/problems.c
         health/problems_access.c
         health/problems_archive.c
+        health/problems_entries.c
         health/problems_intake.c
         health/problems_mail.c
         health/problems_retention.c
@@ -169,6 +175,7 @@ add_room(server
         handlers/handle_credentials.c
         handlers/handle_damage.c
         handlers/handle_domain.c
+        handlers/handle_entry.c
         handlers/handle_export.c
         handlers/handle_key.c
         handlers/handle_node.c
@@ -206,7 +213,7 @@ add_room(server
         musterd/life_suspended.c
         musterd/process.c
     USES base store consensus protocol
-    NEEDS PkgConfig::UV PkgConfig::CURL PkgConfig::JANSSON PkgConfig::CONFUSE PkgConfig::ZSTD OpenSSL::Crypto crypt)
+    NEEDS PkgConfig::UV PkgConfig::CURL PkgConfig::JANSSON PkgConfig::CONFUSE PkgConfig::SSH PkgConfig::ZSTD OpenSSL::Crypto crypt)
 
 if(MUSTER_NEXT)
     target_sources(server PRIVATE handlers/handle_next.c)

@@ -15,6 +15,7 @@ add_room(store
         rows/case_row.c
         rows/case_step.c
         rows/command_fields.c
+        rows/entry_row.c
         rows/habit.c
         rows/identity_pages.c
         rows/packed_keys.c
@@ -49,6 +50,7 @@ add_room(store
         apply/apply_compress.c
         apply/apply_credential.c
         apply/apply_deregistration.c
+        apply/apply_entry.c
         apply/apply_export.c
         apply/apply_key.c
         apply/apply_member.c
@@ -70,6 +72,7 @@ add_room(store
         query_action.c
         query_appliance.c
         query_archive.c
+        query_entry.c
         query_audit.c
         query_casebook.c
         query_cluster.c
@@ -90,7 +93,7 @@ add_room(store
         unflushed.c
         verify.c
         verify_child.c
-    DOOR    appliance.h archive.h command.h command_table.h compress.h domain_list.h habit.h retention_view.h
+    DOOR    appliance.h archive.h command.h command_table.h compress.h domain_list.h entry.h habit.h retention_view.h
             retention_class.h seal.h selection.h store.h
     USES    base
     NEEDS   PkgConfig::LMDB PkgConfig::ZSTD OpenSSL::Crypto Threads::Threads)

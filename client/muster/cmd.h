@@ -20,6 +20,7 @@ extern const struct cli_command cluster_commands[];
 extern const struct cli_command credentials_commands[];
 extern const struct cli_command doctor_commands[];
 extern const struct cli_command domain_commands[];
+extern const struct cli_command entry_commands[];
 extern const struct cli_command export_commands[];
 extern const struct cli_command follow_commands[];
 extern const struct cli_command import_commands[];

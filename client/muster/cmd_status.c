@@ -25,6 +25,7 @@
 #include "cli_terms.h"
 #include "cmd.h"
 #include "protocol/retention_messages.h"
+#include "way.h"
 
 #define TITLE_WIDTH 14
 
@@ -176,6 +177,9 @@ void cmd_print_registration_line(struct cli *cli, const struct rpc_registration 
     }
     if (registration->machine.size > 0) {
         (void)printf(", as %s", output_safe(&cli->arena, registration->machine));
+    }
+    if (registration->verified.size > 0) {
+        (void)printf(", %s", way_verification(registration->verified));
     }
     if (registration->unconfirmed) {
         (void)printf(", not confirmed");

@@ -12,6 +12,7 @@
 #include "protocol/cases.h"
 #include "protocol/cloud_check.h"
 #include "protocol/cluster_key.h"
+#include "protocol/entries.h"
 #include "protocol/mail_report.h"
 #include "protocol/own_domains.h"
 #include "protocol/pivot.h"

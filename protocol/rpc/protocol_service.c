@@ -29,6 +29,7 @@ static const struct codec_field registration_fields[] = {
     CODEC_OPTIONAL(struct rpc_registration, 16, through, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_registration, 17, unconfirmed, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_registration, 18, url, CODEC_TEXT, RELAY_URL_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_registration, 19, verified, CODEC_TEXT, RPC_WORD_SIZE_MAX),
 };
 const struct codec rpc_registration_codec =
     CODEC(struct rpc_registration, "registration", registration_fields);

@@ -67,6 +67,7 @@ void problems_archive(struct daemon *daemon, struct problem_list *list);
 void problems_certificates(struct daemon *daemon, struct problem_list *list);
 void problems_credentials(struct daemon *daemon, struct problem_list *list,
                           const struct rpc_cluster_status *view);
+void problems_entries(struct daemon *daemon, struct problem_list *list);
 void problems_key(struct daemon *daemon, struct problem_list *list);
 void problems_mail(struct daemon *daemon, struct problem_list *list);
 

@@ -505,6 +505,7 @@ struct status problems_list(struct daemon *daemon, struct arena *arena,
     struct codec_list appliances = appliances_to_judge(daemon, arena, out);
     problems_appliances(&list, appliances);
     problems_feeds(daemon, &list);
+    problems_entries(daemon, &list);
     list.about = "mail";
     problems_mail(daemon, &list);
     out->problems = (struct codec_list){.items = list.items, .count = list.count};

@@ -122,6 +122,7 @@ static void on_tick(uv_timer_t *timer)
         rekeyer_step(&life->rekeyer, daemon);
         compressor_step(&life->compressor, daemon);
         archiver_step(&life->archiver, daemon);
+        survey_step(&life->rounds, daemon);
         arrivals_step(&life->arrivals, daemon, now_ms);
         file_verdicts_step(daemon->file_verdicts, daemon->store,
                            daemon_leads(daemon) ? daemon->event.term : 0, now_ms);
@@ -248,6 +249,7 @@ static void close_parts(struct life *life)
     close_handles(life);
     dispatch_early(daemon);
     archiver_stop(&life->archiver);
+    visits_stop(daemon);
     membership_stop(daemon->membership);
     joiner_stop(daemon->joiner);
     leaver_stop(daemon->leaver);
@@ -472,6 +474,7 @@ int life_run(const struct config *config, struct life_next *next)
     daemon->reads = &life->reads;
     daemon->reads->archive = &life->archive_reads;
     daemon->archiver = &life->archiver;
+    daemon->visits = &life->visits;
     daemon->ingests = &life->ingests;
     daemon->arrivals = &life->arrivals;
     daemon->inspector = &life->inspector;

@@ -7,6 +7,7 @@
 #ifndef SERVER_LIFE_H
 #define SERVER_LIFE_H
 
+#include "appliance/survey.h"
 #include "archive/archiver.h"
 #include "cluster/audit_journal.h"
 #include "cluster/key_rotation.h"
@@ -40,6 +41,7 @@ struct life {
     struct renewal renewal;
     struct reporter reporter;
     struct scrubber scrubber;
+    struct survey_rounds rounds;
     struct filter_maker filter_maker;
     struct inspector inspector;
     struct key_worker key;        /* The daemon points to this one, */
@@ -48,6 +50,7 @@ struct life {
     struct sessions sessions;     /* this one, */
     struct ingest_list ingests;   /* this one, */
     struct arrivals arrivals;     /* this one, */
+    struct visits visits;         /* this one, */
     struct archiver archiver;     /* this one, */
     struct reads reads;           /* and this one. */
     struct reads archive_reads;   /* `reads` points to it. */

@@ -94,6 +94,8 @@ const struct config_row config_rows[] = {
     NUMBER(device_heartbeat_s, "300", 1, 3600, "s",
            "Interval at which the leader checks the registered device with the cloud, and its "
            "certificate."),
+    NUMBER(appliance_look_s, "600", 1, 600, "s",
+           "Interval at which the leader looks whether the added appliances are registered."),
     NUMBER(export_interval_ms, "10000", 100, 600000, "ms",
            "Time for which new records are collected before they are exported together. A shorter "
            "one uses more of the organisation's API calls. A full bundle is sent at once."),

@@ -52,6 +52,7 @@ struct config {
     uint64_t heartbeat_ms;
     uint64_t join_timeout_s;
     uint64_t device_heartbeat_s;
+    uint64_t appliance_look_s;
     uint64_t export_interval_ms;
     uint64_t export_reports_s;
     uint64_t flush_delay_ms;

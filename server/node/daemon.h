@@ -54,6 +54,7 @@ struct sessions;
 struct snapshotter;
 struct succession;
 struct tls_context;
+struct visits;
 
 enum daemon_phase {
     DAEMON_STARTING,
@@ -132,6 +133,7 @@ struct daemon {
     struct ingest_list *ingests;   /* Of submitted records. Never NULL. */
     struct arrivals *arrivals;     /* Of logs, by appliance. Never NULL. */
     struct archiver *archiver;     /* Never NULL. */
+    struct visits *visits;         /* To appliances. Never NULL. */
     struct inspector *inspector;
     uint32_t contacts_written; /* What damage_save_contacts() remembers. */
     struct disk_watch disk;

@@ -84,6 +84,15 @@ static void print_export_pause(struct txn *txn, const struct command *command,
     print_text(out, slice_of(command->body.export_pause.paused ? "pause" : "resume"), "");
 }
 
+static void print_entry_see(struct txn *txn, const struct command *command,
+                            char out[AUDIT_TARGET_SIZE])
+{
+    const struct entry_see *see = &command->body.entry_see;
+    (void)txn;
+    (void)snprintf(out, AUDIT_TARGET_SIZE, "%.*s: %s", SLICE_ARG(see->name),
+                   sight_name(see->look.sight));
+}
+
 static void print_retention_set(struct txn *txn, const struct command *command,
                                 char out[AUDIT_TARGET_SIZE])
 {

@@ -67,6 +67,7 @@ add_fuzzer(server cloud_answer_fuzz
 add_fuzzer(server probe_fuzz NEEDS PkgConfig::JANSSON PkgConfig::CURL)
 add_fuzzer(server bundle_fuzz SOURCES fuzz_json.c fuzz_value.c NEEDS PkgConfig::JANSSON)
 add_fuzzer(server archive_fuzz NEEDS PkgConfig::JANSSON)
+add_fuzzer(server dialogue_fuzz)
 add_fuzzer(server sealed_fuzz NEEDS OpenSSL::Crypto)
 add_fuzzer(server config_fuzz)
 add_fuzzer(server node_file_fuzz NEEDS PkgConfig::UV)

@@ -195,6 +195,9 @@ struct rpc_registration {
                                        connector program does. "relay". Empty: by `sse_url`. */
     bool unconfirmed;               /* The connector program said that it was registered before. */
     struct slice url;               /* Where the cloud reaches the relay. */
+    /* Registered through the appliance: proven, unproven (both: muster saw it), gone, or recorded
+     * (not verified). */
+    struct slice verified;
 };
 extern const struct codec rpc_registration_codec;
 
@@ -325,12 +328,16 @@ extern const struct codec rpc_tokens_codec;
  * `problems` lists every reason that would refuse, `cluster` whom it would join. Otherwise the
  * answer comes when the node is a member (it restarts its consensus on the way; a client that loses
  * the connection asks cluster.status). */
+#define RPC_UNCHECKED_SIZE_MAX 256
+
 struct rpc_join {
     struct slice token;
     bool check;
     bool
         keep_records; /* Submit the node's own undelivered records to the cluster. Otherwise they are
                           only kept aside: node.saved. */
+    /* Why to join even if its appliance cannot be read; for the audit. */
+    struct slice unchecked;
 };
 extern const struct codec rpc_join_codec;
 
@@ -342,6 +349,8 @@ struct rpc_joined {
     struct slice cloud_check; /* unregistered; unreachable: the cloud could not be asked */
     struct slice saved;       /* Folder in which the node's present life is kept aside. */
     uint64_t undelivered;     /* Records in it. */
+    /* What muster saw at its appliance, as a sentence; empty if it does not log in there. */
+    struct slice appliance_check;
 };
 extern const struct codec rpc_joined_codec;
 
@@ -364,6 +373,7 @@ struct rpc_admit {
     struct slice signature; /* Of the statement (see rpc_admit_statement), by the node key. */
     uint64_t level;         /* Of commands that its program knows (store/command.h). */
     struct slice proof;     /* join_proof_make(), or empty. */
+    struct slice unchecked; /* As in rpc_join. */
 };
 extern const struct codec rpc_admit_codec;
 
@@ -375,8 +385,9 @@ struct rpc_admitted {
     struct slice certificate;
     struct slice cluster_key; /* 32 bytes; a secret. */
     uint64_t key_epoch;
-    struct slice cloud_check;  /* unregistered, unreachable */
-    struct codec_list members; /* rpc_member: whom to reach. */
+    struct slice cloud_check;     /* unregistered, unreachable */
+    struct codec_list members;    /* rpc_member: whom to reach. */
+    struct slice appliance_check; /* As in rpc_joined. */
 };
 extern const struct codec rpc_admitted_codec;
 

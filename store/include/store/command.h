@@ -27,6 +27,7 @@
 #include "base/codec.h"
 #include "store/command_table.h"
 #include "store/compress.h"
+#include "store/entry.h"
 
 /* Limits, in bytes unless a name says otherwise. */
 #define STORE_NAME_SIZE_MAX 64   /* Node, operator, credential and cluster names. */
@@ -176,6 +177,7 @@ struct member_admit {
     uint64_t registration_state; /* enum registration_state */
     struct slice statement;      /* The signed statement, kept for the audit. */
     uint64_t cloud_check;        /* enum cloud_check: what the cloud said of the serial. */
+    bool unchecked;              /* Even if its appliance cannot be read. From level 3 on. */
 };
 
 /* Change what is known of a member: standing, addresses, version, certificate. Empty fields stay. A
@@ -292,7 +294,7 @@ struct key_reseal {
     struct codec_list values; /* struct resealed */
 };
 
-#define STORE_SEALED_MAX (STORE_CREDENTIALS_MAX + 5) /* Sealed secrets of a state. */
+#define STORE_SEALED_MAX (STORE_CREDENTIALS_MAX + 6) /* Sealed secrets of a state. */
 
 /* Somebody is given a sealed snapshot of a node's state: written down, changes nothing else. */
 struct snapshot_take {
@@ -1028,6 +1030,12 @@ enum refusal {
     REFUSAL_CASE_FULL = 54,
     REFUSAL_CASES_FULL = 55,
     REFUSAL_REINDEXING = 56,
+    REFUSAL_SEEN_REGISTERED = 57,
+    REFUSAL_SEEN_UNREGISTERED = 58,
+    REFUSAL_SECOND_REGISTRATION = 59,
+    REFUSAL_APPLIANCE_UNSEEN = 60,
+    REFUSAL_APPLIANCE_CHANGED = 61,
+    REFUSAL_APPLIANCES_FULL = 62,
     REFUSAL_COUNT,
 };
 

@@ -114,6 +114,10 @@
     /* 100 to 109: appliances. */                                                                  \
     ROW(COMMAND_APPLIANCES_NOTE,          100, appliances_note,         3, NONE,   -)              \
     ROW(COMMAND_APPLIANCE_FORGET,         101, appliance_forget,        3, TEXT,   serial)         \
+    ROW(COMMAND_ENTRY_PUT,                102, entry_put,               3, TEXT,   access.name)    \
+    ROW(COMMAND_ENTRY_REMOVE,             103, entry_remove,            3, TEXT,   name)           \
+    ROW(COMMAND_ENTRY_SEE,                104, entry_see,               3, OWN,    -)              \
+    ROW(COMMAND_ENTRY_ACCEPT,             105, entry_accept,            3, TEXT,   name)           \
     /* 110 to 114: retention. */                                                                   \
     ROW(COMMAND_RETENTION_SET,        110, retention_set,           3, OWN,    -)                  \
     ROW(COMMAND_RECORDS_EXPIRE,       111, records_expire,          3, NONE,   -)                  \

@@ -519,6 +519,18 @@ static void live_records(struct life *life)
                             life->epoch});
     STEP(life, ARCHIVE_ADVANCE, .archive_advance = {1, 0, 2, slice_of("429")});
     STEP(life, ARCHIVE_DISABLE, .archive_disable = {1});
+    STEP(life, ENTRY_PUT,
+         .entry_put = {{.name = slice_of("esa1"), .serial = slice_of("S1")},
+                       {slice_of("ssh-rsa AAAA"), seal(life, "appliance_key", 0)},
+                       life->epoch,
+                       0});
+    STEP(life, ENTRY_PUT,
+         .entry_put = {{.name = slice_of("esa2"), .serial = slice_of("S2")},
+                       .key_epoch = life->epoch,
+                       .generation = 1});
+    STEP(life, ENTRY_SEE, .entry_see = {slice_of("esa1"), 1, {.sight = SIGHT_UNKNOWN}});
+    STEP(life, ENTRY_ACCEPT, .entry_accept = {slice_of("esa1"), slice_of("why")});
+    STEP(life, ENTRY_REMOVE, .entry_remove = {slice_of("esa2")});
     STEP(life, CHECKPOINT, .checkpoint = {0});
     STEP(life, AUDIT_TRIM, .audit_trim = {5});
     STEP(life, SNAPSHOT_TAKE, .snapshot_take = {slice_of("A")});

@@ -382,6 +382,7 @@ function cloudMethods(world: World, confirmed: Set<string>) {
         serial: self?.serial,
         since: ago(0),
         not_after: ago(-90 * 24 * HOUR_MS),
+        ...(registration.through === 'appliance' ? { verified: 'recorded' } : {}),
       });
       return registration;
     },
@@ -421,6 +422,29 @@ function cloudMethods(world: World, confirmed: Set<string>) {
       return done();
     },
     'appliance.list': () => ({ appliances: world.appliances }),
+    'appliance.access': () => ({ entries: world.entries, public_key: 'ssh-rsa AAAA muster' }),
+    'appliance.identify': () => ({ host_key: 'SHA256:shown' }),
+    'appliance.add': ({ name, serial, ssh, ssh_user, host_key }) => {
+      world.entries = world.entries.filter(entry => entry.name !== name);
+      world.entries.push({ name, serial, ssh: `${ssh_user}@${ssh}`, host_key, registration: 'unchecked' });
+      return { entries: world.entries };
+    },
+    'appliance.check': ({ name }) => {
+      const entry = world.entries.find(one => one.name === name);
+      if (!entry) {
+        throw refused('appliance_changed', 'An appliance was added, changed or removed meanwhile.', '');
+      }
+      Object.assign(entry, { registration: 'registered', detail: 'the menu offers DEREGISTER' });
+      return { entry, transcript: '< - DEREGISTER - <b>End</b> it.\n' };
+    },
+    'appliance.accept': ({ name, reason }) => {
+      world.entries = world.entries.map(entry => (entry.name === name ? { ...entry, accepted: reason } : entry));
+      return { message: 'Accepted.' };
+    },
+    'appliance.remove': ({ name }) => {
+      world.entries = world.entries.filter(entry => entry.name !== name);
+      return { message: 'Removed.' };
+    },
     'appliance.forget': ({ serial }) => {
       world.appliances = world.appliances.filter(appliance => appliance.serial !== serial);
       return done();

@@ -13,6 +13,7 @@ import type {
   ClusterStatus,
   DeadLetter,
   Disposition,
+  Entry,
   JoinToken,
   Member,
   Operator,
@@ -52,6 +53,7 @@ export interface World {
   clients: ApiClient[];
   tokens: JoinToken[];
   appliances: Appliance[];
+  entries: Entry[];
   /* Days by kind; 0 is forever. */
   retention: Record<string, number>;
   operators: Operator[];
@@ -287,6 +289,16 @@ export function makeWorld(messages = 4000): World {
     clients: [client('main')],
     tokens: [],
     retention: { mail: 90, web: 3 },
+    entries: [
+      {
+        name: 'esa1',
+        serial: '564D0A1B2C3D-0001',
+        ssh: 'muster@esa1.corp.test:22',
+        host_key: 'SHA256:first',
+        registration: 'unknown',
+        detail: 'an unfamiliar menu offers LINK',
+      },
+    ],
     appliances: [
       appliance('esa1.corp.test', '564D0A1B2C3D-0001'),
       appliance('wsa1.corp.test', '564D0A1B2C3D-0002', { logs: ['access'], lines_not_understood: 10_300 }),

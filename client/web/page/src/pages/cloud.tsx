@@ -18,6 +18,7 @@ import { call } from '../wire/call';
 import { here, mayCall } from '../wire/session';
 import type { ApiClient, Finding, Registration } from '../wire/types';
 import { t, word } from '../words/words';
+import { Entries } from './entries';
 import { Failed } from './freshness';
 
 const ways = ['appliance', 'relay', 'connector'];
@@ -201,6 +202,7 @@ function RegisterStep({
   const busy = registration.state === 'registering' || registration.state === 'deregistering';
   const way = registration.through;
   const tokenless = way === 'appliance' || way === 'relay';
+  const [confirmed, setConfirmed] = useState(false);
   const register = async () => {
     setProblem(null);
     try {
@@ -233,7 +235,18 @@ function RegisterStep({
             </p>
           ) : tokenless ? (
             <div class="gap">
-              <Button kind="primary" does="registration.register" onPress={register}>
+              {way === 'appliance' && mayCall('registration.register') && (
+                <label class="tick under">
+                  <input type="checkbox" checked={confirmed} onChange={() => setConfirmed(!confirmed)} />
+                  {t('register_confirm')}
+                </label>
+              )}
+              <Button
+                kind="primary"
+                does="registration.register"
+                off={way === 'appliance' && !confirmed && t('register_confirm_first')}
+                onPress={register}
+              >
                 {t('register')}
               </Button>
               <Problem {...problem} />
@@ -486,6 +499,11 @@ export function CloudPage() {
       <div class="head">
         <h1>{t('cloud_title')}</h1>
         {registration && <span class={`tag ${kind}`}>{word('state', registration.state)}</span>}
+        {registration?.verified && (
+          <span class={registration.verified === 'proven' ? 'tag' : 'tag warn'}>
+            {word('verified', registration.verified)}
+          </span>
+        )}
       </div>
       <Failed reply={reply} />
       {registration &&
@@ -494,6 +512,7 @@ export function CloudPage() {
         ) : (
           <Steps registration={registration} />
         ))}
+      <Entries />
     </>
   );
 }

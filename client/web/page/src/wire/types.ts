@@ -72,6 +72,37 @@ export interface Registration {
   not_after: Time;
   through?: string;
   url?: string;
+  verified?: 'proven' | 'unproven' | 'gone' | 'recorded';
+}
+
+export interface Entry {
+  name: string;
+  serial: string;
+  ssh: string;
+  host_key: string;
+  machine?: string;
+  sha1?: boolean;
+  registration: 'unchecked' | 'registered' | 'not_registered' | 'off' | 'unknown' | 'unreachable';
+  detail?: string;
+  proven?: boolean;
+  accepted?: string;
+  stopped?: boolean;
+}
+
+interface Entries {
+  entries?: Entry[];
+  public_key?: string;
+}
+
+interface EntryForm {
+  name: string;
+  serial: string;
+  ssh: string;
+  ssh_user: string;
+  machine: string;
+  sha1: boolean;
+  new_key: boolean;
+  replace: boolean;
 }
 
 export interface Balance {
@@ -571,6 +602,12 @@ export interface Methods {
   'records.search': [Search, Records];
   'records.explain': [Search, { terms?: Term[]; offers?: Offer[] }];
   'appliance.list': [None, { appliances: Appliance[] }];
+  'appliance.access': [None, Entries];
+  'appliance.identify': [EntryForm, { host_key: string }];
+  'appliance.add': [EntryForm & { host_key: string }, Entries];
+  'appliance.check': [{ name: string }, { entry: Entry; transcript?: string }];
+  'appliance.accept': [{ name: string; reason: string }, Done];
+  'appliance.remove': [{ name: string }, Done];
   'appliance.forget': [{ serial: string }, Done];
   'retention.status': [None, Retention];
   'retention.set': [{ kind: string; days?: number; forever?: boolean; trial?: boolean }, Retention];
@@ -661,6 +698,11 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'session.list': 'admin',
   'node.check': 'operator',
   'appliance.forget': 'operator',
+  'appliance.identify': 'admin',
+  'appliance.add': 'admin',
+  'appliance.check': 'admin',
+  'appliance.accept': 'admin',
+  'appliance.remove': 'admin',
   'retention.set': 'admin',
   'export.enable': 'admin',
   'export.select': 'admin',
@@ -701,6 +743,11 @@ export const repeatable: ReadonlySet<Method> = new Set<Method>([
 
 /* Answers that wait for others' products: how long they may take, beyond the usual 10 s. */
 export const patience: Partial<Record<Method, number>> = {
+  'appliance.identify': 30_000,
+  'appliance.add': 30_000,
+  'appliance.check': 30_000,
+  'registration.register': 30_000,
+  'registration.deregister': 30_000,
   'pivot.menu': 65_000,
   'pivot.observe': 95_000,
   'pivot.act': 65_000,
