@@ -194,6 +194,18 @@ test('the pivot menu of a row opens with Shift+F10, works by letters, and gives 
   });
 });
 
+test('a casebook that is too large is listed, and cannot be chosen', async () => {
+  await stage.visit({ who: 'analyst', state: 'an old case' }, async page => {
+    const menu = page.getByRole('button', { name: `Pivot menu for ${wave.domain}` });
+    await menu.first().click();
+    await page.getByRole('button', { name: 'Add to another case' }).click();
+    await page.getByRole('dialog', { name: 'Add to another case' }).getByRole('searchbox').fill('e');
+    await page.getByRole('button', { name: 'Search all cases in your organisation' }).click();
+    assert.ok(await page.getByRole('radio', { name: /Everything of last year.*too large/ }).isDisabled());
+    assert.ok(await page.getByRole('radio', { name: /Branch office/ }).isEnabled());
+  });
+});
+
 test('an observable is dragged onto the casebook', async () => {
   await stage.visit({ who: 'analyst', state: 'an old case' }, async page => {
     const row = page.locator('.obs', { hasText: 'parcel-notice.example' }).first();

@@ -10,6 +10,7 @@ import type {
   Appliance,
   AuditLine,
   Case,
+  CloudCase,
   ClusterStatus,
   DeadLetter,
   Disposition,
@@ -62,7 +63,7 @@ export interface World {
   dead: DeadLetter[];
   cases: Case[];
   current: Map<string, string>;
-  theirs: { cloud_id: string; title: string; count: number; by: string }[];
+  theirs: CloudCase[];
   verdicts: Map<string, Disposition>;
   actions: Answer[];
   faults: Faults;
@@ -330,7 +331,10 @@ export function makeWorld(messages = 4000): World {
     })),
     cases: cases(),
     current: new Map([['analyst', 'b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031']]),
-    theirs: [{ cloud_id: 'cloud-9', title: 'Branch office, invoices', count: 4, by: 'branch' }],
+    theirs: [
+      { cloud_id: 'cloud-9', title: 'Branch office, invoices', count: 4, by: 'branch' },
+      { cloud_id: 'cloud-10', title: 'Everything of last year', count: 1200, by: 'branch', too_large: true },
+    ],
     verdicts: new Map(verdicts),
     actions: [],
     faults: {

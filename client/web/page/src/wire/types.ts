@@ -443,6 +443,15 @@ export interface Top {
   freshness: Freshness;
 }
 
+export interface CloudCase {
+  cloud_id: string;
+  title: string;
+  count: number;
+  by: string;
+  /* To be mirrored. */
+  too_large?: boolean;
+}
+
 export interface CaseBrief {
   id: string;
   title: string;
@@ -661,7 +670,7 @@ export interface Methods {
   'domain.set': [{ domains: string[] }, Done];
   'pivot.history': [InCase & { value?: string }, { actions: Answer[] }];
   'case.current': [{ case: string }, Done];
-  'case.find': [{ text: string }, { cases: { cloud_id: string; title: string; count: number; by: string }[] }];
+  'case.find': [{ text: string }, { cases: CloudCase[] }];
   'case.mirror': [{ cloud_id: string }, CaseChange];
   'case.refresh': [{ case: string }, Case];
   'case.remove': [{ case: string; in_cloud: boolean }, Done];
