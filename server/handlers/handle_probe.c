@@ -8,26 +8,12 @@
 #include "node/call.h"
 #include "node/daemon.h"
 
-static struct status begin(struct daemon *daemon, struct slice word)
-{
-    static const char *const modes[] = {
-        [PROBE_CHECK] = "check", [PROBE_LEAVE] = "leave", [PROBE_CLEAN] = "clean"};
-    for (size_t i = 0; i < sizeof modes / sizeof modes[0]; i++) {
-        if (slice_equal(word, slice_of(modes[i]))) {
-            return cloud_begin_probe(daemon->cloud, (enum probe_mode)i, daemon->config.portal_url);
-        }
-    }
-    return fail(STATUS_INVALID, "begin: expected check, leave or clean");
-}
+static const char *const modes[] = {
+    [PROBE_CHECK] = "check", [PROBE_LEAVE] = "leave", [PROBE_CLEAN] = "clean"};
 
-void handle_cloud_check(struct call *call)
+static void show(struct call *call, struct status status)
 {
-    struct rpc_probe_order order;
     struct rpc_probe view;
-    if (!asks_leader(call) || !call_params(call, &order)) {
-        return;
-    }
-    struct status status = order.begin.size > 0 ? begin(call->daemon, order.begin) : OK;
     if (!failed(status)) {
         status = cloud_view_probe(call->daemon->cloud, &call->arena, &view);
     }
@@ -35,5 +21,46 @@ void handle_cloud_check(struct call *call)
         call_fail(call, status);
     } else {
         call_reply(call, &view);
+    }
+}
+
+static void on_audited(struct call *call, struct apply_outcome outcome)
+{
+    const enum probe_mode *mode = call->state;
+    (void)outcome;
+    if (!call->answered && asks_leader(call)) {
+        show(call, cloud_begin_probe(call->daemon->cloud, *mode, call->daemon->config.portal_url));
+    }
+}
+
+/* A run writes and deletes in the organisation's account, so the audit log has it first. */
+static void begin(struct call *call, struct slice word)
+{
+    struct command command = {.type = COMMAND_CLOUD_PROBE, .body.cloud_probe.mode = word};
+    enum probe_mode *mode = call->state = arena_alloc(&call->arena, 1, sizeof *mode);
+    if (mode == NULL) {
+        call_fail(call, fail(STATUS_NO_MEMORY, "check the cloud"));
+        return;
+    }
+    for (size_t i = 0; i < sizeof modes / sizeof modes[0]; i++) {
+        if (slice_equal(word, slice_of(modes[i]))) {
+            *mode = (enum probe_mode)i;
+            call_propose(call, &command, on_audited);
+            return;
+        }
+    }
+    call_fail(call, fail(STATUS_INVALID, "begin: expected check, leave or clean"));
+}
+
+void handle_cloud_check(struct call *call)
+{
+    struct rpc_probe_order order;
+    if (!asks_leader(call) || !call_params(call, &order)) {
+        return;
+    }
+    if (order.begin.size > 0) {
+        begin(call, order.begin);
+    } else {
+        show(call, OK);
     }
 }

@@ -175,6 +175,11 @@ class Check:
         check(not self.run(0, "clean")[0].get("data_left"), "nothing is said to be left")
         check_equal("left", self.left(), [0, 0, 0])
 
+    def audited(self) -> None:
+        lines = self.cluster.call("audit.list", {"method": "cloud_probe"})["lines"]
+        check_equal("runs in the audit log", sorted(one["target"] for one in lines),
+                    ["check", "clean", "clean", "leave", "leave"])
+
     def deviating_and_failing(self) -> None:
         """The answers to two calls that make something are lost, so only the mark leads to what they made."""
         self.cloud.post("/modules", {"refs": [{"module": "m", "module_instance_id": "i", "id": "1", "title": "t"}]})
@@ -219,6 +224,7 @@ def main() -> None:
         test.tiles()
         test.as_assumed()
         test.cleaning_is_refused()
+        test.audited()
         test.deviating_and_failing()
         test.leader_stops()
         test.few_scopes()

@@ -617,6 +617,11 @@ struct export_select {
     bool only_threats;
 };
 
+/* Somebody asks for `muster cloud check` or `cloud clean`: written down, changes nothing else. */
+struct cloud_probe {
+    struct slice mode; /* check, leave or clean */
+};
+
 /* Give up the pending records up to this sequence, the oldest first: the mark passes them and they count as
  * discarded. One command stops at either limit below. The outcome's value is how many it discarded. */
 struct pending_discard {

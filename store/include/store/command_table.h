@@ -87,6 +87,7 @@
     ROW(COMMAND_OUTBOX_LIMIT,              51, outbox_limit,            3, NONE,   -)              \
     ROW(COMMAND_PENDING_TRIM,              52, pending_trim,            3, NONE,   -)              \
     ROW(COMMAND_EXPORT_SELECT,             53, export_select,           3, OWN,    -)              \
+    ROW(COMMAND_CLOUD_PROBE,               54, cloud_probe,             3, TEXT,   mode)           \
     /* 56 to 59: the search index. */                                                              \
     ROW(COMMAND_INDEX_CONVERT,             56, index_convert,           2, NONE,   -)              \
     ROW(COMMAND_INDEX_REKEY,               57, index_rekey,             3, NONE,   -)              \

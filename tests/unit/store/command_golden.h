@@ -118,6 +118,8 @@
     "013184010102a26d6503a56c6f63616c04a3776879810105"},
 {{.type = COMMAND_EXPORT_SELECT, .body.export_select = {.only_threats = true}},
     "013584010102a26d6503a56c6f63616c04a37768798101c3"},
+{{.type = COMMAND_CLOUD_PROBE, .body.cloud_probe = {.mode = TEXT("check")}},
+    "013684010102a26d6503a56c6f63616c04a37768798101a5636865636b"},
 {{.type = COMMAND_OUTBOX_LIMIT, .body.outbox_limit = {.limit = 7}},
     "013384010102a26d6503a56c6f63616c04a3776879810107"},
 {{.type = COMMAND_PENDING_TRIM, .body.pending_trim = {.sequence = 9, .for_space = true}},
