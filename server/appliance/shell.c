@@ -63,10 +63,7 @@ static struct status failure(const struct shell *shell, const char *step)
     for (char *at = safe; *at != '\0'; at++) {
         *at = (char)(*at >= ' ' && *at <= '~' ? *at : '?');
     }
-    return fail(STATUS_UNREACHABLE, "%s: %s", step,
-                strstr(safe, "no match for method") != NULL
-                    ? "no common algorithm; an old release may need --sha1"
-                    : safe);
+    return fail(STATUS_UNREACHABLE, "%s: %s", step, safe);
 }
 
 static bool configure(ssh_session session, const struct entry_access *access)
@@ -134,6 +131,11 @@ static struct status connect_to(struct shell *shell, const struct entry_access *
     do {
         code = ssh_connect(shell->session);
     } while (code == SSH_AGAIN && await(shell));
+    /* Without a common algorithm either side may close first, so libssh's reason varies. */
+    if (code == SSH_ERROR && ssh_get_serverbanner(shell->session) != NULL) {
+        return fail(STATUS_UNREACHABLE,
+                    "the SSH key exchange failed; an old release may need --sha1");
+    }
     return code == SSH_OK && read_pin(shell->session, pin) ? OK : failure(shell, "connect by SSH");
 }
 

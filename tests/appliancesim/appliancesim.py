@@ -194,7 +194,7 @@ class Appliance:
         self.server = await asyncssh.listen("127.0.0.1", self.port, server_factory=lambda: Logins(self.state),
                                             server_host_keys=pairs, process_factory=self.serve, encoding=None,
                                             line_editor=False, gss_host=None, config=None, reuse_address=True, **old)
-        self.port = self.server.get_port()
+        self.port = self.server.sockets[0].getsockname()[1]
 
     async def administer(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         head = (await reader.readuntil(b"\r\n\r\n")).decode().lower()
