@@ -233,9 +233,9 @@ class Test:
                  "esa-d is unknown; unchecked: seen in its page", "on the administrator's word")
 
     def keys(self) -> None:
-        epoch = self.cluster.call("cluster.key")["epoch"]
+        epoch = self.cluster.call("cluster.key")["key_epoch"]
         self.d.muster("cluster", "leave", "--yes")
-        wait_for("the cluster key is rotated", lambda: self.cluster.call("cluster.key")["epoch"] > epoch, 60)
+        wait_for("the cluster key is rotated", lambda: self.cluster.call("cluster.key")["key_epoch"] > epoch, 60)
         self.first.check(self.b, "off")
         check("appliance_key" in self.problems(), "a former member knew the key")
         self.first.add(self.b, "--replace", "--new-key", "--yes")
