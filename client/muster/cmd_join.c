@@ -23,6 +23,14 @@
     "\nUnless the cluster logs in to it, " JOIN_UNSEEN                                             \
     " first: by joining you confirm that neither is."
 
+static void print_look(struct cli *cli, const struct rpc_joined *joined)
+{
+    if (joined->appliance_check.size > 0) {
+        (void)fprintf(stderr, "muster looked: %s.\n",
+                      output_safe(&cli->arena, joined->appliance_check));
+    }
+}
+
 static int show_joined(struct cli *cli, const struct rpc_joined *joined)
 {
     int exit_code = 0;
@@ -30,10 +38,7 @@ static int show_joined(struct cli *cli, const struct rpc_joined *joined)
     if (output_json(cli, &rpc_joined_codec, joined, &exit_code)) {
         return refused ? CLI_EXIT_REFUSED : exit_code;
     }
-    if (joined->appliance_check.size > 0) {
-        (void)fprintf(stderr, "muster looked: %s.\n",
-                      output_safe(&cli->arena, joined->appliance_check));
-    }
+    print_look(cli, joined);
     if (refused) {
         (void)printf("This node cannot join%s%s:\n", joined->cluster.size > 0 ? " " : "",
                      output_safe(&cli->arena, joined->cluster));

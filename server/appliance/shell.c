@@ -201,18 +201,22 @@ static struct status open_terminal(struct shell *shell)
     return code == SSH_OK ? OK : failure(shell, "open a terminal");
 }
 
+static void answer(const struct shell *shell, struct dialogue *dialogue, struct slice output)
+{
+    const struct slice typed = dialogue_read(dialogue, output);
+    if (typed.size > 0 &&
+        ssh_channel_write(shell->channel, typed.data, (uint32_t)typed.size) != (int)typed.size) {
+        dialogue_break(dialogue, "it takes no input");
+    }
+}
+
 static void converse(const struct shell *shell, struct dialogue *dialogue)
 {
     char output[4096];
     while (dialogue->step != DIALOGUE_OVER) {
         const int size = ssh_channel_read_nonblocking(shell->channel, output, sizeof output, 0);
         if (size > 0) {
-            const struct slice typed =
-                dialogue_read(dialogue, (struct slice){output, (size_t)size});
-            if (typed.size > 0 && ssh_channel_write(shell->channel, typed.data,
-                                                    (uint32_t)typed.size) != (int)typed.size) {
-                dialogue_break(dialogue, "it takes no input");
-            }
+            answer(shell, dialogue, (struct slice){output, (size_t)size});
         } else if ((size < 0 && size != SSH_AGAIN) || ssh_channel_is_closed(shell->channel) != 0) {
             dialogue_break(dialogue, "it closed the connection before a prompt");
         } else if (ssh_channel_poll(shell->channel, 1) > 0) {
