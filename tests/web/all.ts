@@ -11,6 +11,7 @@ describe('the page', () => {
   require('./units_test');
   require('./flows_test');
   require('./daily_test');
+  require('./entries_test');
   require('./states_test');
   require('./hostile_test');
   require('./axe_test');

@@ -23,6 +23,9 @@ import { Failed } from './freshness';
 
 const ways = ['appliance', 'relay', 'connector'];
 
+/* The leader may look at the appliances first. */
+const timeToLook = ({ through }: Registration) => (through === 'appliance' ? { deadline_ms: 30_000 } : {});
+
 type Place = 'done' | 'now' | 'later';
 
 function Step({
@@ -206,7 +209,11 @@ function RegisterStep({
   const register = async () => {
     setProblem(null);
     try {
-      await call('registration.register', { ...(tokenless ? {} : { token: token.trim() }), mode: 'machine' });
+      await call('registration.register', {
+        ...(tokenless ? {} : { token: token.trim() }),
+        ...timeToLook(registration),
+        mode: 'machine',
+      });
       setToken('');
     } catch (error) {
       setProblem(failure(error));
@@ -436,7 +443,9 @@ function Deregister({ registration, onClose }: { registration: Registration; onC
       ok={t('deregister')}
       danger
       does="registration.deregister"
-      onOk={() => call('registration.deregister', { mode: 'machine', ...(forget ? { forget } : {}) })}
+      onOk={() =>
+        call('registration.deregister', { mode: 'machine', ...timeToLook(registration), ...(forget ? { forget } : {}) })
+      }
       onClose={onClose}
     >
       <label class="tick">

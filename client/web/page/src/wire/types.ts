@@ -597,8 +597,8 @@ export interface Methods {
   'registration.status': [None, Registration];
   'registration.enable': [{ region: string; through?: string; url?: string }, Done];
   'registration.disable': [None, Done];
-  'registration.register': [{ token?: string; mode: 'machine' }, Registration];
-  'registration.deregister': [{ mode: 'machine'; forget?: boolean }, Registration];
+  'registration.register': [{ deadline_ms?: number; token?: string; mode: 'machine' }, Registration];
+  'registration.deregister': [{ deadline_ms?: number; mode: 'machine'; forget?: boolean }, Registration];
   'registration.hand_over': [Named, Done];
   'credentials.list': [None, { credentials: ApiClient[]; portal_url?: string }];
   'credentials.add': [
@@ -755,8 +755,6 @@ export const patience: Partial<Record<Method, number>> = {
   'appliance.identify': 30_000,
   'appliance.add': 30_000,
   'appliance.check': 30_000,
-  'registration.register': 30_000,
-  'registration.deregister': 30_000,
   'pivot.menu': 65_000,
   'pivot.observe': 95_000,
   'pivot.act': 65_000,
