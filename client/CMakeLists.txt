@@ -67,6 +67,7 @@ add_program(muster
         muster/cli_pasted.c
         muster/cli_terms.c
         muster/cmd.c
+        muster/cmd_access.c
         muster/cmd_affected.c
         muster/cmd_appliance.c
         muster/cmd_archive.c
@@ -74,6 +75,7 @@ add_program(muster
         muster/cmd_cloud.c
         muster/cmd_cluster.c
         muster/cmd_credentials.c
+        muster/cmd_directory.c
         muster/cmd_doctor.c
         muster/cmd_domain.c
         muster/cmd_entry.c

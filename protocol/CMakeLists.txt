@@ -19,12 +19,14 @@ add_room(protocol
         rpc/join_proof.c
         rpc/join_token.c
         rpc/protocol.c
+        rpc/protocol_access.c
         rpc/protocol_affected.c
         rpc/protocol_appliances.c
         rpc/protocol_archive.c
         rpc/protocol_casebook.c
         rpc/protocol_cluster.c
         rpc/protocol_common.c
+        rpc/protocol_directory.c
         rpc/protocol_entries.c
         rpc/protocol_own_domains.c
         rpc/protocol_pivot.c
@@ -55,6 +57,7 @@ add_room(protocol
         extract/search_text.c
         extract/search_value.c
     DOOR
+        access_messages.h
         affected.h
         appliances.h
         archiving.h
@@ -71,6 +74,7 @@ add_room(protocol
         markdown.h
         method_table.h
         observables.h
+        directory_messages.h
         own_domains.h
         pivot.h
         protocol.h

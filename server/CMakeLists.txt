@@ -1,3 +1,6 @@
+# Only the headers of libldap are needed: see access/ldap_library.h.
+find_file(LDAP_HEADER openldap.h REQUIRED)
+
 add_room(server
     SOURCES
         https/authorised_call.c
@@ -164,7 +167,17 @@ add_room(server
         health/problems_mail.c
         health/problems_retention.c
         health/views.c
+        access/access_files.c
+        access/access_log.c
+        access/access_note.c
+        access/access_review.c
+        access/directory_jobs.c
+        access/directory_link.c
+        access/directory_lookup.c
+        access/ldap_library.c
         handlers/case_view.c
+        handlers/directory_sessions.c
+        handlers/handle_access.c
         handlers/handle_admit.c
         handlers/handle_appliance.c
         handlers/handle_archive.c
@@ -174,6 +187,7 @@ add_room(server
         handlers/handle_cluster.c
         handlers/handle_credentials.c
         handlers/handle_damage.c
+        handlers/handle_directory.c
         handlers/handle_domain.c
         handlers/handle_entry.c
         handlers/handle_export.c

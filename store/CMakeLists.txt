@@ -9,6 +9,7 @@ add_room(store
         rows/action_row.c
         rows/appliance_row.c
         rows/archive_row.c
+        rows/directory_row.c
         rows/block_cache.c
         rows/block_table.c
         rows/case_difference.c
@@ -43,6 +44,7 @@ add_room(store
         apply/apply_action.c
         apply/apply_appliance.c
         apply/apply_archive.c
+        apply/apply_directory.c
         apply/apply_audit.c
         apply/apply_case_cloud.c
         apply/apply_casebook.c
@@ -72,6 +74,7 @@ add_room(store
         query_action.c
         query_appliance.c
         query_archive.c
+        query_directory.c
         query_entry.c
         query_audit.c
         query_casebook.c
@@ -93,7 +96,8 @@ add_room(store
         unflushed.c
         verify.c
         verify_child.c
-    DOOR    appliance.h archive.h command.h command_table.h compress.h domain_list.h entry.h habit.h retention_view.h
+    DOOR    appliance.h archive.h command.h command_table.h compress.h directory.h
+            domain_list.h entry.h habit.h retention_view.h
             retention_class.h seal.h selection.h store.h
     USES    base
     NEEDS   PkgConfig::LMDB PkgConfig::ZSTD OpenSSL::Crypto Threads::Threads)

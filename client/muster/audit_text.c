@@ -79,6 +79,8 @@ static const struct {
     {"entry_accept", "*", "confirmed as acceptable what was seen at the appliance *"},
     {"archive_enable", "*", "enabled the archive at *"},
     {"archive_disable", "*", "disabled the archive"},
+    {"directory_enable", "*", "enabled the directory at *"},
+    {"directory_disable", "*", "disabled the directory"},
     {"case_new", "*", "created the case \"*\""},
     {"case_add", "casebook *", "added observables to case *"},
     {"case_drop", "casebook *", "removed observables from case *"},

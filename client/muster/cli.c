@@ -213,6 +213,7 @@ struct status cli_try(struct cli *cli, enum rpc_method method, const void *param
                 .deadline_ms = deadline_ms,
                 .stale = cli->stale && rpc_methods[method].routing == RPC_READ,
                 .comment = slice_of(cli->comment),
+                .download = cli->csv && method != RPC_ACCESS_LIST,
             },
     };
     return connection_call(cli->connection, &request, &cli->arena, result, error);

@@ -30,6 +30,7 @@ static const struct {
     {"--tlp", .words = "white green amber red"},
     {"--by", .words = "messages threats blocked"},
     {"--@(machine|hand-over)", .method = RPC_CLUSTER_MEMBERS},
+    {"--action", .words = "sign-in refused search open report download relay review"},
     {"--actor", .method = RPC_OPERATOR_LIST},
     {"cluster @(remove|transfer) 0", .method = RPC_CLUSTER_MEMBERS},
     {"cluster set 0", .words = "voters"},

@@ -9,6 +9,7 @@
 #include "cli.h"
 
 /* Each is at the end of the file that has its functions, and ends with an empty row. */
+extern const struct cli_command access_commands[];
 extern const struct cli_command affected_commands[];
 extern const struct cli_command appliance_commands[];
 extern const struct cli_command archive_commands[];
@@ -18,6 +19,7 @@ extern const struct cli_command cloud_commands[];
 extern const struct cli_command cloudserviceconfig_commands[];
 extern const struct cli_command cluster_commands[];
 extern const struct cli_command credentials_commands[];
+extern const struct cli_command directory_commands[];
 extern const struct cli_command doctor_commands[];
 extern const struct cli_command domain_commands[];
 extern const struct cli_command entry_commands[];
@@ -59,6 +61,10 @@ void cmd_progress(char last[CMD_PROGRESS_SIZE], const char *format, ...) PRINTF_
 void cmd_progress_end(const char last[CMD_PROGRESS_SIZE]);
 
 void cmd_pause(uint64_t pause_ms);
+
+/* Read a file of CA certificates into `room`, which also takes a zero byte after them. */
+MUST_USE struct status cmd_read_ca(const char *path, char *room, size_t room_size,
+                                   struct slice *out);
 
 /* After a crash the file has its old bytes or the new ones. */
 MUST_USE struct status cmd_replace_file(const char *path, struct slice bytes);

@@ -3,7 +3,6 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <errno.h>
 #include <stdio.h>
 
 #include "cli_output.h"
@@ -41,25 +40,6 @@ static int run_status(struct cli *cli)
     return cmd_read(cli, RPC_ARCHIVE_STATUS, &archive, show_archive);
 }
 
-static struct status read_ca(const char *path, char room[RPC_ARCHIVE_CA_SIZE_MAX + 1],
-                             struct slice *out)
-{
-    FILE *file = fopen(path, "re");
-    if (file == NULL) {
-        return fail_errno(errno, "open %s", path);
-    }
-    *out = (struct slice){room, fread(room, 1, RPC_ARCHIVE_CA_SIZE_MAX + 1, file)};
-    (void)fclose(file);
-    if (out->size > RPC_ARCHIVE_CA_SIZE_MAX) {
-        return fail(STATUS_INVALID, "%s has more than %d bytes", path, RPC_ARCHIVE_CA_SIZE_MAX);
-    }
-    room[out->size] = '\0';
-    /* The text is stored unencrypted. */
-    return strstr(room, "BEGIN CERTIFICATE") != NULL && strstr(room, "PRIVATE KEY") == NULL
-               ? OK
-               : fail(STATUS_INVALID, "%s must have certificates as PEM, and no key", path);
-}
-
 static int run_enable(struct cli *cli)
 {
     char ca[RPC_ARCHIVE_CA_SIZE_MAX + 1];
@@ -76,7 +56,7 @@ static int run_enable(struct cli *cli)
         return cli_usage(cli, "--user is missing");
     }
     const char *path = cli->values[CLI_ARCHIVE_CA];
-    struct status status = path == NULL ? OK : read_ca(path, ca, &params.ca);
+    struct status status = path == NULL ? OK : cmd_read_ca(path, ca, sizeof ca, &params.ca);
     if (failed(status)) {
         return cli_explain_status(cli, status);
     }

@@ -84,9 +84,10 @@ struct download {
 
 static struct status add_rows(struct download *download, struct connection_error *error)
 {
-    const struct connection_request request = {.method = RPC_RECORDS_SEARCH,
-                                               .params = &download->search,
-                                               .options.session = buffer_slice(&download->session)};
+    const struct connection_request request = {
+        .method = RPC_RECORDS_SEARCH,
+        .params = &download->search,
+        .options = {.session = buffer_slice(&download->session), .download = true}};
     struct arena arena = {0};
     struct rpc_records page = {0};
     struct status status = web_node_call(download->node, &request, &arena, &page, error);
@@ -201,7 +202,7 @@ static struct status write_case(struct web_node *node, bool csv, struct slice se
     struct rpc_case_id id = {0};
     struct rpc_case casebook = {0};
     const struct connection_request ask = {
-        .method = RPC_CASE_SHOW, .params = &id, .options.session = session};
+        .method = RPC_CASE_SHOW, .params = &id, .options = {.session = session, .download = true}};
     struct status status = json_params(&rpc_case_id_codec, params, &arena, &id);
     if (!failed(status)) {
         status = web_node_call(node, &ask, &arena, &casebook, error);
@@ -232,8 +233,9 @@ static struct status write_report(struct web_node *node, struct slice session, s
     struct arena arena = {0};
     struct rpc_top_query query = {0};
     struct rpc_top top = {0};
-    const struct connection_request ask = {
-        .method = RPC_REPORT_TOP, .params = &query, .options.session = session};
+    const struct connection_request ask = {.method = RPC_REPORT_TOP,
+                                           .params = &query,
+                                           .options = {.session = session, .download = true}};
     struct status status = json_params(&rpc_top_query_codec, params, &arena, &query);
     if (!failed(status)) {
         status = web_node_call(node, &ask, &arena, &top, error);
@@ -279,7 +281,9 @@ static struct status write_affected(struct web_node *node, const struct web_requ
     struct arena arena = {0};
     struct rpc_affected_query query = {0};
     const struct connection_request ask = {
-        .method = RPC_REPORT_AFFECTED, .params = &query, .options.session = request->session};
+        .method = RPC_REPORT_AFFECTED,
+        .params = &query,
+        .options = {.session = request->session, .download = true}};
     struct status status = json_params(&rpc_affected_query_codec, request->params, &arena, &query);
     if (!failed(status) && query.list.size == 0) {
         status = fail(STATUS_INVALID, "name a `list`");

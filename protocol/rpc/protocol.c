@@ -6,12 +6,14 @@
  */
 #include "protocol/protocol.h"
 
+#include "protocol/access_messages.h"
 #include "protocol/affected.h"
 #include "protocol/appliances.h"
 #include "protocol/archiving.h"
 #include "protocol/cases.h"
 #include "protocol/cloud_check.h"
 #include "protocol/cluster_key.h"
+#include "protocol/directory_messages.h"
 #include "protocol/entries.h"
 #include "protocol/mail_report.h"
 #include "protocol/own_domains.h"

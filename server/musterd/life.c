@@ -25,6 +25,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "access/access_review.h"
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "base/fault.h"
@@ -108,6 +109,9 @@ static void on_tick(uv_timer_t *timer)
     struct daemon *daemon = &life->daemon;
     uint64_t now_ms = clock_monotonic_ms();
     call_sweep(daemon, now_ms);
+    access_log_step(&life->access_log, now_ms);
+    access_reviews_step(&life->access_log, now_ms);
+    directory_jobs_step(&life->directory.jobs, now_ms);
     dispatch_early(daemon);
     rpc_server_sweep(daemon->rpc_server, now_ms);
     if (daemon->forwarder != NULL) {
@@ -127,6 +131,7 @@ static void on_tick(uv_timer_t *timer)
         file_verdicts_step(daemon->file_verdicts, daemon->store,
                            daemon_leads(daemon) ? daemon->event.term : 0, now_ms);
         audit_journal_step(&life->audit_journal, daemon);
+        directory_sessions_step(&life->directory, daemon, now_ms);
         renewal_step(&life->renewal, daemon);
         reporter_step(&life->reporter, daemon, now_ms);
         key_step(&life->key, now_ms);
@@ -248,6 +253,8 @@ static void close_parts(struct life *life)
     daemon->phase = DAEMON_CLOSING;
     close_handles(life);
     dispatch_early(daemon);
+    access_reviews_step(&life->access_log, UINT64_MAX);
+    directory_jobs_step(&life->directory.jobs, UINT64_MAX);
     archiver_stop(&life->archiver);
     visits_stop(daemon);
     membership_stop(daemon->membership);
@@ -378,6 +385,7 @@ static void release(struct daemon *daemon)
                       log_text("error", status.message));
         }
     }
+    access_log_release(daemon->access_log);
     membership_destroy(daemon->membership);
     joiner_destroy(daemon->joiner);
     announcer_destroy(daemon->announcer);
@@ -480,6 +488,9 @@ int life_run(const struct config *config, struct life_next *next)
     daemon->inspector = &life->inspector;
     daemon->loop = &loop;
     daemon->config = *config;
+    daemon->directory = &life->directory;
+    daemon->access_log = &life->access_log;
+    access_log_init(&life->access_log, daemon);
     daemon->suspension = &next->suspension;
     (void)snprintf(daemon->setback, sizeof daemon->setback, "%s", next->setback);
     next->restart = false;

@@ -7,12 +7,14 @@
 #ifndef SERVER_LIFE_H
 #define SERVER_LIFE_H
 
+#include "access/access_log.h"
 #include "appliance/survey.h"
 #include "archive/archiver.h"
 #include "cluster/audit_journal.h"
 #include "cluster/key_rotation.h"
 #include "cluster/renewal.h"
 #include "cluster/upkeep.h"
+#include "handlers/directory_sessions.h"
 #include "handlers/session.h"
 #include "health/arrivals.h"
 #include "merge/file_verdicts.h"
@@ -44,6 +46,8 @@ struct life {
     struct survey_rounds rounds;
     struct filter_maker filter_maker;
     struct inspector inspector;
+    struct access_log access_log;
+    struct directory_sessions directory;
     struct key_worker key;        /* The daemon points to this one, */
     struct damage damage;         /* this one */
     struct succession succession; /* this one, carried out if `restart` when all is closed, */

@@ -124,6 +124,9 @@ const struct config_row config_rows[] = {
            "Maximum number of audit log entries. Beyond it the oldest tenth is deleted."),
     NUMBER(audit_journal, "0", 0, 1, "",
            "1: this node also writes each audit log entry to the journal, or to standard error."),
+    NUMBER(access_log_mib, "256", 0, 16384, "MiB",
+           "Maximum size of this node's access log. Beyond it the oldest entries are deleted. 0: "
+           "nothing is recorded."),
     NUMBER(store_size_max_mib, "16384", 64, 1048576, "MiB", "Maximum size of the state."),
     NUMBER(disk_reserve_mib, "64", 1, 1048576, "MiB",
            "Free disk space that is reserved for entries that were already accepted. With less, "

@@ -23,6 +23,7 @@
 #include "store/store.h"
 #include "suspension.h"
 
+struct access_log;
 struct announcer;
 struct archiver;
 struct arrivals;
@@ -32,6 +33,7 @@ struct checkup;
 struct comparer;
 struct daemon;
 struct damage;
+struct directory_sessions;
 struct doubt;
 struct file_verdicts;
 struct forwarder;
@@ -134,6 +136,8 @@ struct daemon {
     struct arrivals *arrivals;     /* Of logs, by appliance. Never NULL. */
     struct archiver *archiver;     /* Never NULL. */
     struct visits *visits;         /* To appliances. Never NULL. */
+    struct access_log *access_log; /* Never NULL, nor is the next. */
+    struct directory_sessions *directory;
     struct inspector *inspector;
     uint32_t contacts_written; /* What damage_save_contacts() remembers. */
     struct disk_watch disk;

@@ -70,6 +70,7 @@ add_fuzzer(server archive_fuzz NEEDS PkgConfig::JANSSON)
 add_fuzzer(server dialogue_fuzz)
 add_fuzzer(server sealed_fuzz NEEDS OpenSSL::Crypto)
 add_fuzzer(server config_fuzz)
+add_fuzzer(server access_files_fuzz NEEDS PkgConfig::JANSSON)
 add_fuzzer(server node_file_fuzz NEEDS PkgConfig::UV)
 add_fuzzer(server join_answer_fuzz
     SOURCES fuzz_value.c

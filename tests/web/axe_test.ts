@@ -41,6 +41,7 @@ const pages: (Visit & { waits: string; act?: (page: Page) => Promise<unknown> })
   { at: 'members', waits: 'table' },
   { at: 'people', waits: 'table' },
   { at: 'audit', waits: 'table' },
+  { at: 'audit/access?text=board', waits: 'table' },
   { at: 'reports', who: 'analyst', waits: '.v.malicious', act: page => page.locator('button.pivot').first().click() },
   { at: 'reports/senders', who: 'analyst', waits: 'table' },
   { at: 'reports/web', state: 'web requests', waits: 'table' },

@@ -424,6 +424,24 @@
     ROW(RPC_ARCHIVE_DISABLE, archive_disable, "archive.disable",                                   \
         rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
         "Stop using the archive. Its indices stay.")                                               \
+    ROW(RPC_DIRECTORY_ENABLE, directory_enable, "directory.enable",                                \
+        rpc_directory_enable_codec, rpc_done_codec, ADMIN, LEADER, NO, PARAMS, NEVER,              \
+        "Try an LDAP directory, and let the members of its groups sign in to the web page.")       \
+    ROW(RPC_DIRECTORY_STATUS, directory_status, "directory.status",                                \
+        rpc_empty_codec, rpc_directory_codec, ADMIN, HERE, WEB, NONE, NEVER,                       \
+        "The directory's settings, and why this node last failed to ask it.")                      \
+    ROW(RPC_DIRECTORY_CHECK, directory_check, "directory.check",                                   \
+        rpc_name_codec, rpc_done_codec, ADMIN, HERE, NO, NONE, NEVER,                              \
+        "Try the directory from this node. With a name: the role that this user would get.")       \
+    ROW(RPC_DIRECTORY_DISABLE, directory_disable, "directory.disable",                             \
+        rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
+        "Stop using the directory, and sign its users out.")                                       \
+    ROW(RPC_ACCESS_LIST, access_list, "access.list",                                               \
+        rpc_access_query_codec, rpc_accesses_codec, ADMIN, HERE, WEB, NONE, NEVER,                 \
+        "Who signed in, searched, opened and downloaded on any member, and what may be missing.")  \
+    ROW(RPC_PEER_ACCESS, peer_access, "peer.access",                                               \
+        rpc_access_query_codec, rpc_accesses_codec, PEER, HERE, NO, NONE, NEVER,                   \
+        "Called by a member: this node's part of `access.list`.")                                  \
     ROW(RPC_PEER_QUARANTINE, peer_quarantine, "peer.quarantine",                                   \
         rpc_quarantine_codec, rpc_quarantined_codec, PEER, HERE, NO, NONE, NEVER,                  \
         "Called by a member whose data is damaged: announce it, take the member out of the "       \

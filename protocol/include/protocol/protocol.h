@@ -104,6 +104,7 @@ struct rpc_options {
     bool stale;      /* Reads: answer from this node's own state, whoever leads. */
     struct slice comment; /* The operator's words, for the audit. */
     struct slice session; /* Of session.open: whose call this is. Never traced. */
+    bool download;        /* The result goes into a file; for the access log. */
 };
 extern const struct codec rpc_options_codec;
 
@@ -780,6 +781,7 @@ struct rpc_session {
     uint64_t since_ms;
     uint64_t ends_ms; /* At the latest. */
     struct slice node;
+    bool directory; /* The user is one of the directory. */
 };
 extern const struct codec rpc_session_codec;
 

@@ -294,7 +294,7 @@ struct key_reseal {
     struct codec_list values; /* struct resealed */
 };
 
-#define STORE_SEALED_MAX (STORE_CREDENTIALS_MAX + 6) /* Sealed secrets of a state. */
+#define STORE_SEALED_MAX (STORE_CREDENTIALS_MAX + 7) /* Sealed secrets of a state. */
 
 /* Somebody is given a sealed snapshot of a node's state: written down, changes nothing else. */
 struct snapshot_take {
@@ -943,6 +943,37 @@ struct archive_advance {
     uint64_t from;
     uint64_t to;
     struct slice error;
+};
+
+/* ---- The directory ---- */
+
+#define STORE_DIRECTORY_SIZE_MAX 512
+
+/* The fields mean what those of the RPC's directory_settings do. */
+struct directory_place {
+    struct slice urls;
+    /* Empty: the system's CAs. */
+    struct slice ca_pem;
+    /* Both are empty if muster searches anonymously. */
+    struct slice user;
+    struct slice sealed_password;
+    struct slice base;
+    struct slice attribute;
+    struct slice filter;
+    bool active_directory;
+    struct slice admins;
+    struct slice operators;
+    struct slice viewers;
+    uint64_t recheck_s;
+};
+
+struct directory_enable {
+    struct directory_place place;
+    uint64_t key_epoch;
+};
+
+struct directory_disable {
+    uint64_t generation;
 };
 
 /* ---- Any of them ---- */

@@ -112,6 +112,8 @@
     ROW(COMMAND_ACTION_SETTLE,             86, action_settle,           2, OWN,    -)              \
     /* 90 to 99: sessions and reports. */                                                          \
     ROW(COMMAND_OPERATOR_PASSWORD,         90, operator_password,       2, TEXT,   name)           \
+    ROW(COMMAND_DIRECTORY_ENABLE,          91, directory_enable,        3, TEXT,   place.urls)     \
+    ROW(COMMAND_DIRECTORY_DISABLE,         92, directory_disable,       3, ALONE,  -)              \
     /* 100 to 109: appliances. */                                                                  \
     ROW(COMMAND_APPLIANCES_NOTE,          100, appliances_note,         3, NONE,   -)              \
     ROW(COMMAND_APPLIANCE_FORGET,         101, appliance_forget,        3, TEXT,   serial)         \

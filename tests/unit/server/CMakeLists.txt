@@ -25,6 +25,7 @@ target_link_options(rpc_turns_test PRIVATE LINKER:--wrap=uv_hrtime)
 add_unit_test(server rpc_connection_test NEEDS PkgConfig::UV)
 target_link_options(rpc_connection_test PRIVATE LINKER:--wrap=uv_hrtime LINKER:--wrap=stream_pause
                     LINKER:--wrap=stream_resume LINKER:--wrap=stream_unsent_size)
+add_unit_test(server access_files_test)
 add_unit_test(server session_test)
 add_unit_test(server stale_reads_test)
 add_unit_test(server suspension_test)

@@ -289,6 +289,13 @@
     "016884010102a26d6503a56c6f63616c04a37768798301a16e02030385010402a16403a17204c305c3"},
 {{.type = COMMAND_ENTRY_ACCEPT, .body.entry_accept = {TEXT("n"), TEXT("r")}},
     "016984010102a26d6503a56c6f63616c04a37768798201a16e02a172"},
+{{.type = COMMAND_DIRECTORY_ENABLE,
+  .body.directory_enable = {{TEXT("u"), TEXT("c"), TEXT("n"), TEXT("s"), TEXT("b"), TEXT("t"), TEXT("f"),
+                             true, TEXT("a"), TEXT("o"), TEXT("v"), 60}, 2}},
+    "015b84010102a26d6503a56c6f63616c04a377687982018c01a17502a16303a16e04c4017305a16206a17407a16608c309a161"
+    "0aa16f0ba1760c3c0202"},
+{{.type = COMMAND_DIRECTORY_DISABLE, .body.directory_disable = {.generation = 3}},
+    "015c84010102a26d6503a56c6f63616c04a3776879810103"},
 {{.type = COMMAND_ARCHIVE_ENABLE,
   .body.archive_enable = {{TEXT("u"), TEXT("p"), TEXT("i"), TEXT("c"), TEXT("n"), TEXT("s")}, 2}},
     "017884010102a26d6503a56c6f63616c04a377687982018601a17502a17003a16904a16305a16e06c401730202"},

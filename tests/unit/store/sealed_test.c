@@ -532,6 +532,15 @@ static void live_records(struct life *life)
     STEP(life, ENTRY_SEE, .entry_see = {slice_of("esa1"), 1, {.sight = SIGHT_UNKNOWN}});
     STEP(life, ENTRY_ACCEPT, .entry_accept = {slice_of("esa1"), slice_of("why")});
     STEP(life, ENTRY_REMOVE, .entry_remove = {slice_of("esa2")});
+    STEP(life, DIRECTORY_ENABLE,
+         .directory_enable = {{.urls = slice_of("ldaps://dc.example"),
+                               .user = slice_of("cn=muster"),
+                               .sealed_password = seal(life, "directory_password", 0),
+                               .base = slice_of("dc=example"),
+                               .attribute = slice_of("uid"),
+                               .recheck_s = 60},
+                              life->epoch});
+    STEP(life, DIRECTORY_DISABLE, .directory_disable = {1});
     STEP(life, CHECKPOINT, .checkpoint = {0});
     STEP(life, AUDIT_TRIM, .audit_trim = {5});
     STEP(life, SNAPSHOT_TAKE, .snapshot_take = {slice_of("A")});

@@ -22,6 +22,7 @@ import {
 } from '../../../client/web/page/src/wire/types';
 import { affected, explained, heldPlaces } from './daily';
 import { clock } from './mail';
+import { accesses, directory } from './organisation';
 import { kindsOf, termsOf } from './search_text';
 import { ago, client, emptyCase, line, type Person, type World } from './world';
 
@@ -526,6 +527,8 @@ function peopleMethods(world: World, confirmed: Set<string>) {
       confirmed.add(who.name);
       return done();
     },
+    'access.list': accesses,
+    'directory.status': () => directory,
     'session.list': () => ({
       sessions: [
         {
@@ -761,7 +764,7 @@ export function makeMethods(world: World): Handlers {
 }
 
 const ranks = { viewer: 0, operator: 1, admin: 2 };
-const notAudited = ['node.check', 'session.list', 'session.confirm', 'case.find'];
+const notAudited = ['access.list', 'directory.status', 'node.check', 'session.list', 'session.confirm', 'case.find'];
 
 /* What holds for every method: its role, a leader, a quorum; and a changing one is written to the audit. */
 export function dispatch(world: World, handlers: Handlers, method: string, params: object, who: Person): unknown {

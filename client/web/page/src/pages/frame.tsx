@@ -111,7 +111,7 @@ function Person({ showKeys }: { showKeys: () => void }) {
           { name: 'English', chosen: language.value === 'en', act: () => choose('language', 'en') },
           { name: <span lang="ja">日本語</span>, chosen: language.value === 'ja', act: () => choose('language', 'ja') },
           { name: t('keys'), act: showKeys },
-          { name: t('new_password'), act: () => setChanging(true) },
+          ...(session.value?.directory ? [] : [{ name: t('new_password'), act: () => setChanging(true) }]),
           { name: t('sign_out'), act: signOut },
         ]}
       >

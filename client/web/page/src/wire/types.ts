@@ -373,7 +373,35 @@ export interface Operator {
   web?: boolean;
 }
 
+export interface Access {
+  position: number;
+  at: Time;
+  node?: string;
+  actor?: string;
+  origin?: string;
+  action: string;
+  target?: string;
+  since?: Time;
+  until?: Time;
+}
+
+export interface AccessGap {
+  node: string;
+  cause: string;
+  at?: Time;
+  count?: number;
+  detail?: string;
+}
+
+export interface DirectorySettings {
+  url: string;
+  admins?: string;
+  operators?: string;
+  viewers?: string;
+}
+
 export interface WebSession {
+  directory?: boolean;
   name: string;
   role: string;
   origin: string;
@@ -637,6 +665,11 @@ export interface Methods {
     { after?: number; limit?: number; since?: Time; until?: Time; actor?: string; method?: string },
     { lines: AuditLine[]; next?: number },
   ];
+  'access.list': [
+    { before?: number; limit?: number; since?: Time; until?: Time; actor?: string; text?: string; action?: string },
+    { entries?: Access[]; next?: number; gaps?: AccessGap[] },
+  ];
+  'directory.status': [None, { enabled: boolean; settings: DirectorySettings; error?: string }];
   'session.confirm': [{ password: string }, Done];
   'session.list': [None, { sessions: WebSession[] }];
   'report.affected': [AffectedQuery, Affected];
@@ -705,6 +738,8 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'operator.add': 'admin',
   'operator.remove': 'admin',
   'session.list': 'admin',
+  'access.list': 'admin',
+  'directory.status': 'admin',
   'node.check': 'operator',
   'appliance.forget': 'operator',
   'appliance.identify': 'admin',
