@@ -105,6 +105,7 @@ static const struct {
 } verbs[] = {
     {"added or updated", "add or update"},
     {"added", "add"},
+    {"asked", "ask"},
     {"changed", "change"},
     {"closed", "close"},
     {"confirmed", "confirm"},

@@ -41,6 +41,7 @@ export function auditSentence(command: string, target: string): [string, string]
 const verbs = Object.entries({
   'added or updated': 'add or update',
   added: 'add',
+  asked: 'ask',
   changed: 'change',
   closed: 'close',
   confirmed: 'confirm',
