@@ -6,10 +6,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "cli_output.h"
 #include "cmd.h"
 #include "protocol/record.h"
+#include "protocol/withheld.h"
 
 static int show_export(struct cli *cli, const void *result, bool compact)
 {
@@ -101,10 +103,42 @@ static int run_export_disable(struct cli *cli)
     return cli_call(cli, RPC_EXPORT_DISABLE, &empty, NULL);
 }
 
+/* The list replaces the one before, which surprises whoever meant to add to it. A person is asked;
+ * scripts of earlier releases keep working, so a script is only told. */
+static bool may_replace_omitted(struct cli *cli, struct slice list, int *exit_code)
+{
+    struct rpc_empty empty = {0};
+    struct rpc_export export = {0};
+    char dropped[SIGHTING_OMITTED_SIZE];
+    char both[SIGHTING_OMITTED_SIZE];
+    uint64_t before = 0;
+    uint64_t after = 0;
+    if (!sighting_omitted_parse(list, &after) || after == 0) {
+        return true;
+    }
+    *exit_code = cli_call(cli, RPC_EXPORT_STATUS, &empty, &export);
+    if (*exit_code != 0) {
+        return false;
+    }
+    if (!sighting_omitted_parse(export.omitted, &before) || (before & ~after) == 0) {
+        return true;
+    }
+    (void)fprintf(stderr,
+                  "This replaces the list, and no longer withholds %s. To add to the list: "
+                  "`muster export omit %s`.\n",
+                  sighting_omitted_words(before & ~after, dropped),
+                  sighting_omitted_words(before | after, both));
+    return isatty(STDIN_FILENO) == 0 ||
+           cli_confirm(cli, exit_code, "What is sent cannot be taken back.");
+}
+
 static int run_export_omit(struct cli *cli)
 {
     struct rpc_omit omit = {.omitted = cli_argument(cli, 0)};
-    return cli_call(cli, RPC_EXPORT_OMIT, &omit, NULL);
+    int exit_code = 0;
+    return may_replace_omitted(cli, omit.omitted, &exit_code)
+               ? cli_call(cli, RPC_EXPORT_OMIT, &omit, NULL)
+               : exit_code;
 }
 
 static int run_export_pause(struct cli *cli)
@@ -203,8 +237,8 @@ const struct cli_command export_commands[] = {
      "Enable the export of mail metadata to the cloud: all, or only threats", run_export_enable},
     {"export disable", NULL, 0, 0, 0, NULL,
      "Stop sending records, cases and automatic lookups to the cloud", run_export_disable},
-    {"export omit", "WHAT[,WHAT]", 1, 1, 0, NULL,
-     "Withhold from the cloud: subjects, recipients, internal, web-urls, or nothing",
+    {"export omit", "WHAT[,WHAT]", 1, 1, CLI_TAKES(CLI_YES), NULL,
+     "Set what the cloud does not get: subjects, recipients, internal, web-urls, or nothing",
      run_export_omit},
     {"export pause", NULL, 0, 0, CLI_TAKES(CLI_REASON), NULL, "Pause the export; records are kept",
      run_export_pause},

@@ -170,6 +170,10 @@ class Exits:
     def the_cloud_finds(self) -> None:
         """Also the control: without omissions, each mark does leave."""
         self.cloud.post("/transcript", {})
+        code, _, said = self.world.muster(self.node, "export", "omit", "subjects,internal")
+        check(code == 0 and "no longer withholds recipients,web-urls." in said, f"a shorter list: {said}")
+        said = self.world.muster(self.node, "export", "omit", "subjects,internal,web-urls")[2]
+        check_equal("about a longer list", said, "")
         self.node.muster("export", "omit", "nothing")
         self.submit(marked_mail(2), web_request(2))
         wait_delivered(self.cluster)
