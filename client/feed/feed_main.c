@@ -110,6 +110,8 @@ static void send_report(struct feed *feed, bool is_final)
     } else if (feed->follow != NULL) {
         health->files_unread = log_follow_counts(feed->follow)->unread;
     }
+    /* A file that is left unread for this reason is reported as such. */
+    health->lacks_serial = feed->unnamed.has_lines && health->files_unread == 0;
     feed_report_send(&feed->report, &feed->link, is_final);
 }
 

@@ -50,6 +50,7 @@ static const struct codec_field health_fields[] = {
     CODEC_OPTIONAL(struct rpc_feed_health, 3, is_full, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_feed_health, 4, messages_lost, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_feed_health, 5, connections_cut, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_feed_health, 6, lacks_serial, CODEC_BOOL, 1),
 };
 const struct codec rpc_feed_health_codec =
     CODEC(struct rpc_feed_health, "feed_health", health_fields);

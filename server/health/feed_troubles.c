@@ -37,6 +37,14 @@ static void list_trouble(const struct feed_trouble *one, struct problem_list *li
                       (unsigned long long)health->files_unread),
             "Its journal names each file and the reason.");
     }
+    if (health->lacks_serial) {
+        topic_of(list, "feed-serial", slice_of(one->source));
+        add(list,
+            view_text(list->arena,
+                      "the feed of %s does not store the log of a host that has no serial number",
+                      one->source),
+            "Its journal names the host. Add --serial HOST=NUMBER and restart the feed.");
+    }
     if (health->is_full) {
         topic_of(list, "feed-full", slice_of(one->source));
         add(list,

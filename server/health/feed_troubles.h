@@ -1,6 +1,6 @@
 /*
- * What feeds have reported to go wrong on their side: files that they leave unread, syslog that has to
- * wait or was lost.
+ * What feeds have reported to go wrong on their side: files that they leave unread, hosts without a
+ * serial number, syslog that has to wait or was lost.
  *
  * Only the leader has this, in memory. A feed repeats its report every few seconds while the trouble
  * lasts, so a new leader learns it long before a notice would say that it is resolved.

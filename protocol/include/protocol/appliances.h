@@ -68,13 +68,15 @@ struct rpc_feed_health {
     /* Of syslog, since the last hour without a loss. */
     uint64_t messages_lost;
     uint64_t connections_cut;
+    /* Since its start, it has kept back or skipped lines of a host without a serial number. */
+    bool lacks_serial;
 };
 extern const struct codec rpc_feed_health_codec;
 
 static inline bool rpc_feed_is_well(const struct rpc_feed_health *health)
 {
     return health->files_unread == 0 && !health->is_full && health->messages_lost == 0 &&
-           health->connections_cut == 0;
+           health->connections_cut == 0 && !health->lacks_serial;
 }
 
 struct rpc_appliance_report {
