@@ -11,6 +11,7 @@
 #include <strings.h>
 
 #include "protocol/pivot.h"
+#include "protocol/record_verdict.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define KEY_KINDS_MAX 3
@@ -206,11 +207,13 @@ static const char *example_of(enum record_key_kind kind)
     case RECORD_KEY_MESSAGE_ID: return "<1234@example.com>";
     case RECORD_KEY_MAILBOX: return "ann (at least two letters)";
     case RECORD_KEY_NETWORK: return "192.0.2.0/24 (at least /16, or /48 of version 6)";
-    case RECORD_KEY_WORD: return "invoice July";
+    case RECORD_KEY_WORD: return "invoice July (a word has at least two letters)";
     case RECORD_KEY_DISPOSITION:
         return "delivered, partial, pending, quarantined, dropped, bounced, rejected, aborted, "
                "allowed, blocked or denied";
-    case RECORD_KEY_VERDICT: return "spam";
+    case RECORD_KEY_VERDICT:
+        return "spam, suspect, marketing, virus, malware, phishing, outbreak, forged, unscanned, "
+               "link, spf, dkim, dmarc, dlp or sender";
     case RECORD_KEY_CLASS:
         return "clean, graymail, spam, threat, rejected, mail, web, incoming, outgoing, or "
                "\"incoming spam\"";
@@ -254,7 +257,9 @@ static bool offer(struct search_term *term, enum record_key_kind kind, const cha
     for (int i = 0; is_lower && i < size; i++) {
         joined[i] = isascii(joined[i]) ? (char)tolower(joined[i]) : joined[i];
     }
-    if (!is_question(kind, slice_of(joined))) {
+    /* A mistyped verdict would find nothing, which reads as "there was none". */
+    if (!is_question(kind, slice_of(joined)) ||
+        (kind == RECORD_KEY_VERDICT && !record_verdict_is_class(slice_of(joined)))) {
         return true;
     }
     const struct slice kept = arena_copy(arena, slice_of(joined));
