@@ -355,7 +355,9 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
             <td class="cut">
               {isWeb(one.record) && <span class="tag">{t('tab_web')}</span>} <Foreign text={one.record.subject} />
             </td>
-            <td class="cut dim">{machineOf(one.record.serial)}</td>
+            <td class="cut cut-start dim" title={plain(one.record.serial, 64)}>
+              <bdi>{machineOf(one.record.serial)}</bdi>
+            </td>
             <td class="cut">
               <Findings of={one} />
             </td>
