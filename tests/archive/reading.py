@@ -18,11 +18,20 @@ OLD = NOW - 40 * DAY
 ODD_NAMES = ['a"}}]}.pdf', "*", "a*.pdf", "a\\u0022.pdf", "x OR _exists_:email", "/.*/", "{{a}}", "請求書.pdf"]
 
 
+def ask_whole(cluster: Cluster, method: str, params: dict[str, Any]) -> dict[str, Any]:
+    """Again if OpenSearch was too slow, as it can be on a busy machine."""
+    def answered() -> dict[str, Any] | None:
+        answer = cluster.call(method, params)
+        reason = answer["freshness"].get("missing", {}).get("reason", "")
+        check(not reason or "time" in reason or "yet" in reason, f"{method} {params}: {reason}")
+        return None if reason else answer
+    return wait_for(f"{method} is answered whole", answered, 120)
+
+
 def search(cluster: Cluster, limit: int = 1000, **params: Any) -> list[dict[str, Any]]:
     rows: list[dict[str, Any]] = []
     while True:
-        page = cluster.call("records.search", {"limit": limit, **params})
-        check("missing" not in page["freshness"], f"{params}: {page['freshness']}")
+        page = ask_whole(cluster, "records.search", {"limit": limit, **params})
         rows += page.get("records", [])
         if not page.get("more"):
             return rows
@@ -58,7 +67,7 @@ def check_pages(cluster: Cluster, _archive: Archive) -> None:
                            ('from:list subject:"odd one"', everything[1::2]),
                            ("mid:3 or mid:125 or mid:77", [125, 77, 3])):
         check(mids(search(cluster, key="query", value=text)) == expected, text)
-        count = cluster.call("report.count", {"key": "query", "value": text})["count"]
+        count = ask_whole(cluster, "report.count", {"key": "query", "value": text})["count"]
         check(count == len(expected), f"{text}: {count}")
     said = cluster.leader().muster("-o", "json", "records", "search", "sender", "list@example.org", "--before", "50")
     check(mids(json.loads(said)["records"]) == list(range(49, 0, -1)), "a page begins at a sequence alone")
@@ -75,11 +84,11 @@ def check_late_part(cluster: Cluster, archive: Archive) -> None:
     submit(cluster, [tail(200, NOW)])
     rows = [row for row in search(cluster, key="recipient", value="bob@example.com") if row["record"]["mid"] == 200]
     archive.wait_complete()
-    rows += search(cluster, key="mid", value="200") + cluster.call("records.show", {"mid": 200})["records"]
+    rows += search(cluster, key="mid", value="200") + ask_whole(cluster, "records.show", {"mid": 200})["records"]
     check([(row["record"]["subject"], row["record"]["start_ms"]) for row in rows] == [("held", OLD)] * 3, f"{rows}")
     check(rows[1]["record"]["disposition"] == rows[2]["record"]["disposition"] == "delivered", f"{rows}")
     check([one["disposition"] for one in rows[2]["history"]] == ["quarantined"], f"{rows[2]}")
-    check(cluster.call("report.count", {"key": "mid", "value": "200"})["count"] == 1, "it counts once")
+    check(ask_whole(cluster, "report.count", {"key": "mid", "value": "200"})["count"] == 1, "it counts once")
     check(len(archive.search({"term": {"email.local_id": "200"}})) == 1, "it is one document")
     submit(cluster, [head(200, OLD, subject="held")])
     archive.wait_complete()
