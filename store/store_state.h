@@ -12,17 +12,13 @@
 
 #include "db/head.h"
 #include "db/txn.h"
-#include "rows/block_cache.h"
 #include "search/run_filter.h"
 #include "search/search_tail.h"
 #include "search/summary_cache.h"
 #include "store/store.h"
 #include "unflushed.h"
 
-/* Of the tables; any other is refused. 1 had no checksums. A store has format 3 from its first block of
- * records on: an older program would miss those records, and take the store for damaged. */
-#define STORE_FORMAT_PLAIN 2
-#define STORE_FORMAT 3
+#define STORE_FORMAT 2 /* Of the tables; any other is refused. 1 had no checksums. */
 
 struct store {
     char *directory; /* Of an image that is looked at: its file. */
@@ -53,7 +49,6 @@ struct store {
     struct search_tail tail;
     struct run_filters filters;
     struct summary_cache summaries;
-    struct block_cache blocks;
     struct unflushed unflushed;
 };
 

@@ -11,8 +11,6 @@
 #include <string.h>
 #include <strings.h>
 
-#include "protocol/record_outcome.h"
-
 struct names {
     enum record_name_kind kind;
     struct slice *items;
@@ -127,15 +125,14 @@ static bool read_quarantine(struct names *names, struct slice text)
 
 static void read_outcome(struct names *names, struct slice disposition, struct slice response)
 {
-    if (message_disposition_is(disposition, MESSAGE_DELIVERED)) {
+    if (slice_equal(disposition, slice_of("delivered"))) {
         return;
     }
     if (skip_prefix(&response, "dropped ") || skip_prefix(&response, "bounced ")) {
         read_filter(names, response);
         return;
     }
-    if (read_quarantine(names, response) ||
-        !message_disposition_is(disposition, MESSAGE_QUARANTINED)) {
+    if (read_quarantine(names, response) || !slice_equal(disposition, slice_of("quarantined"))) {
         return;
     }
     /* CEF says "To POLICY". An external spam quarantine answers "ok: Message 7 accepted". */

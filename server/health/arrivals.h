@@ -10,7 +10,6 @@
 #ifndef SERVER_ARRIVALS_H
 #define SERVER_ARRIVALS_H
 
-#include "feed_troubles.h"
 #include "protocol/appliances.h"
 #include "store/command.h"
 
@@ -30,8 +29,6 @@ struct arrivals {
     bool proposing;
     /* Monotonic. */
     uint64_t next_at_ms;
-    /* Never written to the state. */
-    struct feed_troubles troubles;
 };
 
 /* Records (struct message_record) were submitted, and `new_count` of them were no duplicates. The

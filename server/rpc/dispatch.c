@@ -17,7 +17,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "access/access_note.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "cluster/announce.h"
@@ -341,7 +340,6 @@ static void find_and_route(struct call *call, struct slice name)
         unwrap_forward(call);
     } else {
         call->row = &rpc_methods[method];
-        access_note_call(call);
         if (session_take_call(call)) {
             check_and_route(call);
         }

@@ -47,10 +47,9 @@ static struct status write_block(int fd, const char *block)
     return OK;
 }
 
-static uint64_t image_version(void *context, uint64_t needed_index)
+static uint64_t image_version(void *context)
 {
     (void)context;
-    (void)needed_index;
     return 1;
 }
 

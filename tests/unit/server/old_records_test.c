@@ -85,8 +85,7 @@ static void test_search(void **state)
         ask(RPC_RECORDS_SEARCH, &search, &page);
         CHECK_U64(page.records.count, RECORD_COUNT / 10);
         ask(RPC_REPORT_COUNT, &search, &count);
-        /* The messages are read, for which a busy machine may lack the time. */
-        CHECK(count.count == RECORD_COUNT / 10 || count.count == UINT64_MAX);
+        CHECK_U64(count.count, UINT64_MAX);
     }
 }
 

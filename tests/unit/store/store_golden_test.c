@@ -304,10 +304,9 @@ static unsigned compare(const char *held_path, const char *written_path)
         (void)snprintf(table, sizeof table, "%.*s", (int)name.mv_size, (const char *)name.mv_data);
         unsigned differs = compare_table(&held, &written, table, &count);
         check_row(table);
-        const bool is_of_level_3 = strcmp(table, "block") == 0;
-        CHECK(differs > 0 || count > 0 || is_of_level_3);
+        CHECK(differs > 0 || count > 0);
         differing += differs;
-        tables += !is_of_level_3;
+        tables++;
     }
     check_row("");
     CHECK_U64(tables, 10);

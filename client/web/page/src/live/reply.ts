@@ -11,7 +11,6 @@ import { exists } from '../wire/session';
 import { code, type Method, type Params, type Result } from '../wire/types';
 import { blocked } from './cluster';
 import { counters, type Topic } from './events';
-import { noteMissing } from './missing';
 
 const GAP_MS = 2000; /* A busy cluster moves its counters all the time. */
 const KEPT_MAX = 40;
@@ -39,7 +38,7 @@ export function forgetReplies(): void {
   kept.clear();
 }
 
-async function readAnywhere<M extends Method>(method: M, params: Params<M>): Promise<Result<M>> {
+export async function read<M extends Method>(method: M, params: Params<M>): Promise<Result<M>> {
   if (blocked.value && method !== 'cluster.status') {
     return await call(method, params, { reads: true, stale: true });
   }
@@ -52,12 +51,6 @@ async function readAnywhere<M extends Method>(method: M, params: Params<M>): Pro
     }
     throw error;
   }
-}
-
-export async function read<M extends Method>(method: M, params: Params<M>): Promise<Result<M>> {
-  const answer = await readAnywhere(method, params);
-  noteMissing(`${method} ${JSON.stringify(params)}`, answer);
-  return answer;
 }
 
 interface Held<T> {

@@ -6,29 +6,45 @@
 import { useEffect, useState } from 'preact/hooks';
 import { tryAdd } from '../casebook/current';
 import { Obs } from '../casebook/observable';
-import { useOwnDomains } from '../casebook/own_domains';
 import { cluster } from '../live/cluster';
 import { type Reply, read, useAnswer, useReply } from '../live/reply';
-import { Button, Menu, moveByKeys } from '../show/controls';
+import { Button, Dialog, Field, Menu, moveByKeys, Select } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { type Range, rangeOf } from '../show/range';
 import { address, go, type Query, refine, route } from '../show/route';
 import { Moment } from '../show/time';
 import { messagesFile } from '../wire/files';
 import { exists, mayCall } from '../wire/session';
-import type { MessageRecord, Observable, Records, Search, StoredRecord, Term } from '../wire/types';
+import type { MessageRecord, Observable, Records, Search, StoredRecord } from '../wire/types';
 import { number, t, word } from '../words/words';
-import { Affected } from './affected';
 import { Failed, Freshness, feedCommand } from './freshness';
-import { Findings, Results } from './result_text';
-import { Reach } from './retention';
-import { Offers, SearchForm, TermChip } from './search_box';
-import { searchKeys as keys, searchOf } from './search_key';
+import { keyFor, searchKeys as keys, nodeKey, refanged } from './search_key';
 import { TimeMenu, useRange } from './time_menu';
 
 const STEP = 100;
 const SHOWN_MAX = 1000;
 const PAGES_MAX = 20;
+
+export function searchFor(text: string): string {
+  const value = refanged(text);
+  return address('messages', '', { [keyFor(value)]: value });
+}
+
+/* The URL's filters, by the node's names for them; a mail address comes first. */
+function searchOf(query: Query, range: Range | undefined): Search {
+  const direction = query.direction === 'mail' && query.class ? '' : query.direction; /* A bare class is mail's. */
+  const all: Query = { ...query, class: [direction, query.class].filter(Boolean).join(' ') };
+  const named = ['address', ...keys.filter(key => key !== 'address'), 'disposition', 'class', 'serial'].flatMap(key =>
+    all[key] ? [{ key: nodeKey(key), value: all[key] }] : [],
+  );
+  const last = range && new Date(Date.parse(range.until) - 1).toISOString();
+  return {
+    ...named[0],
+    ...(named.length > 1 ? { also: named.slice(1) } : {}),
+    ...(range ? { since: range.from, until: last ?? null } : {}),
+    newest: true,
+  };
+}
 
 /* The node answers with a short page, even an empty one, when it has looked at much. */
 async function readOn(search: Search): Promise<Records> {
@@ -43,17 +59,51 @@ async function readOn(search: Search): Promise<Records> {
   return { ...page, records };
 }
 
-/* null if the node cannot tell; undefined until it has answered. */
-type Counted = number | null | undefined;
+const addressKeys = ['sender', 'recipient', 'from'];
 
-/* Without a search, 0. */
-function useCount(search: Search | null): Counted {
-  const { value, error } = useReply('report.count', search);
-  return search ? (error ? null : value && (value.count ?? null)) : 0;
+/* An address is asked for in each role; a message that has it in several is listed once. */
+async function find(search: Search): Promise<Records> {
+  if (search.key !== 'address') {
+    return readOn(search);
+  }
+  const pages = await Promise.all(addressKeys.map(key => readOn({ ...search, key })));
+  const all = new Map(pages.flatMap(page => page.records ?? []).map(one => [one.external_id, one]));
+  const began = (one: StoredRecord) => Date.parse(one.record.start ?? '');
+  const records = [...all.values()].sort((a, b) => began(b) - began(a) || b.sequence - a.sequence);
+  const limit = search.limit ?? STEP;
+  return {
+    records: records.slice(0, limit),
+    more: pages.some(page => page.more) || records.length > limit,
+    freshness: (pages[0] as Records).freshness,
+  };
+}
+
+/* Messages with the address in one of `roles`: those of the first, and of the rest, less those of both. */
+async function countAddress(search: Search, [key, ...rest]: string[]): Promise<number | null> {
+  if (!key) {
+    return 0;
+  }
+  const [first, others] = await Promise.all([
+    read('report.count', { ...search, key }).then(reply => reply.count ?? null),
+    countAddress(search, rest),
+  ]);
+  const also = [...(search.also ?? []), { key, value: search.value ?? '' }];
+  const both = first && others ? await countAddress({ ...search, also }, rest) : 0;
+  return first === null || others === null || both === null ? null : first + others - both;
+}
+
+/* null if the node cannot tell; undefined until it has answered. */
+function useCount(search: Search | null): number | null | undefined {
+  const isAddress = search?.key === 'address';
+  const one = useReply('report.count', isAddress ? null : search);
+  const key = isAddress && exists('report.count') ? `address ${JSON.stringify(search)}` : null;
+  const any = useAnswer(key, async () => ({ count: await countAddress(search ?? {}, addressKeys) }));
+  const { value, error } = isAddress ? any : one;
+  return search && !error ? value && (value.count ?? null) : null;
 }
 
 function useSearch(search: Search): Reply<Records> {
-  return useAnswer(`messages ${JSON.stringify(search)}`, () => readOn(search));
+  return useAnswer(`messages ${JSON.stringify(search)}`, () => find(search));
 }
 
 /* The member that bears the serial number; the number itself if none does. */
@@ -104,7 +154,6 @@ function Happened({ of }: { of: StoredRecord }) {
     record.sender_group && t('in_group', { group: record.sender_group }),
     record.sbrs && t('reputation', { score: record.sbrs }),
   ];
-  const end = [outcomeOf(record, record.disposition), record.response];
   const lines: [string | null, preact.ComponentChildren][] = [
     [record.start, t('connection_from', { from: plain([from || '?', ...rest.filter(Boolean)].join(', '), 400) })],
     ...(record.verdicts ?? []).map(verdict => [null, <Foreign text={verdict} />] as [null, preact.ComponentChildren]),
@@ -120,7 +169,10 @@ function Happened({ of }: { of: StoredRecord }) {
           string,
         ],
     ),
-    ...(record.outcomes?.length ? [] : [[record.last, plain(end.filter(Boolean).join(': '), 400)] as [string, string]]),
+    [
+      record.last,
+      plain([outcomeOf(record, record.disposition), record.policy, record.response].filter(Boolean).join(', '), 400),
+    ],
     ...(of.fate === 'delivered' ? [[null, t('is_sighting')] as [string | null, string]] : []),
   ];
   return (
@@ -146,25 +198,10 @@ function titleOf(record: MessageRecord): string {
 
 type Row = [string, preact.ComponentChildren];
 
-function Message({
-  of,
-  foreign,
-  onClose,
-}: {
-  of: StoredRecord;
-  foreign: (all: Observable[]) => Observable[];
-  onClose: () => void;
-}) {
+function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
   const { record } = of;
   const more = to(record);
   const title = titleOf(record);
-  const web = isWeb(record) ? of.results?.[0] : undefined;
-  const facts: [string, string | undefined][] = [
-    [t('key_category'), web?.category],
-    [t('key_policy'), [record.policy, web?.response].filter(Boolean).join(', ')],
-    [t('key_message_id'), record.message_id],
-    [t('message_size'), record.size ? t('n_bytes', { n: record.size }) : ''],
-  ];
   const rows: Row[] = [
     [t('from'), <Foreign text={senderOf(record)} max={400} />],
     ...(record.from && !isWeb(record) ? [[t('key_header_from'), <Foreign text={record.from} max={400} />] as Row] : []),
@@ -176,8 +213,7 @@ function Message({
       </>,
     ],
     [t(isWeb(record) ? 'request' : 'subject'), <Foreign text={record.subject} max={600} />],
-    ...(of.findings?.length ? [[t('verdict'), <Findings of={of} />] as Row] : []),
-    ...facts.flatMap(([name, text]) => (text ? [[name, <Foreign text={text} max={400} />] as Row] : [])),
+    [t('outcome'), <Outcome of={of} />],
   ];
   return (
     <section class="panel one" aria-label={title}>
@@ -187,7 +223,6 @@ function Message({
         <Button kind="quiet" icon="x" label={t('close')} onPress={onClose} />
       </header>
       <div class="body grid">
-        <Results of={of} />
         <dl class="kv tight">
           {rows.map(([name, value]) => [<dt>{name}</dt>, <dd>{value}</dd>])}
           {record.attachments?.map(one => [
@@ -203,7 +238,7 @@ function Message({
             <div class="row">
               <h2>{t('observables')}</h2>
               <span class="sp" />
-              <Button kind="link" does="case.add" onPress={() => tryAdd(foreign(record.observables ?? []))}>
+              <Button kind="link" does="case.add" onPress={() => tryAdd(record.observables ?? [])}>
                 {t('add_all')}
               </Button>
             </div>
@@ -239,17 +274,26 @@ function Chip({ name, value }: { name: string; value: string }) {
   );
 }
 
-const outcomes = ['delivered', 'pending', 'quarantined', 'dropped', 'bounced', 'rejected'];
-const webOutcomes = ['delivered', 'dropped', 'rejected'];
-
-interface FiltersProps {
-  query: Query;
-  terms: Term[] | undefined;
-  range: Range | undefined;
-  count: preact.ComponentChildren;
+function AddFilter({ onClose }: { onClose: () => void }) {
+  const [key, setKey] = useState<string>('sender');
+  const [value, setValue] = useState('');
+  return (
+    <Dialog
+      title={t('filter')}
+      ok={t('show')}
+      onOk={async () => refine({ [key]: refanged(value), open: undefined })}
+      onClose={onClose}
+    >
+      <Select name={t('by')} value={key} onValue={setKey} choices={keys.map(one => [one, word('key', one)])} />
+      <Field name={t('value')} value={value} onValue={setValue} required autofocus spellcheck={false} />
+    </Dialog>
+  );
 }
 
-function Filters({ query, terms, range, count }: FiltersProps) {
+const outcomes = ['delivered', 'quarantined', 'dropped', 'bounced', 'rejected'];
+const webOutcomes = ['delivered', 'dropped', 'rejected'];
+
+function Filters({ query, range, count }: { query: Query; range: Range | undefined; count: preact.ComponentChildren }) {
   const [adding, setAdding] = useState(false);
   const shown = [...keys, 'class', 'serial'].filter(name => query[name]);
   const hasWeb = useHasWeb();
@@ -257,9 +301,6 @@ function Filters({ query, terms, range, count }: FiltersProps) {
   const nameOf = (direction = '') => word('direction', direction || (hasWeb ? 'any' : 'both'));
   return (
     <div class="bar">
-      {terms?.map(term => (
-        <TermChip term={term} />
-      ))}
       {shown.map(name => (
         <Chip key={name} name={name} value={query[name] ?? ''} />
       ))}
@@ -295,7 +336,7 @@ function Filters({ query, terms, range, count }: FiltersProps) {
         {t('filter')}
       </Button>
       {count}
-      {adding && <SearchForm onClose={() => setAdding(false)} />}
+      {adding && <AddFilter onClose={() => setAdding(false)} />}
     </div>
   );
 }
@@ -313,11 +354,10 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
       <thead>
         <tr>
           <th class="w-l">{t('time')}</th>
-          <th class="w-20">{t('from')}</th>
+          <th class="w-24">{t('from')}</th>
           <th class="w-20">{t('to')}</th>
           <th>{t('subject')}</th>
           <th class="w-m">{t('on')}</th>
-          <th class="w-l">{t('verdict')}</th>
           <th class="w-l">{t('outcome')}</th>
         </tr>
       </thead>
@@ -355,12 +395,7 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
             <td class="cut">
               {isWeb(one.record) && <span class="tag">{t('tab_web')}</span>} <Foreign text={one.record.subject} />
             </td>
-            <td class="cut cut-start dim" title={plain(one.record.serial, 64)}>
-              <bdi>{machineOf(one.record.serial)}</bdi>
-            </td>
-            <td class="cut">
-              <Findings of={one} />
-            </td>
+            <td class="cut dim">{machineOf(one.record.serial)}</td>
             <td>
               <Outcome of={one} />
             </td>
@@ -390,17 +425,13 @@ function OutcomeCounts({ query }: { query: Query }) {
   );
 }
 
-/* If the list is whole, its length is the total. Mail and web requests are never added up. */
-function totalOf({ records = [], more }: Records, count: Counted, webCount: Counted): string {
+/* If the list is whole, its length is the total. */
+function totalOf({ records = [], more }: Records, count: number | null | undefined): string {
   const total = more ? count : records.length;
-  const web = more ? webCount : records.filter(one => isWeb(one.record)).length;
-  if (total === null || web === null) {
+  if (total === null) {
     return t('n_of_unknown', { n: records.length });
   }
-  if (total === undefined || web === undefined) {
-    return t('newest_first');
-  }
-  return web > 0 && web < total ? t('n_found_both', { n: total - web, web }) : t('n_found', { n: total });
+  return total === undefined ? t('newest_first') : t('n_found', { n: total });
 }
 
 export function MessagesPage() {
@@ -413,39 +444,22 @@ export function MessagesPage() {
   useEffect(() => setLimit(STEP), [key]);
   const narrowed = Object.keys(search).length > 1;
   const count = useCount(search);
-  const explained = useReply('records.explain', query.q ? search : null).value;
-  const { terms, offers } = (query.q && explained) || {};
   const records = reply.value?.records ?? [];
   const open = records.find(one => String(one.sequence) === query.open);
-  const own = useOwnDomains();
-  const foreign = (all: Observable[]) => all.filter(one => !own.find(one));
-  const observables = own.waiting ? [] : foreign(observablesOf(records));
-  const people = query.view === 'affected';
-  const hasWeb = useHasWeb();
-  const isMixed = hasWeb && !query.direction && !query.class;
-  const webCount = useCount(isMixed ? searchOf({ ...query, direction: 'web' }, rangeOf()) : null);
+  const observables = observablesOf(records);
   return (
     <>
       <div class="head">
         <h1>{t('page_messages')}</h1>
         {reply.value && (
           <span class="dim" role="status">
-            {totalOf(reply.value, count, webCount)}
+            {totalOf(reply.value, count)}
           </span>
         )}
         <Button kind="quiet" icon="refresh" label={t('look_again')} onPress={() => reply.again()} />
         {reply.value?.freshness?.stale && <Freshness reply={reply} age={reply.value.freshness.age_ms} />}
         <span class="sp" />
-        {narrowed && (records.length > 0 || people) && exists('report.affected') && (
-          <Button
-            icon="user"
-            aria-pressed={people}
-            onPress={() => refine({ view: people ? undefined : 'affected', open: undefined })}
-          >
-            {t('who_affected')}
-          </Button>
-        )}
-        {records.length > 0 && !people && (
+        {records.length > 0 && (
           <a class="btn wide" href={messagesFile(search)} download="messages.csv">
             {t('export_csv')}
           </a>
@@ -453,7 +467,6 @@ export function MessagesPage() {
       </div>
       <Filters
         query={query}
-        terms={terms}
         range={range}
         count={
           <>
@@ -468,14 +481,10 @@ export function MessagesPage() {
         }
       />
       <Failed reply={reply} />
-      {records.length > 0 && <Offers offers={offers} />}
       {reply.value && records.length === 0 && (
         <div class="panel none">
           {narrowed ? (
-            <>
-              <p>{t(reply.value.more ? 'narrow_it' : 'nothing_found')}</p>
-              <Offers offers={offers} instead />
-            </>
+            <p>{t(reply.value.more ? 'narrow_it' : 'nothing_found')}</p>
           ) : (
             <>
               <p>{t('no_feed')}</p>
@@ -484,8 +493,7 @@ export function MessagesPage() {
           )}
         </div>
       )}
-      {records.length > 0 && people && <Affected key={key} query={{ search }} hasWeb={hasWeb} />}
-      {records.length > 0 && !people && (
+      {records.length > 0 && (
         <div class={`split ${open ? '' : 'only'}`}>
           <div>
             <div class="panel">
@@ -501,10 +509,9 @@ export function MessagesPage() {
               </p>
             )}
           </div>
-          {open && <Message of={open} foreign={foreign} onClose={() => refine({ open: undefined })} />}
+          {open && <Message of={open} onClose={() => refine({ open: undefined })} />}
         </div>
       )}
-      {reply.value && <Reach />}
     </>
   );
 }

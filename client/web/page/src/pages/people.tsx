@@ -13,7 +13,6 @@ import { call } from '../wire/call';
 import { session } from '../wire/session';
 import type { Operator } from '../wire/types';
 import { t, word } from '../words/words';
-import { Directory } from './directory';
 import { Failed, Freshness } from './freshness';
 
 const PASSWORD_MIN = 12;
@@ -119,9 +118,7 @@ function Sessions() {
         <tbody>
           {sessions.map(one => (
             <tr>
-              <td>
-                {one.name} {one.directory && <span class="tag">{t('directory')}</span>}
-              </td>
+              <td>{one.name}</td>
               <td class="dim">
                 <Foreign text={one.origin} />
               </td>
@@ -209,7 +206,6 @@ export function PeoplePage() {
           {operators.length === 0 && <p class="none">{t('no_people')}</p>}
         </div>
       )}
-      <Directory />
       <div class="gap">
         <Sessions />
       </div>

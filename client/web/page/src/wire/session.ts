@@ -12,7 +12,6 @@ export interface Session {
   role: Role;
   ends: Time;
   node: string;
-  directory?: boolean;
   methods: Method[] /* That the cluster has: what needs others is not shown. */;
 }
 
