@@ -7,10 +7,6 @@ include(CTest)
 include(GNUInstallDirs)
 include(Rooms)
 
-if(RAFT_VERSION VERSION_GREATER 0.15.0)
-    message(WARNING "On Debian 13, take libraft from Debian 12: see docs/install.md")
-endif()
-
 # Install everything or nothing.
 install(CODE "
     if(NOT EXISTS \"${PROJECT_BINARY_DIR}/deploy/changelog.gz\")

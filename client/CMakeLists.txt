@@ -44,6 +44,7 @@ add_room(client
         assemble/number_map.c
         assemble/scanner.c
         tail/log_checkpoint.c
+        tail/log_ends.c
         tail/log_files.c
         tail/log_folder.c
         tail/log_follow.c
@@ -66,11 +67,18 @@ add_program(muster
         muster/cli_pasted.c
         muster/cli_terms.c
         muster/cmd.c
+        muster/cmd_access.c
+        muster/cmd_affected.c
         muster/cmd_appliance.c
+        muster/cmd_archive.c
         muster/cmd_casebook.c
+        muster/cmd_cloud.c
         muster/cmd_cluster.c
         muster/cmd_credentials.c
+        muster/cmd_directory.c
         muster/cmd_doctor.c
+        muster/cmd_domain.c
+        muster/cmd_entry.c
         muster/cmd_export.c
         muster/cmd_follow.c
         muster/cmd_inspect.c
@@ -83,17 +91,23 @@ add_program(muster
         muster/cmd_recover.c
         muster/cmd_registration.c
         muster/cmd_report.c
+        muster/cmd_retention.c
         muster/cmd_saved.c
         muster/cmd_settings.c
         muster/cmd_snapshot.c
         muster/cmd_status.c
         muster/cmd_story.c
+        muster/cmd_try.c
         muster/doctor_cluster.c
         muster/doctor_outside.c
         muster/muster_main.c
         muster/notice_channel.c
         muster/notices.c
+        muster/result_text.c
         muster/snapshot_folder.c
+        muster/try_programs.c
+        muster/try_read.c
+        muster/try_sources.c
         muster/way.c
     USES client
     NEEDS PkgConfig::SMARTCOLS)
@@ -106,6 +120,7 @@ add_program(muster-feed
         feed/feed_report.c
         feed/feed_summary.c
         feed/feed_unnamed.c
+        feed/syslog_losses.c
         feed/syslog_server.c
         feed/syslog_spool.c
         feed/syslog_tls.c

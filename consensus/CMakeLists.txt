@@ -34,8 +34,10 @@ add_room(consensus
         peers/raft_wire_check.c
         peers/raft_wire_decode.c
         peers/raft_wire_encode.c
+        backlog.c
         batch.c
         catch_up.c
+        catch_up_leader.c
         hearing.c
         inspect.c
         log_io.c

@@ -1,5 +1,5 @@
 /*
- * How a node that is too far behind catches up, seen from both ends.
+ * How a node that is too far behind catches up.
  *
  *     leader: InstallSnapshot(manifest) ----> follower: held
  *                                             fetch the image to a file     (crash: what is there
@@ -11,10 +11,9 @@
  *                                             (crash: old log or new one, the store fits both)
  *
  * The follower tries again by itself, as long as the same leader leads; a new leader makes an offer of
- * its own. The leader serves all of them from one file (image_spool.h), and keeps the log that they
- * will need after the image: otherwise a transfer that takes longer than the log between two
- * snapshots would end in need of the next image, for ever. What it keeps so is bounded; once half of
- * that is used, images are sent without a limit of their rate.
+ * its own. If the leader still has the entries that follow the follower's state, in its backlog
+ * (catch_up_leader.c), it sends those instead of an image. They are committed, so they go straight to
+ * the machine, which is then ahead of the log as after an image.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -28,13 +27,8 @@
 #include "node.h"
 #include "peers/image_bytes.h"
 
-#define LOG_MAX_DEFAULT ((size_t)256 << 20U)
 #define RETRY_MIN_MS 500U
 #define RETRY_MAX_MS 5000U
-/* A follower that was silent for longer has the log cut before its eyes: it gets another image. */
-#define PATIENCE_MS 30000U
-/* How often a log that is due to be cut is looked at. */
-#define LOOK_EVERY_MS 100U
 /* How long files that serve nobody wait for somebody to come back. */
 #define KEEP_FILES_MS 300000U
 
@@ -44,91 +38,15 @@ static uint64_t machine_index(const struct consensus *node)
     return machine->applied_index(machine->context);
 }
 
-static void say(struct consensus *node, uint64_t node_id, const char *words)
+void catch_up_say(void *context, uint64_t node_id, const char *words)
 {
+    const struct consensus *node = context;
     if (node->options.on_notice != NULL) {
         node->options.on_notice(node->options.context, node_id, words);
     }
 }
 
-void catch_up_on_image(void *context, uint64_t node_id, const char *words)
-{
-    say(context, node_id, words);
-}
-
-/* ---- The leader: keeping the log ---- */
-
-/* Would a cut of the log behind `index` leave this follower, which lives, without the entries that it
- * needs next? */
-static bool needs_log(const struct consensus *node, unsigned server, raft_index index)
-{
-    const struct raft *raft = &node->raft;
-    const struct raft_server *row = &raft->configuration.servers[server];
-    const struct node_peer *peer = node_peer_find(node, row->id);
-    bool lives =
-        peer != NULL && peer->heard && node_listened_ms(node) - peer->heard_ms < PATIENCE_MS;
-    bool replicates = row->role != RAFT_SPARE || row->id == raft->leader_state.promotee_id;
-    return row->id != raft->id && replicates && lives &&
-           raft->leader_state.progress[server].match_index < index;
-}
-
-static bool somebody_needs_log(const struct consensus *node)
-{
-    const struct raft *raft = &node->raft;
-    unsigned trailing = snapshot_trailing_count(node);
-    raft_index cut = raft->last_applied > trailing ? raft->last_applied - trailing : 0;
-    for (unsigned i = 0; i < raft->configuration.n; i++) {
-        if (needs_log(node, i, cut)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static void hurry(struct consensus *node, bool hurries)
-{
-    if (node->images.hurries != hurries && node->peers_open) {
-        node->images.hurries = hurries;
-        peers_set_image_rate(node->peers, hurries ? 0 : node->options.catch_up_rate_max);
-    }
-}
-
-bool catch_up_holds_log(struct consensus *node, bool is_due)
-{
-    struct images *images = &node->images;
-    size_t size_max = node->options.catch_up_log_max;
-    uint64_t now_ms = node_now_ms(node);
-    if (!is_due || !node_is_leader(node)) {
-        images->holds = false;
-        images->held_until_ms = 0;
-    } else if (now_ms >= images->held_until_ms) {
-        images->held_until_ms = now_ms + LOOK_EVERY_MS;
-        images->holds = somebody_needs_log(node);
-    }
-    bool is_full = images->holds && node->log_size >= size_max;
-    if (is_full) {
-        say(node, 0,
-            "a node does not catch up with what is written: the log is cut, and it will "
-            "need another image (catchup_log_max_mib)");
-    }
-    hurry(node, images->holds && node->log_size >= size_max / 2);
-    return images->holds && !is_full;
-}
-
-uint64_t catch_up_image_version(void *context)
-{
-    const struct consensus *node = context;
-    return node->raft.log.snapshot.last_index;
-}
-
-struct status catch_up_image_open(void *context, uint64_t version, const atomic_bool *cancelled,
-                                  int *fd)
-{
-    const struct consensus *node = context;
-    return image_spool_get(node->spool, version, cancelled, fd);
-}
-
-/* ---- The follower: fetching ---- */
+/* ---- The offer ---- */
 
 static void retry_later(struct consensus *node)
 {
@@ -174,13 +92,100 @@ static bool is_needless(const struct consensus *node, const struct raft_install_
            (term != 0 && term >= offer->last_term) || machine_index(node) >= offer->last_index;
 }
 
+/* libraft may replace the log for this offer. What came by a backlog is not yet on the disk. */
+static void pass_message(struct consensus *node, struct raft_wire_message *message)
+{
+    const struct machine *machine = &node->options.machine;
+    raft_index index = message->raft.install_snapshot.last_index;
+    struct buffer manifest = {0};
+    struct status status = OK;
+    if (node->raft.log.snapshot.last_index < index && machine_index(node) >= index) {
+        status = machine->snapshot(machine->context, machine_index(node), &manifest);
+    }
+    buffer_release(&manifest);
+    if (failed(status)) {
+        catch_up_say(node, 0, status.message);
+        raft_wire_release(message); /* It will be offered again. */
+    } else {
+        node_io_pass(node, message);
+    }
+}
+
 static void pass_offer(struct consensus *node)
 {
     struct images *images = &node->images;
     images->held = false;
     images->message.raft.server_address = images->address;
-    node_io_pass(node, &images->message);
+    pass_message(node, &images->message);
 }
+
+/* ---- Applying a backlog ---- */
+
+static void end_backlog(struct consensus *node, struct status status)
+{
+    struct images *images = &node->images;
+    backlog_reader_close(&images->backlog);
+    image_bytes_remove(node->options.loop, images->path);
+    images->distrusts_backlog = status.code == STATUS_CORRUPT;
+    if (failed(status)) {
+        catch_up_say(node, 0, status.message);
+        retry_later(node);
+    } else if (images->held && is_needless(node, &images->message.raft.install_snapshot)) {
+        pass_offer(node);
+    }
+}
+
+static struct status apply_entry(struct consensus *node, uint64_t index, struct slice entry)
+{
+    const struct machine *machine = &node->options.machine;
+    if (index <= machine_index(node)) {
+        return OK;
+    }
+    if (index != machine_index(node) + 1) {
+        return fail(STATUS_CORRUPT, "the backlog lacks entry %llu",
+                    (unsigned long long)machine_index(node) + 1);
+    }
+    struct status status = entry.size == 0 ? machine->apply(machine->context, index, NULL, 0, NULL)
+                                           : propose_apply_entry(node, index, entry);
+    if (failed(status)) {
+        node_fail(node, wrap(status, "apply entry %llu", (unsigned long long)index));
+    }
+    return status;
+}
+
+static bool can_apply(const struct consensus *node)
+{
+    return node->images.backlog.is_open && !failed(node_room(node, true));
+}
+
+static void apply_some(struct consensus *node)
+{
+    struct backlog_reader *reader = &node->images.backlog;
+    uint64_t end = reader->offset + CATCH_UP_STEP_SIZE;
+    while (can_apply(node) && reader->offset < end) {
+        uint64_t index = 0;
+        struct slice entry = {0};
+        struct status status = backlog_read(reader, &index, &entry);
+        if (status.code == STATUS_NOT_FOUND) {
+            end_backlog(node, OK);
+            return;
+        }
+        status = failed(status) ? status : apply_entry(node, index, entry);
+        if (failed(status)) {
+            end_backlog(node, status);
+        }
+    }
+}
+
+static void begin_backlog(struct consensus *node)
+{
+    struct status status = backlog_reader_open(&node->images.backlog, node->images.path);
+    if (failed(status)) {
+        end_backlog(node, status);
+    }
+}
+
+/* ---- Fetching ---- */
 
 static void on_whole(struct consensus *node)
 {
@@ -195,7 +200,7 @@ static void on_whole(struct consensus *node)
     }
     image_bytes_remove(node->options.loop, images->path);
     if (failed(status)) {
-        say(node, node_id, status.message);
+        catch_up_say(node, node_id, status.message);
         retry_later(node);
         return;
     }
@@ -203,7 +208,8 @@ static void on_whole(struct consensus *node)
     (void)snprintf(words, sizeof words, "an image is installed, within %llu ms",
                    (unsigned long long)node->install_time_us_max / 1000U);
     node->snapshots_installed++;
-    say(node, node_id, words);
+    images->distrusts_backlog = false;
+    catch_up_say(node, node_id, words);
     pass_offer(node);
 }
 
@@ -219,13 +225,15 @@ static void on_fetched(struct peer_image *image, struct status status)
         return; /* Another leader's time has come. */
     } else if (failed(status)) {
         if (!images->superseded) {
-            say(node, images->message.raft.server_id, status.message);
+            catch_up_say(node, images->message.raft.server_id, status.message);
         }
         retry_later(node);
     } else if (is_needless(node, &images->message.raft.install_snapshot)) {
         image_bytes_remove(node->options.loop,
                            images->path); /* The log has come to it meanwhile. */
         drop_offer(node);
+    } else if (image->is_backlog) {
+        begin_backlog(node);
     } else {
         on_whole(node);
     }
@@ -234,13 +242,17 @@ static void on_fetched(struct peer_image *image, struct status status)
 static void fetch(struct consensus *node)
 {
     struct images *images = &node->images;
-    images->request.context = node;
+    images->request = (struct peer_image){
+        .context = node,
+        .applied_index = machine_index(node),
+        .needed_index =
+            images->distrusts_backlog ? 0 : images->message.raft.install_snapshot.last_index};
     images->superseded = false;
     struct status status = peer_image_fetch(
         node->peers, &images->request, images->message.raft.server_id, images->path, on_fetched);
     images->fetching = !failed(status);
     if (failed(status)) {
-        say(node, images->message.raft.server_id, status.message);
+        catch_up_say(node, images->message.raft.server_id, status.message);
         retry_later(node);
     }
 }
@@ -251,7 +263,7 @@ void catch_up_offered(struct consensus *node, struct raft_wire_message *message)
     const struct raft_install_snapshot *offer = &message->raft.install_snapshot;
     bool is_newer = !images->held || offer->term > images->message.raft.install_snapshot.term;
     if (is_needless(node, offer)) {
-        node_io_pass(node, message);
+        pass_message(node, message);
         return;
     }
     if (!is_newer) {
@@ -267,7 +279,7 @@ void catch_up_offered(struct consensus *node, struct raft_wire_message *message)
     if (images->fetching) { /* Of an earlier leader. */
         images->superseded = true;
         peer_image_cancel(&images->request);
-    } else {
+    } else if (!images->backlog.is_open) {
         fetch(node);
     }
 }
@@ -279,7 +291,8 @@ static void clean_files(struct consensus *node)
     struct images *images = &node->images;
     struct peer_transfer transfers[PEER_TRANSFERS_MAX];
     uint64_t now_ms = node_now_ms(node);
-    if (images->held || peers_transfers(node->peers, transfers) > 0) {
+    if (images->held || images->backlog.is_open || node->kept.backlog.is_open ||
+        peers_transfers(node->peers, transfers) > 0) {
         images->used_at_ms = now_ms;
         images->cleaned = false;
     } else if (!images->cleaned && now_ms - images->used_at_ms >= KEEP_FILES_MS) {
@@ -292,14 +305,19 @@ static void clean_files(struct consensus *node)
 void catch_up_turn(struct consensus *node)
 {
     struct images *images = &node->images;
-    if (images->held && !images->fetching &&
-        is_needless(node, &images->message.raft.install_snapshot)) {
+    apply_some(node);
+    bool waits = images->held && !images->fetching && !images->backlog.is_open;
+    if (waits && is_needless(node, &images->message.raft.install_snapshot)) {
         drop_offer(node);
-    }
-    if (images->held && !images->fetching && node_now_ms(node) >= images->retry_at_ms) {
+    } else if (waits && node_now_ms(node) >= images->retry_at_ms) {
         fetch(node);
     }
     clean_files(node);
+}
+
+bool catch_up_is_busy(const struct consensus *node)
+{
+    return can_apply(node) || catch_up_has_to_copy(node);
 }
 
 struct status catch_up_open(struct consensus *node)
@@ -313,14 +331,14 @@ struct status catch_up_open(struct consensus *node)
     (void)snprintf(gone, sizeof gone, "%s" IMAGE_GONE_SUFFIX, images->path);
     (void)unlink(gone);
     images->used_at_ms = node_now_ms(node);
-    if (node->options.catch_up_log_max == 0) {
-        node->options.catch_up_log_max = LOG_MAX_DEFAULT;
-    }
+    catch_up_leader_open(node);
     return image_spool_create(&options, &node->spool);
 }
 
 void catch_up_close(struct consensus *node)
 {
     drop_offer(node);
+    backlog_reader_close(&node->images.backlog);
+    catch_up_leader_close(node);
     image_spool_destroy(node->spool);
 }

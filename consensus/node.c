@@ -224,9 +224,18 @@ static void node_turn(struct consensus *node)
     tell_fatal(node);
 }
 
+static void on_no_wait(uv_idle_t *handle)
+{
+    (void)uv_idle_stop(handle);
+}
+
 static void on_before_wait(uv_prepare_t *handle)
 {
-    node_turn(handle->data);
+    struct consensus *node = handle->data;
+    node_turn(node);
+    if (node->opened && !node->raft_closing && catch_up_is_busy(node)) {
+        (void)uv_idle_start(&node->no_wait, on_no_wait);
+    }
 }
 
 static void on_after_wait(uv_check_t *handle)
@@ -267,6 +276,7 @@ static void finish_close(struct consensus *node)
     uv_close((uv_handle_t *)&node->ticker, handle_on_closed);
     uv_close((uv_handle_t *)&node->before_wait, handle_on_closed);
     uv_close((uv_handle_t *)&node->after_wait, handle_on_closed);
+    uv_close((uv_handle_t *)&node->no_wait, handle_on_closed);
 }
 
 static void raft_on_closed(struct raft *raft)
@@ -361,10 +371,12 @@ static void open_handles(struct consensus *node)
     (void)uv_timer_init(loop, &node->ticker); /* These never fail. */
     (void)uv_prepare_init(loop, &node->before_wait);
     (void)uv_check_init(loop, &node->after_wait);
+    (void)uv_idle_init(loop, &node->no_wait);
     node->ticker.data = node;
     node->before_wait.data = node;
     node->after_wait.data = node;
-    node->open_handles = 3;
+    node->no_wait.data = node;
+    node->open_handles = 4;
     (void)uv_prepare_start(&node->before_wait, on_before_wait);
     (void)uv_check_start(&node->after_wait, on_after_wait);
 }

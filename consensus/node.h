@@ -8,7 +8,7 @@
  *     read.c        linearizable reads: read_rounds.h on this node
  *     membership.c  who takes part, and handing over
  *     snapshot.c    when the log is cut
- *     catch_up.c    catching up by an image, both ends
+ *     catch_up.c    catching up by an image; catch_up_leader.c: what the leader keeps for that
  *     inspect.c     what an operator sees
  *
  * Everything runs on the loop's thread. libraft is entered from the loop only (a tick, a message, a
@@ -27,6 +27,7 @@
 #include <raft.h>
 #include <uv.h>
 
+#include "backlog.h"
 #include "batch.h"
 #include "consensus/consensus.h"
 #include "guard/guard.h"
@@ -41,6 +42,9 @@
 #define NODE_PIPELINE_MAX 4U
 
 #define NODE_PATH_SIZE 512U
+
+/* Bytes of a backlog that are written or applied in one turn of the loop. */
+#define CATCH_UP_STEP_SIZE (512U << 10U)
 
 struct entry;  /* propose.c: one entry of ours on the way. */
 struct change; /* membership.c: one change on the way. */
@@ -62,10 +66,9 @@ struct proposals {
 struct images { /* Catching up by an image. */
     bool held;  /* `message` is. */
     bool fetching;
-    bool superseded;        /* What is being fetched is not what `message` offers. */
-    bool hurries;           /* Images are sent without a limit of their rate. */
-    bool holds;             /* The log is not cut, for a follower's sake; looked at next ... */
-    uint64_t held_until_ms; /* ... then. */
+    bool superseded;               /* What is being fetched is not what `message` offers. */
+    bool distrusts_backlog;        /* The last one was damaged: ask for an image. */
+    struct backlog_reader backlog; /* Open while one is applied. */
     bool cleaned;
     struct peer_image request;
     struct raft_wire_message message; /* InstallSnapshot, held until the image is installed. */
@@ -76,6 +79,16 @@ struct images { /* Catching up by an image. */
     uint64_t used_at_ms; /* The files, last. */
 };
 
+struct kept_log {        /* By a leader, for members that catch up. */
+    bool is_needed;      /* As last seen; looked at next ... */
+    uint64_t look_at_ms; /* ... then. */
+    bool hurries;        /* Images are sent without a limit of their rate. */
+    bool gave_up;        /* No new backlog until the log has been cut. */
+    struct backlog backlog;
+    uint64_t image_version; /* The backlog continues images of this version. */
+    char path[NODE_PATH_SIZE];
+};
+
 struct consensus {
     struct consensus_options options; /* Texts are ours; slices are empty. */
     char *directory;
@@ -83,6 +96,7 @@ struct consensus {
     uv_timer_t ticker;
     uv_prepare_t before_wait;
     uv_check_t after_wait;
+    uv_idle_t no_wait; /* Active while there is work for the next turn. */
     unsigned open_handles;
 
     struct raft raft;
@@ -123,6 +137,7 @@ struct consensus {
     struct reads reads;
     struct change *changes; /* On the way and answered ones. */
     struct images images;
+    struct kept_log kept;
     struct snapshot_get *gets;
     struct raft_io_send *lost; /* For want of memory; answered next turn. */
     size_t log_size;           /* Bytes applied since the last snapshot. */
@@ -190,6 +205,9 @@ void propose_deliver(struct consensus *node); /* Answer what is finished. */
 void propose_abandon(struct consensus *node); /* Nothing more will become an entry. */
 void propose_release(struct consensus *node);
 int propose_apply(struct raft_fsm *fsm, const struct raft_buffer *buffer, void **result);
+/* Hand the commands of a committed entry to the machine. */
+MUST_USE struct status propose_apply_entry(struct consensus *node, uint64_t index,
+                                           struct slice bytes);
 
 /* ---- read.c ---- */
 void read_open(struct consensus *node);
@@ -214,12 +232,20 @@ MUST_USE struct status catch_up_open(struct consensus *node);
 void catch_up_close(struct consensus *node); /* When the peers are gone. */
 void catch_up_offered(struct consensus *node, struct raft_wire_message *message);
 void catch_up_turn(struct consensus *node);
+bool catch_up_is_busy(const struct consensus *node); /* The next turn has work. */
+void catch_up_say(void *context, uint64_t node_id, const char *words);
+
+/* ---- catch_up_leader.c ---- */
+void catch_up_leader_open(struct consensus *node);
+void catch_up_leader_close(struct consensus *node);
 /* A follower that is catching up would need another image if the log were cut now, as it is due. */
 bool catch_up_holds_log(struct consensus *node, bool is_due);
+bool catch_up_has_to_copy(const struct consensus *node);
+void catch_up_before_cut(struct consensus *node);
 /* For struct peers_options. */
-uint64_t catch_up_image_version(void *context);
+uint64_t catch_up_image_version(void *context, uint64_t needed_index);
 struct status catch_up_image_open(void *context, uint64_t version, const atomic_bool *cancelled,
                                   int *fd);
-void catch_up_on_image(void *context, uint64_t node_id, const char *words);
+int catch_up_backlog_open(void *context, uint64_t applied_index, uint64_t *size);
 
 #endif

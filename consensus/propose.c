@@ -226,7 +226,7 @@ void propose_abandon(struct consensus *node)
 
 /* ---- The way back ---- */
 
-static struct status apply(struct consensus *node, uint64_t index, struct slice bytes)
+struct status propose_apply_entry(struct consensus *node, uint64_t index, struct slice bytes)
 {
     struct proposals *proposals = &node->proposals;
     const struct machine *machine = &node->options.machine;
@@ -252,7 +252,7 @@ int propose_apply(struct raft_fsm *fsm, const struct raft_buffer *buffer, void *
         return 0; /* A replay: the store had it before the restart, or got it with an image. */
     }
     struct status status =
-        apply(node, index, (struct slice){.data = buffer->base, .size = buffer->len});
+        propose_apply_entry(node, index, (struct slice){.data = buffer->base, .size = buffer->len});
     if (failed(status)) {
         node_fail(node, wrap(status, "apply entry %llu", (unsigned long long)index));
         return RAFT_SHUTDOWN;

@@ -106,6 +106,7 @@ int snapshot_take(struct raft_fsm *fsm, struct raft_buffer *buffers[], unsigned 
     memcpy(copy, manifest.data, manifest.size);
     *list = (struct raft_buffer){.base = copy, .len = manifest.size};
     buffer_release(&manifest);
+    catch_up_before_cut(node);
     raft_set_snapshot_trailing(&node->raft, snapshot_trailing_count(node));
     node->log_size = 0;
     node->snapshots_taken++;

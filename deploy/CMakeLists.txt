@@ -70,6 +70,11 @@ install(FILES ${CMAKE_CURRENT_BINARY_DIR}/musterd.conf
     DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
 install(DIRECTORY monitoring DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
 install(FILES debian/copyright ${CMAKE_CURRENT_BINARY_DIR}/changelog.gz DESTINATION ${CMAKE_INSTALL_DOCDIR})
+# The licences of the libraries that are linked statically.
+install(FILES ${RAFT_PREFIX}/share/doc/libraft-dev/copyright
+    DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright.libraft)
+install(FILES ${UTF8PROC_PREFIX}/share/doc/libutf8proc-dev/copyright
+    DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright.utf8proc)
 # The manual, as it stands in the tree, so that its links lead somewhere.
 install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/ARCHITECTURE.md
     ${PROJECT_SOURCE_DIR}/CHANGELOG.md
@@ -87,7 +92,7 @@ set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION net)
-set(CPACK_DEBIAN_PACKAGE_DEPENDS "ca-certificates, systemd")
+set(CPACK_DEBIAN_PACKAGE_DEPENDS "ca-certificates, libldap2 | libldap-2.5-0, systemd")
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "default-mta | mail-transport-agent")
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA

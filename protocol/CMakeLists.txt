@@ -11,20 +11,32 @@ add_room(protocol
         record/record_key.c
         record/record_names.c
         record/record_outcome.c
+        record/record_result.c
         record/record_verdict.c
         record/unicode_fold.c
         record/unicode_repertoire.c
+        record/web_category.c
         rpc/join_proof.c
         rpc/join_token.c
         rpc/protocol.c
+        rpc/protocol_access.c
+        rpc/protocol_affected.c
         rpc/protocol_appliances.c
+        rpc/protocol_archive.c
         rpc/protocol_casebook.c
         rpc/protocol_cluster.c
         rpc/protocol_common.c
+        rpc/protocol_directory.c
+        rpc/protocol_entries.c
+        rpc/protocol_own_domains.c
         rpc/protocol_pivot.c
+        rpc/protocol_probe.c
         rpc/protocol_records.c
         rpc/protocol_recovery.c
+        rpc/protocol_relay.c
         rpc/protocol_report.c
+        rpc/protocol_search.c
+        rpc/protocol_retention.c
         rpc/protocol_service.c
         rpc/recovery_key.c
         rpc/rpc_error.c
@@ -34,31 +46,51 @@ add_room(protocol
         ctim/ctim_casebook.c
         ctim/ctim_report.c
         ctim/json_write.c
-        ctim/kept_back.c
+        ctim/markdown.c
         ctim/sighting.c
+        ctim/sighting_text.c
+        ctim/withheld.c
+        ecs/ecs.c
         extract/mail_parts.c
         extract/pasted.c
+        extract/search_terms.c
+        extract/search_text.c
+        extract/search_value.c
     DOOR
+        access_messages.h
+        affected.h
         appliances.h
+        archiving.h
         cases.h
+        cloud_check.h
         cluster_key.h
         csv.h
         ctim_casebook.h
         ctim_report.h
+        ecs.h
+        entries.h
         json_write.h
         mail_report.h
+        markdown.h
         method_table.h
         observables.h
+        directory_messages.h
+        own_domains.h
         pivot.h
         protocol.h
         record.h
         record_names.h
         record_outcome.h
+        record_result.h
         recovery.h
         relay.h
+        retention_messages.h
         rpc_frame.h
         rpc_level.h
+        search_answers.h
+        search_terms.h
         sighting.h
         snapshot.h
+        withheld.h
     USES base
     NEEDS OpenSSL::Crypto PkgConfig::IDN2 PkgConfig::UTF8PROC)

@@ -1,3 +1,6 @@
+# Only the headers of libldap are needed: see access/ldap_library.h.
+find_file(LDAP_HEADER openldap.h REQUIRED)
+
 add_room(server
     SOURCES
         https/authorised_call.c
@@ -27,6 +30,7 @@ add_room(server
         cloud/cloud_lookup.c
         cloud/cloud_loop.c
         cloud/cloud_pivot.c
+        cloud/cloud_probe.c
         cloud/cloud_registration.c
         cloud/cloud_relay.c
         cloud/cloud_reports.c
@@ -40,6 +44,8 @@ add_room(server
         cloud/exporter.c
         cloud/instance.c
         cloud/pivot_answer.c
+        cloud/probe.c
+        cloud/probe_steps.c
         cloud/registrar.c
         cloud/verdict_cache.c
         cloud/verdicts.c
@@ -66,6 +72,11 @@ add_room(server
         node/sealed_file.c
         node/suspension.c
         node/view_text.c
+        appliance/dialogue.c
+        appliance/entry_form.c
+        appliance/shell.c
+        appliance/survey.c
+        appliance/visit.c
         cluster/admission.c
         cluster/announce.c
         cluster/audit_journal.c
@@ -88,6 +99,7 @@ add_room(server
         repair/comparer.c
         repair/damage.c
         repair/heir_restore.c
+        repair/image_compression.c
         repair/objections.c
         repair/position.c
         repair/rebuild.c
@@ -110,52 +122,95 @@ add_room(server
         merge/record_puts.c
         merge/record_revision.c
         merge/revision_walk.c
+        merge/second_copy.c
+        merge/scanned_threats.c
+        archive/archive_batch.c
+        archive/archive_bulk.c
+        archive/archive_document.c
+        archive/archive_link.c
+        archive/archive_query.c
+        archive/archive_reach.c
+        archive/archiver.c
+        search/message_finder.c
+        search/compressor.c
         search/question.c
         search/reads.c
         search/record_page.c
         search/rekeyer.c
+        search/search_archive.c
+        search/search_plan.c
+        reports/affected_people.c
+        reports/affected_tally.c
         reports/case_trend.c
+        reports/held_mail.c
         reports/report.c
+        reports/report_archive.c
         reports/report_top.c
         reports/reporter.c
+        reports/tiles.c
+        reports/search_count.c
+        reports/search_offers.c
         health/appliance_list.c
         health/arrivals.c
         health/checks.c
         health/checkup.c
         health/checkup_node.c
         health/deep_read.c
+        health/feed_troubles.c
+        health/forecast.c
         health/made_through.c
         health/problems.c
         health/problems_access.c
+        health/problems_archive.c
+        health/problems_entries.c
         health/problems_intake.c
         health/problems_mail.c
+        health/problems_retention.c
         health/views.c
+        access/access_files.c
+        access/access_log.c
+        access/access_note.c
+        access/access_review.c
+        access/directory_jobs.c
+        access/directory_link.c
+        access/directory_lookup.c
+        access/ldap_library.c
         handlers/case_view.c
+        handlers/directory_sessions.c
+        handlers/handle_access.c
         handlers/handle_admit.c
         handlers/handle_appliance.c
+        handlers/handle_archive.c
         handlers/handle_case_cloud.c
         handlers/handle_casebook.c
         handlers/handle_certificates.c
         handlers/handle_cluster.c
         handlers/handle_credentials.c
         handlers/handle_damage.c
+        handlers/handle_directory.c
+        handlers/handle_domain.c
+        handlers/handle_entry.c
         handlers/handle_export.c
         handlers/handle_key.c
         handlers/handle_node.c
         handlers/handle_operators.c
         handlers/handle_pivot.c
         handlers/handle_pivot_act.c
+        handlers/handle_probe.c
         handlers/handle_records.c
         handlers/handle_recovery.c
         handlers/handle_registration.c
         handlers/handle_relay.c
+        handlers/handle_relay_show.c
         handlers/handle_report.c
+        handlers/handle_retention.c
         handlers/handle_saved.c
         handlers/handle_search.c
         handlers/handle_session.c
         handlers/handle_show.c
         handlers/password.c
         handlers/session.c
+        handlers/withheld_view.c
         rpc/dispatch.c
         rpc/forward.c
         rpc/mixed.c
@@ -172,7 +227,7 @@ add_room(server
         musterd/life_suspended.c
         musterd/process.c
     USES base store consensus protocol
-    NEEDS PkgConfig::UV PkgConfig::CURL PkgConfig::JANSSON PkgConfig::CONFUSE OpenSSL::Crypto crypt)
+    NEEDS PkgConfig::UV PkgConfig::CURL PkgConfig::JANSSON PkgConfig::CONFUSE PkgConfig::SSH PkgConfig::ZSTD OpenSSL::Crypto crypt)
 
 if(MUSTER_NEXT)
     target_sources(server PRIVATE handlers/handle_next.c)

@@ -8,19 +8,30 @@ add_room(store
         db/txn_scan.c
         rows/action_row.c
         rows/appliance_row.c
+        rows/archive_row.c
+        rows/directory_row.c
+        rows/block_cache.c
+        rows/block_table.c
         rows/case_difference.c
         rows/case_row.c
         rows/case_step.c
         rows/command_fields.c
+        rows/entry_row.c
         rows/habit.c
+        rows/identity_pages.c
         rows/packed_keys.c
+        rows/record_block.c
         rows/record_row.c
+        rows/record_store.c
+        rows/retention_row.c
         rows/rows.c
         rows/sealed_rows.c
+        search/inventory.c
         search/key_filter.c
         search/run_filter.c
         search/search_block.c
         search/search_index.c
+        search/search_purge.c
         search/search_row.c
         search/search_run.c
         search/search_stretch.c
@@ -32,35 +43,48 @@ add_room(store
         apply/apply.c
         apply/apply_action.c
         apply/apply_appliance.c
+        apply/apply_archive.c
+        apply/apply_directory.c
         apply/apply_audit.c
         apply/apply_case_cloud.c
         apply/apply_casebook.c
         apply/apply_cluster.c
+        apply/apply_compress.c
         apply/apply_credential.c
         apply/apply_deregistration.c
+        apply/apply_entry.c
         apply/apply_export.c
         apply/apply_key.c
         apply/apply_member.c
         apply/apply_outbox.c
+        apply/apply_own_domains.c
         apply/apply_records.c
         apply/apply_recovery.c
         apply/apply_registration.c
+        apply/apply_retention.c
         apply/audit.c
         apply/case_change.c
         apply/checkpoint.c
         apply/command.c
         apply/command_fields_records.c
+        apply/expiry.c
         apply/refusal.c
         digest.c
         image.c
         query_action.c
         query_appliance.c
+        query_archive.c
+        query_directory.c
+        query_entry.c
         query_audit.c
         query_casebook.c
         query_cluster.c
+        query_compress.c
         query_newest.c
+        query_own_domains.c
         query_records.c
         query_rekey.c
+        query_retention.c
         query_search.c
         query_story.c
         reader.c
@@ -72,6 +96,8 @@ add_room(store
         unflushed.c
         verify.c
         verify_child.c
-    DOOR    appliance.h command.h command_table.h habit.h seal.h selection.h store.h
+    DOOR    appliance.h archive.h command.h command_table.h compress.h directory.h
+            domain_list.h entry.h habit.h retention_view.h
+            retention_class.h seal.h selection.h store.h
     USES    base
-    NEEDS   PkgConfig::LMDB OpenSSL::Crypto Threads::Threads)
+    NEEDS   PkgConfig::LMDB PkgConfig::ZSTD OpenSSL::Crypto Threads::Threads)

@@ -127,7 +127,8 @@ void store_library(char *out, size_t out_size)
 static uint64_t pages_of(struct txn *txn, enum table table)
 {
     MDB_stat stat_of_table;
-    if (mdb_stat(txn->mdb, txn->tables[table], &stat_of_table) != MDB_SUCCESS) {
+    if (txn->tables[table] == TABLE_ABSENT ||
+        mdb_stat(txn->mdb, txn->tables[table], &stat_of_table) != MDB_SUCCESS) {
         return 0;
     }
     return stat_of_table.ms_branch_pages + stat_of_table.ms_leaf_pages +
@@ -152,7 +153,7 @@ void store_size(struct store *store, struct store_size *out)
             out->used += pages_of(&txn, (enum table)table) * stat_of_env.ms_psize;
         }
         out->used_by_records = (pages_of(&txn, TABLE_RECORD) + pages_of(&txn, TABLE_IDENTITY) +
-                                pages_of(&txn, TABLE_SEARCH)) *
+                                pages_of(&txn, TABLE_BLOCK) + pages_of(&txn, TABLE_SEARCH)) *
                                stat_of_env.ms_psize;
         if (mdb_env_get_fd(store->env, &fd) == MDB_SUCCESS && fstat(fd, &file) == 0) {
             out->on_disk = (uint64_t)file.st_size;

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "rows/case_row.h"
+#include "rows/rows.h"
 #include "store/store.h"
 #include "store_state.h"
 
@@ -241,5 +242,10 @@ struct status store_case_work(struct store *store, struct arena *arena, uint64_t
     reader_begin(&txn, store, arena);
     bool found = case_row_get(&txn, id, &out->view);
     case_row_get_step(&txn, id, &out->step);
+    struct export_row export;
+    struct cluster_view cluster;
+    export_row_get(&txn, &export);
+    out->omitted = export.omitted;
+    out->level = cluster_row_get(&txn, &cluster) ? cluster.level : 1;
     return reader_end(&txn, store, found, "case");
 }

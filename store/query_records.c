@@ -7,8 +7,22 @@
 
 #include "apply/apply.h"
 #include "rows/rows.h"
+#include "search/inventory.h"
 #include "store/store.h"
 #include "store_state.h"
+
+static bool is_screened(struct txn *txn, uint64_t sequence)
+{
+    struct export_row row;
+    export_row_get(txn, &row);
+    const struct screened_span *spans = row.screened.items;
+    for (size_t i = 0; i < row.screened.count; i++) {
+        if (sequence > spans[i].from && sequence <= spans[i].to) {
+            return true;
+        }
+    }
+    return false;
+}
 
 static enum record_fate fate_of(struct txn *txn, uint64_t sequence, const struct record_row *row)
 {
@@ -20,8 +34,10 @@ static enum record_fate fate_of(struct txn *txn, uint64_t sequence, const struct
     if ((row->flags & RECORD_FLAG_DISCARDED) != 0) {
         return RECORD_DISCARDED;
     }
-    return txn_get(txn, TABLE_DEAD_LETTER, u64_key(sequence, &key), &dead) ? RECORD_DEAD
-                                                                           : RECORD_DELIVERED;
+    if (txn_get(txn, TABLE_DEAD_LETTER, u64_key(sequence, &key), &dead)) {
+        return RECORD_DEAD;
+    }
+    return is_screened(txn, sequence) ? RECORD_SCREENED : RECORD_DELIVERED;
 }
 
 static struct slice copy(struct txn *txn, struct slice bytes)
@@ -63,15 +79,6 @@ size_t page_count(size_t count_max)
     return count_max < STORE_PAGE_MAX ? count_max : STORE_PAGE_MAX;
 }
 
-static uint64_t oldest_sequence(struct txn *txn)
-{
-    struct scan scan;
-    scan_open(&scan, txn, TABLE_RECORD);
-    uint64_t sequence = scan_first(&scan) ? u64_of_key(txn, scan.key) : 0;
-    scan_close(&scan);
-    return sequence;
-}
-
 struct status store_export(struct store *store, struct arena *arena, struct export_view *out)
 {
     const struct export_counters *export = &store->head.export;
@@ -82,14 +89,14 @@ struct status store_export(struct store *store, struct arena *arena, struct expo
     *out = (struct export_view){
         .produced = export->produced,
         .delivered = export->delivered,
-        .pending = export->last_sequence - export->mark,
+        .pending = export_pending(export),
         .dead_lettered = export->dead_lettered,
         .discarded = export->discarded,
         .duplicates = export->duplicates,
         .mark = export->mark,
         .last_sequence = export->last_sequence,
         .retained = export->retained,
-        .oldest_sequence = oldest_sequence(&txn),
+        .oldest_sequence = record_next(&txn, 1),
         .trimmed = export->trimmed,
         .paused = row.paused,
         .pause_reason = row.pause_reason,
@@ -101,6 +108,8 @@ struct status store_export(struct store *store, struct arena *arena, struct expo
         .enabled = outbox_is_exported(&txn, &row),
         .consent = row.consent,
         .omitted = row.omitted,
+        .only_threats = row.only_threats,
+        .not_selected = row.not_selected,
     };
     return reader_end(&txn, store, true, "export");
 }
@@ -122,34 +131,23 @@ struct status store_calls(struct store *store, struct arena *arena, uint64_t now
     return reader_end(&txn, store, true, "calls");
 }
 
-/* Add the record under the cursor; false when the answer is full. */
-static bool add_pending(struct scan *scan, size_t *size_left, struct codec_list *out)
+/* Add the record; false when the answer is full. Pending records have no gaps: the export would pass
+ * over one that damage hides, and count it as delivered. */
+static bool add_pending(struct txn *txn, uint64_t sequence, size_t *size_left,
+                        struct codec_list *out)
 {
     struct record_row row;
-    uint64_t sequence = u64_of_key(scan->txn, scan->key);
-    if (!record_row_parse(scan->value, &row)) {
-        txn_fail(scan->txn,
-                 fail(STATUS_CORRUPT, "record %llu does not parse", (unsigned long long)sequence));
+    if (!record_row_get(txn, sequence, &row)) {
+        txn_fail(txn, fail(STATUS_CORRUPT, "record %llu is missing", (unsigned long long)sequence));
         return false;
     }
     if (out->count > 0 && row.body.size > *size_left) {
         return false;
     }
     *size_left -= row.body.size < *size_left ? row.body.size : *size_left;
-    record_view_fill(scan->txn, sequence, &row, (struct record_view *)out->items + out->count);
+    record_view_fill(txn, sequence, &row, (struct record_view *)out->items + out->count);
     out->count++;
     return true;
-}
-
-/* Pending records have no gaps. The export would pass over one that damage hides, and count it as delivered. */
-static bool is_at_pending(struct scan *scan, bool found, uint64_t sequence)
-{
-    struct txn *txn = scan->txn;
-    if (sequence <= txn->head->export.last_sequence &&
-        (!found || u64_of_key(txn, scan->key) != sequence)) {
-        txn_fail(txn, fail(STATUS_CORRUPT, "record %llu is missing", (unsigned long long)sequence));
-    }
-    return found && !failed(txn->status);
 }
 
 struct status store_outbox(struct store *store, struct arena *arena, uint64_t sequence,
@@ -157,23 +155,19 @@ struct status store_outbox(struct store *store, struct arena *arena, uint64_t se
 {
     uint64_t mark = store->head.export.mark;
     uint64_t after = sequence > mark ? sequence : mark;
-    uint64_t pending = store->head.export.last_sequence - mark;
+    uint64_t pending = export_pending(&store->head.export);
     size_t page = page_count(count_max);
     struct txn txn;
     reader_begin(&txn, store, arena);
     if (pending < page) {
         page = (size_t)pending;
     }
-    if (page_begin(&txn, page, sizeof(struct record_view), out) && after < UINT64_MAX) {
-        uint64_t key;
-        struct scan scan;
-        scan_open(&scan, &txn, TABLE_RECORD);
-        bool more = scan_seek(&scan, u64_key(after + 1, &key));
-        while (out->count < page && is_at_pending(&scan, more, after + 1 + out->count) &&
-               add_pending(&scan, &size_max, out)) {
-            more = scan_next(&scan);
-        }
-        scan_close(&scan);
+    bool more = page_begin(&txn, page, sizeof(struct record_view), out);
+    struct inventory_reader inventory = {.txn = &txn};
+    while (more && out->count < page && after < store->head.export.last_sequence) {
+        after = inventory_skip_expired(&inventory, after + 1);
+        more =
+            after <= store->head.export.last_sequence && add_pending(&txn, after, &size_max, out);
     }
     return reader_end(&txn, store, true, "outbox");
 }

@@ -7,7 +7,7 @@
 #define STORE_QUERY_RECORDS_H
 
 #include "db/txn.h"
-#include "rows/record_row.h"
+#include "rows/record_store.h"
 #include "search/run_filter.h"
 #include "search/search_tail.h"
 #include "search/search_time.h"

@@ -57,22 +57,14 @@ static void read_work(struct txn *txn, size_t count_max, size_t size_max, struct
 {
     struct outdated_record *records = out->records.items;
     size_t size = 0;
-    uint64_t key;
-    struct scan scan;
-    scan_open(&scan, txn, TABLE_RECORD);
-    for (bool more = scan_seek(&scan, u64_key(out->after + 1, &key)); more;
-         more = scan_next(&scan)) {
-        uint64_t sequence = u64_of_key(txn, scan.key);
-        if (sequence > out->through) {
-            break;
-        }
+    for (uint64_t sequence = record_next(txn, out->after + 1);
+         sequence != 0 && sequence <= out->through; sequence = record_next(txn, sequence + 1)) {
         if (out->records.count == count_max || size > size_max) {
             out->through = sequence - 1;
             break;
         }
         size += read_record(txn, sequence, &records[out->records.count++]);
     }
-    scan_close(&scan);
 }
 
 struct status store_rekey_work(struct store *store, struct arena *arena, size_t count_max,

@@ -14,6 +14,10 @@
 
 #define EFFORT_OF_BLOCK ((uint64_t)500) /* It is verified whole. */
 
+/* Of a record that does not fit, and for which a compressed block was read. Those that fit are limited
+ * by the size of the page. */
+#define EFFORT_OF_DECOMPRESSING (16 * EFFORT_OF_RECORD)
+
 /* ---- What fits ---- */
 
 static bool may_have(const struct record_row *row, uint64_t kind)
@@ -85,33 +89,17 @@ static bool has_ended(const struct finding *finding)
 
 /* ---- Record by record ---- */
 
-/* The record that the scan stands at. */
-static void consider_scanned(struct finding *finding, uint64_t sequence, const struct scan *scan)
-{
-    struct record_row row;
-    if (record_row_parse(scan->value, &row)) {
-        consider(finding, sequence, &row);
-    } else {
-        txn_fail(finding->txn,
-                 fail(STATUS_CORRUPT, "record %llu does not parse", (unsigned long long)sequence));
-    }
-}
-
 static void read_range(struct finding *finding, uint64_t first, uint64_t last)
 {
-    struct txn *txn = finding->txn;
-    uint64_t key;
-    struct scan scan;
-    scan_open(&scan, txn, TABLE_RECORD);
-    bool more = scan_seek(&scan, u64_key(last + 1, &key)) ? scan_previous(&scan) : scan_last(&scan);
-    for (; more && !has_ended(finding); more = scan_previous(&scan)) {
-        uint64_t sequence = u64_of_key(txn, scan.key);
-        if (sequence < first) {
+    struct record_row row;
+    while (!has_ended(finding)) {
+        const uint64_t sequence = record_row_previous(finding->txn, last, first, &row);
+        if (sequence == 0) {
             break;
         }
-        consider_scanned(finding, sequence, &scan);
+        consider(finding, sequence, &row);
+        last = sequence - 1;
     }
-    scan_close(&scan);
 }
 
 static void read_tail(struct finding *finding, uint64_t first, uint64_t last)
@@ -222,32 +210,37 @@ static void read_unindexed(struct finding *finding, uint64_t first, uint64_t las
 /* ---- Through runs ---- */
 
 /* Read the record unless its time rules it out. Returns the next lower sequence to look at. */
-static uint64_t visit_indexed(struct finding *finding, struct scan *records, uint64_t sequence)
+static uint64_t visit_indexed(struct finding *finding, uint64_t sequence)
 {
     struct record_row row;
+    const uint64_t blocks_read = finding->txn->blocks_read;
     uint64_t next = search_time_skip(&finding->time, sequence);
     if (next == sequence) {
-        if (record_row_seek(records, next--, &row)) {
+        if (record_row_get(finding->txn, next--, &row)) {
+            const bool is_wasted =
+                finding->txn->blocks_read != blocks_read && !query_fits(finding->query, &row);
+            spend(finding, is_wasted ? EFFORT_OF_DECOMPRESSING : 0);
             consider(finding, sequence, &row);
+        } else if (next > 0) {
+            next = record_previous(finding->txn, next);
         }
     }
     return search_time_pass(&finding->time, next);
 }
 
 /* All records there are. Below the trimmed, few sequences have one. */
-static void read_spans(struct finding *finding, struct scan *records, uint64_t last)
+static void read_spans(struct finding *finding, uint64_t last)
 {
     const uint64_t trimmed = finding->txn->head->export.trimmed;
     while (last > trimmed && last > finding->after_sequence && !has_ended(finding)) {
-        last = visit_indexed(finding, records, last);
+        last = visit_indexed(finding, last);
     }
     if (last > finding->after_sequence && !has_ended(finding)) {
         read_range(finding, finding->after_sequence + 1, last);
     }
 }
 
-static void follow_keys(struct finding *finding, struct scan *records, uint64_t last,
-                        const struct search_state *state)
+static void follow_keys(struct finding *finding, uint64_t last, const struct search_state *state)
 {
     struct search_walk walk;
     search_walk_open(&walk, finding->txn, finding->filters, state, finding->query);
@@ -257,7 +250,7 @@ static void follow_keys(struct finding *finding, struct scan *records, uint64_t 
             finding->next = last <= walk.floor ? 0 : last + 1;
             break;
         }
-        last = visit_indexed(finding, records, last);
+        last = visit_indexed(finding, last);
     }
     search_walk_close(&walk);
 }
@@ -268,7 +261,6 @@ void find_records(struct finding *finding)
     const struct record_query *query = finding->query;
     const uint64_t first = finding->after_sequence + 1;
     struct search_state state = {.unindexed = 1};
-    struct scan records;
     uint64_t last = txn->head->export.last_sequence;
     if (query->before_sequence != 0 && query->before_sequence <= last) {
         last = query->before_sequence - 1;
@@ -284,13 +276,11 @@ void find_records(struct finding *finding)
         return;
     }
     last = search_time_pass(&finding->time, last);
-    scan_open(&records, txn, TABLE_RECORD);
     if (query->key_count == 0) {
-        read_spans(finding, &records, last);
+        read_spans(finding, last);
     } else {
-        follow_keys(finding, &records, last, &state);
+        follow_keys(finding, last, &state);
     }
-    scan_close(&records);
 }
 
 /* ---- The doors ---- */

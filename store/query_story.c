@@ -1,55 +1,63 @@
 /*
- * The story of one message: its revisions, by the identity table.
+ * The story of one message: its revisions, by their identities.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "query_records.h"
+#include "rows/identity_pages.h"
+#include "search/search_walk.h"
 #include "store/store.h"
 #include "store_state.h"
 
-static void add_revision(struct scan *scan, const struct story_query *query, struct codec_list *out)
+/* The time of the last indexed record with the query's id, which is a hash; 0 if there is none. */
+static uint64_t find_time(struct txn *txn, struct run_filters *filters,
+                          const struct story_query *query)
 {
-    uint64_t sequence = u64_of_key(scan->txn, scan->value);
-    struct record_row row;
-    if (sequence > query->after_sequence && record_row_get(scan->txn, sequence, &row)) {
-        struct record_view *view = (struct record_view *)out->items + out->count++;
-        record_view_fill(scan->txn, sequence, &row, view);
-        view->fits = query->fits == NULL || query_fits(query->fits, &row);
+    const struct record_query by_id = {.keys = {search_key_of_id(query->id)}, .key_count = 1};
+    uint64_t effort = STORE_LOOKS_MAX;
+    uint64_t time_ms = 0;
+    struct search_state state;
+    struct search_walk walk;
+    if (!search_state_get(txn, &state)) {
+        return 0;
     }
+    search_walk_open(&walk, txn, filters, &state, &by_id);
+    for (uint64_t sequence = state.unindexed - 1;
+         time_ms == 0 && sequence > 0 && search_walk_next(&walk, &sequence, &effort); sequence--) {
+        struct record_row row;
+        if (record_row_get(txn, sequence, &row) && row.kind == query->kind &&
+            slice_equal(row.serial, query->serial) && slice_equal(row.id, query->id)) {
+            time_ms = row.observed_at_ms;
+        }
+    }
+    search_walk_close(&walk);
+    return time_ms;
 }
 
-static void turn_round(struct codec_list *list)
+static void read_story(struct txn *txn, struct store *store, struct story_query asked,
+                       size_t count_max, struct codec_list *out)
 {
-    struct record_view *items = list->items;
-    for (size_t i = 0; i < list->count / 2; i++) {
-        struct record_view other = items[list->count - 1 - i];
-        items[list->count - 1 - i] = items[i];
-        items[i] = other;
+    const struct story_query *query = &asked;
+    if (asked.time_ms == 0 && identity_is_hashed(asked.kind, asked.id)) {
+        asked.time_ms = find_time(txn, &store->filters, query);
     }
-}
-
-static void read_story(struct txn *txn, const struct story_query *query, size_t count_max,
-                       struct codec_list *out)
-{
-    uint8_t storage[RECORD_IDENTITY_SIZE_MAX];
-    bool down = query->below != 0;
-    struct slice from = record_identity(query->kind, query->serial, query->id,
-                                        down ? query->below : query->from_revision, storage);
-    struct scan scan;
-    scan_open(&scan, txn, TABLE_IDENTITY);
-    bool more = scan_seek(&scan, from);
-    if (down) {
-        more = more ? scan_previous(&scan) : scan_last(&scan);
+    uint64_t sequences[RECORD_REVISIONS_MAX];
+    const bool takes_all = query->after_sequence == 0 && count_max < RECORD_REVISIONS_MAX;
+    const size_t found =
+        record_story(txn, query, takes_all ? count_max : RECORD_REVISIONS_MAX, sequences);
+    size_t count = 0;
+    for (size_t i = 0; i < found; i++) {
+        sequences[count] = sequences[i];
+        count += sequences[count] > query->after_sequence;
     }
-    for (int i = 0; more && i < RECORD_REVISIONS_MAX && out->count < count_max &&
-                    record_is_message(from, scan.key);
-         i++) {
-        add_revision(&scan, query, out);
-        more = down ? scan_previous(&scan) : scan_next(&scan);
-    }
-    scan_close(&scan);
-    if (down) {
-        turn_round(out);
+    const size_t first = query->below != 0 && count > count_max ? count - count_max : 0;
+    for (size_t i = first; i < count && out->count < count_max; i++) {
+        struct record_row row;
+        if (record_row_get(txn, sequences[i], &row)) {
+            struct record_view *view = (struct record_view *)out->items + out->count++;
+            record_view_fill(txn, sequences[i], &row, view);
+            view->fits = query->fits == NULL || query_fits(query->fits, &row);
+        }
     }
 }
 
@@ -70,7 +78,7 @@ struct status store_story(struct store *store, struct arena *arena, const struct
         txn_fail(&txn, fail(STATUS_INVALID, "no message has such a name"));
     }
     if (page_begin(&txn, page, sizeof(struct record_view), out)) {
-        read_story(&txn, query, page, out);
+        read_story(&txn, store, *query, page, out);
     }
     return flushed_end(&txn, store);
 }
@@ -82,7 +90,7 @@ struct status store_earlier(struct store *store, struct arena *arena,
     struct codec_list list = {.items = out};
     reader_begin(&txn, store, arena);
     if (!failed(txn.status) && is_name(query)) {
-        read_story(&txn, query, 1, &list);
+        read_story(&txn, store, *query, 1, &list);
     }
     return reader_end(&txn, store, list.count > 0, "revision");
 }

@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "rows/block_table.h"
 #include "store_state.h"
 
 void reader_begin(struct txn *txn, struct store *store, struct arena *arena)
@@ -11,6 +12,7 @@ void reader_begin(struct txn *txn, struct store *store, struct arena *arena)
         .tables = store->tables,
         .head = &store->head,
         .arena = arena,
+        .block_cache = &store->blocks,
         .status = store->broken,
     };
     if (failed(txn->status)) {
@@ -30,6 +32,7 @@ void reader_begin(struct txn *txn, struct store *store, struct arena *arena)
 
 void reader_close(struct txn *txn, struct store *store)
 {
+    block_table_release(txn);
     if (txn->mdb != store->writer.mdb) {
         txn_abort(txn);
     }
@@ -68,7 +71,8 @@ void flushed_begin(struct txn *txn, struct store *store, struct arena *arena, st
 {
     struct slice stored;
     *head = (struct head){0};
-    *txn = (struct txn){.tables = store->tables, .head = head, .arena = arena};
+    *txn = (struct txn){
+        .tables = store->tables, .head = head, .arena = arena, .block_cache = &store->blocks};
     int rv = pthread_rwlock_rdlock(&store->read_lock);
     if (rv == 0) {
         rv = store->env == NULL ? MDB_BAD_TXN
@@ -84,6 +88,7 @@ void flushed_begin(struct txn *txn, struct store *store, struct arena *arena, st
 
 struct status flushed_end(struct txn *txn, struct store *store)
 {
+    block_table_release(txn);
     txn_abort(txn);
     (void)pthread_rwlock_unlock(&store->read_lock);
     return txn->status;

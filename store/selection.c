@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "query_records.h"
+#include "search/inventory.h"
 #include "search/search_stretch.h"
 #include "search/search_time.h"
 #include "selection_private.h"
@@ -62,16 +63,11 @@ static struct search_time window_of(const struct selection *selection, struct tx
 /* The next sequence that may have a record. Below the trimmed there are only dead letters. */
 static uint64_t skip_trimmed(struct txn *txn, uint64_t sequence)
 {
-    uint64_t key;
-    struct scan scan;
     if (sequence > txn->head->export.trimmed) {
         return sequence;
     }
-    scan_open(&scan, txn, TABLE_RECORD);
-    uint64_t found =
-        scan_seek(&scan, u64_key(sequence, &key)) ? u64_of_key(txn, scan.key) : UINT64_MAX;
-    scan_close(&scan);
-    return found;
+    const uint64_t found = record_next(txn, sequence);
+    return found != 0 ? found : UINT64_MAX;
 }
 
 static void list_segments(const struct selection *selection, struct txn *txn, struct buffer *out)
@@ -105,6 +101,7 @@ void selection_begin(struct selection *selection)
     }
     selection->last = read.head.export.last_sequence;
     selection->trimmed = read.head.export.trimmed;
+    selection->expired = read.head.export.expired;
     (void)search_state_get(&read.txn, &state);
     selection->unindexed = state.unindexed;
     selection->seed = state.seed;
@@ -259,6 +256,7 @@ void selection_mark(struct selection *selection, struct txn *txn, const struct i
     }
     if (key == NULL) {
         mark_all(range, kept.first, kept.last);
+        inventory_mask(txn, range, !replacing);
         return;
     }
     if (has_runs) {
@@ -266,14 +264,16 @@ void selection_mark(struct selection *selection, struct txn *txn, const struct i
     }
     if (replacing) {
         mark_all(range, unindexed.first, unindexed.last);
+        inventory_mask(txn, range, false);
     } else {
         mark_by_reading(selection, txn, key, range, unindexed);
     }
 }
 
-/* Mark the records with the key in `count` segments from `index` on, which follow each other. */
-static void mark_segments(struct selection *selection, const struct index_key *key, size_t index,
-                          size_t count, uint64_t *words)
+/* Mark the records with the key in `count` segments from `index` on, which follow each other. Expired records
+ * are marked, too, until the index is purged, unless `only_stored`. */
+static void mark_segments(struct selection *selection, const struct index_key *key,
+                          bool only_stored, size_t index, size_t count, uint64_t *words)
 {
     struct selection_read read;
     const uint64_t first = selection->segments[index].first;
@@ -282,11 +282,15 @@ static void mark_segments(struct selection *selection, const struct index_key *k
     memset(words, 0, count * SEGMENT_WORDS * sizeof *words);
     if (selection_read_begin(selection, &read)) {
         selection_mark(selection, &read.txn, key, false, range);
+        if (only_stored && key != NULL) {
+            inventory_mask(&read.txn, range, true);
+        }
         selection_read_end(selection, &read);
     }
 }
 
-static void mark_set(struct selection *selection, const struct index_key *key, uint64_t *out)
+static void mark_set(struct selection *selection, const struct index_key *key, bool only_stored,
+                     uint64_t *out)
 {
     const struct segment *segments = selection->segments;
     size_t index = 0;
@@ -296,7 +300,7 @@ static void mark_set(struct selection *selection, const struct index_key *key, u
                segments[index + count].first == segments[index].first + count * SEGMENT_SIZE) {
             count++;
         }
-        mark_segments(selection, key, index, count, out + index * SEGMENT_WORDS);
+        mark_segments(selection, key, only_stored, index, count, out + index * SEGMENT_WORDS);
         index += count;
     }
 }
@@ -304,7 +308,7 @@ static void mark_set(struct selection *selection, const struct index_key *key, u
 uint64_t selection_narrow(struct selection *selection, const uint64_t *set,
                           const struct index_key *key, uint64_t *out)
 {
-    mark_set(selection, key, out);
+    mark_set(selection, key, false, out);
     const size_t word_count = failed(selection->status) ? 0 : selection->word_count;
     for (size_t i = 0; i < word_count; i++) {
         out[i] &= set[i];
@@ -397,12 +401,32 @@ static void keep_window(struct selection *selection, uint64_t *set)
     }
 }
 
+/* A message that expired while the set was made may be in it with all its revisions. */
+static void drop_newly_expired(struct selection *selection, uint64_t *set)
+{
+    struct selection_read read;
+    bool has_changed = true;
+    for (size_t i = 0; has_changed && i < selection->segment_count; i++) {
+        const uint64_t first = selection->segments[i].first;
+        if (!selection_read_begin(selection, &read)) {
+            return;
+        }
+        has_changed = read.head.export.expired != selection->expired;
+        if (has_changed) {
+            inventory_mask(
+                &read.txn,
+                (struct bit_range){set + i * SEGMENT_WORDS, first, first + SEGMENT_SIZE - 1}, true);
+        }
+        selection_read_end(selection, &read);
+    }
+}
+
 uint64_t *selection_messages(struct selection *selection, const struct index_key *keys,
                              size_t key_count)
 {
     uint64_t *set = selection_new_set(selection);
     uint64_t *other = key_count > 1 ? selection_new_set(selection) : NULL;
-    mark_set(selection, key_count > 0 ? keys : NULL, set);
+    mark_set(selection, key_count > 0 ? keys : NULL, true, set);
     for (size_t i = 1; i < key_count; i++) {
         uint64_t *narrowed = other;
         (void)selection_narrow(selection, set, &keys[i], narrowed);
@@ -411,6 +435,7 @@ uint64_t *selection_messages(struct selection *selection, const struct index_key
     }
     keep_window(selection, set);
     selection_keep_current(selection, set, keys, key_count);
+    drop_newly_expired(selection, set);
     return failed(selection->status) ? NULL : set;
 }
 
@@ -461,7 +486,7 @@ uint64_t selection_oldest_ms(struct selection *selection, const struct index_key
     struct extremes extremes = {.selection = selection, .words = words, .oldest_ms = UINT64_MAX};
     for (size_t i = 0; i < selection->segment_count && !failed(selection->status); i++) {
         if (selection->segments[i].lowest_ms < extremes.oldest_ms) {
-            mark_segments(selection, key, i, 1, words);
+            mark_segments(selection, key, true, i, 1, words);
             visit_segment(selection, i, words, &extremes, note_extremes);
         }
     }
@@ -470,43 +495,14 @@ uint64_t selection_oldest_ms(struct selection *selection, const struct index_key
 
 /* ---- Serial numbers ---- */
 
-/* Add the serial of the identity that the scan stands at, and move to the next serial. */
-static bool add_serial(struct selection *selection, struct scan *scan, struct codec_list *out)
-{
-    uint8_t storage[RECORD_IDENTITY_SIZE_MAX];
-    struct slice *serials = out->items;
-    struct slice serial;
-    struct slice next = record_identity_next_serial(scan->key, &serial, storage);
-    if (next.size == 0) {
-        txn_fail(scan->txn, fail(STATUS_CORRUPT, "the identity of a record does not parse"));
-        return false;
-    }
-    size_t index = 0;
-    while (index < out->count && !slice_equal(serials[index], serial)) {
-        index++;
-    }
-    if (index == out->count) {
-        serials[out->count++] = arena_copy(selection->arena, serial);
-    }
-    if (serials[index].data == NULL) {
-        txn_fail(scan->txn, fail(STATUS_NO_MEMORY, "list appliances"));
-    }
-    return scan_seek(scan, next);
-}
-
 struct codec_list selection_serials(struct selection *selection, size_t count_max)
 {
     struct codec_list list = {.items = selection_alloc(selection, count_max, sizeof(struct slice))};
     struct selection_read read;
-    struct scan scan;
     if (list.items == NULL || !selection_read_begin(selection, &read)) {
         return list;
     }
-    scan_open(&scan, &read.txn, TABLE_IDENTITY);
-    for (bool more = scan_first(&scan); more && list.count < count_max;) {
-        more = add_serial(selection, &scan, &list);
-    }
-    scan_close(&scan);
+    list.count = record_serials(&read.txn, selection->arena, count_max, list.items);
     selection_read_end(selection, &read);
     return failed(selection->status) ? (struct codec_list){0} : list;
 }

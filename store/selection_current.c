@@ -242,6 +242,7 @@ static void examine_segment(struct pruning *pruning, uint64_t successors[SEGMENT
         }
     }
     if (bits_count(summary->cover, SEGMENT_WORDS) > covered && !failed(read.txn.status)) {
+        summary->expired = read.head.export.expired;
         summary_cache_put(cache, summary, 1);
     }
     selection_read_end(selection, &read);

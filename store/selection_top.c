@@ -17,7 +17,7 @@
  */
 #include <string.h>
 
-#include "rows/record_row.h"
+#include "rows/record_store.h"
 #include "search/search_index.h"
 #include "search/value_table.h"
 #include "selection_private.h"
@@ -75,22 +75,19 @@ static void tally_record(const struct record_row *row, uint64_t kind, struct val
 /* Count the values of the records in the summary's cover. Records that are gone leave the cover. */
 static void tally_cover(struct txn *txn, struct summary *summary, struct value_table *table)
 {
-    struct scan scan;
     if (bits_count(summary->cover, SEGMENT_WORDS) == 0) {
         return;
     }
-    scan_open(&scan, txn, TABLE_RECORD);
     for (uint64_t bit = 0; bit < SEGMENT_SIZE; bit++) {
         const uint64_t mask = UINT64_C(1) << bit % 64;
         struct record_row row;
         if ((summary->cover[bit / 64] & mask) != 0 &&
-            record_row_seek(&scan, summary->first + bit, &row)) {
+            record_row_get(txn, summary->first + bit, &row)) {
             tally_record(&row, summary->kind, table);
         } else {
             summary->cover[bit / 64] &= ~mask;
         }
     }
-    scan_close(&scan);
 }
 
 /* The lowest floor above which the sorted values fit into a summary. */
@@ -176,6 +173,7 @@ static void add_segment(struct ranking *ranking, struct txn *txn, const uint64_t
         ranking->is_partial = true;
     } else if (ranking->uses_summaries && summarise(txn, ranking->bounds.seed, summary)) {
         if (search_rekey_phase(txn) >= REKEY_CLEARING) {
+            summary->expired = txn->head->export.expired;
             summary_cache_put(&ranking->selection->store->summaries, summary, SUMMARY_VARIANTS_MAX);
         }
         add_summary(ranking, &summary->content);

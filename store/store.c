@@ -21,6 +21,7 @@
 #include "apply/audit.h"
 #include "base/alloc.h"
 #include "base/fault.h"
+#include "rows/block_table.h"
 #include "store_state.h"
 
 #define OUTBOX_MAX_LEVEL_2 2000000
@@ -44,6 +45,7 @@ static const char *const table_names[TABLE_COUNT] = {
     [TABLE_DEAD_LETTER] = "dead_letter",
     [TABLE_AUDIT] = "audit",
     [TABLE_SEARCH] = "search",
+    [TABLE_BLOCK] = "block",
 };
 
 char *store_path(const struct store *store, const char *name)
@@ -127,6 +129,10 @@ static struct status open_tables(struct store *store)
     int rv = mdb_txn_begin(store->env, NULL, read_only, &txn);
     for (int i = 0; rv == MDB_SUCCESS && i < TABLE_COUNT; i++) {
         rv = mdb_dbi_open(txn, table_names[i], read_only ? 0 : MDB_CREATE, &store->tables[i]);
+        if (rv == MDB_NOTFOUND && i == TABLE_BLOCK) {
+            store->tables[i] = TABLE_ABSENT;
+            rv = MDB_SUCCESS;
+        }
     }
     if (rv == MDB_SUCCESS && fault_fires(FAULT_STORE_COMMIT)) {
         rv = EIO;
@@ -153,7 +159,11 @@ static void check_format(struct txn *txn)
         return; /* Nothing was ever flushed. */
     }
     uint64_t format = u64_of_key(txn, stored);
-    if (format != STORE_FORMAT) {
+    uint64_t count;
+    if (format == STORE_FORMAT && !block_table_count(txn, &count)) {
+        txn_fail(txn, fail(STATUS_CORRUPT, "the blocks of records are missing"));
+    }
+    if (format != STORE_FORMAT && format != STORE_FORMAT_PLAIN) {
         txn_fail(txn,
                  fail(STATUS_INVALID, "it has format %llu, this muster reads %d: upgrade muster",
                       (unsigned long long)format, STORE_FORMAT));
@@ -204,6 +214,7 @@ void store_detach(struct store *store)
     txn_abort(&store->writer);
     run_filters_forget(&store->filters);
     summary_cache_forget(&store->summaries);
+    block_cache_forget(&store->blocks);
     if (store->env != NULL) {
         mdb_env_close(store->env);
         store->env = NULL;
@@ -221,6 +232,7 @@ static bool init_locks(struct store *store)
                 pthread_rwlock_init(&store->long_lock, NULL) == 0 &&
                 pthread_mutex_init(&store->tail.lock, NULL) == 0 &&
                 pthread_mutex_init(&store->filters.lock, NULL) == 0 &&
+                pthread_mutex_init(&store->blocks.lock, NULL) == 0 &&
                 pthread_mutex_init(&store->summaries.lock, NULL) == 0;
     (void)pthread_rwlockattr_destroy(&attributes);
     return made;
@@ -236,6 +248,7 @@ struct status store_open(const struct store_options *options, struct store **out
     store->map_size_max = options->map_size_max;
     store->outbox_max = options->outbox_max != 0 ? options->outbox_max : OUTBOX_MAX_LEVEL_2;
     store->summaries.size_max = SUMMARY_CACHE_SIZE_MAX;
+    store->blocks.size_max = BLOCK_CACHE_SIZE_MAX;
     if (!init_locks(store)) {
         free(store);
         return fail(STATUS_NO_MEMORY, "open the store");
@@ -270,6 +283,7 @@ void store_close(struct store *store)
     (void)pthread_rwlock_destroy(&store->read_lock);
     (void)pthread_rwlock_destroy(&store->long_lock);
     (void)pthread_mutex_destroy(&store->tail.lock);
+    (void)pthread_mutex_destroy(&store->blocks.lock);
     (void)pthread_mutex_destroy(&store->filters.lock);
     free(store->directory);
     free(store);
@@ -287,6 +301,8 @@ static void writer_begin(struct store *store)
     txn->head = &store->head;
     txn->arena = &store->arena;
     txn->divergence = &store->divergence;
+    txn->summaries = &store->summaries;
+    txn->block_cache = &store->blocks;
     txn->written = 0;
     txn->status = OK;
     int rv = mdb_txn_begin(store->env, NULL, 0, &txn->mdb);
@@ -309,13 +325,15 @@ static void put_head(struct store *store)
 {
     struct txn *txn = &store->writer;
     uint64_t storage;
+    uint64_t count;
+    const uint64_t format = block_table_count(txn, &count) ? STORE_FORMAT : STORE_FORMAT_PLAIN;
     struct mix mix = store->head.mix;
     buffer_clear(&txn->scratch);
     if (!failed(txn->status)) {
         txn_fail(txn, head_encode(&store->head, &txn->scratch));
     }
     txn_put(txn, TABLE_META, slice_of("head"), buffer_slice(&txn->scratch));
-    txn_put(txn, TABLE_META, slice_of("format"), u64_key(STORE_FORMAT, &storage));
+    txn_put(txn, TABLE_META, slice_of("format"), u64_key(format, &storage));
     store->head.mix = mix;
 }
 
@@ -388,6 +406,11 @@ static void mix_counters(struct head *head)
     mix_u64(&head->mix, head->export.retained);
     mix_u64(&head->mix, head->export.trimmed);
     mix_u64(&head->mix, head->export.delivered_at_ms);
+    if (head->export.counted != 0) {
+        mix_u64(&head->mix, head->export.counted);
+        mix_u64(&head->mix, head->export.expired);
+        mix_u64(&head->mix, head->export.expired_pending);
+    }
 }
 
 static struct status apply_entry(struct store *store, uint64_t index, const struct slice *commands,

@@ -12,13 +12,17 @@
 
 #include "db/head.h"
 #include "db/txn.h"
+#include "rows/block_cache.h"
 #include "search/run_filter.h"
 #include "search/search_tail.h"
 #include "search/summary_cache.h"
 #include "store/store.h"
 #include "unflushed.h"
 
-#define STORE_FORMAT 2 /* Of the tables; any other is refused. 1 had no checksums. */
+/* Of the tables; any other is refused. 1 had no checksums. A store has format 3 from its first block of
+ * records on: an older program would miss those records, and take the store for damaged. */
+#define STORE_FORMAT_PLAIN 2
+#define STORE_FORMAT 3
 
 struct store {
     char *directory; /* Of an image that is looked at: its file. */
@@ -49,6 +53,7 @@ struct store {
     struct search_tail tail;
     struct run_filters filters;
     struct summary_cache summaries;
+    struct block_cache blocks;
     struct unflushed unflushed;
 };
 

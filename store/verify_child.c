@@ -20,6 +20,7 @@
 
 #include "apply/audit.h"
 #include "base/alloc.h"
+#include "rows/block_table.h"
 #include "store_state.h"
 
 #define FREE_LIST ((MDB_dbi)0) /* LMDB's own first table, by its documentation. */
@@ -40,7 +41,7 @@ struct walk {
 static bool is_large(enum table table)
 {
     return table == TABLE_RECORD || table == TABLE_IDENTITY || table == TABLE_SEARCH ||
-           table == TABLE_DEAD_LETTER || table == TABLE_AUDIT;
+           table == TABLE_DEAD_LETTER || table == TABLE_AUDIT || table == TABLE_BLOCK;
 }
 
 /* A page begins with its own number, so all pages must agree on where the map begins. */
@@ -68,16 +69,18 @@ static void count_records(struct walk *walk)
 {
     struct txn *txn = &walk->txn;
     uint64_t retained = walk->store->head.export.retained;
+    uint64_t in_blocks;
     MDB_stat stat_of_table = {0};
+    (void)block_table_count(txn, &in_blocks);
     if (failed(txn->status)) {
         return;
     }
     txn_fail(txn, status_of_lmdb(mdb_stat(txn->mdb, txn->tables[TABLE_RECORD], &stat_of_table),
                                  "look at a table"));
-    if (!failed(txn->status) && stat_of_table.ms_entries != retained) {
-        txn_fail(txn,
-                 fail(STATUS_CORRUPT, "%llu records are there, %llu are counted",
-                      (unsigned long long)stat_of_table.ms_entries, (unsigned long long)retained));
+    if (!failed(txn->status) && stat_of_table.ms_entries + in_blocks != retained) {
+        txn_fail(txn, fail(STATUS_CORRUPT, "%llu records are there, %llu are counted",
+                           (unsigned long long)(stat_of_table.ms_entries + in_blocks),
+                           (unsigned long long)retained));
     }
 }
 
@@ -108,7 +111,7 @@ static void walk_table(struct walk *walk, enum table table)
 static void walk_tables(struct walk *walk, bool large)
 {
     for (int table = 0; table < TABLE_COUNT && !failed(walk->txn.status); table++) {
-        if (is_large((enum table)table) == large) {
+        if (is_large((enum table)table) == large && walk->txn.tables[table] != TABLE_ABSENT) {
             walk_table(walk, (enum table)table);
         }
     }

@@ -144,6 +144,13 @@ struct status input_checkpoint(struct input *input, uint64_t unsafe_position, ui
     return status;
 }
 
+void input_stop_awaiting(struct input *input)
+{
+    if (input->mail_logs != NULL) {
+        mail_logs_stop_awaiting(input->mail_logs);
+    }
+}
+
 const struct mail_logs_counts *input_counts(struct input *input)
 {
     return input->lines != NULL ? line_log_counts(input->lines)

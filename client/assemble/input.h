@@ -63,6 +63,9 @@ MUST_USE struct status input_flush(struct input *input);
 MUST_USE struct status input_checkpoint(struct input *input, uint64_t unsafe_position,
                                         uint64_t *position, struct buffer *saved);
 
+/* See mail_logs_stop_awaiting(). */
+void input_stop_awaiting(struct input *input);
+
 const struct mail_logs_counts *input_counts(struct input *input);
 
 #endif

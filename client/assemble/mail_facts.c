@@ -9,6 +9,7 @@
 
 #include "parse/line_reader.h"
 #include "parse/text_scan.h"
+#include "protocol/record_outcome.h"
 
 #define TEXTS 4
 #define SUPPLEMENT_LEAD_MIN_MS 60000U /* Two logs may stamp one moment a little differently. */
@@ -313,9 +314,9 @@ bool mail_facts_inherit_recipients(struct mail_facts *facts, const struct messag
     facts->inherited_count = original->recipient_count - original->recipients.count;
     for (size_t i = 0; added && i < original->outcomes.count; i++) {
         struct slice state = outcomes[i].disposition;
-        if (outcomes[i].recipient.size > 0 &&
-            (scan_is(state, "pending") || scan_is(state, "quarantined") ||
-             scan_is(state, "finished"))) {
+        if (outcomes[i].recipient.size > 0 && (message_disposition_is(state, MESSAGE_PENDING) ||
+                                               message_disposition_is(state, MESSAGE_QUARANTINED) ||
+                                               message_disposition_is(state, MESSAGE_FINISHED))) {
             struct fact_header header = {
                 .number = outcomes[i].rid, .at_ms = at_ms, .kind = MAIL_TO, .is_inherited = true};
             added = pack(facts, &header, (struct slice[TEXTS]){outcomes[i].recipient});

@@ -16,6 +16,15 @@
 #include "parse/syslog.h"
 #include "parse/text_scan.h"
 
+/* The last "Receiving Failed" of a connection whose earlier lines were not read. */
+struct stray_failure {
+    const struct appliance_memory *owner; /* NULL: there is none. */
+    uint64_t at_ms;
+    uint64_t icid;
+    enum mail_event_kind kind;
+    char reason[MESSAGE_TEXT_SIZE_MAX + 1];
+};
+
 struct mail_logs {
     struct line_reader reader;
     struct mail_memory memory;
@@ -24,6 +33,7 @@ struct mail_logs {
     bool has_implausible_date;
     /* Whose file it is, only the next line says. */
     bool begins_file;
+    struct stray_failure stray;
 };
 
 /* ----------------------------------------------------------------------------------- connections */
@@ -73,9 +83,13 @@ static struct status bind_connection(struct mail_logs *logs, struct message *mes
     message->is_waiting = true;
     memory->counts.no_connection += message->mid != 0;
     mail_memory_limit_connections(memory);
-    return mail_connections_await(&message->owner->connections, icid, message->key, &when)
-               ? OK
-               : fail(STATUS_NO_MEMORY, "keep a connection");
+    if (!mail_connections_await(&message->owner->connections, icid, message->key, &when)) {
+        return fail(STATUS_NO_MEMORY, "keep a connection");
+    }
+    if (message->mid != 0) {
+        find_connection(logs, MAIL_INCOMING, icid)->last_mid = message->mid;
+    }
+    return OK;
 }
 
 /* The first line of a connection has come after lines of its messages. */
@@ -339,6 +353,44 @@ static struct status on_connection_event(struct mail_logs *logs, const struct ma
     return failed(status) || !is_over ? status : end_refusal(logs, event->icid);
 }
 
+static void note_stray_failure(struct mail_logs *logs, const struct mail_event *event)
+{
+    struct stray_failure *stray = &logs->stray;
+    *stray = (struct stray_failure){.owner = mail_memory_own(&logs->memory),
+                                    .at_ms = logs->memory.now_ms,
+                                    .icid = event->icid,
+                                    .kind = event->kind};
+    (void)slice_to_text(slice_cut(event->text, sizeof(stray->reason) - 1), stray->reason,
+                        sizeof(stray->reason));
+}
+
+/* "Message aborted MID 5 Receiving aborted" follows "Receiving Failed". If the log begins so late that
+ * neither the message nor the connection is known, the failure is taken for the message's. */
+static struct status claim_stray_failure(struct mail_logs *logs, const struct mail_event *event)
+{
+    struct mail_memory *memory = &logs->memory;
+    struct stray_failure *stray = &logs->stray;
+    if (stray->owner != mail_memory_own(memory) || stray->at_ms != memory->now_ms ||
+        !slice_equal(event->text, slice_of("Receiving aborted"))) {
+        return OK;
+    }
+    const struct message *known = mail_memory_find(memory, event->mid);
+    if (known != NULL && (known->is_bound || known->is_waiting)) {
+        return OK;
+    }
+    struct message *refusal = mail_memory_find(memory, stray->icid | MAIL_CONNECTION_KEY);
+    if (refusal != NULL && message_is_open(refusal)) {
+        mail_memory_discard(refusal);
+    }
+    stray->owner = NULL;
+    struct mail_event failure = {.kind = stray->kind,
+                                 .mid = event->mid,
+                                 .has_mid = true,
+                                 .icid = stray->icid,
+                                 .text = slice_of(stray->reason)};
+    return on_message_event(logs, &failure);
+}
+
 /* "ICID 7 Receiving Failed: ..." is about the message that the connection is receiving, or, if there
  * is none, about the connection. */
 static struct status on_event_without_mid(struct mail_logs *logs, struct mail_event *event)
@@ -353,6 +405,9 @@ static struct status on_event_without_mid(struct mail_logs *logs, struct mail_ev
         return on_message_event(logs, event);
     }
     if (event->kind == MAIL_REFUSED || event->kind == MAIL_ABORTED) {
+        if (connection == NULL) {
+            note_stray_failure(logs, event);
+        }
         event->flag = event->kind == MAIL_ABORTED;
         event->kind = MAIL_ICID_FAILED;
     }
@@ -380,7 +435,8 @@ static struct status on_file_verdict(struct mail_logs *logs, const struct mail_e
 static struct status on_traffic_event(struct mail_logs *logs, struct mail_event *event)
 {
     if (event->has_mid) {
-        return on_message_event(logs, event);
+        struct status status = event->kind == MAIL_ABORTED ? claim_stray_failure(logs, event) : OK;
+        return failed(status) ? status : on_message_event(logs, event);
     }
     if (event->kind == MAIL_FILE_VERDICT) {
         return on_file_verdict(logs, event);
@@ -586,6 +642,13 @@ uint64_t mail_logs_checkpoint(struct mail_logs *logs, uint64_t unsafe_position,
     mail_appliances_at(&logs->memory.appliances, lowest, out);
     logs->memory.saved = lowest;
     return lowest;
+}
+
+void mail_logs_stop_awaiting(struct mail_logs *logs)
+{
+    for (size_t i = 0; i < logs->memory.appliances.count; i++) {
+        logs->memory.owners[i].is_awaited = false;
+    }
 }
 
 const struct mail_logs_counts *mail_logs_counts(struct mail_logs *logs)

@@ -157,6 +157,10 @@ MUST_USE struct status mail_logs_flush(struct mail_logs *logs);
 uint64_t mail_logs_checkpoint(struct mail_logs *logs, uint64_t unsafe_position,
                               struct mail_logs_contexts *out);
 
+/* Appliances that have fallen silent no longer hold back the checkpoint. A restart before the next file
+ * of one then loses what is known of its open connections. */
+void mail_logs_stop_awaiting(struct mail_logs *logs);
+
 const struct mail_logs_counts *mail_logs_counts(struct mail_logs *logs);
 
 size_t mail_logs_open(const struct mail_logs *logs); /* Messages open now. */

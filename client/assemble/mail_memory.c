@@ -11,7 +11,8 @@
 
 #define DAY_MS UINT64_C(86400000)
 
-/* If appliances take turns, one whose clock is far ahead becomes idle after so much progress. */
+/* If appliances take turns, none is awaited after so much progress; one whose clock is far ahead
+ * becomes idle only then. */
 #define TURN_PROGRESS_MAX_MS (30 * DAY_MS)
 
 _Static_assert(RECORD_NUMBER_MAX < MAIL_CONNECTION_KEY, "numbers fit a key");
@@ -180,7 +181,11 @@ static struct status find_idle(struct mail_memory *memory, const struct applianc
         struct appliance_memory *one = &memory->owners[i];
         if (!one->is_idle && has_fallen_silent(memory, one, active)) {
             one->is_idle = true;
+            one->is_awaited = memory->options.in_turns;
             status = close_silent(memory, one, UINT64_MAX);
+        }
+        if (memory->progress_ms - one->progress_ms > TURN_PROGRESS_MAX_MS) {
+            one->is_awaited = false;
         }
     }
     return status;
@@ -438,7 +443,7 @@ uint64_t mail_memory_position(const struct mail_memory *memory)
         for (size_t state = 0; state < MESSAGE_STATE_COUNT; state++) {
             lowest = lower(lowest, position_of(memory, &owner->lists[state]));
         }
-        if (!owner->is_idle) {
+        if (!owner->is_idle || owner->is_awaited) {
             lowest = lower(lowest, mail_connections_position(&owner->connections, memory->saved));
         }
     }

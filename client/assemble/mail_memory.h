@@ -16,6 +16,10 @@
  * checkpoint. Nothing of it is forgotten for that. Limits are shared, and the appliance that has most
  * makes room.
  *
+ * Where appliances take turns, a quiet one's next file comes days later, and continues the connections
+ * at the end of its last. So an idle appliance is *awaited*: its connections still hold back the
+ * checkpoint, for up to 30 days of the log or until the feed gives up.
+ *
  * A connection that was refused is a message without a MID, known by its ICID.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -38,6 +42,7 @@ struct appliance_memory {
     struct mail_clock clock;
     uint64_t progress_ms; /* That of the log, at this appliance's last line. */
     bool is_idle;
+    bool is_awaited; /* Only while it is idle. */
     struct number_map messages;
     struct message_list lists[MESSAGE_STATE_COUNT];
     struct mail_connections connections;

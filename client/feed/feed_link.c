@@ -70,7 +70,8 @@ static struct status try_once(struct feed_link *link, const struct feed_batch *b
 {
     struct arena arena = {0};
     struct rpc_submit submit = {.feed = link->feed,
-                                .records = {.items = batch->records + from, .count = to - from}};
+                                .records = {.items = batch->records + from, .count = to - from},
+                                .inexact_times = link->inexact_times};
     struct rpc_submitted submitted = {0};
     struct connection_request request = {.method = RPC_RECORDS_SUBMIT, .params = &submit};
     struct status status = connect_again(link);

@@ -30,6 +30,7 @@ struct feed_link {
     size_t node;                       /* The one in use. */
     size_t accepting_node;             /* The one that accepted records last. */
     struct connection *connection;     /* NULL: not yet connected. */
+    bool inexact_times;                /* As in records.submit. */
     struct slice feed;                 /* What the records come from. */
     uint64_t give_up_after_ms;         /* Of fruitless tries, one after the other; 0: never. */
     const volatile sig_atomic_t *stop; /* Non-zero: give up at once. */

@@ -20,7 +20,9 @@ static const char *explain(enum log_keep reason)
     case LOG_KEEP_REJECTED: return "the cluster refused a record that may come from it";
     case LOG_KEEP_CUT: return "it is compressed, and truncated or damaged";
     case LOG_KEEP_AMBIGUOUS:
-        return "it has no serial number, and the folder has several; read it alone, with --serial";
+        return "it has no serial number, and may be of another appliance than the file before it; "
+               "read it alone, with --serial";
+    case LOG_KEEP_UNREADABLE: return "it cannot be opened; check its owner and permissions";
     case LOG_KEEP_UNFINISHED: return "its last line is incomplete";
     }
     return "not all of it is stored";
@@ -34,6 +36,7 @@ void feed_losses_report(void *context, const char *name, enum log_keep reason)
     bool removes = losses->options->remove;
     losses->no_logs += reason == LOG_KEEP_NO_LOG;
     losses->ambiguous += reason == LOG_KEEP_AMBIGUOUS;
+    losses->unreadable += reason == LOG_KEEP_UNREADABLE;
     if (removes || (reason & only_for_removal) == 0) {
         (void)fprintf(stderr, "muster-feed: %s/%s%s: %s\n", losses->options->path, name,
                       removes ? " is not removed" : "", explain(reason));
@@ -97,6 +100,10 @@ struct status feed_losses_check(const struct feed_losses *losses,
     if (losses->ambiguous > 0) {
         return fail(STATUS_INVALID, "%.100s: files skipped for lack of a serial number: %llu", name,
                     (unsigned long long)losses->ambiguous);
+    }
+    if (losses->unreadable > 0) {
+        return fail(STATUS_INVALID, "%.100s: files that cannot be opened: %llu", name,
+                    (unsigned long long)losses->unreadable);
     }
     if (losses->no_logs > 0) {
         return fail(STATUS_INVALID, "%.100s: files that are not logs: %llu", name,

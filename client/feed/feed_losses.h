@@ -24,6 +24,8 @@ struct feed_losses {
     uint64_t no_logs;
     /* Files that were skipped as LOG_KEEP_AMBIGUOUS. */
     uint64_t ambiguous;
+    /* Likewise as LOG_KEEP_UNREADABLE. */
+    uint64_t unreadable;
     /* As last reported. */
     uint64_t gaps;
     uint64_t truncations;

@@ -11,6 +11,9 @@
  *
  * With --listen, the log is a folder that a thread writes received syslog into (syslog_server.h).
  *
+ * A message of which this receiver has missed the beginning is delayed a little, so that a second
+ * receiver's whole record is stored first, and the part is a duplicate.
+ *
  * With --print, records go to standard output instead, and nothing is remembered.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -45,8 +48,12 @@
 #define POLL_EVERY_MS 1000   /* Besides inotify, which network file systems do not have. */
 #define ARRIVAL_MAX_MS 30000 /* A file that others write to for longer is left to the next run. */
 #define STUCK_MAX_MS 3000    /* The syslog thread notices free space much sooner. */
+#define PARTS_DELAY_MS 5000
+#define NO_LOG_LINES 100000  /* Of which none is understood. */
+#define FORMAT_LINES_MAX 200 /* A later line does not change the format. */
 #define HELD_FILES (LOG_CHECKPOINT_FILES_MAX / 2)
-#define EXIT_NO_SUCH_LOG 7 /* The file is another one than was said. */
+#define AWAITING_SIZE_MAX (UINT64_C(256) << 20) /* Bytes that are kept for a silent appliance. */
+#define EXIT_NO_SUCH_LOG 7                      /* The file is another one than was said. */
 
 static volatile sig_atomic_t stop;
 
@@ -57,7 +64,9 @@ struct feed {
     struct log_follow *follow;          /* NULL: standard input. */
     struct input *input;
     struct feed_batch batch;
-    uint64_t batch_last; /* No record of the batch has a line beyond this position. */
+    uint64_t batch_last;     /* No record of the batch has a line beyond this position. */
+    struct feed_batch parts; /* Delayed records. */
+    uint64_t parts_due_ms;
     struct feed_link link;
     struct feed_unnamed unnamed;
     struct feed_losses losses;
@@ -76,6 +85,7 @@ struct feed {
     bool is_begun;       /* The first bytes were looked at. */
     bool is_other_log;   /* They are none of the log that was said. */
     enum log_kind kind;  /* What they are. */
+    bool is_format_open; /* Neither --format nor a line has said it yet. */
     bool is_utf16;
     struct utf16_reader utf16; /* For a file that an editor saved so. */
     struct buffer text;        /* A chunk of it as UTF-8; or a record as JSON. */
@@ -89,11 +99,36 @@ static void on_signal(int number)
 
 /* -------------------------------------------------------------------------------- submitting */
 
+static void send_report(struct feed *feed, bool is_final)
+{
+    struct rpc_feed_health *health = &feed->report.health;
+    if (feed->syslog != NULL) {
+        struct syslog_loss loss = syslog_server_losses(feed->syslog);
+        health->is_full = syslog_server_is_full(feed->syslog);
+        health->messages_lost = loss.messages;
+        health->connections_cut = loss.connections;
+    } else if (feed->follow != NULL) {
+        health->files_unread = log_follow_counts(feed->follow)->unread;
+    }
+    /* A file that is left unread for this reason is reported as such. */
+    health->lacks_serial = feed->unnamed.has_lines && health->files_unread == 0;
+    feed_report_send(&feed->report, &feed->link, is_final);
+}
+
+static struct status submit_parts(struct feed *feed)
+{
+    struct status status = feed_link_submit(&feed->link, &feed->parts);
+    if (!failed(status)) {
+        feed_batch_clear(&feed->parts);
+    }
+    return status;
+}
+
 static struct status submit(struct feed *feed)
 {
-    struct status status = OK;
+    struct status status = clock_monotonic_ms() >= feed->parts_due_ms ? submit_parts(feed) : OK;
     uint64_t rejected = feed->link.rejected;
-    if (!feed->options.dry_run) {
+    if (!failed(status) && !feed->options.dry_run) {
         status = feed_link_submit(&feed->link, &feed->batch);
     }
     if (!failed(status) && feed->link.rejected > rejected && feed->follow != NULL) {
@@ -102,7 +137,7 @@ static struct status submit(struct feed *feed)
     }
     if (!failed(status)) {
         feed_batch_clear(&feed->batch);
-        feed_report_send(&feed->report, &feed->link, false);
+        send_report(feed, false);
     }
     return status;
 }
@@ -118,12 +153,32 @@ static struct status print(struct feed *feed, const struct message_record *recor
     return status;
 }
 
+static bool lacks_beginning(const struct message_record *record)
+{
+    return record->mid != 0 && !record->supplement &&
+           (!record->started || (record->icid != 0 && record->sender_ip.size == 0));
+}
+
+/* After a failure, the record is submitted without a delay. */
+static struct status delay(struct feed *feed, const struct message_record *record,
+                           uint64_t position)
+{
+    if (feed->parts.count == 0) {
+        feed->parts_due_ms = clock_monotonic_ms() + PARTS_DELAY_MS;
+    }
+    return feed_batch_add(&feed->parts, record, position);
+}
+
 static struct status on_record(void *context, const struct message_record *record,
                                uint64_t position)
 {
     struct feed *feed = context;
     if (feed->options.print) {
         return print(feed, record);
+    }
+    if (feed->syslog != NULL && feed->options.format == INPUT_MAIL_LOGS &&
+        lacks_beginning(record) && !failed(delay(feed, record, position))) {
+        return OK;
     }
     struct status status = feed_batch_add(&feed->batch, record, position);
     if (status.code == STATUS_FULL) {
@@ -165,7 +220,14 @@ static struct status save(struct feed *feed)
         log_follow_forget(feed->follow, log_follow_position(feed->follow));
         return OK;
     }
-    struct status status = input_checkpoint(feed->input, feed->batch.position, &position, &bytes);
+    if (log_follow_held(feed->follow) > HELD_FILES ||
+        (feed->saved_position != UINT64_MAX &&
+         log_follow_position(feed->follow) - feed->saved_position > AWAITING_SIZE_MAX)) {
+        input_stop_awaiting(feed->input);
+    }
+    uint64_t unsafe =
+        feed->parts.position < feed->batch.position ? feed->parts.position : feed->batch.position;
+    struct status status = input_checkpoint(feed->input, unsafe, &position, &bytes);
     position = position < feed->position_min ? feed->position_min : position;
     uint64_t now_ms = clock_monotonic_ms();
     /* Writing the same again would also wake us up, if it lies in the log's folder. */
@@ -214,6 +276,55 @@ static struct status refuse_log(struct feed *feed, const char *advice)
     return fail(STATUS_INVALID, "%s is %s%s", name, log_kind_name(feed->kind), advice);
 }
 
+static void set_format(struct feed *feed, enum input_format format)
+{
+    feed->options.format = format;
+    feed->link.feed = slice_of(input_format_name(format));
+}
+
+/* Until a line tells the format, the reader is that of mail logs. It reads scanners' lines, too. `size`
+ * bytes of the stream have just been read for `chunk`. */
+static struct status recognise(struct feed *feed, struct slice chunk, size_t size)
+{
+    enum input_format format = INPUT_MAIL_LOGS;
+    if (!feed->is_format_open || !input_format_of(log_kind_of(chunk), &format)) {
+        return OK;
+    }
+    feed->is_format_open = false;
+    if (format == INPUT_MAIL_LOGS || format == INPUT_SCANNER ||
+        input_counts(feed->input)->lines > FORMAT_LINES_MAX) {
+        return OK;
+    }
+    struct input *other = NULL;
+    struct buffer context = {0};
+    struct input_start start = {.format = format};
+    struct status status = input_checkpoint(feed->input, UINT64_MAX, &start.position, &context);
+    start.position = feed->follow == NULL ? 0 : log_follow_position(feed->follow) - size;
+    start.saved = feed->is_begun ? buffer_slice(&context) : (struct slice){0};
+    if (!failed(status)) {
+        status = input_create(&start, &feed->options.mail_logs, feed, on_record, &other);
+    }
+    if (!failed(status)) {
+        input_destroy(feed->input);
+        feed->input = other;
+        feed->is_doubtful = false;
+        set_format(feed, format);
+    }
+    buffer_release(&context);
+    return status;
+}
+
+/* A large file that is no log must not be read to its end first. */
+static struct status check_is_log(struct feed *feed)
+{
+    const struct mail_logs_counts *counts = input_counts(feed->input);
+    if (!feed->is_doubtful || feed->options.follow || feed->options.format_is_given ||
+        counts->lines < NO_LOG_LINES || counts->lines_bad + counts->lines_unknown < counts->lines) {
+        return OK;
+    }
+    return refuse_log(feed, "; if lines of a log come only later in it, give --format");
+}
+
 /* Whether a file is what it is taken for can be told before anything is submitted. */
 static struct status judge(struct feed *feed, struct slice chunk)
 {
@@ -256,24 +367,31 @@ static struct status note_losses(struct feed *feed, size_t size)
                                   log_follow_position(feed->follow) - size);
 }
 
+static struct status examine(struct feed *feed, struct slice chunk, size_t size, bool is_first)
+{
+    struct status status = recognise(feed, chunk, size);
+    return is_first && !failed(status) ? judge(feed, chunk) : status;
+}
+
 static struct status take_chunk(struct feed *feed, struct slice chunk)
 {
     struct buffer text = {0};
     size_t size = chunk.size;
     bool is_first = !feed->is_begun;
-    struct status status = is_first ? judge(feed, chunk) : OK;
+    struct status status = feed->is_utf16 ? OK : examine(feed, chunk, size, is_first);
     if (!failed(status) && feed->is_utf16) {
         status = utf16_read(&feed->utf16, chunk, &text)
                      ? OK
                      : fail(STATUS_NO_MEMORY, "read text in UTF-16");
         chunk = buffer_slice(&text);
-        status = is_first && !failed(status) ? judge(feed, chunk) : status;
+        status = is_first && !failed(status) ? examine(feed, chunk, size, true) : status;
     }
     if (!failed(status)) {
         status = input_read(feed->input, chunk);
     }
     buffer_release(&text);
     feed->is_other_log = feed->is_other_log || status.code == STATUS_INVALID;
+    status = failed(status) ? status : check_is_log(feed);
     status = failed(status) ? status : note_losses(feed, size);
     return failed(status) ? status : after_chunk(feed);
 }
@@ -338,6 +456,7 @@ static struct status unblock_spool(struct feed *feed)
         return OK;
     }
     struct status status = input_flush(feed->input);
+    status = failed(status) ? status : submit_parts(feed);
     status = failed(status) ? status : submit(feed);
     feed->position_min = failed(status) ? feed->position_min : position;
     return status;
@@ -407,6 +526,7 @@ static struct status check_complete(struct feed *feed)
 /* The checkpoint is taken before the open messages are given up: see the top of the file. */
 static struct status finish(struct feed *feed)
 {
+    feed->parts_due_ms = 0;
     struct status status = submit(feed);
     if (!failed(status)) {
         status = save(feed);
@@ -424,7 +544,7 @@ static struct status finish(struct feed *feed)
     if (failed(status)) {
         return status;
     }
-    feed_report_send(&feed->report, &feed->link, true);
+    send_report(feed, true);
     return check_complete(feed);
 }
 
@@ -444,6 +564,22 @@ static void watch_folder(struct feed *feed)
         return; /* We look once a second anyway. */
     }
     (void)inotify_add_watch(feed->watch, files.folder, IN_MODIFY | IN_CREATE | IN_MOVED_TO);
+}
+
+/* A service waits for the first file of its folder. Anybody may send syslog, so that has no say. */
+static void survey(struct feed *feed)
+{
+    enum log_kind kind = LOG_KIND_UNKNOWN;
+    enum input_format format = INPUT_MAIL_LOGS;
+    bool is_folder = log_follow_is_folder(feed->follow);
+    while (!log_follow_survey(feed->follow, &kind) && feed->options.follow && stop == 0) {
+        wait_for_more(feed);
+    }
+    bool is_known = input_format_of(kind, &format);
+    if (is_known && (is_folder || format != INPUT_SCANNER)) {
+        set_format(feed, format);
+    }
+    feed->is_format_open = !is_known && !is_folder;
 }
 
 static struct status choose_files(struct feed *feed)
@@ -475,6 +611,10 @@ static struct status open_file(struct feed *feed, struct buffer *context, uint64
     }
     if (feed->options.follow) {
         log_follow_series(feed->follow);
+        watch_folder(feed);
+    }
+    if (feed->is_format_open) {
+        survey(feed);
     }
     status = choose_files(feed);
     if (failed(status)) {
@@ -489,6 +629,10 @@ static struct status open_log(struct feed *feed)
     struct buffer context = {0};
     uint64_t position = 0;
     struct status status = OK;
+    feed->is_format_open = !feed->options.format_is_given && feed->options.syslog.door_count == 0;
+    if (feed->options.follow && !feed->options.dry_run) {
+        feed_report_name(&feed->report, feed->options.path);
+    }
     if (feed->options.syslog.door_count > 0) {
         status = syslog_server_start(&feed->options.syslog, feed->options.path, &feed->syslog);
     }
@@ -540,18 +684,18 @@ int main(int argc, char **argv)
     feed.options.mail_logs.on_line = feed.options.dry_run ? NULL : feed_report_on_line;
     feed.options.mail_logs.line_context = &feed.report;
     feed_batch_init(&feed.batch, feed.options.batch);
+    feed_batch_init(&feed.parts, feed.options.batch);
     feed.link = (struct feed_link){
         .nodes = feed.options.nodes,
         .node_count = feed.options.node_count,
         .feed = slice_of(input_format_name(feed.options.format)),
+        .inexact_times =
+            feed.options.syslog.door_count > 0 && feed.options.format == INPUT_MAIL_LOGS,
         .give_up_after_ms = feed.options.give_up_after_s * 1000,
         .stop = &stop,
     };
     struct status status = open_log(&feed);
     bool is_open = !failed(status);
-    if (is_open && feed.options.follow) {
-        watch_folder(&feed);
-    }
     status = is_open ? run(&feed) : status;
     /* What it still receives waits in the spool for the next run. */
     syslog_server_stop(feed.syslog, &feed.syslog_counts);
@@ -563,6 +707,7 @@ int main(int argc, char **argv)
     }
     feed_link_close(&feed.link);
     feed_batch_release(&feed.batch);
+    feed_batch_release(&feed.parts);
     buffer_release(&feed.text);
     input_destroy(feed.input);
     feed_unnamed_close(&feed.unnamed);

@@ -57,8 +57,9 @@ const char *argp_program_version = "muster-feed " MUSTER_VERSION;
 
 static const struct argp_option options[] = {
     {"format", OPTION_FORMAT, "NAME", 0,
-     "Format of the log: mail_logs (the default), cef (consolidated event logs), access "
-     "(access logs of web proxies) or scanner (AMP and anti-virus logs)",
+     "Format of the log: mail_logs, cef (consolidated event logs), access (access logs of web "
+     "proxies) or scanner (AMP and anti-virus logs). By default, files are recognised, and syslog "
+     "is mail_logs",
      0},
     {"follow", 'f', NULL, 0, "Keep reading as the log grows and is rotated", 0},
     {"remove", OPTION_REMOVE, NULL, 0,
@@ -296,6 +297,7 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
     struct feed_options *out = state->input;
     switch (key) {
     case OPTION_FORMAT:
+        out->format_is_given = true;
         if (!input_format_parse(text, &out->format)) {
             argp_error(state, "--format must be mail_logs, cef, access or scanner, not '%s'", text);
         }

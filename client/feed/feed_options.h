@@ -30,6 +30,7 @@ struct feed_options {
     bool dry_run;               /* Read and count; submit nothing. */
     bool print;                 /* Each message as a line of JSON; submit nothing. */
     enum input_format format;
+    bool format_is_given;
     bool json;
     bool quiet;
     size_t batch;

@@ -5,11 +5,32 @@
  */
 #include "feed_report.h"
 
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
 #include "base/clock.h"
 
 #define REPORT_EVERY_MS 5000
-/* After a failure: the node may be of an older version, or not answer. */
+/* If the node is of an older version, or does not answer. */
 #define RETRY_AFTER_MS 30000
+
+void feed_report_name(struct feed_report *report, const char *path)
+{
+    char host[HOST_NAME_MAX + 1] = "";
+    (void)gethostname(host, HOST_NAME_MAX);
+    host[strcspn(host, ".")] = '\0';
+    /* The end of a path tells feeds apart. */
+    size_t room = RPC_FEED_SOURCE_SIZE_MAX - strlen(host) - 1;
+    path += strlen(path) > room ? strlen(path) - room : 0;
+    (void)snprintf(report->source, sizeof report->source, "%s:%s", host, path);
+    for (char *at = report->source; *at != '\0'; at++) {
+        if ((unsigned char)*at < ' ' || (unsigned char)*at > '~') {
+            *at = '?';
+        }
+    }
+}
 
 /* NULL if there is no room for another appliance. */
 static struct feed_tally *find_or_add(struct feed_report *report, struct slice serial)
@@ -53,7 +74,9 @@ void feed_report_on_line(void *report, const struct mail_line *line)
 void feed_report_send(struct feed_report *report, struct feed_link *link, bool is_final)
 {
     struct rpc_appliance_lines items[RPC_APPLIANCES_MAX];
-    if (report->count == 0 || (!is_final && clock_monotonic_ms() < report->next_at_ms)) {
+    bool has_trouble = report->source[0] != '\0' && !rpc_feed_is_well(&report->health);
+    bool has_news = report->count > 0 || has_trouble || report->has_told_trouble;
+    if (!has_news || (!is_final && clock_monotonic_ms() < report->next_at_ms)) {
         return;
     }
     for (size_t i = 0; i < report->count; i++) {
@@ -61,9 +84,15 @@ void feed_report_send(struct feed_report *report, struct feed_link *link, bool i
         items[i].serial = slice_of(report->items[i].serial);
         items[i].host = slice_of(report->items[i].host);
     }
-    const struct rpc_appliance_report params = {
-        .feed = link->feed, .appliances = {.items = items, .count = report->count}};
-    bool is_sent = !failed(feed_link_call(link, RPC_APPLIANCE_REPORT, &params));
+    struct rpc_appliance_report params = {.feed = link->feed,
+                                          .appliances = {.items = items, .count = report->count},
+                                          .health = report->health};
+    params.health.source = slice_of(report->source);
+    struct status status = feed_link_call(link, RPC_APPLIANCE_REPORT, &params);
+    bool is_sent = !failed(status);
+    report->has_told_trouble = is_sent ? has_trouble : report->has_told_trouble;
     report->count = is_sent ? 0 : report->count;
-    report->next_at_ms = clock_monotonic_ms() + (is_sent ? REPORT_EVERY_MS : RETRY_AFTER_MS);
+    bool is_soon = is_sent || status.code == STATUS_UNREACHABLE || status.code == STATUS_UNKNOWN ||
+                   status.code == STATUS_NOT_LEADER || status.code == STATUS_NO_QUORUM;
+    report->next_at_ms = clock_monotonic_ms() + (is_soon ? REPORT_EVERY_MS : RETRY_AFTER_MS);
 }

@@ -2,6 +2,8 @@
  * What only a feed knows of each appliance: its host name, and how many of its lines were read and
  * not understood. It is sent as appliance.report, also when no line gave a record.
  *
+ * A service also reports its own troubles for as long as they last, and their end.
+ *
  * A report is tried once and never holds up the records. If it fails, its counts go with the next.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -28,7 +30,16 @@ struct feed_report {
     size_t last;
     /* Monotonic. */
     uint64_t next_at_ms;
+    /* Empty unless the feed is a service. */
+    char source[RPC_FEED_SOURCE_SIZE_MAX + 1];
+    /* For the caller to keep up to date; without its text. */
+    struct rpc_feed_health health;
+    /* The last report that was sent had a trouble. */
+    bool has_told_trouble;
 };
+
+/* The feed is a service that reads `path`. */
+void feed_report_name(struct feed_report *report, const char *path);
 
 /* For mail_logs_options.on_line, with a struct feed_report. */
 void feed_report_on_line(void *report, const struct mail_line *line);

@@ -67,6 +67,7 @@ static void on_line(void *context, struct slice host, struct slice line)
     struct status status = unnamed->keeps ? keep(unnamed, line) : OK;
     const char *fate = unnamed->keeps ? "kept in " : "skipped";
     host = slice_cut(host, MAIL_HOST_SIZE_MAX);
+    unnamed->has_lines = true;
     if (failed(status)) {
         unnamed->loss = status;
         fate = "dropped: ";

@@ -19,6 +19,7 @@ struct feed_unnamed {
     uint64_t size;
     uint64_t synced_size;
     bool is_starting;
+    bool has_lines;     /* In this run, kept or not. */
     struct status loss; /* Why a line could not be kept. */
     struct number_map
         earlier;            /* Hashes of the lines kept by earlier runs: the spool repeats some. */

@@ -87,10 +87,13 @@ struct syslog_server {
     atomic_bool is_full; /* Read by other threads. */
     uint64_t messages;
     uint64_t cuts;
-    uint64_t unwritten;
+    struct loss unwritten;
     struct loss drops;
     struct loss broken;
     struct loss refused;
+    struct syslog_losses losses;
+    uint64_t messages_noted; /* In `losses`. */
+    uint64_t cuts_unnoted;
 };
 
 /* ---------------------------------------------------------------------------------------- losses */
@@ -116,6 +119,12 @@ static void report_loss(struct loss *loss, const char *what, bool is_last)
 
 static void report_losses(struct syslog_server *server, bool is_last)
 {
+    uint64_t lost = server->drops.count + server->unwritten.count;
+    const struct syslog_loss news = {lost - server->messages_noted, server->cuts_unnoted};
+    syslog_losses_add(&server->losses, news, clock_now_ms());
+    server->messages_noted = lost;
+    server->cuts_unnoted = 0;
+    report_loss(&server->unwritten, "messages were lost for lack of space", is_last);
     report_loss(&server->drops, "messages over UDP were dropped", is_last);
     report_loss(&server->broken, "connections were cut, and messages may be lost", is_last);
     report_loss(&server->refused, "connections were refused", is_last);
@@ -139,10 +148,17 @@ static void set_full(struct syslog_server *server, bool is_full, const char *why
     }
 }
 
+/* While stopping, nobody can wait: after the first failure, lines are only counted. */
 static void write_lines(struct syslog_server *server)
 {
-    struct status status = syslog_spool_write(&server->spool);
-    set_full(server, failed(status), status.message);
+    struct status status = failed(server->unwritten.last) ? server->unwritten.last
+                                                          : syslog_spool_write(&server->spool);
+    bool is_stopping = server->drain_until_ms != 0;
+    if (is_stopping && failed(status)) {
+        server->unwritten.last = status;
+        server->unwritten.count += syslog_spool_drop(&server->spool);
+    }
+    set_full(server, failed(status) && !is_stopping, status.message);
 }
 
 static void on_turn(uv_prepare_t *prepare)
@@ -315,6 +331,7 @@ static void on_close(struct stream *stream, void *context, struct status reason)
     (void)stream;
     reason = finish_sender(sender, reason);
     if (failed(reason)) {
+        server->cuts_unnoted += sender->has_sent;
         count_loss(sender->is_open ? &server->broken : &server->refused,
                    wrap(reason, "from %s", sender->host));
     }
@@ -396,9 +413,7 @@ static void close_all(struct syslog_server *server)
     }
     for (struct sender *sender = server->senders; sender != NULL; sender = sender->next) {
         struct status reason = OK;
-        if (atomic_load(&server->is_full)) {
-            reason = fail(STATUS_FULL, "the disk was full when muster-feed stopped");
-        } else if (!is_idle(server, sender->read_tick)) {
+        if (!is_idle(server, sender->read_tick)) {
             reason = fail(STATUS_TIMEOUT, "it was still sending when muster-feed stopped");
         }
         stream_close_because(sender->stream, reason);
@@ -438,17 +453,8 @@ static void *work(void *context)
 {
     struct syslog_server *server = context;
     (void)uv_run(&server->loop, UV_RUN_DEFAULT);
-    struct status status = syslog_spool_write(&server->spool); /* What came with the last turn. */
-    uint64_t unwritten = 0;
-    for (size_t i = 0; i < server->spool.lines.size; i++) {
-        unwritten += server->spool.lines.data[i] == '\n';
-    }
-    server->unwritten = unwritten;
+    write_lines(server); /* What came with the last turn. */
     report_losses(server, true);
-    if (unwritten > 0) {
-        (void)fprintf(stderr, "muster-feed: the last %llu syslog messages are lost: %s\n",
-                      (unsigned long long)unwritten, status.message);
-    }
     return NULL;
 }
 
@@ -518,6 +524,17 @@ bool syslog_options_have_port(const struct syslog_options *options, bool is_tls)
     return false;
 }
 
+static void recover_spool(struct syslog_server *server)
+{
+    const struct syslog_loss loss = {.messages = syslog_spool_recover(&server->spool)};
+    if (loss.messages > 0) {
+        (void)fputs("muster-feed: the spool ended within a line, as after a power cut; the last "
+                    "syslog messages before that are lost\n",
+                    stderr);
+    }
+    syslog_losses_add(&server->losses, loss, clock_now_ms());
+}
+
 static struct status open_all(struct syslog_server *server, const struct syslog_options *options,
                               const char *folder)
 {
@@ -527,6 +544,7 @@ static struct status open_all(struct syslog_server *server, const struct syslog_
     struct status status =
         syslog_spool_open(folder, options->spool_size_max, options->disk_reserve, &server->spool);
     if (!failed(status)) {
+        syslog_losses_open(&server->losses, folder);
         status = gate_create(&one, &server->gate);
     }
     if (!failed(status) && syslog_options_have_port(options, true)) {
@@ -534,6 +552,9 @@ static struct status open_all(struct syslog_server *server, const struct syslog_
     }
     for (size_t i = 0; !failed(status) && i < options->door_count; i++) {
         status = open_door(server, options->doors[i]);
+    }
+    if (!failed(status)) { /* With the ports ours, no other process writes to the spool. */
+        recover_spool(server);
     }
     return status;
 }
@@ -561,6 +582,7 @@ struct status syslog_server_start(const struct syslog_options *options, const ch
     }
     server->spool.file = -1;
     server->sync_file = -1;
+    server->losses.file = -1;
     (void)uv_timer_init(&server->loop, &server->tick); /* These cannot fail, but for the first. */
     (void)uv_prepare_init(&server->loop, &server->turn);
     int error = uv_async_init(&server->loop, &server->stopper, on_stop);
@@ -600,13 +622,19 @@ void syslog_server_stop(struct syslog_server *server, struct syslog_counts *out)
         .cuts = server->cuts,
         .broken = server->broken.count,
         .refused = server->refused.count,
-        .unwritten = server->unwritten,
+        .unwritten = server->unwritten.count,
     };
     (void)uv_loop_close(&server->loop);
     syslog_spool_close(&server->spool);
+    syslog_losses_close(&server->losses);
     tls_context_destroy(server->tls);
     gate_destroy(server->gate);
     free(server);
+}
+
+struct syslog_loss syslog_server_losses(const struct syslog_server *server)
+{
+    return syslog_losses_latest(&server->losses, clock_now_ms());
 }
 
 bool syslog_server_is_full(const struct syslog_server *server)

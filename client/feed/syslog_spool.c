@@ -19,6 +19,8 @@
 #include "base/clock.h"
 
 #define PREFIX "syslog.@"
+#define SPARE_NAME ".spare"
+#define SPARE_SHARE 32
 #define NODE_RESERVE_DEFAULT_MIB 64 /* As in musterd. */
 
 /* Bytes of all files that are there. */
@@ -58,6 +60,30 @@ static uint64_t node_reserve(void)
     return mib << 20U;
 }
 
+static bool spare_path(const struct syslog_spool *spool, char out[PATH_MAX])
+{
+    return snprintf(out, PATH_MAX, "%s/" SPARE_NAME, spool->folder) < PATH_MAX;
+}
+
+/* Not at the cost of the reserve. A failure is not retried: not every file system can allocate. */
+static void make_spare(struct syslog_spool *spool, const struct statvfs *disk)
+{
+    char path[PATH_MAX];
+    uint64_t size = (uint64_t)disk->f_blocks * disk->f_frsize / SPARE_SHARE;
+    size = size < SYSLOG_DRAIN_SIZE_MAX ? size : SYSLOG_DRAIN_SIZE_MAX;
+    if (spool->has_spare || (uint64_t)disk->f_bavail * disk->f_frsize < spool->reserve + 2 * size) {
+        return;
+    }
+    spool->has_spare = true;
+    int file = spare_path(spool, path)
+                   ? open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600)
+                   : -1;
+    if (file >= 0) {
+        (void)fallocate(file, 0, 0, (off_t)size);
+        close(file);
+    }
+}
+
 struct status syslog_spool_open(const char *folder, uint64_t size_max, uint64_t reserve,
                                 struct syslog_spool *out)
 {
@@ -72,7 +98,64 @@ struct status syslog_spool_open(const char *folder, uint64_t size_max, uint64_t 
         uint64_t wanted = 2 * node_reserve();
         out->reserve = wanted < half ? wanted : half;
     }
+    make_spare(out, &disk);
     return measure(out);
+}
+
+/* The time that begin_file() has put into a name; 0 if it is no such name. */
+static uint64_t time_of_name(const char *name)
+{
+    char text[CLOCK_TEXT_SIZE];
+    uint64_t at_ms = 0;
+    if (strlen(name) != strlen(PREFIX "20260302T100000.123") ||
+        strncmp(name, PREFIX, strlen(PREFIX)) != 0) {
+        return 0;
+    }
+    const char *stamp = name + strlen(PREFIX);
+    (void)snprintf(text, sizeof(text), "%.4s-%.2s-%.5s:%.2s:%.6sZ", stamp, stamp + 4, stamp + 6,
+                   stamp + 11, stamp + 13);
+    return clock_parse(slice_of(text), &at_ms) ? at_ms : 0;
+}
+
+/* Cut the file after its last line end. True if that removed something. */
+static bool cut_partial_line(int file)
+{
+    char block[4096];
+    const off_t size = lseek(file, 0, SEEK_END);
+    const char *end = NULL;
+    off_t at = size;
+    while (at > 0 && end == NULL) {
+        size_t count = at < (off_t)sizeof(block) ? (size_t)at : sizeof(block);
+        at -= (off_t)count;
+        if (pread(file, block, count, at) != (ssize_t)count) {
+            return false;
+        }
+        end = memrchr(block, '\n', count);
+    }
+    at += end != NULL ? end + 1 - block : 0;
+    return at < size && ftruncate(file, at) == 0 && fdatasync(file) == 0;
+}
+
+uint64_t syslog_spool_recover(struct syslog_spool *spool)
+{
+    uint64_t cut_count = 0;
+    DIR *folder = opendir(spool->folder);
+    if (folder == NULL) {
+        return 0;
+    }
+    for (const struct dirent *entry = readdir(folder); entry != NULL; entry = readdir(folder)) {
+        uint64_t at_ms = time_of_name(entry->d_name);
+        int file = at_ms == 0 ? -1
+                              : openat(dirfd(folder), entry->d_name,
+                                       O_RDWR | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+        spool->last_ms = at_ms > spool->last_ms ? at_ms : spool->last_ms;
+        if (file >= 0) {
+            cut_count += cut_partial_line(file);
+            close(file);
+        }
+    }
+    closedir(folder);
+    return cut_count;
 }
 
 static void close_file(struct syslog_spool *spool)
@@ -153,12 +236,13 @@ static struct status write_lines(struct syslog_spool *spool)
     return spool->is_in_line ? fail_errno(ENOSPC, "write to %s", spool->folder) : OK;
 }
 
-static struct status check_reserve(const struct syslog_spool *spool)
+static struct status check_reserve(struct syslog_spool *spool)
 {
     struct statvfs disk;
     if (statvfs(spool->folder, &disk) != 0) {
         return fail_errno(errno, "check the disk of %s", spool->folder);
     }
+    make_spare(spool, &disk);
     return (uint64_t)disk.f_bavail * disk.f_frsize >= spool->reserve
                ? OK
                : fail(STATUS_FULL, "the disk of %s has less than %llu MiB free (--disk-reserve)",
@@ -183,7 +267,7 @@ static void release_last_file(struct syslog_spool *spool)
 struct status syslog_spool_write(struct syslog_spool *spool)
 {
     struct status status = spool->lines.size == 0 ? OK : write_lines(spool);
-    if (failed(status)) {
+    if (failed(status) || spool->size < spool->size_free) {
         return status;
     }
     status = check_reserve(spool);
@@ -200,8 +284,24 @@ struct status syslog_spool_write(struct syslog_spool *spool)
 
 void syslog_spool_relax(struct syslog_spool *spool)
 {
+    char path[PATH_MAX];
+    if (spare_path(spool, path)) {
+        (void)unlink(path);
+    }
+    spool->has_spare = true; /* So that it is not made again. */
     spool->size_max = UINT64_MAX;
+    spool->size_free = spool->size + SYSLOG_DRAIN_SIZE_MAX;
     spool->reserve /= 2;
+}
+
+uint64_t syslog_spool_drop(struct syslog_spool *spool)
+{
+    uint64_t count = 0;
+    for (size_t i = 0; i < spool->lines.size; i++) {
+        count += spool->lines.data[i] == '\n';
+    }
+    buffer_clear(&spool->lines);
+    return count;
 }
 
 int syslog_spool_take_unsynced(struct syslog_spool *spool)

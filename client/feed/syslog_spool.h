@@ -10,6 +10,10 @@
  * The spool is full at its maximum size, and while its disk has less than the reserve free. What was
  * received by then is still written, if the disk can take it.
  *
+ * When the program stops, its sockets hold messages that senders regard as received. These are written
+ * even into the reserve, up to SYSLOG_DRAIN_SIZE_MAX. For a disk without any free space, the file
+ * ".spare" keeps that much aside, or a 32nd of a small disk.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SYSLOG_SPOOL_H
@@ -22,15 +26,18 @@
 #include "base/status.h"
 
 #define SYSLOG_FILE_SIZE (UINT64_C(8) << 20U) /* Bytes. */
+#define SYSLOG_DRAIN_SIZE_MAX (UINT64_C(16) << 20U)
 #define SYSLOG_RESERVE_OF_NODE UINT64_MAX
 #define SYSLOG_NODE_CONFIG "/etc/muster/musterd.conf"
 
 struct syslog_spool {
     const char *folder;
-    uint64_t size_max; /* Bytes of all files. */
-    uint64_t reserve;  /* Bytes of the disk that stay free. */
-    uint64_t size;     /* At most so many are there. */
-    int file;          /* -1: none. */
+    uint64_t size_max;  /* Bytes of all files. */
+    uint64_t reserve;   /* Bytes of the disk that stay free. */
+    uint64_t size;      /* At most so many are there. */
+    uint64_t size_free; /* Up to this size, neither the maximum nor the reserve counts. */
+    bool has_spare;
+    int file; /* -1: none. */
     uint64_t file_size;
     bool is_in_line;     /* The file ends within a line. */
     bool is_unsynced;    /* Written to since syslog_spool_take_unsynced(). */
@@ -46,6 +53,14 @@ struct syslog_spool {
 MUST_USE struct status syslog_spool_open(const char *folder, uint64_t size_max, uint64_t reserve,
                                          struct syslog_spool *out);
 
+/*
+ * Take over from an earlier run, before the first write. New files get later names than its files,
+ * whatever the clock says: the reader goes by names, and would remove a file that is still written
+ * if a later one existed. Half a line that a power cut left is removed, because it would be read as
+ * another message. Returns how many of those there were.
+ */
+uint64_t syslog_spool_recover(struct syslog_spool *spool);
+
 /* Syncs what was written. */
 void syslog_spool_close(struct syslog_spool *spool);
 
@@ -53,8 +68,12 @@ void syslog_spool_close(struct syslog_spool *spool);
  * `lines`. Else as fail_errno() says. */
 MUST_USE struct status syslog_spool_write(struct syslog_spool *spool);
 
-/* For the last messages before the program stops: no maximum size, and half the reserve. */
+/* For the last messages before the program stops: no maximum size, half the reserve, and
+ * SYSLOG_DRAIN_SIZE_MAX in any case. */
 void syslog_spool_relax(struct syslog_spool *spool);
+
+/* Drop `lines`, and return how many there were. */
+uint64_t syslog_spool_drop(struct syslog_spool *spool);
 
 /* A descriptor for the caller to sync and close, in any thread; -1 if there is nothing to sync. */
 int syslog_spool_take_unsynced(struct syslog_spool *spool);

@@ -15,6 +15,7 @@
 #include "base/clock.h"
 #include "cli_output.h"
 #include "client/json_view.h"
+#include "protocol/csv.h"
 
 #define PASSING_MS 5000U /* How long an election may take, unless --timeout says otherwise. */
 #define PASSING_LOOK_MS 200
@@ -212,28 +213,66 @@ struct status cli_try(struct cli *cli, enum rpc_method method, const void *param
                 .deadline_ms = deadline_ms,
                 .stale = cli->stale && rpc_methods[method].routing == RPC_READ,
                 .comment = slice_of(cli->comment),
+                .download = cli->csv && method != RPC_ACCESS_LIST,
             },
     };
     return connection_call(cli->connection, &request, &cli->arena, result, error);
 }
 
-/* A stale answer says how old it is, beside what it says. */
-static void say_age(const struct codec *codec, const void *result)
+/* NULL if the result has none. */
+static const struct rpc_freshness *freshness_of(const struct codec *codec, const void *result)
 {
-    char room[OUTPUT_TEXT_SIZE];
-    for (size_t i = 0; i < codec->field_count; i++) {
-        const struct codec_field *field = &codec->fields[i];
-        if (field->of != &rpc_freshness_codec) {
-            continue;
-        }
-        const struct rpc_freshness *freshness =
-            (const void *)((const char *)result + field->offset);
-        if (freshness->stale && freshness->age_ms == UINT64_MAX) {
-            (void)fprintf(stderr, "stale: no contact with a leader since the node started\n");
-        } else if (freshness->stale) {
-            (void)fprintf(stderr, "stale: as of %s ago\n", output_span(freshness->age_ms, room));
+    for (size_t i = 0; result != NULL && i < codec->field_count; i++) {
+        if (codec->fields[i].of == &rpc_freshness_codec) {
+            return (const void *)((const char *)result + codec->fields[i].offset);
         }
     }
+    return NULL;
+}
+
+/* A stale answer says how old it is, beside what it says. */
+static void say_age(const struct rpc_freshness *freshness)
+{
+    char room[OUTPUT_TEXT_SIZE];
+    if (freshness->stale && freshness->age_ms == UINT64_MAX) {
+        (void)fprintf(stderr, "stale: no contact with a leader since the node started\n");
+    } else if (freshness->stale) {
+        (void)fprintf(stderr, "stale: as of %s ago\n", output_span(freshness->age_ms, room));
+    }
+}
+
+static void note_missing(struct cli *cli, const struct rpc_missing *missing)
+{
+    struct rpc_missing *all = &cli->missing;
+    if (missing->until_ms == 0) {
+        return;
+    }
+    if (all->until_ms == 0) {
+        (void)fprintf(stderr, "archive: %s\n", output_safe(&cli->arena, missing->reason));
+        all->since_ms = missing->since_ms;
+    }
+    all->since_ms = missing->since_ms < all->since_ms ? missing->since_ms : all->since_ms;
+    all->until_ms = missing->until_ms > all->until_ms ? missing->until_ms : all->until_ms;
+}
+
+int cli_explain_missing(const struct cli *cli, int exit_code)
+{
+    char since[OUTPUT_TEXT_SIZE];
+    char until[OUTPUT_TEXT_SIZE];
+    char text[4 * OUTPUT_TEXT_SIZE];
+    if (cli->missing.until_ms == 0) {
+        return exit_code;
+    }
+    (void)snprintf(text, sizeof text, "the archive's records from %s until %s are missing",
+                   cli->missing.since_ms == 0 ? "the beginning"
+                                              : output_time(cli->missing.since_ms, since),
+                   output_time(cli->missing.until_ms, until));
+    if (cli->csv) {
+        (void)printf("\"" CSV_INCOMPLETE ": %s\"\r\n", text);
+    }
+    (void)fflush(stdout);
+    (void)fprintf(stderr, "incomplete: %s\n  how to fix: see `muster archive status`\n", text);
+    return exit_code == 0 ? CLI_EXIT_UNREACHABLE : exit_code;
 }
 
 /* Nodes end a message with "Ask again." if the error passes in a moment and nothing was changed. */
@@ -266,9 +305,13 @@ int cli_call(struct cli *cli, enum rpc_method method, const void *params, void *
     if (failed(status)) {
         return cli_explain(cli, &error);
     }
-    if (result != NULL && !cli->json &&
-        method != RPC_CLUSTER_STATUS) { /* Which says it in its page. */
-        say_age(rpc_methods[method].result, result);
+    const struct rpc_freshness *freshness = freshness_of(rpc_methods[method].result, result);
+    /* The status says it in its page. */
+    if (freshness != NULL && !cli->json && method != RPC_CLUSTER_STATUS) {
+        say_age(freshness);
+    }
+    if (freshness != NULL) {
+        note_missing(cli, &freshness->missing);
     }
     int exit_code = 0;
     if (is_done && !output_json(cli, &rpc_done_codec, &done, &exit_code) && done.message.size > 0) {

@@ -58,6 +58,7 @@ enum cli_option {
     CLI_FROM,
     CLI_POSITION_FILE,
     CLI_REASON,
+    CLI_ONLY,
     CLI_DAYS,
     CLI_DIRECTORY,
     CLI_DEEP,
@@ -69,6 +70,9 @@ enum cli_option {
     CLI_ALONE,
     CLI_STATE_FILE,
     CLI_KEEP,
+    CLI_KEEP_IN,
+    CLI_LOG_SERIAL,
+    CLI_TIMEZONE,
     CLI_YES,
     CLI_DRY_RUN,
     CLI_RECOVERY_KEY_FILE,
@@ -90,11 +94,38 @@ enum cli_option {
     CLI_IN_CLOUD,
     CLI_ALL,
     CLI_BY,
+    CLI_LEAVE,
+    CLI_ARCHIVE_URL,
+    CLI_ARCHIVE_USER,
+    CLI_ARCHIVE_CA,
+    CLI_ENTRY_HOST,
+    CLI_ENTRY_SERIAL,
+    CLI_ENTRY_USER,
+    CLI_ENTRY_MACHINE,
+    CLI_HOST_KEY,
+    CLI_SHA1,
+    CLI_NEW_KEY,
+    CLI_TRANSCRIPT,
+    CLI_UNCHECKED,
+    CLI_DIRECTORY_URL,
+    CLI_DIRECTORY_CA,
+    CLI_DIRECTORY_USER,
+    CLI_DIRECTORY_BASE,
+    CLI_DIRECTORY_ATTRIBUTE,
+    CLI_DIRECTORY_FILTER,
+    CLI_ACTIVE_DIRECTORY,
+    CLI_ADMINS,
+    CLI_OPERATORS,
+    CLI_VIEWERS,
+    CLI_RECHECK,
+    CLI_ACCESS_ACTOR,
+    CLI_ACCESS_ACTION,
     CLI_OPTION_COUNT,
 };
 
-#define CLI_TAKES(option) (UINT64_C(1) << (option))
-_Static_assert(CLI_OPTION_COUNT <= 64, "each option is a bit of cli_command.options");
+__extension__ typedef unsigned __int128 cli_option_set;
+#define CLI_TAKES(option) ((cli_option_set)1 << (option))
+_Static_assert(CLI_OPTION_COUNT <= 128, "each option is a bit of cli_command.options");
 
 struct cli;
 
@@ -103,9 +134,9 @@ struct cli_command {
     const char *arguments; /* "NAME", "[NAME]", "KEY VALUE"; NULL: none. */
     size_t arguments_min;
     size_t arguments_max;
-    uint64_t options;    /* CLI_TAKES(...) | ... */
-    const char *secret;  /* What a person might wrongly give as an argument: "a join token". */
-    const char *summary; /* One sentence. */
+    cli_option_set options; /* CLI_TAKES(...) | ... */
+    const char *secret;     /* What a person might wrongly give as an argument: "a join token". */
+    const char *summary;    /* One sentence. */
     int (*run)(struct cli *cli);
 };
 
@@ -136,6 +167,7 @@ struct cli {
 
     bool terminal; /* stdout is one. */
     bool colours;
+    struct rpc_missing missing;    /* Of all answers so far; `reason` is not kept. */
     struct connection *connection; /* NULL until the first call. */
     struct arena arena;            /* Lives as long as the call of the tool. */
 };
@@ -154,6 +186,9 @@ MUST_USE struct status cli_try(struct cli *cli, enum rpc_method method, const vo
 MUST_USE struct status cli_try_patiently(struct cli *cli, enum rpc_method method,
                                          const void *params, void *result,
                                          struct connection_error *error);
+
+/* At the end of a command: say which period its answers lacked, if any. The exit code. */
+int cli_explain_missing(const struct cli *cli, int exit_code);
 
 /* Say on stderr what failed and what helps; the exit code. */
 int cli_explain(const struct cli *cli, const struct connection_error *error);

@@ -15,7 +15,7 @@
 #define PLACE_SIZE 128
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
-#define REGIONS "AMERICAS EUROPE"
+#define REGIONS "AMERICAS EUROPE APJC"
 
 /* What may stand at a place: after an option, or as the argument with that number, from 0. */
 static const struct {
@@ -30,6 +30,7 @@ static const struct {
     {"--tlp", .words = "white green amber red"},
     {"--by", .words = "messages threats blocked"},
     {"--@(machine|hand-over)", .method = RPC_CLUSTER_MEMBERS},
+    {"--action", .words = "sign-in refused search open report download relay review"},
     {"--actor", .method = RPC_OPERATOR_LIST},
     {"cluster @(remove|transfer) 0", .method = RPC_CLUSTER_MEMBERS},
     {"cluster set 0", .words = "voters"},

@@ -32,6 +32,7 @@ static const struct {
     {"report", "Mail volume, top senders and web requests"},
     {"case", "Cases: groups of related observables"},
     {"pivot", "Verdicts on an observable, and response actions"},
+    {"domain", "Your own domains, which nobody should block by mistake"},
     {"snapshot", "Save the cluster's state, and restore it"},
     {"operator", "Users and their roles"},
     {"audit", "The audit log: who changed what"},

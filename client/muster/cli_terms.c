@@ -16,6 +16,7 @@ static const struct {
 } values[] = {
     {"fate", "delivered", "exported"},
     {"fate", "dead", "dead letter"},
+    {"fate", "not_selected", "not selected"},
     {"disposition", "partial", "partly delivered"},
     {"web_disposition", "delivered", "allowed"},
     {"web_disposition", "dropped", "blocked"},

@@ -110,3 +110,21 @@ struct status cmd_replace_file(const char *path, struct slice bytes)
     written = (file == NULL || fclose(file) == 0) && written;
     return written && rename(temporary, path) == 0 ? OK : fail_errno(errno, "write %s", path);
 }
+
+struct status cmd_read_ca(const char *path, char *room, size_t room_size, struct slice *out)
+{
+    FILE *file = fopen(path, "re");
+    if (file == NULL) {
+        return fail_errno(errno, "open %s", path);
+    }
+    *out = (struct slice){room, fread(room, 1, room_size, file)};
+    (void)fclose(file);
+    if (out->size == room_size) {
+        return fail(STATUS_INVALID, "%s has more than %zu bytes", path, room_size - 1);
+    }
+    room[out->size] = '\0';
+    /* The text is stored unencrypted. */
+    return strstr(room, "BEGIN CERTIFICATE") != NULL && strstr(room, "PRIVATE KEY") == NULL
+               ? OK
+               : fail(STATUS_INVALID, "%s must have certificates as PEM, and no key", path);
+}

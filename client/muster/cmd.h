@@ -9,15 +9,23 @@
 #include "cli.h"
 
 /* Each is at the end of the file that has its functions, and ends with an empty row. */
+extern const struct cli_command access_commands[];
+extern const struct cli_command affected_commands[];
 extern const struct cli_command appliance_commands[];
+extern const struct cli_command archive_commands[];
 extern const struct cli_command casebook_commands[];
 extern const struct cli_command certificate_commands[];
+extern const struct cli_command cloud_commands[];
 extern const struct cli_command cloudserviceconfig_commands[];
 extern const struct cli_command cluster_commands[];
 extern const struct cli_command credentials_commands[];
+extern const struct cli_command directory_commands[];
 extern const struct cli_command doctor_commands[];
+extern const struct cli_command domain_commands[];
+extern const struct cli_command entry_commands[];
 extern const struct cli_command export_commands[];
 extern const struct cli_command follow_commands[];
+extern const struct cli_command import_commands[];
 extern const struct cli_command inspect_commands[];
 extern const struct cli_command join_commands[];
 extern const struct cli_command key_commands[];
@@ -30,12 +38,14 @@ extern const struct cli_command recover_commands[];
 extern const struct cli_command recovery_key_commands[];
 extern const struct cli_command registration_commands[];
 extern const struct cli_command report_commands[];
+extern const struct cli_command retention_commands[];
 extern const struct cli_command saved_commands[];
 extern const struct cli_command settings_commands[];
 extern const struct cli_command snapshot_commands[];
 extern const struct cli_command status_commands[];
 extern const struct cli_command story_commands[];
 extern const struct cli_command token_commands[];
+extern const struct cli_command try_commands[];
 
 /* Shows one answer; `compact` is a line for a stream. The exit code. */
 typedef int cmd_show(struct cli *cli, const void *result, bool compact);
@@ -52,6 +62,10 @@ void cmd_progress_end(const char last[CMD_PROGRESS_SIZE]);
 
 void cmd_pause(uint64_t pause_ms);
 
+/* Read a file of CA certificates into `room`, which also takes a zero byte after them. */
+MUST_USE struct status cmd_read_ca(const char *path, char *room, size_t room_size,
+                                   struct slice *out);
+
 /* After a crash the file has its old bytes or the new ones. */
 MUST_USE struct status cmd_replace_file(const char *path, struct slice bytes);
 
@@ -64,6 +78,8 @@ void cmd_print_discarded(struct cli *cli, const struct rpc_discarded *discarded)
 /* Parts of `cluster status` that other commands show, too. */
 void cmd_print_registration_line(struct cli *cli, const struct rpc_registration *registration);
 void cmd_print_export_line(struct cli *cli, const struct rpc_export *export, bool page);
+struct rpc_retention;
+void cmd_print_retention_line(struct cli *cli, const struct rpc_retention *retention);
 void cmd_print_balance(const struct rpc_export *export);
 size_t cmd_count_members(const struct codec_list *members); /* Without those that were removed. */
 

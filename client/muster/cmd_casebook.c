@@ -10,6 +10,7 @@
 #include "cli_output.h"
 #include "cli_pasted.h"
 #include "cmd.h"
+#include "cmd_domain.h"
 #include "protocol/cases.h"
 #include "protocol/ctim_casebook.h"
 #include "protocol/pivot.h"
@@ -118,6 +119,41 @@ static void show_list(struct cli *cli, const char *title, const char *field_name
     }
 }
 
+static void tell_withheld(const struct rpc_case *casebook)
+{
+    const struct rpc_case_observable *items = casebook->observables.items;
+    size_t count = 0;
+    for (size_t i = 0; i < casebook->observables.count; i++) {
+        count += items[i].withheld.size > 0;
+    }
+    if (count > 0) {
+        (void)fprintf(
+            stderr,
+            "`muster export omit` withholds %zu of the observables from the cloud. Title, "
+            "description and notes are sent as written.\n",
+            count);
+    }
+}
+
+/* An older node has no such list. */
+static void show_actions(struct cli *cli, struct slice id)
+{
+    static const struct column columns[] = {
+        {"TIME", "at_ms", COLUMN_TIME},    {"BY", "by", COLUMN_TEXT},
+        {"MODULE", "module", COLUMN_TEXT}, {"DESCRIPTION", "title", COLUMN_TEXT},
+        {"VALUE", "value", COLUMN_TEXT},   {"STATE", "state", COLUMN_TEXT},
+    };
+    struct rpc_pivot_answers history = {0};
+    struct connection_error error;
+    if (!failed(cli_try(cli, RPC_PIVOT_HISTORY, &(struct rpc_pivot_history){.casebook = id},
+                        &history, &error)) &&
+        history.actions.count > 0) {
+        (void)printf("\n%s\n", history.more ? "The newest response actions" : "Response actions");
+        (void)output_list(cli, &rpc_pivot_answer_codec, &history.actions, columns,
+                          sizeof columns / sizeof *columns, "");
+    }
+}
+
 static int show_case(struct cli *cli, const struct rpc_case *casebook)
 {
     static const struct column facts[] = {
@@ -126,6 +162,8 @@ static int show_case(struct cli *cli, const struct rpc_case *casebook)
         {"description", "description", COLUMN_TEXT},
         {"TLP", "tlp", COLUMN_TEXT},
         {"current", "current", COLUMN_YES_NO},
+        {"owner", "owner", COLUMN_TEXT},
+        {"closed", "closed_ms", COLUMN_TIME},
         {"created", "created_ms", COLUMN_TIME},
         {"by", "created_by", COLUMN_TEXT},
         {"changed", "changed_ms", COLUMN_TIME},
@@ -137,7 +175,7 @@ static int show_case(struct cli *cli, const struct rpc_case *casebook)
     static const struct column observables[] = {
         {"TYPE", "type", COLUMN_TEXT},         {"VALUE", "value", COLUMN_TEXT},
         {"MATCHES", "messages", COLUMN_COUNT}, {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
-        {"ADDED BY", "by", COLUMN_TEXT},
+        {"ADDED BY", "by", COLUMN_TEXT},       {"WITHHELD", "withheld", COLUMN_TEXT},
     };
     static const struct column notes[] = {
         {"NOTE", "id", COLUMN_TEXT},
@@ -155,7 +193,9 @@ static int show_case(struct cli *cli, const struct rpc_case *casebook)
     show_list(cli, "Observables", "observables", casebook, observables,
               sizeof observables / sizeof *observables);
     show_list(cli, "Notes", "notes", casebook, notes, sizeof notes / sizeof *notes);
+    show_actions(cli, casebook->id);
     show_list(cli, "Related cases", "related", casebook, related, sizeof related / sizeof *related);
+    tell_withheld(casebook);
     return exit_code;
 }
 
@@ -183,7 +223,8 @@ static int run_case_list(struct cli *cli)
     static const struct column columns[] = {
         {"CASE", "id", COLUMN_TEXT},           {"TITLE", "title", COLUMN_TEXT},
         {"OBSERVABLES", "count", COLUMN_TEXT}, {"CHANGED", "changed_ms", COLUMN_TIME},
-        {"SAVED", "saved_ms", COLUMN_TIME},
+        {"SAVED", "saved_ms", COLUMN_TIME},    {"OWNER", "owner", COLUMN_TEXT},
+        {"CLOSED", "closed_ms", COLUMN_TIME},
     };
     struct rpc_case_query query = {.text = cli_argument(cli, 0),
                                    .after = cli_value(cli, CLI_AFTER)};
@@ -246,6 +287,18 @@ static int change_observables(struct cli *cli, enum rpc_method method, struct sl
     return exit_code;
 }
 
+/* A pasted mail names its recipients, too. What a script adds is added all the same. */
+static void tell_own(struct cli *cli, const struct values *values)
+{
+    const struct rpc_own_domains own = cmd_own_domains(cli);
+    for (size_t i = 0; i < values->count; i++) {
+        if (own_domain_find(&own, &values->items[i]) != NULL) {
+            (void)fprintf(stderr, "%s is your own; `muster case drop` removes it.\n",
+                          output_safe(&cli->arena, values->items[i].value));
+        }
+    }
+}
+
 static int run_case_add(struct cli *cli)
 {
     size_t first;
@@ -261,8 +314,12 @@ static int run_case_add(struct cli *cli)
         return cli_explain_status(cli, status);
     }
     int exit_code = change_observables(cli, RPC_CASE_ADD, id, &values, &change);
+    if (exit_code == 0 && !cli->json) {
+        tell_own(cli, &values);
+    }
     (void)snprintf(what, sizeof what, "%llu added, %llu already in the case",
                    (unsigned long long)change.changed, (unsigned long long)change.known);
+    tell_withheld(&change.casebook);
     return exit_code != 0 ? exit_code : show_change(cli, &change, what);
 }
 
@@ -390,6 +447,34 @@ static int run_case_export(struct cli *cli)
     return failed(status) ? cli_explain_status(cli, status) : 0;
 }
 
+static int change_case(struct cli *cli, enum rpc_method method, const void *params,
+                       const char *what)
+{
+    struct rpc_case_change change = {0};
+    int exit_code = cli_call(cli, method, params, &change);
+    return exit_code != 0 ? exit_code : show_change(cli, &change, what);
+}
+
+static int run_case_close(struct cli *cli)
+{
+    const struct rpc_case_id params = {.casebook = cli_argument(cli, 0)};
+    return change_case(cli, RPC_CASE_CLOSE, &params, "closed");
+}
+
+static int run_case_reopen(struct cli *cli)
+{
+    const struct rpc_case_id params = {.casebook = cli_argument(cli, 0)};
+    return change_case(cli, RPC_CASE_REOPEN, &params, "reopened");
+}
+
+static int run_case_assign(struct cli *cli)
+{
+    const struct rpc_case_assign params = {.casebook = cli_argument(cli, 0),
+                                           .owner = cli_argument(cli, 1)};
+    return change_case(cli, RPC_CASE_ASSIGN, &params,
+                       params.owner.size > 0 ? "assigned" : "without an owner");
+}
+
 static int run_case_remove(struct cli *cli)
 {
     const struct rpc_case_remove params = {.casebook = cli_argument(cli, 0),
@@ -412,6 +497,7 @@ static int run_case_find(struct cli *cli)
         {"TITLE", "title", COLUMN_TEXT},
         {"OBSERVABLES", "count", COLUMN_TEXT},
         {"OWNER", "by", COLUMN_TEXT},
+        {"TOO LARGE TO MIRROR", "too_large", COLUMN_YES_NO},
     };
     const struct rpc_case_find find = {.text = cli_argument(cli, 0)};
     struct rpc_cloud_cases found = {0};
@@ -456,6 +542,10 @@ const struct cli_command casebook_commands[] = {
      "Change the title, description or TLP of a case", run_case_edit},
     {"case note", "[CASE] TEXT", 0, 2, CLI_TAKES(CLI_REMOVE), NULL,
      "Add a note to a case, or remove one", run_case_note},
+    {"case assign", "CASE [NAME]", 1, 2, 0, NULL, "Give a case an owner, or without NAME none",
+     run_case_assign},
+    {"case close", "[CASE]", 0, 1, 0, NULL, "Close a case", run_case_close},
+    {"case reopen", "[CASE]", 0, 1, 0, NULL, "Open a closed case again", run_case_reopen},
     {"case use", "CASE", 1, 1, 0, NULL, "Make a case your current one", run_case_use},
     {"case export", "[CASE]", 0, 1, CLI_TAKES(CLI_CSV), NULL,
      "Print a case as a file for other tools", run_case_export},

@@ -6,16 +6,19 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "cli_output.h"
 #include "cmd.h"
 #include "protocol/record.h"
+#include "protocol/withheld.h"
 
 static int show_export(struct cli *cli, const void *result, bool compact)
 {
     static const struct column columns[] = {
         {"state", "state", COLUMN_TEXT},
         {"enabled", "enabled", COLUMN_TEXT},
+        {"only", "only", COLUMN_TEXT},
         {"omitted", "omitted", COLUMN_TEXT},
         {"exporter", "exporter", COLUMN_TEXT},
         {"paused", "paused", COLUMN_YES_NO},
@@ -52,16 +55,43 @@ static int run_export_status(struct cli *cli)
     return cmd_read(cli, RPC_EXPORT_STATUS, &export, show_export);
 }
 
+static int enable_for_threats(struct cli *cli)
+{
+    const struct rpc_select select = {.only = cli_value(cli, CLI_ONLY)};
+    int exit_code = CLI_EXIT_USAGE;
+    if (!slice_equal(select.only, slice_of("threats"))) {
+        return cli_usage(cli, "--only takes one value: threats");
+    }
+    if (!cli_confirm(
+            cli, &exit_code,
+            "For every message that is a threat, the sender, recipients, subject, addresses, "
+            "links, and file names and hashes will be sent to your organisation's private "
+            "intelligence store in the cloud, and so will the full URL of every web request "
+            "that is one. Other records, even those pending now, will never be sent. `muster "
+            "export omit` leaves more out.")) {
+        return exit_code;
+    }
+    return cli_call(cli, RPC_EXPORT_SELECT, &select, NULL);
+}
+
 static int run_export_enable(struct cli *cli)
 {
     struct rpc_empty empty = {0};
-    int exit_code = CLI_EXIT_USAGE;
-    if (!cli_confirm(cli, &exit_code,
-                     "For every message that the appliances handle, the sender, recipients, "
+    struct rpc_export export = {0};
+    if (cli_has(cli, CLI_ONLY)) {
+        return enable_for_threats(cli);
+    }
+    int exit_code = cli_has(cli, CLI_YES) ? 0 : cli_call(cli, RPC_EXPORT_STATUS, &empty, &export);
+    const char *warning =
+        export.only.size > 0 ? "The export is limited to threats; this ends that limit. " : "";
+    if (exit_code != 0 ||
+        !cli_confirm(cli, &exit_code,
+                     "%sFor every message that the appliances handle, the sender, recipients, "
                      "subject, addresses, links, and file names and hashes will be sent to your "
                      "organisation's private intelligence store in the cloud. If access logs are "
                      "read, now or later, so will the full URL of every web request. `muster "
-                     "export omit` leaves some of it out.")) {
+                     "export omit` leaves some of it out, and `--only threats` is recommended.",
+                     warning)) {
         return exit_code;
     }
     return cli_call(cli, RPC_EXPORT_ENABLE, &empty, NULL);
@@ -73,10 +103,42 @@ static int run_export_disable(struct cli *cli)
     return cli_call(cli, RPC_EXPORT_DISABLE, &empty, NULL);
 }
 
+/* The list replaces the one before, which surprises whoever meant to add to it. A person is asked;
+ * scripts of earlier releases keep working, so a script is only told. */
+static bool may_replace_omitted(struct cli *cli, struct slice list, int *exit_code)
+{
+    struct rpc_empty empty = {0};
+    struct rpc_export export = {0};
+    char dropped[SIGHTING_OMITTED_SIZE];
+    char both[SIGHTING_OMITTED_SIZE];
+    uint64_t before = 0;
+    uint64_t after = 0;
+    if (!sighting_omitted_parse(list, &after) || after == 0) {
+        return true;
+    }
+    *exit_code = cli_call(cli, RPC_EXPORT_STATUS, &empty, &export);
+    if (*exit_code != 0) {
+        return false;
+    }
+    if (!sighting_omitted_parse(export.omitted, &before) || (before & ~after) == 0) {
+        return true;
+    }
+    (void)fprintf(stderr,
+                  "This replaces the list, and no longer withholds %s. To add to the list: "
+                  "`muster export omit %s`.\n",
+                  sighting_omitted_words(before & ~after, dropped),
+                  sighting_omitted_words(before | after, both));
+    return isatty(STDIN_FILENO) == 0 ||
+           cli_confirm(cli, exit_code, "What is sent cannot be taken back.");
+}
+
 static int run_export_omit(struct cli *cli)
 {
     struct rpc_omit omit = {.omitted = cli_argument(cli, 0)};
-    return cli_call(cli, RPC_EXPORT_OMIT, &omit, NULL);
+    int exit_code = 0;
+    return may_replace_omitted(cli, omit.omitted, &exit_code)
+               ? cli_call(cli, RPC_EXPORT_OMIT, &omit, NULL)
+               : exit_code;
 }
 
 static int run_export_pause(struct cli *cli)
@@ -100,7 +162,7 @@ static int run_export_discard_pending(struct cli *cli)
     if (exit_code != 0 ||
         !cli_confirm(cli, &exit_code,
                      "The pending records (currently %s) will never be exported. They stay "
-                     "searchable until records_max deletes them. This cannot be undone.",
+                     "searchable until retention deletes them. This cannot be undone.",
                      output_count(export.pending, count))) {
         return exit_code;
     }
@@ -171,12 +233,12 @@ static int run_dead_letters_discard(struct cli *cli)
 const struct cli_command export_commands[] = {
     {"export status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL, "Show the export's state and totals",
      run_export_status},
-    {"export enable", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
-     "Enable the export of mail metadata to the cloud", run_export_enable},
+    {"export enable", NULL, 0, 0, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_ONLY), NULL,
+     "Enable the export of mail metadata to the cloud: all, or only threats", run_export_enable},
     {"export disable", NULL, 0, 0, 0, NULL,
      "Stop sending records, cases and automatic lookups to the cloud", run_export_disable},
-    {"export omit", "WHAT[,WHAT]", 1, 1, 0, NULL,
-     "Withhold from the cloud: subjects, recipients, internal, web-urls, or nothing",
+    {"export omit", "WHAT[,WHAT]", 1, 1, CLI_TAKES(CLI_YES), NULL,
+     "Set what the cloud does not get: subjects, recipients, internal, web-urls, or nothing",
      run_export_omit},
     {"export pause", NULL, 0, 0, CLI_TAKES(CLI_REASON), NULL, "Pause the export; records are kept",
      run_export_pause},

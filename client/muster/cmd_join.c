@@ -19,7 +19,17 @@
 #define JOIN_UNSEEN                                                                                \
     "muster cannot see whether this appliance, or a connector program on it, is registered with "  \
     "the cloud on its own. If so, deregister it there"
-#define JOIN_CONFIRM "\n" JOIN_UNSEEN " first: by joining you confirm that neither is."
+#define JOIN_CONFIRM                                                                               \
+    "\nUnless the cluster logs in to it, " JOIN_UNSEEN                                             \
+    " first: by joining you confirm that neither is."
+
+static void print_look(struct cli *cli, const struct rpc_joined *joined)
+{
+    if (joined->appliance_check.size > 0) {
+        (void)fprintf(stderr, "muster looked: %s.\n",
+                      output_safe(&cli->arena, joined->appliance_check));
+    }
+}
 
 static int show_joined(struct cli *cli, const struct rpc_joined *joined)
 {
@@ -28,6 +38,7 @@ static int show_joined(struct cli *cli, const struct rpc_joined *joined)
     if (output_json(cli, &rpc_joined_codec, joined, &exit_code)) {
         return refused ? CLI_EXIT_REFUSED : exit_code;
     }
+    print_look(cli, joined);
     if (refused) {
         (void)printf("This node cannot join%s%s:\n", joined->cluster.size > 0 ? " " : "",
                      output_safe(&cli->arena, joined->cluster));
@@ -40,7 +51,8 @@ static int show_joined(struct cli *cli, const struct rpc_joined *joined)
                               "Asking needs a reachable cloud and an API client with the scope "
                               "Integration; the leader's log has the reason.\n");
     }
-    if (joined->check || cli_has(cli, CLI_YES)) { /* Nobody was asked. */
+    if (joined->appliance_check.size == 0 && (joined->check || cli_has(cli, CLI_YES))) {
+        /* Nobody was asked. */
         (void)fprintf(stderr, JOIN_UNSEEN ".\n");
     }
     if (joined->check && joined->undelivered > 0) {
@@ -63,7 +75,8 @@ static int show_joined(struct cli *cli, const struct rpc_joined *joined)
 
 /* What was seen of a node after its answer to the join was lost. */
 struct join_watch {
-    struct slice cloud_check;  /* As the answer had it, if it came. */
+    struct slice cloud_check; /* As the answer had it, if it came. */
+    struct slice appliance_check;
     bool joining_seen;         /* It was admitted: if it is standalone now, that was undone. */
     char *last;                /* Progress, whose line is to end before anything is said. */
     unsigned standalone_looks; /* In a row. */
@@ -73,7 +86,9 @@ struct join_watch {
 static bool judge_join(struct cli *cli, const struct rpc_cluster_status *status,
                        struct join_watch *watch, int *exit_code)
 {
-    struct rpc_joined joined = {.cluster = status->name, .cloud_check = watch->cloud_check};
+    struct rpc_joined joined = {.cluster = status->name,
+                                .cloud_check = watch->cloud_check,
+                                .appliance_check = watch->appliance_check};
     if (slice_equal(status->standing, slice_of("member"))) {
         cmd_progress_end(watch->last);
         watch->last[0] = '\0';
@@ -194,6 +209,7 @@ static int join_with(struct cli *cli, struct slice token)
     struct rpc_join join = {
         .token = token,
         .check = cli_has(cli, CLI_CHECK),
+        .unchecked = cli_value(cli, CLI_UNCHECKED),
         .keep_records = cli_has(cli, CLI_KEEP_RECORDS),
     };
     struct rpc_joined joined = {0};
@@ -210,7 +226,8 @@ static int join_with(struct cli *cli, struct slice token)
     if (!join.check && (status.code == STATUS_UNKNOWN || !failed(status))) {
         return look_after_join(cli, last, deadline_ms,
                                (struct join_watch){.joining_seen = !failed(status),
-                                                   .cloud_check = joined.cloud_check});
+                                                   .cloud_check = joined.cloud_check,
+                                                   .appliance_check = joined.appliance_check});
     }
     cmd_progress_end(last);
     return failed(status) ? cli_explain(cli, &error) : show_joined(cli, &joined);
@@ -306,7 +323,7 @@ const struct cli_command join_commands[] = {
      run_cluster_init},
     {"cluster join", NULL, 0, 0,
      CLI_TAKES(CLI_TOKEN_FILE) | CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_CHECK) |
-         CLI_TAKES(CLI_KEEP_RECORDS),
+         CLI_TAKES(CLI_KEEP_RECORDS) | CLI_TAKES(CLI_UNCHECKED),
      "a join token", "Join the cluster that created the token", run_cluster_join},
     {0},
 };

@@ -13,16 +13,26 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/crc32c.h"
 #include "base/typed_text.h"
+#include "cli_output.h"
 #include "client/json_params.h"
 #include "client/json_view.h"
 #include "cmd.h"
+#include "cmd_records.h"
 #include "notice_channel.h"
 #include "notices.h"
+#include "result_text.h"
 
 #define LOOK_MS 10000U
 #define DELAY_DEFAULT_S 120 /* Longer than a restart or an upgrade of a node. */
 #define DELAY_MAX_S 86400
+/* Messages of the watched search: so many are named, if they were stored within the hour and their
+ * last line is not older than a day. An old log that is fed late raises no notice. */
+#define MATCHES_MAX 20
+#define MATCH_STORED_MS UINT64_C(3600000)
+#define MATCH_LOGGED_MS UINT64_C(86400000)
+
 #define STATE_SIZE_MAX (16U << 20U)
 
 struct state {
@@ -121,6 +131,89 @@ static void explain_trouble(struct notifier *notifier, const struct connection_e
     };
 }
 
+static struct rpc_problem event_of(struct cli *cli, struct slice topic, struct slice what,
+                                   struct slice remedy)
+{
+    return (struct rpc_problem){
+        .what = slice_cut(slice_of(output_safe(&cli->arena, what)), RPC_TEXT_SIZE_MAX),
+        .remedy = slice_cut(slice_of(output_safe(&cli->arena, remedy)), RPC_TEXT_SIZE_MAX),
+        .about = slice_of("mail"),
+        .topic = topic};
+}
+
+static struct rpc_problem event_of_match(struct cli *cli, const struct rpc_record *row)
+{
+    const struct message_record *record = &row->record;
+    const struct record_result *results = row->results.items;
+    const struct slice name = record_name(cli, record);
+    const struct slice identity =
+        record_text(cli, "%.*s %.*s", SLICE_ARG(record->serial), SLICE_ARG(name));
+    size_t shown = 0;
+    for (size_t i = 0; i < row->results.count; i++) {
+        shown = slice_equal(results[i].disposition, slice_of("delivered")) ? i : shown;
+    }
+    const struct slice result =
+        results != NULL ? result_text(cli, record, &results[shown]) : record->disposition;
+    const struct slice from = record->sender.size > 0 ? record->sender : record->from;
+    return event_of(
+        cli, record_text(cli, "match:%08x", (unsigned)crc32c(0, identity)),
+        record_text(cli, "%.*s from %.*s, \"%.*s\": %.*s", SLICE_ARG(row->class),
+                    SLICE_ARG(slice_cut(from, 80)), SLICE_ARG(slice_cut(record->subject, 80)),
+                    SLICE_ARG(result)),
+        record_text(cli,
+                    "It matches the watched search. See `muster records show %.*s --serial %.*s`.",
+                    SLICE_ARG(name), SLICE_ARG(record->serial)));
+}
+
+static bool has_topic(const struct codec_list *problems, struct slice topic)
+{
+    bool found = false;
+    for (size_t i = 0; i < problems->count && !found; i++) {
+        found = slice_equal(((const struct rpc_problem *)problems->items)[i].topic, topic);
+    }
+    return found;
+}
+
+/* Add an event for each new message of the search in the arguments. */
+static void add_matches(struct cli *cli, struct codec_list *problems)
+{
+    const uint64_t now_ms = clock_now_ms();
+    const size_t end = problems->count + MATCHES_MAX;
+    struct rpc_problem *all = arena_alloc(&cli->arena, end + 1, sizeof *all);
+    struct rpc_search search;
+    struct rpc_records page = {0};
+    if (all == NULL || !record_search_read(cli, &search)) {
+        return;
+    }
+    search.each_revision = true;
+    search.limit = (uint64_t)5 * MATCHES_MAX;
+    if (cli_call(cli, RPC_RECORDS_SEARCH, &search, &page) != 0) {
+        return;
+    }
+    if (problems->count > 0) {
+        memcpy(all, problems->items, problems->count * sizeof *all);
+    }
+    problems->items = all;
+    for (size_t i = 0; i < page.records.count && problems->count <= end; i++) {
+        const struct rpc_record *row = (const struct rpc_record *)page.records.items + i;
+        const struct rpc_problem event = event_of_match(cli, row);
+        if (row->stored_at_ms + MATCH_STORED_MS < now_ms ||
+            row->record.last_ms + MATCH_LOGGED_MS < now_ms || has_topic(problems, event.topic)) {
+            continue;
+        }
+        all[problems->count] =
+            problems->count < end
+                ? event
+                : event_of(cli, slice_of("match:more"),
+                           record_text(cli,
+                                       "more than %d messages of the last hour match the "
+                                       "watched search",
+                                       MATCHES_MAX),
+                           slice_of("`muster report affected` lists their recipients."));
+        problems->count++;
+    }
+}
+
 static struct notices_look look_at_cluster(struct notifier *notifier)
 {
     struct cli *cli = notifier->cli;
@@ -137,6 +230,9 @@ static struct notices_look look_at_cluster(struct notifier *notifier)
     }
     if (answers && !failed(cli_try_patiently(cli, RPC_CLUSTER_STATUS, &empty, &whole, &error))) {
         look.problems = whole.problems;
+        if (cli->argument_count > 0) {
+            add_matches(cli, &look.problems);
+        }
         look.leader = whole.leader;
         look.speaks |= slice_equal(whole.leader, own.node_name);
     } else if (look.speaks || !answers || speaks_without_leader(&own)) {
@@ -207,7 +303,8 @@ static bool read_options(struct cli *cli, struct notifier *out)
 static int run_notify_watch(struct cli *cli)
 {
     struct notifier notifier;
-    if (!read_options(cli, &notifier)) {
+    struct rpc_search search;
+    if (!read_options(cli, &notifier) || !record_search_read(cli, &search)) {
         return CLI_EXIT_USAGE;
     }
     struct status status = load_state(&notifier);
@@ -228,7 +325,8 @@ static int run_notify_watch(struct cli *cli)
 static int run_notify_once(struct cli *cli)
 {
     struct notifier notifier;
-    if (!read_options(cli, &notifier)) {
+    struct rpc_search search;
+    if (!read_options(cli, &notifier) || !record_search_read(cli, &search)) {
         return CLI_EXIT_USAGE;
     }
     if (notifier.path == NULL) {
@@ -262,9 +360,11 @@ static int run_notify_send(struct cli *cli)
 #define NOTIFY (CHANNELS | CLI_TAKES(CLI_DELAY) | CLI_TAKES(CLI_ALONE) | CLI_TAKES(CLI_STATE_FILE))
 
 const struct cli_command notify_commands[] = {
-    {"notify watch", NULL, 0, 0, NOTIFY, NULL,
-     "Keep checking the cluster, and report when a problem begins or ends", run_notify_watch},
-    {"notify once", NULL, 0, 0, NOTIFY, NULL,
+    {"notify watch", "[SEARCH]...", 0, CLI_ARGUMENTS_MAX, NOTIFY, NULL,
+     "Keep checking the cluster, and report when a problem begins or ends, or new mail matches "
+     "SEARCH",
+     run_notify_watch},
+    {"notify once", "[SEARCH]...", 0, CLI_ARGUMENTS_MAX, NOTIFY, NULL,
      "Check once, and report what has changed; needs --state-file", run_notify_once},
     {"notify send", "TEXT", 1, 1, CHANNELS, NULL, "Send TEXT as a notice, for example as a test",
      run_notify_send},

@@ -97,10 +97,12 @@ static int write_identity(struct cli *cli, const struct rpc_operator_added *adde
     }
     warn_of_no_nodes(added->certificate, certificate_path);
     char until[OUTPUT_TEXT_SIZE];
+    bool is_feed = strcmp(cli->arguments[1], "feed") == 0; /* It may not ask for the status. */
     (void)printf("Wrote %s and %s, valid until %s. With them, from anywhere:\n"
-                 "muster --address HOST:PORT --certificate %s --key %s status\n",
+                 "%s --address HOST:PORT --certificate %s --key %s %s\n",
                  certificate_path, key_path, output_time(added->not_after_ms, until),
-                 certificate_path, key_path);
+                 is_feed ? "muster-feed" : "muster", certificate_path, key_path,
+                 is_feed ? "LOG" : "status");
     if (added->replaced) {
         (void)printf(
             "The certificate that %s had before is refused from now on.\n"

@@ -1,16 +1,20 @@
 /*
- * `muster pivot`: what Threat Response says of an observable, and what it can do about it.
+ * `muster pivot`: what Cisco XDR says of an observable, and what it can do about it.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/random.h"
 #include "cli_output.h"
 #include "cli_pasted.h"
 #include "cmd.h"
+#include "cmd_domain.h"
+#include "protocol/cases.h"
 #include "protocol/pivot.h"
+#include "protocol/withheld.h"
 
 /* Modules of others take their time; the daemon gives up a little earlier. */
 #define MENU_PATIENCE_MS 65000U
@@ -42,7 +46,51 @@ static bool read_value(struct cli *cli, size_t index, struct record_observable *
         return false;
     }
     const struct rpc_found *first = found.found.items;
-    *out = (struct record_observable){.type = first->type, .value = first->value};
+    *out = (struct record_observable){
+        .type = first->type, .value = first->value, .internal = first->internal};
+    return true;
+}
+
+/* ---- What `export omit` withholds ---- */
+
+/* 0 also for a node that cannot tell: the command itself then says what is wrong. */
+static uint64_t read_omitted(struct cli *cli)
+{
+    struct rpc_empty empty = {0};
+    struct rpc_export export = {0};
+    struct connection_error error;
+    uint64_t omitted = 0;
+    return !failed(cli_try(cli, RPC_EXPORT_STATUS, &empty, &export, &error)) &&
+                   sighting_omitted_parse(export.omitted, &omitted)
+               ? omitted
+               : 0;
+}
+
+/* A person is asked. Scripts of earlier releases keep working, so a script is only told. */
+static bool may_send(struct cli *cli, const char *what, uint64_t omitted, int *exit_code)
+{
+    char words[SIGHTING_OMITTED_SIZE];
+    if (omitted == 0) {
+        return true;
+    }
+    (void)fprintf(stderr,
+                  "`muster export omit %s` withholds %s, but this command sends it to the cloud.\n",
+                  sighting_omitted_words(omitted, words), what);
+    return isatty(STDIN_FILENO) == 0 || cli_confirm(cli, exit_code, "It cannot be taken back.");
+}
+
+static bool may_send_values(struct cli *cli, const struct record_observable *values, size_t count,
+                            int *exit_code)
+{
+    const struct withheld withheld = {.omitted = read_omitted(cli)};
+    for (size_t i = 0; i < count; i++) {
+        /* The node sends no private address, not even on request. */
+        uint64_t omitted =
+            values[i].internal ? 0 : withheld_by(&withheld, values[i].type, values[i].value);
+        if (!may_send(cli, output_safe(&cli->arena, values[i].value), omitted, exit_code)) {
+            return false;
+        }
+    }
     return true;
 }
 
@@ -60,8 +108,14 @@ static int run_pivot_find(struct cli *cli)
     struct rpc_pivot_found found = {0};
     const char *path = cli->argument_count > 0 ? cli->arguments[0] : "-";
     struct status status = cli_pasted_read(path, &cli->arena, &find.text);
-    int exit_code = failed(status) ? cli_explain_status(cli, status)
-                                   : cli_call(cli, RPC_PIVOT_FIND, &find, &found);
+    if (failed(status)) {
+        return cli_explain_status(cli, status);
+    }
+    int exit_code = 0;
+    if (find.cloud && !may_send(cli, "what this text may hold", read_omitted(cli), &exit_code)) {
+        return exit_code;
+    }
+    exit_code = cli_call(cli, RPC_PIVOT_FIND, &find, &found);
     if (exit_code == 0 && !output_json(cli, &rpc_pivot_found_codec, &found, &exit_code)) {
         exit_code = output_list(cli, &rpc_found_codec, &found.found, COLUMNS(columns),
                                 "No IP address, domain, URL or SHA-256 was found.");
@@ -148,6 +202,9 @@ static int run_pivot_verdicts(struct cli *cli)
     }
     const struct rpc_pivot_ask ask = {.observables = {observables, cli->argument_count},
                                       .again = cli_has(cli, CLI_AGAIN)};
+    if (ask.again && !may_send_values(cli, observables, cli->argument_count, &exit_code)) {
+        return exit_code;
+    }
     be_patient(cli, MENU_PATIENCE_MS);
     exit_code = cli_call(cli, RPC_PIVOT_VERDICTS, &ask, &verdicts);
     if (exit_code != 0 || output_json(cli, &rpc_verdicts_codec, &verdicts, &exit_code)) {
@@ -183,7 +240,8 @@ static int run_pivot_menu(struct cli *cli)
     struct rpc_pivot_one one = {0};
     struct rpc_pivot_menu menu = {0};
     int exit_code = 0;
-    if (!read_value(cli, 0, &one.observable, &exit_code)) {
+    if (!read_value(cli, 0, &one.observable, &exit_code) ||
+        !may_send_values(cli, &one.observable, 1, &exit_code)) {
         return exit_code;
     }
     be_patient(cli, MENU_PATIENCE_MS);
@@ -228,7 +286,8 @@ static int run_pivot_observe(struct cli *cli)
     struct rpc_pivot_one one = {0};
     struct rpc_pivot_report report = {0};
     int exit_code = 0;
-    if (!read_value(cli, 0, &one.observable, &exit_code)) {
+    if (!read_value(cli, 0, &one.observable, &exit_code) ||
+        !may_send_values(cli, &one.observable, 1, &exit_code)) {
         return exit_code;
     }
     be_patient(cli, OBSERVE_PATIENCE_MS);
@@ -296,6 +355,34 @@ static int exit_of_state(struct slice state)
     return slice_equal(state, slice_of("failed")) ? CLI_EXIT_ERROR : CLI_EXIT_UNKNOWN;
 }
 
+/* What somebody should know before confirming the action. */
+static void warn_of_action(struct cli *cli, const struct record_observable *observable,
+                           const struct rpc_pivot_action *action)
+{
+    const struct rpc_own_domains own = cmd_own_domains(cli);
+    const struct rpc_own_domain *domain = own_domain_find(&own, observable);
+    const struct rpc_pivot_history params = {.value = observable->value};
+    struct rpc_pivot_answers history = {0};
+    struct connection_error error;
+    char time[OUTPUT_TEXT_SIZE];
+    if (domain != NULL) {
+        (void)fprintf(stderr,
+                      "WARNING: %s is your own domain. This may cut off your own mail or sites.\n",
+                      output_safe(&cli->arena, domain->domain));
+    }
+    const bool is_known = !failed(cli_try(cli, RPC_PIVOT_HISTORY, &params, &history, &error));
+    const struct rpc_pivot_answer *rows = history.actions.items;
+    for (size_t i = 0; is_known && i < history.actions.count; i++) {
+        if (slice_equal(rows[i].module, action->module) &&
+            slice_equal(rows[i].state, slice_of("done"))) {
+            (void)fprintf(stderr, "Already done: \"%s\", %s.\n",
+                          output_safe(&cli->arena, rows[i].title),
+                          output_time(rows[i].at_ms, time));
+            return;
+        }
+    }
+}
+
 static int run_pivot_act(struct cli *cli)
 {
     struct rpc_pivot_act act = {.reason = cli_value(cli, CLI_REASON)};
@@ -305,11 +392,15 @@ static int run_pivot_act(struct cli *cli)
     if (act.reason.size == 0) {
         return cli_usage(cli, "a response action needs --reason, for the audit log");
     }
-    if (!read_value(cli, 0, &act.observable, &exit_code)) {
+    if (!read_value(cli, 0, &act.observable, &exit_code) ||
+        !may_send_values(cli, &act.observable, 1, &exit_code)) {
         return exit_code;
     }
     be_patient(cli, MENU_PATIENCE_MS);
     const struct rpc_pivot_action *action = find_action(cli, &act.observable, &exit_code);
+    if (action != NULL) {
+        warn_of_action(cli, &act.observable, action);
+    }
     if (action == NULL || !cli_confirm(cli, &exit_code, "%s: \"%s\" for %s. muster cannot undo it.",
                                        output_safe(&cli->arena, action->module),
                                        output_safe(&cli->arena, action->title),
@@ -353,13 +444,13 @@ static int run_pivot_actions(struct cli *cli)
 }
 
 const struct cli_command pivot_commands[] = {
-    {"pivot find", "[FILE]", 0, 1, CLI_TAKES(CLI_CLOUD), NULL,
+    {"pivot find", "[FILE]", 0, 1, CLI_TAKES(CLI_CLOUD) | CLI_TAKES(CLI_YES), NULL,
      "List the addresses, domains, URLs and SHA-256 in a text (default: stdin)", run_pivot_find},
-    {"pivot verdicts", "VALUE ...", 1, CLI_ARGUMENTS_MAX, CLI_TAKES(CLI_AGAIN), NULL,
-     "Show Cisco XDR's verdicts on observables", run_pivot_verdicts},
-    {"pivot menu", "VALUE", 1, 1, 0, NULL, "List links and response actions for an observable",
-     run_pivot_menu},
-    {"pivot observe", "VALUE", 1, 1, 0, NULL,
+    {"pivot verdicts", "VALUE ...", 1, CLI_ARGUMENTS_MAX, CLI_TAKES(CLI_AGAIN) | CLI_TAKES(CLI_YES),
+     NULL, "Show Cisco XDR's verdicts on observables", run_pivot_verdicts},
+    {"pivot menu", "VALUE", 1, 1, CLI_TAKES(CLI_YES), NULL,
+     "List links and response actions for an observable", run_pivot_menu},
+    {"pivot observe", "VALUE", 1, 1, CLI_TAKES(CLI_YES), NULL,
      "Show judgements, sightings and indicators of an observable (up to 90 s)", run_pivot_observe},
     {"pivot act", "VALUE ACTION", 2, 2, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_REASON), NULL,
      "Run a response action that `pivot menu` lists", run_pivot_act},

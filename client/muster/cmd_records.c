@@ -15,6 +15,7 @@
 #include "cmd.h"
 #include "protocol/csv.h"
 #include "protocol/pivot.h"
+#include "protocol/search_terms.h"
 
 #define SEARCH_ROWS_DEFAULT 100
 #define SEARCH_ROWS_MAX 10000
@@ -260,6 +261,13 @@ static int show_records(struct cli *cli, const struct rpc_records *records)
     return exit_code;
 }
 
+/* A period that an earlier page lacked stays missing. */
+static void take_freshness(struct rpc_freshness *all, struct rpc_freshness page)
+{
+    page.missing = page.missing.until_ms != 0 ? page.missing : all->missing;
+    *all = page;
+}
+
 /* Page after page, until there are as many as are wanted. */
 static int find_records(struct cli *cli, struct rpc_search *search, struct rpc_records *out)
 {
@@ -286,7 +294,7 @@ static int find_records(struct cli *cli, struct rpc_search *search, struct rpc_r
         /* A node of 0.1.0 does not say where to go on. */
         out->next = page.next != 0 || count == 0 ? page.next : found[count - 1].sequence;
         out->more = page.more && out->next != 0;
-        out->freshness = page.freshness;
+        take_freshness(&out->freshness, page.freshness);
         out->next_time_ms = page.next_time_ms;
         search->before_sequence = out->next;
         search->before_time_ms = out->next_time_ms;
@@ -338,7 +346,8 @@ static int refuse_key(const struct cli *cli, const char *key)
         (void)snprintf(names + used, sizeof(names) - used, "%s%s", used > 0 ? ", " : "",
                        record_key_kind_name((enum record_key_kind)kind));
     }
-    return cli_usage(cli, "KEY is one of %s, subject and result, not %.40s", names, key);
+    return cli_usage(cli, "KEY is one of %s, subject and result, not %.40s; put a TEXT in quotes",
+                     names, key);
 }
 
 /* Subjects, and valid URLs and addresses, may contain what only looks defanged. */
@@ -365,6 +374,10 @@ static bool read_keys(struct cli *cli, struct rpc_search *search)
 {
     static struct rpc_search_key also[RPC_SEARCH_KEYS_MAX];
     enum record_key_kind kind;
+    if (cli->argument_count > (size_t)2 * RPC_SEARCH_KEYS_MAX) {
+        (void)cli_usage(cli, "a search has at most %d pairs of KEY and VALUE", RPC_SEARCH_KEYS_MAX);
+        return false;
+    }
     for (size_t i = 0; i < cli->argument_count; i += 2) {
         struct rpc_search_key pair = {.key = cli_argument(cli, i),
                                       .value = cli_argument(cli, i + 1)};
@@ -395,6 +408,102 @@ static bool read_keys(struct cli *cli, struct rpc_search *search)
     return true;
 }
 
+/* `sendr ann` is a mistyped pair, and no text. */
+static bool has_pairs(const struct cli *cli)
+{
+    enum record_key_kind kind;
+    const char *first = cli->argument_count > 0 ? cli->arguments[0] : "";
+    return cli->argument_count == 0 || record_key_kind_parse(slice_of(first), &kind) ||
+           (cli->argument_count > 1 && strcmp(first, "not") != 0 &&
+            first[strspn(first, "abcdefghijklmnopqrstuvwxyz_")] == '\0');
+}
+
+/* The shell has taken the quotes off `file:"a b.pdf"`, if that is one argument of several. */
+static bool append_argument(const struct cli *cli, const char *argument, struct buffer *text)
+{
+    const size_t key_size = strspn(argument, "-abcdefghijklmnopqrstuvwxyz_");
+    const char *value = argument + key_size + (argument[key_size] == ':');
+    if (cli->argument_count > 1 && key_size > 0 && argument[key_size] == ':' &&
+        strchr(value, ' ') != NULL && strpbrk(value, ":\"") == NULL && *value != '(' &&
+        strstr(value, " or ") == NULL) {
+        return search_value_print(text, (struct slice){argument, key_size}, slice_of(value));
+    }
+    return buffer_print(text, "%s", argument);
+}
+
+static bool read_text(struct cli *cli, struct rpc_search *search)
+{
+    struct buffer text = {0};
+    struct search_terms terms = {0};
+    bool done = true;
+    for (size_t i = 0; i < cli->argument_count && done; i++) {
+        done = (i == 0 || buffer_append(&text, " ", 1)) &&
+               append_argument(cli, cli->arguments[i], &text);
+    }
+    search->key = slice_of(SEARCH_KEY_QUERY);
+    search->value = arena_copy(&cli->arena, buffer_slice(&text));
+    buffer_release(&text);
+    struct status status = done && search->value.data != NULL
+                               ? search_terms_parse(search->value, &cli->arena, &terms)
+                               : fail(STATUS_NO_MEMORY, "read a search");
+    if (failed(status)) {
+        char *line_end = strchr(status.message, '\n');
+        (void)cli_usage(
+            cli, "%s%s%s",
+            output_safe(&cli->arena, (struct slice){status.message, strcspn(status.message, "\n")}),
+            line_end != NULL ? ". " : "",
+            output_safe(&cli->arena, slice_of(line_end != NULL ? line_end + 1 : "")));
+    }
+    return !failed(status);
+}
+
+bool record_search_read(struct cli *cli, struct rpc_search *search)
+{
+    *search = (struct rpc_search){.serial = cli_value(cli, CLI_SERIAL)};
+    return (has_pairs(cli) ? read_keys(cli, search) : read_text(cli, search)) &&
+           cli_time_ms(cli, CLI_SINCE, &search->since_ms) &&
+           cli_time_ms(cli, CLI_UNTIL, &search->until_ms);
+}
+
+static void print_terms(struct cli *cli, const struct codec_list *list)
+{
+    struct buffer text = {0};
+    for (size_t i = 0; i < list->count; i++) {
+        const struct rpc_term *term = (const struct rpc_term *)list->items + i;
+        const struct rpc_search_key *values = term->values.items;
+        for (size_t k = 0; k < term->values.count; k++) {
+            (void)buffer_print(&text, "%s", k > 0 ? " or " : term->excludes ? " -" : " ");
+            (void)search_value_print(&text, values[k].key, values[k].value);
+        }
+    }
+    (void)fprintf(stderr, "Searched for%s\n", output_safe(&cli->arena, buffer_slice(&text)));
+    buffer_release(&text);
+}
+
+/* For people only. The rows are printed already, so a failure here is not reported. */
+static void print_offers(struct cli *cli, const struct rpc_search *search, bool is_empty)
+{
+    struct rpc_explanation explanation = {0};
+    struct connection_error error;
+    if (cli->json || cli->csv || !slice_equal(search->key, slice_of(SEARCH_KEY_QUERY)) ||
+        failed(cli_try(cli, RPC_RECORDS_EXPLAIN, search, &explanation, &error))) {
+        return;
+    }
+    (void)fflush(stdout);
+    if (is_empty || explanation.offers.count > 0) {
+        print_terms(cli, &explanation.terms);
+    }
+    for (size_t i = 0; i < explanation.offers.count; i++) {
+        const struct rpc_offer *offer = (const struct rpc_offer *)explanation.offers.items + i;
+        char count[OUTPUT_TEXT_SIZE];
+        (void)fprintf(stderr, "  %s%s found by: %s%s\n", offer->at_least ? "at least " : "",
+                      output_count(offer->count, count), output_safe(&cli->arena, offer->query),
+                      slice_equal(offer->change, slice_of("any_time"))
+                          ? " (without --since and --until)"
+                          : "");
+    }
+}
+
 static uint64_t lowest_sequence(const struct codec_list *found)
 {
     const struct rpc_record *rows = found->items;
@@ -407,11 +516,10 @@ static uint64_t lowest_sequence(const struct codec_list *found)
 
 static int run_records_search(struct cli *cli)
 {
-    struct rpc_search search = {.serial = cli_value(cli, CLI_SERIAL)};
+    struct rpc_search search;
     struct rpc_records records = {0};
     const bool wants_all = slice_equal(cli_value(cli, CLI_LIMIT), slice_of("all"));
-    if (!read_keys(cli, &search) || !cli_time_ms(cli, CLI_SINCE, &search.since_ms) ||
-        !cli_time_ms(cli, CLI_UNTIL, &search.until_ms) ||
+    if (!record_search_read(cli, &search) ||
         !cli_number(cli, CLI_BEFORE, 0, &search.before_sequence) ||
         (!wants_all && !cli_number(cli, CLI_LIMIT, SEARCH_ROWS_DEFAULT, &search.limit))) {
         return CLI_EXIT_USAGE;
@@ -427,13 +535,20 @@ static int run_records_search(struct cli *cli)
         /* There is no next page. Scripts find the lowest sequence here, as in earlier releases. */
         records.next = lowest_sequence(&records.records);
     }
-    return exit_code != 0 ? exit_code : show_records(cli, &records);
+    exit_code = exit_code != 0 ? exit_code : show_records(cli, &records);
+    if (exit_code == 0 && !cli_has(cli, CLI_BEFORE)) {
+        print_offers(cli, &search, records.records.count == 0);
+    }
+    return exit_code;
 }
 
 const struct cli_command records_commands[] = {
-    {"records search", "[KEY VALUE]...", 0, (size_t)2 * RPC_SEARCH_KEYS_MAX,
+    {"records search", "[TEXT | KEY VALUE]...", 0, CLI_ARGUMENTS_MAX,
      CLI_TAKES(CLI_SINCE) | CLI_TAKES(CLI_UNTIL) | CLI_TAKES(CLI_BEFORE) | CLI_TAKES(CLI_LIMIT) |
          CLI_TAKES(CLI_SERIAL),
-     NULL, "Find messages by one or more of " RECORD_KEY_NAMES, run_records_search},
+     NULL,
+     "Find messages by a text such as 'from:ann to:bob or carla -subject:invoice', or by one or "
+     "more of " RECORD_KEY_NAMES,
+     run_records_search},
     {0},
 };

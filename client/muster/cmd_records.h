@@ -14,4 +14,7 @@ PRINTF_LIKE(2, 3) struct slice record_text(struct cli *cli, const char *format, 
 /* "4711"; without a MID, "icid 7" or "request 7". */
 struct slice record_name(struct cli *cli, const struct message_record *record);
 
+/* The search of the arguments, --serial, --since and --until. False after saying what is wrong. */
+bool record_search_read(struct cli *cli, struct rpc_search *search);
+
 #endif

@@ -29,6 +29,7 @@ static int show_registration(struct cli *cli, const void *result, bool compact)
 {
     static const struct column columns[] = {
         {"state", "state", COLUMN_TEXT},
+        {"checked", "verified", COLUMN_TEXT},
         {"region", "region", COLUMN_TEXT},
         {"through", "through", COLUMN_TEXT},
         {"url", "url", COLUMN_TEXT},
@@ -50,7 +51,9 @@ static int show_registration(struct cli *cli, const void *result, bool compact)
         cmd_print_registration_line(cli, result);
         return 0;
     }
-    return output_facts(cli, &rpc_registration_codec, result, columns,
+    struct rpc_registration shown = *(const struct rpc_registration *)result;
+    shown.verified = slice_of(way_verification(shown.verified));
+    return output_facts(cli, &rpc_registration_codec, &shown, columns,
                         sizeof(columns) / sizeof(columns[0]));
 }
 
@@ -373,7 +376,7 @@ static int run_registration_watch(struct cli *cli)
 #define REGISTRATION_TOKEN "a registration token"
 
 static const char enable_summary[] =
-    "Enable the cloud service and choose its region: AMERICAS or EUROPE";
+    "Enable the cloud service and choose its region: AMERICAS, EUROPE, or APJC (relay only)";
 static const char disable_summary[] = "Disable the cloud service";
 static const char register_summary[] = "Register the cluster as the node that you are connected to";
 static const char deregister_summary[] = "Deregister the cluster";

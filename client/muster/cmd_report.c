@@ -103,7 +103,13 @@ static void add_to_sums(struct rpc_flow *sums, const struct rpc_flow *part)
     sums->unknown_direction += part->unknown_direction;
     sums->begins_ms = part->begins_ms;
     sums->oldest_ms = part->oldest_ms;
+    const struct rpc_missing before = sums->freshness.missing;
     sums->freshness = part->freshness;
+    if (before.until_ms != 0) {
+        sums->freshness.missing =
+            part->freshness.missing.until_ms != 0 ? part->freshness.missing : before;
+        sums->freshness.missing.since_ms = before.since_ms;
+    }
 }
 
 /* A node knows no time zones and counts in steps of 24 hours, so a new call begins after each day of another

@@ -23,8 +23,8 @@
 #include "snapshot_folder.h"
 
 #define MAKE_LOOK_MS 200U
-#define MAKE_PATIENCE_MS 600000U  /* A large state is copied and sealed. */
-#define CHECK_PATIENCE_MS 600000U /* And read again where it is restored. */
+#define MAKE_PATIENCE_MS 600000U   /* Without progress. */
+#define CHECK_PATIENCE_MS 3600000U /* A large state is read whole where it is restored. */
 #define LEAD_SIZE_MAX (SNAPSHOT_LEAD_SIZE + SNAPSHOT_HEADER_SIZE_MAX)
 
 /* ---- Files ---- */
@@ -103,6 +103,7 @@ static bool fetch(struct cli *cli, uint64_t id, int fd, int *exit_code)
 {
     char last[CMD_PROGRESS_SIZE] = "";
     uint64_t deadline_ms = clock_monotonic_ms() + MAKE_PATIENCE_MS;
+    uint64_t work_ms = 0;
     struct rpc_snapshot_read read = {.id = id};
     for (;;) {
         struct rpc_snapshot_part part = {0};
@@ -114,8 +115,13 @@ static bool fetch(struct cli *cli, uint64_t id, int fd, int *exit_code)
             return false;
         }
         status = write_all(fd, part.bytes);
-        if (!part.ready && clock_monotonic_ms() > deadline_ms) {
-            status = fail(STATUS_TIMEOUT, "the node did not finish the snapshot");
+        if (part.work_ms > work_ms) {
+            work_ms = part.work_ms;
+            deadline_ms = clock_monotonic_ms() + MAKE_PATIENCE_MS;
+        } else if (!part.ready && clock_monotonic_ms() > deadline_ms) {
+            status =
+                fail(STATUS_TIMEOUT, "the node made no progress with the snapshot for %u minutes",
+                     MAKE_PATIENCE_MS / 60000U);
         }
         if (failed(status)) {
             cmd_progress_end(last);
@@ -166,7 +172,7 @@ static int finish_save(struct cli *cli, int fd, const char *temporary, const cha
 static int save(struct cli *cli, const char *path, bool *quorum)
 {
     char temporary[4096];
-    struct rpc_empty empty = {0};
+    struct rpc_snapshot_begin begin = {.compressed = true};
     struct rpc_snapshot_begun begun = {0};
     int size = snprintf(temporary, sizeof temporary, "%s.XXXXXX.tmp", path);
     if (size < 0 || (size_t)size >= sizeof temporary) {
@@ -180,7 +186,7 @@ static int save(struct cli *cli, const char *path, bool *quorum)
         }
         return exit_code;
     }
-    int exit_code = cli_call(cli, RPC_SNAPSHOT_BEGIN, &empty, &begun);
+    int exit_code = cli_call(cli, RPC_SNAPSHOT_BEGIN, &begin, &begun);
     *quorum = begun.quorum;
     if (exit_code == 0 && !begun.quorum) {
         (void)fprintf(stderr, "muster: warning: this node has no quorum: changes that it has not "

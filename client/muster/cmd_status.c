@@ -24,6 +24,8 @@
 #include "cli_output.h"
 #include "cli_terms.h"
 #include "cmd.h"
+#include "protocol/retention_messages.h"
+#include "way.h"
 
 #define TITLE_WIDTH 14
 
@@ -176,6 +178,9 @@ void cmd_print_registration_line(struct cli *cli, const struct rpc_registration 
     if (registration->machine.size > 0) {
         (void)printf(", as %s", output_safe(&cli->arena, registration->machine));
     }
+    if (registration->verified.size > 0) {
+        (void)printf(", %s", way_verification(registration->verified));
+    }
     if (registration->unconfirmed) {
         (void)printf(", not confirmed");
     }
@@ -206,6 +211,9 @@ void cmd_print_balance(const struct rpc_export *export)
     if (export->dead_lettered + export->discarded > 0) {
         (void)printf(" + %s dead letters", output_count(export->dead_lettered, dead));
         (void)printf(" + %s discarded", output_count(export->discarded, dead));
+    }
+    if (export->not_selected > 0 || export->only.size > 0) {
+        (void)printf(" + %s not selected", output_count(export->not_selected, dead));
     }
 }
 
@@ -368,6 +376,20 @@ static void print_storage(struct cli *cli, const struct rpc_cluster_status *stat
     (void)printf("\n");
 }
 
+/* From the node's own copy, so that it needs no quorum. A node of an earlier release says nothing. */
+static void print_retention(struct cli *cli)
+{
+    struct rpc_retention retention = {0};
+    struct connection_error error;
+    const bool stale = cli->stale;
+    cli->stale = true;
+    if (!failed(cli_try(cli, RPC_RETENTION_STATUS, &(struct rpc_empty){0}, &retention, &error))) {
+        print_title(cli, "retention");
+        cmd_print_retention_line(cli, &retention);
+    }
+    cli->stale = stale;
+}
+
 static int print_state(struct cli *cli, const struct rpc_cluster_status *status)
 {
     print_cluster(cli, status);
@@ -383,6 +405,7 @@ static int print_state(struct cli *cli, const struct rpc_cluster_status *status)
     if (cmd_is_suspended(status)) {
         return 0;
     }
+    print_retention(cli);
     print_catching_up(cli, &status->members);
     (void)printf("\n");
     return print_members(cli, &status->members, cmd_told_by_leader(status));

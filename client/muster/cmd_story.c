@@ -13,6 +13,7 @@
 #include "cli_terms.h"
 #include "cmd.h"
 #include "cmd_records.h"
+#include "result_text.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -260,8 +261,10 @@ static void print_fact(struct cli *cli, const char *title, struct slice text)
     }
 }
 
-static void print_request(struct cli *cli, const struct message_record *record)
+static void print_request(struct cli *cli, const struct rpc_record *row)
 {
+    const struct message_record *record = &row->record;
+    const struct record_result *result = row->results.items;
     char time[CLOCK_TEXT_SIZE];
     print_fact(cli, "time", slice_of(clock_format(record->start_ms, time)));
     print_fact(cli, "client", record->sender_ip);
@@ -271,6 +274,7 @@ static void print_request(struct cli *cli, const struct message_record *record)
     print_fact(cli, "response", record->response);
     print_fact(cli, "policy", record->policy);
     print_fact(cli, "reputation", record->request.reputation);
+    print_fact(cli, "category", result != NULL ? result->category : record->request.category);
 }
 
 static void print_message(struct cli *cli, const struct rpc_record *row)
@@ -278,17 +282,23 @@ static void print_message(struct cli *cli, const struct rpc_record *row)
     const struct message_record *record = &row->record;
     const struct slice *verdicts = record->verdicts.items;
     const struct message_attachment *files = record->attachments.items;
+    char size[OUTPUT_TEXT_SIZE];
     (void)printf("%s%s of %s: %s%s\n", output_colour(cli, COLOUR_BOLD),
                  output_safe(&cli->arena, record_name(cli, record)),
                  output_safe(&cli->arena, record->serial),
                  output_safe(&cli->arena, terms_result(cli, record)), output_plain(cli));
+    for (size_t i = 0; i < row->results.count && !record_is_file_verdict(record); i++) {
+        const struct record_result *result = (const struct record_result *)row->results.items + i;
+        (void)printf("  %s\n", output_safe(&cli->arena, result_text(cli, record, result)));
+    }
     if (record_form_of(record)->kind == RECORD_WEB) {
-        print_request(cli, record);
+        print_request(cli, row);
     } else {
         print_fact(cli, "from", record->from.size > 0 ? record->from : record->sender);
         print_fact(cli, "user", record->request.user);
         print_fact(cli, "subject", record->subject);
         print_fact(cli, "message id", record->message_id);
+        print_fact(cli, "size", slice_of(record->size > 0 ? output_size(record->size, size) : ""));
     }
     for (size_t i = 0; i < record->verdicts.count; i++) {
         print_fact(cli, i == 0 ? "verdicts" : "", verdicts[i]);

@@ -376,6 +376,7 @@ int main(int argc, char **argv)
     } else {
         read_arguments(&cli, argc, argv, find_words(&cli, argc, argv));
         exit_code = cli.command->run(&cli);
+        exit_code = cli_explain_missing(&cli, exit_code);
     }
     connection_close(cli.connection);
     arena_release(&cli.arena);

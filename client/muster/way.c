@@ -11,7 +11,8 @@ const struct way ways[WAY_COUNT] = {
     {"appliance", "the appliance's reports and tracking in the cloud",
      "registering in the appliance's own interface, then confirming it here",
      "deregister in the appliance, then `muster registration deregister`",
-     "the vendor's manual only", "nothing: check the appliance"},
+     "the vendor's manual and a simulated appliance only",
+     "its cloud menu, after `muster appliance add`"},
     {"connector", "the machine in the organisation's list of devices",
      "the vendor's connector program on the machine, and a token from the portal",
      "`muster registration deregister`", "a simulated connector only",
@@ -33,4 +34,20 @@ const struct way *way_find(struct slice name)
         }
     }
     return NULL;
+}
+
+const char *way_verification(struct slice verified)
+{
+    static const char *const words[][2] = {
+        {"", ""},
+        {"proven", "seen on the appliance"},
+        {"unproven", "seen on the appliance, unproven"},
+        {"gone", "but the appliance no longer shows it"},
+    };
+    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+        if (slice_equal(verified, slice_of(words[i][0]))) {
+            return words[i][1];
+        }
+    }
+    return "recorded, not verified";
 }

@@ -24,4 +24,7 @@ extern const struct way ways[WAY_COUNT];
 /* NULL: a newer node knows another. */
 const struct way *way_find(struct slice name);
 
+/* rpc_registration.verified in words; empty if that is. */
+const char *way_verification(struct slice verified);
+
 #endif

@@ -47,6 +47,10 @@ struct log_read_file {
     /* Not saved: sets of enum log_keep (log_folder.h). */
     unsigned reasons;
     unsigned reported;
+    /* Not saved: a file that could not be opened is tried again when its inode changes, or at this
+     * monotonic time. */
+    uint64_t refused_ctime_ns;
+    uint64_t retry_at_ms;
 };
 
 struct log_checkpoint {

@@ -16,14 +16,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/alloc.h"
 #include "base/clock.h"
-#include "log_unpack.h"
+#include "log_ends.h"
 #include "parse/line_reader.h"
 #include "parse/mail_logs_line.h"
 #include "parse/text_scan.h"
 
-#define HEAD_SIZE ((size_t)64 << 10) /* Bytes that tell what a file is. */
 #define HEADER_LINES_MAX 20
 #define AHEAD_MAX_MS UINT64_C(60000) /* Further in the future, a time says nothing. */
 #define STAMP "@00000000T000000"     /* In the names of pushed files. */
@@ -35,6 +33,7 @@ struct look {
     const struct log_files *files;
     const struct log_file_identity *needed;
     size_t needed_count;
+    int current_file;
     struct stat current;
     bool seen[LOG_FOLDER_FILES_MAX];
 
@@ -45,6 +44,11 @@ struct look {
 static uint64_t mtime_ns(const struct stat *info)
 {
     return (uint64_t)info->st_mtim.tv_sec * 1000000000U + (uint64_t)info->st_mtim.tv_nsec;
+}
+
+static uint64_t ctime_ns(const struct stat *info)
+{
+    return (uint64_t)info->st_ctim.tv_sec * 1000000000U + (uint64_t)info->st_ctim.tv_nsec;
 }
 
 /* Where the file stands among those that were read, or would stand. */
@@ -185,17 +189,35 @@ static void report_kept(const struct log_folder_options *options, const char *na
     }
 }
 
+static bool may_be_log(const struct log_files *files, int folder, const char *name,
+                       struct stat *info)
+{
+    return !is_partial(name) && !log_files_is_own(files, name) &&
+           fstatat(folder, name, info, AT_SYMLINK_NOFOLLOW) == 0 && S_ISREG(info->st_mode) &&
+           info->st_size > 0;
+}
+
+static bool is_still_unreadable(const struct log_read_file *known, const struct stat *info)
+{
+    return (known->reasons & LOG_KEEP_UNREADABLE) != 0 &&
+           known->refused_ctime_ns == ctime_ns(info) && clock_monotonic_ms() < known->retry_at_ms;
+}
+
 static void consider(struct look *look, int folder, const char *name)
 {
+    const unsigned unread = LOG_KEEP_UNREADABLE | LOG_KEEP_AMBIGUOUS | LOG_KEEP_NO_SERIAL;
     struct stat info;
-    if (is_partial(name) || log_files_is_own(look->files, name) ||
-        fstatat(folder, name, &info, AT_SYMLINK_NOFOLLOW) != 0 || !S_ISREG(info.st_mode) ||
-        info.st_size == 0) {
+    if (!may_be_log(look->files, folder, name, &info)) {
         return;
     }
     struct log_read_file *known = find(look->folder, info.st_dev, info.st_ino);
     if (known != NULL) {
         look->seen[known - look->folder->files] = true;
+        look->folder->unread += (known->reasons & unread) != 0;
+    }
+    if (known != NULL && is_still_unreadable(known, &info)) {
+        report_kept(&look->folder->options, name, known);
+        return;
     }
     bool is_current = info.st_dev == look->current.st_dev && info.st_ino == look->current.st_ino;
     bool is_read = known != NULL && known->size == (uint64_t)info.st_size &&
@@ -236,6 +258,7 @@ static struct status look_through(struct look *look, DIR *folder)
 {
     memset(look->seen, 0, sizeof(look->seen));
     look->name[0] = '\0';
+    look->folder->unread = 0;
     rewinddir(folder);
     errno = 0;
     for (const struct dirent *entry = readdir(folder); entry != NULL; entry = readdir(folder)) {
@@ -276,24 +299,11 @@ static bool read_header(struct log_folder *folder, struct slice head)
 
 struct status log_folder_read_head(struct log_folder *folder, int file, struct log_head *out)
 {
-    struct log_unpack *unpack = NULL;
-    char *head = alloc_bytes(HEAD_SIZE);
-    size_t size = 0;
-    struct status status =
-        head == NULL ? fail(STATUS_NO_MEMORY, "read the first lines of a file") : OK;
-    if (!failed(status)) {
-        status = log_unpack_open(file, &unpack);
-    }
-    if (!failed(status) && unpack != NULL) {
-        status = log_unpack_read(unpack, 0, head, HEAD_SIZE, &size);
-    } else if (!failed(status)) {
-        ssize_t got = pread(file, head, HEAD_SIZE, 0);
-        size = got > 0 ? (size_t)got : 0;
-    }
-    struct slice text = {.data = head, .size = size};
+    struct buffer head = {0};
+    struct status status = log_ends_head(file, &head);
+    struct slice text = buffer_slice(&head);
     *out = (struct log_head){log_kind_of(text), read_header(folder, text)};
-    log_unpack_close(unpack);
-    free(head);
+    buffer_release(&head);
     return status;
 }
 
@@ -303,19 +313,28 @@ static bool is_log(enum log_kind kind)
            kind == LOG_KIND_SCANNER;
 }
 
-/* Why a file must not be read at all (enum log_keep), or 0. */
-static unsigned reason_to_skip(const struct log_folder *folder, const struct log_head *head)
+/* Of a log without a header, which the reader takes for the appliance of the file before it. */
+static bool is_ambiguous(const struct look *look, int file, enum log_kind kind)
 {
+    const struct log_folder *folder = look->folder;
+    bool has_serial = folder->serial_hash != 0 || folder->is_resumed;
+    return !folder->options.has_one_serial &&
+           (folder->has_several_serials ||
+            (kind == LOG_KIND_MAIL && has_serial && log_ends_differ(look->current_file, file)));
+}
+
+/* Why a file must not be read at all (enum log_keep), or 0. */
+static unsigned reason_to_skip(const struct look *look, int file, const struct log_head *head)
+{
+    const struct log_folder *folder = look->folder;
     if (head->kind == LOG_KIND_UNKNOWN) {
         return 0;
     }
     if (head->kind != folder->options.kind) {
         return is_log(head->kind) ? LOG_KEEP_OTHER_FORMAT : LOG_KEEP_NO_LOG;
     }
-    /* The reader would take it for the appliance of the file before it. */
     bool needs_header = head->kind == LOG_KIND_MAIL || head->kind == LOG_KIND_SCANNER;
-    return needs_header && !head->names_appliance && folder->has_several_serials &&
-                   !folder->options.has_one_serial
+    return needs_header && !head->names_appliance && is_ambiguous(look, file, head->kind)
                ? LOG_KEEP_AMBIGUOUS
                : 0;
 }
@@ -351,11 +370,15 @@ static bool must_start_again(const struct log_read_file *known, int file)
 }
 
 /* Whether there is something to be read in a file that is whole; if not, it is noted. */
-static struct status judge(struct log_folder *folder, int file, const struct stat *info,
+static struct status judge(const struct look *look, int file, const struct stat *info,
                            uint64_t *offset, bool *is_next)
 {
+    struct log_folder *folder = look->folder;
     struct log_read_file *known = find(folder, info->st_dev, info->st_ino);
     struct log_head head = {.kind = LOG_KIND_UNKNOWN};
+    if (known != NULL) {
+        known->reasons &= ~(unsigned)LOG_KEEP_UNREADABLE;
+    }
     if (known != NULL && must_start_again(known, file)) {
         log_folder_reset(folder, &known->identity);
     }
@@ -364,7 +387,7 @@ static struct status judge(struct log_folder *folder, int file, const struct sta
     struct status status = *offset == 0 && folder->options.kind != LOG_KIND_UNKNOWN
                                ? log_folder_read_head(folder, file, &head)
                                : OK;
-    unsigned reason = reason_to_skip(folder, &head);
+    unsigned reason = reason_to_skip(look, file, &head);
     if (failed(status) || (*is_next && reason == 0)) {
         return status;
     }
@@ -379,6 +402,29 @@ static bool is_being_written(const struct stat *info)
     return changed_ms + LOG_FOLDER_QUIET_MS > now_ms && changed_ms < now_ms + AHEAD_MAX_MS;
 }
 
+/* `error` is why the best file could not be opened. One that says nothing about the file is a failure. */
+static struct status note_unreadable(const struct look *look, int folder, int error)
+{
+    struct stat info;
+    struct log_read_file *known = NULL;
+    if (error != EACCES && error != EPERM && error != EIO) {
+        return fail_errno(error, "open %s", look->name);
+    }
+    if (fstatat(folder, look->name, &info, AT_SYMLINK_NOFOLLOW) != 0) {
+        return OK;
+    }
+    const struct log_file_identity identity = {.device = info.st_dev, .inode = info.st_ino};
+    known = find(look->folder, info.st_dev, info.st_ino);
+    struct status status = known != NULL ? OK : log_folder_entry(look->folder, &identity, &known);
+    if (!failed(status)) {
+        assert(known != NULL);
+        known->reasons |= LOG_KEEP_UNREADABLE;
+        known->refused_ctime_ns = ctime_ns(&info);
+        known->retry_at_ms = clock_monotonic_ms() + LOG_FOLDER_RETRY_MS;
+    }
+    return status;
+}
+
 /* The best file, if it is to be read; `*again` if another one may be. */
 static struct status take_best(struct look *look, int folder, struct log_folder_file *out,
                                bool *again)
@@ -387,12 +433,13 @@ static struct status take_best(struct look *look, int folder, struct log_folder_
     bool is_next = false;
     int file = openat(folder, look->name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
     if (file < 0) {
-        return errno == ENOENT ? OK : fail_errno(errno, "open %s", look->name);
+        *again = errno != ENOENT;
+        return *again ? note_unreadable(look, folder, errno) : OK;
     }
     look->folder->waits =
         fstat(file, &info) != 0 || (!look->folder->options.is_live && is_being_written(&info));
     struct status status =
-        look->folder->waits ? OK : judge(look->folder, file, &info, &out->offset, &is_next);
+        look->folder->waits ? OK : judge(look, file, &info, &out->offset, &is_next);
     if (is_next && !failed(status)) {
         out->file = file;
         return OK;
@@ -402,12 +449,45 @@ static struct status take_best(struct look *look, int folder, struct log_folder_
     return status;
 }
 
+bool log_folder_survey(const struct log_files *files, enum log_kind *out)
+{
+    size_t counts[LOG_KIND_SCANNER + 1] = {0};
+    DIR *listing = opendir(files->folder);
+    bool has_file = false;
+    *out = LOG_KIND_UNKNOWN;
+    if (listing == NULL) {
+        return true; /* The first read says why. */
+    }
+    for (const struct dirent *entry = readdir(listing); entry != NULL && *out != LOG_KIND_MAIL;
+         entry = readdir(listing)) {
+        struct stat info;
+        if (!may_be_log(files, dirfd(listing), entry->d_name, &info)) {
+            continue;
+        }
+        int file =
+            openat(dirfd(listing), entry->d_name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
+        enum log_kind kind = file < 0 ? LOG_KIND_UNKNOWN : log_ends_kind(file);
+        has_file = has_file || is_log(kind) || !is_being_written(&info);
+        if (is_log(kind) && (++counts[kind] > counts[*out] || kind == LOG_KIND_MAIL)) {
+            *out = kind;
+        }
+        if (file >= 0) {
+            close(file);
+        }
+    }
+    closedir(listing);
+    return has_file;
+}
+
 struct status log_folder_next(struct log_folder *folder, const struct log_files *files, int current,
                               const struct log_file_identity *needed, size_t needed_count,
                               struct log_folder_file *out)
 {
-    struct look look = {
-        .folder = folder, .files = files, .needed = needed, .needed_count = needed_count};
+    struct look look = {.folder = folder,
+                        .files = files,
+                        .needed = needed,
+                        .needed_count = needed_count,
+                        .current_file = current};
     *out = (struct log_folder_file){.file = -1};
     folder->waits = false;
     DIR *listing = fstat(current, &look.current) == 0 ? opendir(files->folder) : NULL;

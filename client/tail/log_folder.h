@@ -19,6 +19,7 @@
 #include "parse/log_kind.h"
 
 #define LOG_FOLDER_QUIET_MS 5000
+#define LOG_FOLDER_RETRY_MS 60000
 #define LOG_FOLDER_KEPT_MAX (LOG_FOLDER_FILES_MAX / 2)
 #define LOG_FOLDER_KEPT_NAME "kept"
 
@@ -32,8 +33,11 @@ enum log_keep {
     LOG_KEEP_REJECTED = 1 << 5,
     LOG_KEEP_CUT = 1 << 6,        /* Compressed, and truncated or damaged. */
     LOG_KEEP_UNFINISHED = 1 << 7, /* It ends within a line: its upload may continue. */
-    /* A mail log without a header, in a folder of several appliances: it is not read. */
+    /* A mail log without a header that may be of another appliance than the file before it: it is
+     * not read. */
     LOG_KEEP_AMBIGUOUS = 1 << 8,
+    /* It cannot be opened. The others are read meanwhile. */
+    LOG_KEEP_UNREADABLE = 1 << 9,
 };
 
 struct log_folder_options {
@@ -62,6 +66,10 @@ struct log_folder {
     /* Hash of the first serial number in a header that this run saw; 0: none. */
     uint64_t serial_hash;
     bool has_several_serials;
+    /* By a checkpoint, which may know a serial number. */
+    bool is_resumed;
+    /* At the last look: logs of the right kind that are not read, for a reason of this run. */
+    uint64_t unread;
 
     struct log_read_file files[LOG_FOLDER_FILES_MAX]; /* By device and inode. */
     size_t count;
@@ -82,9 +90,15 @@ struct log_head {
     bool names_appliance; /* By a serial number, or by a host in front of its lines. */
 };
 
-/* Also notes the serial number in `folder`. Moves the offset of the open file. */
+/* Also notes the serial number in `folder`. */
 MUST_USE struct status log_folder_read_head(struct log_folder *folder, int file,
                                             struct log_head *out);
+
+/*
+ * The kind of log to read in a folder: mail logs if there is one, else the most common kind, else
+ * LOG_KIND_UNKNOWN. False if there is no file to judge by yet.
+ */
+bool log_folder_survey(const struct log_files *files, enum log_kind *out);
 
 /*
  * Open the file to be read after the open file `current`, if there is one now. The `needed` files may have to

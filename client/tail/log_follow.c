@@ -24,6 +24,7 @@
 #include <unistd.h>
 
 #include "base/alloc.h"
+#include "log_ends.h"
 #include "log_files.h"
 #include "log_folder.h"
 #include "log_unpack.h"
@@ -76,6 +77,7 @@ const struct log_follow_counts *log_follow_counts(struct log_follow *follow)
     follow->counts.cuts =
         follow->cuts + (follow->unpack != NULL && log_unpack_is_cut(follow->unpack));
     follow->counts.others = follow->folder == NULL ? 0 : follow->folder->others;
+    follow->counts.unread = follow->folder == NULL ? 0 : follow->folder->unread;
     return &follow->counts;
 }
 
@@ -464,6 +466,7 @@ static void resume_folder(struct log_folder *folder, const struct log_checkpoint
     const struct log_file_identity *held = checkpoint->files.items;
     const struct log_read_file *read = checkpoint->read.items;
     folder->count = checkpoint->read.count;
+    folder->is_resumed = true;
     for (size_t i = 0; i < folder->count; i++) {
         folder->files[i] = read[i];
         folder->files[i].reasons = read[i].stays ? LOG_KEEP_EARLIER : 0;
@@ -580,6 +583,14 @@ void log_follow_series(struct log_follow *follow)
 bool log_follow_is_folder(const struct log_follow *follow)
 {
     return follow->folder != NULL;
+}
+
+bool log_follow_survey(const struct log_follow *follow, enum log_kind *out)
+{
+    /* A folder that is resumed keeps its kind, whatever else has come since. */
+    *out = log_ends_kind(follow->file);
+    return follow->folder == NULL || *out != LOG_KIND_UNKNOWN ||
+           log_folder_survey(&follow->files, out);
 }
 
 /* Forget the checkpoint's position: all files that are not read come in their order. */

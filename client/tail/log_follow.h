@@ -36,6 +36,7 @@ struct log_follow_counts {
     uint64_t gaps;        /* The file of the checkpoint was gone: lines may be missing. */
     uint64_t cuts;        /* Compressed files that are cut, damaged, or too large when unpacked. */
     uint64_t others;      /* Files of a folder that are of another kind, and were left out. */
+    uint64_t unread;      /* See log_folder.unread. */
 };
 
 struct log_follow;
@@ -59,6 +60,10 @@ void log_follow_close(struct log_follow *follow); /* Takes NULL. Saves nothing. 
 void log_follow_series(struct log_follow *follow);
 
 bool log_follow_is_folder(const struct log_follow *follow);
+
+/* The kind of the file at which reading begins, or log_folder_survey() of a folder. To be called
+ * before the first read. */
+bool log_follow_survey(const struct log_follow *follow, enum log_kind *out);
 
 /* How to read the log if it is a folder, else nothing happens. To be called before the first read.
  * Fails as fail_errno() says. */

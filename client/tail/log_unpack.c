@@ -69,12 +69,14 @@ struct status log_unpack_read(struct log_unpack *unpack, uint64_t offset, char *
     if (error == Z_BUF_ERROR || error == Z_OK) {
         gzclearerr(unpack->file); /* Its end may not be the end any more. */
     }
-    if ((uint64_t)gztell(unpack->file) != offset &&
-        gzseek(unpack->file, (z_off_t)offset, SEEK_SET) < 0) {
+    bool seeks = (uint64_t)gztell(unpack->file) != offset;
+    if (seeks && gzseek(unpack->file, (z_off_t)offset, SEEK_SET) < 0) {
         unpack->is_cut = true;
         return OK;
     }
-    int read = is_too_large(unpack, offset) ? -1 : gzread(unpack->file, out, (unsigned)size);
+    /* zlib seeks only when it reads next. Until then, gzoffset() is not that of `offset`. */
+    int read =
+        !seeks && is_too_large(unpack, offset) ? -1 : gzread(unpack->file, out, (unsigned)size);
     (void)gzerror(unpack->file, &error);
     if (error == Z_ERRNO) {
         return fail_errno(errno, "read a compressed log");

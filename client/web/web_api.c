@@ -142,6 +142,7 @@ static void call(const struct web_api *api, const struct web_request *request,
     if (!failed(status)) {
         ask.params = params;
         ask.options.session = request->session; /* Whatever the body says. */
+        ask.options.download = false;
         status = web_node_call(api->node, &ask, &arena, result, &error);
     }
     if (!failed(status) && method == RPC_OPERATOR_ADD) {
@@ -181,6 +182,7 @@ struct web_session {
     uint64_t ends_ms;
     struct slice node;
     struct codec_list methods; /* That can be called; the page shows nothing that needs others. */
+    bool directory;
 };
 static const struct codec_field web_session_fields[] = {
     CODEC_FIELD(struct web_session, 1, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),
@@ -188,6 +190,7 @@ static const struct codec_field web_session_fields[] = {
     CODEC_FIELD(struct web_session, 3, ends_ms, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct web_session, 4, node, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_FIELD(struct web_session, 5, methods, CODEC_TEXTS, RPC_METHOD_COUNT),
+    CODEC_OPTIONAL(struct web_session, 6, directory, CODEC_BOOL, 1),
 };
 static const struct codec web_session_codec =
     CODEC(struct web_session, "web_session", web_session_fields);
@@ -201,6 +204,7 @@ static void say_session(struct web_answer *answer, const struct rpc_session *ses
         .ends_ms = session->ends_ms,
         .node = session->node,
         .methods = {.items = methods},
+        .directory = session->directory,
     };
     for (size_t i = 0; i < RPC_METHOD_COUNT; i++) {
         if (web_api_offers((enum rpc_method)i)) {
@@ -322,6 +326,7 @@ static void handle_download(const struct web_api *api, const struct web_request 
     } rows[] = {
         [WEB_FILE_MESSAGES] = {"messages.csv", "text/csv; charset=utf-8"},
         [WEB_FILE_REPORT] = {"report.csv", "text/csv; charset=utf-8"},
+        [WEB_FILE_AFFECTED] = {"affected.csv", "text/csv; charset=utf-8"},
         [WEB_FILE_CASE_CSV] = {"case.csv", "text/csv; charset=utf-8"},
         [WEB_FILE_CASE_JSON] = {"case.json", JSON_TYPE},
     };
@@ -403,6 +408,8 @@ void web_api_handle(void *context, const struct web_request *request, struct web
         handle_download(api, request, WEB_FILE_MESSAGES, answer);
     } else if (strcmp(path, "/api/v1/file/report/top.csv") == 0) {
         handle_download(api, request, WEB_FILE_REPORT, answer);
+    } else if (strcmp(path, "/api/v1/file/report/affected.csv") == 0) {
+        handle_download(api, request, WEB_FILE_AFFECTED, answer);
     } else if (strcmp(path, "/api/v1/file/case/case.csv") == 0) {
         handle_download(api, request, WEB_FILE_CASE_CSV, answer);
     } else if (strcmp(path, "/api/v1/file/case/case.json") == 0) {

@@ -107,6 +107,10 @@ static uint64_t hash_export(const struct rpc_export *export)
     mix_number(&hash, export->delivered);
     mix_number(&hash, export->dead_lettered);
     mix_number(&hash, export->discarded);
+    mix_number(&hash, export->not_selected);
+    mix(&hash, export->enabled);
+    mix(&hash, export->only);
+    mix(&hash, export->omitted);
     mix_number(&hash, export->paused);
     return hash;
 }

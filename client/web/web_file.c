@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "base/secret.h"
 #include "client/json_params.h"
+#include "protocol/affected.h"
 #include "protocol/csv.h"
 #include "protocol/ctim_casebook.h"
 #include "protocol/mail_report.h"
@@ -55,20 +56,15 @@ static bool print_row(struct buffer *out, const struct rpc_record *row)
            buffer_print(out, "%s\r\n", record->cut ? "yes" : "");
 }
 
-/* The key "address" stands for any of these. */
-static const enum record_key_kind roles[] = {RECORD_KEY_SENDER, RECORD_KEY_RECIPIENT,
-                                             RECORD_KEY_FROM};
-#define ROLE_COUNT (sizeof roles / sizeof roles[0])
-
-/* One search, page by page. */
-struct cursor {
-    struct rpc_search search;
-    /* Holds the page. */
-    struct arena arena;
-    struct rpc_records page;
-    /* Of the page's next row. */
-    size_t index;
-};
+/* The last row of a file that lacks records of the archive. False when memory runs out. */
+static bool print_missing(struct buffer *out, uint64_t until_ms)
+{
+    char until[CLOCK_TEXT_SIZE];
+    return until_ms == 0 ||
+           buffer_print(out,
+                        "\"" CSV_INCOMPLETE ": the archive's records until %s are missing\"\r\n",
+                        clock_format(until_ms, until));
+}
 
 /* The file is made while it is sent, a page at a time. */
 struct download {
@@ -77,103 +73,42 @@ struct download {
     struct buffer session;
     /* Holds the params. */
     struct arena arena;
-    /* One, or for an address one for each role. */
-    struct cursor cursors[ROLE_COUNT];
-    size_t cursor_count;
+    struct rpc_search search;
+    bool has_more;
+    /* Of the first page that lacked something; the later ones are older. */
+    uint64_t missing_until_ms;
     struct buffer text;
     size_t sent;
     struct status status;
 };
 
-static const struct rpc_record *next_row(const struct cursor *cursor)
-{
-    const struct rpc_record *rows = cursor->page.records.items;
-    return cursor->index < cursor->page.records.count ? &rows[cursor->index] : NULL;
-}
-
-static bool needs_page(const struct cursor *cursor)
-{
-    return next_row(cursor) == NULL && cursor->page.more;
-}
-
-static struct status read_page(struct download *download, struct cursor *cursor,
-                               struct connection_error *error)
-{
-    const struct connection_request request = {.method = RPC_RECORDS_SEARCH,
-                                               .params = &cursor->search,
-                                               .options.session = buffer_slice(&download->session)};
-    struct rpc_records *page = &cursor->page;
-    arena_release(&cursor->arena);
-    *page = (struct rpc_records){0};
-    cursor->index = 0;
-    struct status status = web_node_call(download->node, &request, &cursor->arena, page, error);
-    const struct rpc_record *rows = page->records.items;
-    /* A node of 0.1.0 does not say where to continue. */
-    cursor->search.before_sequence = page->next != 0 || failed(status) || page->records.count == 0
-                                         ? page->next
-                                         : rows[page->records.count - 1].sequence;
-    cursor->search.before_time_ms = page->next_time_ms;
-    page->more = page->more && cursor->search.before_sequence != 0;
-    return status;
-}
-
-static bool is_newer(const struct rpc_record *one, const struct rpc_record *other)
-{
-    return one->record.start_ms != other->record.start_ms
-               ? one->record.start_ms > other->record.start_ms
-               : one->sequence > other->sequence;
-}
-
-static bool needs_any_page(const struct download *download)
-{
-    bool needs = false;
-    for (size_t i = 0; i < download->cursor_count; i++) {
-        needs = needs || needs_page(&download->cursors[i]);
-    }
-    return needs;
-}
-
-/* The cursor whose next row is the newest; NULL if none has a row. */
-static struct cursor *find_newest(struct download *download)
-{
-    struct cursor *newest = NULL;
-    for (size_t i = 0; i < download->cursor_count; i++) {
-        const struct rpc_record *row = next_row(&download->cursors[i]);
-        if (row != NULL && (newest == NULL || is_newer(row, next_row(newest)))) {
-            newest = &download->cursors[i];
-        }
-    }
-    return newest;
-}
-
-/* Print rows until a cursor needs its next page. A message that has the address in several roles is
- * printed for the first of them. */
-static bool print_rows(struct download *download)
-{
-    struct cursor *cursor = NULL;
-    bool done = true;
-    while (done && !needs_any_page(download) && (cursor = find_newest(download)) != NULL) {
-        const struct rpc_record *row = next_row(cursor);
-        bool is_printed = false;
-        for (size_t i = 0; &download->cursors[i] != cursor && !is_printed; i++) {
-            is_printed = record_answers(&row->record, roles[i], cursor->search.value);
-        }
-        cursor->index++;
-        done = is_printed || print_row(&download->text, row);
-    }
-    return done;
-}
-
 static struct status add_rows(struct download *download, struct connection_error *error)
 {
-    struct status status = OK;
-    for (size_t i = 0; i < download->cursor_count && !failed(status); i++) {
-        struct cursor *cursor = &download->cursors[i];
-        status = needs_page(cursor) ? read_page(download, cursor, error) : OK;
+    const struct connection_request request = {
+        .method = RPC_RECORDS_SEARCH,
+        .params = &download->search,
+        .options = {.session = buffer_slice(&download->session), .download = true}};
+    struct arena arena = {0};
+    struct rpc_records page = {0};
+    struct status status = web_node_call(download->node, &request, &arena, &page, error);
+    const struct rpc_record *rows = page.records.items;
+    for (size_t i = 0; i < page.records.count && !failed(status); i++) {
+        status = print_row(&download->text, &rows[i]) ? OK : fail(STATUS_NO_MEMORY, "write a file");
     }
-    if (!failed(status) && !print_rows(download)) {
+    /* A node of 0.1.0 does not say where to continue. */
+    download->search.before_sequence = page.next != 0 || failed(status) || page.records.count == 0
+                                           ? page.next
+                                           : rows[page.records.count - 1].sequence;
+    download->search.before_time_ms = page.next_time_ms;
+    download->has_more = page.more && download->search.before_sequence != 0;
+    if (download->missing_until_ms == 0) {
+        download->missing_until_ms = page.freshness.missing.until_ms;
+    }
+    if (!failed(status) && !download->has_more &&
+        !print_missing(&download->text, download->missing_until_ms)) {
         status = fail(STATUS_NO_MEMORY, "write a file");
     }
+    arena_release(&arena);
     return status;
 }
 
@@ -196,7 +131,7 @@ static ssize_t read_download(struct web_stream *stream, char *out, size_t size)
         if (failed(download->status)) {
             return WEB_STREAM_FAILED;
         }
-        if (!needs_any_page(download)) {
+        if (!download->has_more) {
             return WEB_STREAM_END;
         }
         buffer_clear(&download->text);
@@ -220,9 +155,6 @@ static void close_download(struct web_stream *stream)
     struct download *download = (struct download *)stream;
     secret_wipe_buffer(&download->session);
     arena_release(&download->arena);
-    for (size_t i = 0; i < download->cursor_count; i++) {
-        arena_release(&download->cursors[i].arena);
-    }
     buffer_release(&download->text);
     free(download);
 }
@@ -230,26 +162,15 @@ static void close_download(struct web_stream *stream)
 static struct status begin_download(struct download *download, const struct web_request *request,
                                     struct connection_error *error)
 {
-    struct cursor *cursors = download->cursors;
     const struct slice params = arena_copy(&download->arena, request->params);
     if (params.data == NULL || !buffer_append(&download->text, head, sizeof head - 1) ||
         !buffer_append(&download->session, request->session.data, request->session.size)) {
         return fail(STATUS_NO_MEMORY, "write a file");
     }
     struct status status =
-        json_params(&rpc_search_codec, params, &download->arena, &cursors[0].search);
-    if (failed(status)) {
-        return status;
-    }
-    cursors[0].search.limit = PAGE_ROWS;
-    cursors[0].page.more = true;
-    const bool is_address = slice_equal(cursors[0].search.key, slice_of("address"));
-    download->cursor_count = is_address ? ROLE_COUNT : 1;
-    for (size_t i = 0; is_address && i < ROLE_COUNT; i++) {
-        cursors[i] = cursors[0];
-        cursors[i].search.key = slice_of(record_key_kind_name(roles[i]));
-    }
-    return add_rows(download, error);
+        json_params(&rpc_search_codec, params, &download->arena, &download->search);
+    download->search.limit = PAGE_ROWS;
+    return failed(status) ? status : add_rows(download, error);
 }
 
 /* The first page is read here, so that a search that is refused gets its own status. */
@@ -281,7 +202,7 @@ static struct status write_case(struct web_node *node, bool csv, struct slice se
     struct rpc_case_id id = {0};
     struct rpc_case casebook = {0};
     const struct connection_request ask = {
-        .method = RPC_CASE_SHOW, .params = &id, .options.session = session};
+        .method = RPC_CASE_SHOW, .params = &id, .options = {.session = session, .download = true}};
     struct status status = json_params(&rpc_case_id_codec, params, &arena, &id);
     if (!failed(status)) {
         status = web_node_call(node, &ask, &arena, &casebook, error);
@@ -312,8 +233,9 @@ static struct status write_report(struct web_node *node, struct slice session, s
     struct arena arena = {0};
     struct rpc_top_query query = {0};
     struct rpc_top top = {0};
-    const struct connection_request ask = {
-        .method = RPC_REPORT_TOP, .params = &query, .options.session = session};
+    const struct connection_request ask = {.method = RPC_REPORT_TOP,
+                                           .params = &query,
+                                           .options = {.session = session, .download = true}};
     struct status status = json_params(&rpc_top_query_codec, params, &arena, &query);
     if (!failed(status)) {
         status = web_node_call(node, &ask, &arena, &top, error);
@@ -323,8 +245,57 @@ static struct status write_report(struct web_node *node, struct slice session, s
     for (size_t i = 0; i < top.values.count && good; i++) {
         good = print_top(out, &values[i], top.exact);
     }
+    good = good && print_missing(out, top.freshness.missing.until_ms);
     arena_release(&arena);
     return good ? status : fail(STATUS_NO_MEMORY, "write a file");
+}
+
+/* One page of `query->list`. `query->after` moves on, and is empty at the end. */
+static struct status add_affected(struct web_node *node, const struct connection_request *ask,
+                                  struct rpc_affected_query *query, struct arena *arena,
+                                  struct buffer *out, struct connection_error *error)
+{
+    struct rpc_affected page = {0};
+    struct status status = web_node_call(node, ask, arena, &page, error);
+    const struct rpc_affected_list *lists = page.lists.items;
+    bool done = true;
+    query->after = (struct slice){0};
+    for (size_t i = 0; i < page.lists.count && !failed(status); i++) {
+        done = done && affected_csv_rows(out, &lists[i]);
+        query->after = lists[i].next.size > 0 ? lists[i].next : query->after;
+    }
+    if (!failed(status) && !page.complete && query->after.size == 0) {
+        done =
+            done && csv_text(out, slice_of(CSV_INCOMPLETE ": the search finds too much"), "\r\n");
+    }
+    if (!failed(status) && query->after.size == 0) {
+        done = done && print_missing(out, page.freshness.missing.until_ms);
+    }
+    return done ? status : fail(STATUS_NO_MEMORY, "write a file");
+}
+
+static struct status write_affected(struct web_node *node, const struct web_request *request,
+                                    struct buffer *out, struct connection_error *error)
+{
+    static const char titles[] = CSV_MARK AFFECTED_CSV_TITLES;
+    struct arena arena = {0};
+    struct rpc_affected_query query = {0};
+    const struct connection_request ask = {
+        .method = RPC_REPORT_AFFECTED,
+        .params = &query,
+        .options = {.session = request->session, .download = true}};
+    struct status status = json_params(&rpc_affected_query_codec, request->params, &arena, &query);
+    if (!failed(status) && query.list.size == 0) {
+        status = fail(STATUS_INVALID, "name a `list`");
+    }
+    if (!failed(status) && !buffer_append(out, titles, sizeof titles - 1)) {
+        status = fail(STATUS_NO_MEMORY, "write a file");
+    }
+    for (bool more = !failed(status); more; more = !failed(status) && query.after.size > 0) {
+        status = add_affected(node, &ask, &query, &arena, out, error);
+    }
+    arena_release(&arena);
+    return status;
 }
 
 struct status web_file_write(struct web_node *node, enum web_file file,
@@ -335,6 +306,7 @@ struct status web_file_write(struct web_node *node, enum web_file file,
     case WEB_FILE_MESSAGES: return open_download(node, request, &answer->stream, error);
     case WEB_FILE_REPORT:
         return write_report(node, request->session, request->params, &answer->body, error);
+    case WEB_FILE_AFFECTED: return write_affected(node, request, &answer->body, error);
     case WEB_FILE_CASE_CSV:
     case WEB_FILE_CASE_JSON: break;
     }

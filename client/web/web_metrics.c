@@ -7,6 +7,8 @@
 
 #include "base/clock.h"
 #include "protocol/appliances.h"
+#include "protocol/archiving.h"
+#include "protocol/retention_messages.h"
 
 static const char ready_word[] = "ready";
 
@@ -179,6 +181,8 @@ static bool print_cluster(struct buffer *out, const struct rpc_cluster_status *c
          export->dead_lettered},
         {"export_discarded_total", "counter", "Records discarded from the export.",
          export->discarded},
+        {"export_not_selected_total", "counter",
+         "Records not exported because they are no threats.", export->not_selected},
         {"export_paused", "gauge", "Export is paused by an operator.", export->paused},
         {"cloud_calls_last_hour", "gauge", "Cloud API calls by this cluster.",
          export->calls_last_hour},
@@ -193,6 +197,56 @@ static bool print_cluster(struct buffer *out, const struct rpc_cluster_status *c
         done = print_number(out, rows[i].name, rows[i].kind, rows[i].help, rows[i].number);
     }
     return done && print_members(out, cluster);
+}
+
+static bool print_archive(struct buffer *out, const struct rpc_archive *archive)
+{
+    return print_number(out, "archive_enabled", "gauge", "An archive is enabled.",
+                        archive->enabled) &&
+           print_number(out, "archive_waiting", "gauge", "Records that the archive still lacks.",
+                        archive->waiting) &&
+           print_number(out, "archive_failing", "gauge",
+                        "The last attempt to archive records failed.", archive->error.size > 0);
+}
+
+static bool print_kinds(struct buffer *out, const struct codec_list *list)
+{
+    static const char *const rows[][2] = {
+        {"retention_days", "Days for which records are kept; 0: no limit."},
+        {"retention_records", "Records in the store."},
+        {"retention_bytes", "Estimated size of the records, with their index."},
+        {"retention_oldest_timestamp_seconds", "Time of the oldest record; 0: there is none."},
+    };
+    const struct rpc_retention_kind *kinds = list->items;
+    bool done = true;
+    for (size_t row = 0; row < sizeof rows / sizeof rows[0] && done; row++) {
+        done = buffer_print(out, "# HELP muster_%s %s\n# TYPE muster_%s gauge\n", rows[row][0],
+                            rows[row][1], rows[row][0]);
+        for (size_t i = 0; i < list->count && done; i++) {
+            const uint64_t numbers[] = {kinds[i].days, kinds[i].records, kinds[i].size,
+                                        kinds[i].oldest_ms / 1000};
+            done = buffer_print(out, "muster_%s", rows[row][0]) &&
+                   print_label(out, "{kind", kinds[i].kind) &&
+                   buffer_print(out, "} %llu\n", (unsigned long long)numbers[row]);
+        }
+    }
+    return done;
+}
+
+static bool print_retention(struct buffer *out, const struct rpc_retention *retention)
+{
+    const bool fills = slice_equal(retention->outlook, slice_of("fills")) ||
+                       slice_equal(retention->outlook, slice_of("full"));
+    if (slice_equal(retention->outlook, slice_of("converting"))) {
+        return true;
+    }
+    return print_kinds(out, &retention->kinds) &&
+           print_number(out, "retention_days_held", "gauge",
+                        "Days of all kinds that fit at the present rates.",
+                        retention->days_held == 0 ? UINT64_MAX : retention->days_held) &&
+           print_number(out, "retention_full_in_days", "gauge",
+                        "Days until a limit is reached; absent if none will be.",
+                        fills ? retention->full_in_days : UINT64_MAX);
 }
 
 bool web_metrics_print(struct web_node *node, struct buffer *out)
@@ -217,6 +271,16 @@ bool web_metrics_print(struct web_node *node, struct buffer *out)
     if (done && view.cluster_known && !view.node.suspended &&
         ask(node, RPC_APPLIANCE_LIST, &view.arena, &appliances)) {
         done = print_appliances(out, &appliances.appliances);
+    }
+    struct rpc_retention retention = {0};
+    if (done && view.cluster_known && !view.node.suspended &&
+        ask(node, RPC_RETENTION_STATUS, &view.arena, &retention)) {
+        done = print_retention(out, &retention);
+    }
+    struct rpc_archive archive = {0};
+    if (done && view.cluster_known && !view.node.suspended &&
+        ask(node, RPC_ARCHIVE_STATUS, &view.arena, &archive)) {
+        done = print_archive(out, &archive);
     }
     arena_release(&view.arena);
     return done;

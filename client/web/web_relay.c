@@ -24,25 +24,15 @@
 #define OBSERVABLES_MAX 1000
 #define ANSWER_SIZE_MAX ((size_t)4 << 20U) /* Beyond it, no further observable is looked up. */
 #define TOO_MANY "too-many-messages-warning"
+#define INCOMPLETE "archive-warning"
 #define SCHEMA_VERSION "1.1.3"
-
-/* A path may begin with anything, since a proxy may leave its own part in. */
-static const struct route {
-    const char *ending;
-    const char *fixed; /* NULL: sightings. */
-} routes[] = {
-    {"/health", "{\"data\":{\"status\":\"ok\"}}"},
-    {"/observe/observables", NULL},
-    /* Not offered to the cloud: muster has no verdicts of its own, and its page has no public address. */
-    {"/deliberate/observables", "{\"data\":{}}"},
-    {"/refer/observables", "{\"data\":[]}"},
-};
 
 /* One request. */
 struct inquiry {
     struct web_node *node;
     struct slice authorization;
     uint64_t end_at_ms; /* Monotonic. */
+    bool refers;        /* The docs are links, not sightings. */
     json_t *docs;
     json_t *ids; /* Of the docs, as keys: one message may answer several observables. */
     json_t *warnings;
@@ -78,21 +68,26 @@ bool web_relay_print_metrics(const struct web_relay *relay, struct buffer *out)
         atomic_load(&relay->requests[WEB_RELAY_FAILED]));
 }
 
-/* ---- Sightings ---- */
+/* ---- Sightings and links ---- */
 
-static struct status ask(const struct inquiry *inquiry, struct rpc_relay_question question,
-                         struct arena *arena, struct rpc_relay_answer *out)
+static struct status call_node(const struct inquiry *inquiry, enum rpc_method method,
+                               const void *params, struct arena *arena, void *out)
 {
     struct connection_error error;
     uint64_t now_ms = clock_monotonic_ms();
     if (now_ms >= inquiry->end_at_ms) {
         return fail(STATUS_TIMEOUT, "timed out");
     }
-    question.authorization = inquiry->authorization;
-    const struct connection_request request = {.method = RPC_RELAY_ASK,
-                                               .params = &question,
-                                               .options.deadline_ms = inquiry->end_at_ms - now_ms};
+    const struct connection_request request = {
+        .method = method, .params = params, .options.deadline_ms = inquiry->end_at_ms - now_ms};
     return web_node_call(inquiry->node, &request, arena, out, &error);
+}
+
+static struct status ask(const struct inquiry *inquiry, struct rpc_relay_question question,
+                         struct arena *arena, struct rpc_relay_answer *out)
+{
+    question.authorization = inquiry->authorization;
+    return call_node(inquiry, RPC_RELAY_ASK, &question, arena, out);
 }
 
 static struct slice text_of(const json_t *text)
@@ -140,9 +135,6 @@ static struct status look_up(struct inquiry *inquiry, struct rpc_relay_question 
 {
     struct arena arena = {0};
     struct rpc_relay_answer answer = {0};
-    if (question.type.size > RPC_WORD_SIZE_MAX || question.value.size > RECORD_KEY_SIZE_MAX) {
-        return OK; /* No record has such a one. */
-    }
     struct status status = ask(inquiry, question, &arena, &answer);
     if (!failed(status)) {
         json_t *sightings = json_loadb(answer.sightings.data, answer.sightings.size, 0, NULL);
@@ -154,11 +146,35 @@ static struct status look_up(struct inquiry *inquiry, struct rpc_relay_question 
         inquiry->size += answer.sightings.size;
         status = unless_out_of_memory(added);
     }
+    if (!failed(status) && answer.missing.until_ms != 0) {
+        char until[CLOCK_TEXT_SIZE];
+        status = add_warning(
+            inquiry, INCOMPLETE,
+            json_sprintf(
+                "muster's archive did not answer. Messages with %.*s until %s may be missing.",
+                SLICE_ARG(question.value), clock_format(answer.missing.until_ms, until)));
+    }
     if (!failed(status) && answer.more) {
         status = add_warning(
             inquiry, TOO_MANY,
             json_sprintf("Only the newest messages with %.*s are shown. Search in muster for all.",
                          SLICE_ARG(question.value)));
+    }
+    arena_release(&arena);
+    return status;
+}
+
+static struct status look_up_links(struct inquiry *inquiry, struct rpc_relay_question question)
+{
+    struct arena arena = {0};
+    struct rpc_relay_data answer = {0};
+    question.authorization = inquiry->authorization;
+    struct status status = call_node(inquiry, RPC_RELAY_REFER, &question, &arena, &answer);
+    if (!failed(status)) {
+        json_t *links = json_loadb(answer.data.data, answer.data.size, 0, NULL);
+        status = unless_out_of_memory(json_array_extend(inquiry->docs, links) == 0);
+        inquiry->size += answer.data.size;
+        json_decref(links);
     }
     arena_release(&arena);
     return status;
@@ -171,7 +187,12 @@ static struct status look_up_all(struct inquiry *inquiry, const json_t *observab
     struct status status = OK;
     while (done < count && done < OBSERVABLES_MAX && inquiry->size < ANSWER_SIZE_MAX &&
            !failed(status)) {
-        status = look_up(inquiry, question_of(json_array_get(observables, done)));
+        const struct rpc_relay_question question = question_of(json_array_get(observables, done));
+        /* No record has a longer one. */
+        if (question.type.size <= RPC_WORD_SIZE_MAX && question.value.size <= RECORD_KEY_SIZE_MAX) {
+            status =
+                inquiry->refers ? look_up_links(inquiry, question) : look_up(inquiry, question);
+        }
         done += !failed(status);
     }
     if (done == count || (failed(status) && (status.code != STATUS_TIMEOUT || done == 0))) {
@@ -198,12 +219,13 @@ static int on_dumped(const char *bytes, size_t size, void *out)
     return buffer_append(out, bytes, size) ? 0 : -1;
 }
 
-static struct status write_sightings(const struct inquiry *inquiry, struct buffer *out)
+static struct status write_docs(const struct inquiry *inquiry, struct buffer *out)
 {
     json_int_t count = (json_int_t)json_array_size(inquiry->docs);
     json_t *data =
-        count == 0 ? json_object()
-                   : json_pack("{s{sI sO}}", "sightings", "count", count, "docs", inquiry->docs);
+        inquiry->refers ? json_incref(inquiry->docs)
+        : count == 0    ? json_object()
+                     : json_pack("{s{sI sO}}", "sightings", "count", count, "docs", inquiry->docs);
     json_t *whole = json_pack("{so sO*}", "data", data, "errors",
                               json_array_size(inquiry->warnings) > 0 ? inquiry->warnings : NULL);
     bool written = json_dump_callback(whole, on_dumped, out, JSON_COMPACT) == 0;
@@ -221,7 +243,7 @@ static struct status observe(struct inquiry *inquiry, struct slice body, struct 
                                ? look_up_all(inquiry, observables)
                                : fail(STATUS_INVALID, "not a list of observables");
     if (!failed(status)) {
-        status = write_sightings(inquiry, out);
+        status = write_docs(inquiry, out);
     }
     json_decref(inquiry->warnings);
     json_decref(inquiry->ids);
@@ -230,7 +252,76 @@ static struct status observe(struct inquiry *inquiry, struct slice body, struct 
     return status;
 }
 
+static struct status refer(struct inquiry *inquiry, struct slice body, struct buffer *out)
+{
+    inquiry->refers = true;
+    return observe(inquiry, body, out);
+}
+
+/* ---- Tiles ---- */
+
+static struct status ask_for_tile(const struct inquiry *inquiry, struct rpc_relay_tile question,
+                                  struct buffer *out)
+{
+    struct arena arena = {0};
+    struct rpc_relay_data answer = {0};
+    question.authorization = inquiry->authorization;
+    struct status status = call_node(inquiry, RPC_RELAY_TILE, &question, &arena, &answer);
+    if (!failed(status)) {
+        status = unless_out_of_memory(buffer_print(out, "{\"data\":%.*s}", SLICE_ARG(answer.data)));
+    }
+    arena_release(&arena);
+    return status;
+}
+
+static struct status ask_for_named_tile(const struct inquiry *inquiry, struct slice body,
+                                        bool content, struct buffer *out)
+{
+    json_t *asked = json_loadb(body.data, body.size, 0, NULL);
+    const struct rpc_relay_tile question = {.tile = text_of(json_object_get(asked, "tile_id")),
+                                            .period = text_of(json_object_get(asked, "period")),
+                                            .content = content};
+    bool fits = question.tile.size > 0 && question.tile.size <= RPC_WORD_SIZE_MAX &&
+                question.period.size <= RPC_WORD_SIZE_MAX;
+    struct status status =
+        fits ? ask_for_tile(inquiry, question, out) : fail(STATUS_NOT_FOUND, "no such tile");
+    json_decref(asked);
+    return status;
+}
+
+static struct status list_tiles(struct inquiry *inquiry, struct slice body, struct buffer *out)
+{
+    (void)body;
+    return ask_for_tile(inquiry, (struct rpc_relay_tile){0}, out);
+}
+
+static struct status define_tile(struct inquiry *inquiry, struct slice body, struct buffer *out)
+{
+    return ask_for_named_tile(inquiry, body, false, out);
+}
+
+static struct status fill_tile(struct inquiry *inquiry, struct slice body, struct buffer *out)
+{
+    return ask_for_named_tile(inquiry, body, true, out);
+}
+
 /* ---- Requests ---- */
+
+/* A path may begin with anything, since a proxy may leave its own part in. */
+static const struct route {
+    const char *ending;
+    struct status (*answer)(struct inquiry *inquiry, struct slice body, struct buffer *out);
+    const char *fixed; /* The answer, if there is no function. */
+} routes[] = {
+    {"/health", NULL, "{\"data\":{\"status\":\"ok\"}}"},
+    {"/observe/observables", observe, NULL},
+    {"/refer/observables", refer, NULL},
+    {"/tiles", list_tiles, NULL},
+    {"/tiles/tile", define_tile, NULL},
+    {"/tiles/tile-data", fill_tile, NULL},
+    /* Not offered to the cloud: muster has no verdicts of its own. */
+    {"/deliberate/observables", NULL, "{\"data\":{}}"},
+};
 
 static bool may_try(struct web_relay *relay, const struct web_request *request,
                     const uint8_t hash[SHA256_DIGEST_LENGTH])
@@ -279,7 +370,7 @@ static struct status serve(struct web_relay *relay, const struct route *route,
     if (!failed(status)) {
         note_accepted(relay, hash);
         status = route->fixed != NULL ? unless_out_of_memory(buffer_print(out, "%s", route->fixed))
-                                      : observe(&inquiry, request->body, out);
+                                      : route->answer(&inquiry, request->body, out);
     }
     (void)sem_post(&relay->places);
     return status;
@@ -296,6 +387,7 @@ static bool write_error(enum status_code code, struct buffer *out)
         {STATUS_REFUSED, "authorization error", "Authorization failed: wrong or missing secret"},
         {STATUS_INVALID, "invalid argument",
          "Expected a JSON array of objects with type and value"},
+        {STATUS_NOT_FOUND, "invalid argument", "Expected a known tile_id and period"},
         {STATUS_BUSY, "too many requests", "muster is busy; try again"},
         {STATUS_NO_QUORUM, "connection error", "This muster node is cut off from its cluster"},
         {STATUS_OK, "connection error", "The muster node behind this relay does not answer"},

@@ -39,7 +39,6 @@ struct image_spool {
 struct writing {
     struct image_spool *spool;
     const atomic_bool *cancelled;
-    uint64_t deadline_ms;
     char path[IMAGE_PATH_SIZE];
     int fd;
     int pipe[2]; /* -1: closed. */
@@ -68,14 +67,15 @@ static void *run(void *argument)
 static struct status wait_for_bytes(const struct writing *writing)
 {
     struct pollfd pipe = {.fd = writing->pipe[0], .events = POLLIN};
+    uint64_t deadline_ms = clock_monotonic_ms() + IMAGE_SPOOL_SILENCE_MAX_S * (uint64_t)1000;
     for (;;) {
         int ready = poll(&pipe, 1, LOOK_EVERY_MS);
         if (atomic_load(writing->cancelled)) {
             return fail(STATUS_UNKNOWN, "write an image: cancelled");
         }
-        if (clock_monotonic_ms() > writing->deadline_ms) {
-            return fail(STATUS_TIMEOUT, "write an image: it takes longer than %u s",
-                        IMAGE_SPOOL_WRITE_MAX_S);
+        if (clock_monotonic_ms() > deadline_ms) {
+            return fail(STATUS_TIMEOUT, "write an image: no progress for %u s",
+                        IMAGE_SPOOL_SILENCE_MAX_S);
         }
         if (ready > 0) {
             return OK;
@@ -197,7 +197,6 @@ static struct status make(struct image_spool *spool, const char *path, const ato
     struct writing writing = {
         .spool = spool,
         .cancelled = cancelled,
-        .deadline_ms = clock_monotonic_ms() + IMAGE_SPOOL_WRITE_MAX_S * (uint64_t)1000,
     };
     temporary_path(spool, writing.path);
     writing.fd = open(writing.path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);

@@ -23,9 +23,9 @@
 struct image_spool;
 struct uv_loop_s;
 
-/* The machine must have written the whole image by then: while it writes, its store cannot use again
+/* A machine that writes nothing for so long is given up: while it writes, its store cannot use again
  * what changes free. */
-#define IMAGE_SPOOL_WRITE_MAX_S 600U
+#define IMAGE_SPOOL_SILENCE_MAX_S 600U
 
 struct image_spool_options {
     const char *directory;
@@ -45,7 +45,7 @@ void image_spool_destroy(struct image_spool *spool);
  * A file descriptor, read-only and the caller's, of an image that is good for `version`: the one
  * that is there, or a new one, which replaces it. On a worker thread, several at once if need be:
  * the others wait for the one that writes. Ends early with STATUS_UNKNOWN when `*cancelled` is set.
- * STATUS_FULL, STATUS_IO, STATUS_NO_MEMORY, STATUS_TIMEOUT (IMAGE_SPOOL_WRITE_MAX_S), or whatever
+ * STATUS_FULL, STATUS_IO, STATUS_NO_MEMORY, STATUS_TIMEOUT (IMAGE_SPOOL_SILENCE_MAX_S), or whatever
  * `write` failed with; then nothing is left behind.
  */
 MUST_USE struct status image_spool_get(struct image_spool *spool, uint64_t version,

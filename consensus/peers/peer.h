@@ -83,11 +83,15 @@ struct peers_options {
      * per second. NULL: ignored. `node_id` is 0 if not known. */
     void (*on_trouble)(void *context, uint64_t node_id, struct status reason);
 
-    /* What an image that is asked for now must be good for: image_spool.h's version. */
-    uint64_t (*image_version)(void *context);
+    /* Which image to serve (image_spool.h's version) to a peer that needs the state of this index;
+     * UINT64_MAX if it does not say. */
+    uint64_t (*image_version)(void *context, uint64_t needed_index);
     /* As image_spool_get(). On a thread of its own. NULL: no images are served. */
     struct status (*image_open)(void *context, uint64_t version, const atomic_bool *cancelled,
                                 int *fd);
+    /* A file whose next `*size` bytes have the entries after this index (backlog.h), and which is
+     * served instead of an image; -1 if there is none. NULL: never. */
+    int (*backlog_open)(void *context, uint64_t applied_index, uint64_t *size);
     /* Something about an image that an operator may want to read. NULL: ignored. */
     void (*on_image)(void *context, uint64_t node_id, const char *words);
 
@@ -191,6 +195,12 @@ typedef void (*peer_image_done)(struct peer_image *image, struct status status);
 /* The caller allocates it and keeps it until `done` was called. */
 struct peer_image {
     void *context; /* The caller's own. */
+
+    /* If `needed_index` is not 0, the peer may send the entries after `applied_index` instead of an
+     * image. `is_backlog` then says so. */
+    uint64_t applied_index;
+    uint64_t needed_index;
+    bool is_backlog;
 
     /* Private to peer. */
     peer_image_done done;

@@ -21,6 +21,8 @@ static const size_t size_max[FRAME_KIND_COUNT] = {
     [FRAME_IMAGE_END] = FRAME_IMAGE_END_SIZE,
     [FRAME_IMAGE_ASK] = FRAME_IMAGE_ASK_SIZE,
     [FRAME_IMAGE_BEGIN] = FRAME_IMAGE_BEGIN_SIZE,
+    [FRAME_CATCH_UP_ASK] = FRAME_CATCH_UP_ASK_SIZE,
+    [FRAME_BACKLOG_BEGIN] = FRAME_IMAGE_BEGIN_SIZE,
 };
 
 static void take(struct slice *input, void *out, size_t size)
@@ -125,21 +127,24 @@ bool frame_put_hello(struct buffer *out, unsigned version, enum frame_purpose pu
     return buffer_append(out, bytes, sizeof bytes) && buffer_append(out, address, address_size);
 }
 
-bool frame_put_ask(struct buffer *out, uint64_t size, const uint8_t digest[32])
+bool frame_put_ask(struct buffer *out, const struct frame_ask *ask)
 {
-    uint8_t bytes[FRAME_HEADER_SIZE + FRAME_IMAGE_ASK_SIZE];
-    uint64_t little = htole64(size);
-    frame_header(FRAME_IMAGE_ASK, FRAME_IMAGE_ASK_SIZE, bytes);
-    memcpy(bytes + FRAME_HEADER_SIZE, &little, sizeof little);
-    memcpy(bytes + FRAME_HEADER_SIZE + sizeof little, digest, 32);
-    return buffer_append(out, bytes, sizeof bytes);
+    enum frame_kind kind = ask->needed_index > 0 ? FRAME_CATCH_UP_ASK : FRAME_IMAGE_ASK;
+    uint8_t bytes[FRAME_HEADER_SIZE + FRAME_CATCH_UP_ASK_SIZE];
+    uint64_t size = htole64(ask->size);
+    uint64_t indexes[2] = {htole64(ask->applied_index), htole64(ask->needed_index)};
+    frame_header(kind, size_max[kind], bytes);
+    memcpy(bytes + FRAME_HEADER_SIZE, &size, sizeof size);
+    memcpy(bytes + FRAME_HEADER_SIZE + sizeof size, ask->digest, sizeof ask->digest);
+    memcpy(bytes + FRAME_HEADER_SIZE + FRAME_IMAGE_ASK_SIZE, indexes, sizeof indexes);
+    return buffer_append(out, bytes, FRAME_HEADER_SIZE + size_max[kind]);
 }
 
-bool frame_put_begin(struct buffer *out, uint64_t offset, uint64_t size)
+bool frame_put_begin(struct buffer *out, enum frame_kind kind, uint64_t offset, uint64_t size)
 {
     uint8_t bytes[FRAME_HEADER_SIZE + FRAME_IMAGE_BEGIN_SIZE];
     uint64_t little[2] = {htole64(offset), htole64(size)};
-    frame_header(FRAME_IMAGE_BEGIN, FRAME_IMAGE_BEGIN_SIZE, bytes);
+    frame_header(kind, FRAME_IMAGE_BEGIN_SIZE, bytes);
     memcpy(bytes + FRAME_HEADER_SIZE, little, sizeof little);
     return buffer_append(out, bytes, sizeof bytes);
 }
@@ -175,14 +180,20 @@ struct status frame_get_hello(const struct frame *frame, struct frame_hello *out
     return OK;
 }
 
-struct status frame_get_ask(const struct frame *frame, uint64_t *size, uint8_t digest[32])
+struct status frame_get_ask(const struct frame *frame, struct frame_ask *out)
 {
-    if (frame->size != FRAME_IMAGE_ASK_SIZE) {
+    const uint8_t *bytes = frame->bytes;
+    uint64_t size = 0;
+    uint64_t indexes[2] = {0};
+    if (frame->size != size_max[frame->kind]) {
         return fail(STATUS_INVALID, "a request for an image is malformed");
     }
-    memcpy(size, frame->bytes, sizeof *size);
-    memcpy(digest, (const uint8_t *)frame->bytes + sizeof *size, 32);
-    *size = le64toh(*size);
+    memcpy(&size, bytes, sizeof size);
+    memcpy(indexes, bytes + FRAME_IMAGE_ASK_SIZE, frame->size - FRAME_IMAGE_ASK_SIZE);
+    *out = (struct frame_ask){.size = le64toh(size),
+                              .applied_index = le64toh(indexes[0]),
+                              .needed_index = le64toh(indexes[1])};
+    memcpy(out->digest, bytes + sizeof size, sizeof out->digest);
     return OK;
 }
 

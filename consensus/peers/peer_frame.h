@@ -32,6 +32,9 @@ enum frame_kind {
     FRAME_IMAGE_END,   /* SHA-256 of all of them, u64 their size. */
     FRAME_IMAGE_ASK,   /* u64 bytes that the asker has, SHA-256 of them. */
     FRAME_IMAGE_BEGIN, /* u64 bytes that are not sent again, u64 size of the image. */
+    /* From FRAME_BACKLOG_VERSION on: */
+    FRAME_CATCH_UP_ASK,  /* As IMAGE_ASK, then u64 index applied, u64 index needed. */
+    FRAME_BACKLOG_BEGIN, /* As IMAGE_BEGIN, but what follows is a backlog (backlog.h). */
     FRAME_KIND_COUNT,
 };
 
@@ -56,11 +59,13 @@ enum frame_refusal {
 /* The opener's is the highest it speaks. The acceptor answers with the one that is spoken then: the
  * opener's or its own highest, whichever is less. */
 #ifdef MUSTER_NEXT /* See store/command.h. */
-#define FRAME_HELLO_VERSION 2U
+#define FRAME_HELLO_VERSION 3U
 #else
-#define FRAME_HELLO_VERSION 1U
+#define FRAME_HELLO_VERSION 2U
 #endif
 #define FRAME_HELLO_VERSION_MIN 1U
+#define FRAME_BACKLOG_VERSION 2U
+#define FRAME_CATCH_UP_ASK_SIZE 56U
 #define FRAME_IMAGE_END_SIZE 40U
 #define FRAME_IMAGE_ASK_SIZE 40U
 #define FRAME_IMAGE_BEGIN_SIZE 16U
@@ -69,6 +74,13 @@ struct frame_hello {
     unsigned version;
     enum frame_purpose purpose;
     char address[128]; /* What the opener wants to be called back at. */
+};
+
+struct frame_ask {
+    uint64_t size;
+    uint8_t digest[32];
+    uint64_t applied_index;
+    uint64_t needed_index; /* 0: it is an IMAGE_ASK. */
 };
 
 struct frame {
@@ -102,8 +114,8 @@ void frame_header(enum frame_kind kind, size_t size, uint8_t out[FRAME_HEADER_SI
 /* Whole frames, appended; false when memory runs out. */
 bool frame_put_hello(struct buffer *out, unsigned version, enum frame_purpose purpose,
                      const char *address);
-bool frame_put_ask(struct buffer *out, uint64_t size, const uint8_t digest[32]);
-bool frame_put_begin(struct buffer *out, uint64_t offset, uint64_t size);
+bool frame_put_ask(struct buffer *out, const struct frame_ask *ask);
+bool frame_put_begin(struct buffer *out, enum frame_kind kind, uint64_t offset, uint64_t size);
 bool frame_put_refused(struct buffer *out, enum frame_refusal refusal, const char *words);
 
 /* The bytes of a frame of that kind. */
@@ -111,7 +123,7 @@ MUST_USE struct status frame_get_hello(const struct frame *frame, struct frame_h
 
 /* The same for the acceptor's, whose version must be one that is spoken here. */
 MUST_USE struct status frame_get_welcome(const struct frame *frame, struct frame_hello *out);
-MUST_USE struct status frame_get_ask(const struct frame *frame, uint64_t *size, uint8_t digest[32]);
+MUST_USE struct status frame_get_ask(const struct frame *frame, struct frame_ask *out);
 MUST_USE struct status frame_get_begin(const struct frame *frame, uint64_t *offset, uint64_t *size);
 
 /* A refusal as the status that it means to the refused. */

@@ -43,10 +43,9 @@ struct image_fetch {
     struct image_file *file; /* NULL once closed. */
     struct frame_reader reader;
     uint64_t alive_at_ms;
-    uint64_t part_size; /* There already, by an earlier attempt. */
-    uint8_t part_digest[IMAGE_DIGEST_SIZE];
-    uint64_t offset; /* Not sent again. */
-    uint64_t size;   /* Received. */
+    struct frame_ask ask; /* With the part that an earlier attempt has left. */
+    uint64_t offset;      /* Not sent again. */
+    uint64_t size;        /* Received. */
     uint64_t total;
     uint64_t began_at_ms;
     bool paused; /* The file does not keep up. */
@@ -107,8 +106,8 @@ static void connect_to_it(struct image_fetch *fetch);
 static void on_file_looked(void *context, uint64_t size, const uint8_t digest[IMAGE_DIGEST_SIZE])
 {
     struct image_fetch *fetch = context;
-    fetch->part_size = size;
-    memcpy(fetch->part_digest, digest, IMAGE_DIGEST_SIZE);
+    fetch->ask.size = size;
+    memcpy(fetch->ask.digest, digest, IMAGE_DIGEST_SIZE);
     connect_to_it(fetch);
 }
 
@@ -139,6 +138,17 @@ static const struct image_file_handlers file_handlers = {
 
 /* ---- What the stream says ---- */
 
+/* The request goes out before the peer has said its version, but its messages have told. */
+static bool knows_backlogs(const struct peers *peers, uint64_t node_id)
+{
+    for (const struct link *link = peers->links; link != NULL; link = link->next) {
+        if (link->node_id == node_id && link->state == LINK_MESSAGES) {
+            return link->version >= FRAME_BACKLOG_VERSION;
+        }
+    }
+    return false;
+}
+
 static void on_open(struct stream *stream, void *context)
 {
     struct image_fetch *fetch = context;
@@ -154,9 +164,13 @@ static void on_open(struct stream *stream, void *context)
     }
     fetch->state = FETCH_ASKING;
     fetch->alive_at_ms = now(fetch);
+    if (knows_backlogs(fetch->peers, id)) {
+        fetch->ask.applied_index = fetch->image->applied_index;
+        fetch->ask.needed_index = fetch->image->needed_index;
+    }
     struct status status = fail(STATUS_NO_MEMORY, "ask for an image");
     if (frame_put_hello(&hello, FRAME_HELLO_VERSION, PURPOSE_IMAGE, fetch->peers->address) &&
-        frame_put_ask(&hello, fetch->part_size, fetch->part_digest)) {
+        frame_put_ask(&hello, &fetch->ask)) {
         struct slice piece = buffer_slice(&hello);
         status = stream_write(stream, &piece, 1);
     }
@@ -173,14 +187,17 @@ static void tell(const struct image_fetch *fetch)
     if (options->on_image == NULL) {
         return;
     }
-    if (fetch->offset > 0) {
+    if (fetch->image->is_backlog) {
+        (void)snprintf(words, sizeof words, "receiving a backlog of %llu bytes",
+                       (unsigned long long)fetch->total);
+    } else if (fetch->offset > 0) {
         (void)snprintf(words, sizeof words, "receiving an image, from byte %llu of %llu on",
                        (unsigned long long)fetch->offset, (unsigned long long)fetch->total);
     } else {
         (void)snprintf(
             words, sizeof words, "receiving an image of %llu bytes%s",
             (unsigned long long)fetch->total,
-            fetch->part_size > 0 ? "; the part that was here is of another, and thrown away" : "");
+            fetch->ask.size > 0 ? "; the part that was here is of another, and thrown away" : "");
     }
     options->on_image(options->context, fetch->node_id, words);
 }
@@ -188,13 +205,14 @@ static void tell(const struct image_fetch *fetch)
 static struct status on_begin(struct image_fetch *fetch, const struct frame *frame)
 {
     struct status status = frame_get_begin(frame, &fetch->offset, &fetch->total);
-    if (!failed(status) && fetch->offset != 0 && fetch->offset != fetch->part_size) {
+    if (!failed(status) && fetch->offset != 0 && fetch->offset != fetch->ask.size) {
         status = fail(STATUS_INVALID, "an image goes on where nothing ended");
     }
     if (failed(status)) {
         return status;
     }
     fetch->state = FETCH_RECEIVING;
+    fetch->image->is_backlog = frame->kind == FRAME_BACKLOG_BEGIN;
     fetch->began_at_ms = now(fetch);
     fetch->peers->statistics.images_resumed += fetch->offset > 0;
     image_file_begin(fetch->file, fetch->offset > 0);
@@ -245,7 +263,8 @@ static struct status on_frame(struct image_fetch *fetch, const struct frame *fra
             fetch->state = FETCH_WAITING;
         }
         return status;
-    case FRAME_IMAGE_BEGIN: return on_begin(fetch, frame);
+    case FRAME_IMAGE_BEGIN:
+    case FRAME_BACKLOG_BEGIN: return on_begin(fetch, frame);
     case FRAME_IMAGE_DATA: return on_data(fetch, frame);
     case FRAME_IMAGE_END: return on_image_end(fetch, frame);
     case FRAME_NONE:
@@ -253,6 +272,7 @@ static struct status on_frame(struct image_fetch *fetch, const struct frame *fra
     case FRAME_PONG:
     case FRAME_MESSAGE:
     case FRAME_IMAGE_ASK:
+    case FRAME_CATCH_UP_ASK:
     case FRAME_KIND_COUNT: break;
     }
     return OK;
@@ -263,7 +283,8 @@ static unsigned allowed_frames(enum fetch_state state)
     switch (state) {
     case FETCH_ASKING: return FRAME_BIT(FRAME_HELLO) | FRAME_BIT(FRAME_REFUSED);
     case FETCH_WAITING:
-        return FRAME_BIT(FRAME_IMAGE_BEGIN) | FRAME_BIT(FRAME_PONG) | FRAME_BIT(FRAME_REFUSED);
+        return FRAME_BIT(FRAME_IMAGE_BEGIN) | FRAME_BIT(FRAME_BACKLOG_BEGIN) |
+               FRAME_BIT(FRAME_PONG) | FRAME_BIT(FRAME_REFUSED);
     case FETCH_RECEIVING:
         return FRAME_BIT(FRAME_IMAGE_DATA) | FRAME_BIT(FRAME_IMAGE_END) | FRAME_BIT(FRAME_PONG) |
                FRAME_BIT(FRAME_REFUSED);

@@ -27,6 +27,9 @@ static void release(struct image_source *source)
 {
     struct peers *peers = source->peers;
     EVP_MD_CTX_free(source->digest);
+    if (source->backlog_fd >= 0) {
+        (void)close(source->backlog_fd);
+    }
     peers->source_count--;
     free(source);
     peers_unreference(peers);
@@ -75,7 +78,7 @@ static void send_end(struct image_source *source)
         link_refuse(link, REFUSAL_FAILED, "the image could not be finished");
         return;
     }
-    source->peers->statistics.images_served++;
+    source->peers->statistics.images_served += !source->is_backlog;
     link->state = LINK_ENDING;
     stream_shutdown(link->stream);
 }
@@ -205,7 +208,10 @@ static void tell(const struct image_source *source)
     if (options->on_image == NULL) {
         return;
     }
-    if (source->offset > 0) {
+    if (source->is_backlog) {
+        (void)snprintf(words, sizeof words, "sending a backlog of %llu bytes",
+                       (unsigned long long)source->total);
+    } else if (source->offset > 0) {
         (void)snprintf(words, sizeof words, "sending an image, from byte %llu of %llu on",
                        (unsigned long long)source->offset, (unsigned long long)source->total);
     } else {
@@ -224,7 +230,8 @@ static void send_begin(struct image_source *source)
     source->begun = true;
     source->began_at_ms = uv_now(source->peers->options.loop);
     tell(source);
-    if (frame_put_begin(&frame, source->offset, source->total)) {
+    enum frame_kind kind = source->is_backlog ? FRAME_BACKLOG_BEGIN : FRAME_IMAGE_BEGIN;
+    if (frame_put_begin(&frame, kind, source->offset, source->total)) {
         struct slice piece = buffer_slice(&frame);
         status = stream_write(link->stream, &piece, 1);
     }
@@ -320,7 +327,23 @@ static struct status start(struct image_source *source)
     return OK;
 }
 
-static struct status make(struct link *link, uint64_t size, const uint8_t digest[IMAGE_DIGEST_SIZE])
+/* The backlog if that can serve the peer, else an image. */
+static void choose_file(struct image_source *source, const struct frame_ask *ask)
+{
+    const struct peers_options *options = &source->peers->options;
+    bool says_indexes = ask->needed_index > 0;
+    source->backlog_fd =
+        says_indexes && options->backlog_open != NULL
+            ? options->backlog_open(options->context, ask->applied_index, &source->total)
+            : -1;
+    source->is_backlog = source->backlog_fd >= 0;
+    source->version =
+        options->image_version(options->context, says_indexes ? ask->needed_index : UINT64_MAX);
+    source->asked_size = ask->size;
+    memcpy(source->asked_digest, ask->digest, IMAGE_DIGEST_SIZE);
+}
+
+static struct status make(struct link *link, const struct frame_ask *ask)
 {
     struct peers *peers = link->peers;
     const struct peers_options *options = &peers->options;
@@ -330,9 +353,7 @@ static struct status make(struct link *link, uint64_t size, const uint8_t digest
         return fail(STATUS_NO_MEMORY, "serve an image");
     }
     source->peers = peers;
-    source->version = options->image_version(options->context);
-    source->asked_size = size;
-    memcpy(source->asked_digest, digest, IMAGE_DIGEST_SIZE);
+    choose_file(source, ask);
     source->digest = EVP_MD_CTX_new();
     peers->source_count++;
     peers_reference(peers);
@@ -354,7 +375,7 @@ static struct status make(struct link *link, uint64_t size, const uint8_t digest
     return OK;
 }
 
-void image_source_begin(struct link *link, uint64_t size, const uint8_t digest[IMAGE_DIGEST_SIZE])
+void image_source_begin(struct link *link, const struct frame_ask *ask)
 {
     struct peers *peers = link->peers;
     struct buffer hello = {0};
@@ -367,7 +388,7 @@ void image_source_begin(struct link *link, uint64_t size, const uint8_t digest[I
                     "this node is sending its maximum number of images; try again");
         return;
     }
-    struct status status = make(link, size, digest);
+    struct status status = make(link, ask);
     if (failed(status)) {
         link_refuse(link, REFUSAL_FAILED, status.message);
         return;

@@ -89,16 +89,19 @@ static struct status copy(struct image_source *source, int fd)
 void image_source_run(void *argument)
 {
     struct image_source *source = argument;
-    int fd = -1;
+    int fd = source->backlog_fd;
+    source->backlog_fd = -1;
     sigset_t pipe_signal;
     (void)sigemptyset(&pipe_signal);
     (void)sigaddset(&pipe_signal, SIGPIPE); /* A peer that goes away is EPIPE, not our death. */
     (void)pthread_sigmask(SIG_BLOCK, &pipe_signal, NULL);
     const struct peers_options *options = &source->peers->options;
     struct status status =
-        options->image_open(options->context, source->version, &source->cancelled, &fd);
+        source->is_backlog
+            ? OK
+            : options->image_open(options->context, source->version, &source->cancelled, &fd);
     if (!failed(status)) {
-        status = place(source, fd);
+        status = source->is_backlog ? OK : place(source, fd);
         if (!failed(status)) {
             move_to(source, SOURCE_SENDING);
             status = copy(source, fd);

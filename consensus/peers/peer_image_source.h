@@ -36,6 +36,8 @@ struct image_source {
     uv_timer_t timer;    /* Reads on, when the rate allows. */
     unsigned references; /* The three handles. */
     int write_fd;        /* The thread's. */
+    bool is_backlog;     /* It is sent instead of an image, `total` bytes ... */
+    int backlog_fd;      /* ... from here. The thread closes it, if it starts; then -1. */
     uint64_t version;
     uint64_t asked_size; /* What the peer has, by its own words. */
     uint8_t asked_digest[IMAGE_DIGEST_SIZE];

@@ -133,12 +133,11 @@ static void on_hello(struct link *link, const struct frame *frame)
 
 static struct status on_ask(struct link *link, const struct frame *frame)
 {
-    uint64_t size = 0;
-    uint8_t digest[32];
-    struct status status = frame_get_ask(frame, &size, digest);
+    struct frame_ask ask;
+    struct status status = frame_get_ask(frame, &ask);
     if (!failed(status)) {
         link->state = LINK_IMAGE;
-        image_source_begin(link, size, digest);
+        image_source_begin(link, &ask);
     }
     return status;
 }
@@ -172,7 +171,8 @@ static struct status on_frame(struct link *link, struct frame *frame)
     switch (frame->kind) {
     case FRAME_HELLO: on_hello(link, frame); return OK;
     case FRAME_MESSAGE: return on_message(link, frame);
-    case FRAME_IMAGE_ASK: return on_ask(link, frame);
+    case FRAME_IMAGE_ASK:
+    case FRAME_CATCH_UP_ASK: return on_ask(link, frame);
     case FRAME_PING:
         frame_header(FRAME_PONG, 0, header);
         return stream_write(link->stream, &pong, 1);
@@ -182,6 +182,7 @@ static struct status on_frame(struct link *link, struct frame *frame)
     case FRAME_IMAGE_DATA:
     case FRAME_IMAGE_END:
     case FRAME_IMAGE_BEGIN:
+    case FRAME_BACKLOG_BEGIN:
     case FRAME_KIND_COUNT: break;
     }
     return OK;
@@ -192,7 +193,7 @@ static unsigned allowed_frames(enum link_state state)
     switch (state) {
     case LINK_GREETED: return FRAME_BIT(FRAME_HELLO);
     case LINK_MESSAGES: return FRAME_BIT(FRAME_MESSAGE) | FRAME_BIT(FRAME_PING);
-    case LINK_ASKING: return FRAME_BIT(FRAME_IMAGE_ASK);
+    case LINK_ASKING: return FRAME_BIT(FRAME_IMAGE_ASK) | FRAME_BIT(FRAME_CATCH_UP_ASK);
     case LINK_IMAGE: return FRAME_BIT(FRAME_PING);
     case LINK_SHAKING:
     case LINK_ENDING: break;

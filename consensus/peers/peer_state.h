@@ -141,8 +141,8 @@ void link_refuse(struct link *link, enum frame_refusal refusal, const char *word
 
 /* ---- peer_image_serve.c ---- */
 
-/* The link's opener wants an image, and has `size` bytes of one already. */
-void image_source_begin(struct link *link, uint64_t size, const uint8_t digest[32]);
+/* The link's opener wants an image. */
+void image_source_begin(struct link *link, const struct frame_ask *ask);
 void image_source_on_drain(struct link *link);
 /* The link is closed. */
 void image_source_end(struct link *link);

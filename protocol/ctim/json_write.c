@@ -113,6 +113,12 @@ void json_put_bool(struct json_writer *json, bool value)
     append(json, value ? "true" : "false", value ? 4 : 5);
 }
 
+void json_put_raw(struct json_writer *json, const char *value)
+{
+    separate(json);
+    append(json, value, strlen(value));
+}
+
 void json_member(struct json_writer *json, const char *key, struct slice text)
 {
     json_key(json, key);

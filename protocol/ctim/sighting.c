@@ -13,11 +13,8 @@
 
 #include "base/clock.h"
 #include "base/hex.h"
-#include "kept_back.h"
 #include "protocol/json_write.h"
-
-/* Bytes; the cloud counts UTF-16 units and allows 5000, so bytes are on the safe side. */
-#define DESCRIPTION_SIZE_MAX 4000
+#include "sighting_text.h"
 
 /* How each kind of record appears in the cloud. */
 static const struct reporter {
@@ -78,18 +75,22 @@ static bool is_ascii(struct slice text)
     return i == text.size;
 }
 
+/* The cloud ignores the case of ASCII, so such an address can stay as it was logged. */
+static struct slice spelling(struct observable observable, char room[RECORD_KEY_SIZE_MAX + 1])
+{
+    struct slice address;
+    return strcmp(observable.type, "email") == 0 && !is_ascii(observable.value) &&
+                   record_key_normalise(RECORD_KEY_SENDER, observable.value, room, &address)
+               ? address
+               : observable.value;
+}
+
 static void put_observable(struct json_writer *json, struct observable observable)
 {
-    char buffer[RECORD_KEY_SIZE_MAX + 1];
-    struct slice address;
-    /* The cloud ignores the case of ASCII, so such an address can stay as it was logged. */
-    if (strcmp(observable.type, "email") == 0 && !is_ascii(observable.value) &&
-        record_key_normalise(RECORD_KEY_SENDER, observable.value, buffer, &address)) {
-        observable.value = address;
-    }
+    char room[RECORD_KEY_SIZE_MAX + 1];
     json_open(json, '{');
     json_member(json, "type", slice_of(observable.type));
-    json_member(json, "value", observable.value);
+    json_member(json, "value", spelling(observable, room));
     json_close(json, '}');
 }
 
@@ -139,70 +140,134 @@ static struct slice text_item(const struct codec_list *list, size_t i)
 struct mail {
     const struct message_record *record;
     struct observable mid;
-    uint64_t omitted;
+    const struct sighting_options *options;
+    struct withheld withheld;
     bool is_web; /* A request: nobody wrote to anybody, and who asked is one of our own. */
 };
 
-static bool is_omitted(const struct mail *mail, enum sighting_omission omission)
+/* An observable of the message, with an empty value if it is withheld. */
+static struct observable sent(const struct mail *mail, const char *type, struct slice value)
 {
-    return (mail->omitted & omission) != 0;
+    bool is_withheld = withheld_by(&mail->withheld, slice_of(type), value) != 0;
+    return (struct observable){type, is_withheld ? (struct slice){0} : value};
 }
 
-/* The cloud compares whole values, and people type a Message-ID with or without its brackets. */
-static void put_message_id(struct json_writer *json, struct slice logged)
+static struct observable sent_recipient(const struct mail *mail, size_t index)
 {
-    char buffer[RECORD_KEY_SIZE_MAX + 1];
-    struct slice bare;
-    put_observable(json, (struct observable){"email_messageid", logged});
-    if (record_key_normalise(RECORD_KEY_MESSAGE_ID, logged, buffer, &bare) &&
-        !slice_equal(bare, logged)) {
-        put_observable(json, (struct observable){"email_messageid", bare});
+    if ((mail->withheld.omitted & SIGHTING_OMIT_RECIPIENTS) != 0) { /* Also one without an "@". */
+        return (struct observable){"email", {0}};
     }
+    return sent(mail, "email", text_item(&mail->record->recipients, index));
 }
 
-/* The value of an observable as it is sent. Empty if it is kept back, or if the record also has
- * that very form, as of a link with and without its default port. */
+/* The value of one of the record's observables as it is sent: a URL has no "user:password@". Empty
+ * if it is withheld, or if the record also has that very form, as of a link with and without its
+ * default port. */
 static struct slice sent_value(const struct mail *mail, size_t index,
-                               char buffer[RECORD_KEY_SIZE_MAX + 1])
+                               char room[RECORD_KEY_SIZE_MAX + 1])
 {
     const struct record_observable *items = mail->record->observables.items;
-    struct slice value = kept_back_filter(mail->omitted, &items[index], buffer);
+    struct slice value = items[index].value;
+    bool is_url = slice_equal(items[index].type, slice_of("url"));
+    if (is_url || slice_equal(items[index].type, slice_of("domain"))) {
+        (void)record_key_normalise(is_url ? RECORD_KEY_URL : RECORD_KEY_DOMAIN, items[index].value,
+                                   room, &value);
+    }
     bool has_changed = !slice_equal(value, items[index].value);
     for (size_t i = 0; has_changed && i < mail->record->observables.count; i++) {
         if (slice_equal(items[i].value, value)) {
             return (struct slice){0};
         }
     }
-    return value;
+    return withheld_by(&mail->withheld, items[index].type, value) == 0 ? value : (struct slice){0};
 }
 
-static void put_message_observables(struct json_writer *json, const struct mail *mail)
+/* The list `observables`: the cloud's lookup matches nothing else of a sighting (KNOWN: ctia,
+ * entity/sighting/es_store.clj). */
+struct listing {
+    struct json_writer *json;
+    const struct sighting_options *options;
+    bool has_asked;
+};
+
+static void list(struct listing *listing, struct observable observable)
+{
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    if (observable.value.size > 0) {
+        put_observable(listing->json, observable);
+        listing->has_asked |=
+            slice_equal(listing->options->asked_type, slice_of(observable.type)) &&
+            slice_equal(listing->options->asked_value, spelling(observable, room));
+    }
+}
+
+/* The cloud compares whole values, and people type a Message-ID with or without its brackets. */
+static void list_message_id(struct listing *listing, struct observable logged)
+{
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    struct slice bare;
+    list(listing, logged);
+    if (logged.value.size > 0 &&
+        record_key_normalise(RECORD_KEY_MESSAGE_ID, logged.value, room, &bare) &&
+        !slice_equal(bare, logged.value)) {
+        list(listing, (struct observable){logged.type, bare});
+    }
+}
+
+static void list_indicators(struct listing *listing, const struct mail *mail)
 {
     const struct record_observable *items = mail->record->observables.items;
     char type[16];
     char room[RECORD_KEY_SIZE_MAX + 1];
 
-    json_key(json, "observables");
-    json_open(json, '[');
-    if (mail->mid.value.size > 0) {
-        put_observable(json, mail->mid);
-    }
-    if (mail->record->sender.size > 0) {
-        put_observable(json, (struct observable){"email", mail->record->sender});
-    }
-    if (mail->record->message_id.size > 0) {
-        put_message_id(json, mail->record->message_id);
-    }
     for (size_t i = 0; i < mail->record->observables.count; i++) {
         /* An address of no meaning outside would match other organisations' machines. */
         bool is_own = mail->is_web && slice_equal(items[i].value, mail->record->sender_ip);
-        bool is_web_url = mail->is_web && slice_equal(items[i].type, slice_of("url"));
-        struct slice value = sent_value(mail, i, room);
-        bool kept_back = items[i].internal || is_own || value.size == 0 ||
-                         (is_web_url && is_omitted(mail, SIGHTING_OMIT_WEB_URLS));
-        if (!kept_back && slice_to_text(items[i].type, type, sizeof type)) {
-            put_observable(json, (struct observable){type, value});
+        if (!items[i].internal && !is_own && slice_to_text(items[i].type, type, sizeof type)) {
+            list(listing, (struct observable){type, sent_value(mail, i, room)});
         }
+    }
+}
+
+static void list_file_names(struct listing *listing, const struct mail *mail)
+{
+    const struct message_attachment *items = mail->record->attachments.items;
+
+    for (size_t i = 0; i < mail->record->attachments.count; i++) {
+        size_t first = 0;
+        while (!slice_equal(items[first].name, items[i].name)) {
+            first++;
+        }
+        if (first == i) {
+            list(listing, sent(mail, "file_name", items[i].name));
+        }
+    }
+}
+
+static void put_message_observables(struct json_writer *json, const struct mail *mail)
+{
+    const struct message_record *record = mail->record;
+    struct listing listing = {.json = json, .options = mail->options};
+
+    json_key(json, "observables");
+    json_open(json, '[');
+    list(&listing, mail->mid);
+    list(&listing, sent(mail, "email", record->sender));
+    list_message_id(&listing, sent(mail, "email_messageid", record->message_id));
+    list_indicators(&listing, mail);
+    for (size_t i = 0; i < record->recipients.count; i++) {
+        struct observable recipient = sent_recipient(mail, i);
+        if (!slice_equal(recipient.value, record->sender)) {
+            list(&listing, recipient);
+        }
+    }
+    list(&listing, sent(mail, "email_subject", record->subject));
+    list_file_names(&listing, mail);
+    if (mail->options->asked_value.size > 0 && !listing.has_asked) {
+        json_open(json, '{');
+        json_member(json, "type", mail->options->asked_type);
+        json_member(json, "value", mail->options->asked_value);
+        json_close(json, '}');
     }
     json_close(json, ']');
 }
@@ -212,7 +277,7 @@ static void put_attachment_relations(struct json_writer *json, const struct mail
     const struct message_attachment *items = mail->record->attachments.items;
 
     for (size_t i = 0; i < mail->record->attachments.count; i++) {
-        struct observable name = {"file_name", items[i].name};
+        struct observable name = sent(mail, "file_name", items[i].name);
         struct observable digest = {"sha256", items[i].sha256};
         put_relation(json, name, "Attached_To", mail->mid);
         put_relation(json, digest, "Attached_To", mail->mid); /* INFERRED */
@@ -243,7 +308,7 @@ static void put_relations(struct json_writer *json, const struct mail *mail)
 {
     const struct message_record *record = mail->record;
     struct observable ip = {is_version_6(record->sender_ip) ? "ipv6" : "ip", record->sender_ip};
-    struct observable host = {"domain", record->sender_host};
+    struct observable host = sent(mail, "domain", record->sender_host);
 
     json_key(json, "relations");
     json_open(json, '[');
@@ -252,23 +317,18 @@ static void put_relations(struct json_writer *json, const struct mail *mail)
         json_close(json, ']');
         return;
     }
-    put_relation(json, (struct observable){"email_messageid", record->message_id}, "Related_To",
-                 mail->mid);
-    if (!is_omitted(mail, SIGHTING_OMIT_SUBJECTS)) {
-        put_relation(json, (struct observable){"email_subject", record->subject}, "Related_To",
-                     mail->mid); /* INFERRED */
-    }
-    put_relation(json, (struct observable){"email", record->sender}, "Sent", mail->mid);
+    put_relation(json, sent(mail, "email_messageid", record->message_id), "Related_To", mail->mid);
+    put_relation(json, sent(mail, "email_subject", record->subject), "Related_To",
+                 mail->mid); /* INFERRED */
+    put_relation(json, sent(mail, "email", record->sender), "Sent", mail->mid);
     if (record->sender_ip.size > 0 && !record_ip_is_internal(record->sender_ip)) {
         put_relation(json, mail->mid, "Received_From", ip); /* INFERRED */
-        if (record->sender_host_verified && !kept_back_host(mail->omitted, record->sender_host)) {
+        if (record->sender_host_verified) {
             put_relation(json, host, "FQDN_Of", ip); /* INFERRED */
         }
     }
-    for (size_t i = 0; i < record->recipients.count && !is_omitted(mail, SIGHTING_OMIT_RECIPIENTS);
-         i++) {
-        put_relation(json, mail->mid, "Sent_To",
-                     (struct observable){"email", text_item(&record->recipients, i)});
+    for (size_t i = 0; i < record->recipients.count; i++) {
+        put_relation(json, mail->mid, "Sent_To", sent_recipient(mail, i));
     }
     put_attachment_relations(json, mail);
     put_content_relations(json, mail);
@@ -279,17 +339,21 @@ static void put_targets(struct json_writer *json, const struct mail *mail)
 {
     const struct message_record *record = mail->record;
 
-    if (record->recipients.count == 0 || is_omitted(mail, SIGHTING_OMIT_RECIPIENTS)) {
+    if (record->recipients.count == 0 || (mail->withheld.omitted & SIGHTING_OMIT_RECIPIENTS) != 0) {
         return;
     }
     json_key(json, "targets");
     json_open(json, '[');
     for (size_t i = 0; i < record->recipients.count; i++) {
+        struct observable recipient = sent_recipient(mail, i);
+        if (recipient.value.size == 0) {
+            continue;
+        }
         json_open(json, '{');
         json_member(json, "type", slice_of("email"));
         json_key(json, "observables");
         json_open(json, '[');
-        put_observable(json, (struct observable){"email", text_item(&record->recipients, i)});
+        put_observable(json, recipient);
         json_close(json, ']');
         put_times(json, record->start_ms, record->last_ms);
         json_close(json, '}');
@@ -317,75 +381,35 @@ static const char *resolution_of(struct slice disposition)
     return NULL;
 }
 
-/* Appends "; label: text" as long as there is room for all of it. */
-static void describe(struct buffer *out, const struct mail *mail, const char *label,
-                     struct slice text)
+/* INFERRED: the class that reports count by, and whether a threat got through. */
+static const char *severity_of(const struct message_record *record)
 {
-    if (text.size > 0 && out->size + text.size + 64 < DESCRIPTION_SIZE_MAX) {
-        (void)buffer_print(out, "%s%s: ", out->size > 0 ? "; " : "", label);
-        (void)kept_back_append(mail->omitted, text, out);
+    const char *class = record_class(record);
+    if (strcmp(class, "threat") != 0) {
+        return strcmp(class, "spam") == 0 ? "Low" : "Info";
     }
+    /* A threat counts as stopped only where the record says so. */
+    const char *resolution = resolution_of(record->disposition);
+    bool is_stopped = resolution != NULL && strcmp(resolution, "allowed") != 0;
+    return is_stopped ? "Medium" : "High";
 }
 
-/* The proxy asked for a login. It decides when the request is repeated with the answer. */
-static bool is_challenge(const struct message_record *record)
+static bool put_texts(struct json_writer *json, const struct mail *mail)
 {
-    return (record->request.status == 401 || record->request.status == 407) &&
-           slice_equal(record->disposition, slice_of(message_disposition_name(MESSAGE_REJECTED)));
-}
-
-/* A supplement may reach the cloud after its message was delivered: it must not call that pending. */
-static struct slice state_of(const struct message_record *record)
-{
-    if (is_challenge(record)) {
-        return slice_of("login required");
-    }
-    return record->supplement ? slice_of("scanned") : record->disposition;
-}
-
-/* A remediation names a mailbox, and a forged sender the employee who was imitated. */
-static bool names_own_people(struct slice verdict)
-{
-    const struct slice label = slice_of("Mailbox remediation:");
-    return slice_equal(slice_cut(verdict, label.size), label) ||
-           slice_equal(slice_of(record_verdict_class(verdict)), slice_of("forged"));
-}
-
-static bool put_description(struct json_writer *json, const struct mail *mail)
-{
-    const struct message_record *record = mail->record;
     struct buffer text = {0};
-
-    if (!buffer_reserve(&text, DESCRIPTION_SIZE_MAX)) { /* So that nothing below can fail. */
-        return false;
-    }
-    describe(&text, mail, "appliance", record->serial);
-    describe(&text, mail, "disposition", state_of(record));
-    describe(&text, mail, "direction", record->direction);
-    describe(&text, mail, "policy", record->policy);
-    describe(&text, mail, "sender group", record->sender_group);
-    describe(&text, mail, "reputation", record->sbrs);
-    describe(&text, mail, "method", record->request.method);
-    describe(&text, mail, "result", record->request.result);
-    describe(&text, mail, "identification profile", record->request.identity);
-    describe(&text, mail, "site reputation", record->request.reputation);
-    for (size_t i = 0; i < record->verdicts.count; i++) {
-        struct slice verdict = text_item(&record->verdicts, i);
-        if ((mail->omitted & SIGHTING_OMIT_RECIPIENTS) == 0 || !names_own_people(verdict)) {
-            describe(&text, mail, "verdict", verdict);
-        }
-    }
-    /* The receiving host's words name itself and whom it knows. */
-    if ((mail->omitted & (SIGHTING_OMIT_RECIPIENTS | SIGHTING_OMIT_INTERNAL)) == 0) {
-        describe(&text, mail, "response", record->response);
-    }
+    bool good = sighting_describe(&mail->withheld, &text);
     json_member(json, "description", buffer_slice(&text));
+    if (mail->options->page_url.size > 0) {
+        buffer_clear(&text);
+        good = good && sighting_link(&mail->withheld, mail->options->page_url, &text);
+        json_member(json, "source_uri", buffer_slice(&text));
+    }
     buffer_release(&text);
-    return true;
+    return good;
 }
 
-static bool put_message(struct json_writer *json, const char *external_id, uint64_t omitted,
-                        const struct message_record *record)
+static bool put_message(struct json_writer *json, const char *external_id,
+                        const struct sighting_options *options, const struct message_record *record)
 {
     char number[24];
     char title[192];
@@ -394,12 +418,14 @@ static bool put_message(struct json_writer *json, const char *external_id, uint6
     (void)snprintf(number, sizeof number, "%" PRIu64, is_connection ? record->icid : record->mid);
     const char *noun = record_is_file_verdict(record) ? "File verdict" : reporters[kind].noun;
     (void)snprintf(title, sizeof title, "%s %s of %.*s: %.*s", is_connection ? noun : "Message",
-                   number, SLICE_ARG(record->serial), SLICE_ARG(state_of(record)));
+                   number, SLICE_ARG(record->serial), SLICE_ARG(sighting_state(record)));
     struct mail mail = {record,
                         {"cisco_mid", is_connection ? (struct slice){0} : slice_of(number)},
-                        omitted,
+                        options,
+                        {options->omitted, record},
                         kind == RECORD_WEB};
-    const char *resolution = is_challenge(record) ? NULL : resolution_of(record->disposition);
+    const char *resolution =
+        sighting_is_challenge(record) ? NULL : resolution_of(record->disposition);
 
     json_open(json, '{');
     json_member(json, "type", slice_of("sighting"));
@@ -410,9 +436,10 @@ static bool put_message(struct json_writer *json, const char *external_id, uint6
     json_member(json, "source", slice_of(reporters[kind].source));
     json_member(json, "tlp", slice_of(TLP));
     json_member(json, "title", slice_of(title));
-    bool described = put_description(json, &mail);
+    bool described = put_texts(json, &mail);
     json_member(json, "sensor", slice_of(reporters[kind].sensor));
     json_member(json, "confidence", slice_of("High")); /* INFERRED: the appliance's own log. */
+    json_member(json, "severity", slice_of(severity_of(record)));
     json_key(json, "count");
     json_put_u64(json, 1);
     json_key(json, "internal");
@@ -428,7 +455,8 @@ static bool put_message(struct json_writer *json, const char *external_id, uint6
     return described && !json->failed;
 }
 
-struct status sighting_write_message(const struct sighting_key *key, uint64_t omitted,
+struct status sighting_write_message(const struct sighting_key *key,
+                                     const struct sighting_options *options,
                                      const struct message_record *record, struct buffer *out)
 {
     char external_id[SIGHTING_ID_SIZE];
@@ -436,15 +464,16 @@ struct status sighting_write_message(const struct sighting_key *key, uint64_t om
     size_t size_before = out->size;
 
     sighting_external_id(key, external_id);
-    if (!put_message(&json, external_id, omitted, record)) {
+    if (!put_message(&json, external_id, options != NULL ? options : &(struct sighting_options){0},
+                     record)) {
         out->size = size_before;
         return fail(STATUS_NO_MEMORY, "write a sighting");
     }
     return OK;
 }
 
-struct status sighting_write(const struct sighting_key *key, uint64_t omitted, struct slice body,
-                             struct buffer *out)
+struct status sighting_write(const struct sighting_key *key, const struct sighting_options *options,
+                             struct slice body, struct buffer *out)
 {
     struct arena arena = {0};
     struct message_record record;
@@ -457,7 +486,7 @@ struct status sighting_write(const struct sighting_key *key, uint64_t omitted, s
     if (failed(status)) {
         status = wrap(status, "stored record not readable");
     } else {
-        status = sighting_write_message(key, omitted, &record, out);
+        status = sighting_write_message(key, options, &record, out);
     }
     arena_release(&arena);
     return status;

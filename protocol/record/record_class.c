@@ -45,6 +45,11 @@ const char *record_class(const struct message_record *record)
     return names[worst];
 }
 
+bool record_is_threat(const struct message_record *record)
+{
+    return record_class(record) == names[CLASS_THREAT];
+}
+
 static bool says(struct slice text, enum message_disposition disposition)
 {
     return slice_equal(text, slice_of(message_disposition_name(disposition)));

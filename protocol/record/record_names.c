@@ -11,6 +11,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "protocol/record_outcome.h"
+
 struct names {
     enum record_name_kind kind;
     struct slice *items;
@@ -125,14 +127,15 @@ static bool read_quarantine(struct names *names, struct slice text)
 
 static void read_outcome(struct names *names, struct slice disposition, struct slice response)
 {
-    if (slice_equal(disposition, slice_of("delivered"))) {
+    if (message_disposition_is(disposition, MESSAGE_DELIVERED)) {
         return;
     }
     if (skip_prefix(&response, "dropped ") || skip_prefix(&response, "bounced ")) {
         read_filter(names, response);
         return;
     }
-    if (read_quarantine(names, response) || !slice_equal(disposition, slice_of("quarantined"))) {
+    if (read_quarantine(names, response) ||
+        !message_disposition_is(disposition, MESSAGE_QUARANTINED)) {
         return;
     }
     /* CEF says "To POLICY". An external spam quarantine answers "ok: Message 7 accepted". */

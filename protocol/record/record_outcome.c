@@ -167,7 +167,10 @@ void message_record_settle(struct message_record *record)
             worst = &outcomes[i];
         }
     }
-    record->response = worst->response;
+    /* Why the whole message was rejected matters more than why one recipient was before that. */
+    bool is_rejected = disposition == MESSAGE_REJECTED && record->overall.response.size > 0 &&
+                       disposition_of(&record->overall) == MESSAGE_REJECTED;
+    record->response = is_rejected ? record->overall.response : worst->response;
     if (is_delivered && disposition != MESSAGE_DELIVERED) {
         disposition = MESSAGE_PARTIAL;
     }
@@ -301,8 +304,8 @@ static bool is_outdated(const struct message_outcome *outcome, const struct mess
 static struct message_outcome overall_of(const struct message_record *record)
 {
     bool is_told = record->outcomes.count > 0 || record->overall.disposition.size > 0 ||
-                   slice_equal(record->disposition, slice_of("pending")) ||
-                   slice_equal(record->disposition, slice_of("finished"));
+                   message_disposition_is(record->disposition, MESSAGE_PENDING) ||
+                   message_disposition_is(record->disposition, MESSAGE_FINISHED);
     return is_told ? record->overall
                    : (struct message_outcome){.disposition = record->disposition,
                                               .response = record->response,

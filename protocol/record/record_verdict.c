@@ -6,9 +6,9 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <string.h>
+#include "protocol/record_verdict.h"
 
-#include "protocol/record.h"
+#include <string.h>
 
 /* The first row that fits counts. */
 static const struct {
@@ -138,6 +138,16 @@ const char *record_verdict_class(struct slice verdict)
         }
     }
     return NULL;
+}
+
+bool record_verdict_is_class(struct slice word)
+{
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        if (rows[i].class != NULL && slice_equal(word, slice_of(rows[i].class))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool record_verdicts_have(const struct slice *verdicts, size_t count, const char *finding)

@@ -6,13 +6,22 @@
  */
 #include "protocol/protocol.h"
 
+#include "protocol/access_messages.h"
+#include "protocol/affected.h"
 #include "protocol/appliances.h"
+#include "protocol/archiving.h"
 #include "protocol/cases.h"
+#include "protocol/cloud_check.h"
 #include "protocol/cluster_key.h"
+#include "protocol/directory_messages.h"
+#include "protocol/entries.h"
 #include "protocol/mail_report.h"
+#include "protocol/own_domains.h"
 #include "protocol/pivot.h"
 #include "protocol/recovery.h"
 #include "protocol/relay.h"
+#include "protocol/retention_messages.h"
+#include "protocol/search_answers.h"
 
 /* The words of the table's columns `web` and `secrets`. */
 #define OFFERED_WEB true
@@ -92,7 +101,8 @@ bool rpc_role_allows(enum rpc_role caller, enum rpc_method method)
     }
     if (caller == RPC_ROLE_GATEWAY) {
         return method == RPC_CLUSTER_STATUS || method == RPC_NODE_STATUS ||
-               method == RPC_APPLIANCE_LIST;
+               method == RPC_APPLIANCE_LIST || method == RPC_RETENTION_STATUS ||
+               method == RPC_ARCHIVE_STATUS;
     }
     if (caller == RPC_ROLE_FEED) {
         return method == RPC_RECORDS_SUBMIT || method == RPC_APPLIANCE_REPORT ||

@@ -44,10 +44,23 @@ static const struct codec_field lines_fields[] = {
 const struct codec rpc_appliance_lines_codec =
     CODEC(struct rpc_appliance_lines, "appliance_lines", lines_fields);
 
+static const struct codec_field health_fields[] = {
+    CODEC_OPTIONAL(struct rpc_feed_health, 1, source, CODEC_TEXT, RPC_FEED_SOURCE_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_feed_health, 2, files_unread, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_feed_health, 3, is_full, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_feed_health, 4, messages_lost, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_feed_health, 5, connections_cut, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_feed_health, 6, lacks_serial, CODEC_BOOL, 1),
+};
+const struct codec rpc_feed_health_codec =
+    CODEC(struct rpc_feed_health, "feed_health", health_fields);
+
 static const struct codec_field report_fields[] = {
     CODEC_OPTIONAL(struct rpc_appliance_report, 1, feed, CODEC_TEXT, RPC_NAME_SIZE_MAX),
-    CODEC_NESTED(struct rpc_appliance_report, 2, appliances, CODEC_LIST, RPC_APPLIANCES_MAX,
-                 &rpc_appliance_lines_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_appliance_report, 2, appliances, CODEC_LIST,
+                          RPC_APPLIANCES_MAX, &rpc_appliance_lines_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_appliance_report, 3, health, CODEC_MESSAGE, 0,
+                          &rpc_feed_health_codec),
 };
 const struct codec rpc_appliance_report_codec =
     CODEC(struct rpc_appliance_report, "appliance_report", report_fields);

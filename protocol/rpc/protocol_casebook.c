@@ -68,6 +68,20 @@ static const struct codec_field note_fields[] = {
 };
 const struct codec rpc_case_note_codec = CODEC(struct rpc_case_note, "case_note", note_fields);
 
+static const struct codec_field assign_fields[] = {
+    CASE_OPTIONAL(struct rpc_case_assign, 1),
+    CODEC_OPTIONAL(struct rpc_case_assign, 2, owner, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+};
+const struct codec rpc_case_assign_codec =
+    CODEC(struct rpc_case_assign, "case_assign", assign_fields);
+
+static const struct codec_field history_fields[] = {
+    CASE_OPTIONAL(struct rpc_pivot_history, 1),
+    CODEC_OPTIONAL(struct rpc_pivot_history, 2, value, CODEC_TEXT, RPC_OBSERVABLE_SIZE_MAX),
+};
+const struct codec rpc_pivot_history_codec =
+    CODEC(struct rpc_pivot_history, "pivot_history", history_fields);
+
 static const struct codec_field remove_fields[] = {
     CASE_OPTIONAL(struct rpc_case_remove, 1),
     CODEC_OPTIONAL(struct rpc_case_remove, 2, in_cloud, CODEC_BOOL, 1),
@@ -85,6 +99,8 @@ static const struct codec_field brief_fields[] = {
     CODEC_FIELD(struct rpc_case_brief, 4, changed_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_case_brief, 5, saved_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_case_brief, 6, current_of, CODEC_TEXTS, RPC_CASE_HOLDERS_MAX),
+    CODEC_OPTIONAL(struct rpc_case_brief, 7, closed_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_case_brief, 8, owner, CODEC_TEXT, RPC_NAME_SIZE_MAX),
 };
 const struct codec rpc_case_brief_codec = CODEC(struct rpc_case_brief, "case_brief", brief_fields);
 
@@ -111,6 +127,7 @@ static const struct codec_field case_observable_fields[] = {
     CODEC_OPTIONAL(struct rpc_case_observable, 7, last_seen_ms, CODEC_U64, UINT64_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_case_observable, 8, days, CODEC_LIST, RPC_CASE_DAYS,
                           &day_codec),
+    CODEC_OPTIONAL(struct rpc_case_observable, 9, withheld, CODEC_TEXT, RPC_NAME_SIZE_MAX),
 };
 static const struct codec case_observable_codec =
     CODEC(struct rpc_case_observable, "case_observable", case_observable_fields);
@@ -166,6 +183,8 @@ static const struct codec_field case_fields[] = {
                           &relative_codec),
     CODEC_OPTIONAL(struct rpc_case, 18, investigate_url, CODEC_TEXT, RPC_LINK_SIZE_MAX),
     CODEC_NESTED(struct rpc_case, 19, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+    CODEC_OPTIONAL(struct rpc_case, 20, closed_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_case, 21, owner, CODEC_TEXT, RPC_NAME_SIZE_MAX),
 };
 const struct codec rpc_case_codec = CODEC(struct rpc_case, "case", case_fields);
 
@@ -195,6 +214,7 @@ static const struct codec_field cloud_case_fields[] = {
     CODEC_OPTIONAL(struct rpc_cloud_case, 2, title, CODEC_TEXT, RPC_TITLE_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_cloud_case, 3, count, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_cloud_case, 4, by, CODEC_TEXT, RPC_ACTOR_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_cloud_case, 5, too_large, CODEC_BOOL, 1),
 };
 const struct codec rpc_cloud_case_codec =
     CODEC(struct rpc_cloud_case, "cloud_case", cloud_case_fields);

@@ -138,6 +138,7 @@ static const struct codec_field join_fields[] = {
     CODEC_FIELD(struct rpc_join, 1, token, CODEC_TEXT, RPC_JOIN_TOKEN_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_join, 2, check, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_join, 3, keep_records, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_join, 4, unchecked, CODEC_TEXT, RPC_UNCHECKED_SIZE_MAX),
 };
 const struct codec rpc_join_codec = CODEC(struct rpc_join, "join", join_fields);
 
@@ -150,6 +151,7 @@ static const struct codec_field joined_fields[] = {
     CODEC_OPTIONAL(struct rpc_joined, 5, cloud_check, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_joined, 6, saved, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_joined, 7, undelivered, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_joined, 8, appliance_check, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
 };
 const struct codec rpc_joined_codec = CODEC(struct rpc_joined, "joined", joined_fields);
 
@@ -169,6 +171,7 @@ static const struct codec_field admit_fields[] = {
     CODEC_FIELD(struct rpc_admit, 13, signature, CODEC_BYTES, RPC_SIGNATURE_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_admit, 14, level, CODEC_U64, RPC_LEVEL_MAX),
     CODEC_OPTIONAL(struct rpc_admit, 15, proof, CODEC_BYTES, RPC_PROOF_SIZE),
+    CODEC_OPTIONAL(struct rpc_admit, 16, unchecked, CODEC_TEXT, RPC_UNCHECKED_SIZE_MAX),
 };
 const struct codec rpc_admit_codec = CODEC(struct rpc_admit, "admit", admit_fields);
 
@@ -184,6 +187,7 @@ static const struct codec_field admitted_fields[] = {
     CODEC_OPTIONAL(struct rpc_admitted, 8, cloud_check, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_admitted, 9, members, CODEC_LIST, RPC_MEMBERS_MAX,
                           &rpc_member_codec),
+    CODEC_OPTIONAL(struct rpc_admitted, 10, appliance_check, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
 };
 const struct codec rpc_admitted_codec = CODEC(struct rpc_admitted, "admitted", admitted_fields);
 

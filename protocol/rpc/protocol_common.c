@@ -16,6 +16,7 @@ static const struct codec_field options_fields[] = {
     CODEC_OPTIONAL(struct rpc_options, 2, stale, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_options, 3, comment, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_options, 4, session, CODEC_BYTES, RPC_SECRET_SIZE),
+    CODEC_OPTIONAL(struct rpc_options, 5, download, CODEC_BOOL, 1),
 };
 const struct codec rpc_options_codec = CODEC(struct rpc_options, "options", options_fields);
 
@@ -29,10 +30,18 @@ static const struct codec_field done_fields[] = {
 };
 const struct codec rpc_done_codec = CODEC(struct rpc_done, "done", done_fields);
 
+static const struct codec_field missing_fields[] = {
+    CODEC_OPTIONAL(struct rpc_missing, 1, since_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_missing, 2, until_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_missing, 3, reason, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+};
+const struct codec rpc_missing_codec = CODEC(struct rpc_missing, "missing", missing_fields);
+
 static const struct codec_field freshness_fields[] = {
     CODEC_FIELD(struct rpc_freshness, 1, index, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_freshness, 2, stale, CODEC_BOOL, 1),
     CODEC_FIELD(struct rpc_freshness, 3, age_ms, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_freshness, 4, missing, CODEC_MESSAGE, 0, &rpc_missing_codec),
 };
 const struct codec rpc_freshness_codec = CODEC(struct rpc_freshness, "freshness", freshness_fields);
 

@@ -48,6 +48,7 @@ static const struct codec_field verdict_fields[] = {
     CODEC_OPTIONAL(struct rpc_verdict, 7, why, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_verdict, 8, until_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_verdict, 9, what, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_verdict, 10, withheld, CODEC_TEXT, RPC_NAME_SIZE_MAX),
 };
 const struct codec rpc_verdict_codec = CODEC(struct rpc_verdict, "verdict", verdict_fields);
 
@@ -61,6 +62,7 @@ const struct codec rpc_verdicts_codec = CODEC(struct rpc_verdicts, "verdicts", v
 
 static const struct codec_field one_fields[] = {
     CODEC_NESTED(struct rpc_pivot_one, 1, observable, CODEC_MESSAGE, 0, &record_observable_codec),
+    CODEC_OPTIONAL(struct rpc_pivot_one, 2, unless_withheld, CODEC_BOOL, 1),
 };
 const struct codec rpc_pivot_one_codec = CODEC(struct rpc_pivot_one, "pivot_one", one_fields);
 
@@ -98,6 +100,7 @@ static const struct codec_field menu_fields[] = {
     CODEC_OPTIONAL(struct rpc_pivot_menu, 4, no_actions, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_pivot_menu, 5, investigate_url, CODEC_TEXT,
                    (uint64_t)CODEC_TEXTS_SIZE_MAX * 2),
+    CODEC_OPTIONAL(struct rpc_pivot_menu, 6, withheld, CODEC_TEXT, RPC_NAME_SIZE_MAX),
 };
 const struct codec rpc_pivot_menu_codec = CODEC(struct rpc_pivot_menu, "pivot_menu", menu_fields);
 

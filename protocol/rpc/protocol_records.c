@@ -5,12 +5,14 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "protocol/protocol.h"
+#include "protocol/record_result.h"
 
 /* ---- records ---- */
 
 static const struct codec_field submit_fields[] = {
     CODEC_OPTIONAL(struct rpc_submit, 1, feed, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_NESTED(struct rpc_submit, 2, records, CODEC_LIST, RPC_RECORDS_MAX, &message_record_codec),
+    CODEC_OPTIONAL(struct rpc_submit, 3, inexact_times, CODEC_BOOL, 1),
 };
 const struct codec rpc_submit_codec = CODEC(struct rpc_submit, "submit", submit_fields);
 
@@ -59,6 +61,9 @@ static const struct codec_field record_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_record, 6, history, CODEC_LIST, MESSAGE_OUTCOMES_MAX,
                           &message_outcome_codec),
     CODEC_OPTIONAL(struct rpc_record, 7, class, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_record, 8, results, CODEC_LIST, MESSAGE_OUTCOMES_MAX,
+                          &record_result_codec),
+    CODEC_OPTIONAL(struct rpc_record, 9, findings, CODEC_TEXTS, RECORD_FINDINGS_MAX),
 };
 const struct codec rpc_record_codec = CODEC(struct rpc_record, "record", record_fields);
 
@@ -152,6 +157,12 @@ static const struct codec_field session_open_fields[] = {
 const struct codec rpc_session_open_codec =
     CODEC(struct rpc_session_open, "session_open", session_open_fields);
 
+static const struct codec_field invitation_fields[] = {
+    CODEC_FIELD(struct rpc_invitation, 1, code, CODEC_TEXT, RPC_PASSWORD_SIZE_MAX),
+};
+const struct codec rpc_invitation_codec =
+    CODEC(struct rpc_invitation, "invitation", invitation_fields);
+
 static const struct codec_field session_fields[] = {
     CODEC_OPTIONAL(struct rpc_session, 1, session, CODEC_BYTES, RPC_SECRET_SIZE),
     CODEC_FIELD(struct rpc_session, 2, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),
@@ -160,6 +171,7 @@ static const struct codec_field session_fields[] = {
     CODEC_FIELD(struct rpc_session, 5, since_ms, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_session, 6, ends_ms, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_session, 7, node, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_session, 8, directory, CODEC_BOOL, 1),
 };
 const struct codec rpc_session_codec = CODEC(struct rpc_session, "session", session_fields);
 

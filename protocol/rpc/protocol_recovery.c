@@ -77,6 +77,12 @@ static const struct codec_field noted_fields[] = {
 };
 const struct codec rpc_noted_codec = CODEC(struct rpc_noted, "noted", noted_fields);
 
+static const struct codec_field snapshot_begin_fields[] = {
+    CODEC_OPTIONAL(struct rpc_snapshot_begin, 1, compressed, CODEC_BOOL, 1),
+};
+const struct codec rpc_snapshot_begin_codec =
+    CODEC(struct rpc_snapshot_begin, "snapshot_begin", snapshot_begin_fields);
+
 static const struct codec_field snapshot_begun_fields[] = {
     CODEC_FIELD(struct rpc_snapshot_begun, 1, id, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_snapshot_begun, 2, quorum, CODEC_BOOL, 1),
@@ -95,6 +101,7 @@ static const struct codec_field snapshot_part_fields[] = {
     CODEC_FIELD(struct rpc_snapshot_part, 1, ready, CODEC_BOOL, 1),
     CODEC_FIELD(struct rpc_snapshot_part, 2, size, CODEC_U64, INT64_MAX),
     CODEC_FIELD(struct rpc_snapshot_part, 3, bytes, CODEC_BYTES, RPC_SNAPSHOT_PART_MAX),
+    CODEC_OPTIONAL(struct rpc_snapshot_part, 4, work_ms, CODEC_U64, INT64_MAX),
 };
 const struct codec rpc_snapshot_part_codec =
     CODEC(struct rpc_snapshot_part, "snapshot_part", snapshot_part_fields);

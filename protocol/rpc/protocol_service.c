@@ -29,6 +29,7 @@ static const struct codec_field registration_fields[] = {
     CODEC_OPTIONAL(struct rpc_registration, 16, through, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_registration, 17, unconfirmed, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_registration, 18, url, CODEC_TEXT, RELAY_URL_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_registration, 19, verified, CODEC_TEXT, RPC_WORD_SIZE_MAX),
 };
 const struct codec rpc_registration_codec =
     CODEC(struct rpc_registration, "registration", registration_fields);
@@ -90,6 +91,8 @@ const struct codec rpc_relay_question_codec =
 static const struct codec_field relay_answer_fields[] = {
     CODEC_FIELD(struct rpc_relay_answer, 1, sightings, CODEC_TEXT, RELAY_ANSWER_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_relay_answer, 2, more, CODEC_BOOL, 1),
+    CODEC_NESTED_OPTIONAL(struct rpc_relay_answer, 3, missing, CODEC_MESSAGE, 0,
+                          &rpc_missing_codec),
 };
 const struct codec rpc_relay_answer_codec =
     CODEC(struct rpc_relay_answer, "relay_answer", relay_answer_fields);
@@ -134,6 +137,7 @@ static const struct codec_field credentials_fields[] = {
     CODEC_NESTED_OPTIONAL(struct rpc_credentials, 1, credentials, CODEC_LIST, RPC_CREDENTIALS_MAX,
                           &rpc_credential_codec),
     CODEC_NESTED(struct rpc_credentials, 2, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+    CODEC_OPTIONAL(struct rpc_credentials, 3, portal_url, CODEC_TEXT, RELAY_URL_SIZE_MAX),
 };
 const struct codec rpc_credentials_codec =
     CODEC(struct rpc_credentials, "credentials", credentials_fields);
@@ -163,8 +167,15 @@ static const struct codec_field export_fields[] = {
     CODEC_OPTIONAL(struct rpc_export, 20, calls_last_hour, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_export, 21, enabled, CODEC_TEXT, RPC_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_export, 22, omitted, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_export, 23, only, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_export, 24, not_selected, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_export_codec = CODEC(struct rpc_export, "export", export_fields);
+
+static const struct codec_field select_fields[] = {
+    CODEC_FIELD(struct rpc_select, 1, only, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+};
+const struct codec rpc_select_codec = CODEC(struct rpc_select, "select", select_fields);
 
 static const struct codec_field omit_fields[] = {
     CODEC_FIELD(struct rpc_omit, 1, omitted, CODEC_TEXT, RPC_NAME_SIZE_MAX),

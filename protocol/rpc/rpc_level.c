@@ -6,6 +6,7 @@
 #include "protocol/rpc_level.h"
 
 #include "protocol/record.h"
+#include "protocol/search_answers.h"
 
 /* Mail is not held up: without its new fields it is what 0.1.0 would have recorded. */
 static bool is_new_submit(const struct rpc_submit *submit)
@@ -61,6 +62,10 @@ static bool has_older_form(struct slice name, struct slice value)
     struct arena arena = {0};
     struct record_key_list keys = {0};
     enum record_key_kind kind;
+    if (slice_equal(name, slice_of(SEARCH_KEY_QUERY)) ||
+        slice_equal(name, slice_of(SEARCH_KEY_ADDRESS))) {
+        return true;
+    }
     bool found =
         record_key_kind_parse(name, &kind) && failed(record_question(kind, value, &arena, &keys));
     for (size_t i = 0; !found && i < keys.count; i++) {

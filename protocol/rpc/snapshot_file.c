@@ -37,6 +37,7 @@ static const struct codec_field header_fields[] = {
     CODEC_FIELD(struct snapshot_header, 15, key_epoch, CODEC_U64, UINT32_MAX),
     CODEC_FIELD(struct snapshot_header, 16, salt, CODEC_BYTES, SNAPSHOT_SALT_SIZE),
     CODEC_FIELD(struct snapshot_header, 17, sealed_key, CODEC_BYTES, SEALED_KEY_SIZE_MAX),
+    CODEC_OPTIONAL(struct snapshot_header, 18, compressed_size, CODEC_U64, SNAPSHOT_IMAGE_SIZE_MAX),
 };
 const struct codec snapshot_header_codec =
     CODEC(struct snapshot_header, "snapshot_header", header_fields);
@@ -104,28 +105,34 @@ struct status snapshot_header_decode(struct slice bytes, struct arena *arena,
                     (unsigned long long)out->format, SNAPSHOT_FORMAT);
     }
     if (!failed(status) && (out->image_size == 0 || out->index == 0 || out->key_epoch == 0 ||
-                            out->lineage == 0 || out->salt.size != SNAPSHOT_SALT_SIZE)) {
+                            out->lineage == 0 || out->salt.size != SNAPSHOT_SALT_SIZE ||
+                            (out->compressed_size > 0) != (out->format == SNAPSHOT_FORMAT))) {
         status = fail(STATUS_CORRUPT, "its numbers contradict each other");
     }
     *size = SNAPSHOT_LEAD_SIZE + header_size;
     return failed(status) ? explain(body, status) : OK;
 }
 
+static uint64_t body_size(const struct snapshot_header *header)
+{
+    return header->compressed_size > 0 ? header->compressed_size : header->image_size;
+}
+
 uint64_t snapshot_piece_count(const struct snapshot_header *header)
 {
-    return (header->image_size + SNAPSHOT_PIECE_SIZE - 1) / SNAPSHOT_PIECE_SIZE;
+    return (body_size(header) + SNAPSHOT_PIECE_SIZE - 1) / SNAPSHOT_PIECE_SIZE;
 }
 
 size_t snapshot_piece_size(const struct snapshot_header *header, uint64_t number)
 {
-    uint64_t left = header->image_size - number * SNAPSHOT_PIECE_SIZE;
+    uint64_t left = body_size(header) - number * SNAPSHOT_PIECE_SIZE;
     return (size_t)(left < SNAPSHOT_PIECE_SIZE ? left : SNAPSHOT_PIECE_SIZE) +
            SNAPSHOT_PIECE_OVERHEAD;
 }
 
 uint64_t snapshot_file_size(const struct snapshot_header *header, size_t lead_size)
 {
-    return lead_size + header->image_size + snapshot_piece_count(header) * SNAPSHOT_PIECE_OVERHEAD +
+    return lead_size + body_size(header) + snapshot_piece_count(header) * SNAPSHOT_PIECE_OVERHEAD +
            SNAPSHOT_HASH_SIZE;
 }
 

@@ -79,6 +79,21 @@ static int compare_digests(const void *left, const void *right, void *context)
                   bundle->entities[*(const size_t *)right].digest, SIGHTING_DIGEST_DIGITS);
 }
 
+/* STATUS_INVALID: the record has no form in the cloud. */
+static struct status write_selected(struct bundle *bundle, const struct sighting_key *key,
+                                    struct slice body, bool *is_selected)
+{
+    struct arena arena = {0};
+    struct message_record record;
+    /* What is not readable is selected, and so becomes a dead letter. */
+    *is_selected =
+        !bundle->only_threats ||
+        failed(codec_decode(&message_record_codec, CODEC_SHORT, body, &arena, &record)) ||
+        record_is_threat(&record);
+    arena_release(&arena);
+    return *is_selected ? sighting_write(key, &bundle->options, body, &bundle->text) : OK;
+}
+
 static struct status add_record(struct bundle *bundle, struct slice cluster_id,
                                 const struct record_view *record)
 {
@@ -96,7 +111,8 @@ static struct status add_record(struct bundle *bundle, struct slice cluster_id,
     sighting_external_id(&key, external_id);
     memcpy(entity->digest, external_id + strlen(external_id) - SIGHTING_DIGEST_DIGITS,
            SIGHTING_DIGEST_DIGITS);
-    struct status status = sighting_write(&key, bundle->omitted, record->body, &bundle->text);
+    bool is_selected;
+    struct status status = write_selected(bundle, &key, record->body, &is_selected);
     if (failed(status) && status.code != STATUS_INVALID) {
         return status;
     }
@@ -105,6 +121,10 @@ static struct status add_record(struct bundle *bundle, struct slice cluster_id,
     bundle->to = record->sequence;
     if (failed(status)) {
         settle_rejected(bundle, entity, status.message);
+    } else if (!is_selected) {
+        entity->passed_over = true;
+        bundle->passed_over_count++;
+        settle(bundle, entity);
     }
     return OK;
 }
@@ -120,7 +140,7 @@ static struct status add_records(struct bundle *bundle, struct slice cluster_id,
         if (failed(status)) {
             return status;
         }
-        if (i > 0 && bundle->text.size > BUNDLE_SIZE_MAX) {
+        if (i > 0 && bundle->text.size > BUNDLE_SIZE_MAX && bundle->text.size > size_before) {
             /* One too many: it begins the next bundle. */
             bundle->entity_count--;
             bundle->text.size = size_before;
@@ -180,8 +200,9 @@ static bool append_entity(const struct bundle *bundle, const struct bundle_entit
 static const struct bundle_entity *find_witness(const struct bundle *bundle)
 {
     for (size_t i = 0; i < bundle->entity_count && bundle->delivered_count > 0; i++) {
-        if (bundle->entities[i].settled && !bundle->entities[i].rejected) {
-            return &bundle->entities[i];
+        const struct bundle_entity *entity = &bundle->entities[i];
+        if (entity->settled && !entity->rejected && !entity->passed_over) {
+            return entity;
         }
     }
     return NULL;

@@ -47,6 +47,7 @@ struct bundle_entity {
     char digest[SIGHTING_DIGEST_DIGITS]; /* The part of the external id that is its own. */
     bool settled;                        /* Delivered or rejected. */
     bool rejected;
+    bool passed_over;  /* Not selected: settled from the start, and never sent. */
     bool put_off;      /* By an error that may pass, in the last answer. */
     unsigned left_out; /* Answers that named others and not this one, or only an unknown error. */
     char *reason;      /* Of the rejection; NULL only when memory ran out. */
@@ -61,14 +62,18 @@ struct bundle_range {
 
 /* Zero-initialised is empty. */
 struct bundle {
-    uint64_t omitted; /* Of each record; to be set before it is filled. */
-    uint64_t from;    /* The records above this, */
-    uint64_t to;      /* up to this one. */
+    /* These two are set before it is filled. */
+    struct sighting_options options;
+    bool only_threats;
+
+    uint64_t from; /* The records above this, */
+    uint64_t to;   /* up to this one. */
     struct bundle_entity *entities;
     size_t entity_count;
     size_t *by_digest; /* Indexes of entities, in order of their digests. */
     size_t settled_count;
     size_t delivered_count;
+    size_t passed_over_count;
     size_t refused_count; /* Rejected by the cloud, not by ourselves. */
     unsigned requests;    /* Since the bundle began, or BUNDLE_EXHAUSTED. */
     struct buffer text;   /* Entities, one after the other. */

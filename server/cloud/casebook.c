@@ -23,6 +23,7 @@
 #include "base/state_machine.h"
 #include "casebook_json.h"
 #include "https/json_read.h"
+#include "protocol/withheld.h"
 
 #define BEGIN                                                                                      \
     (TO(CASEBOOK_BEGINNING) | TO(CASEBOOK_LOOKING) | TO(CASEBOOK_READING) |                        \
@@ -40,6 +41,8 @@ static const unsigned moves[CASEBOOK_STATE_COUNT] = {
 };
 
 #undef BEGIN
+
+#define WITHHELD_LEVEL 3 /* Of the cluster, from which on commands can name withheld observables. */
 
 static const struct back_off retries = {CASEBOOK_RETRY_MS_MIN, CASEBOOK_RETRY_MS_MAX};
 
@@ -142,10 +145,84 @@ static void settle(struct casebook *casebook, enum case_fault fault, const char 
 
 /* ---- What is to be done for a case ---- */
 
+static bool is_withheld(const struct case_work *work, const struct observable *observable)
+{
+    const struct withheld withheld = {.omitted = work->omitted};
+    return withheld_by(&withheld, observable->type, observable->value) != 0;
+}
+
+/* The observables of the case that must not be written. Older members cannot be told of them. */
+static struct status list_withheld(const struct case_work *work, struct arena *arena,
+                                   struct codec_list *out)
+{
+    const struct case_observable *all = work->view.observables.items;
+    struct observable *items = arena_alloc(arena, work->view.observables.count, sizeof *items);
+    *out = (struct codec_list){.items = items};
+    if (items == NULL) {
+        return fail(STATUS_NO_MEMORY, "list withheld observables");
+    }
+    for (size_t i = 0; i < work->view.observables.count && work->level >= WITHHELD_LEVEL; i++) {
+        if (is_withheld(work, &all[i].observable)) {
+            items[out->count++] = all[i].observable;
+        }
+    }
+    return OK;
+}
+
+/* Complete a command about the case from what the state has now, and propose it. */
+static struct status propose_with_case(struct casebook *casebook, struct command *command)
+{
+    struct arena arena = {0};
+    struct case_work work;
+    struct slice cluster_id;
+    bool merges = command->type == COMMAND_CASE_MERGE;
+    struct case_merge *merge = &command->body.case_merge;
+    struct status status =
+        casebook->ops->load(casebook->context, casebook->id, &arena, &work, &cluster_id);
+    if (!failed(status)) {
+        status = list_withheld(&work, &arena,
+                               merges ? &merge->withheld : &command->body.case_begin.withheld);
+    }
+    if (!failed(status) && merges && slice_equal(work.view.title, merge->content.cloud_id)) {
+        casebook_supply_title(&merge->content);
+    }
+    if (!failed(status)) {
+        status = casebook->ops->propose(casebook->context, command);
+    }
+    arena_release(&arena);
+    return status;
+}
+
 static void begin_step(struct casebook *casebook)
 {
-    const struct command command = {.type = COMMAND_CASE_BEGIN, .body.case_begin = {casebook->id}};
-    start(casebook, CASEBOOK_BEGINNING, casebook->ops->propose(casebook->context, &command));
+    struct command command = {.type = COMMAND_CASE_BEGIN, .body.case_begin.casebook = casebook->id};
+    start(casebook, CASEBOOK_BEGINNING, propose_with_case(casebook, &command));
+}
+
+/* What is removed in the cloud is known there already. */
+static bool sends_withheld(const struct case_work *work)
+{
+    const struct observable *items = work->step.content.observables.items;
+    for (size_t i = 0; i < work->step.content.observables.count; i++) {
+        if (work->step.kind != CASE_STEP_REMOVE && is_withheld(work, &items[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The case or the omissions changed while the step was proposed, or the cluster's level is too low.
+ * The next look finds that the step was not taken. */
+static void drop_step(struct casebook *casebook, const struct case_work *work)
+{
+    case_doubts_set(&casebook->doubts, casebook->id, 0);
+    become(casebook, CASEBOOK_IDLE);
+    casebook->steps = 0;
+    if (work->level < WITHHELD_LEVEL) {
+        settle(casebook, CASE_FAULT_REFUSED,
+               "it holds values that `export omit` withholds; change it once all members are "
+               "upgraded");
+    }
 }
 
 static void send_step(struct casebook *casebook, const struct case_work *work,
@@ -157,6 +234,8 @@ static void send_step(struct casebook *casebook, const struct case_work *work,
     if (work->view.removing || work->step.kind == CASE_STEP_NONE) {
         case_doubts_set(&casebook->doubts, casebook->id, 0);
         become(casebook, CASEBOOK_IDLE);
+    } else if (sends_withheld(work)) {
+        drop_step(casebook, work);
     } else if (!casebook_write_step(work, external_id, path, &method, &casebook->body)) {
         start(casebook, CASEBOOK_WRITING, fail(STATUS_NO_MEMORY, "write a casebook"));
     } else {
@@ -322,7 +401,7 @@ static void merge(struct casebook *casebook, const json_t *object)
     if (failed(status)) {
         settle(casebook, CASE_FAULT_REFUSED, status.message);
     } else {
-        tell(casebook, &command);
+        start(casebook, CASEBOOK_TELLING, propose_with_case(casebook, &command));
     }
     arena_release(&arena);
 }

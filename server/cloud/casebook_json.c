@@ -26,9 +26,7 @@ const char *casebook_tlp(uint64_t tlp)
 
 /* ---- Reading ---- */
 
-/* "https://private.intel...:443/ctia/casebook/casebook-<uuid>" or the end of it: what is put into paths, so
- * nothing but letters, digits and hyphens. */
-static bool read_id(struct slice id, struct slice *out)
+bool casebook_read_id(struct slice id, struct slice *out)
 {
     const char *bytes = id.data;
     const char *slash = id.size == 0 ? NULL : memrchr(bytes, '/', id.size);
@@ -86,12 +84,15 @@ static bool read_texts(const json_t *array, struct arena *arena, struct codec_li
     size_t count = json_array_size(array);
     struct case_text *items = arena_alloc(arena, count, sizeof *items);
     bool good = items != NULL && count <= STORE_CASE_NOTES_MAX;
+    size_t kept = 0;
     for (size_t i = 0; i < count && good; i++) {
         const json_t *item = json_array_get(array, i);
-        good = read_item(item, "type", STORE_NAME_SIZE_MAX, arena, &items[i].type) &&
-               read_item(item, "text", STORE_MARKDOWN_SIZE_MAX, arena, &items[i].text);
+        good = read_item(item, "type", STORE_NAME_SIZE_MAX, arena, &items[kept].type) &&
+               read_item(item, "text", STORE_MARKDOWN_SIZE_MAX, arena, &items[kept].text);
+        /* An empty one is no note here, and would be removed there as a difference. */
+        kept += good && items[kept].text.size > 0;
     }
-    *out = (struct codec_list){.items = items, .count = count};
+    *out = (struct codec_list){.items = items, .count = kept};
     return good;
 }
 
@@ -129,12 +130,17 @@ static struct status read_content(const json_t *object, struct arena *arena,
 struct status casebook_read(const json_t *object, struct arena *arena, struct case_content *out)
 {
     struct slice id;
-    if (!json_is_object(object) || !read_id(json_text(object, "id"), &id)) {
+    if (!json_is_object(object) || !casebook_read_id(json_text(object, "id"), &id)) {
         return fail(STATUS_INVALID, "the cloud answered with something other than a casebook");
     }
     struct status status = read_content(object, arena, out);
     out->cloud_id = arena_copy(arena, id);
     return status;
+}
+
+void casebook_supply_title(struct case_content *content)
+{
+    content->title = content->title.size > 0 ? content->title : content->cloud_id;
 }
 
 const json_t *casebook_first(const json_t *found)

@@ -35,4 +35,12 @@ bool casebook_write_step(const struct case_work *work, const char *external_id,
 /* "white", "green", "amber", "red" */
 const char *casebook_tlp(uint64_t tlp);
 
+/* "casebook-<uuid>" of itself, or of "https://private.intel...:443/ctia/casebook/casebook-<uuid>". It is
+ * put into paths, so it has only letters, digits and hyphens. Borrows. */
+bool casebook_read_id(struct slice id, struct slice *out);
+
+/* A mirror of an untitled casebook is called by its id. Give the casebook that title too, or the
+ * difference would be written to the cloud. */
+void casebook_supply_title(struct case_content *content);
+
 #endif

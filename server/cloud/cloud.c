@@ -13,6 +13,7 @@
 
 #include "base/alloc.h"
 #include "base/clock.h"
+#include "cloud_probe.h"
 #include "cloud_state.h"
 
 /* ---- Helpers for all ---- */
@@ -131,6 +132,7 @@ void cloud_on_timer(struct cloud *cloud, enum cloud_timer timer)
     case CLOUD_TIMER_ACTIONS: cloud_on_actions_timer(cloud); break;
     case CLOUD_TIMER_CASEBOOK: casebook_on_timer(&cloud->casebook); break;
     case CLOUD_TIMER_CONNECTOR: cloud_continue_connector(cloud); break;
+    case CLOUD_TIMER_PROBE: cloud_continue_probe(cloud); break;
     case CLOUD_TIMER_COUNT: break;
     }
 }
@@ -184,6 +186,7 @@ void cloud_on_follower(struct cloud *cloud)
     cloud_end_reports(cloud);
     casebook_on_follower(&cloud->casebook);
     cloud_end_questions(cloud, "this node is no longer the leader");
+    cloud_end_probe(cloud);
     verifier_on_follower(&cloud->verifier);
     registrar_on_follower(&cloud->registrar);
     cloud_end_lookups(cloud, "this node is no longer the leader");

@@ -40,6 +40,9 @@ struct cloud_ops {
     /* store_flush(), and what the node does when it fails. */
     struct status (*flush)(void *context);
     uint64_t (*now_ms)(void *context); /* Wall clock, ms since 1970 UTC. */
+    /* scanned_threats_complete(). May be NULL. */
+    struct status (*complete_threats)(struct store *store, struct arena *arena,
+                                      struct codec_list *records);
     /* Put cloud_ask_connector() to the registered machine, another member. OK: cloud_on_connector()
      * comes once, later, unless it is cancelled. */
     struct status (*ask_connector)(void *context, const struct registration_view *intent);
@@ -65,6 +68,7 @@ struct cloud_context {
     uint64_t node_id;
     const char *node_name;                    /* For the User-Agent; must outlive the cloud. */
     const char *connector_url;                /* "http://127.0.0.1:8080"; the same. */
+    const char *page_url;                     /* For links in sightings; the same. NULL: none. */
     uint64_t connector_reset_ms;              /* 0: as cloud_connector.c does by itself. */
     const char *proxy_url;                    /* "http://host:port" for all calls; NULL: none. The
                                          environment's proxies are not used. Copied. */

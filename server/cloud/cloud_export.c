@@ -210,7 +210,7 @@ static struct status read_gate(struct cloud *cloud, struct arena *arena, struct 
         .until_ms = export.cloud_pause_until_ms,
         .mark = export.mark,
         .last_sequence = export.last_sequence,
-        .omitted = export.omitted,
+        .omitted = 2 * export.omitted + export.only_threats,
     };
     if (!export.enabled) {
         out->hold = EXPORTER_HOLD_NOT_ENABLED;
@@ -253,8 +253,13 @@ static struct status load_records(struct cloud *cloud, struct arena *arena, uint
     if (failed(status) || records.count == 0) {
         return status;
     }
-    bundle->omitted = export.omitted;
-    return bundle_fill(bundle, cluster.cluster_id, sequence, &records);
+    bundle->options = (struct sighting_options){.omitted = export.omitted,
+                                                .page_url = slice_of(cloud->context.page_url)};
+    bundle->only_threats = export.only_threats;
+    if (export.only_threats && cloud->context.ops->complete_threats != NULL) {
+        status = cloud->context.ops->complete_threats(cloud->context.store, arena, &records);
+    }
+    return failed(status) ? status : bundle_fill(bundle, cluster.cluster_id, sequence, &records);
 }
 
 /* What leaves must be committed here first: effects follow committed state only. */
@@ -337,7 +342,10 @@ static struct status advance(void *context, const struct bundle *bundle)
     struct arena arena = {0};
     struct command command = {
         .type = COMMAND_EXPORT_ADVANCE,
-        .body.export_advance = {.from = bundle->from, .to = bundle->to},
+        .body.export_advance = {.from = bundle->from,
+                                .to = bundle->to,
+                                .only_threats = bundle->only_threats,
+                                .not_selected = bundle->passed_over_count},
     };
 
     struct status status =

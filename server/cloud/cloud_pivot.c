@@ -14,6 +14,7 @@
 
 #define MINUTE_MS UINT64_C(60000)
 #define ROWS_CALLS_MAX 1000U            /* An hour, for verdicts that nobody clicked. */
+#define QUOTA_DOCUMENTED 8000U          /* Calls an hour, until the cloud names a limit. */
 #define QUOTA_KNOWN_MS (10 * MINUTE_MS) /* How long the cloud's word on its quota counts. */
 #define INSPECT_TIMEOUT_MS 15000
 #define ENRICH_TIMEOUT_MS 60000  /* One deliberate took 32 s (KNOWN), */
@@ -98,12 +99,26 @@ struct status cloud_start_call(struct cloud *cloud, struct visibility_call *call
     return visibility_start(call, &target, request, done);
 }
 
-/* A part of the quota is left at most, as far as is known. */
+/* The cloud said lately that less than this part of the quota is left. */
 static bool is_below(const struct cloud *cloud, uint64_t part)
 {
     uint64_t now_ms = cloud->context.ops->now_ms(cloud->context.context);
     return cloud->pivot.remaining_until_ms > now_ms &&
            cloud->pivot.remaining < cloud->quota_limit / part;
+}
+
+/* Until when the last quarter of the quota is reserved; 0: more is left. Not every answer says what
+ * is left. Then our own calls are all that is known, and their count changes by the minute. */
+static uint64_t reserved_until_ms(struct cloud *cloud)
+{
+    struct calls_view calls;
+    uint64_t now_ms = cloud_now_ms(cloud);
+    if (cloud->pivot.remaining_until_ms > now_ms) {
+        return is_below(cloud, 4) ? cloud->pivot.remaining_until_ms : 0;
+    }
+    cloud_view_calls(cloud, &calls);
+    uint64_t limit = calls.limit != 0 ? calls.limit : QUOTA_DOCUMENTED;
+    return calls.last_hour > limit - limit / 4 ? now_ms + MINUTE_MS : 0;
 }
 
 bool cloud_is_scarce(const struct cloud *cloud)
@@ -147,13 +162,14 @@ struct status cloud_status_of(const struct visibility_answer *answer)
 
 #define SCARCE "less than a quarter of the organisation's API calls is left"
 
-struct status cloud_open_to_viewers(const struct cloud *cloud)
+struct status cloud_open_to_viewers(struct cloud *cloud)
 {
     char until[CLOCK_TEXT_SIZE];
+    uint64_t until_ms = reserved_until_ms(cloud);
 
-    return is_below(cloud, 4)
+    return until_ms != 0
                ? fail(STATUS_BUSY, SCARCE ": the quota is reserved for operators until %s",
-                      clock_format(cloud->pivot.remaining_until_ms, until))
+                      clock_format(until_ms, until))
                : OK;
 }
 
@@ -179,7 +195,7 @@ static bool is_sending_forbidden(const struct cloud *cloud)
 }
 
 /* Verdicts that nobody clicked leave a quarter of the organisation's quota to others. */
-static void check_rows(struct cloud *cloud, struct verdicts_gate *out)
+static void check_rows(struct cloud *cloud, uint64_t reserve_ms, struct verdicts_gate *out)
 {
     struct cloud_pivot *pivot = &cloud->pivot;
     uint64_t now_ms = cloud_now_ms(cloud);
@@ -191,8 +207,8 @@ static void check_rows(struct cloud *cloud, struct verdicts_gate *out)
         out->why = "off";
         reason_say(out->what,
                    "the export is disabled, so the cloud is asked only on request (--again)");
-    } else if (is_below(cloud, 4)) {
-        refuse_calls(out, pivot->remaining_until_ms, SCARCE);
+    } else if (reserve_ms != 0) {
+        refuse_calls(out, reserve_ms, SCARCE);
     } else if (pivot->rows_until_ms > now_ms && pivot->rows_calls >= ROWS_CALLS_MAX) {
         refuse_calls(out, pivot->rows_until_ms, "this hour's calls for verdicts are used up");
     } else {
@@ -210,6 +226,7 @@ static void gate(void *context, enum verdict_wish wish, struct verdicts_gate *ou
     struct arena arena = {0};
     struct export_view export;
     enum region region;
+    uint64_t reserve_ms = reserved_until_ms(cloud);
 
     struct status status = cloud_check_client(cloud, "enrich/observables/deliberate:read", &region);
     if (cloud->context.verdicts == VERDICTS_OFF) {
@@ -226,9 +243,9 @@ static void gate(void *context, enum verdict_wish wish, struct verdicts_gate *ou
                      "the organisation's API calls are used up");
         arena_release(&arena);
     } else if (wish == WISH_ROW) {
-        check_rows(cloud, out);
-    } else if (wish == WISH_VIEWER && is_below(cloud, 4)) {
-        refuse_calls(out, cloud->pivot.remaining_until_ms, SCARCE);
+        check_rows(cloud, reserve_ms, out);
+    } else if (wish == WISH_VIEWER && reserve_ms != 0) {
+        refuse_calls(out, reserve_ms, SCARCE);
     }
 }
 

@@ -15,7 +15,7 @@
 
 /* STATUS_BUSY while less than a quarter of the quota is left: the export stops below a twentieth, and a viewer may
  * not bring that about. cloud_ask() and cloud_verdicts() look at it themselves. */
-MUST_USE struct status cloud_open_to_viewers(const struct cloud *cloud);
+MUST_USE struct status cloud_open_to_viewers(struct cloud *cloud);
 
 /* Verdicts; see verdicts.h for the question. */
 void cloud_verdicts(struct cloud *cloud, struct verdict_question *question);

@@ -3,7 +3,7 @@
  *
  *     registering     LIST ─┬─ one of ours ─► WRITE
  *                           └─ none ─► READ_TYPE ─► (LIST_TYPES ─► (MAKE_TYPE)) ─► MAKE
- *     registered      READ ─► (WRITE) ─► LIST ⇄ PRUNE ─► CHECK
+ *     registered      READ ─► ((READ_OWN_TYPE ─► (WRITE_TYPE)) ─► WRITE) ─► LIST ⇄ PRUNE ─► CHECK
  *     deregistering   LIST ⇄ PRUNE ─► DELETE
  *
  * The cloud makes a second instance when it is asked twice, and may list a new one late. So a round that follows a
@@ -33,6 +33,8 @@ static const struct {
     [RELAY_MAKE_TYPE] = {"POST", INSTANCE_TYPE_PATH},
     [RELAY_MAKE] = {"POST", INSTANCE_PATH},
     [RELAY_READ] = {"GET", INSTANCE_PATH "/"},
+    [RELAY_READ_OWN_TYPE] = {"GET", INSTANCE_TYPE_PATH "/"},
+    [RELAY_WRITE_TYPE] = {"PATCH", INSTANCE_TYPE_PATH "/"},
     [RELAY_WRITE] = {"PATCH", INSTANCE_PATH "/"},
     [RELAY_PRUNE] = {"DELETE", INSTANCE_PATH "/"},
     [RELAY_CHECK] = {"POST", "/iroh/iroh-enrich/health/"},
@@ -82,12 +84,19 @@ static bool makes(enum relay_step step)
     return step == RELAY_MAKE || step == RELAY_MAKE_TYPE;
 }
 
+static bool updates_type(enum relay_step step)
+{
+    return step == RELAY_READ_OWN_TYPE || step == RELAY_WRITE_TYPE;
+}
+
 static void on_answer(struct visibility_call *call, const struct visibility_answer *answer);
 
 static struct status start(struct round *round, enum relay_step step)
 {
     struct relay *relay = round->relay;
-    const char *id = step == RELAY_PRUNE ? relay->search.found : relay->id;
+    const char *id = step == RELAY_PRUNE  ? relay->search.found
+                     : updates_type(step) ? relay->type_id
+                                          : relay->id;
     char path[INSTANCE_PATH_SIZE];
     struct buffer body = {0};
     struct status status = OK;
@@ -107,7 +116,8 @@ static struct status start(struct round *round, enum relay_step step)
     const struct visibility_request request = {
         .method = steps[step].method,
         .path = path,
-        .body = step == RELAY_MAKE_TYPE ? slice_of(instance_own_type) : buffer_slice(&body),
+        .body = step == RELAY_MAKE_TYPE || step == RELAY_WRITE_TYPE ? slice_of(instance_own_type)
+                                                                    : buffer_slice(&body),
         .timeout_ms = TIMEOUT_MS,
         .once = makes(step),
     };
@@ -218,10 +228,24 @@ static void on_read(struct round *round, const json_t *instance)
 {
     struct relay *relay = round->relay;
     bool current = relay->written_epoch == round->intent.epoch &&
-                   relay->written_edition == round->intent.edition;
+                   relay->written_edition == round->intent.edition &&
+                   !instance_lacks_apis(json_object_get(instance, "settings"));
 
     relay->disabled = json_is_false(json_object_get(instance, "enabled"));
-    go_on(round, current ? RELAY_LIST : RELAY_WRITE);
+    if (!current && instance_read_other_type(instance, relay->type_id)) {
+        go_on(round, RELAY_READ_OWN_TYPE);
+    } else {
+        go_on(round, current ? RELAY_LIST : RELAY_WRITE);
+    }
+}
+
+/* A type that an older release made offers fewer routes. */
+static void on_type_read(struct round *round, const json_t *type)
+{
+    bool outdated =
+        instance_is_own_type(type) && instance_lacks_apis(json_object_get(type, "properties"));
+
+    go_on(round, outdated ? RELAY_WRITE_TYPE : RELAY_WRITE);
 }
 
 static void on_checked(struct round *round, const json_t *body)
@@ -249,6 +273,8 @@ static void on_done(struct round *round, const json_t *body)
     case RELAY_MAKE_TYPE:
     case RELAY_MAKE: on_id(round, body); break;
     case RELAY_READ: on_read(round, body); break;
+    case RELAY_READ_OWN_TYPE: on_type_read(round, body); break;
+    case RELAY_WRITE_TYPE: go_on(round, RELAY_WRITE); break;
     case RELAY_WRITE: on_written(round); break;
     case RELAY_PRUNE:
         relay->search = (struct instance_search){0};
@@ -267,6 +293,8 @@ static void on_failed(struct round *round, const struct visibility_answer *answe
 
     if (absent && (step == RELAY_PRUNE || step == RELAY_DELETE)) {
         on_done(round, NULL);
+    } else if (updates_type(step)) {
+        go_on(round, RELAY_WRITE); /* The secret matters more than the routes. */
     } else if (absent && step == RELAY_READ_TYPE) {
         go_on(round, RELAY_LIST_TYPES);
     } else if (absent && step == RELAY_READ) {

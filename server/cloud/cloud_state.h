@@ -42,6 +42,7 @@ enum cloud_timer {
     CLOUD_TIMER_ACTIONS,
     CLOUD_TIMER_CASEBOOK,
     CLOUD_TIMER_CONNECTOR,
+    CLOUD_TIMER_PROBE,
     CLOUD_TIMER_COUNT,
 };
 
@@ -109,6 +110,8 @@ enum relay_step {
     RELAY_MAKE_TYPE,
     RELAY_MAKE,
     RELAY_READ,
+    RELAY_READ_OWN_TYPE,
+    RELAY_WRITE_TYPE,
     RELAY_WRITE,
     RELAY_PRUNE,
     RELAY_CHECK,
@@ -119,6 +122,7 @@ enum relay_step {
 struct relay {
     enum relay_step step;
     char id[INSTANCE_ID_SIZE]; /* Of the cluster's instance, or until there is one, of its type. */
+    char type_id[INSTANCE_ID_SIZE]; /* Of that instance, if it is not the generic one. */
     struct instance_search search;
     unsigned pruned;        /* In this round. */
     bool disabled;          /* In the portal, as this round has read. */
@@ -171,6 +175,7 @@ struct cloud {
     struct cloud_trial trials[CLOUD_TRIALS_MAX];
     struct cloud_deferred *deferred;
     struct cloud_pivot pivot;
+    struct probe_run *probe; /* The latest; NULL: none. */
 
     bool exports_drained;
     struct casebook casebook;

@@ -45,7 +45,7 @@ struct exporter_gate {
     uint64_t mark;          /* Everything up to here is settled. */
     uint64_t last_sequence; /* The highest that exists. */
     uint64_t account;       /* Changes when credentials, region or their verification change. */
-    uint64_t omitted;       /* Changes when another part of each record is kept back. */
+    uint64_t omitted;       /* Changes when other records, or other parts of each, are withheld. */
 };
 
 /* Where a bundle stands: what is in flight for it. */

@@ -23,6 +23,10 @@
 _Static_assert(RELAY_AUTHORIZATION_SIZE == sizeof SCHEME - 1 + (size_t)2 * SEAL_KEY_SIZE,
                "a key in hexadecimal");
 
+/* KNOWN: the names. INFERRED: that the generic type takes those of tiles in an instance's settings. */
+static const char *const apis[] = {"health", "observe/observables", "refer/observables",
+                                   "tiles",  "tiles/tile",          "tiles/tile-data"};
+
 /* ---- Writing ---- */
 
 struct status instance_secret(const struct keyring *keys,
@@ -64,8 +68,9 @@ static void put_settings(struct json_writer *json, struct slice url, struct slic
     json_member(json, "authorization-header", secret);
     json_key(json, "supported-apis");
     json_open(json, '[');
-    json_put(json, slice_of("health"));
-    json_put(json, slice_of("observe/observables"));
+    for (size_t i = 0; i < sizeof apis / sizeof apis[0]; i++) {
+        json_put(json, slice_of(apis[i]));
+    }
     json_close(json, ']');
     json_close(json, '}');
 }
@@ -103,32 +108,83 @@ struct status instance_write(const struct keyring *keys, const struct cluster_vi
     return json.failed ? fail(STATUS_NO_MEMORY, "describe the relay") : OK;
 }
 
+bool instance_write_test(struct slice mark, struct slice url, bool is_new, struct buffer *out)
+{
+    struct json_writer json = {.out = out};
+    json_open(&json, '{');
+    if (is_new) {
+        json_member(&json, "name", slice_of("muster cloud check: test data"));
+        json_member(&json, "module_type_id", slice_of(INSTANCE_GENERIC_TYPE));
+        json_member(&json, "visibility", slice_of("org"));
+        json_key(&json, "enabled");
+        json_put_bool(&json, false);
+    }
+    put_settings(&json, url, slice_of(SCHEME "none"));
+    json_key(&json, "external_references");
+    json_open(&json, '[');
+    put_reference(&json, "muster cloud check", CLASS_CLUSTER, mark);
+    json_close(&json, ']');
+    json_close(&json, '}');
+    return !json.failed;
+}
+
 const char instance_own_type[] =
     "{\"title\":\"muster\",\"default_name\":\"muster\","
     "\"short_description\":\"" OWN_TYPE_ABOUT "\","
     "\"capabilities\":[{\"id\":\"health\",\"description\":\"Health\"},"
-    "{\"id\":\"observe\",\"description\":\"Sightings\"}],"
+    "{\"id\":\"observe\",\"description\":\"Sightings\"},"
+    "{\"id\":\"refer\",\"description\":\"Links to searches\"},"
+    "{\"id\":\"tiles\",\"description\":\"Reports\"}],"
     "\"configuration_spec\":"
     "[{\"key\":\"url\",\"type\":\"string\",\"label\":\"URL\",\"required\":true}],"
-    "\"properties\":{\"supported-apis\":[\"health\",\"observe/observables\"],"
+    "\"properties\":{\"supported-apis\":[\"health\",\"observe/observables\","
+    "\"refer/observables\",\"tiles\",\"tiles/tile\",\"tiles/tile-data\"],"
     "\"auth-type\":\"authorization-header\"}}";
 
 /* ---- Reading ---- */
 
-bool instance_read_id(const json_t *object, char out[INSTANCE_ID_SIZE])
+bool instance_copy_id(struct slice id, char out[INSTANCE_ID_SIZE])
 {
-    struct slice id = json_text(object, "id");
-
     return id.size > 0 && id.size < INSTANCE_ID_SIZE && strspn(id.data, PLAIN) == id.size &&
            slice_to_text(id, out, INSTANCE_ID_SIZE);
+}
+
+bool instance_read_id(const json_t *object, char out[INSTANCE_ID_SIZE])
+{
+    return instance_copy_id(json_text(object, "id"), out);
+}
+
+bool instance_read_other_type(const json_t *instance, char out[INSTANCE_ID_SIZE])
+{
+    struct slice id = json_text(instance, "module_type_id");
+
+    return !slice_equal(id, slice_of(INSTANCE_GENERIC_TYPE)) && instance_copy_id(id, out);
+}
+
+bool instance_lacks_apis(const json_t *settings)
+{
+    const json_t *listed = json_object_get(settings, "supported-apis");
+    size_t known = 0;
+
+    for (size_t i = 0; i < json_array_size(listed); i++) {
+        const char *name = json_string_value(json_array_get(listed, i));
+        for (size_t k = 0; name != NULL && k < sizeof apis / sizeof apis[0]; k++) {
+            known += strcmp(name, apis[k]) == 0;
+        }
+    }
+    return listed != NULL && known < sizeof apis / sizeof apis[0];
+}
+
+bool instance_is_own_type(const json_t *type)
+{
+    return slice_equal(json_text(type, "short_description"), slice_of(OWN_TYPE_ABOUT));
 }
 
 bool instance_find_own_type(const json_t *list, char id[INSTANCE_ID_SIZE])
 {
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *type = json_array_get(list, i);
-        if (slice_equal(json_text(type, "short_description"), slice_of(OWN_TYPE_ABOUT)) &&
-            instance_read_id(type, id)) {
+        if (instance_is_own_type(type) && instance_read_id(type, id)) {
             return true;
         }
     }

@@ -37,12 +37,23 @@ MUST_USE struct status instance_write(const struct keyring *keys,
                                       const struct registration_view *registration,
                                       const char *type_id, struct buffer *out);
 
-/* The body that makes a type of our own, where there is no generic one; and that type in a list. */
+/* The same two bodies for `muster cloud check`: of a disabled instance with `mark` in place of the cluster's id, and
+ * without a secret. False if memory ran out. */
+bool instance_write_test(struct slice mark, struct slice url, bool is_new, struct buffer *out);
+
+/* The body that makes or updates a type of our own, where there is no generic one; and that type in a list. */
 extern const char instance_own_type[];
+bool instance_is_own_type(const json_t *type);
 bool instance_find_own_type(const json_t *list, char id[INSTANCE_ID_SIZE]);
 
 /* The id of an instance or a type. False, and `out` stays, if it has none that can stand in a path. */
 bool instance_read_id(const json_t *object, char out[INSTANCE_ID_SIZE]);
+/* The same of a text that ends with a zero byte, and of an instance's type unless that is the generic one. */
+bool instance_copy_id(struct slice id, char out[INSTANCE_ID_SIZE]);
+bool instance_read_other_type(const json_t *instance, char out[INSTANCE_ID_SIZE]);
+
+/* Do an instance's settings, or a type's properties, list fewer routes than the relay has? */
+bool instance_lacks_apis(const json_t *settings);
 
 /* Did the cloud fail to reach the relay, by its answer to a health check? */
 bool instance_is_unwell(const json_t *answer, char reason[REASON_SIZE]);

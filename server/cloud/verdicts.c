@@ -282,6 +282,9 @@ static void run(struct verdicts *verdicts)
 void verdicts_ask(struct verdicts *verdicts, struct verdict_question *question)
 {
     static const struct verdicts_gate internal = {.why = "internal"};
+    static const struct verdicts_gate withheld = {
+        .why = "withheld",
+        .what = "`export omit` withholds it; it is sent only on request (--again)"};
     struct verdict_question **end = &verdicts->questions;
     uint64_t now_ms = verdicts->ops->now_ms(verdicts->context);
 
@@ -296,6 +299,8 @@ void verdicts_ask(struct verdicts *verdicts, struct verdict_question *question)
             answer_none(question, want, &internal);
         } else if (kept != NULL) {
             answer_kept(want, kept);
+        } else if (question->wish == WISH_ROW && want->verdict.withheld.size > 0) {
+            answer_none(question, want, &withheld);
         }
     }
     while (*end != NULL) {

@@ -3,6 +3,7 @@
  *
  *     question ─► each value:  internal ─────────────► answered: it is never sent
  *                              kept ─────────────────► answered
+ *                              withheld ─────────────► answered, unless a person wants it anew
  *                              otherwise QUEUED ─► gate ─ no ─► answered: why there is none
  *                                                    └─ yes ─► ASKED, in a batch with others ─► answered, kept
  *
@@ -45,7 +46,7 @@ struct verdict_want {
     struct verdict_key key;
     enum verdict_step step;
     unsigned batch;             /* ASKED: in which. */
-    struct rpc_verdict verdict; /* The answer; type and value are the caller's. */
+    struct rpc_verdict verdict; /* The answer; type, value and `withheld` are the caller's. */
 };
 
 struct verdict_question;

@@ -13,6 +13,7 @@
 #include "base/secret.h"
 #include "node/call.h"
 #include "node/names.h"
+#include "node/view_text.h"
 
 void admission_add(struct admission *admission, enum refusal reason)
 {
@@ -157,6 +158,38 @@ struct status admission_of_joiner(struct store *store, const struct rpc_admit *a
     }
     arena_release(&arena);
     return status;
+}
+
+struct status admission_of_appliance(struct store *store, const struct rpc_admit *admit,
+                                     struct arena *arena, struct admission *admission,
+                                     struct admission_look *out)
+{
+    struct entries_view view;
+    const struct status status = store_entries(store, arena, &view);
+    const struct appliance_entry *entry =
+        failed(status) ? NULL : entry_find_serial(&view, admit->serial);
+    *out = (struct admission_look){0};
+    if (entry == NULL) {
+        return status;
+    }
+    const uint64_t sight = entry->look.sight;
+    const char *proof = entry_is_proven(&view, entry) ? "proven" : "seen, unproven";
+    out->is_waived = !sight_is_clear(sight) && admit->unchecked.size > 0;
+    const struct slice note = sight_is_clear(sight) ? slice_of(proof) : entry->look.detail;
+    out->words =
+        out->is_waived
+            ? view_text(arena, "the appliance %.*s is %s; unchecked: %.*s",
+                        SLICE_ARG(entry->access.name), sight_name(sight),
+                        SLICE_ARG(admit->unchecked))
+            : view_text(arena, "the appliance %.*s is %s (%.*s)", SLICE_ARG(entry->access.name),
+                        sight == SIGHT_NOT_REGISTERED ? "not registered" : sight_name(sight),
+                        SLICE_ARG(note));
+    const enum refusal reason =
+        (enum refusal)entry_refuses_join(&view, admit->serial, out->is_waived);
+    if (reason != REFUSAL_NONE) {
+        admission_add(admission, reason);
+    }
+    return OK;
 }
 
 enum cloud_check admission_of_cloud(struct store *store, enum cloud_check answer,

@@ -8,6 +8,7 @@
  *   admission_of_token()    token_unknown, token_revoked, token_used, token_expired
  *   admission_of_joiner()   not_in_cluster, old_version, token_for_other, registered, registration_in_doubt,
  *                           node_exists, name_exists, serial_exists, members_full
+ *   admission_of_appliance()  seen_registered, appliance_unseen; after a look (server/appliance/survey.h)
  *   admission_of_cloud()    cloud_lists_serial
  * On every member, in store/apply/apply_member.c:
  *   apply_member_admit()    the leader's reasons again, because the state may have changed. This answer is final.
@@ -53,6 +54,18 @@ enum refusal admission_of_token(struct store *store, const struct rpc_admit *adm
 /* Why the cluster would refuse what `admit` asks, whose token is good. */
 MUST_USE struct status admission_of_joiner(struct store *store, const struct rpc_admit *admit,
                                            uint64_t node_id, struct admission *out);
+
+struct admission_look {
+    /* For the joiner and the audit. Empty if muster does not log in to its appliance. */
+    struct slice words;
+    /* The appliance cannot be read, and the administrator gave a reason to go on. */
+    bool is_waived;
+};
+
+/* Add what the latest look at the joiner's appliance has against it. */
+MUST_USE struct status admission_of_appliance(struct store *store, const struct rpc_admit *admit,
+                                              struct arena *arena, struct admission *admission,
+                                              struct admission_look *out);
 
 /* What the cloud's answer about the joiner's serial (cloud_lookup()) means: a device that is the
  * cluster's own does not count, for the joiner was its machine once, and the registration went over

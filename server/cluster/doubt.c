@@ -21,6 +21,7 @@
 
 #define DOUBT_EVERY_MS 5000
 #define VOUCH_EVERY_MS 500
+#define RETURN_EVERY_MS 2000
 #define VOUCHED_MS 10000        /* What a member said of a node holds so long; */
 #define VOUCH_AGAIN_MS 6000     /* with so much left it is asked again. */
 #define DOUBT_AFTER_TIMEOUTS 10 /* Election time-outs without a leader, for a member. */
@@ -39,6 +40,7 @@ struct doubt {
     uint64_t about_id;       /* Node id. */
     uint64_t next_ask_ms;    /* Monotonic. */
     uint64_t next_round_ms;  /* The same. */
+    uint64_t next_return_ms; /* The same, for a question about a removed node. */
     bool hurried;            /* doubt_hurry() */
     struct join_token token; /* With addresses: of doubt_hurry_by_token(), not answered yet. */
     size_t round;            /* Whose turn it is to be asked about a newer lineage. */
@@ -64,14 +66,19 @@ void doubt_destroy(struct doubt *doubt)
     }
 }
 
-static uint64_t own_standing(struct daemon *daemon)
+static uint64_t standing_of(struct daemon *daemon, uint64_t node_id)
 {
     struct arena arena = {0};
     struct member member;
-    struct status status = store_member(daemon->store, &arena, daemon->identity.node_id, &member);
+    struct status status = store_member(daemon->store, &arena, node_id, &member);
     uint64_t standing = failed(status) ? 0 : member.standing;
     arena_release(&arena);
     return standing;
+}
+
+static uint64_t own_standing(struct daemon *daemon)
+{
+    return standing_of(daemon, daemon->identity.node_id);
 }
 
 /* To the life before, unless this node became a member since: then its records may be given away. */
@@ -324,6 +331,23 @@ bool doubt_is_hurried(const struct doubt *doubt)
            (doubt->hurried && doubt->daemon->event.leader_id == 0);
 }
 
+/* The node that wanted to talk to us and is worth a question, or 0. That a removed node has joined again
+ * only matters while no leader is heard, and it must not crowd out the other questions. */
+static uint64_t take_unknown_peer(struct doubt *doubt, uint64_t now_ms)
+{
+    struct daemon *daemon = doubt->daemon;
+    uint64_t node_id = daemon->unknown_peer;
+    daemon->unknown_peer = 0;
+    if (node_id == 0 || standing_of(daemon, node_id) != STANDING_REMOVED) {
+        return node_id;
+    }
+    if (daemon->event.leader_id != 0 || now_ms < doubt->next_return_ms) {
+        return 0;
+    }
+    doubt->next_return_ms = now_ms + RETURN_EVERY_MS;
+    return node_id;
+}
+
 void doubt_on_tick(struct doubt *doubt)
 {
     struct daemon *daemon = doubt->daemon;
@@ -332,8 +356,7 @@ void doubt_on_tick(struct doubt *doubt)
     if (doubt->ask != NULL || now_ms < doubt->next_ask_ms) {
         return;
     }
-    uint64_t unknown = due != 0 ? due : daemon->unknown_peer;
-    daemon->unknown_peer = due != 0 ? daemon->unknown_peer : 0;
+    uint64_t unknown = due != 0 ? due : take_unknown_peer(doubt, now_ms);
     if (doubt->token.address_count > 0) {
         ask_standing(doubt, DOUBT_TOKEN, daemon->identity.node_id);
         if (doubt->ask == NULL) {

@@ -9,9 +9,9 @@
  * what they say: so whoever brings one settles this node's own standing.
  *
  * A peer's: a node that this node's state does not name, for its state lags behind (it was down while
- * the other joined, and the other leads now) or has not begun. It may speak as a member once a member
- * that is known has vouched for it; without that such a node could never catch up. A voucher holds for some
- * seconds and is asked for anew, for the admission of a node that does not finish its join is rolled back.
+ * the other joined, or joined again after its removal, and the other leads now) or has not begun. It may speak as a
+ * member once a member that is known has vouched for it; without that such a node could never catch up. A voucher
+ * holds for some seconds and is asked for anew, for the admission of a node that does not finish its join is rolled back.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -60,6 +60,7 @@ struct joiner {
     struct join_token token;
     struct admission own; /* For a check: what this node itself says. */
     bool keep_records;
+    char unchecked[RPC_UNCHECKED_SIZE_MAX + 1];
     struct tls_context *tls;
     struct ask *ask;
     uint64_t error; /* UNLOCKING: what the call will be answered. */
@@ -228,6 +229,7 @@ static void answer_admitted(struct joiner *joiner, const struct rpc_admitted *ad
         .cluster = admitted->cluster_name,
         .message = slice_of(message),
         .cloud_check = admitted->cloud_check,
+        .appliance_check = admitted->appliance_check,
         .saved = slice_of(joiner->daemon->identity.path),
         .undelivered = count_undelivered(joiner->daemon->store),
     };
@@ -300,6 +302,7 @@ static void on_checked(void *context, struct status status, uint64_t error, stru
     } else {
         joined.cluster = admitted.cluster_name;
         joined.cloud_check = admitted.cloud_check;
+        joined.appliance_check = admitted.appliance_check;
         joined.saved = slice_of(joiner->daemon->identity.path);
         joined.undelivered = count_undelivered(joiner->daemon->store);
         joined.message =
@@ -324,8 +327,8 @@ static bool is_named(void *context, const uint8_t hash[32])
 static struct status compose(void *context, const uint8_t binding[32], struct buffer *out)
 {
     struct joiner *joiner = context;
-    return join_request(joiner->daemon, &joiner->token, joiner->state == JOINER_CHECKING, binding,
-                        out);
+    return join_request(joiner->daemon, &joiner->token, joiner->state == JOINER_CHECKING,
+                        slice_of(joiner->unchecked), binding, out);
 }
 
 static struct status ask_cluster(struct joiner *joiner, bool check)
@@ -435,6 +438,7 @@ void joiner_begin(struct joiner *joiner, struct call *call)
     if (!failed(status)) {
         joiner->call = call;
         joiner->keep_records = join.keep_records;
+        (void)slice_to_text(join.unchecked, joiner->unchecked, sizeof joiner->unchecked);
         call_hold(call);
         call->deadline_at_ms = clock_monotonic_ms() + RPC_DEADLINE_MAX_MS;
         call->changing = !join.check;

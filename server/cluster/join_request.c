@@ -16,7 +16,8 @@
 #include "protocol/rpc_frame.h"
 
 struct status join_request(struct daemon *daemon, const struct join_token *token, bool check,
-                           const uint8_t binding[RPC_BINDING_SIZE], struct buffer *out)
+                           struct slice unchecked, const uint8_t binding[RPC_BINDING_SIZE],
+                           struct buffer *out)
 {
     const struct config *config = &daemon->config;
     struct slice key = secret_slice(&daemon->identity.node_key);
@@ -36,6 +37,7 @@ struct status join_request(struct daemon *daemon, const struct join_token *token
     struct rpc_admit admit = {
         .token_id = slice_of(token_id),
         .check = check,
+        .unchecked = unchecked,
         .name = slice_of(config->name),
         .serial = slice_of(config->serial),
         .model = slice_of(config->model),

@@ -16,8 +16,8 @@ struct daemon;
 /* Append a whole cluster.admit request for the connection with this binding, with the statement about this
  * node signed by its key. It has the token's secret if the token names no members: wipe it. */
 MUST_USE struct status join_request(struct daemon *daemon, const struct join_token *token,
-                                    bool check, const uint8_t binding[RPC_BINDING_SIZE],
-                                    struct buffer *out);
+                                    bool check, struct slice unchecked,
+                                    const uint8_t binding[RPC_BINDING_SIZE], struct buffer *out);
 
 /* The identity that follows from the admission: everything but its lineage. STATUS_INVALID when the
  * answer is not complete, STATUS_REFUSED when its CA is not the token's, or the certificate not for this

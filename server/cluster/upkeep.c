@@ -14,6 +14,7 @@
 #define REST_MS 1000     /* After a chore found nothing to do, or failed. */
 #define CONVERT_STEPS 16 /* 4,096 records: a few ms of apply. */
 #define RECORDS_OF_STEP 256
+#define PURGE_ENTRIES 200000 /* A few ms of apply. */
 
 /* ---- What is due ---- */
 
@@ -130,8 +131,14 @@ void upkeep_step(struct upkeep *upkeep, struct daemon *daemon)
     }
     if (take_turn(&upkeep->trim, "trim") &&
         (surplus_of_audit(upkeep, daemon, &command) ||
-         retention_next(daemon->store, &daemon->config, &arena, &command))) {
+         retention_next(daemon->store, &daemon->config, clock_now_ms(), &arena, &command))) {
         upkeep->trim.proposing = !failed(daemon_propose(daemon, &command, on_done, &upkeep->trim));
+    }
+    if (take_turn(&upkeep->purge, "purge") && store_purge_due(daemon->store, clock_now_ms())) {
+        command =
+            (struct command){.type = COMMAND_INDEX_PURGE, .body.index_purge = {PURGE_ENTRIES}};
+        upkeep->purge.proposing =
+            !failed(daemon_propose(daemon, &command, on_done, &upkeep->purge));
     }
     if (take_turn(&upkeep->level, "level") && higher_level(daemon, &arena, &command)) {
         upkeep->level.proposing =

@@ -2,6 +2,7 @@
  * Upkeep: the chores that the leader does to the state without being asked.
  *
  *   trim      delete the oldest records (retention.h), and audit lines beyond audit_max
+ *   purge     take deleted records out of the search index
  *   level     raise the cluster's level as soon as every member's program knows a higher one
  *   convert   bring the search index of release 0.1.0 into the present format
  *
@@ -26,6 +27,7 @@ struct chore {
 /* Zero-initialised is ready. */
 struct upkeep {
     struct chore trim;
+    struct chore purge;
     struct chore level;
     struct chore convert;
     uint64_t converted_at; /* The last sequence when the index was last converted. */

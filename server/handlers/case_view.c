@@ -9,10 +9,12 @@
 #include <string.h>
 
 #include "https/investigate.h"
+#include "https/region.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
 #include "protocol/record.h"
+#include "withheld_view.h"
 
 struct slice case_view_name(struct slice actor)
 {
@@ -82,11 +84,14 @@ static const char *deed_name(uint64_t deed)
     case CASE_CLOUD_ADDED: return "cloud_added";
     case CASE_CLOUD_DROPPED: return "cloud_dropped";
     case CASE_CLOUD_EDITED: return "cloud_edited";
+    case CASE_CLOSED: return "closed";
+    case CASE_REOPENED: return "reopened";
+    case CASE_ASSIGNED: return "assigned";
     }
     return "changed";
 }
 
-static bool view_observables(struct arena *arena, const struct case_view *view,
+static bool view_observables(struct arena *arena, uint64_t omitted, const struct case_view *view,
                              struct codec_list *out)
 {
     const struct case_observable *items = view->observables.items;
@@ -102,6 +107,7 @@ static bool view_observables(struct arena *arena, const struct case_view *view,
             .by = case_view_name(items[i].by),
             .at_ms = items[i].at_ms,
             .messages = UINT64_MAX,
+            .withheld = withheld_view(omitted, observable->type, observable->value, arena),
         };
     }
     *out = (struct codec_list){.items = rows, .count = view->observables.count};
@@ -134,6 +140,7 @@ static bool view_activity(struct arena *arena, const struct case_view *view, str
             .by = case_view_name(items[i].by),
             .what = slice_of(deed_name(items[i].deed)),
             .count = items[i].count,
+            .detail = items[i].owner,
         };
     }
     *out = (struct codec_list){.items = rows, .count = view->activity.count};
@@ -171,17 +178,23 @@ static struct slice view_investigation(struct call *call, const struct case_view
 {
     const struct case_observable *items = view->observables.items;
     struct investigated *all = arena_alloc(&call->arena, view->observables.count, sizeof *all);
+    const char *portal = region_portal(region, call->daemon->config.portal_url);
     struct slice url = {0};
     if (view->saved_revision == view->revision && view->fault == CASE_FAULT_NONE) {
-        url = investigate_casebook(region, view->cloud_id, &call->arena);
+        url = investigate_casebook(portal, view->cloud_id, &call->arena);
     }
     if (url.size > 0 || all == NULL) {
         return url;
     }
+    const struct withheld withheld = {.omitted = withheld_view_omitted(call)};
+    size_t count = 0;
     for (size_t i = 0; i < view->observables.count; i++) {
-        all[i] = (struct investigated){items[i].observable.type, items[i].observable.value};
+        const struct observable *one = &items[i].observable;
+        if (withheld_by(&withheld, one->type, one->value) == 0) {
+            all[count++] = (struct investigated){one->type, one->value};
+        }
     }
-    return investigate_observables(region, all, view->observables.count, &call->arena);
+    return investigate_observables(portal, all, count, &call->arena);
 }
 
 static const char *cloud_word(const struct case_view *view)
@@ -250,9 +263,11 @@ struct status case_view(struct call *call, uint64_t id, struct rpc_case *out)
         .saved_revision = view.saved_revision,
         .error = view.error,
         .current = current == id,
+        .closed_ms = view.closed_ms,
+        .owner = view.owner,
         .freshness = daemon_freshness(call->daemon, call->options.stale),
     };
-    if (!view_observables(&call->arena, &view, &out->observables) ||
+    if (!view_observables(&call->arena, withheld_view_omitted(call), &view, &out->observables) ||
         !view_notes(&call->arena, &view, &out->notes) ||
         !view_activity(&call->arena, &view, &out->activity)) {
         return fail(STATUS_NO_MEMORY, "show a case");

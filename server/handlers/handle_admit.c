@@ -1,8 +1,8 @@
 /*
  * Handlers of join tokens and of admission, on the leader.
  *
- * cluster.admit: token and statement are checked, the cloud is asked whether it lists the serial,
- * a certificate is issued, and one command consumes the token and adds the member. Only
+ * cluster.admit: token and statement are checked, the appliance is looked at if it was added, the
+ * cloud is asked whether it lists the serial, a certificate is issued, and one command consumes the token and adds the member. Only
  * then is the cluster key given away.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "appliance/survey.h"
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/hex.h"
@@ -20,6 +21,7 @@
 #include "cluster/admission.h"
 #include "handlers.h"
 #include "health/views.h"
+#include "node/ask.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/issue.h"
@@ -29,6 +31,8 @@
 #define TOKEN_TTL_MIN_S 60
 #define PROOF_LEVEL 2 /* Of clusters in which every member takes a proof instead of the secret. */
 #define STATEMENT_AGE_MAX_MS UINT64_C(600000) /* A statement is of now, give or take the clocks. */
+/* A silent appliance uses up the call's time. The joiner waits longer, and that is left for the cloud. */
+#define AFTER_LOOK_MS (ASK_TIMEOUT_MS - RPC_DEADLINE_DEFAULT_MS - 500U)
 
 /* ---- Tokens ---- */
 
@@ -238,6 +242,7 @@ struct admit_state {
     struct slice issued;
     enum cloud_check cloud;
     struct admission admission;
+    struct admission_look look;
 };
 
 static struct status verify_statement(struct call *call, struct admit_state *state)
@@ -302,6 +307,7 @@ static void reply_admitted(struct call *call, bool with_secrets)
         return;
     }
     admitted.cluster_name = cluster.name;
+    admitted.appliance_check = state->look.words;
     admitted.cloud_check = slice_of(cloud_check_name(state->cloud));
     if (with_secrets && keyring_find(&identity->keys, cluster.key_epoch).size == 0) {
         call_fail(call, fail(STATUS_UNREACHABLE, "this node does not have the cluster key yet"));
@@ -341,6 +347,7 @@ static void propose_admission(struct call *call, struct admit_state *state)
                 .registration_state = registration,
                 .statement = state->statement,
                 .cloud_check = state->cloud,
+                .unchecked = state->look.is_waived,
                 .member =
                     {
                         .node_id = state->node_id,
@@ -357,6 +364,9 @@ static void propose_admission(struct call *call, struct admit_state *state)
                     },
             },
     };
+    call->options.comment = state->look.words.size > 0
+                                ? state->look.words
+                                : slice_of("not registered, on the administrator's word");
     call_propose(call, &command, on_admitted);
 }
 
@@ -410,6 +420,22 @@ static void on_looked_up(void *argument, enum cloud_check answer, const char *re
     call_release(call);
 }
 
+static void on_surveyed(struct call *call)
+{
+    struct admit_state *state = call->state;
+    const struct status status = admission_of_appliance(
+        call->daemon->store, &state->admit, &call->arena, &state->admission, &state->look);
+    if (failed(status)) {
+        call_fail_unchanged(call, status);
+        return;
+    }
+    if (state->look.words.size > 0) {
+        call->deadline_at_ms += AFTER_LOOK_MS;
+    }
+    call_hold(call);
+    cloud_lookup(call->daemon->cloud, state->admit.serial, on_looked_up, call);
+}
+
 void handle_cluster_admit(struct call *call)
 {
     struct admit_state *state = arena_alloc(&call->arena, 1, sizeof *state);
@@ -437,8 +463,9 @@ void handle_cluster_admit(struct call *call)
     }
     if (failed(status)) {
         call_fail(call, status);
-        return;
+    } else if (state->admit.serial.size == 0) {
+        on_surveyed(call);
+    } else {
+        survey_before(call, state->admit.serial, on_surveyed);
     }
-    call_hold(call);
-    cloud_lookup(call->daemon->cloud, state->admit.serial, on_looked_up, call);
 }

@@ -40,6 +40,9 @@ void handle_appliance_report(struct call *call)
         }
     }
     arrivals_add_report(call->daemon->arrivals, &params, clock_now_ms());
+    if (params.health.source.size > 0) {
+        feed_troubles_note(&call->daemon->arrivals->troubles, &params.health, clock_monotonic_ms());
+    }
     call_done(call, "The lines are counted.");
 }
 

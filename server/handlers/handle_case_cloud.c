@@ -77,14 +77,18 @@ static struct status view_found(struct call *call, const json_t *found, struct r
     for (size_t i = 0; i < count && out->cases.count < RPC_CLOUD_CASES_MAX; i++) {
         const json_t *one = json_array_get(found, i);
         struct case_content content;
-        if (failed(casebook_read(one, &call->arena, &content))) {
-            continue; /* It could not be mirrored. */
+        struct slice id;
+        if (!casebook_read_id(json_text(one, "id"), &id)) {
+            continue;
         }
+        bool too_large = failed(casebook_read(one, &call->arena, &content));
         struct slice owner = json_text(one, "owner");
         rows[out->cases.count++] = (struct rpc_cloud_case){
-            .cloud_id = content.cloud_id,
-            .title = content.title,
-            .count = content.observables.count,
+            .cloud_id = arena_copy(&call->arena, id),
+            .title =
+                arena_copy(&call->arena, slice_cut(json_text(one, "title"), RPC_TITLE_SIZE_MAX)),
+            .count = json_array_size(json_object_get(one, "observables")),
+            .too_large = too_large,
             .by = owner.size > RPC_ACTOR_SIZE_MAX ? (struct slice){0}
                                                   : arena_copy(&call->arena, owner),
         };
@@ -163,6 +167,7 @@ static void on_read(void *argument, struct status status, struct slice body)
     random_bytes(key, sizeof key);
     if (!failed(status)) {
         status = casebook_read(root, &call->arena, &mirror->content);
+        casebook_supply_title(&mirror->content);
     }
     if (call->answered) {
         /* Its deadline passed meanwhile. */
@@ -181,19 +186,15 @@ void handle_case_mirror(struct call *call)
 {
     struct rpc_case_mirror params;
     char path[CTIA_PATH_SIZE];
-    char id[RPC_ID_SIZE_MAX + 1];
+    struct slice id;
     if (!call_params(call, &params)) {
         return;
     }
-    bool is_id = slice_to_text(params.cloud_id, id, sizeof id) && strncmp(id, "casebook-", 9) == 0;
-    for (const char *at = id; is_id && *at != '\0'; at++) {
-        is_id = isalnum((unsigned char)*at) != 0 || *at == '-';
-    }
-    if (!is_id) {
+    if (!casebook_read_id(params.cloud_id, &id)) {
         call_fail(call, fail(STATUS_INVALID, "cloud_id: expected an id returned by case.find"));
         return;
     }
-    (void)snprintf(path, sizeof path, "/ctia/casebook/%s", id);
+    (void)snprintf(path, sizeof path, "/ctia/casebook/%.*s", SLICE_ARG(id));
     call_hold(call);
     cloud_ask_casebooks(call->daemon->cloud, path, on_read, call);
 }

@@ -173,6 +173,8 @@ static struct status view_brief(struct call *call, const struct case_brief *brie
         .count = brief->count,
         .changed_ms = brief->changed_ms,
         .saved_ms = brief->saved_ms,
+        .closed_ms = brief->closed_ms,
+        .owner = brief->owner,
         .current_of = {.items = names, .count = count},
     };
     return names == NULL ? fail(STATUS_NO_MEMORY, "list cases") : OK;
@@ -486,6 +488,37 @@ static void on_removed(struct call *call, struct apply_outcome outcome)
 {
     (void)outcome;
     call_done(call, "removed");
+}
+
+void handle_case_close(struct call *call)
+{
+    struct rpc_case_id params;
+    struct command command = {.type = COMMAND_CASE_CLOSE};
+    if (call_params(call, &params)) {
+        struct status status = case_find(call, params.casebook, &command.body.case_close.casebook);
+        propose_change(call, status, &command, command.body.case_close.casebook, 0);
+    }
+}
+
+void handle_case_reopen(struct call *call)
+{
+    struct rpc_case_id params;
+    struct command command = {.type = COMMAND_CASE_REOPEN};
+    if (call_params(call, &params)) {
+        struct status status = case_find(call, params.casebook, &command.body.case_reopen.casebook);
+        propose_change(call, status, &command, command.body.case_reopen.casebook, 0);
+    }
+}
+
+void handle_case_assign(struct call *call)
+{
+    struct rpc_case_assign params;
+    struct command command = {.type = COMMAND_CASE_ASSIGN};
+    if (call_params(call, &params)) {
+        struct status status = case_find(call, params.casebook, &command.body.case_assign.casebook);
+        command.body.case_assign.owner = params.owner;
+        propose_change(call, status, &command, command.body.case_assign.casebook, 0);
+    }
 }
 
 void handle_case_remove(struct call *call)

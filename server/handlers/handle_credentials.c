@@ -76,6 +76,7 @@ void handle_credentials_list(struct call *call)
     const struct rpc_credentials view = {
         .credentials = {.items = rows, .count = credentials.count},
         .freshness = daemon_freshness(call->daemon, call->options.stale),
+        .portal_url = slice_of(call->daemon->config.portal_url),
     };
     call_reply(call, &view);
 }
@@ -120,6 +121,23 @@ struct addition {
     struct buffer sealed;
 };
 
+#define APJC_LEVEL 3
+
+/* An older member that came to lead would refuse the API client. */
+static struct status check_members_know_apjc(struct call *call)
+{
+    struct codec_list list = {0};
+    struct status status = store_members(call->daemon->store, &call->arena, &list);
+    const struct member *members = list.items;
+    for (size_t i = 0; !failed(status) && i < list.count; i++) {
+        if (members[i].standing != STANDING_REMOVED && members[i].level < APJC_LEVEL) {
+            status = fail(STATUS_REFUSED, "region APJC needs release 0.3.0; upgrade %.*s first",
+                          SLICE_ARG(members[i].name));
+        }
+    }
+    return status;
+}
+
 static struct status choose_region(struct call *call, struct addition *addition)
 {
     struct registration_view registration;
@@ -139,6 +157,9 @@ static struct status choose_region(struct call *call, struct addition *addition)
     }
     if (!failed(status)) {
         status = region_parse(wanted, &region);
+    }
+    if (!failed(status) && region == REGION_APJC) {
+        status = check_members_know_apjc(call);
     }
     if (!failed(status)) {
         addition->next.region = slice_of(region_name(region));

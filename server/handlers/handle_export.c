@@ -5,6 +5,8 @@
  */
 #include <stdbool.h>
 
+#include "base/clock.h"
+#include "cluster/retention.h"
 #include "handlers.h"
 #include "health/views.h"
 #include "node/call.h"
@@ -27,15 +29,43 @@ void handle_export_status(struct call *call)
 static void on_enabled(struct call *call, struct apply_outcome outcome)
 {
     (void)outcome;
-    call_done(call, "enabled; `muster export status` shows the progress");
+    call_done(call, "enabled%s; `muster export status` shows the progress",
+              call->row == &rpc_methods[RPC_EXPORT_SELECT] ? " for threats only"
+                                                           : " for all records");
+}
+
+static void on_widened(struct call *call, struct apply_outcome outcome)
+{
+    (void)outcome;
+    call_done(call, "enabled for all records, no longer for threats only; `muster export enable "
+                    "--only threats` limits it again");
 }
 
 void handle_export_enable(struct call *call)
 {
+    struct export_view export;
+    bool widens =
+        !failed(store_export(call->daemon->store, &call->arena, &export)) && export.only_threats;
     struct command command = {
         .type = COMMAND_EXPORT_CONSENT,
         .body.export_consent = {.consent = CONSENT_GIVEN},
     };
+    call_propose(call, &command, widens ? on_widened : on_enabled);
+}
+
+/* A method of its own: an older node would ignore a new parameter of export.enable, and send all. */
+void handle_export_select(struct call *call)
+{
+    struct rpc_select params;
+    struct command command = {.type = COMMAND_EXPORT_SELECT,
+                              .body.export_select.only_threats = true};
+    if (!call_params(call, &params)) {
+        return;
+    }
+    if (!slice_equal(params.only, slice_of("threats"))) {
+        call_fail(call, fail(STATUS_INVALID, "only threats can be selected"));
+        return;
+    }
     call_propose(call, &command, on_enabled);
 }
 
@@ -47,8 +77,10 @@ static void on_disabled(struct call *call, struct apply_outcome outcome)
                  registration.state == REGISTRATION_REGISTERED &&
                  registration_is_through(&registration, REGISTRATION_THROUGH_RELAY);
     struct export_view export;
+    struct retention_view retention;
     bool deletes = !failed(store_export(call->daemon->store, &call->arena, &export)) &&
-                   export.pending > call->daemon->config.records_max &&
+                   !failed(store_retention(call->daemon->store, clock_now_ms(), &retention)) &&
+                   export.pending > retention_records_max(&call->daemon->config, &retention) &&
                    export.pending > call->daemon->config.outbox_max;
     call_done(
         call, "disabled; %s. An observable is sent only when somebody looks it up%s",
@@ -177,7 +209,7 @@ static void discard_next(struct call *call, struct apply_outcome outcome)
     } else if (state->count == 0) {
         call_done(call, "no records are pending");
     } else {
-        call_done(call, "%llu discarded; they stay searchable until records_max deletes them",
+        call_done(call, "%llu discarded; they stay searchable until retention deletes them",
                   (unsigned long long)state->count);
     }
 }

@@ -13,6 +13,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/pivot.h"
+#include "withheld_view.h"
 
 #define SPARE_MS 500U /* Before the call's deadline, so that a partial answer still arrives. */
 #define INTERNAL "this is an internal address: it is never looked up in the cloud"
@@ -163,11 +164,14 @@ static struct status read_wants(struct call *call, const struct codec_list *obse
     if (question->wants == NULL) {
         return fail(STATUS_NO_MEMORY, "ask for verdicts");
     }
+    uint64_t omitted = withheld_view_omitted(call);
     for (size_t i = 0; i < observables->count && !failed(status); i++) {
         struct verdict_want *want = &question->wants[question->count++];
         status = pivot_normalise(asked[i].type, asked[i].value, &call->arena, &want->observable);
         want->verdict.type = asked[i].type;
         want->verdict.value = asked[i].value;
+        want->verdict.withheld =
+            withheld_view(omitted, want->observable.type, want->observable.value, &call->arena);
     }
     return status;
 }
@@ -205,7 +209,8 @@ static struct slice investigate_url(struct call *call, const struct record_obser
     return !failed(
                store_credential(call->daemon->store, &call->arena, (struct slice){0}, &client)) &&
                    !failed(region_parse(client.region, &region))
-               ? investigate_observables(region, &one, 1, &call->arena)
+               ? investigate_observables(region_portal(region, call->daemon->config.portal_url),
+                                         &one, 1, &call->arena)
                : (struct slice){0};
 }
 
@@ -254,7 +259,7 @@ static struct status join_faults(struct call *call, const struct menu_state *sta
     }
     *out = (struct codec_list){.items = rows};
     if (failed(state->failures[0])) {
-        const struct rpc_pivot_fault whole = {.module = slice_of("Threat Response"),
+        const struct rpc_pivot_fault whole = {.module = slice_of("Cisco XDR"),
                                               .what = sentence_of(&state->failures[0])};
         add_fault(out, &whole);
     }
@@ -315,8 +320,18 @@ static bool read_one(struct call *call, struct record_observable *out)
     }
     if (failed(status)) {
         call_fail(call, status);
+        return false;
     }
-    return !failed(status);
+    if (params.unless_withheld && call->row == &rpc_methods[RPC_PIVOT_MENU]) {
+        const struct rpc_pivot_menu menu = {
+            .withheld =
+                withheld_view(withheld_view_omitted(call), out->type, out->value, &call->arena)};
+        if (menu.withheld.size > 0) {
+            call_reply(call, &menu);
+            return false;
+        }
+    }
+    return true;
 }
 
 void handle_pivot_menu(struct call *call)

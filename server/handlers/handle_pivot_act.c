@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/random.h"
+#include "case_view.h"
 #include "cloud/cloud_pivot.h"
 #include "handlers.h"
 #include "health/views.h"
@@ -73,6 +74,83 @@ void handle_pivot_actions(struct call *call)
         .more = actions.count > count,
         .freshness = daemon_freshness(call->daemon, call->options.stale),
     };
+    call_reply(call, &view);
+}
+
+/* ---- pivot.history ---- */
+
+/* Actions are stored with the one form of their value. A case, or a record, may have another. */
+static struct slice one_form(struct call *call, struct slice value)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice normal = {0};
+    for (unsigned kind = RECORD_KEY_IP; kind <= RECORD_KEY_SHA256 && normal.size == 0; kind++) {
+        (void)record_key_normalise((enum record_key_kind)kind, value, buffer, &normal);
+    }
+    normal = arena_copy(&call->arena, normal);
+    return normal.size > 0 ? normal : value;
+}
+
+/* A list of texts. */
+static struct status values_asked(struct call *call, const struct rpc_pivot_history *params,
+                                  struct codec_list *out)
+{
+    struct case_observable alone = {.observable.value = params->value};
+    struct case_view view = {.observables = {.items = &alone, .count = 1}};
+    uint64_t id = 0;
+    struct status status = params->value.size > 0 ? OK : case_find(call, params->casebook, &id);
+    if (!failed(status) && id != 0) {
+        status = store_case(call->daemon->store, &call->arena, id, &view);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    const struct case_observable *items = view.observables.items;
+    struct slice *values = arena_alloc(&call->arena, view.observables.count, sizeof *values);
+    for (size_t i = 0; values != NULL && i < view.observables.count; i++) {
+        values[i] = one_form(call, items[i].observable.value);
+    }
+    *out = (struct codec_list){.items = values, .count = view.observables.count};
+    return values != NULL ? OK : fail(STATUS_NO_MEMORY, "list actions");
+}
+
+static bool is_listed(const struct codec_list *values, struct slice value)
+{
+    bool found = false;
+    for (size_t i = 0; i < values->count && !found; i++) {
+        found = slice_equal(((const struct slice *)values->items)[i], value);
+    }
+    return found;
+}
+
+void handle_pivot_history(struct call *call)
+{
+    struct rpc_pivot_history params;
+    struct codec_list values = {0};
+    struct codec_list actions = {0};
+    if (!call_params(call, &params)) {
+        return;
+    }
+    struct rpc_pivot_answer *rows = arena_alloc(&call->arena, PIVOT_ROWS_MAX, sizeof *rows);
+    struct rpc_pivot_answers view = {
+        .actions.items = rows, .freshness = daemon_freshness(call->daemon, call->options.stale)};
+    struct status status = rows != NULL ? values_asked(call, &params, &values)
+                                        : fail(STATUS_NO_MEMORY, "list actions");
+    if (!failed(status)) {
+        status = store_actions(call->daemon->store, &call->arena, 0, STORE_ACTIONS_MAX, &actions);
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+        return;
+    }
+    for (size_t i = 0; i < actions.count && !view.more; i++) {
+        const struct action_view *action = (const struct action_view *)actions.items + i;
+        const bool is_asked = is_listed(&values, action->value);
+        view.more = is_asked && view.actions.count == PIVOT_ROWS_MAX;
+        if (is_asked && !view.more) {
+            rows[view.actions.count++] = view_action(call, action);
+        }
+    }
     call_reply(call, &view);
 }
 

@@ -7,6 +7,7 @@
 #include "handlers.h"
 #include "health/arrivals.h"
 #include "merge/ingest.h"
+#include "merge/second_copy.h"
 #include "node/call.h"
 #include "node/daemon.h"
 
@@ -90,18 +91,26 @@ void handle_records_submit(struct call *call)
     if (call->answered || !call_params(call, &params)) {
         return;
     }
+    struct status status =
+        params.inexact_times
+            ? second_copy_align(call->daemon->store, call->daemon->ingests->in_flight, &call->arena,
+                                params.records)
+            : OK;
+    if (failed(status)) {
+        call_fail_unchanged(call, status);
+        return;
+    }
     const struct ingest_request request = {
         .store = call->daemon->store,
         .list = call->daemon->ingests,
         .feed = params.feed,
         .records = params.records,
-        .size = call->params.size,
         .ops = &ops,
         .context = call,
     };
     call->state = arena_alloc(&call->arena, 1, sizeof(struct ingest));
-    struct status status = call->state != NULL ? ingest_start(call->state, &request)
-                                               : fail(STATUS_NO_MEMORY, "store records");
+    status = call->state != NULL ? ingest_start(call->state, &request)
+                                 : fail(STATUS_NO_MEMORY, "store records");
     if (failed(status)) {
         call_fail(call, status);
     }

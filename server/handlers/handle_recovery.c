@@ -123,7 +123,9 @@ static void begin_noted(struct call *note, struct slice bytes)
                       log_text("actor", call->caller.actor),
                       log_text("origin", call->caller.origin), log_slice("why", frame.message));
         }
-        snapshotter_begin(call->daemon->snapshotter, call, noted_index(call, &frame));
+        const struct rpc_snapshot_begin *begin = call->state;
+        snapshotter_begin(call->daemon->snapshotter, call, noted_index(call, &frame),
+                          begin->compressed);
     } else {
         call_error(call, frame.error, frame.message);
     }
@@ -136,10 +138,15 @@ void handle_snapshot_begin(struct call *call)
     const struct rpc_name name = {.name = slice_of(call->daemon->config.name)};
     struct rpc_frame note = {.id = 1, .method = slice_of(rpc_methods[RPC_SNAPSHOT_NOTE].name)};
     struct buffer params = {0};
-    struct rpc_empty empty;
-    if (!call_params(call, &empty)) {
+    struct rpc_snapshot_begin *begin = arena_alloc(&call->arena, 1, sizeof *begin);
+    if (begin == NULL) {
+        call_fail(call, fail(STATUS_NO_MEMORY, "begin a snapshot"));
         return;
     }
+    if (!call_params(call, begin)) {
+        return;
+    }
+    call->state = begin;
     struct status status = codec_encode(&rpc_name_codec, CODEC_NAMES, &name, &params);
     note.params = buffer_slice(&params);
     call_hold(call);

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "appliance/survey.h"
 #include "base/secret.h"
 #include "cloud/device_secrets.h"
 #include "handlers.h"
@@ -172,6 +173,9 @@ void handle_registration_enable(struct call *call)
     if (!failed(status)) {
         status = check_way(&params);
     }
+    if (!failed(status) && !slice_equal(params.through, slice_of(REGISTRATION_THROUGH_RELAY))) {
+        status = region_check_appliance(region);
+    }
     if (failed(status)) {
         call_fail(call, status);
         return;
@@ -313,6 +317,25 @@ static void propose_begin(struct call *call, const struct rpc_register *params,
     buffer_release(&sealed_token);
 }
 
+/* The command waits in the call's arena while the appliances are looked at. */
+static void on_surveyed(struct call *call)
+{
+    call_propose(call, call->state, on_begun);
+}
+
+static void propose_after_survey(struct call *call, const struct command *command,
+                                 struct slice serial)
+{
+    struct command *kept = arena_alloc(&call->arena, 1, sizeof *kept);
+    if (kept == NULL) {
+        call_fail_unchanged(call, fail(STATUS_NO_MEMORY, "look at the appliances"));
+        return;
+    }
+    *kept = *command;
+    call->state = kept;
+    survey_before(call, serial, on_surveyed);
+}
+
 /* The appliance did it itself; the cluster remembers which one, so that there is no second. */
 static void record_appliance(struct call *call, const struct rpc_register *params,
                              const struct member *machine, uint64_t epoch)
@@ -329,7 +352,7 @@ static void record_appliance(struct call *call, const struct rpc_register *param
                                      .serial = machine->serial,
                                      .epoch = epoch},
     };
-    call_propose(call, &command, on_begun);
+    propose_after_survey(call, &command, slice_of(""));
 }
 
 static void begin_relay(struct call *call, const struct rpc_register *params,
@@ -431,6 +454,10 @@ void handle_registration_deregister(struct call *call)
             .type = COMMAND_REGISTRATION_FORGET,
             .body.registration_forget = {.epoch = present.epoch},
         };
+    } else if (present.state == REGISTRATION_REGISTERED &&
+               registration_is_through(&present, REGISTRATION_THROUGH_APPLIANCE)) {
+        propose_after_survey(call, &command, present.serial);
+        return;
     }
     call_propose(call, &command, on_begun);
 }

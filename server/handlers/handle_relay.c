@@ -4,8 +4,12 @@
  * A message is an answer only if its sighting, written as the export would write it, names the observable. So what
  * the export leaves out is not shown, and cannot be confirmed by asking for it either.
  *
+ * The copy may lag behind. A missing record does no harm, but a missing omission would let out what an administrator
+ * was told is withheld. So the omissions come from the leader, for each call.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <assert.h>
 #include <stdlib.h>
 
 #include "base/alloc.h"
@@ -13,15 +17,15 @@
 #include "cloud/instance.h"
 #include "handlers.h"
 #include "https/json_read.h"
-#include "merge/message_story.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/relay.h"
+#include "protocol/rpc_frame.h"
 #include "protocol/sighting.h"
-#include "search/question.h"
+#include "search/message_finder.h"
 #include "search/reads.h"
 
-/* Longer than an election. A node that is cut off would not learn of a new secret, or of more to leave out. */
+/* Longer than an election. A node that is cut off would not learn of a new secret. */
 #define CUT_OFF_MS 30000U
 #define KINDS_MAX 2
 
@@ -49,11 +53,10 @@ struct observation {
     const struct type_row *row;
     struct slice value; /* Normalised. */
     struct slice cluster_id;
-    uint64_t omitted;
+    struct sighting_options options;
     uint64_t end_at_ms; /* Monotonic. */
     struct buffer sightings;
-    /* The key that is being searched, and the sightings under it. */
-    enum record_key_kind kind;
+    /* Of the sightings under the key that is being searched. */
     size_t count;
     bool more;
 };
@@ -108,8 +111,9 @@ static struct status append(struct observation *observation, struct slice sighti
                : fail(STATUS_NO_MEMORY, "list sightings");
 }
 
-static struct status add_message(struct observation *observation, const struct message_story *story)
+static struct status add_message(void *context, const struct message_story *story)
 {
+    struct observation *observation = context;
     const struct sighting_key key = {
         .cluster_id = observation->cluster_id,
         .kind = story->newest.kind,
@@ -118,75 +122,44 @@ static struct status add_message(struct observation *observation, const struct m
         .revision = story->newest.revision,
     };
     struct buffer text = {0};
-    struct status status = sighting_write_message(&key, observation->omitted, &story->whole, &text);
+    const struct sighting_options unasked = {.omitted = observation->options.omitted};
+    struct status status = sighting_write_message(&key, &unasked, &story->whole, &text);
     json_t *sighting = json_read(buffer_slice(&text));
     if (sighting == NULL) {
         status = fail(STATUS_NO_MEMORY, "write a sighting");
     } else if (is_named(observation, sighting)) {
-        status = append(observation, buffer_slice(&text));
+        buffer_clear(&text);
+        status = sighting_write_message(&key, &observation->options, &story->whole, &text);
+        status = failed(status) ? status : append(observation, buffer_slice(&text));
     }
     json_decref(sighting);
     buffer_release(&text);
     return status;
 }
 
-static struct status check_time(const struct observation *observation)
-{
-    return clock_monotonic_ms() < observation->end_at_ms
-               ? OK
-               : fail(STATUS_BUSY, "the time limit was reached");
-}
-
-/* As in a search, a message stands where its oldest revision that fits is found. */
-static struct status add_record(struct observation *observation, const struct record_query *query,
-                                const struct record_view *found)
-{
-    struct arena arena = {0};
-    struct codec_list list;
-    const struct story_query story = {
-        .kind = found->kind, .serial = found->serial, .id = found->id, .fits = query};
-    struct status status = message_stories(observation->store, &arena, &story, &list);
-    const struct message_story *stories = list.items;
-    for (size_t i = 0; !failed(status) && i < list.count; i++) {
-        if (stories[i].place == found->sequence &&
-            (found->fits ||
-             record_answers(&stories[i].whole, observation->kind, observation->value))) {
-            status = add_message(observation, &stories[i]);
-        }
-    }
-    arena_release(&arena);
-    return failed(status) ? status : check_time(observation);
-}
-
-/* One look at the index; the position is left where the next one begins. */
-static struct status add_some(struct observation *observation, const struct record_query *query,
-                              struct record_position *position)
-{
-    struct arena arena = {0};
-    struct codec_list found = {0};
-    struct status status = store_find_newest(observation->store, &arena, query,
-                                             RELAY_SIGHTINGS_MAX + 1, &found, position);
-    const struct record_view *records = found.items;
-    for (size_t i = 0; !failed(status) && i < found.count; i++) {
-        status = add_record(observation, query, &records[i]);
-    }
-    arena_release(&arena);
-    return failed(status) || position->sequence == 0 ? status : check_time(observation);
-}
-
 static struct status add_all(struct observation *observation, enum record_key_kind kind)
 {
-    struct record_key_list keys = {0};
-    struct record_query query = {0};
-    struct record_position position = {0};
-    struct status status = record_question(kind, observation->value, &observation->arena, &keys);
-    for (size_t i = 0; !failed(status) && i < keys.count; i++) {
-        question_add_key(&query, &keys.items[i]);
+    struct search_plan plan = {0};
+    struct message_finder finder = {.store = observation->store,
+                                    .reach = &observation->job.reach,
+                                    .plan = &plan,
+                                    .end_at_ms = observation->end_at_ms,
+                                    .context = observation,
+                                    .visit = add_message};
+    struct status status = search_terms_add(
+        &plan.terms, (struct search_choice){kind, observation->value}, &observation->arena);
+    if (status.code == STATUS_INVALID) {
+        return OK;
     }
-    observation->kind = kind;
+    status = failed(status) ? status : search_plan_branch(&plan, &observation->arena);
     observation->count = 0;
-    for (bool left = query.key_count > 0; left && !failed(status); left = position.sequence != 0) {
-        status = add_some(observation, &query, &position);
+    for (bool left = true; left && !failed(status);) {
+        size_t found_count = 0;
+        status = message_finder_step(&finder, RELAY_SIGHTINGS_MAX + 1, &found_count);
+        left = finder.position.sequence != 0;
+        if (left && !failed(status) && message_finder_is_spent(&finder)) {
+            status = fail(STATUS_BUSY, "the time limit was reached");
+        }
     }
     observation->more = observation->more || status.code == STATUS_BUSY;
     return status.code == STATUS_BUSY ? OK : status;
@@ -196,8 +169,9 @@ static struct status add_all(struct observation *observation, enum record_key_ki
 static bool is_omitted(const struct observation *observation, enum record_key_kind kind)
 {
     return (kind == RECORD_KEY_RECIPIENT &&
-            (observation->omitted & SIGHTING_OMIT_RECIPIENTS) != 0) ||
-           (kind == RECORD_KEY_WORD && (observation->omitted & SIGHTING_OMIT_SUBJECTS) != 0) ||
+            (observation->options.omitted & SIGHTING_OMIT_RECIPIENTS) != 0) ||
+           (kind == RECORD_KEY_WORD &&
+            (observation->options.omitted & SIGHTING_OMIT_SUBJECTS) != 0) ||
            (kind == RECORD_KEY_IP && record_ip_is_internal(observation->value));
 }
 
@@ -206,6 +180,8 @@ static void run(struct read_job *job)
     struct observation *observation = (struct observation *)job;
     const enum record_key_kind *kinds = observation->row->kinds;
     struct buffer *out = &observation->sightings;
+    buffer_clear(out);
+    observation->more = false;
     for (size_t i = 0; i < KINDS_MAX && kinds[i] != 0 && !failed(job->status); i++) {
         job->status = is_omitted(observation, kinds[i]) ? OK : add_all(observation, kinds[i]);
     }
@@ -220,7 +196,8 @@ static void on_read(struct read_job *job)
 {
     struct observation *observation = (struct observation *)job;
     const struct rpc_relay_answer answer = {.sightings = buffer_slice(&observation->sightings),
-                                            .more = observation->more};
+                                            .more = observation->more,
+                                            .missing = job->reach.missing};
     if (!job->call->answered && failed(job->status)) {
         call_fail(job->call, job->status);
     } else if (!job->call->answered) {
@@ -231,10 +208,10 @@ static void on_read(struct read_job *job)
     free(observation);
 }
 
-static void observe(struct call *call, const struct type_row *row, struct slice value)
+static void observe(struct call *call, const struct type_row *row, struct slice value,
+                    uint64_t omitted)
 {
     char room[RECORD_KEY_SIZE_MAX + 1];
-    struct export_view export = {0};
     uint64_t now_ms = clock_monotonic_ms();
     uint64_t left_ms = call->deadline_at_ms > now_ms ? call->deadline_at_ms - now_ms : 0;
     struct observation *observation = alloc_zeroed(1, sizeof *observation);
@@ -242,16 +219,22 @@ static void observe(struct call *call, const struct type_row *row, struct slice 
         call_fail(call, fail(STATUS_NO_MEMORY, "search records"));
         return;
     }
-    observation->job = (struct read_job){.call = call, .run = run, .done = on_read};
-    observation->job.status = store_export(call->daemon->store, &call->arena, &export);
+    observation->job =
+        (struct read_job){.call = call, .run = run, .may_reach = true, .done = on_read};
     observation->store = call->daemon->store;
     observation->row = row;
-    observation->omitted = export.omitted;
+    observation->options = (struct sighting_options){
+        .omitted = omitted,
+        .page_url = arena_copy(&observation->arena, slice_of(call->daemon->config.page_url)),
+        .asked_type = slice_of(row->type),
+        .asked_value = arena_copy(&observation->arena, value),
+    };
     observation->end_at_ms = now_ms + left_ms / 2; /* Other observables of the question wait. */
     observation->value = arena_copy(&observation->arena, normal_form(row, value, room));
     observation->cluster_id =
         arena_copy(&observation->arena, slice_of(call->daemon->identity.cluster_id));
-    if (observation->value.data == NULL || observation->cluster_id.data == NULL) {
+    if (observation->value.data == NULL || observation->cluster_id.data == NULL ||
+        observation->options.asked_value.data == NULL) {
         observation->job.status = fail(STATUS_NO_MEMORY, "search records");
     }
     if (failed(observation->job.status)) {
@@ -284,22 +267,87 @@ static struct status check_caller(struct call *call, struct slice authorization)
     return status;
 }
 
+static bool read_omitted(struct slice bytes, struct arena *arena, uint64_t *out)
+{
+    struct rpc_frame frame = {0};
+    struct rpc_export export = {0};
+    bool id_known;
+    return !failed(rpc_frame_parse(bytes, &frame, &id_known)) && frame.error == 0 &&
+           !failed(codec_decode(&rpc_export_codec, CODEC_NAMES, frame.result, arena, &export)) &&
+           sighting_omitted_parse(export.omitted, out);
+}
+
+static void on_export_status(struct call *question, struct slice bytes)
+{
+    struct call *call = question->connection;
+    const relay_admitted *admitted = call->state;
+    uint64_t omitted = 0;
+    if (call->answered) {
+        /* Its deadline passed. */
+    } else if (call->daemon->phase > DAEMON_RUNNING || daemon_is_suspended(call->daemon) ||
+               !read_omitted(bytes, &call->arena, &omitted)) {
+        call_fail(call, fail(STATUS_NO_QUORUM, "no leader has confirmed what is withheld"));
+    } else {
+        (*admitted)(call, omitted);
+    }
+    call_release(call);
+}
+
+void relay_admit(struct call *call, struct slice authorization, relay_admitted admitted)
+{
+    const struct rpc_frame question = {.id = 1,
+                                       .method = slice_of(rpc_methods[RPC_EXPORT_STATUS].name)};
+    const struct caller relay = {
+        .role = RPC_ROLE_VIEWER, .actor = "relay", .node_id = call->caller.node_id};
+    relay_admitted *kept = call->state = arena_alloc(&call->arena, 1, sizeof *kept);
+    struct status status = check_caller(call, authorization);
+    if (failed(status) || kept == NULL) {
+        call_fail(call, failed(status) ? status : fail(STATUS_NO_MEMORY, "answer the cloud"));
+        return;
+    }
+    *kept = admitted;
+    call_hold(call);
+    if (!call->daemon->ops->dispatch(call->daemon, &question, &relay, call, on_export_status)) {
+        call_fail(call, fail(STATUS_NO_MEMORY, "answer the cloud"));
+        call_release(call);
+    }
+}
+
+/* NULL: no record can have such an observable. */
+static const struct type_row *find_type(const struct rpc_relay_question *question)
+{
+    for (size_t i = 0; i < sizeof types / sizeof types[0] && question->value.size > 0; i++) {
+        if (slice_equal(question->type, slice_of(types[i].type))) {
+            return &types[i];
+        }
+    }
+    return NULL;
+}
+
+static void on_admitted(struct call *call, uint64_t omitted)
+{
+    struct rpc_relay_question question;
+    if (call_params(call, &question)) {
+        const struct type_row *row = find_type(&question);
+        assert(row != NULL);
+        observe(call, row, question.value, omitted);
+    }
+}
+
 void handle_relay_ask(struct call *call)
 {
     struct rpc_relay_question question;
     if (!call_params(call, &question)) {
         return;
     }
+    if (find_type(&question) != NULL) {
+        relay_admit(call, question.authorization, on_admitted);
+        return;
+    }
     struct status status = check_caller(call, question.authorization);
     if (failed(status)) {
         call_fail(call, status);
-        return;
+    } else {
+        call_reply(call, &(struct rpc_relay_answer){.sightings = slice_of("[]")});
     }
-    for (size_t i = 0; i < sizeof types / sizeof types[0] && question.value.size > 0; i++) {
-        if (slice_equal(question.type, slice_of(types[i].type))) {
-            observe(call, &types[i], question.value);
-            return;
-        }
-    }
-    call_reply(call, &(struct rpc_relay_answer){.sightings = slice_of("[]")});
 }

@@ -1,5 +1,5 @@
 /*
- * Handlers of report.*: each is worked out on a worker thread.
+ * Handlers of report.* and records.explain: each is worked out on a worker thread.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -7,15 +7,29 @@
 
 #include "base/alloc.h"
 #include "base/clock.h"
+#include "case_view.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "reports/affected_people.h"
+#include "reports/case_trend.h"
+#include "reports/held_mail.h"
 #include "reports/report.h"
-#include "search/question.h"
+#include "reports/search_count.h"
+#include "reports/search_offers.h"
 #include "search/reads.h"
 
-/* A count that must read records, as one without a key does, gives up soon. */
-#define KEYLESS_COUNT_MS_MAX 500
+/* A count that must read records gives up soon. */
+#define COUNT_READING_MS 500
+
+union view {
+    struct rpc_count count;
+    struct rpc_flow flow;
+    struct rpc_top top;
+    struct rpc_explanation explanation;
+    struct rpc_affected affected;
+    struct rpc_held held;
+};
 
 /* A report under way. What it needs lies in its own arena: its call may be answered meanwhile, by its
  * deadline. */
@@ -27,16 +41,12 @@ struct job {
         struct rpc_search search;
         struct rpc_flow_query flow;
         struct rpc_top_query top;
+        struct rpc_affected_query affected;
     } asked;
-    struct record_query query; /* Of a count. */
-    /* The same for reading, while the index lacks the keys of older records. */
-    struct question question;
-    bool uncountable;
-    union {
-        struct rpc_count count;
-        struct rpc_flow flow;
-        struct rpc_top top;
-    } view;
+    struct search_plan plan; /* Of a search. */
+    union view view;
+    /* The view before the first run. */
+    union view blank;
     struct rpc_freshness *freshness; /* In `view`. */
 };
 
@@ -77,6 +87,8 @@ static void run_job(struct read_job *read)
 {
     struct job *job = (struct job *)read;
     job->report.end_at_ms = clock_monotonic_ms() + REPORT_MS_MAX;
+    job->report.status = OK;
+    job->view = job->blank;
     job->run(job);
     read->status = job->report.status;
 }
@@ -88,7 +100,7 @@ static void on_done(struct read_job *read)
     if (!call->answered && failed(read->status)) {
         call_fail(call, read->status);
     } else if (!call->answered) {
-        *job->freshness = daemon_freshness(call->daemon, call->options.stale);
+        *job->freshness = reads_freshness(read);
         call_reply(call, &job->view);
     }
     end_job(job);
@@ -104,6 +116,9 @@ static void start_job(struct job *job, struct status status)
         return;
     }
     job->report.store = call->daemon->store;
+    job->report.reach = &job->read.reach;
+    job->blank = job->view;
+    job->read.may_reach = true;
     job->read.run = run_job;
     job->read.done = on_done;
     reads_begin(&job->read);
@@ -111,109 +126,129 @@ static void start_job(struct job *job, struct status status)
 
 /* ---- report.count ---- */
 
-/* All keys that an answer has. Where that does not make it one yet, the messages would have to be read. */
-static struct status add_question(struct job *job, struct slice name, struct slice value)
-{
-    struct record_query *query = &job->query;
-    enum record_key_kind kind;
-    struct record_key_list keys;
-    char room[RECORD_KEY_SIZE_MAX + 1];
-    struct slice normal;
-    if (!record_key_kind_parse(name, &kind)) {
-        return fail(STATUS_INVALID, "records cannot be searched by that key");
-    }
-    struct status status = record_question(kind, value, &job->report.arena, &keys);
-    if (!failed(status) && keys.count == 0) {
-        return fail(STATUS_INVALID, "not a valid %s", record_key_kind_name(kind));
-    }
-    job->uncountable = job->uncountable || !record_key_normalise(kind, value, room, &normal) ||
-                       query->key_count == STORE_QUERY_KEYS_MAX;
-    if (!failed(status) && !job->uncountable) {
-        job->question.parts[query->key_count] = (struct question_part){kind, value};
-        question_add_key(&job->question.query, &keys.items[0]);
-        report_add_key(query, keys.items[0].kind, keys.items[0].value);
-    }
-    return status;
-}
-
-/* Whether records that lack a key of the question might answer it. Only a search reads them. */
-static bool misses_keys(struct report *report, struct record_query query)
-{
-    bool misses = false;
-    for (size_t i = 0; i < query.key_count; i++) {
-        query.loose[i] = query.keys[i].kind == RECORD_KEY_SERIAL ||
-                         record_key_may_be_missing((enum record_key_kind)query.keys[i].kind);
-    }
-    for (size_t i = 0; i < query.key_count; i++) {
-        struct record_query rest = query;
-        bool more = query.loose[i];
-        rest.keys[i].value = slice_of(RECORD_KEY_OVERFLOW);
-        while (more && !misses && report_goes_on(report)) {
-            struct codec_list found = {0};
-            report->status =
-                store_find(report->store, &report->arena, &rest, 1, &found, &rest.before_sequence);
-            misses = found.count > 0;
-            more = rest.before_sequence != 0;
-        }
-    }
-    return misses;
-}
-
-static void count_message(void *context, const struct message_record *message)
-{
-    (void)message;
-    (*(uint64_t *)context)++;
-}
-
-static void count_by_reading(struct job *job)
-{
-    uint64_t count = 0;
-    struct status status =
-        question_read(job->report.store, &job->question,
-                      clock_monotonic_ms() + KEYLESS_COUNT_MS_MAX, &count, count_message);
-    job->view.count.count = failed(status) ? UINT64_MAX : count;
-    job->report.status = status.code == STATUS_BUSY ? OK : status;
-}
-
 static void run_count(struct job *job)
 {
-    struct report *report = &job->report;
-    if (!job->uncountable && question_outruns_index(report->store, &job->question.query)) {
-        count_by_reading(job);
-        return;
-    }
-    if (job->query.key_count == 0) {
-        report->end_at_ms = clock_monotonic_ms() + KEYLESS_COUNT_MS_MAX;
-    }
-    job->uncountable = job->uncountable || misses_keys(report, job->query);
-    uint64_t count = job->uncountable ? 0 : report_count(report, &job->query);
-    bool known = !job->uncountable && !failed(report->status);
-    job->view.count.count = known ? count : UINT64_MAX;
-    report->status = report->status.code == STATUS_BUSY ? OK : report->status;
+    const struct search_count found = search_count(&job->report, &job->plan, COUNT_READING_MS);
+    job->view.count.count = found.is_exact ? found.count : UINT64_MAX;
 }
 
 void handle_report_count(struct call *call)
 {
     struct job *job = begin_job(call, run_count);
+    if (job != NULL) {
+        job->freshness = &job->view.count.freshness;
+        start_job(job, search_plan_of(&job->asked.search, &job->report.arena, &job->plan));
+    }
+}
+
+/* ---- records.explain ---- */
+
+static void run_explain(struct job *job)
+{
+    search_explain(&job->report, &job->asked.search, &job->view.explanation);
+}
+
+void handle_records_explain(struct call *call)
+{
+    struct job *job = begin_job(call, run_explain);
+    if (job != NULL) {
+        job->freshness = &job->view.explanation.freshness;
+        start_job(job, slice_equal(job->asked.search.key, slice_of(SEARCH_KEY_QUERY))
+                           ? search_plan_of(&job->asked.search, &job->report.arena, &job->plan)
+                           : fail(STATUS_INVALID, "`key` must be " SEARCH_KEY_QUERY));
+    }
+}
+
+/* ---- report.affected and report.held ---- */
+
+/* An address counts as sender and as From header, a domain with those below it. */
+static void add_observable(struct search_term *term, const struct observable *observable)
+{
+    struct search_choice choice = {.text = observable->value};
+    if (!case_key_kind(observable->type, &choice.kind) || !search_choice_is_key(&choice)) {
+        return;
+    }
+    choice.kind = choice.kind == RECORD_KEY_DOMAIN ? RECORD_KEY_PARENT_DOMAIN : choice.kind;
+    term->choices[term->count++] = choice;
+    if (choice.kind == RECORD_KEY_SENDER) {
+        term->choices[term->count++] = (struct search_choice){RECORD_KEY_FROM, choice.text};
+    }
+}
+
+/* Add a term for any one of the case's observables. */
+static struct status add_case(struct job *job, struct slice name)
+{
+    struct arena *arena = &job->report.arena;
+    struct search_terms *terms = &job->plan.terms;
+    struct case_view view;
+    uint64_t id = 0;
+    struct status status = case_parse_id(name, &id);
+    status = failed(status) ? status : store_case(job->read.call->daemon->store, arena, id, &view);
+    if (failed(status)) {
+        return status;
+    }
+    const struct case_observable *items = view.observables.items;
+    struct search_term term = {
+        .choices = arena_alloc(arena, 2 * view.observables.count, sizeof *term.choices)};
+    for (size_t i = 0; term.choices != NULL && i < view.observables.count; i++) {
+        add_observable(&term, &items[i].observable);
+    }
+    if (term.choices == NULL) {
+        return fail(STATUS_NO_MEMORY, "make a report");
+    }
+    if (term.count == 0 || terms->count == SEARCH_TERMS_MAX) {
+        return fail(STATUS_INVALID, "%s",
+                    term.count == 0 ? "the case has no observable that mail can be searched by"
+                                    : "the search has too many criteria");
+    }
+    terms->items[terms->count++] = term;
+    return search_plan_branch(&job->plan, arena);
+}
+
+static struct status check_list(struct slice name)
+{
+    bool is_known = name.size == 0;
+    for (unsigned list = 0; list < AFFECTED_LIST_COUNT; list++) {
+        is_known =
+            is_known || slice_equal(name, slice_of(affected_list_name((enum affected_list)list)));
+    }
+    return is_known ? OK
+                    : fail(STATUS_INVALID, "the list must be received, held, waiting, stopped, "
+                                           "unknown, clicked, blocked or same_host");
+}
+
+static void run_affected(struct job *job)
+{
+    affected_people(&job->report, &job->plan, &job->asked.affected, &job->view.affected);
+}
+
+void handle_report_affected(struct call *call)
+{
+    struct job *job = begin_job(call, run_affected);
     if (job == NULL) {
         return;
     }
-    const struct rpc_search *asked = &job->asked.search;
-    const struct rpc_search_key *also = asked->also.items;
-    struct status status = OK;
-    job->freshness = &job->view.count.freshness;
-    job->query = (struct record_query){.since_ms = asked->since_ms, .until_ms = asked->until_ms};
-    job->question.query = job->query;
-    if (asked->key.size > 0) {
-        status = add_question(job, asked->key, asked->value);
+    const struct rpc_affected_query *asked = &job->asked.affected;
+    struct status status = check_list(asked->list);
+    job->freshness = &job->view.affected.freshness;
+    status =
+        failed(status) ? status : search_plan_of(&asked->search, &job->report.arena, &job->plan);
+    start_job(job,
+              failed(status) || asked->case_id.size == 0 ? status : add_case(job, asked->case_id));
+}
+
+static void run_held(struct job *job)
+{
+    held_mail(&job->report, &job->plan, &job->view.held);
+}
+
+void handle_report_held(struct call *call)
+{
+    struct job *job = begin_job(call, run_held);
+    if (job != NULL) {
+        job->freshness = &job->view.held.freshness;
+        start_job(job, search_plan_of(&job->asked.search, &job->report.arena, &job->plan));
     }
-    for (size_t i = 0; i < asked->also.count && !failed(status); i++) {
-        status = add_question(job, also[i].key, also[i].value);
-    }
-    if (!failed(status) && asked->serial.size > 0) {
-        status = add_question(job, slice_of("serial"), asked->serial);
-    }
-    start_job(job, status);
 }
 
 /* ---- report.flow ---- */

@@ -5,13 +5,16 @@
  */
 #include <stdio.h>
 
+#include "access/access_note.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/random.h"
 #include "base/secret.h"
+#include "directory_sessions.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "search/reads.h"
 #include "session.h"
 
 static struct rpc_session view_of(const struct call *call, const struct session *session,
@@ -24,6 +27,7 @@ static struct rpc_session view_of(const struct call *call, const struct session 
         .since_ms = session->since_ms,
         .ends_ms = session->since_ms + SESSION_LIFE_MS,
         .node = slice_of(call->daemon->config.name),
+        .directory = session->generation != 0,
     };
 }
 
@@ -37,38 +41,114 @@ static bool find_operator(struct call *call, struct slice name, struct operator_
 
 /* ---- Signing in ---- */
 
-/* The answer is one for a wrong name and for a wrong password. */
-static void on_opened(struct call *call, struct status status, struct slice hash)
+/* The answer is one for a wrong name and for a wrong password. `name` is empty if nobody has it. */
+static void refuse_sign_in(struct call *call, struct slice name, bool by_directory)
+{
+    log_event(LOG_LEVEL_WARNING, "a sign-in to the web page was refused",
+              log_text("origin", call->caller.origin));
+    access_note_sign_in(call, name, by_directory, false);
+    call_fail(call, fail(STATUS_UNAUTHORIZED, "the name or the password is wrong"));
+}
+
+/* `directory` is NULL for a local user. */
+static void accept_sign_in(struct call *call, const struct operator_view *found,
+                           const struct directory_view *directory)
 {
     const struct rpc_session_open *params = call->state;
     struct sessions *sessions = call->daemon->sessions;
-    struct operator_view found;
     uint8_t bytes[RPC_SECRET_SIZE];
-    if (failed(status)) {
-        session_untry(sessions, params->name, params->origin);
-        call_fail(call, status);
-        return;
-    }
-    /* Looked up again: he may have been removed meanwhile. */
-    if (!find_operator(call, params->name, &found) || !secret_equal(hash, found.password)) {
-        log_event(LOG_LEVEL_WARNING, "a sign-in to the web page was refused",
-                  log_text("origin", call->caller.origin));
-        call_fail(call, fail(STATUS_UNAUTHORIZED, "the name or the password is wrong"));
-        return;
-    }
     session_forgive(sessions, params->name, params->origin);
     if (call->answered) { /* The deadline was first, and nobody would get the session. */
         return;
     }
-    const struct session *session =
-        session_begin(sessions, &found, params->origin, clock_monotonic_ms(), bytes);
+    struct session *session =
+        session_begin(sessions, found, params->origin, clock_monotonic_ms(), bytes);
+    if (directory != NULL) {
+        session->generation = directory->generation;
+        session->role = (enum rpc_role)found->role;
+        session->verified_at_ms = session->began_at_ms;
+        session->recheck_ms = directory->place.recheck_s * 1000;
+    }
     struct rpc_session view =
-        view_of(call, session, slice_of(rpc_role_name((enum rpc_role)found.role)));
+        view_of(call, session, slice_of(rpc_role_name((enum rpc_role)found->role)));
     view.session = (struct slice){.data = bytes, .size = sizeof bytes};
     log_event(LOG_LEVEL_INFO, "signed in to the web page", log_text("operator", session->name),
               log_text("origin", session->origin));
+    access_note_sign_in(call, found->name, directory != NULL, true);
     call_reply(call, &view);
     secret_wipe(bytes, sizeof bytes);
+}
+
+static void on_opened(struct call *call, struct status status, struct slice hash)
+{
+    const struct rpc_session_open *params = call->state;
+    struct operator_view found;
+    if (failed(status)) {
+        session_untry(call->daemon->sessions, params->name, params->origin);
+        call_fail(call, status);
+        return;
+    }
+    /* Looked up again: he may have been removed meanwhile. */
+    const bool known = find_operator(call, params->name, &found);
+    if (known && secret_equal(hash, found.password)) {
+        accept_sign_in(call, &found, NULL);
+    } else {
+        refuse_sign_in(call, known ? params->name : (struct slice){0}, false);
+    }
+}
+
+/* Strangers get this answer, so the reason is left to the log and to directory.status. */
+static void fail_without_directory(struct call *call, struct slice name, struct slice origin)
+{
+    session_untry(call->daemon->sessions, name, origin);
+    call_fail(call, fail(STATUS_UNREACHABLE, "[directory] the directory does not answer; "
+                                             "only local users can sign in"));
+}
+
+/* Look the user up and try the password. If this succeeds, `done` must release the call. */
+static struct status ask_directory(struct call *call, struct slice name, struct slice password,
+                                   directory_done done)
+{
+    const struct directory_question question = {.names = {&name, 1},
+                                                .password = password,
+                                                .end_at_ms = reads_end_at_ms(call),
+                                                .done = done,
+                                                .context = call};
+    const struct status status =
+        directory_ask(&call->daemon->directory->jobs, call->daemon, &question);
+    if (!failed(status)) {
+        call_hold(call);
+    }
+    return status;
+}
+
+static void on_directory_opened(struct directory_job *job)
+{
+    struct call *call = job->context;
+    const struct rpc_session_open *params = call->state;
+    const struct directory_user *user = job->users;
+    const struct operator_view found = {
+        .name = slice_of(user->name), .role = user->role, .password = slice_of(user->dn)};
+    if (failed(job->status)) {
+        fail_without_directory(call, params->name, params->origin);
+    } else if (job->is_password_right &&
+               !session_is_local_name(call->daemon->store, &call->arena, found.name)) {
+        accept_sign_in(call, &found, &job->view);
+    } else {
+        refuse_sign_in(call, user->dn[0] != '\0' ? found.name : (struct slice){0}, true);
+    }
+    call_release(call);
+}
+
+/* False if no directory is enabled. */
+static bool open_by_directory(struct call *call, const struct rpc_session_open *params)
+{
+    const struct status status =
+        ask_directory(call, params->name, params->password, on_directory_opened);
+    if (failed(status) && status.code != STATUS_NOT_FOUND) {
+        fail_without_directory(call, params->name, params->origin);
+    }
+    return status.code != STATUS_NOT_FOUND;
 }
 
 /* False: answered, for the next password has to wait. */
@@ -105,8 +185,35 @@ void handle_session_open(struct call *call)
                    SLICE_ARG(params->origin));
     /* A name that does not exist takes as long. */
     bool known = find_operator(call, params->name, &found);
+    if (known && session_take_invitation(call->daemon->sessions, params->name, params->password,
+                                         clock_monotonic_ms())) {
+        on_opened(call, OK, found.password);
+        return;
+    }
+    if (!known && open_by_directory(call, params)) {
+        return;
+    }
     password_hash(&call->daemon->sessions->passwords, call, params->password,
                   known ? found.password : (struct slice){0}, on_opened);
+}
+
+void handle_session_invite(struct call *call)
+{
+    struct rpc_name params;
+    struct operator_view found;
+    char code[2 * RPC_SECRET_SIZE + 1];
+    if (!call_params(call, &params)) {
+        return;
+    }
+    if (!find_operator(call, params.name, &found)) {
+        call_fail(call, fail(STATUS_NOT_FOUND, "there is no user of that name with a password"));
+        return;
+    }
+    session_invite(call->daemon->sessions, params.name, clock_monotonic_ms(), code);
+    log_event(LOG_LEVEL_NOTICE, "a user is invited to sign in", log_slice("operator", params.name),
+              log_text("actor", call->caller.actor));
+    call_reply(call, &(struct rpc_invitation){.code = slice_of(code)});
+    secret_wipe(code, sizeof code);
 }
 
 /* ---- One's own session ---- */
@@ -145,6 +252,30 @@ void handle_session_close(struct call *call)
     }
 }
 
+static void confirm(struct call *call, struct session *session, bool is_right)
+{
+    if (!is_right) {
+        call_fail(call, fail(STATUS_UNAUTHORIZED, "the password is wrong"));
+        return;
+    }
+    session_forgive(call->daemon->sessions, slice_of(session->name), slice_of(session->origin));
+    session->confirmed_at_ms = clock_monotonic_ms();
+    call_done(call, "confirmed for 10 minutes");
+}
+
+static void on_directory_confirmed(struct directory_job *job)
+{
+    struct call *call = job->context;
+    struct operator_view found;
+    struct session *session = own_session(call, &found);
+    if (session != NULL && failed(job->status)) {
+        fail_without_directory(call, slice_of(session->name), slice_of(session->origin));
+    } else if (session != NULL) {
+        confirm(call, session, job->is_password_right && session_has_dn(session, job->users->dn));
+    }
+    call_release(call);
+}
+
 static void on_confirmed(struct call *call, struct status status, struct slice hash)
 {
     struct operator_view found;
@@ -155,12 +286,8 @@ static void on_confirmed(struct call *call, struct status status, struct slice h
     if (failed(status)) {
         session_untry(call->daemon->sessions, slice_of(session->name), slice_of(session->origin));
         call_fail(call, status);
-    } else if (!secret_equal(hash, found.password)) {
-        call_fail(call, fail(STATUS_UNAUTHORIZED, "the password is wrong"));
     } else {
-        session_forgive(call->daemon->sessions, slice_of(session->name), slice_of(session->origin));
-        session->confirmed_at_ms = clock_monotonic_ms();
-        call_done(call, "confirmed for 10 minutes");
+        confirm(call, session, secret_equal(hash, found.password));
     }
 }
 
@@ -172,9 +299,14 @@ void handle_session_confirm(struct call *call)
         return;
     }
     const struct session *session = own_session(call, &found);
-    if (session != NULL && may_try(call, slice_of(session->name), slice_of(session->origin))) {
+    if (session == NULL || !may_try(call, slice_of(session->name), slice_of(session->origin))) {
+        return;
+    }
+    if (session->generation == 0) {
         password_hash(&call->daemon->sessions->passwords, call, params.password, found.password,
                       on_confirmed);
+    } else if (failed(ask_directory(call, found.name, params.password, on_directory_confirmed))) {
+        fail_without_directory(call, found.name, slice_of(session->origin));
     }
 }
 
@@ -188,8 +320,7 @@ void handle_session_list(struct call *call)
         const struct session *session = &sessions->all[i];
         struct operator_view found;
         if (session_lives(session, now_ms) &&
-            find_operator(call, slice_of(session->name), &found) &&
-            session_has_password(session, &found)) {
+            session_operator(session, call->daemon->store, &call->arena, &found)) {
             rows[view.sessions.count++] =
                 view_of(call, session, slice_of(rpc_role_name((enum rpc_role)found.role)));
         }

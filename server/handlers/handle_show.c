@@ -42,7 +42,8 @@ static struct status add_messages(struct show *show, uint64_t kind, struct slice
     struct arena arena = {0};
     struct codec_list list;
     const struct story_query query = {.kind = kind, .serial = serial, .id = id};
-    struct status status = message_stories(show->page.store, &arena, &query, &list);
+    struct status status =
+        archive_reach_stories(&show->page.job.reach, show->page.store, &arena, &query, &list);
     const struct message_story *stories = list.items;
     size_t first = 0;
     for (size_t i = 1; near != NULL && i < list.count; i++) {
@@ -56,6 +57,36 @@ static struct status add_messages(struct show *show, uint64_t kind, struct slice
         if (!is_shown(show, &stories[i])) {
             status = record_page_add(&show->page, &stories[i]);
         }
+    }
+    arena_release(&arena);
+    return status;
+}
+
+/* Messages of the archive's documents that fit a query with one key. */
+static struct status add_archived(struct show *show, const struct record_query *query,
+                                  const struct message_record *near)
+{
+    struct archive_reach *reach = &show->page.job.reach;
+    struct archive_link *link =
+        archive_reach_cut_ms(reach, ARCHIVE_MAIL) > 0 ? archive_reach_link(reach, NULL) : NULL;
+    if (link == NULL) {
+        return archive_reach_check(reach);
+    }
+    struct arena arena = {0};
+    struct codec_list found = {0};
+    struct status status = OK;
+    json_t *all = json_pack(
+        "[o]", archive_query_key((enum record_key_kind)query->keys[0].kind, query->keys[0].value));
+    if (query->serial.size > 0) {
+        all = archive_query_add(all, archive_query_term(ARCHIVE_FIELD_SERIAL, query->serial));
+    }
+    (void)archive_reach_note(reach, archive_query_find(link, archive_query_all(all),
+                                                       (struct record_position){0},
+                                                       SHOW_MESSAGES_MAX + 1, &arena, &found));
+    const struct archive_hit *hits = found.items;
+    for (size_t i = 0; i < found.count && !failed(status) && !show->page.view.more; i++) {
+        const struct record_view *record = hits[i].revisions.items;
+        status = add_messages(show, record->kind, record->serial, record->id, near);
     }
     arena_release(&arena);
     return status;
@@ -84,7 +115,7 @@ static struct status add_found(struct show *show, enum record_key_kind kind, uin
         }
         arena_release(&arena);
     } while (!failed(status) && query.before_sequence != 0 && !show->page.view.more);
-    return status;
+    return failed(status) ? status : add_archived(show, &query, near);
 }
 
 static struct status add_asked(struct show *show)
@@ -139,7 +170,15 @@ static struct status read_messages(struct record_page *page)
     struct show *show = (struct show *)page;
     struct codec_list *list = &page->view.records;
     const struct rpc_record *rows = list->items;
+    struct archive_reach *reach = &page->job.reach;
+    archive_reach_cover(reach, show->asked.mid != 0 ? ARCHIVE_MAIL : ARCHIVE_ALL, 0, 0);
     struct status status = add_asked(show);
+    if (!failed(status) && list->count == 0 && failed(reach->status)) {
+        return fail(STATUS_UNREACHABLE,
+                    "the cluster has no such message, and the archive cannot be asked: %.120s\n"
+                    "See `muster archive status`.",
+                    reach->status.message);
+    }
     if (!failed(status) && list->count == 0) {
         return fail(STATUS_NOT_FOUND, "no such message is stored");
     }

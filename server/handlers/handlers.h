@@ -11,6 +11,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/slice.h"
+#include "base/status.h"
 #include "protocol/method_table.h"
 
 struct call;
@@ -33,5 +35,10 @@ bool is_own_password(struct call *call);
 bool is_found_here(const struct call *call);
 /* A stale read may come to any node, one without its workers too. False: answered, for this one is not the leader. */
 bool asks_leader(struct call *call);
+/* `omitted`: bits of enum sighting_omission, with all that were acknowledged before the call came. */
+typedef void (*relay_admitted)(struct call *call, uint64_t omitted);
+/* Calls `admitted`, or answers. STATUS_REFUSED: this is not the relay's secret. STATUS_NO_QUORUM: this node is cut
+ * off. Uses `call->state`. */
+void relay_admit(struct call *call, struct slice authorization, relay_admitted admitted);
 
 #endif

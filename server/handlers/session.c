@@ -11,10 +11,12 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/hex.h"
 #include "base/random.h"
 #include "base/secret.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "store/directory.h"
 
 #define WAIT_MAX_S 60U
 #define STRIKE_LIFE_MS UINT64_C(3600000) /* After that long a wrong password is forgotten. */
@@ -36,14 +38,41 @@ static bool same_hash(const uint8_t left[STORE_HASH_SIZE], const uint8_t right[S
 bool session_lives(const struct session *session, uint64_t now_ms)
 {
     return session->open && now_ms < session->began_at_ms + SESSION_LIFE_MS &&
-           now_ms < session->used_at_ms + SESSION_IDLE_MS;
+           now_ms < session->used_at_ms + SESSION_IDLE_MS &&
+           (session->generation == 0 || now_ms < session->verified_at_ms + SESSION_VERIFIED_MS);
 }
 
-bool session_has_password(const struct session *session, const struct operator_view *found)
+static bool began_with(const struct session *session, struct slice password)
 {
     uint8_t hash[STORE_HASH_SIZE];
-    hash_of(found->password, hash);
-    return found->password.size > 0 && same_hash(hash, session->password);
+    hash_of(password, hash);
+    return password.size > 0 && same_hash(hash, session->password);
+}
+
+bool session_has_dn(const struct session *session, const char *dn)
+{
+    return began_with(session, slice_of(dn));
+}
+
+bool session_is_local_name(struct store *store, struct arena *arena, struct slice name)
+{
+    struct operator_view found;
+    return !failed(store_operator(store, arena, name, &found)) && found.password.size > 0;
+}
+
+bool session_operator(const struct session *session, struct store *store, struct arena *arena,
+                      struct operator_view *found)
+{
+    const struct slice name = slice_of(session->name);
+    struct directory_view directory;
+    if (session->generation == 0) {
+        return !failed(store_operator(store, arena, name, found)) &&
+               began_with(session, found->password);
+    }
+    *found = (struct operator_view){.name = name, .role = session->role};
+    return !failed(store_directory(store, arena, &directory)) &&
+           directory.generation == session->generation &&
+           !session_is_local_name(store, arena, name);
 }
 
 void session_end(struct session *session)
@@ -107,14 +136,40 @@ struct session *session_find(struct sessions *sessions, struct store *store, str
     if (session == NULL) {
         return NULL;
     }
-    bool good = session_lives(session, now_ms) &&
-                !failed(store_operator(store, arena, slice_of(session->name), found)) &&
-                session_has_password(session, found);
-    if (!good) {
+    if (!session_lives(session, now_ms) || !session_operator(session, store, arena, found)) {
         session_end(session);
         return NULL;
     }
     return session;
+}
+
+/* ---- The invitation ---- */
+
+void session_invite(struct sessions *sessions, struct slice name, uint64_t now_ms,
+                    char code[2 * RPC_SECRET_SIZE + 1])
+{
+    struct invitation *invitation = &sessions->invitation;
+    uint8_t bytes[RPC_SECRET_SIZE];
+    random_bytes(bytes, sizeof bytes);
+    hex_encode((struct slice){.data = bytes, .size = sizeof bytes}, code);
+    secret_wipe(bytes, sizeof bytes);
+    (void)slice_to_text(name, invitation->name, sizeof invitation->name);
+    hash_of(slice_of(code), invitation->hash);
+    invitation->ends_at_ms = now_ms + SESSION_INVITED_MS;
+}
+
+bool session_take_invitation(struct sessions *sessions, struct slice name, struct slice code,
+                             uint64_t now_ms)
+{
+    struct invitation *invitation = &sessions->invitation;
+    uint8_t hash[STORE_HASH_SIZE];
+    hash_of(code, hash);
+    if (now_ms >= invitation->ends_at_ms || !same_hash(hash, invitation->hash) ||
+        !slice_equal(name, slice_of(invitation->name))) {
+        return false;
+    }
+    *invitation = (struct invitation){0};
+    return true;
 }
 
 /* ---- Calls ---- */
@@ -182,6 +237,12 @@ bool session_take_call(struct call *call)
         session->used_at_ms = now_ms;
     }
     become_operator(call, session, &found);
+    /* A local user without a password may have the same name, and a higher role. */
+    if (session->generation != 0 && found.role != RPC_ROLE_ADMIN &&
+        call->row == &rpc_methods[RPC_OPERATOR_PASSWORD]) {
+        call_fail(call, fail(STATUS_UNAUTHORIZED, "change your password in the directory"));
+        return false;
+    }
     if (wants_password((enum rpc_method)(call->row - rpc_methods)) &&
         now_ms > session->confirmed_at_ms + SESSION_CONFIRMED_MS) {
         call_fail(call, fail(STATUS_UNAUTHORIZED, "[confirm] this action requires your password\n"

@@ -4,7 +4,7 @@
  *
  * The browser holds 32 random bytes, this table their SHA-256. Who the operator is, and what he may do, is
  * looked up in the state at each call: a removed operator, another role or another password counts at
- * once.
+ * once. For users of the directory see directory_sessions.h.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -21,21 +21,31 @@
 #define SESSION_IDLE_MS UINT64_C(1800000)
 #define SESSION_LIFE_MS UINT64_C(43200000)
 #define SESSION_CONFIRMED_MS UINT64_C(600000) /* How long a password that was given is good. */
-#define SESSION_PER_NAME_MAX 16               /* The one used least recently makes room. */
-#define SESSION_STRIKES_MAX 1024              /* Wrong passwords that are remembered. */
+#define SESSION_INVITED_MS UINT64_C(3600000)
+#define SESSION_VERIFIED_MS UINT64_C(600000) /* How long the directory's word is good. */
+#define SESSION_PER_NAME_MAX 16              /* The one used least recently makes room. */
+#define SESSION_STRIKES_MAX 1024             /* Wrong passwords that are remembered. */
 
 struct call;
 
 struct session {
     bool open;
     uint8_t hash[STORE_HASH_SIZE];     /* Of what the browser holds. */
-    uint8_t password[STORE_HASH_SIZE]; /* Of the hash in the state when it began. */
+    uint8_t password[STORE_HASH_SIZE]; /* Of the hash in the state when it began, or of the DN. */
     char name[RPC_NAME_SIZE_MAX + 1];
     char origin[64];
     uint64_t since_ms;        /* Wall clock; the others are monotonic. */
     uint64_t began_at_ms;     /* */
     uint64_t used_at_ms;      /* */
     uint64_t confirmed_at_ms; /* When the password was given last. */
+
+    /* Of the directory's settings; 0 for a local user, who has none of what follows. */
+    uint64_t generation;
+    enum rpc_role role;
+    uint64_t verified_at_ms;
+    uint64_t recheck_ms;
+    /* The place of the name in the lookups that are in progress. */
+    size_t lookup;
 };
 
 /* Wrong passwords of one name from one source, or of one source. */
@@ -46,13 +56,22 @@ struct strike {
     uint64_t before_ms; /* When the one before was: it counts again if this one was none. */
 };
 
+/* Stands for a user's password in one sign-in. */
+struct invitation {
+    char name[RPC_NAME_SIZE_MAX + 1];
+    uint8_t hash[STORE_HASH_SIZE]; /* Of its code. */
+    uint64_t ends_at_ms;           /* Monotonic; 0: there is none. */
+};
+
 struct sessions {
+    struct invitation invitation;
     struct session all[RPC_SESSIONS_MAX];
     struct strike strikes[SESSION_STRIKES_MAX];
     struct passwords passwords;
 };
 
-/* Begin one for an operator whose password was right; `bytes` are for the browser. */
+/* Begin one for an operator whose password was right; `bytes` are for the browser. For a user of the
+ * directory, the DN stands for the password. */
 struct session *session_begin(struct sessions *sessions, const struct operator_view *found,
                               struct slice origin, uint64_t now_ms, uint8_t bytes[RPC_SECRET_SIZE]);
 
@@ -63,10 +82,25 @@ struct session *session_find(struct sessions *sessions, struct store *store, str
 /* Whether one that was open has not ended by itself. */
 bool session_lives(const struct session *session, uint64_t now_ms);
 
-/* Whether its operator's password is still the one that it began with. */
-bool session_has_password(const struct session *session, const struct operator_view *found);
+/* Its operator now. False if the state no longer admits the session. */
+bool session_operator(const struct session *session, struct store *store, struct arena *arena,
+                      struct operator_view *found);
+
+/* Of a user of the directory: whether it began with this entry. */
+bool session_has_dn(const struct session *session, const char *dn);
+
+/* A user with a password in the state is never looked for in the directory. */
+bool session_is_local_name(struct store *store, struct arena *arena, struct slice name);
 
 void session_end(struct session *session);
+
+/* Replace the invitation by a new one, and write its code. */
+void session_invite(struct sessions *sessions, struct slice name, uint64_t now_ms,
+                    char code[2 * RPC_SECRET_SIZE + 1]);
+
+/* Whether this is the invitation, which is then used up. */
+bool session_take_invitation(struct sessions *sessions, struct slice name, struct slice code,
+                             uint64_t now_ms);
 
 /* A call with the option `session` becomes that of its operator. False: answered, for there is no such
  * session, or the password is wanted again. */

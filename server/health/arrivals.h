@@ -10,6 +10,7 @@
 #ifndef SERVER_ARRIVALS_H
 #define SERVER_ARRIVALS_H
 
+#include "feed_troubles.h"
 #include "protocol/appliances.h"
 #include "store/command.h"
 
@@ -29,6 +30,8 @@ struct arrivals {
     bool proposing;
     /* Monotonic. */
     uint64_t next_at_ms;
+    /* Never written to the state. */
+    struct feed_troubles troubles;
 };
 
 /* Records (struct message_record) were submitted, and `new_count` of them were no duplicates. The

@@ -245,7 +245,8 @@ static struct status look_at_region(struct checkup *checkup, enum region region)
     }
     checkup->open += checkup->http != NULL;
     for (int family = 0; !failed(status) && family < FAMILY_COUNT; family++) {
-        if (family == FAMILY_EXCHANGE && skips_sse(config)) {
+        if (family == FAMILY_EXCHANGE &&
+            (skips_sse(config) || failed(region_check_appliance(region)))) {
             continue;
         }
         const char *own = replacement(config, (enum host_family)family);

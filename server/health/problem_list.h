@@ -63,10 +63,15 @@ static inline bool is(struct slice text, const char *word)
 void problem_certificate(struct problem_list *list, const char *kind, struct slice name,
                          uint64_t not_after_ms, const char *remedy);
 
+void problems_archive(struct daemon *daemon, struct problem_list *list);
 void problems_certificates(struct daemon *daemon, struct problem_list *list);
 void problems_credentials(struct daemon *daemon, struct problem_list *list,
                           const struct rpc_cluster_status *view);
+void problems_entries(struct daemon *daemon, struct problem_list *list);
 void problems_key(struct daemon *daemon, struct problem_list *list);
 void problems_mail(struct daemon *daemon, struct problem_list *list);
+
+/* `is_store_named`: another problem says already that the store is filling. */
+void problems_retention(struct daemon *daemon, struct problem_list *list, bool is_store_named);
 
 #endif

@@ -346,6 +346,13 @@ static void look_at_registration(struct problem_list *list, const struct rpc_reg
     }
 }
 
+static bool is_closed_for_archive(struct daemon *daemon, struct arena *arena)
+{
+    struct export_view export;
+    return daemon->store != NULL && !failed(store_export(daemon->store, arena, &export)) &&
+           export.outbox_limit == OUTBOX_CLOSED;
+}
+
 static void look_at_export(struct daemon *daemon, struct problem_list *list,
                            const struct rpc_export *view)
 {
@@ -370,6 +377,15 @@ static void look_at_export(struct daemon *daemon, struct problem_list *list,
             "pending in the meantime, for as long as the store has space.");
     }
     topic(list, "outbox");
+    if (is_closed_for_archive(daemon, list->arena)) {
+        add(list,
+            slice_of("new mail is not being stored: the store is full of records that the "
+                     "archive lacks"),
+            "`muster archive status` says why. To go on storing, raise store_size_max_mib on every "
+            "node, or run `muster archive disable`.");
+        severe(list);
+        return;
+    }
     /* Records are refused a batch at a time, so the last places may never be taken. */
     if (view->outbox_max > 0 && view->pending > 0 &&
         view->pending + RPC_RECORDS_MAX > view->outbox_max &&
@@ -403,8 +419,9 @@ static void look_at_store(struct daemon *daemon, struct problem_list *list,
         const char *remedy;
     } texts[] = {
         [RETENTION_DELETES_OLDEST] =
-            {"from 90 % on, the oldest records are deleted",
-             "To keep them, raise store_size_max_mib on every node. Otherwise lower records_max."},
+            {"from 90 % on, the oldest records are deleted, web requests first",
+             "To keep them, raise store_size_max_mib on every node. Otherwise keep fewer days: "
+             "`muster retention set`."},
         [RETENTION_DELETES_UNEXPORTED] =
             {"from 90 % on, the oldest records are deleted, although they are not exported yet",
              "`muster export status` says why they are pending. To keep them, raise "
@@ -478,12 +495,17 @@ struct status problems_list(struct daemon *daemon, struct arena *arena,
     look_at_export(daemon, &list, &out->export);
     problems_credentials(daemon, &list, out);
     list.about = "store";
+    const size_t before_store = list.count;
     look_at_store(daemon, &list, out);
+    problems_retention(daemon, &list, list.count > before_store);
+    problems_archive(daemon, &list);
     list.about = "cluster";
     problems_key(daemon, &list);
     list.about = "appliances";
     struct codec_list appliances = appliances_to_judge(daemon, arena, out);
     problems_appliances(&list, appliances);
+    problems_feeds(daemon, &list);
+    problems_entries(daemon, &list);
     list.about = "mail";
     problems_mail(daemon, &list);
     out->problems = (struct codec_list){.items = list.items, .count = list.count};

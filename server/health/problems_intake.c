@@ -1,5 +1,5 @@
 /*
- * Silent appliances, and why new mail is not being stored.
+ * Appliances that are silent or not understood, and why new mail is not being stored.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -8,18 +8,51 @@
 #include <stdio.h>
 
 #include "appliance_list.h"
+#include "arrivals.h"
 #include "base/clock.h"
 
 /* An appliance that has no habit yet counts as sending for so long after an arrival. */
 #define LEARNING_ACTIVE_MS UINT64_C(3600000)
 
+/* Every release of an appliance has some lines of unknown shape; so many mean a wrong log or format. */
+#define NOT_UNDERSTOOD_PERCENT 20
+#define NOT_UNDERSTOOD_LINES_MIN 100
+#define NOT_UNDERSTOOD_PROBLEMS_MAX 5
+
+static struct slice name_of(struct problem_list *list, const struct rpc_appliance *appliance)
+{
+    return slice_equal(appliance->name, appliance->serial)
+               ? appliance->serial
+               : view_text(list->arena, "%.*s (%.*s)", SLICE_ARG(appliance->name),
+                           SLICE_ARG(appliance->serial));
+}
+
+static bool is_not_understood(const struct rpc_appliance *appliance)
+{
+    return appliance->lines_not_understood >= NOT_UNDERSTOOD_LINES_MIN &&
+           appliance->lines_not_understood <= appliance->lines &&
+           100 * appliance->lines_not_understood >= NOT_UNDERSTOOD_PERCENT * appliance->lines;
+}
+
+static void add_not_understood(struct problem_list *list, const struct rpc_appliance *appliance)
+{
+    struct slice name = name_of(list, appliance);
+    topic_of(list, "lines", appliance->serial);
+    add(list,
+        view_text(list->arena,
+                  "%llu %% of the log of %.*s is not understood (%llu lines in a day), so messages "
+                  "or their details may be missing",
+                  (unsigned long long)(100 * appliance->lines_not_understood / appliance->lines),
+                  SLICE_ARG(name), (unsigned long long)appliance->lines_not_understood),
+        "Check --format, and that the subscription has the level Information. `muster-feed "
+        "--dry-run FILE` shows such lines. If no more of this log will come: `muster appliance "
+        "forget SERIAL`.");
+}
+
 static void add_silent(struct problem_list *list, const struct rpc_appliance *appliance)
 {
     char since[CLOCK_TEXT_SIZE];
-    struct slice name = slice_equal(appliance->name, appliance->serial)
-                            ? appliance->serial
-                            : view_text(list->arena, "%.*s (%.*s)", SLICE_ARG(appliance->name),
-                                        SLICE_ARG(appliance->serial));
+    struct slice name = name_of(list, appliance);
     topic_of(list, "appliance", appliance->serial);
     add_told(list,
              view_text(list->arena,
@@ -35,9 +68,13 @@ void problems_appliances(struct problem_list *list, struct codec_list appliances
 {
     const struct rpc_appliance *items = appliances.items;
     size_t silent_count = 0;
+    size_t not_understood_count = 0;
     for (size_t i = 0; i < appliances.count; i++) {
         if (appliance_is_silent(&items[i]) && ++silent_count <= PROBLEMS_SILENT_MAX) {
             add_silent(list, &items[i]);
+        }
+        if (is_not_understood(&items[i]) && ++not_understood_count <= NOT_UNDERSTOOD_PROBLEMS_MAX) {
+            add_not_understood(list, &items[i]);
         }
     }
     if (silent_count > PROBLEMS_SILENT_MAX) {
@@ -54,6 +91,13 @@ void problems_appliances(struct problem_list *list, struct codec_list appliances
                       "but their silence would not be noticed",
                       RPC_APPLIANCES_MAX),
             "Remove retired ones with `muster appliance forget SERIAL`.");
+    }
+}
+
+void problems_feeds(struct daemon *daemon, struct problem_list *list)
+{
+    if (daemon->arrivals != NULL) {
+        feed_troubles_list(&daemon->arrivals->troubles, clock_monotonic_ms(), list);
     }
 }
 

@@ -1,5 +1,6 @@
 /*
- * Problems on the way in: appliances that are silent, and whether new mail is stored at all.
+ * Problems on the way in: appliances that are silent or not understood, feeds in trouble, and whether
+ * new mail is stored at all.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -13,6 +14,9 @@
 
 /* Add the problems of `appliances` (struct rpc_appliance). */
 void problems_appliances(struct problem_list *list, struct codec_list appliances);
+
+/* Add what feeds have reported to this node. */
+void problems_feeds(struct daemon *daemon, struct problem_list *list);
 
 /* The value of rpc_cluster_status.not_storing, from the rest of `view`, its problems included. */
 const char *problems_not_storing(const struct rpc_cluster_status *view,

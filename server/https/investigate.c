@@ -34,7 +34,7 @@ static struct slice keep(struct buffer *url, bool good, struct arena *arena)
     return kept;
 }
 
-struct slice investigate_casebook(enum region region, struct slice cloud_id, struct arena *arena)
+struct slice investigate_casebook(const char *portal, struct slice cloud_id, struct arena *arena)
 {
     const size_t prefix = sizeof CASEBOOK_PREFIX - 1;
     struct buffer url = {0};
@@ -43,9 +43,7 @@ struct slice investigate_casebook(enum region region, struct slice cloud_id, str
         return (struct slice){0};
     }
     const struct slice uuid = {.data = (const char *)cloud_id.data + prefix, .size = UUID_SIZE};
-    bool good =
-        buffer_print(&url, "%s/investigate?spid=", region_url(region, FAMILY_VISIBILITY, NULL)) &&
-        url_escape(uuid, &url);
+    bool good = buffer_print(&url, "%s/investigate?spid=", portal) && url_escape(uuid, &url);
     return keep(&url, good, arena);
 }
 
@@ -71,13 +69,11 @@ static bool append_observable(struct buffer *url, const struct investigated *obs
            url_escape(observable->value, url) && url_escape(slice_of("\""), url);
 }
 
-struct slice investigate_observables(enum region region, const struct investigated *observables,
+struct slice investigate_observables(const char *portal, const struct investigated *observables,
                                      size_t count, struct arena *arena)
 {
     struct buffer url = {0};
-    bool good =
-        count > 0 &&
-        buffer_print(&url, "%s/investigate?q=", region_url(region, FAMILY_VISIBILITY, NULL));
+    bool good = count > 0 && buffer_print(&url, "%s/investigate?q=", portal);
     for (size_t i = 0; good && i < count && url.size <= INVESTIGATE_URL_SIZE_MAX; i++) {
         good = (i == 0 || buffer_print(&url, "%%0A")) && append_observable(&url, &observables[i]);
     }

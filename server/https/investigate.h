@@ -1,9 +1,8 @@
 /*
  * The address at which the cloud's own page investigates observables, for a browser.
  *
- * Published: "/investigate" of the visibility host with `q`, any text that observables are found in, or
- * `spid`, the UUID of a casebook; at most 2,083 bytes. The path is documented for the Americas; that it is the
- * same in Europe is inferred.
+ * KNOWN: the portal has "/investigate"; that of the retired product took `q`, any text that observables are found
+ * in, or `spid`, the UUID of a casebook, in at most 2,083 bytes. INFERRED: today's portal takes the same.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -12,7 +11,6 @@
 
 #include "base/arena.h"
 #include "base/slice.h"
-#include "region.h"
 
 #define INVESTIGATE_URL_SIZE_MAX 2083
 
@@ -25,10 +23,10 @@ struct investigated {
 bool url_escape(struct slice text, struct buffer *out);
 
 /* Of a casebook, "casebook-<uuid>"; in the arena, empty if that is not one. */
-struct slice investigate_casebook(enum region region, struct slice cloud_id, struct arena *arena);
+struct slice investigate_casebook(const char *portal, struct slice cloud_id, struct arena *arena);
 
 /* Of exactly these observables; empty if there are none, or more than an address can hold. */
-struct slice investigate_observables(enum region region, const struct investigated *observables,
+struct slice investigate_observables(const char *portal, const struct investigated *observables,
                                      size_t count, struct arena *arena);
 
 #endif

@@ -13,25 +13,28 @@
 struct region_row {
     const char *names[REGION_NAMES_MAX]; /* The first one is shown. */
     const char *urls[FAMILY_COUNT];
-    const char *refusal; /* NULL if supported. */
+    const char *portal;
+    bool takes_appliances;
 };
 
 static const struct region_row rows[REGION_COUNT] = {
     [REGION_AMERICAS] = {.names = {"AMERICAS", "nam", "us"},
                          .urls = {"https://visibility.amp.cisco.com",
                                   "https://private.intel.amp.cisco.com",
-                                  "https://api-sse.cisco.com"}},
+                                  "https://api-sse.cisco.com"},
+                         .portal = "https://xdr.us.security.cisco.com",
+                         .takes_appliances = true},
     [REGION_EUROPE] = {.names = {"EUROPE", "eu", NULL},
                        .urls = {"https://visibility.eu.amp.cisco.com",
                                 "https://private.intel.eu.amp.cisco.com",
-                                "https://api.eu.sse.itd.cisco.com"}},
-    [REGION_APJC] =
-        {.names = {"APJC", "apj", NULL},
-         .urls = {"https://visibility.apjc.amp.cisco.com",
-                  "https://private.intel.apjc.amp.cisco.com", "https://api.apj.sse.itd.cisco.com"},
-         .refusal =
-             "the Asia-Pacific server (visibility.apjc.amp.cisco.com) does not accept appliances "
-             "of this kind; choose AMERICAS or EUROPE, and use an account of that region"},
+                                "https://api.eu.sse.itd.cisco.com"},
+                       .portal = "https://xdr.eu.security.cisco.com",
+                       .takes_appliances = true},
+    [REGION_APJC] = {.names = {"APJC", "apj", NULL},
+                     .urls = {"https://visibility.apjc.amp.cisco.com",
+                              "https://private.intel.apjc.amp.cisco.com",
+                              "https://api.apj.sse.itd.cisco.com"},
+                     .portal = "https://xdr.apjc.security.cisco.com"},
 };
 
 const char *region_name(enum region region)
@@ -55,20 +58,34 @@ struct status region_parse(struct slice name, enum region *out)
     size_t i = 0;
 
     if (!slice_to_text(name, text, sizeof text)) {
-        return fail(STATUS_INVALID, "not a region; choose AMERICAS or EUROPE");
+        return fail(STATUS_INVALID, "not a region; choose AMERICAS, EUROPE or APJC");
     }
     while (i < REGION_COUNT && !row_has(&rows[i], text)) {
         i++;
     }
     if (i == REGION_COUNT) {
-        return fail(STATUS_INVALID, "\"%s\" is not a region; choose AMERICAS or EUROPE", text);
-    }
-    if (rows[i].refusal != NULL) {
-        return fail(STATUS_REFUSED, "region %s is not supported: %s", rows[i].names[0],
-                    rows[i].refusal);
+        return fail(STATUS_INVALID, "\"%s\" is not a region; choose AMERICAS, EUROPE or APJC",
+                    text);
     }
     *out = (enum region)i;
     return OK;
+}
+
+struct status region_check_appliance(enum region region)
+{
+    if (rows[region].takes_appliances) {
+        return OK;
+    }
+    return fail(STATUS_REFUSED,
+                "region %s is not supported for appliances: the Asia-Pacific server does not "
+                "accept those of this kind\nRegister there with `--through relay`, or use an "
+                "account of AMERICAS or EUROPE.",
+                region_name(region));
+}
+
+const char *region_portal(enum region region, const char *replaced)
+{
+    return replaced[0] != '\0' ? replaced : rows[region].portal;
 }
 
 static const char *replaced_url(enum host_family family, const struct endpoints *endpoints)

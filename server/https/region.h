@@ -1,10 +1,10 @@
 /*
- * Regions of the cloud: names, hosts by family, and which are supported. Regions are data: a row
+ * Regions of the cloud: names, hosts by family, and which take appliances. Regions are data: a row
  * each, and the configuration may replace a row's URLs and CA, which is how a private relay or the
  * simulated cloud is used.
  *
  * Hosts: the vendor's public API client (urls.py) and developer.cisco.com/docs/cisco-xdr; those of
- * SSE: the appliances' user guides.
+ * SSE: the appliances' user guides; portals: the Secure Endpoint API guide.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -19,7 +19,7 @@
 enum region {
     REGION_AMERICAS,
     REGION_EUROPE,
-    REGION_APJC, /* Known, so that the refusal can say why. */
+    REGION_APJC,
     REGION_COUNT,
 };
 
@@ -44,10 +44,16 @@ struct endpoints {
 const char *region_name(enum region region);
 
 /*
- * A supported region by name, in any case; "us" and "nam", "eu" are understood too. STATUS_INVALID
- * names those that exist; STATUS_REFUSED for one that is known and not supported, and says why.
+ * A region by name, in any case; "us" and "nam", "eu", "apj" are understood too. STATUS_INVALID
+ * names those that exist.
  */
 MUST_USE struct status region_parse(struct slice name, enum region *out);
+
+/* STATUS_REFUSED, with the reason, if no appliance can be registered there. */
+MUST_USE struct status region_check_appliance(enum region region);
+
+/* Where people sign in: "https://xdr.us.security.cisco.com", or `replaced` unless that is empty. */
+const char *region_portal(enum region region, const char *replaced);
 
 /* "https://visibility.amp.cisco.com", or what `endpoints` (may be NULL) has instead. */
 const char *region_url(enum region region, enum host_family family,

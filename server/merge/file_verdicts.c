@@ -30,9 +30,6 @@
 /* Sweeps in a row that each follow one with changes. Each reaches one more generation of copies. */
 #define RESWEEPS_MAX 8U
 
-/* Bytes of a part in CODEC_NAMES, at most. */
-#define PART_SIZE_MAX (FILE_VERDICTS_MAX * MESSAGE_TEXT_SIZE_MAX + 1024U)
-
 struct malicious_file {
     char sha256[FILE_DIGEST_SIZE];
     /* Of its newest verdict record. */
@@ -393,7 +390,6 @@ static struct status submit(struct file_verdicts *worker)
         .list = worker->options.list,
         .feed = slice_of("file verdicts"),
         .records = {.items = worker->step.parts, .count = worker->step.part_count},
-        .size = worker->step.part_count * PART_SIZE_MAX,
         .ops = &ops,
         .context = worker,
     };

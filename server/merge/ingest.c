@@ -25,8 +25,7 @@
 #include "record_puts.h"
 #include "record_revision.h"
 
-/* Of one submission; ingest.h says what happens beyond them. */
-#define SPLITS_MAX 16U
+/* Of one submission; ingest.h says what happens beyond it. */
 #define REPEATS_MAX 32U
 
 /* Bytes that are compared in one turn of the loop. */
@@ -96,8 +95,6 @@ static struct status propose(struct ingest *ingest, enum ingest_state state)
         .items = (struct message_record *)ingest->round.items + ingest->round_applied,
         .count = ingest->round.count - ingest->round_applied,
     };
-    /* Unmerged, a record takes its body, keys that repeat parts of the body, and derived keys. */
-    size_t unmerged_size = 2 * request->size + rest.count * RECORD_DERIVED_KEYS_SIZE_MAX;
     struct buffer bodies = {0};
     struct command command = {.type = COMMAND_RECORDS_PUT, .body.records_put.feed = request->feed};
     const struct record_puts_options options = {
@@ -107,8 +104,6 @@ static struct status propose(struct ingest *ingest, enum ingest_state state)
         .bodies = &bodies,
         .in_flight = request->list->in_flight,
         .size_max = PUTS_SIZE_MAX,
-        .may_split = ingest->split_count < SPLITS_MAX,
-        .merged_size_max = unmerged_size < PUTS_SIZE_MAX ? PUTS_SIZE_MAX - unmerged_size : 0,
         .looks_up_all = state == INGEST_RAISING,
     };
     become(ingest, state);
@@ -215,7 +210,6 @@ void ingest_on_applied(struct ingest *ingest, size_t new_count)
         ingest->needs_comparing || new_count < ingest->batch.count || has_late_part(&ingest->batch);
     ingest->round_applied += ingest->batch.count;
     if (ingest->round_applied < ingest->round.count) {
-        ingest->split_count++;
         struct status status = propose(ingest, ingest->state);
         if (failed(status)) {
             finish(ingest, status);

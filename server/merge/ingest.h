@@ -22,13 +22,14 @@
  *   message_continues() separates messages for which an appliance reused a MID. Both are used
  *   twice. On writing, a part is merged with the parts that are stored, in flight, or earlier in
  *   its batch (record_lookup.c). On reading, all stored revisions are merged (message_story.c).
- *   The ordinary record, complete and without files or relatives, is stored without a look-up.
+ *   Even a complete record is looked up: another log may tell of its message, or a later line.
  *
  * What is stored? (record_puts.c)
  *   The search keys and the start time are always those of the merged message. So is the body,
  *   which is what the cloud gets, with two exceptions that keep their own body: a late part,
  *   because the history is read from the bodies in the order of their revisions, and a
  *   *supplement*, a part from a scanner's log, which does not know what became of the message.
+ *   A part whose merged body would exceed 64 KiB is stored like a late one.
  *
  * What does a copy inherit?
  *   A split or rewritten copy has a MID of its own, and its log lines do not repeat connection,
@@ -71,9 +72,6 @@
  *   - A part is merged with at most 64 stored and 64 unapplied parts, and inherits over at most 4
  *     generations of copies. Usually one revision is read, for it includes the earlier ones.
  *   - One command reads 4 MiB of stored records and holds 3 MiB. A batch that needs more is split.
- *     After 16 splits, parts that do not fit are stored unmerged, and so is a part whose merged
- *     body would exceed 64 KiB. Readers still merge those; counts, and searches that combine facts
- *     of several parts, can miss the message.
  *   - 512 KiB are compared in one turn of the loop; then other work goes first.
  *   - Each round raises one part of a message, and there are at most 32 rounds. A message is raised
  *     at most 2 s above its last line. Beyond either, a part of the same second is dropped.
@@ -81,8 +79,6 @@
  *     cut, is not raised for a detail (see differ_in_substance()). A supplement is never raised,
  *     nor is a record whose revision is not a time.
  *   - Below level 2 nothing is raised, because stored bodies lack fields and cannot be compared.
- *   - An ordinary record that arrives after a later part of its message is not seen to be late,
- *     unless its command has duplicates or other late parts. The later part stays current.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -120,8 +116,6 @@ struct ingest_request {
     struct slice feed;
     /* 1 to STORE_RECORDS_MAX of struct message_record, not checked yet. */
     struct codec_list records;
-    /* An upper bound of their bytes in CODEC_NAMES. */
-    size_t size;
     const struct ingest_ops *ops;
     void *context;
 };
@@ -159,7 +153,6 @@ struct ingest {
     struct record_batch batch;
     struct arena arena;
 
-    unsigned split_count;
     unsigned repeat_count;
     size_t accepted;
     bool is_accepted[STORE_RECORDS_MAX];

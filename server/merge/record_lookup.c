@@ -5,8 +5,6 @@
  */
 #include "record_lookup.h"
 
-#include <string.h>
-
 #include "message_inherit.h"
 #include "message_merge.h"
 
@@ -37,23 +35,10 @@ void record_lookup_init(struct record_lookup *lookup, struct store *store, struc
     };
 }
 
-/* Whether a scanner's log may have supplements for the message. */
-static bool has_files(const struct message_record *record)
-{
-    static const char amp[] = "AMP file reputation verdict";
-    const struct slice *verdicts = record->verdicts.items;
-    bool found = record->attachments.count > 0;
-    for (size_t i = 0; !found && i < record->verdicts.count; i++) {
-        found = verdicts[i].size > strlen(amp) && memcmp(verdicts[i].data, amp, strlen(amp)) == 0 &&
-                memmem(verdicts[i].data, verdicts[i].size, "SKIPPED", strlen("SKIPPED")) == NULL;
-    }
-    return found && record->mid != 0;
-}
-
 bool record_needs_lookup(const struct message_record *record)
 {
-    return (message_may_change(record) || has_files(record)) &&
-           record_form_of(record)->kind == RECORD_MESSAGE;
+    return record_form_of(record)->kind == RECORD_MESSAGE &&
+           (record->mid != 0 || message_may_change(record));
 }
 
 static struct message_record *new_record(const struct record_lookup *lookup)

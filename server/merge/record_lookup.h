@@ -43,7 +43,7 @@ struct record_lookup {
 void record_lookup_init(struct record_lookup *lookup, struct store *store, struct arena *arena,
                         const struct record_batch *batch, const struct record_batch *in_flight);
 
-/* False for the ordinary record, which has a message from its start to its final result. */
+/* False for a web request, and for a complete record without a MID. */
 bool record_needs_lookup(const struct message_record *record);
 
 /* Set `found[index]` of the batch; `index` rises from call to call. Once the reader is spent, the

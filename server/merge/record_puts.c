@@ -97,7 +97,14 @@ static struct status make_put(const struct record_puts_options *options,
     if (out->id.data == NULL) {
         return fail(STATUS_NO_MEMORY, "take a record");
     }
-    struct status status = write_body(options, is_late || record->supplement ? *record : *merged);
+    const struct message_record *body = is_late || record->supplement ? record : merged;
+    struct status status = write_body(options, *body);
+    if (status.code == STATUS_INVALID && body != record) {
+        /* Too large. Stored like a late part, it does not hide the others from the next look-up. */
+        options->bodies->size = start;
+        is_late = true;
+        status = write_body(options, *record);
+    }
     if (failed(status)) {
         return status;
     }
@@ -121,10 +128,9 @@ static size_t size_of(const struct record_put *put)
     return size;
 }
 
-/* Look the record up if it needs that, and make its put: merged, unless that takes more than
- * `size_max` bytes or more than a body may have. */
+/* Look the record up if it needs that, and make its put. */
 static struct status make_merged_put(const struct record_puts_options *options,
-                                     struct record_lookup *lookup, size_t index, size_t size_max,
+                                     struct record_lookup *lookup, size_t index,
                                      struct record_put *out)
 {
     const struct message_record *record = &lookup->batch->records[index];
@@ -135,14 +141,8 @@ static struct status make_merged_put(const struct record_puts_options *options,
     if (failed(status)) {
         return status;
     }
-    size_t start = options->bodies->size;
     const struct message_record *merged = lookup->batch->found[index].merged;
     status = make_put(options, record, merged, out);
-    bool is_too_large = failed(status) ? status.code == STATUS_INVALID : size_of(out) > size_max;
-    if (is_too_large && merged != record) {
-        options->bodies->size = start;
-        status = make_put(options, record, record, out);
-    }
     if (!failed(status) && merged->revision > record->revision) {
         status = record_revision_of_late(&lookup->reader, record, &out->revision);
     }
@@ -158,15 +158,6 @@ static struct status check_record(const struct message_record *record, uint64_t 
     return status;
 }
 
-/* Bytes that the next merged put may take, after puts of `size` bytes. */
-static size_t merged_size_left(const struct record_puts_options *options, size_t size)
-{
-    if (options->may_split) {
-        return SIZE_MAX;
-    }
-    return size < options->merged_size_max ? options->merged_size_max - size : 0;
-}
-
 /* Fill `puts`; `*count` gets how many records the command takes. */
 static struct status make_puts(const struct record_puts_options *options,
                                const struct record_batch *batch, struct record_put *puts,
@@ -180,15 +171,13 @@ static struct status make_puts(const struct record_puts_options *options,
         /* Records after a split are checked, too, so that a bad one refuses the whole batch. */
         struct status status = check_record(&batch->records[i], options->level);
         if (!failed(status) && i < *count) {
-            status =
-                make_merged_put(options, &lookup, i, merged_size_left(options, size), &puts[i]);
+            status = make_merged_put(options, &lookup, i, &puts[i]);
             size += size_of(&puts[i]);
         }
         if (failed(status)) {
             return wrap(status, "record %zu of %zu", i + 1, batch->count);
         }
-        bool is_full = size > options->size_max ||
-                       (options->may_split && revision_reader_is_spent(&lookup.reader));
+        bool is_full = size > options->size_max || revision_reader_is_spent(&lookup.reader);
         if (is_full && i > 0 && i < *count) {
             *count = i;
         }

@@ -19,13 +19,10 @@ struct record_puts_options {
     struct buffer *bodies;
     /* The oldest batch that is not applied yet, or NULL. */
     const struct record_batch *in_flight;
-    /* Bytes of the puts in a command. The list ends before the record that would exceed them. */
+    /* Bytes of the puts in a command. The list ends before the record that would exceed them, or
+     * that spends the look-up's budget. */
     size_t size_max;
-    /* The list also ends when the look-up's budget is spent. Otherwise the rest is stored unmerged,
-     * and so is each record that would take the puts beyond `merged_size_max` bytes. */
-    bool may_split;
-    size_t merged_size_max;
-    /* Ordinary records are looked up, too: each is known to have other parts. */
+    /* Rejected connections are looked up, too: each record is known to have other parts. */
     bool looks_up_all;
 };
 

@@ -78,6 +78,14 @@ static struct status compare_details(struct revision_reader *reader,
     return status;
 }
 
+/* For a list that merging only adds items to: a union of the same length differs at most in order. */
+static void ignore_order(const struct codec_list *before, struct codec_list *after)
+{
+    if (after->count == before->count) {
+        *after = *before;
+    }
+}
+
 /* Whether `record` adds to `stored`: in substance, or with `in_detail` anything. */
 static struct status compare(struct revision_reader *reader, const struct message_record *stored,
                              const struct message_record *record, bool in_detail, bool *adds)
@@ -97,6 +105,8 @@ static struct status compare(struct revision_reader *reader, const struct messag
         after.passed_on = before.passed_on;
     }
     *adds = differ_in_substance(&before, &after);
+    ignore_order(&before.observables, &after.observables);
+    ignore_order(&before.verdicts, &after.verdicts);
     return *adds || !in_detail ? OK : compare_details(reader, &before, &after, adds);
 }
 

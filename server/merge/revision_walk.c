@@ -12,7 +12,8 @@ void revision_walk_init(struct revision_walk *walk, struct revision_reader *read
     walk->query = (struct story_query){.kind = record_form_of(record)->kind,
                                        .serial = record->serial,
                                        .id = slice_of(message_record_id(record, walk->id)),
-                                       .below = UINT64_MAX};
+                                       .below = UINT64_MAX,
+                                       .time_ms = record->start_ms};
 }
 
 struct status revision_walk_next(struct revision_walk *walk, struct message_record *out)

@@ -25,6 +25,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "access/access_review.h"
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "base/fault.h"
@@ -85,6 +86,7 @@ static void on_check(uv_check_t *check)
     cloud_on_applied(daemon->cloud);
     membership_step(daemon->membership);
     joiner_on_applied(daemon->joiner);
+    compressor_step(&life->compressor, daemon);
     review_callers(life);
     dispatch_early(daemon);
 }
@@ -107,6 +109,9 @@ static void on_tick(uv_timer_t *timer)
     struct daemon *daemon = &life->daemon;
     uint64_t now_ms = clock_monotonic_ms();
     call_sweep(daemon, now_ms);
+    access_log_step(&life->access_log, now_ms);
+    access_reviews_step(&life->access_log, now_ms);
+    directory_jobs_step(&life->directory.jobs, now_ms);
     dispatch_early(daemon);
     rpc_server_sweep(daemon->rpc_server, now_ms);
     if (daemon->forwarder != NULL) {
@@ -119,10 +124,14 @@ static void on_tick(uv_timer_t *timer)
         membership_step(daemon->membership);
         upkeep_step(&life->upkeep, daemon);
         rekeyer_step(&life->rekeyer, daemon);
+        compressor_step(&life->compressor, daemon);
+        archiver_step(&life->archiver, daemon);
+        survey_step(&life->rounds, daemon);
         arrivals_step(&life->arrivals, daemon, now_ms);
         file_verdicts_step(daemon->file_verdicts, daemon->store,
                            daemon_leads(daemon) ? daemon->event.term : 0, now_ms);
         audit_journal_step(&life->audit_journal, daemon);
+        directory_sessions_step(&life->directory, daemon, now_ms);
         renewal_step(&life->renewal, daemon);
         reporter_step(&life->reporter, daemon, now_ms);
         key_step(&life->key, now_ms);
@@ -244,6 +253,10 @@ static void close_parts(struct life *life)
     daemon->phase = DAEMON_CLOSING;
     close_handles(life);
     dispatch_early(daemon);
+    access_reviews_step(&life->access_log, UINT64_MAX);
+    directory_jobs_step(&life->directory.jobs, UINT64_MAX);
+    archiver_stop(&life->archiver);
+    visits_stop(daemon);
     membership_stop(daemon->membership);
     joiner_stop(daemon->joiner);
     leaver_stop(daemon->leaver);
@@ -372,6 +385,7 @@ static void release(struct daemon *daemon)
                       log_text("error", status.message));
         }
     }
+    access_log_release(daemon->access_log);
     membership_destroy(daemon->membership);
     joiner_destroy(daemon->joiner);
     announcer_destroy(daemon->announcer);
@@ -466,11 +480,17 @@ int life_run(const struct config *config, struct life_next *next)
     daemon->succession = &life->succession;
     daemon->sessions = &life->sessions;
     daemon->reads = &life->reads;
+    daemon->reads->archive = &life->archive_reads;
+    daemon->archiver = &life->archiver;
+    daemon->visits = &life->visits;
     daemon->ingests = &life->ingests;
     daemon->arrivals = &life->arrivals;
     daemon->inspector = &life->inspector;
     daemon->loop = &loop;
     daemon->config = *config;
+    daemon->directory = &life->directory;
+    daemon->access_log = &life->access_log;
+    access_log_init(&life->access_log, daemon);
     daemon->suspension = &next->suspension;
     (void)snprintf(daemon->setback, sizeof daemon->setback, "%s", next->setback);
     next->restart = false;

@@ -7,10 +7,14 @@
 #ifndef SERVER_LIFE_H
 #define SERVER_LIFE_H
 
+#include "access/access_log.h"
+#include "appliance/survey.h"
+#include "archive/archiver.h"
 #include "cluster/audit_journal.h"
 #include "cluster/key_rotation.h"
 #include "cluster/renewal.h"
 #include "cluster/upkeep.h"
+#include "handlers/directory_sessions.h"
 #include "handlers/session.h"
 #include "health/arrivals.h"
 #include "merge/file_verdicts.h"
@@ -22,6 +26,7 @@
 #include "repair/scrubber.h"
 #include "repair/succession.h"
 #include "reports/reporter.h"
+#include "search/compressor.h"
 #include "search/reads.h"
 #include "search/rekeyer.h"
 
@@ -33,19 +38,26 @@ struct life {
 
     struct upkeep upkeep;
     struct rekeyer rekeyer;
+    struct compressor compressor;
     struct audit_journal audit_journal;
     struct renewal renewal;
     struct reporter reporter;
     struct scrubber scrubber;
+    struct survey_rounds rounds;
     struct filter_maker filter_maker;
     struct inspector inspector;
+    struct access_log access_log;
+    struct directory_sessions directory;
     struct key_worker key;        /* The daemon points to this one, */
     struct damage damage;         /* this one */
     struct succession succession; /* this one, carried out if `restart` when all is closed, */
     struct sessions sessions;     /* this one, */
     struct ingest_list ingests;   /* this one, */
     struct arrivals arrivals;     /* this one, */
+    struct visits visits;         /* this one, */
+    struct archiver archiver;     /* this one, */
     struct reads reads;           /* and this one. */
+    struct reads archive_reads;   /* `reads` points to it. */
 
     uv_timer_t tick_timer;    /* Every DAEMON_TICK_MS. */
     uv_check_t applied_check; /* Tells the workers once per turn of the loop. */

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "merge/scanned_threats.h"
 
 /* ---- What the workers ask ---- */
 
@@ -36,6 +37,7 @@ const struct cloud_ops life_cloud_ops = {
     .propose = worker_propose,
     .flush = cloud_flush,
     .now_ms = cloud_now_ms,
+    .complete_threats = scanned_threats_complete,
     .ask_connector = life_ask_connector,
     .cancel_connector = life_cancel_connector,
 };

@@ -43,14 +43,25 @@ static void openssl_free(void *memory, const char *file, int line)
     alloc_wiped_free(memory);
 }
 
+static bool is_openssl_hardened;
+
 /* OpenSSL keeps the numbers of private keys on its secure heap: locked and left out of dumps, as
  * secret.h has it. Where it cannot be had they are on the other heap. */
+static void harden_openssl(void)
+{
+    is_openssl_hardened =
+        CRYPTO_set_mem_functions(openssl_malloc, openssl_realloc, openssl_free) == 1;
+    (void)CRYPTO_secure_malloc_init(SECURE_HEAP_SIZE, SECURE_HEAP_MIN);
+}
+
+/* libssh uses OpenSSL in its constructor, before main(). Only this section runs earlier. */
+__attribute__((used, section(".preinit_array"))) static void (*const first)(void) = harden_openssl;
+
 struct status process_start_libraries(void)
 {
-    if (CRYPTO_set_mem_functions(openssl_malloc, openssl_realloc, openssl_free) != 1) {
+    if (!is_openssl_hardened) {
         return fail(STATUS_IO, "OpenSSL was used before its memory was hardened");
     }
-    (void)CRYPTO_secure_malloc_init(SECURE_HEAP_SIZE, SECURE_HEAP_MIN);
     json_set_alloc_funcs(alloc_wiped_bytes, alloc_wiped_free); /* Answers may repeat secrets. */
     if (curl_global_init_mem(CURL_GLOBAL_DEFAULT, alloc_wiped_bytes, alloc_wiped_free,
                              alloc_wiped_resize, alloc_wiped_text,

@@ -138,15 +138,25 @@ static void release_frame(const struct call *call, struct buffer *frame)
     buffer_release(frame);
 }
 
+/* The result is the frame from `start` on. */
+static void send_result(struct call *call, const struct buffer *frame, size_t start)
+{
+    if (call->on_result != NULL && call->connection != NULL) {
+        call->on_result(call, (struct slice){frame->data + start, frame->size - start});
+    }
+    send_frame(call, buffer_slice(frame));
+}
+
 void call_reply(struct call *call, const void *result)
 {
     if (call->answered) {
         return;
     }
     struct buffer frame = {0};
-    struct status status = rpc_frame_begin_result(&frame, call->id)
-                               ? codec_encode(call->row->result, CODEC_NAMES, result, &frame)
-                               : fail(STATUS_NO_MEMORY, "answer %s", call->row->name);
+    const bool has_begun = rpc_frame_begin_result(&frame, call->id);
+    const size_t start = frame.size;
+    struct status status = has_begun ? codec_encode(call->row->result, CODEC_NAMES, result, &frame)
+                                     : fail(STATUS_NO_MEMORY, "answer %s", call->row->name);
     if (!failed(status) && frame.size > RPC_FRAME_SIZE_MAX) {
         status = fail(STATUS_BUSY,
                       "the answer to %s is larger than a message may be: ask for fewer "
@@ -156,7 +166,7 @@ void call_reply(struct call *call, const void *result)
     if (failed(status)) {
         call_fail(call, wrap(status, "answer"));
     } else {
-        send_frame(call, buffer_slice(&frame));
+        send_result(call, &frame, start);
     }
     release_frame(call, &frame);
 }
@@ -183,7 +193,7 @@ void call_relay(struct call *call, struct slice result)
         !buffer_append(&frame, result.data, result.size)) {
         call_fail(call, fail(STATUS_NO_MEMORY, "relay an answer"));
     } else {
-        send_frame(call, buffer_slice(&frame));
+        send_result(call, &frame, frame.size - result.size);
     }
     release_frame(call, &frame);
 }

@@ -62,6 +62,8 @@ struct call {
     void (*applied)(struct call *call, struct apply_outcome outcome);
     /* Optional: a command that was proposed has failed or was refused. The call is answered. */
     void (*not_applied)(struct call *call);
+    /* Optional: a result goes out to the caller; these are its bytes. */
+    void (*on_result)(struct call *call, struct slice result);
     uint32_t forward_id;
     void *state; /* The handler's own, in the arena. */
 };

@@ -69,6 +69,11 @@ const struct config_row config_rows[] = {
          "moved at once."),
     TEXT(visibility_url, CONFIG_URL, "", "URL to use instead of the region's visibility host."),
     TEXT(ctia_url, CONFIG_URL, "", "URL to use instead of the region's private intelligence host."),
+    TEXT(portal_url, CONFIG_URL, "",
+         "URL to use instead of the region's portal in links. Set it on all members."),
+    TEXT(page_url, CONFIG_URL, "",
+         "URL at which users open the web page. If set, sightings and the relay link back to it. "
+         "Set it on all members."),
     TEXT(sse_url, CONFIG_URL, "",
          "Deprecated. Enables muster's own test protocol for registering, which only its "
          "simulated cloud answers. Registering this way also allows the export."),
@@ -89,6 +94,8 @@ const struct config_row config_rows[] = {
     NUMBER(device_heartbeat_s, "300", 1, 3600, "s",
            "Interval at which the leader checks the registered device with the cloud, and its "
            "certificate."),
+    NUMBER(appliance_look_s, "600", 1, 600, "s",
+           "Interval at which the leader looks whether the added appliances are registered."),
     NUMBER(export_interval_ms, "10000", 100, 600000, "ms",
            "Time for which new records are collected before they are exported together. A shorter "
            "one uses more of the organisation's API calls. A full bundle is sent at once."),
@@ -109,13 +116,17 @@ const struct config_row config_rows[] = {
     NUMBER(outbox_max, "0", 1000, 100000000, "records",
            "Maximum number of records pending for an enabled export. Beyond it feeds must wait. 0: "
            "as many as the store holds. Use the same value on all nodes."),
-    NUMBER(records_max, "5000000", 1000, 1000000000, "records",
-           "Maximum number of records kept for search. Beyond it the oldest are deleted, unless "
-           "they are pending for an enabled export."),
+    NUMBER(records_max, "0", 1000, 1000000000, "records",
+           "Maximum number of records kept for search. Beyond it the oldest are deleted, web "
+           "requests first, unless they are pending for an enabled export. 0: 5000000 until "
+           "`muster retention set` was used, then no limit."),
     NUMBER(audit_max, "1000000", 100, 100000000, "lines",
            "Maximum number of audit log entries. Beyond it the oldest tenth is deleted."),
     NUMBER(audit_journal, "0", 0, 1, "",
            "1: this node also writes each audit log entry to the journal, or to standard error."),
+    NUMBER(access_log_mib, "256", 0, 16384, "MiB",
+           "Maximum size of this node's access log. Beyond it the oldest entries are deleted. 0: "
+           "nothing is recorded."),
     NUMBER(store_size_max_mib, "16384", 64, 1048576, "MiB", "Maximum size of the state."),
     NUMBER(disk_reserve_mib, "64", 1, 1048576, "MiB",
            "Free disk space that is reserved for entries that were already accepted. With less, "

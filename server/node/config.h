@@ -37,6 +37,8 @@ struct config {
     char peer_address[CONFIG_TEXT_SIZE];
     char contact[CONFIG_TEXT_SIZE];
     char visibility_url[CONFIG_TEXT_SIZE];
+    char portal_url[CONFIG_TEXT_SIZE];
+    char page_url[CONFIG_TEXT_SIZE];
     char ctia_url[CONFIG_TEXT_SIZE];
     char sse_url[CONFIG_TEXT_SIZE];
     char cloud_ca_file[CONFIG_TEXT_SIZE];
@@ -50,6 +52,7 @@ struct config {
     uint64_t heartbeat_ms;
     uint64_t join_timeout_s;
     uint64_t device_heartbeat_s;
+    uint64_t appliance_look_s;
     uint64_t export_interval_ms;
     uint64_t export_reports_s;
     uint64_t flush_delay_ms;
@@ -57,6 +60,7 @@ struct config {
     uint64_t records_max;
     uint64_t audit_max;
     uint64_t audit_journal;
+    uint64_t access_log_mib;
     uint64_t store_size_max_mib;
     uint64_t disk_reserve_mib;
     uint64_t disk_alarm_percent;

@@ -134,7 +134,7 @@ static bool admitted_us(const struct identity *identity, uint64_t node_id)
     return false;
 }
 
-/* `*unnamed`: the state does not say. */
+/* `*unnamed`: the state does not say, or has it as removed, and it may have joined again since. */
 static bool is_named(struct daemon *daemon, uint64_t node_id, bool *unnamed)
 {
     struct arena arena = {0};
@@ -142,8 +142,8 @@ static bool is_named(struct daemon *daemon, uint64_t node_id, bool *unnamed)
     struct member member;
     struct status status = store_member(daemon->store, &arena, node_id, &member);
     bool named = !failed(status) && member.standing != STANDING_REMOVED;
-    *unnamed = status.code == STATUS_NOT_FOUND;
-    if (*unnamed) {
+    *unnamed = status.code == STATUS_NOT_FOUND || (!failed(status) && !named);
+    if (status.code == STATUS_NOT_FOUND) {
         status = store_members(daemon->store, &arena, &members);
         named = !failed(status) && members.count == 0 && admitted_us(&daemon->identity, node_id);
     }

@@ -23,7 +23,9 @@
 #include "store/store.h"
 #include "suspension.h"
 
+struct access_log;
 struct announcer;
+struct archiver;
 struct arrivals;
 struct call;
 struct caller;
@@ -31,6 +33,7 @@ struct checkup;
 struct comparer;
 struct daemon;
 struct damage;
+struct directory_sessions;
 struct doubt;
 struct file_verdicts;
 struct forwarder;
@@ -53,6 +56,7 @@ struct sessions;
 struct snapshotter;
 struct succession;
 struct tls_context;
+struct visits;
 
 enum daemon_phase {
     DAEMON_STARTING,
@@ -130,6 +134,10 @@ struct daemon {
     struct reads *reads;           /* That callers wait for. Never NULL. */
     struct ingest_list *ingests;   /* Of submitted records. Never NULL. */
     struct arrivals *arrivals;     /* Of logs, by appliance. Never NULL. */
+    struct archiver *archiver;     /* Never NULL. */
+    struct visits *visits;         /* To appliances. Never NULL. */
+    struct access_log *access_log; /* Never NULL, nor is the next. */
+    struct directory_sessions *directory;
     struct inspector *inspector;
     uint32_t contacts_written; /* What damage_save_contacts() remembers. */
     struct disk_watch disk;

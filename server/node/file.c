@@ -54,6 +54,22 @@ struct status file_read(const char *path, size_t size_max, struct buffer *out)
     return status;
 }
 
+struct status file_write_all(int fd, struct slice bytes)
+{
+    size_t done = 0;
+    while (done < bytes.size) {
+        ssize_t count = write(fd, (const char *)bytes.data + done, bytes.size - done);
+        if (count < 0 && errno == EINTR) {
+            continue;
+        }
+        if (count < 0) {
+            return fail_errno(errno, "write it");
+        }
+        done += (size_t)count;
+    }
+    return OK;
+}
+
 static struct status write_and_sync(int fd, struct slice bytes, const char *path)
 {
     const char *at = bytes.data;

@@ -116,6 +116,14 @@ static struct status machine_image_write(void *context, int fd)
     return store_image_write(daemon->store, fd);
 }
 
+static uint64_t machine_size(void *context)
+{
+    const struct daemon *daemon = context;
+    struct store_size size;
+    store_size(daemon->store, &size);
+    return size.used;
+}
+
 static struct status machine_image_install(void *context, const char *path, struct slice bytes)
 {
     struct daemon *daemon = context;
@@ -181,6 +189,7 @@ struct machine machine_of(struct daemon *daemon)
         .applied_index = machine_applied_index,
         .snapshot = machine_snapshot,
         .image_write = machine_image_write,
+        .size = machine_size,
         .image_install = machine_image_install,
         .room = machine_room,
         .address_of = machine_address_of,

@@ -17,6 +17,8 @@
 
 #include "base/hex.h"
 #include "base/random.h"
+#include "image_compression.h"
+#include "node/file.h"
 #include "store/seal.h"
 
 #define RECOVERY_LABEL "muster recovery key 1"
@@ -55,22 +57,6 @@ static struct status read_all(int fd, void *out, size_t size, uint64_t offset)
     return OK;
 }
 
-static struct status write_all(int fd, struct slice bytes)
-{
-    size_t done = 0;
-    while (done < bytes.size) {
-        ssize_t count = write(fd, (const char *)bytes.data + done, bytes.size - done);
-        if (count < 0 && errno == EINTR) {
-            continue;
-        }
-        if (count < 0) {
-            return fail_errno(errno, "write it");
-        }
-        done += (size_t)count;
-    }
-    return OK;
-}
-
 static struct status sync_file(int fd)
 {
     return fsync(fd) == 0 ? OK : fail_errno(errno, "sync it");
@@ -103,7 +89,7 @@ static struct status put(struct pack *pack, struct slice bytes)
     if (EVP_DigestUpdate(pack->hash, bytes.data, bytes.size) != 1) {
         return fail(STATUS_NO_MEMORY, "hash the snapshot");
     }
-    return write_all(pack->out, bytes);
+    return file_write_all(pack->out, bytes);
 }
 
 static struct status put_pieces(struct pack *pack, int image, const struct snapshot_header *header)
@@ -151,7 +137,7 @@ static struct status put_all(struct pack *pack, int image, const struct snapshot
         status = fail(STATUS_NO_MEMORY, "hash the snapshot");
     }
     if (!failed(status)) {
-        status = write_all(pack->out, (struct slice){.data = hash, .size = sizeof hash});
+        status = file_write_all(pack->out, (struct slice){.data = hash, .size = sizeof hash});
     }
     buffer_release(&lead);
     return failed(status) ? status : sync_file(pack->out);
@@ -192,8 +178,10 @@ struct status snapshot_pack(int image, struct slice cluster_key, struct arena *a
         EVP_MD_CTX_free(pack.hash);
         return fail(STATUS_IO, "inspect the image");
     }
-    header->format = SNAPSHOT_FORMAT;
-    header->image_size = (uint64_t)file.st_size;
+    header->format = header->compressed_size > 0 ? SNAPSHOT_FORMAT : SNAPSHOT_FORMAT_PLAIN;
+    if (header->compressed_size == 0) {
+        header->image_size = (uint64_t)file.st_size;
+    }
     struct status status = fill_keys(cluster_key, arena, header);
     if (!failed(status)) {
         status = seal_derive(cluster_key, header->salt, BODY_LABEL, &pack.body_key);
@@ -227,9 +215,18 @@ struct unpack {
     struct secret body_key;
     char purpose[2 * SNAPSHOT_HASH_SIZE + 16];
     struct snapshot_header header;
+    struct image_decompressor decompressor;
 };
 
-static struct status open_pieces(const struct unpack *unpack)
+static struct status take_piece(struct unpack *unpack, struct slice piece)
+{
+    if (unpack->header.compressed_size > 0) {
+        return image_decompress(&unpack->decompressor, piece);
+    }
+    return unpack->out < 0 ? OK : file_write_all(unpack->out, piece);
+}
+
+static struct status open_pieces(struct unpack *unpack)
 {
     uint8_t sealed[SNAPSHOT_PIECE_SIZE + SNAPSHOT_PIECE_OVERHEAD];
     uint64_t at = unpack->lead_size;
@@ -247,11 +244,15 @@ static struct status open_pieces(const struct unpack *unpack)
             status = fail(STATUS_CORRUPT, "piece %llu of the snapshot was changed or moved",
                           (unsigned long long)i);
         }
-        if (!failed(status) && unpack->out >= 0) {
-            status = write_all(unpack->out, secret_slice(&plain));
+        if (!failed(status)) {
+            status = take_piece(unpack, secret_slice(&plain));
         }
         secret_release(&plain);
         at += size;
+    }
+    if (unpack->header.compressed_size > 0) {
+        struct status ended = image_decompress_end(&unpack->decompressor);
+        status = failed(status) ? status : ended;
     }
     return failed(status) || unpack->out < 0 ? status : sync_file(unpack->out);
 }
@@ -292,6 +293,8 @@ struct status snapshot_unpack(int file, struct slice cluster_key, int out)
         status = seal_derive(cluster_key, unpack.header.salt, BODY_LABEL, &unpack.body_key);
     }
     if (!failed(status)) {
+        unpack.decompressor =
+            (struct image_decompressor){.out = out, .left = unpack.header.image_size};
         status = open_pieces(&unpack);
     }
     secret_release(&unpack.body_key);

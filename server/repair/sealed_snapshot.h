@@ -14,7 +14,8 @@ MUST_USE struct status snapshot_recovery_key(struct slice cluster_key, struct se
 
 /*
  * Write a whole snapshot of the image to `out`, and sync it. Of `header` format, image_size, salt
- * and sealed_key are set here; the last two point into `arena`.
+ * and sealed_key are set here; the last two point into `arena`. If `image` is compressed, the caller
+ * sets image_size and compressed_size (image_compress()).
  */
 MUST_USE struct status snapshot_pack(int image, struct slice cluster_key, struct arena *arena,
                                      struct snapshot_header *header, int out);

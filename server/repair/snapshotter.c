@@ -8,6 +8,8 @@
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <pthread.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,6 +20,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/random.h"
+#include "image_compression.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/file.h"
@@ -30,6 +33,7 @@
 #define IDLE_MS 60000U   /* Nobody reads it any more: it goes. */
 #define LEFT_MS 10000U   /* After so long another may begin one instead. */
 #define BEHIND_MS 30000U /* So long it may take until this node has what the leader has. */
+#define COMPRESSED_FROM_LEVEL 3
 #define PATH_SIZE (IDENTITY_PATH_SIZE + 64)
 
 enum snapshotter_state {
@@ -51,7 +55,13 @@ struct snapshotter {
     uint64_t index;         /* While WAITING: to be applied here, */
     uint64_t give_up_at_ms; /* by then. */
 
+    /* Set by the worker when it begins: its processor clock, and what that showed then. */
+    atomic_bool is_working;
+    clockid_t worker_clock;
+    uint64_t worker_began_ms;
+
     /* The worker's while MAKING. */
+    bool may_compress;
     uv_work_t work;
     struct store *store;
     struct keyring keys;
@@ -165,6 +175,21 @@ static struct status describe(const struct snapshotter *snapshotter, struct stor
     return OK;
 }
 
+/* Afterwards `*image` is the compressed one, and the disk space of the other is free. */
+static struct status compress(const struct snapshotter *snapshotter, int *image,
+                              struct snapshot_header *header)
+{
+    int compressed = open(snapshotter->folder, O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
+    if (compressed < 0) {
+        return fail_errno(errno, "make a file in %s", snapshotter->folder);
+    }
+    struct status status =
+        image_compress(*image, compressed, &header->image_size, &header->compressed_size);
+    (void)close(*image);
+    *image = compressed;
+    return failed(status) ? status : file_remove_tree(snapshotter->folder);
+}
+
 /* Under the key of the image's own epoch: a rotation may have ended since it was asked for. */
 static struct status pack(struct snapshotter *snapshotter, int image, struct arena *arena,
                           struct snapshot_header *header)
@@ -176,7 +201,7 @@ static struct status pack(struct snapshotter *snapshotter, int image, struct are
                : snapshot_pack(image, key, arena, header, snapshotter->file);
 }
 
-static struct status seal_image(struct snapshotter *snapshotter, int image)
+static struct status seal_image(struct snapshotter *snapshotter, int *image)
 {
     struct arena arena = {0};
     struct store *store = NULL;
@@ -194,24 +219,42 @@ static struct status seal_image(struct snapshotter *snapshotter, int image)
     if (!failed(status)) {
         status = describe(snapshotter, store, &arena, &header);
     }
+    uint64_t level = 0;
     if (!failed(status)) {
-        status = pack(snapshotter, image, &arena, &header);
+        status = store_level(store, &level);
+    }
+    store_close(store);
+    if (!failed(status) && snapshotter->may_compress && level >= COMPRESSED_FROM_LEVEL) {
+        status = compress(snapshotter, image, &header);
+    }
+    if (!failed(status)) {
+        status = pack(snapshotter, *image, &arena, &header);
     }
     if (!failed(status) && fstat(snapshotter->file, &file) == 0) {
         snapshotter->size = (uint64_t)file.st_size;
     }
-    store_close(store);
     arena_release(&arena);
     return status;
+}
+
+static uint64_t read_clock_ms(clockid_t clock)
+{
+    struct timespec time = {0};
+    (void)clock_gettime(clock, &time);
+    return (uint64_t)time.tv_sec * 1000U + (uint64_t)time.tv_nsec / 1000000U;
 }
 
 static void make(uv_work_t *work)
 {
     struct snapshotter *snapshotter = work->data;
     int image = -1;
+    if (pthread_getcpuclockid(pthread_self(), &snapshotter->worker_clock) == 0) {
+        snapshotter->worker_began_ms = read_clock_ms(snapshotter->worker_clock);
+        atomic_store(&snapshotter->is_working, true);
+    }
     struct status status = copy_image(snapshotter, &image);
     if (!failed(status)) {
-        status = seal_image(snapshotter, image);
+        status = seal_image(snapshotter, &image);
     }
     if (image >= 0) {
         (void)close(image);
@@ -229,6 +272,7 @@ static void on_made(uv_work_t *work, int code)
     struct status status =
         code != 0 ? fail(STATUS_UNKNOWN, "musterd is stopping") : snapshotter->result;
     keyring_release(&snapshotter->keys);
+    atomic_store(&snapshotter->is_working, false);
     snapshotter->used_at_ms = clock_monotonic_ms();
     snapshotter->failure = status;
     if (failed(status)) {
@@ -310,7 +354,8 @@ static struct status wait_for(struct snapshotter *snapshotter, uint64_t index, u
     return status;
 }
 
-void snapshotter_begin(struct snapshotter *snapshotter, struct call *call, uint64_t index)
+void snapshotter_begin(struct snapshotter *snapshotter, struct call *call, uint64_t index,
+                       bool may_compress)
 {
     struct daemon *daemon = snapshotter->daemon;
     struct consensus_status *raft = arena_alloc(&call->arena, 1, sizeof *raft);
@@ -324,6 +369,7 @@ void snapshotter_begin(struct snapshotter *snapshotter, struct call *call, uint6
         status = fail(STATUS_BUSY, "a snapshot of this node is being saved; try again later");
     }
     if (!failed(status)) {
+        snapshotter->may_compress = may_compress;
         status = wait_for(snapshotter, index, now_ms);
     }
     if (failed(status)) {
@@ -373,6 +419,8 @@ void snapshotter_read(struct snapshotter *snapshotter, struct call *call)
         status = snapshotter->failure;
     } else if (snapshotter->state == SNAPSHOTTER_READY) {
         status = read_part(snapshotter, call, params.offset, &part);
+    } else if (atomic_load(&snapshotter->is_working)) {
+        part.work_ms = read_clock_ms(snapshotter->worker_clock) - snapshotter->worker_began_ms;
     }
     snapshotter->used_at_ms = clock_monotonic_ms();
     if (failed(status)) {

@@ -14,6 +14,7 @@
 #ifndef SERVER_SNAPSHOTTER_H
 #define SERVER_SNAPSHOTTER_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/status.h"
@@ -25,8 +26,10 @@ struct snapshotter;
 MUST_USE struct status snapshotter_create(struct daemon *daemon, struct snapshotter **out);
 void snapshotter_destroy(struct snapshotter *snapshotter); /* After the loop has ended. */
 
-/* snapshot.begin and snapshot.read: answer the call. The snapshot holds entry `index`; 0: what there is. */
-void snapshotter_begin(struct snapshotter *snapshotter, struct call *call, uint64_t index);
+/* snapshot.begin and snapshot.read: answer the call. The snapshot holds entry `index`; 0: what there is.
+ * It is compressed if that is allowed and every member can restore it. */
+void snapshotter_begin(struct snapshotter *snapshotter, struct call *call, uint64_t index,
+                       bool may_compress);
 void snapshotter_read(struct snapshotter *snapshotter, struct call *call);
 
 /* Goes on when enough is applied; gives up what nobody reads. */

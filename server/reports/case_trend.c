@@ -12,7 +12,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/record.h"
-#include "report.h"
+#include "report_archive.h"
 #include "search/question.h"
 #include "search/reads.h"
 
@@ -112,8 +112,7 @@ static bool count_by_reading(struct trend *trend, const struct question *questio
     return !failed(status) || status.code == STATUS_BUSY;
 }
 
-/* False for a type that no record is found by. */
-static bool kind_of(struct slice type, enum record_key_kind *out)
+bool case_key_kind(struct slice type, enum record_key_kind *out)
 {
     static const struct {
         const char *type;
@@ -141,7 +140,7 @@ static bool look_for(struct trend *trend, struct rpc_case_observable *observable
     struct slice normal;
     struct arena arena = {0};
     struct record_key_list keys;
-    if (!kind_of(observable->type, kind) ||
+    if (!case_key_kind(observable->type, kind) ||
         !record_key_normalise(*kind, observable->value, buffer, &normal)) {
         return true;
     }
@@ -156,11 +155,65 @@ static bool look_for(struct trend *trend, struct rpc_case_observable *observable
     return goes_on;
 }
 
+/* False for an observable that no record can be found by. */
+static bool prepare_total(struct arena *arena, const struct rpc_case_observable *observable,
+                          struct archive_total *total)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    enum record_key_kind kind;
+    struct record_key_list keys = {0};
+    struct slice normal;
+    if (!case_key_kind(observable->type, &kind) ||
+        !record_key_normalise(kind, observable->value, buffer, &normal) ||
+        failed(record_question(kind, observable->value, arena, &keys)) || keys.count == 0) {
+        return false;
+    }
+    total->key = keys.items[0];
+    total->days = arena_alloc(arena, RPC_CASE_DAYS, sizeof *total->days);
+    return total->days != NULL;
+}
+
+/* A case cannot say that a period is missing, so without an answer nothing is counted. */
+static void count_in_archive(struct trend *trend)
+{
+    struct arena arena = {0};
+    const struct codec_list *list = &trend->casebook->observables;
+    struct rpc_case_observable *observables = list->items;
+    struct archive_total *totals = arena_alloc(&arena, list->count, sizeof *totals);
+    size_t *indexes = arena_alloc(&arena, list->count, sizeof *indexes);
+    size_t count = 0;
+    for (size_t i = 0; totals != NULL && indexes != NULL && i < list->count; i++) {
+        indexes[count] = i;
+        count += prepare_total(&arena, &observables[i], &totals[count]);
+    }
+    const bool is_counted =
+        count > 0 &&
+        report_archive_totals(&trend->report, trend->now_ms, RPC_CASE_DAYS, totals, count) &&
+        !failed(trend->report.status);
+    for (size_t i = 0; is_counted && i < count; i++) {
+        struct rpc_case_observable *observable = &observables[indexes[i]];
+        struct rpc_case_day *days = observable->days.items;
+        observable->messages = totals[i].messages;
+        observable->last_seen_ms = totals[i].last_seen_ms;
+        observable->days.count = RPC_CASE_DAYS;
+        for (size_t day = 0; day < RPC_CASE_DAYS; day++) {
+            days[day].messages = totals[i].days[day];
+        }
+    }
+    arena_release(&arena);
+}
+
 static void run(struct read_job *job)
 {
     struct trend *trend = (struct trend *)job;
     struct rpc_case_observable *observables = trend->casebook->observables.items;
     size_t i = 0;
+    if (job->reach.complete_from_ms[ARCHIVE_ALL] > 0) {
+        trend->report.reach = &job->reach;
+        trend->report.status = OK;
+        count_in_archive(trend);
+        return;
+    }
     trend->report.end_at_ms = clock_monotonic_ms() + TREND_MS_MAX;
     while (i < trend->casebook->observables.count && look_for(trend, &observables[i])) {
         i++;
@@ -193,8 +246,10 @@ static bool make_room(struct call *call, struct rpc_case *casebook)
 void case_trend_begin(struct call *call, struct rpc_case *casebook, case_trend_done done)
 {
     /* What is changed already is answered, and not after a deadline as a change that may not have been made. */
-    bool wanted =
-        casebook->observables.count > 0 && !(call->changing && reads_are_busy(call->daemon->reads));
+    const struct reads *reads = call->daemon->reads;
+    const bool is_busy =
+        reads_are_busy(reads) || (reads->archive != NULL && reads_are_busy(reads->archive));
+    bool wanted = casebook->observables.count > 0 && !(call->changing && is_busy);
     struct trend *trend =
         wanted && make_room(call, casebook) ? alloc_zeroed(1, sizeof *trend) : NULL;
     if (trend == NULL) {
@@ -202,7 +257,7 @@ void case_trend_begin(struct call *call, struct rpc_case *casebook, case_trend_d
         return;
     }
     *trend = (struct trend){
-        .job = {.call = call, .run = run, .done = on_done},
+        .job = {.call = call, .run = run, .may_reach = true, .done = on_done},
         .report.store = call->daemon->store,
         .casebook = casebook,
         .done = done,

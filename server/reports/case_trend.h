@@ -9,6 +9,7 @@
 #define SERVER_CASE_TREND_H
 
 #include "protocol/cases.h"
+#include "protocol/record.h"
 
 struct call;
 
@@ -17,5 +18,8 @@ typedef void (*case_trend_done)(struct call *call, struct rpc_case *casebook);
 /* `done` comes exactly once, perhaps from within, but not after the call was answered. The case lies in the
  * call's arena. */
 void case_trend_begin(struct call *call, struct rpc_case *casebook, case_trend_done done);
+
+/* The kind of key for the type of an observable. False if no record is found by that type. */
+bool case_key_kind(struct slice type, enum record_key_kind *out);
 
 #endif

@@ -9,9 +9,7 @@
 
 #include "base/clock.h"
 #include "merge/message_merge.h"
-
-/* Serial numbers that are looked at for the shares of appliances. */
-#define SERIALS_MAX 1000U
+#include "report_archive.h"
 
 /* ---- Selections ---- */
 
@@ -240,7 +238,7 @@ static void count_appliances(struct report *report, struct selection *selection,
         rows[i].messages = selection_narrow(selection, messages, &key, share);
         listed += rows[i].messages;
     }
-    const struct codec_list serials = selection_serials(selection, SERIALS_MAX);
+    const struct codec_list serials = selection_serials(selection, REPORT_SERIALS_MAX);
     for (size_t i = 0; i < serials.count && listed < total && has_time(report); i++) {
         key.value = ((const struct slice *)serials.items)[i];
         uint64_t count = appliances->count == RPC_MEMBERS_MAX || is_listed(appliances, key.value)
@@ -347,6 +345,9 @@ void report_flow(struct report *report, const struct rpc_flow_query *asked, stru
         stepping.steps[i].at_ms = asked->from_ms + i * stepping.step_ms;
     }
     out->steps = (struct codec_list){.items = stepping.steps, .count = stepping.count};
+    if (report_archive_flow(report, asked, stepping.step_ms, out)) {
+        return;
+    }
     struct arena arena = {0};
     struct selection selection =
         report_selection_begin(report, &arena, asked->from_ms, asked->until_ms - 1);

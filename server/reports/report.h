@@ -16,8 +16,15 @@
 /* A report that takes longer fails and says so, and the thread is free for others. */
 #define REPORT_MS_MAX 5000
 
+/* Serial numbers that are looked at for the shares of appliances. */
+#define REPORT_SERIALS_MAX 1000
+
+struct archive_reach;
+
 struct report {
     struct store *store;
+    /* NULL: the cluster alone is counted. */
+    struct archive_reach *reach;
     struct arena arena; /* Of the answer. */
     uint64_t end_at_ms; /* On the monotonic clock. */
     /* The first failure; after it every count is 0. STATUS_BUSY: the time is up. */
@@ -65,5 +72,10 @@ void report_flow(struct report *report, const struct rpc_flow_query *asked, stru
 
 /* In report_top.c. */
 void report_top(struct report *report, const struct rpc_top_query *asked, struct rpc_top *out);
+
+/* What a message calls a value of a top list, for the kinds that have labels. It borrows. */
+bool report_top_has_labels(enum record_key_kind kind);
+struct slice report_top_label(const struct message_record *record, enum record_key_kind kind,
+                              struct slice value);
 
 #endif

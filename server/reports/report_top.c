@@ -6,6 +6,7 @@
 #include "report.h"
 
 #include "protocol/record_names.h"
+#include "report_archive.h"
 
 #define LIMIT_DEFAULT 10
 
@@ -48,6 +49,18 @@ static struct slice find_threat_name(const struct message_record *record, struct
     return (struct slice){0};
 }
 
+bool report_top_has_labels(enum record_key_kind kind)
+{
+    return kind == RECORD_KEY_SHA256 || kind == RECORD_KEY_THREAT;
+}
+
+struct slice report_top_label(const struct message_record *record, enum record_key_kind kind,
+                              struct slice value)
+{
+    return kind == RECORD_KEY_SHA256 ? find_file_name(record, value)
+                                     : find_threat_name(record, value);
+}
+
 /* What the record of this sequence calls the key; empty if it is gone, or does not say. */
 static struct slice read_label(struct report *report, uint64_t sequence,
                                const struct index_key *key)
@@ -62,9 +75,8 @@ static struct slice read_label(struct report *report, uint64_t sequence,
     const struct record_view *view = found.items;
     if (!failed(report->status) && found.count > 0 &&
         !failed(codec_decode(&message_record_codec, CODEC_SHORT, view->body, &arena, &record))) {
-        label = arena_copy(&report->arena, key->kind == RECORD_KEY_SHA256
-                                               ? find_file_name(&record, key->value)
-                                               : find_threat_name(&record, key->value));
+        label = arena_copy(&report->arena,
+                           report_top_label(&record, (enum record_key_kind)key->kind, key->value));
     }
     arena_release(&arena);
     return label;
@@ -85,7 +97,7 @@ static void fill_row(struct report *report, struct selection *selection,
     out->blocked = selection_count_both(selection, columns->row, columns->blocked);
     const struct record_position newest = selection_newest(selection, columns->row);
     out->last_seen_ms = newest.time_ms;
-    if (columns->kind == RECORD_KEY_SHA256 || columns->kind == RECORD_KEY_THREAT) {
+    if (report_top_has_labels(columns->kind)) {
         out->label = read_label(report, newest.sequence, &key);
     }
 }
@@ -113,6 +125,11 @@ void report_top(struct report *report, const struct rpc_top_query *asked, struct
         report->status = fail(STATUS_NO_MEMORY, "make a report");
         return;
     }
+    out->values = (struct codec_list){.items = rows};
+    if (report_archive_top(report, asked, limit, out)) {
+        return;
+    }
+    memset(rows, 0, limit * sizeof *rows);
     const bool is_outdated = store_keys_outdated(report->store);
     struct arena arena = {0};
     struct selection selection =

@@ -15,6 +15,7 @@
 #include "cloud/cloud_reports.h"
 #include "node/daemon.h"
 #include "report.h"
+#include "store/retention_view.h"
 
 struct round {
     uv_work_t work;
@@ -109,44 +110,18 @@ static void on_sent(void *argument, struct status status)
     end_round(round, status);
 }
 
-/* No deleted record is later than `*out_ms`. Records are deleted in the order of their arrival, and logs arrive in
- * any order, so the bound is when the oldest kept record was stored, not when it happened. */
-static struct status deleted_until(struct report *report, uint64_t *out_ms)
-{
-    struct export_view view = {0};
-    struct status status = store_flush(report->store);
-    if (!failed(status)) {
-        status = store_export(report->store, &report->arena, &view);
-    }
-    if (failed(status) || view.trimmed == 0) {
-        return status;
-    }
-    const struct record_query query = {.before_sequence = view.trimmed + 2};
-    struct codec_list found = {0};
-    uint64_t next = 0;
-    status = store_find(report->store, &report->arena, &query, 1, &found, &next);
-    if (failed(status)) {
-        return status;
-    }
-    const struct record_view *oldest = found.items;
-    if (found.count == 0 || oldest->sequence <= view.trimmed) {
-        return fail(STATUS_NOT_FOUND, "it is not known which hours still have all their records");
-    }
-    *out_ms = oldest->stored_at_ms;
-    return OK;
-}
-
 /* After the counting, because records are deleted meanwhile, too. */
 static struct status skip_incomplete(struct round *round)
 {
-    uint64_t until_ms = 0;
-    struct status status = deleted_until(&round->report, &until_ms);
+    struct retention_view view;
+    struct status status = store_retention(round->report.store, clock_now_ms(), &view);
+    const uint64_t until_ms = failed(status) ? 0 : view.classes[RETENTION_MAIL].complete_from_ms;
     while (round->due_count > 0 && round->due[round->due_count - 1].from_ms < until_ms) {
         char hour[CLOCK_TEXT_SIZE];
         uint64_t from_ms = round->due[--round->due_count].from_ms;
         hour_at(round->reporter, from_ms)->settled = true;
         log_event(LOG_LEVEL_NOTICE,
-                  "hourly report skipped: records_max may have deleted some of its records",
+                  "hourly report skipped: some of its records may have been deleted",
                   log_text("hour", clock_format(from_ms, hour)));
     }
     return status;

@@ -17,6 +17,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "access/access_note.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "cluster/announce.h"
@@ -340,6 +341,7 @@ static void find_and_route(struct call *call, struct slice name)
         unwrap_forward(call);
     } else {
         call->row = &rpc_methods[method];
+        access_note_call(call);
         if (session_take_call(call)) {
             check_and_route(call);
         }

@@ -95,8 +95,14 @@ static bool has_older_leader(struct call *call)
 static bool keep_search_here(struct call *call, enum rpc_method method)
 {
     struct rpc_search search;
-    if ((method != RPC_RECORDS_SEARCH && method != RPC_REPORT_COUNT) || !has_older_leader(call) ||
-        !knows_level(call)) {
+    const bool is_new =
+        method == RPC_RECORDS_EXPLAIN || method == RPC_REPORT_AFFECTED || method == RPC_REPORT_HELD;
+    if ((method != RPC_RECORDS_SEARCH && method != RPC_REPORT_COUNT && !is_new) ||
+        !has_older_leader(call) || !knows_level(call)) {
+        return true;
+    }
+    if (is_new) {
+        call->options.stale = true;
         return true;
     }
     if (!call_params(call, &search)) {

@@ -278,7 +278,8 @@ static bool is_anonymous(const struct connection *connection, struct slice metho
         return false;
     }
     enum rpc_method found = rpc_method_find(method);
-    return found == RPC_RELAY_ASK || found == RPC_SESSION_OPEN;
+    return found == RPC_RELAY_ASK || found == RPC_RELAY_REFER || found == RPC_RELAY_TILE ||
+           found == RPC_SESSION_OPEN;
 }
 
 static void take_frame(struct connection *connection, struct slice bytes)

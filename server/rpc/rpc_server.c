@@ -143,7 +143,7 @@ struct status rpc_server_open(struct daemon *daemon, struct rpc_server **out)
                                  &server->local);
     if (failed(status)) {
         ignore_closed(server);
-        return wrap(status, "listen on %s", config->socket);
+        return wrap(status, "option socket");
     }
     server->handles_open = 1;
     if (daemon->tls_server != NULL) {
@@ -153,7 +153,7 @@ struct status rpc_server_open(struct daemon *daemon, struct rpc_server **out)
     }
     if (failed(status)) {
         listener_close(server->local, ignore_closed, server);
-        return wrap(status, "listen on %s", config->rpc_listen);
+        return wrap(status, "option rpc_listen");
     }
     rpc_turns_init(&server->turns, daemon->loop);
     daemon->turns = &server->turns;

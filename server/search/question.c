@@ -45,8 +45,11 @@ static struct status read_record(struct store *store, const struct question *que
 {
     struct arena arena = {0};
     struct codec_list list;
-    const struct story_query query = {
-        .kind = found->kind, .serial = found->serial, .id = found->id, .fits = &question->query};
+    const struct story_query query = {.kind = found->kind,
+                                      .serial = found->serial,
+                                      .id = found->id,
+                                      .fits = &question->query,
+                                      .time_ms = found->observed_at_ms};
     struct status status = message_stories(store, &arena, &query, &list);
     const struct message_story *stories = list.items;
     for (size_t i = 0; !failed(status) && i < list.count; i++) {

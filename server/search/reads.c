@@ -7,16 +7,19 @@
 
 #include <string.h>
 
+#include "base/clock.h"
 #include "node/call.h"
 #include "node/daemon.h"
 
 static void begin_next(struct reads *reads);
+static void line_up(struct reads *reads, struct read_job *job);
 
 static void finish(struct read_job *job)
 {
     struct call *call = job->call;
     struct daemon *daemon = call->daemon;
     struct status status = job->status;
+    archive_reach_end(&job->reach);
     job->done(job);
     call_release(call);
     if (status.code == STATUS_CORRUPT && daemon->phase == DAEMON_RUNNING) {
@@ -33,14 +36,22 @@ static void on_work(uv_work_t *work)
 static void on_worked(uv_work_t *work, int code)
 {
     struct read_job *job = work->data;
-    struct reads *reads = job->call->daemon->reads;
+    struct reads *reads = job->reads;
     for (size_t i = 0; i < READS_AT_ONCE; i++) {
         reads->running[i] = reads->running[i] == job ? NULL : reads->running[i];
     }
     if (code != 0) {
         job->status = fail(STATUS_IO, "read the state: %s", uv_strerror(code));
     }
-    finish(job);
+    if (!job->reach.is_needed) {
+        finish(job);
+    } else {
+        job->status = OK;
+        job->reach.is_needed = false;
+        job->reach.may_wait = true;
+        line_up(reads->archive, job);
+        begin_next(reads->archive);
+    }
     begin_next(reads);
 }
 
@@ -85,6 +96,7 @@ static void line_up(struct reads *reads, struct read_job *job)
     while (*first != NULL && strcmp((*first)->call->caller.actor, job->call->caller.actor) != 0) {
         first = &(*first)->other;
     }
+    job->reads = reads;
     job->number = reads->count++;
     job->next = job->other = NULL;
     if (*first == NULL) {
@@ -143,6 +155,23 @@ void reads_begin(struct read_job *job)
         finish(job);
         return;
     }
-    line_up(daemon->reads, job);
-    begin_next(daemon->reads);
+    if (job->may_reach) {
+        archive_reach_begin(&job->reach, daemon, reads_end_at_ms(job->call));
+    }
+    struct reads *reads = job->reach.may_wait ? daemon->reads->archive : daemon->reads;
+    line_up(reads, job);
+    begin_next(reads);
+}
+
+uint64_t reads_end_at_ms(const struct call *call)
+{
+    const uint64_t now_ms = clock_monotonic_ms();
+    return now_ms + (call->deadline_at_ms > now_ms ? call->deadline_at_ms - now_ms : 0) / 4 * 3;
+}
+
+struct rpc_freshness reads_freshness(const struct read_job *job)
+{
+    struct rpc_freshness freshness = daemon_freshness(job->call->daemon, job->call->options.stale);
+    freshness.missing = job->reach.missing;
+    return freshness;
 }

@@ -10,6 +10,7 @@
 #include "base/alloc.h"
 #include "base/skim.h"
 #include "node/daemon.h"
+#include "protocol/record_result.h"
 #include "protocol/sighting.h"
 
 /* What stands in an answer beside the rows. */
@@ -18,13 +19,15 @@
 
 /* ---- Rows ---- */
 
-static const char *fate_name(enum record_fate fate)
+static const char *fate_name(const struct message_story *story)
 {
-    switch (fate) {
+    switch (story->newest.fate) {
     case RECORD_PENDING: return "pending";
     case RECORD_DELIVERED: return "delivered";
     case RECORD_DEAD: return "dead";
     case RECORD_DISCARDED: return "discarded";
+    case RECORD_ARCHIVED: return "archived";
+    case RECORD_SCREENED: return record_is_threat(&story->whole) ? "delivered" : "not_selected";
     }
     return "pending";
 }
@@ -62,14 +65,16 @@ struct status record_page_add(struct record_page *page, const struct message_sto
     sighting_external_id(&key, external_id);
     struct rpc_record row = {
         .sequence = story->place,
-        .fate = slice_of(fate_name(newest->fate)),
+        .fate = slice_of(fate_name(story)),
         .external_id = slice_of(external_id),
         .stored_at_ms = newest->stored_at_ms,
         .record = story->whole,
         .class = slice_of(record_class(&story->whole)),
         .history = page->tells_history ? story->history : (struct codec_list){0},
     };
-    if (!record_add_caption(&row.record, &page->arena)) {
+    if (!record_results(&story->whole, &page->arena, &row.results) ||
+        !record_findings(&story->whole, &page->arena, &row.findings) ||
+        !record_add_caption(&row.record, &page->arena)) {
         return fail(STATUS_NO_MEMORY, "list records");
     }
     buffer_clear(&page->scratch);
@@ -102,6 +107,8 @@ static void destroy(struct record_page *page)
 static void run(struct read_job *job)
 {
     struct record_page *page = (struct record_page *)job;
+    page->view = (struct rpc_records){.records.items = page->view.records.items};
+    page->size = page->value_count = 0;
     job->status = page->read(page);
 }
 
@@ -112,7 +119,7 @@ static void on_read(struct read_job *job)
     if (!call->answered && failed(job->status)) {
         call_fail(call, job->status);
     } else if (!call->answered) {
-        page->view.freshness = daemon_freshness(call->daemon, call->options.stale);
+        page->view.freshness = reads_freshness(job);
         call_reply(call, &page->view);
     }
     destroy(page);
@@ -125,7 +132,7 @@ void *record_page_create(struct call *call, size_t size, size_t limit)
         call_fail(call, fail(STATUS_NO_MEMORY, "search records"));
         return NULL;
     }
-    page->job = (struct read_job){.call = call, .run = run, .done = on_read};
+    page->job = (struct read_job){.call = call, .run = run, .may_reach = true, .done = on_read};
     page->store = call->daemon->store;
     page->limit = limit;
     return page;

@@ -8,6 +8,7 @@
 #include <assert.h>
 
 #include "audit.h"
+#include "rows/record_store.h"
 #include "rows/rows.h"
 
 static enum refusal dispatch(struct apply *apply, const struct command *command)
@@ -57,6 +58,7 @@ void apply_command(struct txn *txn, uint64_t index, uint64_t outbox_max,
 
     size_t written_before = txn->written;
     enum refusal refusal = carry_out(&apply, command);
+    record_store_settle(txn);
     assert(refusal == REFUSAL_NONE ||
            txn->written == written_before); /* A refusal changes nothing. */
     if (audited && (initialised(txn) || refusal == REFUSAL_NONE)) {

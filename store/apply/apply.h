@@ -38,6 +38,9 @@ void registration_enter(struct apply *apply, struct registration_view *registrat
                         enum registration_state state);
 void registration_clear_device(struct registration_view *registration);
 
+/* In apply_own_domains.c: what own_domains_set stored. */
+struct slice own_domains_get(struct txn *txn);
+
 /* In apply_key.c. */
 
 /* A secret that is sealed by another key than the present one would open for nobody later. */
@@ -57,6 +60,13 @@ bool outbox_is_exported(struct txn *txn, const struct export_row *row);
 
 /* `node_limit` is that of struct store_options. */
 uint64_t outbox_limit_in_force(struct txn *txn, const struct export_row *row, uint64_t node_limit);
+
+/* May pending records be deleted? Those of an enabled export only for space, and without a limit. */
+bool outbox_may_lose(struct txn *txn, const struct export_row *row, bool for_space);
+
+/* Move the mark to `to`, and on to the end if only expired records are left. Returns how many pending records it
+ * passed; the caller counts them. */
+uint64_t outbox_move_mark(struct txn *txn, uint64_t to);
 
 /* How many more records may become pending. */
 uint64_t outbox_space(struct apply *apply);

@@ -50,6 +50,18 @@ enum refusal apply_snapshot_take(struct apply *apply, const struct snapshot_take
     return REFUSAL_NONE;
 }
 
+static const struct codec_field cloud_probe_fields[] = {
+    CODEC_FIELD(struct cloud_probe, 1, mode, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+};
+COMMAND_CODEC(cloud_probe);
+
+enum refusal apply_cloud_probe(struct apply *apply, const struct cloud_probe *probe)
+{
+    (void)apply;
+    (void)probe;
+    return REFUSAL_NONE;
+}
+
 #ifdef MUSTER_NEXT
 static const struct codec_field next_probe_fields[] = {
     CODEC_FIELD(struct next_probe, 1, text, CODEC_TEXT, STORE_TEXT_SIZE_MAX),

@@ -18,6 +18,7 @@
 #include "rows/case_difference.h"
 #include "rows/case_row.h"
 #include "rows/case_step.h"
+#include "rows/command_fields.h"
 
 void case_forget(struct apply *apply, const struct case_view *row)
 {
@@ -159,13 +160,13 @@ static void merge_head(struct merging *merging)
 static const struct case_step no_step = {.kind = CASE_STEP_NONE};
 
 /* Where it stands after a look at the cloud. */
-static void settle_saved(struct apply *apply, struct case_view *row,
-                         const struct case_content *cloud, bool in_doubt)
+static void settle_saved(struct apply *apply, struct case_view *row, const struct case_merge *look,
+                         bool in_doubt)
 {
     struct case_difference difference;
     row->fault = CASE_FAULT_NONE;
     row->error = (struct slice){0};
-    if (!case_differ(row, cloud, apply->txn->arena, &difference)) {
+    if (!case_differ(row, &look->content, &look->withheld, apply->txn->arena, &difference)) {
         txn_fail(apply->txn, fail(STATUS_NO_MEMORY, "merge a case"));
     } else if (case_is_same(&difference) && !in_doubt) {
         row->saved_revision = row->revision;
@@ -175,9 +176,10 @@ static void settle_saved(struct apply *apply, struct case_view *row,
     }
 }
 
-static void merge(struct apply *apply, struct case_view *row, const struct case_content *cloud,
+static void merge(struct apply *apply, struct case_view *row, const struct case_merge *look,
                   const struct case_step *step, bool in_doubt)
 {
+    const struct case_content *cloud = &look->content;
     struct case_content base = {0};
     struct merging merging = {.apply = apply,
                               .row = row,
@@ -203,13 +205,15 @@ static void merge(struct apply *apply, struct case_view *row, const struct case_
         row->saved_revision = saved ? row->revision : row->saved_revision;
     }
     row->cloud_id = cloud->cloud_id;
-    settle_saved(apply, row, cloud, in_doubt);
+    settle_saved(apply, row, look, in_doubt);
 }
 
 static const struct codec_field case_merge_fields[] = {
     CODEC_FIELD(struct case_merge, 1, casebook, CODEC_U64, UINT64_MAX),
     CODEC_NESTED(struct case_merge, 2, content, CODEC_MESSAGE, 0, &case_content_codec),
     CODEC_OPTIONAL(struct case_merge, 4, in_doubt, CODEC_BOOL, 1),
+    CODEC_NESTED_OPTIONAL(struct case_merge, 5, withheld, CODEC_LIST, STORE_CASE_OBSERVABLES_MAX,
+                          &observable_codec),
 };
 COMMAND_CODEC(case_merge);
 
@@ -234,7 +238,7 @@ enum refusal apply_case_merge(struct apply *apply, const struct case_merge *comm
         case_row_put(apply->txn, &row);
         return REFUSAL_NONE;
     }
-    merge(apply, &row, cloud, &step, in_doubt);
+    merge(apply, &row, command, &step, in_doubt);
     if (!case_fits(apply, &row)) {
         /* As it is stored: merging may have moved the notes of `before`. */
         (void)case_row_get(apply->txn, command->casebook, &row);
@@ -293,7 +297,7 @@ enum refusal apply_case_mirror(struct apply *apply, const struct case_mirror *mi
         .changed_ms = apply->stamp->at_ms,
         .begun_ms = apply->stamp->at_ms,
     };
-    merge(apply, &row, cloud, &no_step, false);
+    merge(apply, &row, &(struct case_merge){.content = *cloud}, &no_step, false);
     if (!case_fits(apply, &row)) {
         return REFUSAL_CASE_FULL;
     }
@@ -309,6 +313,8 @@ enum refusal apply_case_mirror(struct apply *apply, const struct case_mirror *mi
 
 static const struct codec_field case_begin_fields[] = {
     CODEC_FIELD(struct case_begin, 1, casebook, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED_OPTIONAL(struct case_begin, 2, withheld, CODEC_LIST, STORE_CASE_OBSERVABLES_MAX,
+                          &observable_codec),
 };
 COMMAND_CODEC(case_begin);
 
@@ -321,7 +327,8 @@ enum refusal apply_case_begin(struct apply *apply, const struct case_begin *begi
     struct case_content base;
     struct case_step step = no_step;
     bool seen = case_base_get(apply->txn, row.id, &base);
-    if (!row.removing && !case_step_next(&row, seen ? &base : NULL, apply->txn->arena, &step)) {
+    if (!row.removing &&
+        !case_step_next(&row, seen ? &base : NULL, &begin->withheld, apply->txn->arena, &step)) {
         txn_fail(apply->txn, fail(STATUS_NO_MEMORY, "compare a case"));
     }
     if (!row.removing && step.kind == CASE_STEP_NONE) { /* The change was taken back. */

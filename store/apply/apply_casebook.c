@@ -269,6 +269,69 @@ enum refusal apply_case_current(struct apply *apply, const struct case_current *
     return done(apply, COMMAND_CASE_CURRENT, current->request, 0);
 }
 
+/* Write a change of the state or the owner, which the cloud does not get. */
+static void write_handling(struct apply *apply, struct case_view *row, enum case_deed deed)
+{
+    row->changed_ms = apply->stamp->at_ms;
+    case_tell(apply, row, deed, 0, apply->stamp->actor);
+    if (deed == CASE_ASSIGNED && !failed(apply->txn->status)) {
+        ((struct case_activity *)row->activity.items)[0].owner = row->owner;
+    }
+    case_row_put(apply->txn, row);
+}
+
+static enum refusal set_closed(struct apply *apply, uint64_t id, bool is_closed)
+{
+    struct case_view row;
+    if (!find(apply, id, &row)) {
+        return REFUSAL_CASE_UNKNOWN;
+    }
+    if (is_closed != (row.closed_ms != 0)) {
+        row.closed_ms = is_closed ? apply->stamp->at_ms : 0;
+        write_handling(apply, &row, is_closed ? CASE_CLOSED : CASE_REOPENED);
+    }
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field case_close_fields[] = {
+    CODEC_FIELD(struct case_close, 1, casebook, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(case_close);
+
+enum refusal apply_case_close(struct apply *apply, const struct case_close *command)
+{
+    return set_closed(apply, command->casebook, true);
+}
+
+static const struct codec_field case_reopen_fields[] = {
+    CODEC_FIELD(struct case_reopen, 1, casebook, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(case_reopen);
+
+enum refusal apply_case_reopen(struct apply *apply, const struct case_reopen *command)
+{
+    return set_closed(apply, command->casebook, false);
+}
+
+static const struct codec_field case_assign_fields[] = {
+    CODEC_FIELD(struct case_assign, 1, casebook, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct case_assign, 2, owner, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+};
+COMMAND_CODEC(case_assign);
+
+enum refusal apply_case_assign(struct apply *apply, const struct case_assign *assign)
+{
+    struct case_view row;
+    if (!find(apply, assign->casebook, &row)) {
+        return REFUSAL_CASE_UNKNOWN;
+    }
+    if (!slice_equal(row.owner, assign->owner)) {
+        row.owner = assign->owner;
+        write_handling(apply, &row, CASE_ASSIGNED);
+    }
+    return REFUSAL_NONE;
+}
+
 /* What the leader needs to remove it in the cloud, and no more. */
 static struct case_view remains_of(const struct case_view *row)
 {

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "apply.h"
+#include "apply_entry.h"
 #include "rows/rows.h"
 
 static const struct codec_field deregistration_begin_fields[] = {
@@ -26,7 +27,11 @@ enum refusal apply_deregistration_begin(struct apply *apply,
         return REFUSAL_REGISTRATION_IN_DOUBT;
     }
     if (registration_is_through(&registration, REGISTRATION_THROUGH_APPLIANCE)) {
-        /* Done there: nobody is asked. */
+        /* Done there: the cloud is not asked. */
+        const enum refusal refusal = entries_confirm_deregistration(apply, registration.serial);
+        if (refusal != REFUSAL_NONE) {
+            return refusal;
+        }
         registration_clear_device(&registration);
         registration_enter(apply, &registration, REGISTRATION_ENABLED);
         registration_row_put(apply->txn, &registration);

@@ -1,15 +1,16 @@
 /*
  * The export: the mark moves over what the cloud settled, what it refused becomes a dead letter,
  * and dead letters are sent again or given up. Pending records can be given up, too. After each command
- * produced = delivered + pending + dead-lettered + discarded.
+ * produced = delivered + pending + dead-lettered + discarded + not selected.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <assert.h>
 
 #include "apply.h"
-#include "rows/record_row.h"
+#include "rows/record_store.h"
 #include "rows/rows.h"
+#include "search/inventory.h"
 #include "search/search_block.h"
 #include "search/search_index.h"
 
@@ -39,8 +40,62 @@ static const struct codec_field export_advance_fields[] = {
     CODEC_FIELD(struct export_advance, 2, to, CODEC_U64, UINT64_MAX),
     CODEC_NESTED_OPTIONAL(struct export_advance, 3, rejects, CODEC_LIST, STORE_REJECTS_MAX,
                           &export_reject_codec),
+    CODEC_OPTIONAL(struct export_advance, 4, only_threats, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct export_advance, 5, not_selected, CODEC_U64, UINT64_MAX),
 };
 COMMAND_CODEC(export_advance);
+
+/* Spans, instead of a flag in each record, spare writing nearly all records a second time. */
+static void note_selection(struct txn *txn, const struct export_advance *advance,
+                           uint64_t not_selected)
+{
+    struct export_row row;
+    export_row_get(txn, &row);
+    const struct screened_span *old = row.screened.items;
+    size_t count = row.screened.count;
+    bool is_open = count > 0 && old[count - 1].to == UINT64_MAX;
+    if (!is_open && !advance->only_threats) {
+        return;
+    }
+    struct screened_span *spans = arena_alloc(txn->arena, count + 1, sizeof *spans);
+    if (spans == NULL) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "move the mark"));
+        return;
+    }
+    for (size_t i = 0; i < count; i++) {
+        spans[i] = old[i];
+    }
+    if (!advance->only_threats) {
+        spans[count - 1].to = advance->from;
+    } else if (!is_open) {
+        spans[count++] = (struct screened_span){.from = advance->from, .to = UINT64_MAX};
+    }
+    size_t forgotten = count > SCREENED_SPANS_MAX ? 1 : 0;
+    row.screened = (struct codec_list){.items = spans + forgotten, .count = count - forgotten};
+    row.not_selected += not_selected;
+    export_row_put(txn, &row);
+}
+
+/* Returns how many of the records are still there. */
+static uint64_t put_dead_letters(struct apply *apply, const struct codec_list *rejects)
+{
+    const struct export_reject *reject = rejects->items;
+    struct inventory_reader inventory = {.txn = apply->txn};
+    uint64_t count = 0;
+    for (size_t i = 0; i < rejects->count; i++) {
+        const struct dead_letter_row row = {
+            .reason = reject[i].reason,
+            .at_ms = apply->stamp->at_ms,
+        };
+        uint64_t key;
+        if (!inventory_is_expired(&inventory, reject[i].sequence)) {
+            row_put(apply->txn, TABLE_DEAD_LETTER, u64_key(reject[i].sequence, &key),
+                    &dead_letter_row_codec, &row);
+            count++;
+        }
+    }
+    return count;
+}
 
 enum refusal apply_export_advance(struct apply *apply, const struct export_advance *advance)
 {
@@ -52,20 +107,20 @@ enum refusal apply_export_advance(struct apply *apply, const struct export_advan
         !rejects_are_sound(advance)) {
         return REFUSAL_FIELD;
     }
-    const struct export_reject *reject = advance->rejects.items;
-    for (size_t i = 0; i < advance->rejects.count; i++) {
-        const struct dead_letter_row row = {
-            .reason = reject[i].reason,
-            .at_ms = apply->stamp->at_ms,
-        };
-        uint64_t key;
-        row_put(apply->txn, TABLE_DEAD_LETTER, u64_key(reject[i].sequence, &key),
-                &dead_letter_row_codec, &row);
+    uint64_t not_rejected = advance->to - advance->from - advance->rejects.count;
+    if (advance->not_selected > (advance->only_threats ? not_rejected : 0)) {
+        return REFUSAL_FIELD;
     }
-    export->mark = advance->to;
-    export->dead_lettered += advance->rejects.count;
-    export->delivered += advance->to - advance->from - advance->rejects.count;
-    export->delivered_at_ms = apply->stamp->at_ms;
+    /* Records that were deleted for space while their bundle was in flight count as discarded already. */
+    const uint64_t rejected = put_dead_letters(apply, &advance->rejects);
+    const uint64_t settled = outbox_move_mark(apply->txn, advance->to) - rejected;
+    const uint64_t not_selected = advance->not_selected < settled ? advance->not_selected : settled;
+    note_selection(apply->txn, advance, not_selected);
+    export->dead_lettered += rejected;
+    export->delivered += settled - not_selected;
+    if (not_selected < settled + rejected) {
+        export->delivered_at_ms = apply->stamp->at_ms;
+    }
     return REFUSAL_NONE;
 }
 
@@ -98,6 +153,22 @@ enum refusal apply_export_consent(struct apply *apply, const struct export_conse
     }
     export_row_get(apply->txn, &row);
     row.consent = consent->consent;
+    row.only_threats = row.only_threats && consent->consent != CONSENT_GIVEN;
+    export_row_put(apply->txn, &row);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field export_select_fields[] = {
+    CODEC_OPTIONAL(struct export_select, 1, only_threats, CODEC_BOOL, 1),
+};
+COMMAND_CODEC(export_select);
+
+enum refusal apply_export_select(struct apply *apply, const struct export_select *select)
+{
+    struct export_row row;
+    export_row_get(apply->txn, &row);
+    row.consent = CONSENT_GIVEN;
+    row.only_threats = select->only_threats;
     export_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
@@ -169,34 +240,14 @@ enum refusal apply_cloud_calls(struct apply *apply, const struct cloud_calls *ca
     return REFUSAL_NONE;
 }
 
-/* Copy a record that must exist to the scratch buffer. False if the transaction has failed. */
+/* Read a record that must exist. False if the transaction has failed. */
 static bool take_record(struct txn *txn, uint64_t sequence, struct record_row *out)
 {
-    struct slice record;
-    uint64_t key;
-    if (!txn_get(txn, TABLE_RECORD, u64_key(sequence, &key), &record)) {
+    if (!record_row_get(txn, sequence, out)) {
         txn_fail(txn, fail(STATUS_CORRUPT, "record %llu is missing", (unsigned long long)sequence));
         return false;
     }
-    buffer_clear(&txn->scratch);
-    if (!buffer_append(&txn->scratch, record.data, record.size)) {
-        txn_fail(txn, fail(STATUS_NO_MEMORY, "copy a record"));
-        return false;
-    }
-    if (!record_row_parse(buffer_slice(&txn->scratch), out)) {
-        txn_fail(txn,
-                 fail(STATUS_CORRUPT, "record %llu does not parse", (unsigned long long)sequence));
-        return false;
-    }
     return true;
-}
-
-/* Store what take_record() copied. */
-static void put_back_discarded(struct txn *txn, uint64_t sequence, const struct record_row *row)
-{
-    uint64_t key;
-    record_row_flag(&txn->scratch, row->flags | RECORD_FLAG_DISCARDED);
-    txn_put(txn, TABLE_RECORD, u64_key(sequence, &key), buffer_slice(&txn->scratch));
 }
 
 static const struct codec_field pending_discard_fields[] = {
@@ -212,12 +263,20 @@ enum refusal apply_pending_discard(struct apply *apply, const struct pending_dis
     uint64_t last = discard->up_to < export->last_sequence ? discard->up_to : export->last_sequence;
     struct record_row row;
     size_t size = 0;
+    struct inventory_reader inventory = {.txn = txn};
     while (export->mark < last && apply->value < STORE_DISCARD_MAX &&
-           size < STORE_DISCARD_SIZE_MAX && take_record(txn, export->mark + 1, &row)) {
-        size += txn->scratch.size;
-        put_back_discarded(txn, ++export->mark, &row);
-        export->discarded++;
-        apply->value++;
+           size < STORE_DISCARD_SIZE_MAX) {
+        const uint64_t sequence = inventory_skip_expired(&inventory, export->mark + 1);
+        if (sequence > last) {
+            (void)outbox_move_mark(txn, last);
+        } else if (take_record(txn, sequence, &row)) {
+            size += row.stored.size;
+            record_set_flags(txn, sequence, row.flags | RECORD_FLAG_DISCARDED);
+            export->discarded += outbox_move_mark(txn, sequence);
+            apply->value++;
+        } else {
+            break;
+        }
     }
     return REFUSAL_NONE;
 }
@@ -231,16 +290,36 @@ static bool take_dead_letter(struct apply *apply, uint64_t sequence, struct reco
            take_record(apply->txn, sequence, out);
 }
 
-/* The search index lets go of a dead letter's place, where its record is no more. `row` does not lie in the
- * map. */
-static void release_letter(struct apply *apply, uint64_t sequence, const struct record_row *row)
+/* The search index lets go of a dead letter that is about to leave its place. */
+static void forget_letter(struct txn *txn, uint64_t sequence)
 {
-    uint64_t trimmed = apply->txn->head->export.trimmed;
-    if (sequence <= trimmed) {
-        search_letter_release(apply->txn, sequence, row);
+    if (sequence <= txn->head->export.trimmed) {
+        search_letter_forget(txn, sequence);
     }
-    if (search_block_first(search_block_of(sequence) + 1) - 1 <= trimmed) {
-        search_block_release(apply->txn, sequence);
+}
+
+/* Retention has put off the lot of a dead letter. Now that the letter leaves it, or stays as an ordinary record,
+ * the lot is due at its records' times again. */
+static void update_inventory(struct txn *txn, uint64_t sequence, bool leaves)
+{
+    struct inventory inventory;
+    struct record_row row;
+    if (sequence <= txn->head->export.trimmed || sequence > txn->head->export.counted) {
+        return;
+    }
+    inventory_open(&inventory, txn);
+    if (leaves && record_row_get(txn, sequence, &row)) {
+        inventory_remove(&inventory, sequence, &row);
+    }
+    inventory_refresh(&inventory, sequence);
+    inventory_flush(&inventory);
+}
+
+/* After a dead letter has left its place. */
+static void release_block(struct txn *txn, uint64_t sequence)
+{
+    if (search_block_first(search_block_of(sequence) + 1) - 1 <= txn->head->export.trimmed) {
+        search_block_release(txn, sequence);
     }
 }
 
@@ -274,19 +353,16 @@ enum refusal apply_dead_letter_retry(struct apply *apply, const struct dead_lett
     if (outbox_space(apply) == 0) {
         return REFUSAL_OUTBOX_FULL;
     }
-    uint8_t identity_storage[RECORD_IDENTITY_SIZE_MAX];
-    struct slice identity =
-        record_identity(row.kind, row.serial, row.id, row.revision, identity_storage);
     uint64_t sequence = ++export->last_sequence;
     uint64_t key;
-    record_row_flag(&txn->scratch, moved_flags(apply, retry->sequence, row.flags));
-    txn_append(txn, TABLE_RECORD, u64_key(sequence, &key), buffer_slice(&txn->scratch));
-    txn_put(txn, TABLE_IDENTITY, identity, u64_key(sequence, &key));
-    txn_delete(txn, TABLE_RECORD, u64_key(retry->sequence, &key));
+    forget_letter(txn, retry->sequence);
+    update_inventory(txn, retry->sequence, true);
+    record_move(txn, retry->sequence, sequence, moved_flags(apply, retry->sequence, row.flags));
     txn_delete(txn, TABLE_DEAD_LETTER, u64_key(retry->sequence, &key));
     export->dead_lettered--;
-    release_letter(apply, retry->sequence, &row);
+    release_block(txn, retry->sequence);
     search_index_add(txn, sequence);
+    inventory_follow(txn, sequence);
     return REFUSAL_NONE;
 }
 
@@ -309,15 +385,12 @@ enum refusal apply_dead_letter_discard(struct apply *apply,
     export->dead_lettered--;
     export->discarded++;
     if (discard->sequence > export->trimmed) {
-        put_back_discarded(txn, discard->sequence, &row);
+        record_set_flags(txn, discard->sequence, row.flags | RECORD_FLAG_DISCARDED);
+        update_inventory(txn, discard->sequence, false);
         return REFUSAL_NONE;
     }
-    uint8_t identity_storage[RECORD_IDENTITY_SIZE_MAX];
-    struct slice identity =
-        record_identity(row.kind, row.serial, row.id, row.revision, identity_storage);
-    txn_delete(txn, TABLE_IDENTITY, identity);
-    txn_delete(txn, TABLE_RECORD, u64_key(discard->sequence, &key));
-    export->retained--;
-    release_letter(apply, discard->sequence, &row);
+    forget_letter(txn, discard->sequence);
+    (void)record_delete(txn, discard->sequence);
+    release_block(txn, discard->sequence);
     return REFUSAL_NONE;
 }

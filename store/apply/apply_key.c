@@ -11,6 +11,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "apply.h"
+#include "apply_entry.h"
 #include "rows/rows.h"
 #include "rows/sealed_rows.h"
 #include "store/seal.h"
@@ -273,6 +274,7 @@ void key_was_exposed(struct apply *apply, const struct member *member)
         return;
     }
     forget_holder(apply, member->node_id);
+    entries_expose(apply, member->name);
     cluster.key_due = member->name;
     cluster_row_put(apply->txn, &cluster);
     struct codec_list all = rows_all(apply->txn, TABLE_CREDENTIAL, &credential_row_codec);

@@ -8,6 +8,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "apply.h"
+#include "apply_entry.h"
 #include "rows/rows.h"
 
 /* Removed members are remembered, so that they can be told; beyond so many rows the one removed
@@ -118,6 +119,7 @@ static const struct codec_field member_admit_fields[] = {
     CODEC_FIELD(struct member_admit, 3, registration_state, CODEC_U64, STORE_ENUM_MAX),
     CODEC_OPTIONAL(struct member_admit, 4, statement, CODEC_BYTES, STORE_PEM_SIZE_MAX),
     CODEC_FIELD(struct member_admit, 5, cloud_check, CODEC_U64, STORE_ENUM_MAX),
+    CODEC_OPTIONAL(struct member_admit, 6, unchecked, CODEC_BOOL, 1),
 };
 COMMAND_CODEC(member_admit);
 
@@ -147,6 +149,7 @@ enum refusal apply_member_admit(struct apply *apply, const struct member_admit *
     }
     struct codec_list members = rows_all(apply->txn, TABLE_MEMBER, &member_codec);
     refusal = check_unique(&members, &admit->member);
+    refusal = refusal != REFUSAL_NONE ? refusal : entries_check_join(apply, admit);
     if (refusal != REFUSAL_NONE) {
         return refusal;
     }

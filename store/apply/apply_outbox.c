@@ -9,6 +9,7 @@
  */
 #include "apply.h"
 #include "rows/rows.h"
+#include "search/inventory.h"
 
 bool export_is_enabled(uint64_t consent, const struct registration_view *registration)
 {
@@ -31,8 +32,31 @@ uint64_t outbox_limit_in_force(struct txn *txn, const struct export_row *row, ui
     if (row->outbox_limit == 0) {
         return node_limit;
     }
+    if (row->outbox_limit == OUTBOX_CLOSED) {
+        return export_pending(&txn->head->export);
+    }
     return row->outbox_limit != OUTBOX_UNLIMITED && outbox_is_exported(txn, row) ? row->outbox_limit
                                                                                  : OUTBOX_UNLIMITED;
+}
+
+bool outbox_may_lose(struct txn *txn, const struct export_row *row, bool for_space)
+{
+    return !outbox_is_exported(txn, row) || (for_space && row->outbox_limit == OUTBOX_UNLIMITED);
+}
+
+uint64_t outbox_move_mark(struct txn *txn, uint64_t to)
+{
+    struct export_counters *export = &txn->head->export;
+    const uint64_t expired =
+        export->expired_pending == 0 ? 0 : inventory_count_expired(txn, export->mark, to);
+    const uint64_t passed = to - export->mark - expired;
+    export->mark = to;
+    export->expired_pending -= expired;
+    if (export_pending(export) == 0) {
+        export->mark = export->last_sequence;
+        export->expired_pending = 0;
+    }
+    return passed;
 }
 
 uint64_t outbox_space(struct apply *apply)
@@ -41,7 +65,7 @@ uint64_t outbox_space(struct apply *apply)
     struct export_row row;
     export_row_get(apply->txn, &row);
     uint64_t limit = outbox_limit_in_force(apply->txn, &row, apply->outbox_max);
-    uint64_t pending = export->last_sequence - export->mark;
+    uint64_t pending = export_pending(export);
     return pending < limit ? limit - pending : 0;
 }
 

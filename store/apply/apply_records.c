@@ -6,8 +6,11 @@
 #include <assert.h>
 
 #include "apply.h"
-#include "rows/record_row.h"
+#include "rows/archive_row.h"
+#include "rows/record_store.h"
+#include "rows/retention_row.h"
 #include "rows/rows.h"
+#include "search/inventory.h"
 #include "search/search_index.h"
 
 static bool record_is_sound(const struct record_put *put)
@@ -25,12 +28,6 @@ static bool record_is_sound(const struct record_put *put)
     return true;
 }
 
-static struct slice identity_of(const struct record_put *put,
-                                uint8_t storage[RECORD_IDENTITY_SIZE_MAX])
-{
-    return record_identity(put->kind, put->serial, put->id, put->revision, storage);
-}
-
 /* Records that the store does not have yet. One that stands in the command twice counts twice:
  * close to the limit, that is refused rather than looked into. */
 static uint64_t count_new(struct apply *apply, const struct codec_list *records)
@@ -38,9 +35,7 @@ static uint64_t count_new(struct apply *apply, const struct codec_list *records)
     const struct record_put *put = records->items;
     uint64_t count = 0;
     for (size_t i = 0; i < records->count; i++) {
-        uint8_t storage[RECORD_IDENTITY_SIZE_MAX];
-        struct slice found;
-        count += !txn_get(apply->txn, TABLE_IDENTITY, identity_of(&put[i], storage), &found);
+        count += !record_is_known(apply->txn, &put[i]);
     }
     return count;
 }
@@ -57,21 +52,14 @@ static bool take_in(struct apply *apply, const struct record_put *put, unsigned 
     struct txn *txn = apply->txn;
     struct export_counters *export = &txn->head->export;
     uint64_t sequence = export->last_sequence + 1;
-    uint8_t identity[RECORD_IDENTITY_SIZE_MAX];
-    uint64_t key;
-    if (!txn_insert(txn, TABLE_IDENTITY, identity_of(put, identity), u64_key(sequence, &key))) {
+    if (!record_append(txn, sequence, put, apply->stamp->at_ms, flags)) {
         return false;
     }
-    if (!record_row_pack(&txn->scratch, put, apply->stamp->at_ms)) {
-        txn_fail(txn, fail(STATUS_NO_MEMORY, "pack a record"));
-        return false;
-    }
-    record_row_flag(&txn->scratch, flags);
-    txn_append(txn, TABLE_RECORD, u64_key(sequence, &key), buffer_slice(&txn->scratch));
     export->last_sequence = sequence;
     export->produced++;
     export->retained++;
     search_index_add(txn, sequence);
+    inventory_follow(txn, sequence);
     return true;
 }
 
@@ -102,7 +90,6 @@ enum refusal apply_records_put(struct apply *apply, const struct records_put *pu
 static void drop_settled(struct apply *apply, uint64_t sequence)
 {
     struct txn *txn = apply->txn;
-    struct record_row row;
     struct slice dead;
     uint64_t key;
     if (txn_get(txn, TABLE_DEAD_LETTER, u64_key(sequence, &key), &dead)) {
@@ -111,24 +98,54 @@ static void drop_settled(struct apply *apply, uint64_t sequence)
         }
         return;
     }
-    if (!record_row_get(txn, sequence, &row)) {
-        return;
+    (void)record_delete(txn, sequence);
+}
+
+/* Take the sequences up to `last` out of the inventory, and note how new their records are. */
+static void note_trimming(struct apply *apply, uint64_t last)
+{
+    struct txn *txn = apply->txn;
+    struct retention_row retention;
+    struct inventory inventory;
+    retention_row_get(txn, apply->stamp->at_ms, &retention);
+    retention.is_noted = true;
+    inventory_open(&inventory, txn);
+    for (uint64_t sequence = txn->head->export.trimmed + 1; sequence <= last; sequence++) {
+        struct record_row row;
+        if (record_row_get(txn, sequence, &row)) {
+            retention_row_note_deletion(&retention, &row);
+            inventory_remove(&inventory, sequence, &row);
+        }
+        inventory_trim(&inventory, sequence);
     }
-    uint8_t identity[RECORD_IDENTITY_SIZE_MAX];
-    struct slice known = record_identity(row.kind, row.serial, row.id, row.revision, identity);
-    txn_delete(txn, TABLE_IDENTITY, known);
-    txn_delete(txn, TABLE_RECORD, u64_key(sequence, &key));
-    txn->head->export.retained--;
+    inventory_refresh(&inventory, last + 1);
+    inventory_flush(&inventory);
+    retention_row_put(txn, &retention);
+}
+
+/* The last sequence below this one that one command may trim, whether it is pending or not. */
+static uint64_t last_to_trim(struct txn *txn, uint64_t sequence)
+{
+    const uint64_t bounds[] = {txn->head->export.last_sequence,
+                               txn->head->export.trimmed + STORE_TRIM_MAX, archive_row_limit(txn)};
+    uint64_t last = sequence == 0 ? 0 : sequence - 1;
+    for (size_t i = 0; i < sizeof bounds / sizeof bounds[0]; i++) {
+        last = bounds[i] < last ? bounds[i] : last;
+    }
+    return last;
 }
 
 enum refusal apply_records_trim(struct apply *apply, const struct records_trim *trim)
 {
     struct export_counters *export = &apply->txn->head->export;
-    uint64_t last = trim->sequence == 0 ? 0 : trim->sequence - 1;
+    uint64_t last = last_to_trim(apply->txn, trim->sequence);
     if (last > export->mark) {
         last = export->mark;
     }
-    while (export->trimmed < last && apply->value < STORE_TRIM_MAX) {
+    if (export->trimmed < last && inventory_is_possible(apply->txn)) {
+        note_trimming(apply, last);
+    }
+    while (export->trimmed < last) {
         uint64_t sequence = ++export->trimmed;
         apply->value++;
         drop_settled(apply, sequence);
@@ -149,14 +166,9 @@ enum refusal apply_pending_trim(struct apply *apply, const struct pending_trim *
     struct export_counters *export = &apply->txn->head->export;
     struct export_row row;
     export_row_get(apply->txn, &row);
-    uint64_t last = trim->sequence == 0 ? 0 : trim->sequence - 1;
-    last = last < export->last_sequence ? last : export->last_sequence;
-    last = last < export->trimmed + STORE_TRIM_MAX ? last : export->trimmed + STORE_TRIM_MAX;
-    bool may_delete = !outbox_is_exported(apply->txn, &row) ||
-                      (trim->for_space && row.outbox_limit == OUTBOX_UNLIMITED);
-    if (last > export->mark && may_delete) {
-        export->discarded += last - export->mark;
-        export->mark = last;
+    const uint64_t last = last_to_trim(apply->txn, trim->sequence);
+    if (last > export->mark && outbox_may_lose(apply->txn, &row, trim->for_space)) {
+        export->discarded += outbox_move_mark(apply->txn, last);
     }
     return apply_records_trim(apply, &(struct records_trim){trim->sequence});
 }
@@ -169,17 +181,6 @@ enum refusal apply_index_convert(struct apply *apply, const struct index_convert
     uint64_t left = search_index_convert(apply->txn, convert->seed, convert->steps);
     apply->value = left < UINT32_MAX ? (uint32_t)left : UINT32_MAX;
     return REFUSAL_NONE;
-}
-
-static struct record_put put_of_row(const struct record_row *row, struct slice packed_keys)
-{
-    return (struct record_put){.kind = row->kind,
-                               .serial = row->serial,
-                               .id = row->id,
-                               .revision = row->revision,
-                               .observed_at_ms = row->observed_at_ms,
-                               .body = row->body,
-                               .packed_keys = packed_keys};
 }
 
 /* Ascending, within what the command covers, and with keys that fit their records. */
@@ -196,7 +197,7 @@ static bool rekeys_are_sound(struct txn *txn, const struct index_rekey *rekey)
         if (!record_row_get(txn, before, &row)) {
             continue;
         }
-        const struct record_put put = put_of_row(&row, records[i].packed_keys);
+        const struct record_put put = record_row_as_put(&row, records[i].packed_keys);
         if (packed_keys_count(&put) > STORE_RECORD_KEYS_MAX) {
             return false;
         }
@@ -207,23 +208,17 @@ static bool rekeys_are_sound(struct txn *txn, const struct index_rekey *rekey)
 static void replace_keys(struct txn *txn, const struct record_rekey *rekey)
 {
     struct record_row row;
-    uint64_t key;
     if (!record_row_get(txn, rekey->sequence, &row)) {
         return; /* It was trimmed after the leader read it. */
     }
-    const struct record_put put = put_of_row(&row, rekey->packed_keys);
-    if (!record_row_pack(&txn->scratch, &put, row.stored_at_ms)) {
-        txn_fail(txn, fail(STATUS_NO_MEMORY, "pack a record"));
-        return;
-    }
     /* The new runs do not have a retried record under its earlier sequence. */
-    record_row_flag(&txn->scratch, (row.flags & ~(unsigned)RECORD_FLAG_MOVED) | RECORD_FLAG_KEYED);
+    const unsigned flags = (row.flags & ~(unsigned)RECORD_FLAG_MOVED) | RECORD_FLAG_KEYED;
     bool is_letter =
         rekey->sequence <= txn->head->export.trimmed && search_index_has(txn, rekey->sequence);
     if (is_letter) {
         search_letter_forget(txn, rekey->sequence);
     }
-    txn_put(txn, TABLE_RECORD, u64_key(rekey->sequence, &key), buffer_slice(&txn->scratch));
+    record_set_keys(txn, rekey->sequence, rekey->packed_keys, flags);
     if (is_letter) {
         search_letter_keep(txn, rekey->sequence);
     }

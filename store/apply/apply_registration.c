@@ -24,6 +24,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "apply.h"
+#include "apply_entry.h"
 #include "rows/rows.h"
 
 void registration_enter(struct apply *apply, struct registration_view *registration,
@@ -247,6 +248,8 @@ enum refusal apply_registration_record(struct apply *apply,
         return REFUSAL_EPOCH;
     }
     enum refusal refusal = check_machine(apply, record->node_id, record->serial);
+    refusal =
+        refusal != REFUSAL_NONE ? refusal : entries_confirm_registration(apply, record->serial);
     if (refusal != REFUSAL_NONE) {
         return refusal;
     }

@@ -12,6 +12,7 @@
 #include "base/hex.h"
 #include "rows/command_fields.h"
 #include "rows/rows.h"
+#include "store/retention_view.h"
 
 /* Bytes of a recovery's source that fit beside lineage and name; the row of the cluster has it
  * whole. It is plain ASCII, so that a cut is never within a character. */
@@ -83,10 +84,39 @@ static void print_export_pause(struct txn *txn, const struct command *command,
     print_text(out, slice_of(command->body.export_pause.paused ? "pause" : "resume"), "");
 }
 
+static void print_entry_see(struct txn *txn, const struct command *command,
+                            char out[AUDIT_TARGET_SIZE])
+{
+    const struct entry_see *see = &command->body.entry_see;
+    (void)txn;
+    (void)snprintf(out, AUDIT_TARGET_SIZE, "%.*s: %s", SLICE_ARG(see->name),
+                   sight_name(see->look.sight));
+}
+
+static void print_retention_set(struct txn *txn, const struct command *command,
+                                char out[AUDIT_TARGET_SIZE])
+{
+    const struct retention_set *set = &command->body.retention_set;
+    const char *name = retention_class_name((enum retention_class)set->retention_class);
+    (void)txn;
+    if (set->days == RETENTION_FOREVER) {
+        (void)snprintf(out, AUDIT_TARGET_SIZE, "%s forever", name);
+    } else {
+        (void)snprintf(out, AUDIT_TARGET_SIZE, "%s %llud", name, (unsigned long long)set->days);
+    }
+}
+
 /* A title may be longer than a line of the audit. */
 static void print_title(char out[AUDIT_TARGET_SIZE], struct slice title)
 {
     print_text(out, slice_cut(title, AUDIT_TARGET_SIZE - 1), "");
+}
+
+static void print_own_domains_set(struct txn *txn, const struct command *command,
+                                  char out[AUDIT_TARGET_SIZE])
+{
+    (void)txn;
+    print_title(out, command->body.own_domains_set.domains);
 }
 
 static void print_case_new(struct txn *txn, const struct command *command,
@@ -109,6 +139,13 @@ static void print_export_consent(struct txn *txn, const struct command *command,
     bool given = command->body.export_consent.consent == CONSENT_GIVEN;
     (void)txn;
     print_text(out, slice_of(given ? "enable" : "disable"), "");
+}
+
+static void print_export_select(struct txn *txn, const struct command *command,
+                                char out[AUDIT_TARGET_SIZE])
+{
+    (void)txn;
+    print_text(out, slice_of(command->body.export_select.only_threats ? "threats" : "all"), "");
 }
 
 /* "Block this domain: sender.example", cut at a character. */

@@ -181,6 +181,25 @@ static const struct refusal_row {
                             "Dead letters cannot be retried while older records are indexed again "
                             "after an upgrade.",
                             "Try again in a few minutes."},
+    [REFUSAL_SEEN_REGISTERED] = {"seen_registered",
+                                 "The appliance's own menu shows muster that it is registered.",
+                                 "Deregister it in its own interface, then try again."},
+    [REFUSAL_SEEN_UNREGISTERED] =
+        {"seen_unregistered", "The appliance's own menu shows muster that it is not registered.",
+         "Register it in its own interface, then try again."},
+    [REFUSAL_SECOND_REGISTRATION] =
+        {"second_registration", "The menu of another appliance shows that it is registered.",
+         "Find it: muster appliance access. Deregister it in its own interface, or accept it: "
+         "muster appliance accept NAME --reason TEXT."},
+    [REFUSAL_APPLIANCE_UNSEEN] =
+        {"appliance_unseen", "It could not be seen whether an appliance is registered.",
+         "See why: muster appliance check NAME. To go on anyway, join with --unchecked REASON; to "
+         "register or deregister, use muster appliance accept."},
+    [REFUSAL_APPLIANCE_CHANGED] = {"appliance_changed",
+                                   "An appliance was added, changed or removed meanwhile.",
+                                   "Look at them, then try again: muster appliance access."},
+    [REFUSAL_APPLIANCES_FULL] = {"appliances_full", "The maximum number of appliances was added.",
+                                 "Remove one: muster appliance remove NAME."},
 };
 
 static const struct refusal_row *row_of(enum refusal refusal)

@@ -35,6 +35,9 @@ static const struct codec_field export_counters_fields[] = {
     CODEC_OPTIONAL(struct export_counters, 8, retained, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct export_counters, 9, trimmed, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct export_counters, 10, delivered_at_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct export_counters, 11, counted, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct export_counters, 12, expired, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct export_counters, 13, expired_pending, CODEC_U64, UINT64_MAX),
 };
 static const struct codec export_counters_codec =
     CODEC(struct export_counters, "export_counters", export_counters_fields);

@@ -18,7 +18,7 @@
 #define HEAD_DIGESTS_KEPT 16
 #define HEAD_CHECKPOINTS_KEPT 16
 
-/* produced = delivered + (last_sequence - mark) + dead_lettered + discarded. */
+/* produced = delivered + export_pending() + dead_lettered + discarded. */
 struct export_counters {
     uint64_t produced;
     uint64_t delivered;
@@ -30,7 +30,17 @@ struct export_counters {
     uint64_t retained;      /* Rows of the record table. */
     uint64_t trimmed;       /* At or below it, only dead letters are left. */
     uint64_t delivered_at_ms;
+    /* From level 3 on. Up to this sequence the inventory has taken the records in. */
+    uint64_t counted;
+    /* Records that records_expire has ever deleted, and of them those that are above the mark. */
+    uint64_t expired;
+    uint64_t expired_pending;
 };
+
+static inline uint64_t export_pending(const struct export_counters *export)
+{
+    return export->last_sequence - export->mark - export->expired_pending;
+}
 
 struct kept_digest {
     uint64_t index; /* 0 if the slot is free. */

@@ -92,7 +92,7 @@ static void mix_change(struct txn *txn, enum table table, struct slice key,
  * place does not verify. Against accidents: who can write the file can write a checksum, too. */
 static uint64_t checksum_of(enum table table, struct slice key, struct slice value)
 {
-    if (table == TABLE_SEARCH && *(const uint8_t *)key.data != 0) {
+    if (table == TABLE_BLOCK || (table == TABLE_SEARCH && *(const uint8_t *)key.data != 0)) {
         /* A search reads dozens of them, see search_row.h. */
         return htobe64(mix_page(mix_hash((uint64_t)table, key), value));
     }
@@ -147,9 +147,11 @@ static int put(struct txn *txn, enum table table, struct slice key, struct slice
     return mdb_put(txn->mdb, txn->tables[table], &mdb_key, &mdb_value, flags);
 }
 
-bool txn_get(struct txn *txn, enum table table, struct slice key, struct slice *out)
+static bool get(struct txn *txn, enum table table, struct slice key, bool confirms_absence,
+                struct slice *out)
 {
-    if (failed(txn->status) || key.size == 0 || key.size > TXN_KEY_SIZE_MAX) {
+    if (failed(txn->status) || key.size == 0 || key.size > TXN_KEY_SIZE_MAX ||
+        txn->tables[table] == TABLE_ABSENT) {
         return false;
     }
     MDB_val mdb_key = val_of(key);
@@ -159,12 +161,22 @@ bool txn_get(struct txn *txn, enum table table, struct slice key, struct slice *
         *out = slice_of_val(mdb_value);
         return txn_unseal(txn, table, key, out);
     }
-    if (rv == MDB_NOTFOUND) {
-        scan_confirm_absent(txn, table, key);
-    } else {
+    if (rv != MDB_NOTFOUND) {
         txn->status = status_of_lmdb(rv, "get");
+    } else if (confirms_absence) {
+        scan_confirm_absent(txn, table, key);
     }
     return false;
+}
+
+bool txn_get(struct txn *txn, enum table table, struct slice key, struct slice *out)
+{
+    return get(txn, table, key, true, out);
+}
+
+bool txn_try(struct txn *txn, enum table table, struct slice key, struct slice *out)
+{
+    return get(txn, table, key, false, out);
 }
 
 bool txn_has_old_format(struct txn *txn)

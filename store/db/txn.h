@@ -43,8 +43,14 @@ enum table {
     TABLE_DEAD_LETTER = 7, /* Sequence -> why and when. */
     TABLE_AUDIT = 8,       /* Sequence -> hash and line (audit.h). */
     TABLE_SEARCH = 9,      /* The search index (search_row.h). Derived. */
+    TABLE_BLOCK = 10,      /* Compressed records and their identities (block_table.h). */
     TABLE_COUNT,
 };
+
+/* The handle of TABLE_BLOCK in a store of an earlier release that is only read. It has no rows. */
+#define TABLE_ABSENT ((MDB_dbi)0)
+
+#define TXN_BLOCKS_HELD 8U
 
 struct txn {
     MDB_txn *mdb; /* NULL when none is open. */
@@ -55,10 +61,19 @@ struct txn {
     struct buffer sealed;  /* A value and its checksum, on their way into a page. */
     struct buffer words;   /* Entries of the search index that are being sorted or merged. */
     struct divergence *divergence; /* Where apply notes what it found to differ; NULL in readers. */
-    size_t written;                /* Bytes of keys and values put or deleted. */
-    bool map_full;                 /* It was for want of room in the map, not on the disk. */
-    uint64_t callers_version;      /* Of a writer: as store_callers_version(). */
-    struct status status;          /* The first failure, or OK. */
+    struct summary_cache *summaries; /* Where apply drops what was deleted; NULL in readers. */
+    size_t written;                  /* Bytes of keys and values put or deleted. */
+    bool map_full;                   /* It was for want of room in the map, not on the disk. */
+    uint64_t callers_version;        /* Of a writer: as store_callers_version(). */
+    struct status status;            /* The first failure, or OK. */
+
+    /* Of block_table.c: the decompressed blocks that rows may borrow from, and how many were read. */
+    struct block_cache *block_cache;
+    struct record_block *blocks[TXN_BLOCKS_HELD];
+    struct record_block *brief_block;
+    uint64_t blocks_read;
+    /* Of record_store.c: as uint64_t, the blocks that lost records in this command. */
+    struct buffer thinned;
 };
 
 /* Translate what LMDB returned; the only place that does. `action` is what was tried. */
@@ -76,6 +91,9 @@ void txn_abort(struct txn *txn);
 /* False when it is absent, cannot be a key, or after a failure. */
 bool txn_get(struct txn *txn, enum table table, struct slice key, struct slice *out);
 void txn_put(struct txn *txn, enum table table, struct slice key, struct slice value);
+
+/* Faster than txn_get() if the key is absent, but false may also mean that damage hides the row. */
+bool txn_try(struct txn *txn, enum table table, struct slice key, struct slice *out);
 
 /* Put a key that is above all others of its table. */
 void txn_append(struct txn *txn, enum table table, struct slice key, struct slice value);

@@ -16,7 +16,7 @@ static const struct slice none = {0};
 void scan_open(struct scan *scan, struct txn *txn, enum table table)
 {
     *scan = (struct scan){.txn = txn, .table = table};
-    if (failed(txn->status)) {
+    if (failed(txn->status) || txn->tables[table] == TABLE_ABSENT) {
         return;
     }
     int rv = mdb_cursor_open(txn->mdb, txn->tables[table], &scan->cursor);
@@ -37,7 +37,7 @@ void scan_close(struct scan *scan)
 /* Nothing is checked. At either end the scan stays where it is. */
 static bool move(struct scan *scan, struct slice seek, MDB_cursor_op op)
 {
-    if (failed(scan->txn->status)) {
+    if (failed(scan->txn->status) || scan->cursor == NULL) {
         return false;
     }
     MDB_val key = val_of(seek);

@@ -56,7 +56,8 @@ size_t case_text_find(const struct codec_list *list, const struct case_text *wan
 }
 
 static bool differ_observables(const struct case_view *wanted, const struct case_content *cloud,
-                               struct arena *arena, struct case_difference *out)
+                               const struct codec_list *withheld, struct arena *arena,
+                               struct case_difference *out)
 {
     const struct case_observable *ours = wanted->observables.items;
     const struct observable *theirs = cloud->observables.items;
@@ -68,7 +69,8 @@ static bool differ_observables(const struct case_view *wanted, const struct case
     out->added.items = added;
     out->dropped.items = dropped;
     for (size_t i = 0; i < wanted->observables.count; i++) {
-        if (observable_find(&cloud->observables, &ours[i].observable) == cloud->observables.count) {
+        if (observable_find(&cloud->observables, &ours[i].observable) == cloud->observables.count &&
+            observable_find(withheld, &ours[i].observable) == withheld->count) {
             added[out->added.count++] = ours[i].observable;
         }
     }
@@ -106,14 +108,16 @@ static bool differ_texts(const struct case_view *wanted, const struct case_conte
 }
 
 bool case_differ(const struct case_view *wanted, const struct case_content *cloud,
-                 struct arena *arena, struct case_difference *out)
+                 const struct codec_list *withheld, struct arena *arena,
+                 struct case_difference *out)
 {
     *out = (struct case_difference){
         .title = !slice_equal(wanted->title, cloud->title),
         .description = !slice_equal(wanted->description, cloud->description),
         .tlp = wanted->tlp != cloud->tlp,
     };
-    return differ_observables(wanted, cloud, arena, out) && differ_texts(wanted, cloud, arena, out);
+    return differ_observables(wanted, cloud, withheld, arena, out) &&
+           differ_texts(wanted, cloud, arena, out);
 }
 
 bool case_is_same(const struct case_difference *difference)

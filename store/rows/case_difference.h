@@ -29,9 +29,11 @@ size_t observable_find(const struct codec_list *list, const struct observable *w
 size_t case_note_find(const struct codec_list *list, const struct case_text *wanted);
 size_t case_text_find(const struct codec_list *list, const struct case_text *wanted);
 
-/* From the cloud's content to the case. False when memory runs out. */
+/* From the cloud's content to the case. The cloud does not lack the `withheld` observables. False when
+ * memory runs out. */
 bool case_differ(const struct case_view *wanted, const struct case_content *cloud,
-                 struct arena *arena, struct case_difference *out);
+                 const struct codec_list *withheld, struct arena *arena,
+                 struct case_difference *out);
 
 bool case_is_same(const struct case_difference *difference);
 

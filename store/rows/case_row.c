@@ -40,6 +40,7 @@ static const struct codec_field case_activity_fields[] = {
     CODEC_OPTIONAL(struct case_activity, 2, by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
     CODEC_FIELD(struct case_activity, 3, deed, CODEC_U64, STORE_ENUM_MAX),
     CODEC_OPTIONAL(struct case_activity, 4, count, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct case_activity, 5, owner, CODEC_TEXT, STORE_NAME_SIZE_MAX),
 };
 static const struct codec case_activity_codec =
     CODEC(struct case_activity, "case_activity", case_activity_fields);
@@ -69,6 +70,8 @@ static const struct codec_field case_fields[] = {
                           &case_note_view_codec),
     CODEC_NESTED_OPTIONAL(struct case_view, 21, activity, CODEC_LIST, CASE_ACTIVITY_MAX,
                           &case_activity_codec),
+    CODEC_OPTIONAL(struct case_view, 22, closed_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct case_view, 23, owner, CODEC_TEXT, STORE_NAME_SIZE_MAX),
 };
 static const struct codec case_codec = CODEC(struct case_view, "case", case_fields);
 
@@ -78,6 +81,8 @@ static const struct codec_field case_brief_fields[] = {
     CODEC_OPTIONAL(struct case_brief, 3, count, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct case_brief, 4, changed_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct case_brief, 5, saved_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct case_brief, 6, closed_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct case_brief, 7, owner, CODEC_TEXT, STORE_NAME_SIZE_MAX),
 };
 const struct codec case_brief_codec = CODEC(struct case_brief, "case_brief", case_brief_fields);
 
@@ -215,6 +220,8 @@ void case_row_put(struct txn *txn, const struct case_view *row)
         .count = row->observables.count,
         .changed_ms = row->changed_ms,
         .saved_ms = row->saved_ms,
+        .closed_ms = row->closed_ms,
+        .owner = row->owner,
     };
     row_put(txn, TABLE_META, key_slice(&key), &case_codec, row);
     if (row->removing) {

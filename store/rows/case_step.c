@@ -39,11 +39,11 @@ static struct case_step change_of(const struct case_view *wanted,
 }
 
 bool case_step_next(const struct case_view *wanted, const struct case_content *base,
-                    struct arena *arena, struct case_step *out)
+                    const struct codec_list *withheld, struct arena *arena, struct case_step *out)
 {
     const struct case_content nothing = {0};
     struct case_difference difference;
-    if (!case_differ(wanted, base != NULL ? base : &nothing, arena, &difference)) {
+    if (!case_differ(wanted, base != NULL ? base : &nothing, withheld, arena, &difference)) {
         return false;
     }
     if (base == NULL) {

@@ -91,7 +91,8 @@ bool record_row_parse(struct slice stored, struct record_row *out)
     size_t serial_size = at[2];
     size_t id_size = at[3];
     size_t body_size = read_u16(at + 6) << 16U | read_u16(at + 8);
-    if (serial_size + id_size + body_size > stored.size - HEADER_SIZE) {
+    if (serial_size > STORE_SERIAL_SIZE_MAX || id_size > STORE_RECORD_ID_SIZE_MAX ||
+        serial_size + id_size + body_size > stored.size - HEADER_SIZE) {
         return false;
     }
     *out = (struct record_row){
@@ -101,6 +102,7 @@ bool record_row_parse(struct slice stored, struct record_row *out)
         .observed_at_ms = read_u64(at + 18),
         .stored_at_ms = read_u64(at + 26),
         .key_count = read_u16(at + 4),
+        .stored = stored,
     };
     at += HEADER_SIZE;
     out->keys.text = (struct slice){.data = at, .size = serial_size + id_size + body_size};
@@ -109,6 +111,27 @@ bool record_row_parse(struct slice stored, struct record_row *out)
     out->body = take(&at, body_size);
     out->keys.left = take(&at, stored.size - HEADER_SIZE - out->keys.text.size);
     return true;
+}
+
+bool record_row_copy(const struct record_row *row, struct buffer *storage, struct record_row *out)
+{
+    buffer_clear(storage);
+    if (!buffer_append(storage, row->stored.data, row->stored.size)) {
+        return false;
+    }
+    record_row_flag(storage, row->flags);
+    return record_row_parse(buffer_slice(storage), out);
+}
+
+struct record_put record_row_as_put(const struct record_row *row, struct slice packed_keys)
+{
+    return (struct record_put){.kind = row->kind,
+                               .serial = row->serial,
+                               .id = row->id,
+                               .revision = row->revision,
+                               .observed_at_ms = row->observed_at_ms,
+                               .body = row->body,
+                               .packed_keys = packed_keys};
 }
 
 bool record_row_has(const struct record_row *row, const struct index_key *key)
@@ -177,70 +200,4 @@ bool record_row_is_bare(const struct record_row *row)
         }
     }
     return true;
-}
-
-size_t record_revisions(struct txn *txn, const struct record_row *row, uint64_t below,
-                        uint64_t out[RECORD_REVISIONS_MAX])
-{
-    uint8_t storage[RECORD_IDENTITY_SIZE_MAX];
-    struct slice identity = record_identity(row->kind, row->serial, row->id, 0, storage);
-    size_t count = 0;
-    struct scan scan;
-    scan_open(&scan, txn, TABLE_IDENTITY);
-    bool more = scan_seek(&scan, identity);
-    for (int i = 0; more && i < RECORD_REVISIONS_MAX && record_is_message(identity, scan.key);
-         i++) {
-        out[count] = u64_of_key(txn, scan.value);
-        count += out[count] < below;
-        more = scan_next(&scan);
-    }
-    scan_close(&scan);
-    return count;
-}
-
-uint64_t record_current_of(struct txn *txn, const uint64_t *sequences, size_t count)
-{
-    uint64_t current = count == 0 ? 0 : sequences[count - 1];
-    for (size_t i = 0; i < count; i++) {
-        struct record_row other;
-        if (sequences[i] > current && record_row_get(txn, sequences[i], &other) &&
-            record_row_has(&other, &STORE_KEY_LATE)) {
-            current = sequences[i];
-        }
-    }
-    return current;
-}
-
-uint64_t record_current(struct txn *txn, const struct record_row *row, uint64_t below)
-{
-    uint64_t sequences[RECORD_REVISIONS_MAX];
-    size_t count = record_revisions(txn, row, below, sequences);
-    return record_current_of(txn, sequences, count);
-}
-
-static bool parse_stored(struct txn *txn, uint64_t sequence, struct slice stored,
-                         struct record_row *out)
-{
-    if (!record_row_parse(stored, out)) {
-        txn_fail(txn,
-                 fail(STATUS_CORRUPT, "record %llu does not parse", (unsigned long long)sequence));
-        return false;
-    }
-    return true;
-}
-
-bool record_row_get(struct txn *txn, uint64_t sequence, struct record_row *out)
-{
-    uint64_t key;
-    struct slice stored;
-    return txn_get(txn, TABLE_RECORD, u64_key(sequence, &key), &stored) &&
-           parse_stored(txn, sequence, stored, out);
-}
-
-bool record_row_seek(struct scan *scan, uint64_t sequence, struct record_row *out)
-{
-    uint64_t key;
-    return scan_seek(scan, u64_key(sequence, &key)) &&
-           u64_of_key(scan->txn, scan->key) == sequence &&
-           parse_stored(scan->txn, sequence, scan->value, out);
 }

@@ -37,6 +37,8 @@ struct record_row {
     struct slice body;
     size_t key_count;
     struct packed_keys keys;
+    /* All of it. Its byte of flags is not to be read: `flags` says what they are. */
+    struct slice stored;
 };
 
 /* Replace what `out` holds. False when memory runs out. */
@@ -44,6 +46,13 @@ bool record_row_pack(struct buffer *out, const struct record_put *put, uint64_t 
 
 /* False if the bytes are no record. */
 bool record_row_parse(struct slice stored, struct record_row *out);
+
+/* Write the row into `storage`, which it does not borrow from, and parse that. False when memory
+ * runs out. */
+bool record_row_copy(const struct record_row *row, struct buffer *storage, struct record_row *out);
+
+/* The record with other keys. It borrows from the row. */
+struct record_put record_row_as_put(const struct record_row *row, struct slice packed_keys);
 
 /* Does the record have this key? */
 bool record_row_has(const struct record_row *row, const struct index_key *key);
@@ -72,27 +81,7 @@ struct slice record_identity_next_serial(struct slice identity, struct slice *se
 /* Are these two identities, as keys, of the same message? Only their revisions differ. */
 bool record_is_message(struct slice identity, struct slice other);
 
-/* Revisions of one message that are looked at: ten times the hourly retries of four days. */
-#define RECORD_REVISIONS_MAX 1024
-
-/* The sequences below `below` of this row's message, in the order of revisions. Returns how many. */
-size_t record_revisions(struct txn *txn, const struct record_row *row, uint64_t below,
-                        uint64_t out[RECORD_REVISIONS_MAX]);
-
-/* The sequence of the current record (see STORE_KEY_LATE) of this row's message, among those below a sequence;
- * 0 if there is none. */
-uint64_t record_current(struct txn *txn, const struct record_row *row, uint64_t below);
-
-/* The same among these sequences, which are in the order of their revisions. */
-uint64_t record_current_of(struct txn *txn, const uint64_t *sequences, size_t count);
-
 /* See STORE_KEY_KIND_BARE_MAX. */
 bool record_row_is_bare(const struct record_row *row);
-
-/* Read the record of this sequence; false if there is none. STATUS_CORRUPT is latched. */
-bool record_row_get(struct txn *txn, uint64_t sequence, struct record_row *out);
-
-/* The same with a scan of the record table, which finds a neighbour of its last row faster. */
-bool record_row_seek(struct scan *scan, uint64_t sequence, struct record_row *out);
 
 #endif

@@ -71,6 +71,13 @@ static const struct codec_field registration_fields[] = {
 static const struct codec registration_codec =
     CODEC(struct registration_view, "registration", registration_fields);
 
+static const struct codec_field screened_span_fields[] = {
+    CODEC_FIELD(struct screened_span, 1, from, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct screened_span, 2, to, CODEC_U64, UINT64_MAX),
+};
+static const struct codec screened_span_codec =
+    CODEC(struct screened_span, "screened_span", screened_span_fields);
+
 static const struct codec_field export_fields[] = {
     CODEC_OPTIONAL(struct export_row, 1, paused, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct export_row, 2, pause_reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
@@ -79,6 +86,10 @@ static const struct codec_field export_fields[] = {
     CODEC_OPTIONAL(struct export_row, 5, consent, CODEC_U64, CONSENT_REFUSED),
     CODEC_OPTIONAL(struct export_row, 6, omitted, CODEC_U64, EXPORT_OMITTED_MAX),
     CODEC_OPTIONAL(struct export_row, 7, outbox_limit, CODEC_U64, OUTBOX_UNLIMITED),
+    CODEC_OPTIONAL(struct export_row, 8, only_threats, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct export_row, 9, not_selected, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED_OPTIONAL(struct export_row, 10, screened, CODEC_LIST, SCREENED_SPANS_MAX,
+                          &screened_span_codec),
 };
 static const struct codec export_codec = CODEC(struct export_row, "export", export_fields);
 

@@ -14,6 +14,15 @@ extern const struct codec join_token_row_codec; /* struct join_token_view */
 extern const struct codec credential_row_codec; /* struct credential_view */
 extern const struct codec operator_row_codec;   /* struct operator_view */
 
+/* The records `from` + 1 to `to` were settled while only threats were selected. */
+struct screened_span {
+    uint64_t from;
+    uint64_t to; /* UINT64_MAX: it has not ended. */
+};
+
+/* Beyond this the oldest span is forgotten, and its records look delivered. */
+#define SCREENED_SPANS_MAX 100
+
 /* What holds the export up. */
 struct export_row {
     bool paused;
@@ -23,6 +32,10 @@ struct export_row {
     uint64_t consent;      /* enum consent; level 2. */
     uint64_t omitted;      /* See export_omit; level 2. */
     uint64_t outbox_limit; /* See outbox_limit; level 3. */
+    /* See export_select; level 3. */
+    bool only_threats;
+    uint64_t not_selected;
+    struct codec_list screened; /* Of struct screened_span, the oldest first. */
 };
 
 /* The organisation's calls, by minutes. */

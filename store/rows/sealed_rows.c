@@ -1,6 +1,7 @@
 /*
- * Sealed secrets: the CA's key, the token and the device keys of the registration, the client
- * passwords, in this order; credentials by name.
+ * Sealed secrets: the CA's key, the token and the device keys of the registration, the archive's
+ * password, the key for appliances, the directory's password, the client passwords, in this order;
+ * credentials by name.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -10,12 +11,18 @@
 #include <endian.h>
 #include <openssl/evp.h>
 
+#include "archive_row.h"
+#include "directory_row.h"
+#include "entry_row.h"
 #include "rows.h"
 
 /* The fields of all rows that hold them. */
 struct sealed_rows {
     struct cluster_view cluster;
     struct registration_view registration;
+    struct archive_view archive;
+    struct entries_view entries;
+    struct directory_view directory;
     struct codec_list credentials; /* struct credential_view */
 };
 
@@ -23,6 +30,9 @@ static bool read_rows(struct txn *txn, struct sealed_rows *rows)
 {
     bool found = cluster_row_get(txn, &rows->cluster);
     registration_row_get(txn, &rows->registration);
+    (void)archive_row_get(txn, &rows->archive);
+    (void)entry_row_get(txn, &rows->entries);
+    (void)directory_row_get(txn, &rows->directory);
     rows->credentials = rows_all(txn, TABLE_CREDENTIAL, &credential_row_codec);
     return found && !failed(txn->status);
 }
@@ -31,10 +41,10 @@ static bool read_rows(struct txn *txn, struct sealed_rows *rows)
 static size_t list_fields(struct sealed_rows *rows, struct slice *out[STORE_SEALED_MAX])
 {
     struct slice *const fixed[] = {
-        &rows->cluster.sealed_ca_key,
-        &rows->registration.sealed_token,
-        &rows->registration.sealed_key,
-        &rows->registration.sealed_renewal_key,
+        &rows->cluster.sealed_ca_key,           &rows->registration.sealed_token,
+        &rows->registration.sealed_key,         &rows->registration.sealed_renewal_key,
+        &rows->archive.place.sealed_password,   &rows->entries.key.sealed,
+        &rows->directory.place.sealed_password,
     };
     struct credential_view *credentials = rows->credentials.items;
     size_t count = 0;
@@ -61,6 +71,15 @@ static struct seal_purpose purpose_of(const struct sealed_rows *rows, const stru
     if (field == &rows->registration.sealed_key ||
         field == &rows->registration.sealed_renewal_key) {
         return seal_purpose_of(slice_of("device_key"), rows->registration.epoch);
+    }
+    if (field == &rows->archive.place.sealed_password) {
+        return archive_seal_purpose();
+    }
+    if (field == &rows->entries.key.sealed) {
+        return entry_key_purpose();
+    }
+    if (field == &rows->directory.place.sealed_password) {
+        return directory_seal_purpose();
     }
     size_t i = 0;
     while (field != &credentials[i].sealed_password) {
@@ -132,6 +151,15 @@ void sealed_rows_replace(struct txn *txn, const struct codec_list *values, uint6
         rows.registration.edition += relay;
         rows.registration.key_epoch = key_epoch;
         registration_row_put(txn, &rows.registration);
+    }
+    if (rows.archive.place.sealed_password.size > 0) {
+        archive_row_put(txn, &rows.archive);
+    }
+    if (rows.entries.key.sealed.size > 0) {
+        entry_row_put(txn, &rows.entries);
+    }
+    if (rows.directory.place.sealed_password.size > 0) {
+        directory_row_put(txn, &rows.directory);
     }
     rows.cluster.key_epoch = key_epoch;
     cluster_row_put(txn, &rows.cluster);

@@ -10,6 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "rows/record_store.h"
+
 #define HASH_SEED UINT64_C(0x6d7573746572)
 #define OFFSET_MASK UINT64_C(0xFFFF)
 #define BLOCK_HEADER_SIZE 16
@@ -64,24 +66,15 @@ static bool add_record(struct building *building, const struct record_row *row, 
 
 static void add_records(struct txn *txn, uint64_t block, struct building *building)
 {
-    uint64_t first = search_block_first(block);
-    uint64_t storage;
-    struct scan scan;
-    scan_open(&scan, txn, TABLE_RECORD);
-    for (bool more = scan_seek(&scan, u64_key(first, &storage)); more; more = scan_next(&scan)) {
-        uint64_t sequence = u64_of_key(txn, scan.key);
-        struct record_row row;
-        if (sequence >= first + SEARCH_BLOCK_COUNT) {
-            break;
-        }
-        if (!record_row_parse(scan.value, &row)) {
-            txn_fail(txn, fail(STATUS_CORRUPT, "record %llu does not parse",
-                               (unsigned long long)sequence));
-        } else if (!add_record(building, &row, sequence - first)) {
+    const uint64_t first = search_block_first(block);
+    const uint64_t last = first + SEARCH_BLOCK_COUNT - 1;
+    struct record_row row;
+    for (uint64_t sequence = record_row_next(txn, first, last, &row); sequence != 0;
+         sequence = record_row_next(txn, sequence + 1, last, &row)) {
+        if (!add_record(building, &row, sequence - first)) {
             txn_fail(txn, fail(STATUS_NO_MEMORY, "index the records"));
         }
     }
-    scan_close(&scan);
 }
 
 static void sort_and_put(struct txn *txn, uint64_t block, struct building *building)
@@ -121,12 +114,8 @@ void search_block_release(struct txn *txn, uint64_t sequence)
     uint64_t block = search_block_of(sequence);
     uint64_t first = search_block_first(block);
     uint64_t storage;
-    struct scan scan;
-    scan_open(&scan, txn, TABLE_RECORD);
-    bool used = scan_seek(&scan, u64_key(first, &storage)) &&
-                u64_of_key(txn, scan.key) < first + SEARCH_BLOCK_COUNT;
-    scan_close(&scan);
-    if (!used) {
+    const uint64_t next = record_next(txn, first);
+    if (next == 0 || next >= first + SEARCH_BLOCK_COUNT) {
         txn_delete(txn, TABLE_SEARCH, u64_key(block, &storage));
     }
 }

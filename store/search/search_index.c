@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "rows/identity_pages.h"
 #include "search_block.h"
 #include "search_time.h"
 
@@ -180,6 +181,11 @@ static bool add_keys(const struct search_state *state, uint64_t sequence,
     return true;
 }
 
+static bool is_listed_by_id(const struct record_row *row)
+{
+    return (row->flags & RECORD_FLAG_KEYED) != 0 && identity_is_hashed(row->kind, row->id);
+}
+
 static void add_record(struct txn *txn, const struct search_state *state, uint64_t sequence,
                        const struct record_row *row)
 {
@@ -189,6 +195,10 @@ static void add_record(struct txn *txn, const struct search_state *state, uint64
     bool added = add_keys(state, sequence, row, false, out);
     if (added && record_row_is_bare(row)) {
         added = add_entry(search_hash(state, &SEARCH_KEY_BARE, false), sequence, out);
+    }
+    if (added && is_listed_by_id(row)) {
+        const struct index_key key = search_key_of_id(row->id);
+        added = add_entry(search_hash(state, &key, false), sequence, out);
     }
     if (added && before != 0) {
         added = add_keys(state, sequence, &replaced, true, out) &&
@@ -219,18 +229,6 @@ static void read_time(struct reading *reading, uint64_t sequence, uint64_t time_
     }
 }
 
-static void read_record(struct reading *reading, uint64_t sequence, struct slice stored)
-{
-    struct record_row row;
-    if (!record_row_parse(stored, &row)) {
-        txn_fail(reading->txn,
-                 fail(STATUS_CORRUPT, "record %llu does not parse", (unsigned long long)sequence));
-        return;
-    }
-    add_record(reading->txn, reading->state, sequence, &row);
-    read_time(reading, sequence, row.observed_at_ms);
-}
-
 /* Those that were not trimmed: their entries, unsorted, and their times. */
 static void read_records(struct reading *reading)
 {
@@ -238,20 +236,13 @@ static void read_records(struct reading *reading)
     uint64_t trimmed = txn->head->export.trimmed;
     uint64_t from = reading->first > trimmed ? reading->first : trimmed + 1;
     uint64_t last = reading->first + INDEX_STEP - 1;
-    uint64_t key;
-    struct scan scan;
+    struct record_row row;
     buffer_clear(&txn->words);
-    scan_open(&scan, txn, TABLE_RECORD);
-    /* Seeking a row that is there needs fewer checks than stepping to it. */
-    while (from <= last && scan_seek(&scan, u64_key(from, &key))) {
-        uint64_t sequence = u64_of_key(txn, scan.key);
-        if (sequence < from || sequence > last) {
-            break;
-        }
-        read_record(reading, sequence, scan.value);
-        from = sequence + 1;
+    for (uint64_t sequence = record_row_next(txn, from, last, &row); sequence != 0;
+         sequence = record_row_next(txn, sequence + 1, last, &row)) {
+        add_record(txn, reading->state, sequence, &row);
+        read_time(reading, sequence, row.observed_at_ms);
     }
-    scan_close(&scan);
     if (reading->timed > 0) {
         read_time(reading, last, reading->times_ms[reading->timed - 1]);
     }
@@ -336,15 +327,8 @@ void search_index_add(struct txn *txn, uint64_t sequence)
 static void pass_trimmed(struct txn *txn, struct search_state *state)
 {
     const struct export_counters *export = &txn->head->export;
-    uint64_t next = export->trimmed + 1;
-    uint64_t key;
-    struct scan scan;
-    scan_open(&scan, txn, TABLE_RECORD);
-    if (scan_seek(&scan, u64_key(state->unindexed, &key))) {
-        uint64_t sequence = u64_of_key(txn, scan.key);
-        next = sequence < next ? sequence : next;
-    }
-    scan_close(&scan);
+    uint64_t next = record_next(txn, state->unindexed);
+    next = next != 0 && next <= export->trimmed ? next : export->trimmed + 1;
     next = (next - 1) / INDEX_STEP * INDEX_STEP + 1;
     state->unindexed = next > state->unindexed ? next : state->unindexed;
 }
@@ -442,6 +426,12 @@ enum rekey_phase search_rekey_phase(struct txn *txn)
     return search_state_get(txn, &state) ? state.phase : REKEY_NOT_BEGUN;
 }
 
+uint64_t search_final_last(struct txn *txn)
+{
+    struct search_state state;
+    return search_state_get(txn, &state) && state.phase >= REKEY_CLEARING ? state.unindexed - 1 : 0;
+}
+
 bool search_rekey_due(struct txn *txn, struct search_state *out)
 {
     uint64_t last = txn->head->export.last_sequence;
@@ -493,6 +483,18 @@ bool search_index_rebuild(struct txn *txn, struct search_state *state, uint64_t 
 
 /* ---- Dead letters below the trimmed ---- */
 
+static void change_letter_key(struct txn *txn, uint64_t hash, uint64_t sequence, bool keep)
+{
+    uint64_t storage[2];
+    struct slice place =
+        search_row_pair(search_row_word(SEARCH_ROW_LETTER, hash), sequence, storage);
+    if (keep) {
+        txn_put(txn, TABLE_SEARCH, place, slice_of(""));
+    } else {
+        txn_delete(txn, TABLE_SEARCH, place);
+    }
+}
+
 /* Put or delete its rows. The record's bytes must not lie in the map. */
 static void change_letter(struct txn *txn, uint64_t sequence, const struct record_row *row,
                           bool keep)
@@ -505,33 +507,26 @@ static void change_letter(struct txn *txn, uint64_t sequence, const struct recor
     }
     for (bool more = record_row_is_bare(row) || packed_keys_next(&keys, &key); more;
          more = packed_keys_next(&keys, &key)) {
-        uint64_t storage[2];
-        uint64_t word = search_row_word(SEARCH_ROW_LETTER, search_hash(&state, &key, false));
-        struct slice place = search_row_pair(word, sequence, storage);
-        if (keep) {
-            txn_put(txn, TABLE_SEARCH, place, slice_of(""));
-        } else {
-            txn_delete(txn, TABLE_SEARCH, place);
-        }
+        change_letter_key(txn, search_hash(&state, &key, false), sequence, keep);
+    }
+    if (is_listed_by_id(row)) {
+        key = search_key_of_id(row->id);
+        change_letter_key(txn, search_hash(&state, &key, false), sequence, keep);
     }
 }
 
 static void change_stored_letter(struct txn *txn, uint64_t sequence, bool keep)
 {
     struct buffer copy = {0};
+    struct record_row stored;
     struct record_row row;
-    struct slice stored;
-    uint64_t key;
-    if (!txn_get(txn, TABLE_RECORD, u64_key(sequence, &key), &stored)) {
+    if (!record_row_get(txn, sequence, &stored)) {
         return;
     }
-    if (!buffer_append(&copy, stored.data, stored.size)) {
-        txn_fail(txn, fail(STATUS_NO_MEMORY, "keep a dead letter"));
-    } else if (!record_row_parse(buffer_slice(&copy), &row)) {
-        txn_fail(txn,
-                 fail(STATUS_CORRUPT, "record %llu does not parse", (unsigned long long)sequence));
-    } else {
+    if (record_row_copy(&stored, &copy, &row)) {
         change_letter(txn, sequence, &row, keep);
+    } else {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "keep a dead letter"));
     }
     buffer_release(&copy);
 }
@@ -544,9 +539,4 @@ void search_letter_keep(struct txn *txn, uint64_t sequence)
 void search_letter_forget(struct txn *txn, uint64_t sequence)
 {
     change_stored_letter(txn, sequence, false);
-}
-
-void search_letter_release(struct txn *txn, uint64_t sequence, const struct record_row *row)
-{
-    change_letter(txn, sequence, row, false);
 }

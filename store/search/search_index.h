@@ -31,7 +31,7 @@
 #ifndef STORE_SEARCH_INDEX_H
 #define STORE_SEARCH_INDEX_H
 
-#include "rows/record_row.h"
+#include "rows/record_store.h"
 #include "search_run.h"
 
 #define INDEX_STEP ((uint64_t)256) /* Sequences. */
@@ -78,11 +78,8 @@ void search_index_add(struct txn *txn, uint64_t sequence);
 void search_index_trim(struct txn *txn, uint64_t sequence);
 
 /* A dead letter at or below `trimmed` stays when its run goes: it is kept by rows of its own, until it is
- * retried or discarded. */
+ * retried or discarded. Both need the record in its place. */
 void search_letter_keep(struct txn *txn, uint64_t sequence);
-void search_letter_release(struct txn *txn, uint64_t sequence, const struct record_row *row);
-
-/* The same as search_letter_release(), while the record is still in its place. */
 void search_letter_forget(struct txn *txn, uint64_t sequence);
 
 /* Was this sequence taken into the runs? */
@@ -93,6 +90,9 @@ bool search_index_has(struct txn *txn, uint64_t sequence);
 uint64_t search_index_convert(struct txn *txn, uint64_t seed, uint64_t steps);
 
 enum rekey_phase search_rekey_phase(struct txn *txn);
+
+/* Up to this sequence the records have their final keys, and are in the runs with them. */
+uint64_t search_final_last(struct txn *txn);
 
 /* False if index_rekey is done, or must wait for index_convert. Otherwise `*out` is the state, as it
  * is once index_rekey has begun. */
@@ -110,6 +110,12 @@ uint64_t search_replaced(struct txn *txn, uint64_t sequence, const struct record
 
 /* The index lists bare records under this key. No record has a key of kind 0. */
 #define SEARCH_KEY_BARE ((struct index_key){.value = {"bare", 4}})
+
+/* And under this one each record whose id is a hash (identity_pages.h), from level 3 on. */
+static inline struct index_key search_key_of_id(struct slice id)
+{
+    return (struct index_key){.value = id};
+}
 
 /* Runs of a level when `indexed` sequences are: those that are begun, and of them those that are whole. */
 struct run_extent {

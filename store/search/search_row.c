@@ -26,6 +26,17 @@ bool search_row_words(struct slice key, uint64_t out[2])
     return true;
 }
 
+uint64_t search_row_seam(struct txn *txn, uint64_t run)
+{
+    uint64_t key;
+    uint64_t words[2];
+    struct slice stored;
+    const uint64_t word = search_row_word(SEARCH_ROW_STATE, SEARCH_STATE_SEAM);
+    const bool is_purged = txn_get(txn, TABLE_SEARCH, u64_key(word, &key), &stored) &&
+                           search_row_words(stored, words) && words[0] == run;
+    return is_purged ? words[1] : 0;
+}
+
 bool numbers_parse(struct slice bytes, struct numbers *out)
 {
     const uint8_t *at = bytes.data;

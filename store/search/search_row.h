@@ -9,7 +9,10 @@
  *     5      a dead letter that outlived its run (search_index.h): hash, sequence
  *     6      the times of 256 records (search_time.h): sequences / 256
  *     7      the lowest and highest time of 65,536 records: sequences / 65,536
- *     8      how far the index is, and how far index_rekey is (search_index.h)
+ *     8      how far the index is, and how far index_rekey is (search_index.h); see enum search_state_row
+ *     9      the classes of 1,024 records (inventory.h): lot
+ *     10     when a lot is due: class and time, lot
+ *     11     expired records that the runs still have (search_purge.h): sequences / 2^20
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -28,6 +31,16 @@ enum search_row {
     SEARCH_ROW_TIMES = 6,
     SEARCH_ROW_SPAN = 7,
     SEARCH_ROW_STATE = 8,
+    SEARCH_ROW_LOT = 9,
+    SEARCH_ROW_DUE = 10,
+    SEARCH_ROW_PURGE = 11,
+};
+
+/* The numbers of the rows of SEARCH_ROW_STATE. The index's own is 0. */
+enum search_state_row {
+    SEARCH_STATE_TOTALS = 1,
+    SEARCH_STATE_PURGE = 2,
+    SEARCH_STATE_SEAM = 3,
 };
 
 #define SEARCH_ROW_SHIFT 56U
@@ -44,6 +57,9 @@ struct slice search_row_pair(uint64_t first, uint64_t second, uint64_t storage[2
 
 /* The words of a key; false if it is no pair. */
 bool search_row_words(struct slice key, uint64_t out[2]);
+
+/* How many entries a purge that is under way has taken out of this run (search_purge.h). */
+uint64_t search_row_seam(struct txn *txn, uint64_t run);
 
 /* Numbers packed side by side, in any order: width 1, lowest 8, then for each number its difference to
  * the lowest, `width` bytes. Borrows from the row. */

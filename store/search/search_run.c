@@ -66,9 +66,11 @@ bool run_seek(struct scan *scan, uint64_t run, uint64_t entry, struct run_page *
     return scan_seek(scan, key);
 }
 
-static bool adjoin(struct scan *scan, const struct run_page *lower, const struct run_page *higher)
+static bool adjoin(struct scan *scan, uint64_t run, const struct run_page *lower,
+                   const struct run_page *higher)
 {
-    if (lower->before + lower->entries.count != higher->before) {
+    const uint64_t end = lower->before + lower->entries.count;
+    if (end != higher->before && end + search_row_seam(scan->txn, run) != higher->before) {
         txn_fail(scan->txn, fail(STATUS_CORRUPT, "a page of the search index is missing"));
     }
     return !failed(scan->txn->status);
@@ -77,13 +79,13 @@ static bool adjoin(struct scan *scan, const struct run_page *lower, const struct
 bool run_next(struct scan *scan, uint64_t run, struct run_page *page)
 {
     const struct run_page lower = *page;
-    return scan_next(scan) && read_page(scan, run, page) && adjoin(scan, &lower, page);
+    return scan_next(scan) && read_page(scan, run, page) && adjoin(scan, run, &lower, page);
 }
 
 bool run_previous(struct scan *scan, uint64_t run, struct run_page *page)
 {
     const struct run_page higher = *page;
-    return scan_previous(scan) && read_page(scan, run, page) && adjoin(scan, page, &higher);
+    return scan_previous(scan) && read_page(scan, run, page) && adjoin(scan, run, page, &higher);
 }
 
 bool run_last(struct scan *scan, uint64_t run, struct run_page *out)

@@ -2,7 +2,8 @@
  * When the indexed records were observed, apart from the records: so that a window of time is answered
  * without reading what lies outside it, and counted without reading what lies inside.
  *
- * One row holds the times of 256 records, another the lowest and highest of 65,536 sequences.
+ * One row holds the times of 256 records, another the lowest and highest of 65,536 sequences. Once half of the 256
+ * have expired, the row is thinned: a byte 0, a bit for each sequence that has expired, and the times of the others.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -17,6 +18,9 @@
 /* The times of the 256 sequences from `first` on; where there is no record, any of the others. */
 void search_time_put(struct txn *txn, uint64_t first, const uint64_t times_ms[TIME_BLOCK]);
 
+/* Drop the times of the expired among the 256 sequences from `first` on, if that is worth it. */
+void search_time_thin(struct txn *txn, uint64_t first, const uint64_t expired[TIME_BLOCK / 64]);
+
 struct time_pair {
     uint64_t lowest_ms;
     uint64_t highest_ms;
@@ -29,6 +33,8 @@ struct search_time {
     uint64_t until_ms; /* 0: no end. */
     uint64_t block;    /* Sequence it begins with; 0: none was read. */
     struct numbers times;
+    /* For the times of a thinned row; in the transaction's arena. */
+    uint8_t *expanded;
     uint64_t span;
     struct time_pair pair;
 };

@@ -185,13 +185,7 @@ static uint64_t find_outdated(const struct search_walk *walk, uint64_t sequence)
     uint64_t found = sequence < walk->outdated_last ? sequence : walk->outdated_last;
     if (found > walk->outdated_above && found <= txn->head->export.trimmed) {
         /* Only a few dead letters are left there. */
-        uint64_t key;
-        struct scan scan;
-        scan_open(&scan, txn, TABLE_RECORD);
-        bool exists =
-            scan_seek(&scan, u64_key(found + 1, &key)) ? scan_previous(&scan) : scan_last(&scan);
-        found = exists ? u64_of_key(txn, scan.key) : 0;
-        scan_close(&scan);
+        found = record_previous(txn, found);
     }
     return found > walk->outdated_above ? found : 0;
 }

@@ -133,10 +133,28 @@ void summary_cache_put(struct summary_cache *cache, const struct summary *summar
         memcpy(entry->content, summary->content.data, summary->content.size);
     }
     (void)pthread_mutex_lock(&cache->lock);
-    drop_variants(cache, summary, variants_max);
-    link_entry(cache, entry);
+    if (summary->expired < cache->expired) {
+        free(entry);
+    } else {
+        drop_variants(cache, summary, variants_max);
+        link_entry(cache, entry);
+    }
     while (cache->size > cache->size_max) {
         drop_entry(cache, cache->oldest);
+    }
+    (void)pthread_mutex_unlock(&cache->lock);
+}
+
+void summary_cache_expire(struct summary_cache *cache, uint64_t sequence, uint64_t expired)
+{
+    const uint64_t first = (sequence - 1) / SEGMENT_SIZE * SEGMENT_SIZE + 1;
+    (void)pthread_mutex_lock(&cache->lock);
+    cache->expired = expired;
+    for (struct cached_summary *at = *bucket_of(cache, first), *next; at != NULL; at = next) {
+        next = at->next;
+        if (at->first == first) {
+            drop_entry(cache, at);
+        }
     }
     (void)pthread_mutex_unlock(&cache->lock);
 }
@@ -144,6 +162,7 @@ void summary_cache_put(struct summary_cache *cache, const struct summary *summar
 void summary_cache_forget(struct summary_cache *cache)
 {
     (void)pthread_mutex_lock(&cache->lock);
+    cache->expired = 0;
     while (cache->oldest != NULL) {
         drop_entry(cache, cache->oldest);
     }

@@ -27,6 +27,8 @@ struct summary {
     uint64_t first;
     uint64_t kind;
     uint64_t cover[SEGMENT_WORDS];
+    /* For summary_cache_put(): the count of expired records in the state that it was made from. */
+    uint64_t expired;
     /* The owner of the summary releases it. */
     struct buffer content;
 };
@@ -36,6 +38,8 @@ struct summary_cache {
     pthread_mutex_t lock;
     size_t size_max;
     size_t size;
+    /* A summary of an earlier state may have values of deleted records, and is not kept. */
+    uint64_t expired;
     struct cached_summary *buckets[SUMMARY_BUCKETS];
     /* In the order of their last use. */
     struct cached_summary *newest;
@@ -51,6 +55,9 @@ bool summary_cache_find(struct summary_cache *cache, const uint64_t wanted[SEGME
 /* Keep a copy, if there is memory. At most `variants_max` of one segment and kind are kept. */
 void summary_cache_put(struct summary_cache *cache, const struct summary *summary,
                        size_t variants_max);
+
+/* Drop the summaries of this sequence's segment, because records of it were deleted: `expired` in all so far. */
+void summary_cache_expire(struct summary_cache *cache, uint64_t sequence, uint64_t expired);
 
 /* When the store gets another state. */
 void summary_cache_forget(struct summary_cache *cache);

@@ -5,6 +5,7 @@ add_library(cloudsim STATIC
     sim_answer_ctia.c
     sim_answer_device.c
     sim_answer_oauth.c
+    sim_answer_sighting.c
     sim_auth.c
     sim_bundle.c
     sim_casebook.c

@@ -223,8 +223,10 @@ void sim_admin_quota(struct sim *sim, struct sim_request *request, struct sim_re
     uint64_t limit = SIM_QUOTA_LIMIT;
     uint64_t window_s = SIM_QUOTA_WINDOW_S;
     const char *org = NULL;
+    bool remaining = true;
     const struct sim_field fields[] = {
         {"limit", SIM_FIELD_U64, false, SIM_QUOTA_LIMIT_MAX, &limit},
+        {"remaining", SIM_FIELD_BOOL, false, 0, &remaining},
         {"window_s", SIM_FIELD_U64, false, TIME_S_MAX, &window_s},
         {"org", SIM_FIELD_TEXT, false, SIM_NAME_SIZE - 1, &org},
     };
@@ -236,9 +238,27 @@ void sim_admin_quota(struct sim *sim, struct sim_request *request, struct sim_re
         refuse(reply, 400, "limit and window_s are at least 1");
     } else {
         sim_set_quota(sim, org, limit, window_s * 1000);
+        sim->hides_remaining = !remaining;
         done(reply);
     }
     json_decref(object);
+}
+
+void sim_admin_transcript(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
+{
+    (void)request;
+    sim->transcribes = true;
+    buffer_clear(&sim->transcript);
+    done(reply);
+}
+
+void sim_report_transcript(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
+{
+    struct buffer *out = sim_reply_begin(reply, 200);
+    (void)request;
+    sim_print(out, "{\"transcript\":");
+    sim_json_slice(out, buffer_slice(&sim->transcript));
+    sim_print(out, "}");
 }
 
 void sim_admin_lifetime(struct sim *sim, struct sim_request *request, struct sim_reply *reply)

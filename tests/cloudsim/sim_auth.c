@@ -67,7 +67,9 @@ static bool check_quota(struct sim *sim, const struct sim_request *request, stru
     bool taken = sim_quota_take(quota, sim_now_ms(sim), &retry_after_s);
     if (request->family == SIM_VISIBILITY) {
         sim_reply_header(reply, "X-Ratelimit-Org-Limit", "%zu", quota->limit);
-        sim_reply_header(reply, "X-Ratelimit-Org-Remaining", "%zu", sim_quota_remaining(quota));
+        if (!sim->hides_remaining) {
+            sim_reply_header(reply, "X-Ratelimit-Org-Remaining", "%zu", sim_quota_remaining(quota));
+        }
     } else {
         sim_reply_header(reply, "X-RateLimit-GROUP-Limit", "%zu", quota->limit);
     }

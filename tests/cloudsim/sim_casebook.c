@@ -230,6 +230,9 @@ static struct filter filter_of(const struct sim_request *request)
     place_of(request, filter.place);
     (void)sim_http_parameter(query, "id", filter.id, sizeof filter.id);
     (void)sim_http_parameter(query, "query", filter.words, sizeof filter.words);
+    if (strcmp(filter.words, "*") == 0) {
+        filter.words[0] = '\0';
+    }
     (void)sim_http_parameter(query, "simple_query", filter.words, sizeof filter.words);
     return filter;
 }

@@ -38,6 +38,7 @@ void sim_release(struct sim *sim)
         sim_quota_release(&sim->orgs[i].quota);
     }
     free(sim->orgs);
+    buffer_release(&sim->transcript);
     sim_oauth_release(&sim->oauth);
     sim_sightings_release(&sim->sightings);
     sim_bundle_release(&sim->bundle);

@@ -23,8 +23,8 @@
 #include "sim_reply.h"
 #include "sim_sightings.h"
 
-#define SIM_ORGS_MAX 256 /* With a quota of their own. */
-#define SIM_CAPTURE_SIZE 192
+#define SIM_ORGS_MAX 256      /* With a quota of their own. */
+#define SIM_CAPTURE_SIZE 8192 /* A URL as an observable, percent-encoded. */
 
 struct sim_org {
     char name[SIM_NAME_SIZE];
@@ -51,6 +51,9 @@ struct sim {
     uint64_t jitter_ms[SIM_FAMILY_COUNT];
     uint64_t refresh_ms;
     bool refresh_waits;
+    bool hides_remaining; /* No answer has X-Ratelimit-Org-Remaining. */
+    bool transcribes;
+    struct buffer transcript;
 };
 
 MUST_USE struct status sim_init(struct sim *sim);

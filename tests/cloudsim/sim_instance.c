@@ -14,6 +14,8 @@
 #include "sim_route.h"
 
 #define GENERIC_TYPE "a14ae422-01b6-5013-9876-695ff1b0ebe0"
+#define USER "user-1"
+#define RECORD "relay-module.module/RelayModule" /* INFERRED; that there is one is KNOWN. */
 
 /* KNOWN. The required ones come first. */
 static const char *const instance_keys[] = {"visibility", "name",     "module_type_id",
@@ -109,6 +111,11 @@ static void add(struct sim *sim, json_t **slot, const struct sim_request *reques
                           "client_id", request->token->client_id, "created_at",
                           clock_format(sim_now_ms(sim), now), "unlisted",
                           slot == &sim->instances.all && sim->instances.listed_late));
+    (void)json_object_update_missing_new(
+        object, json_pack("{ss ss sb}", "user_id", USER, "visibility", "org", "enabled", true));
+    if (slot == &sim->instances.types) {
+        (void)json_object_set_new(object, "record", json_string(RECORD));
+    }
     (void)json_object_set(table(slot), id, object);
     say(reply, sim->instances.created_201 ? 201 : 200, shown(sim, object));
 }
@@ -166,7 +173,11 @@ void sim_answer_type(struct sim *sim, struct sim_request *request, struct sim_re
     if (has_type(sim, request, request->capture, reply)) {
         say(reply, 200,
             own != NULL ? shown(sim, own)
-                        : json_pack("{ss ss}", "id", GENERIC_TYPE, "title", "Generic relay"));
+                        : json_pack("{ss ss ss ss ss ss ss ss sb ss}", "id", GENERIC_TYPE, "title",
+                                    "Generic relay", "default_name", "Generic relay", "record",
+                                    RECORD, "org_id", "vendor", "user_id", "vendor", "client_id",
+                                    "vendor", "visibility", "global", "enabled", true, "created_at",
+                                    "2020-01-01T00:00:00.000Z"));
     }
 }
 
@@ -177,6 +188,20 @@ void sim_answer_type_new(struct sim *sim, struct sim_request *request, struct si
         add(sim, &sim->instances.types, request, body, reply);
     }
     json_decref(body);
+}
+
+void sim_answer_type_patch(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
+{
+    json_t *type = json_object_get(sim->instances.types, request->capture);
+    if (!is_visible(request, type)) {
+        say(reply, 404, json_pack("{ss}", "error", "module_type_not_found"));
+        return;
+    }
+    json_t *body = read_body(request, type_keys, 0, reply);
+    if (body != NULL) {
+        (void)json_object_update_new(type, body);
+        say(reply, 200, shown(sim, type));
+    }
 }
 
 /* ---- Instances ---- */
@@ -226,16 +251,105 @@ void sim_answer_instance_delete(struct sim *sim, struct sim_request *request,
     }
 }
 
+/* ---- Calls to relays ---- */
+
+/* Adds the keys by which an item of an answer names its module (KNOWN). Takes the item over, and returns it. */
+static json_t *attribute(const json_t *instance, json_t *item)
+{
+    (void)json_object_update_new(
+        item, json_pack("{sO* sO* sO*}", "module", json_object_get(instance, "name"),
+                        "module_instance_id", json_object_get(instance, "id"), "module_type_id",
+                        json_object_get(instance, "module_type_id")));
+    return item;
+}
+
+/* Appends the relay's errors, and returns its `data`, or NULL. */
+static json_t *ask_relay(const json_t *instance, const char *route, struct slice body,
+                         json_t *errors)
+{
+    json_t *said = sim_relay_call(instance, route, body);
+    json_t *data = json_incref(json_object_get(said, "data"));
+    const json_t *own = json_object_get(said, "errors");
+    for (size_t i = 0; i < json_array_size(own); i++) {
+        (void)json_array_append(errors, attribute(instance, json_array_get(own, i)));
+    }
+    json_decref(said);
+    return data;
+}
+
+/* Takes both over. */
+static void say_envelope(struct sim_reply *reply, json_t *data, json_t *errors)
+{
+    say(reply, 200,
+        json_pack("{so* sO*}", "data", data, "errors",
+                  json_array_size(errors) > 0 ? errors : NULL));
+    json_decref(errors);
+}
+
+/* INFERRED: a type of one's own names the routes; with the generic type, the instance does. */
+static bool offers(const struct sim *sim, const json_t *instance, const char *api)
+{
+    const json_t *type = json_object_get(
+        sim->instances.types, json_string_value(json_object_get(instance, "module_type_id")));
+    const json_t *apis = json_object_get(type != NULL ? json_object_get(type, "properties")
+                                                      : json_object_get(instance, "settings"),
+                                         "supported-apis");
+    for (size_t i = 0; i < json_array_size(apis); i++) {
+        if (slice_equal(slice_of(api),
+                        (struct slice){json_string_value(json_array_get(apis, i)),
+                                       json_string_length(json_array_get(apis, i))})) {
+            return !json_is_false(json_object_get(instance, "enabled"));
+        }
+    }
+    return false;
+}
+
+static json_t *health_of(const json_t *instance, json_t *errors)
+{
+    json_t *data = ask_relay(instance, "/health", (struct slice){0}, errors);
+    return data == NULL ? NULL : attribute(instance, json_pack("{so}", "data", data));
+}
+
+void sim_answer_health(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
+{
+    json_t *data = json_array();
+    json_t *errors = json_array();
+    json_t *all = sim->instances.all;
+    for (void *at = json_object_iter(all); at != NULL; at = json_object_iter_next(all, at)) {
+        const json_t *instance = json_object_iter_value(at);
+        if (is_visible(request, instance) && offers(sim, instance, "health")) {
+            (void)json_array_append_new(data, health_of(instance, errors));
+        }
+    }
+    say_envelope(reply, data, errors);
+}
+
+void sim_answer_dashboard(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
+{
+    json_t *data = json_array();
+    json_t *errors = json_array();
+    json_t *all = sim->instances.all;
+    for (void *at = json_object_iter(all); at != NULL; at = json_object_iter_next(all, at)) {
+        const json_t *instance = json_object_iter_value(at);
+        json_t *tiles = is_visible(request, instance) && offers(sim, instance, "tiles")
+                            ? ask_relay(instance, "/tiles", (struct slice){0}, errors)
+                            : NULL;
+        for (size_t i = 0; i < json_array_size(tiles); i++) {
+            (void)json_array_append(data, attribute(instance, json_array_get(tiles, i)));
+        }
+        json_decref(tiles);
+    }
+    say_envelope(reply, data, errors);
+}
+
 void sim_answer_instance_health(struct sim *sim, struct sim_request *request,
                                 struct sim_reply *reply)
 {
     const json_t *instance = find(sim, request, reply);
     if (instance != NULL) {
-        json_t *said = sim_relay_call(instance, "/health", (struct slice){0});
-        say(reply, 200,
-            json_pack("{s{ss sO*} sO*}", "data", "module_instance_id", request->capture, "data",
-                      json_object_get(said, "data"), "errors", json_object_get(said, "errors")));
-        json_decref(said);
+        json_t *errors = json_array();
+        json_t *health = health_of(instance, errors);
+        say_envelope(reply, health, errors);
     }
 }
 
@@ -274,9 +388,10 @@ void sim_admin_instances(struct sim *sim, struct sim_request *request, struct si
 void sim_admin_instance_change(struct sim *sim, struct sim_request *request,
                                struct sim_reply *reply)
 {
-    json_t *all = table(&sim->instances.all);
-    json_t *body = sim_json_object(request->http->body);
     const char *id = request->capture;
+    bool is_type = json_object_get(sim->instances.types, id) != NULL;
+    json_t *all = is_type ? sim->instances.types : table(&sim->instances.all);
+    json_t *body = sim_json_object(request->http->body);
     if (body == NULL) {
         sim_reply_code(reply, 400, "invalid_request", "not a JSON object");
         return;
@@ -298,5 +413,17 @@ void sim_admin_instance_observe(struct sim *sim, struct sim_request *request,
     const json_t *instance = find(sim, request, reply);
     if (instance != NULL) {
         say(reply, 200, sim_relay_call(instance, "/observe/observables", request->http->body));
+    }
+}
+
+void sim_admin_instance_ask(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
+{
+    char route[64] = "/";
+    const json_t *instance = find(sim, request, reply);
+    (void)sim_http_parameter(request->http->query, "api", route + 1, sizeof route - 1);
+    if (instance != NULL && !offers(sim, instance, route + 1)) {
+        sim_reply_code(reply, 400, "invalid_request", "the module does not offer this");
+    } else if (instance != NULL) {
+        say(reply, 200, sim_relay_call(instance, route, request->http->body));
     }
 }

@@ -177,6 +177,17 @@ void sim_answer_observe(struct sim *sim, struct sim_request *request, struct sim
     json_t *sighting =
         json_pack("{s:s, s:i, s:{s:s}}", "description", "asked for by 4 devices", "count", 4,
                   "observed_time", "start_time", "2026-01-02T00:00:00.000Z");
+    /* What the service's description requires of each (KNOWN). */
+    json_t *common = json_pack("{s:s, s:s}", "schema_version", "1.1.3", "confidence", "High");
+    (void)json_object_update(judgement, common);
+    (void)json_object_update_new(sighting, common);
+    (void)json_object_update_new(
+        judgement, json_pack("{s:s, s:s, s:s, s:s, s:s, s:i, s:O*}", "type", "judgement", "id",
+                             "transient:judgement-1", "source", "Talos Intelligence",
+                             "disposition_name", "Malicious", "severity", "High", "priority", 90,
+                             "observable", json_array_get(observables, 0)));
+    (void)json_object_update_new(
+        sighting, json_pack("{s:s, s:s}", "type", "sighting", "id", "transient:sighting-1"));
     json_t *data = json_pack("{s:{s:i, s:[o]}, s:{s:i, s:[o]}}", "judgements", "count", 1, "docs",
                              judgement, "sightings", "count", 1, "docs", sighting);
     reply_envelope(sim, reply, json_pack("[o]", module_of(1, data)));

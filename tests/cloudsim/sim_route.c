@@ -36,6 +36,16 @@ static const struct sim_route_row rows[] = {
      * whole of private-intel gives (KNOWN). */
     {SIM_PRIVATE_INTEL, "POST", "/ctia/bundle/import", SIM_AUTH_BEARER, "private-intel:write",
      "import-bundle", sim_answer_import},
+    {SIM_PRIVATE_INTEL, "GET", "/ctia/{+}/sightings", SIM_AUTH_BEARER,
+     "private-intel/sighting:read", "list-sightings", sim_answer_sightings_of},
+    {SIM_PRIVATE_INTEL, "GET", "/ctia/sighting/external_id/{}", SIM_AUTH_BEARER,
+     "private-intel/sighting:read", "read-sighting", sim_answer_sighting_external},
+    {SIM_PRIVATE_INTEL, "GET", "/ctia/sighting/search", SIM_AUTH_BEARER,
+     "private-intel/sighting:read", "search-sighting", sim_answer_sighting_search},
+    {SIM_PRIVATE_INTEL, "GET", "/ctia/sighting/{}", SIM_AUTH_BEARER, "private-intel/sighting:read",
+     "read-sighting", sim_answer_sighting},
+    {SIM_PRIVATE_INTEL, "DELETE", "/ctia/sighting/{}", SIM_AUTH_BEARER,
+     "private-intel/sighting:write", "delete-sighting", sim_answer_sighting_delete},
     {SIM_PRIVATE_INTEL, "GET", "/ctia/version", SIM_AUTH_NONE, NULL, NULL, sim_answer_version},
     {SIM_PRIVATE_INTEL, "GET", "/ctia/status", SIM_AUTH_NONE, NULL, NULL, sim_answer_ctia_status},
 
@@ -86,6 +96,14 @@ static const struct sim_route_row rows[] = {
      "integration/module-type:write", NULL, sim_answer_type_new},
     {SIM_VISIBILITY, "POST", "/iroh/iroh-enrich/health/{}", SIM_AUTH_BEARER,
      "integration/health:read", NULL, sim_answer_instance_health},
+    {SIM_VISIBILITY, "PATCH", "/iroh/iroh-int/module-type/{}", SIM_AUTH_BEARER,
+     "integration/module-type:write", NULL, sim_answer_type_patch},
+    {SIM_VISIBILITY, "POST", "/iroh/iroh-enrich/health", SIM_AUTH_BEARER, "integration/health:read",
+     NULL, sim_answer_health},
+    /* The path is KNOWN from third parties' code; its scope is not. */
+    {SIM_VISIBILITY, "GET", "/iroh/iroh-dashboard/tiles", SIM_AUTH_BEARER, NULL, NULL,
+     sim_answer_dashboard},
+    {SIM_ADMIN, "POST", "/instances/{}/ask", SIM_AUTH_NONE, NULL, NULL, sim_admin_instance_ask},
     {SIM_ADMIN, "POST", "/integration", SIM_AUTH_NONE, NULL, NULL, sim_admin_integration},
     {SIM_ADMIN, "GET", "/instances", SIM_AUTH_NONE, NULL, NULL, sim_admin_instances},
     {SIM_ADMIN, "POST", "/instances/{}", SIM_AUTH_NONE, NULL, NULL, sim_admin_instance_change},
@@ -124,6 +142,8 @@ static const struct sim_route_row rows[] = {
     {SIM_ADMIN, "POST", "/devices/{}/revoke", SIM_AUTH_NONE, NULL, NULL, sim_admin_device_revoke},
     {SIM_ADMIN, "POST", "/tenants/{}", SIM_AUTH_NONE, NULL, NULL, sim_admin_tenant},
     {SIM_ADMIN, "GET", "/devices", SIM_AUTH_NONE, NULL, NULL, sim_report_devices},
+    {SIM_ADMIN, "POST", "/transcript", SIM_AUTH_NONE, NULL, NULL, sim_admin_transcript},
+    {SIM_ADMIN, "GET", "/transcript", SIM_AUTH_NONE, NULL, NULL, sim_report_transcript},
     {SIM_ADMIN, "GET", "/requests", SIM_AUTH_NONE, NULL, NULL, sim_report_requests},
     {SIM_ADMIN, "GET", "/sightings/summary", SIM_AUTH_NONE, NULL, NULL, sim_report_summary},
     {SIM_ADMIN, "GET", "/sightings/external-ids", SIM_AUTH_NONE, NULL, NULL,
@@ -168,6 +188,14 @@ static const struct sim_route_row *find(struct sim_request *request)
 void sim_route(struct sim *sim, struct sim_request *request, struct sim_reply *reply)
 {
     const struct sim_route_row *row = find(request);
+    /* Requests for tokens hold passwords. */
+    if (sim->transcribes && request->family != SIM_ADMIN &&
+        (row == NULL || row->answer != sim_answer_token)) {
+        const struct sim_http *http = request->http;
+        sim_need(buffer_print(&sim->transcript, "%.*s %.*s?%.*s %.*s\n", SLICE_ARG(http->method),
+                              SLICE_ARG(http->path), SLICE_ARG(http->query),
+                              SLICE_ARG(http->body)));
+    }
     if (row == NULL) {
         sim_reply_html(reply, 404);
         return;

@@ -43,6 +43,9 @@ sim_answer sim_answer_token, sim_answer_whoami, sim_answer_jwks, sim_answer_meta
 sim_answer sim_answer_inspect, sim_answer_deliberate, sim_answer_observe, sim_answer_refer,
     sim_answer_respond, sim_answer_trigger, sim_admin_modules, sim_report_executions;
 sim_answer sim_answer_import, sim_answer_version, sim_answer_ctia_status;
+sim_answer sim_answer_sightings_of, sim_answer_sighting, sim_answer_sighting_external,
+    sim_answer_sighting_delete;
+sim_answer sim_admin_transcript, sim_report_transcript;
 sim_answer sim_answer_casebook_count, sim_answer_casebook_put, sim_answer_casebook_bundle;
 sim_answer sim_answer_casebook_new, sim_answer_casebook, sim_answer_casebook_external,
     sim_answer_casebook_search, sim_answer_casebook_patch, sim_answer_casebook_delete,
@@ -51,7 +54,9 @@ sim_answer sim_answer_casebook_new, sim_answer_casebook, sim_answer_casebook_ext
 sim_answer sim_answer_instances, sim_answer_instance_new, sim_answer_instance,
     sim_answer_instance_patch, sim_answer_instance_delete, sim_answer_instance_health,
     sim_answer_types, sim_answer_type, sim_answer_type_new, sim_admin_integration,
-    sim_admin_instances, sim_admin_instance_change, sim_admin_instance_observe;
+    sim_admin_instances, sim_admin_instance_change, sim_admin_instance_observe,
+    sim_admin_instance_ask, sim_answer_type_patch, sim_answer_health, sim_answer_dashboard,
+    sim_answer_sighting_search;
 sim_answer sim_answer_register, sim_answer_registration, sim_answer_device, sim_answer_heartbeat,
     sim_answer_device_delete, sim_answer_renew, sim_answer_device_list;
 sim_answer sim_admin_health, sim_admin_client, sim_admin_reg_token, sim_admin_advance,

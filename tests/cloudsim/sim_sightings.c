@@ -118,6 +118,31 @@ static void remember_all(struct sim_sightings *sightings, const struct sim_impor
     buffer_release(&key);
 }
 
+static void forget_oldest(struct sim_sightings *sightings)
+{
+    struct sim_stored *oldest = sightings->oldest;
+    sightings->oldest = oldest->next;
+    sightings->stored_size -= oldest->size;
+    free(oldest);
+}
+
+static void store(struct sim_sightings *sightings, const struct sim_import *import,
+                  struct slice raw, const uint8_t id[SIM_UUID_BYTES])
+{
+    struct sim_stored *stored = sim_alloc(sizeof *stored + raw.size);
+    stored->found_ms = import->now_ms + import->refresh_ms;
+    stored->size = raw.size;
+    memcpy(stored->id, id, SIM_UUID_BYTES);
+    memcpy(stored->text, raw.data, raw.size);
+    (void)snprintf(stored->place, sizeof stored->place, "%s", import->place);
+    *(sightings->newest != NULL ? &sightings->newest->next : &sightings->oldest) = stored;
+    sightings->newest = stored;
+    sightings->stored_size += raw.size;
+    while (sightings->stored_size > SIM_STORED_SIZE_MAX && sightings->oldest != stored) {
+        forget_oldest(sightings);
+    }
+}
+
 enum sim_outcome sim_sightings_import(struct sim_sightings *sightings,
                                       const struct sim_import *import,
                                       const struct sim_entity *entity, uint8_t id[SIM_UUID_BYTES])
@@ -125,7 +150,7 @@ enum sim_outcome sim_sightings_import(struct sim_sightings *sightings,
     bool named;
     struct sim_sighting *known = look_up(sightings, import, entity, &named);
     sightings->unnamed += !named;
-    if (known != NULL) {
+    if (known != NULL && !known->deleted) {
         sightings->duplicates++;
         sightings->different += sim_hash(entity->raw) != known->body_hash;
         if (known->found_ms <= import->now_ms && known->bundle != sightings->bundles) {
@@ -136,8 +161,16 @@ enum sim_outcome sim_sightings_import(struct sim_sightings *sightings,
         sightings->doubled++;
     }
     make_id(id);
+    if (known != NULL && known->deleted) {
+        known->deleted = false;
+        known->body_hash = sim_hash(entity->raw);
+        known->found_ms = import->now_ms + import->refresh_ms;
+        known->bundle = sightings->bundles;
+        memcpy(known->id, id, SIM_UUID_BYTES);
+    }
     sightings->created++;
     remember_all(sightings, import, entity, id);
+    store(sightings, import, entity->raw, id);
     if (sightings->file != NULL) {
         (void)fprintf(sightings->file, "%.*s\n", SLICE_ARG(entity->raw));
         (void)fflush(sightings->file);
@@ -159,6 +192,16 @@ static void count_source(struct sim_sightings *sightings, struct slice source, s
         size_t at = sightings->source_count++;
         memcpy(sightings->sources[at].name, name, sizeof name);
         sightings->sources[at].entities = entities;
+    }
+}
+
+void sim_sightings_delete(struct sim_sightings *sightings, struct sim_stored *stored)
+{
+    stored->deleted = true;
+    for (size_t i = 0; i < sightings->by_external_id.count; i++) {
+        if (memcmp(sightings->list[i]->id, stored->id, SIM_UUID_BYTES) == 0) {
+            sightings->list[i]->deleted = true;
+        }
     }
 }
 
@@ -191,6 +234,9 @@ void sim_sightings_release(struct sim_sightings *sightings)
     }
     if (sightings->file != NULL) {
         (void)fclose(sightings->file);
+    }
+    while (sightings->oldest != NULL) {
+        forget_oldest(sightings);
     }
     free(sightings->list);
     sim_map_release(&sightings->by_external_id);

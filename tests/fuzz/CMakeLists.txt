@@ -40,6 +40,7 @@ set(store_sources
     ${unit}/support/scratch.c)
 add_fuzzer(store command_fuzz SOURCES ${store_sources} NEEDS PkgConfig::LMDB PkgConfig::CMOCKA)
 add_fuzzer(store store_rows_fuzz SOURCES ${store_sources} NEEDS PkgConfig::LMDB PkgConfig::CMOCKA)
+add_fuzzer(store record_block_fuzz NEEDS PkgConfig::LMDB PkgConfig::ZSTD)
 add_fuzzer(consensus wal_fuzz
     SOURCES ${unit}/support/sim_disk.c
     NEEDS PkgConfig::RAFT PkgConfig::UV)
@@ -54,6 +55,8 @@ if(FUZZERS)
     target_include_directories(mail_logs_fuzz PRIVATE ${PROJECT_SOURCE_DIR}/server)
 endif()
 add_fuzzer(protocol pasted_fuzz)
+add_fuzzer(protocol withheld_fuzz)
+add_fuzzer(protocol search_text_fuzz)
 add_fuzzer(client syslog_fuzz)
 add_fuzzer(client relay_fuzz
     SOURCES ${PROJECT_SOURCE_DIR}/client/web/web_relay.c
@@ -61,9 +64,13 @@ add_fuzzer(client relay_fuzz
 add_fuzzer(server cloud_answer_fuzz
     SOURCES fuzz_json.c
     NEEDS PkgConfig::JANSSON PkgConfig::CURL)
+add_fuzzer(server probe_fuzz NEEDS PkgConfig::JANSSON PkgConfig::CURL)
 add_fuzzer(server bundle_fuzz SOURCES fuzz_json.c fuzz_value.c NEEDS PkgConfig::JANSSON)
+add_fuzzer(server archive_fuzz NEEDS PkgConfig::JANSSON)
+add_fuzzer(server dialogue_fuzz)
 add_fuzzer(server sealed_fuzz NEEDS OpenSSL::Crypto)
 add_fuzzer(server config_fuzz)
+add_fuzzer(server access_files_fuzz NEEDS PkgConfig::JANSSON)
 add_fuzzer(server node_file_fuzz NEEDS PkgConfig::UV)
 add_fuzzer(server join_answer_fuzz
     SOURCES fuzz_value.c

@@ -10,6 +10,7 @@
 
 #include "audit.h"
 #include "command_fields.h"
+#include "identity_pages.h"
 #include "search_block.h"
 #include "search_index.h"
 #include "store_script.h"
@@ -17,7 +18,7 @@
 #define STEPS 300
 #define RECORDS_ABOVE_BLOCK 8U
 #define CONVERTED_STEPS 9 /* Of 16 that a block has. */
-#define ROWS_MAX 512
+#define ROWS_MAX 1024
 #define ROWS_OF_TABLE_MAX 40 /* From either end. */
 
 static struct {
@@ -67,6 +68,29 @@ static bool is_indexed(const struct export_counters *export)
            export->last_sequence % SEARCH_BLOCK_COUNT > RECORDS_ABOVE_BLOCK;
 }
 
+/* Four blocks of every other record, so that plain records and those in blocks lie side by side. No
+ * command would compress them while the index is being converted. */
+static void compress_some(struct txn *txn)
+{
+    uint64_t sequence = 1000;
+    for (int i = 0; i < 4; i++) {
+        struct block_records records = {.count = BLOCK_RECORDS_MAX};
+        struct record_block *block = NULL;
+        struct slice frame;
+        for (size_t k = 0; k < records.count; k++, sequence += 2) {
+            struct record_row row;
+            fuzz_must(record_row_get(txn, sequence, &row), "the record is there");
+            records.sequences[k] = sequence;
+            records.stored[k] = row.stored;
+        }
+        fuzz_ok(record_block_encode(&records, txn->arena, &frame));
+        fuzz_ok(record_block_decode(frame, &block));
+        fuzz_must(record_replace_by_block(txn, frame, &block->records), "the block is taken");
+        identity_pages_add(txn, &block, 1);
+        free(block);
+    }
+}
+
 static void make(void)
 {
     struct script script = {.state = 7};
@@ -85,6 +109,7 @@ static void make(void)
     }
     /* Runs below, a block above: the index of a store that is being converted. */
     (void)search_index_convert(&fixture->store->writer, 7, CONVERTED_STEPS);
+    compress_some(&fixture->store->writer);
     arena_release(&fixture->arena);
     fuzz_ok(store_flush(fixture->store));
     made.head = fixture->store->head;
@@ -128,6 +153,7 @@ struct status fuzz_store_verify_audit(struct store *store)
 void fuzz_store_roll_back(struct store *store)
 {
     txn_abort(&store->writer);
+    block_cache_forget(&store->blocks);
     store->writer.status = OK;
     store->broken = OK;
     store->damage = OK;

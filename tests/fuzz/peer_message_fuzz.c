@@ -11,7 +11,10 @@
 #include <raft.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
+#include "backlog.h"
 #include "base/crc32c.h"
 #include "base/hex.h"
 #include "fuzz_input.h"
@@ -115,7 +118,7 @@ static void try_hello(const struct frame *frame)
 static void try_frame(const struct frame *frame)
 {
     enum frame_refusal refusal = REFUSAL_FAILED;
-    uint8_t digest[32];
+    struct frame_ask ask;
     uint64_t offset = 0;
     uint64_t size = 0;
     if (frame->kind == FRAME_HELLO) {
@@ -126,9 +129,9 @@ static void try_frame(const struct frame *frame)
                   "a refusal is one, in words");
     } else if (frame->kind == FRAME_MESSAGE) {
         try_message((struct slice){.data = frame->bytes, .size = frame->size});
-    } else if (frame->kind == FRAME_IMAGE_ASK) {
-        (void)failed(frame_get_ask(frame, &size, digest));
-    } else if (frame->kind == FRAME_IMAGE_BEGIN &&
+    } else if (frame->kind == FRAME_IMAGE_ASK || frame->kind == FRAME_CATCH_UP_ASK) {
+        (void)failed(frame_get_ask(frame, &ask));
+    } else if ((frame->kind == FRAME_IMAGE_BEGIN || frame->kind == FRAME_BACKLOG_BEGIN) &&
                !failed(frame_get_begin(frame, &offset, &size))) {
         fuzz_must(offset <= size, "an image begins before its end");
     }
@@ -183,8 +186,9 @@ static void try_connection(struct fuzz_input *input)
     struct buffer frames = {0};
     unsigned which = fuzz_u8(input);
     bool good = (which & 1U) == 0 || frame_put_hello(&frames, 1, PURPOSE_IMAGE, "192.0.2.1:7671");
-    good = good && ((which & 2U) == 0 || frame_put_ask(&frames, 4711, digest));
-    good = good && ((which & 4U) == 0 || frame_put_begin(&frames, 1, 4711));
+    const struct frame_ask ask = {.size = 4711, .needed_index = which / 128U};
+    good = good && ((which & 2U) == 0 || frame_put_ask(&frames, &ask));
+    good = good && ((which & 4U) == 0 || frame_put_begin(&frames, FRAME_IMAGE_BEGIN, 1, 4711));
     good = good && ((which & 8U) == 0 || frame_put_refused(&frames, REFUSAL_BUSY, "too many"));
     frame_header((enum frame_kind)(which / 16U % FRAME_KIND_COUNT), 16, header);
     good =
@@ -197,6 +201,31 @@ static void try_connection(struct fuzz_input *input)
     buffer_release(&frames);
 }
 
+/* Whatever is read of a changed backlog was written. */
+static void try_backlog(struct fuzz_input *input)
+{
+    static const char *const entries[] = {"first", "", "the third"};
+    uint8_t bytes[BYTES_MAX];
+    int fd = memfd_create("backlog", MFD_CLOEXEC);
+    struct backlog backlog = {.is_open = true, .fd = fd};
+    fuzz_must(buffer_append(&backlog.marks, (uint64_t[2]){0}, 16), "a backlog has its first mark");
+    for (size_t i = 0; i < 3; i++) {
+        fuzz_must(!failed(backlog_append(&backlog, slice_of(entries[i]))), "a backlog is written");
+    }
+    size_t size = (size_t)pread(fd, bytes, sizeof bytes, 0);
+    fuzz_patches(input, bytes, &size, sizeof bytes);
+    fuzz_must(ftruncate(fd, 0) == 0 && pwrite(fd, bytes, size, 0) == (ssize_t)size,
+              "it is changed");
+    struct backlog_reader reader = {.is_open = true, .fd = dup(fd)};
+    uint64_t index = 0;
+    struct slice entry = {0};
+    while (!failed(backlog_read(&reader, &index, &entry))) {
+        fuzz_must(index < 3 && slice_equal(entry, slice_of(entries[index])), "an entry is whole");
+    }
+    backlog_reader_close(&reader);
+    backlog_close(&backlog);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct fuzz_input input = {.at = data, .left = size};
@@ -205,6 +234,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     case 1: try_frames(fuzz_rest(&input)); break;
     case 2: try_configuration(&input); break;
     case 3: try_connection(&input); break;
+    case 4: try_backlog(&input); break;
     default: try_recorded(&input); break;
     }
     return 0;

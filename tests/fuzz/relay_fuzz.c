@@ -24,10 +24,15 @@ struct status web_node_call(struct web_node *node, const struct connection_reque
     struct buffer encoded = {0};
     (void)arena;
     (void)error;
-    fuzz_ok(codec_encode(&rpc_relay_question_codec, CODEC_NAMES, request->params, &encoded));
+    fuzz_ok(codec_encode(rpc_methods[request->method].params, CODEC_NAMES, request->params, &encoded));
     buffer_release(&encoded);
     if (node->answers_left == 0) {
         return fail(node->then, "no");
+    }
+    if (request->method != RPC_RELAY_ASK) {
+        node->answers_left--;
+        *(struct rpc_relay_data *)result = (struct rpc_relay_data){.data = slice_of("[{}]")};
+        return OK;
     }
     *(struct rpc_relay_answer *)result =
         (struct rpc_relay_answer){.sightings = slice_of("[{\"external_ids\":[\"" DIGITS "\"]}]"),
@@ -37,20 +42,24 @@ struct status web_node_call(struct web_node *node, const struct connection_reque
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    static const char head[] = "[{\"type\":\"ip\",\"value\":\"1\"},{\"type\":\"url\",\"value\":\"";
+    static const char list[] = "[{\"type\":\"ip\",\"value\":\"1\"},{\"type\":\"url\",\"value\":\"";
+    static const char *const paths[] = {"/observe/observables", "/refer/observables", "/tiles/tile-data"};
     struct fuzz_input input = {.at = data, .left = size};
     unsigned answers = fuzz_u8(&input) % 5U;
     struct web_node node = {answers,
                             (enum status_code)(1U + fuzz_u8(&input) % (STATUS_CODE_COUNT - 1U))};
-    bool framed = fuzz_u8(&input) % 2 == 0;
+    unsigned form = fuzz_u8(&input);
+    bool framed = form % 2 == 0;
+    const char *path = paths[form / 2 % 3];
+    const char *head = path == paths[2] ? "{\"tile_id\":\"" : list;
     struct slice rest = fuzz_rest(&input);
     struct buffer body = {0};
     fuzz_must(buffer_append(&body, head, strlen(head)) &&
-                  buffer_append(&body, rest.data, rest.size) && buffer_print(&body, "\"}]"),
+                  buffer_append(&body, rest.data, rest.size) && buffer_print(&body, "\"}%s", head == list ? "]" : ""),
               "there is memory");
     const struct web_request request = {
         .verb = "POST",
-        .path = "/observe/observables",
+        .path = path,
         .body = framed ? buffer_slice(&body) : rest,
         .authorization = rest.size == RELAY_AUTHORIZATION_SIZE ? rest : slice_of("Bearer " DIGITS),
     };

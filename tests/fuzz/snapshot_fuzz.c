@@ -23,7 +23,7 @@ static void try_header(struct slice bytes)
         uint64_t count = snapshot_piece_count(&header);
         fuzz_must(lead_size <= bytes.size && count > 0, "it is within what was given");
         fuzz_must(snapshot_piece_size(&header, count - 1) > SNAPSHOT_PIECE_OVERHEAD &&
-                      snapshot_file_size(&header, lead_size) > header.image_size,
+                      snapshot_file_size(&header, lead_size) > (count - 1) * SNAPSHOT_PIECE_SIZE,
                   "its sizes do not overflow");
         fuzz_ok(snapshot_header_encode(&header, &again));
         fuzz_must(again.size <= lead_size, "there is no shorter form of what it says");
@@ -38,7 +38,8 @@ static void try_made(struct fuzz_input *input)
     struct buffer bytes = {0};
     struct snapshot_header header = {0};
     fuzz_value(input, &snapshot_header_codec, &arena, &header);
-    header.format = fuzz_u8(input) < 224 ? SNAPSHOT_FORMAT : header.format;
+    uint64_t format = header.compressed_size > 0 ? SNAPSHOT_FORMAT : SNAPSHOT_FORMAT_PLAIN;
+    header.format = fuzz_u8(input) < 224 ? format : header.format;
     header.image_size += header.image_size == 0;
     if (!failed(snapshot_header_encode(&header, &bytes)) && buffer_reserve(&bytes, 256)) {
         fuzz_patches(input, (uint8_t *)bytes.data, &bytes.size, bytes.capacity);

@@ -16,6 +16,7 @@
 #include "query_records.h"
 #include "rows.h"
 #include "search_block.h"
+#include "selection_private.h"
 #include "store_state.h"
 
 #define VALUE_SIZE_MAX 8192
@@ -185,6 +186,34 @@ static void find(struct store *store, struct arena *arena, const struct record_q
     check(reader_end(&txn, store, true, "record"));
 }
 
+/* As a count fills its sets, but in the open transaction: bits outside the range stay as they are. */
+static void mark(struct store *store, struct arena *arena, const struct index_key *key,
+                 bool replacing)
+{
+    uint64_t *words = arena_alloc(arena, SEGMENT_WORDS + 2, sizeof *words);
+    struct selection selection = {
+        .store = store, .arena = arena, .last = store->head.export.last_sequence};
+    struct txn txn;
+    fuzz_must(words != NULL, "there is memory");
+    reader_begin(&txn, store, arena);
+    selection_mark(&selection, &txn, key, replacing,
+                   (struct bit_range){.words = words + 1, .first = 1, .last = SEGMENT_SIZE});
+    search_tail_forget(&store->tail); /* The rows will change. */
+    fuzz_must(words[0] == 0 && words[SEGMENT_WORDS + 1] == 0, "a count stays within its set");
+    check(reader_end(&txn, store, true, "record"));
+}
+
+/* A record in a block, by its sequence and by its identity. */
+static void read_compressed(struct store *store, struct arena *arena)
+{
+    const struct story_query query = {
+        .kind = 1, .serial = slice_of("SA"), .id = slice_of("2100"), .below = UINT64_MAX};
+    struct record_view view;
+    struct codec_list list;
+    check(store_outbox(store, arena, 1100, PAGE, 65536, &list));
+    check(store_earlier(store, arena, &query, &view));
+}
+
 static void read_records(struct store *store, struct arena *arena)
 {
     static const struct record_query queries[] = {
@@ -205,6 +234,9 @@ static void read_records(struct store *store, struct arena *arena)
     for (size_t i = 0; i < sizeof queries / sizeof queries[0]; i++) {
         find(store, arena, &queries[i]);
     }
+    mark(store, arena, &queries[1].keys[0], false);
+    mark(store, arena, &queries[1].keys[0], true);
+    read_compressed(store, arena);
     check(store_export(store, arena, &export));
     struct status status = store_outbox(store, arena, 0, PAGE, 65536, &list);
     check(status);

@@ -87,9 +87,10 @@ set(sim_tests sim.roles sim.roles_five sim.roles_fifty sim.guarded sim.guarded_f
 # Whole nodes: workers, keys, cloud, operators and feeds as well.
 add_test(NAME sim.whole COMMAND muster-sim --whole --seeds 1..30 --nodes 3)
 add_test(NAME sim.whole_five COMMAND muster-sim --whole --seeds 1..8 --nodes 5)
+add_test(NAME sim.whole_threats COMMAND muster-sim --whole --threats --seeds 1..2)
 add_test(NAME sim.whole_roles COMMAND muster-sim --whole --roles --seeds 1..6 --nodes 5)
 add_test(NAME sim.cases COMMAND muster-sim --cases --seeds 1..10 --nodes 3)
-list(APPEND sim_tests sim.whole sim.whole_five sim.whole_roles sim.cases)
+list(APPEND sim_tests sim.whole sim.whole_five sim.whole_threats sim.whole_roles sim.cases)
 
 # The checkers must be able to fail: bare libraft loses agreement within these seeds, and what the
 # soak itself does wrong with the store is noticed.

@@ -129,7 +129,8 @@ enum {
     KEY_SABOTAGE = 'b',
     KEY_MUTANT = 'u',
     KEY_CASES = 'c',
-    KEY_WHOLE = 'w'
+    KEY_WHOLE = 'w',
+    KEY_THREATS = 1000,
 };
 
 static const struct argp_option option_rows[] = {
@@ -139,6 +140,7 @@ static const struct argp_option option_rows[] = {
      0},
     {"members", KEY_MEMBERS, NULL, 0, "change the membership as well", 0},
     {"roles", KEY_ROLES, NULL, 0, "change it as the membership worker decides", 0},
+    {"threats", KEY_THREATS, NULL, 0, "with --whole: export only threats at times", 0},
     {"quiet", KEY_QUIET, NULL, 0, "few proposals: leaders without an entry of their own term", 0},
     {"rot", KEY_ROT, NULL, 0, "bits rot in every seed, also with --members; not with --whole", 0},
     {"machine", KEY_MACHINE, "store|digest", 0,
@@ -173,6 +175,7 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
     case KEY_NODES: good = parse_unsigned(text, 1, SIM_NODES_MAX, &soak->sim.node_count); break;
     case KEY_GUARD: good = parse_guard(text, &soak->sim); break;
     case KEY_MEMBERS: soak->sim.members = true; break;
+    case KEY_THREATS: soak->sim.threats = true; break;
     case KEY_ROLES: soak->sim.members = soak->sim.roles = true; break;
     case KEY_QUIET: soak->sim.quiet = true; break;
     case KEY_ROT: soak->sim.rot = true; break;

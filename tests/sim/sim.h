@@ -118,6 +118,7 @@ struct sim_options {
     bool guarded;            /* False: libraft on the bare io, no guard at all. */
     bool members;            /* Change roles and remove and add nodes, too. */
     bool roles;              /* The membership worker decides which. */
+    bool threats;            /* The operator switches between all records and only threats. */
     bool quiet;              /* Few proposals. */
     bool rot;                /* Bits rot in every seed, with changes of the members, too. */
     bool whole;              /* The workers, too, and a cloud. */

@@ -294,8 +294,8 @@ static void check_balance_of(struct sim_node *node)
     struct export_view export;
     must(store_export(node->store, &arena, &export), "read the export");
     arena_release(&arena);
-    if (export.produced !=
-        export.delivered + export.pending + export.dead_lettered + export.discarded) {
+    if (export.produced != export.delivered + export.pending + export.dead_lettered +
+                               export.discarded + export.not_selected) {
         check_fail(node->world, VERDICT_DIVERGED, "node %u: the records do not add up",
                    node->number);
     }

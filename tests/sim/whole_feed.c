@@ -12,9 +12,6 @@
 #define IN_PARTS_PERCENT 30U
 #define VERDICT_PERCENT 4U
 
-/* Of a record in CODEC_NAMES; those of whole_mail.c are far smaller. */
-#define RECORD_SIZE_MAX 4096U
-
 /* What handle_records.c keeps in a call. */
 struct submission {
     struct feed *feed;
@@ -140,7 +137,6 @@ static void submit(struct feed *feed)
         .list = is_alone ? &submission->own_list : &site->ingests,
         .feed = slice_of("feed"),
         .records = {.items = records, .count = feed->count},
-        .size = (size_t)feed->count * RECORD_SIZE_MAX,
         .ops = &ops,
         .context = submission,
     };

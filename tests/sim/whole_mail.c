@@ -319,9 +319,24 @@ static bool is_in_cloud(const struct world *world, const struct record_view *vie
     return vendor_sighting(world, external_id) != NULL;
 }
 
-/* Returns how many of the message's revisions the cloud has. `*stored_count` gets all added. */
+static bool is_threat(const struct record_view *view, struct arena *arena)
+{
+    struct message_record record;
+    if (failed(codec_decode(&message_record_codec, CODEC_SHORT, view->body, arena, &record))) {
+        abort();
+    }
+    const struct slice *verdicts = record.verdicts.items;
+    for (size_t i = 0; i < record.verdicts.count; i++) {
+        if (slice_equal(verdicts[i], slice_of(FILE_VERDICT))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns how many of the message's revisions the cloud has. The counts are added to. */
 static size_t check_message(struct world *world, struct store *store, uint64_t mid,
-                            uint64_t *stored_count)
+                            uint64_t *stored_count, uint64_t *passed_over_count)
 {
     const struct whole_message *message = &world->whole->messages[mid - 1];
     unsigned long long shown = mid;
@@ -340,7 +355,10 @@ static size_t check_message(struct world *world, struct store *store, uint64_t m
     for (size_t i = 0; i < revisions.count; i++) {
         bool in_cloud = is_in_cloud(world, &views[i]);
         in_cloud_count += in_cloud;
-        if (views[i].fate == RECORD_DELIVERED && !in_cloud) {
+        bool is_screened = views[i].fate == RECORD_SCREENED;
+        bool is_passed_over = is_screened && !is_threat(&views[i], &arena);
+        *passed_over_count += is_passed_over;
+        if ((views[i].fate == RECORD_DELIVERED || is_screened) && !is_passed_over && !in_cloud) {
             check_fail(world, VERDICT_LOST, "record %llu counts as delivered, the cloud has it not",
                        shown);
         }
@@ -367,12 +385,13 @@ void mail_check_end(struct world *world, struct store *store)
     struct arena arena = {0};
     struct export_view export;
     uint64_t stored_count = 0;
+    uint64_t passed_over_count = 0;
     size_t in_cloud_count = 0;
     if (failed(store_flush(store)) || failed(store_export(store, &arena, &export))) {
         abort();
     }
     for (uint64_t mid = 1; mid <= world->whole->message_count; mid++) {
-        in_cloud_count += check_message(world, store, mid, &stored_count);
+        in_cloud_count += check_message(world, store, mid, &stored_count, &passed_over_count);
     }
     for (uint64_t file = 1; file <= WHOLE_FILES; file++) {
         char id[RECORD_ID_SIZE];
@@ -383,6 +402,10 @@ void mail_check_end(struct world *world, struct store *store)
                                          .revision = verdict.revision};
         stored_count += world->whole->is_malicious[file];
         in_cloud_count += is_in_cloud(world, &view);
+    }
+    if (passed_over_count != export.not_selected) {
+        check_fail(world, VERDICT_RULE, "%llu records count as not selected, %llu are",
+                   (unsigned long long)export.not_selected, (unsigned long long)passed_over_count);
     }
     if (stored_count != export.retained) {
         check_fail(world, VERDICT_LOST, "a record that nobody submitted");

@@ -405,6 +405,14 @@ static void pause_export(struct outlook *outlook, bool paused)
     do_command(outlook, &command, paused ? "on" : "off");
 }
 
+static void switch_selection(struct outlook *outlook)
+{
+    const struct command all = {.type = COMMAND_EXPORT_CONSENT,
+                                .body.export_consent = {CONSENT_GIVEN}};
+    const struct command threats = {.type = COMMAND_EXPORT_SELECT, .body.export_select = {true}};
+    do_command(outlook, outlook->export.only_threats ? &all : &threats, "");
+}
+
 static void act_export(struct outlook *outlook)
 {
     const struct dead_letter_view *letters = outlook->dead_letters.items;
@@ -430,6 +438,8 @@ static void act_randomly(struct outlook *outlook)
     bool registered = outlook->registration.state == REGISTRATION_REGISTERED && !is_held(outlook);
     if (outlook->world->options.roles && whole_chance(outlook->world, 4)) {
         set_voters(outlook);
+    } else if (outlook->world->options.threats && whole_chance(outlook->world, 20)) {
+        switch_selection(outlook);
     } else if (whole_chance(outlook->world, 8)) {
         rotate(outlook);
     } else if (whole_chance(outlook->world, 4)) {

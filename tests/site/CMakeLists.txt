@@ -5,7 +5,15 @@ add_test(NAME site.compare
         --seed 1 --mails 4000 --requests 6000 --rounds 1)
 add_test(NAME site.compare_can_fail
     COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/compare_test.py)
-set_tests_properties(site.compare site.compare_can_fail PROPERTIES
+add_test(NAME site.daily COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/daily_test.py)
+set_tests_properties(site.compare site.compare_can_fail site.daily PROPERTIES
     TIMEOUT 1200 LABELS "long;released"
     ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};MUSTER_TIMEOUT_S=1160")
 set_tests_properties(site.compare PROPERTIES COST 45)
+
+add_library(shifted_clock MODULE shifted_clock.c)
+target_compile_definitions(shifted_clock PRIVATE _GNU_SOURCE)
+add_test(NAME site.outages COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/outages.py)
+set_tests_properties(site.outages PROPERTIES
+    TIMEOUT 1200 LABELS "long;released" COST 30
+    ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};MUSTER_TIMEOUT_S=1160")

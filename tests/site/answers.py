@@ -101,23 +101,30 @@ def top_rows(top: Json) -> list[Row]:
 
 
 def sighting_row(sightings: list[Json]) -> Row:
-    """All sightings of one message, the latest last."""
+    """All sightings of one message. Bundles overtake each other, so those that end last say what became of it."""
     def values(*kinds: str) -> list[str]:
         return sorted({one["value"] for sighting in sightings
                        for one in sighting["observables"] if one["type"] in kinds})
-    noun, number, serial, result = re.fullmatch(r"(.*) (\d+) of (\S+): (.*)", sightings[-1]["title"]).groups()
+    end = max(sighting["observed_time"]["end_time"] for sighting in sightings)
+    latest = [sighting for sighting in sightings if sighting["observed_time"]["end_time"] == end]
+    # Within one second, any result follows "pending".
+    latest = [sighting for sighting in latest if not sighting["title"].endswith(": pending")] or latest
+    titles = [re.fullmatch(r"(.*) (\d+) of (\S+): (.*)", sighting["title"]).groups() for sighting in latest]
+    noun, number, serial, _ = titles[0]
+    result = " or ".join(sorted({title[3] for title in titles}))
     relations = [relation for sighting in sightings for relation in sighting["relations"]]
+    findable = set(lower(values("email")))  # The cloud's lookup sees nothing but the observables.
     return {"at_ms": min(parse_ms(sighting["observed_time"]["start_time"]) for sighting in sightings),
             "serial": serial, "number": int(number) if noun in ("Message", "Connection") else 0, "result": result,
-            "sender": " ".join(lower(values("email"))),
+            "sender": " ".join(findable.intersection(lower([one["source"]["value"] for one in relations
+                                                            if one["relation"] == "Sent"]))),
             "message_id": " ".join({value.strip("<>") for value in values("email_messageid")}),
-            "subject": " ".join({one["source"]["value"] for one in relations
-                                 if one["source"]["type"] == "email_subject"}),
+            "subject": " ".join(values("email_subject")),
             "recipients": lower([*(one["related"]["value"] for one in relations if one["relation"] == "Sent_To"),
                                  *(target["observables"][0]["value"] for sighting in sightings
                                    for target in sighting.get("targets", []))]),
             "ips": values("ip", "ipv6"), "domains": values("domain"), "urls": values("url"), "sha256": values("sha256"),
-            "description": sightings[-1]["description"]}
+            "description": " ".join(sighting["description"] for sighting in latest)}
 
 
 def without_empty(params: Json) -> Json:
@@ -241,7 +248,7 @@ class Answers:
             return list(map(csv_row, csv_cells(text)))
         return [{"value": cells["value"], "label": cells["name"], "messages": int(cells["messages"]),
                  "threats": int(cells["threats"]), "delivered": int(cells["threats delivered"]),
-                 "last_seen_ms": parse_ms(cells["last seen"])}
+                 "last_seen_ms": parse_ms(cells["last seen"]), "exact": cells["ranking"] == "exact"}
                 for cells in csv_cells(text)]
 
     # ---- The cloud ----
@@ -255,6 +262,10 @@ class Answers:
             return None if "connection error" in json.dumps(answer.get("errors")) else answer
         self.installation.omit(question.omitted)
         sightings = wait_for("the relay answers", answered, 60)["data"].get("sightings", {}).get("docs", [])
+        asked = {"type": question.type, "value": question.observable.typed}
+        for sighting in sightings:
+            sighting["observables"].remove(asked)  # Each must list it as it was spelt.
+            sighting["observables"].append({**asked, "value": question.observable.value})
         rows = [sighting_row([sighting]) for sighting in sightings]
         # Of an address, what it sent and what it received are two lists.
         return sorted(rows, key=lambda row: -row["at_ms"]) if question.type == "email" else rows

@@ -10,18 +10,22 @@ import dataclasses
 import pathlib
 import shlex
 import sys
+import time
 from collections.abc import Callable, Iterator
 
 import difference
 from answers import Answers
 from company import GATEWAYS, PROXIES
-from expected import RELAY_ROWS_MAX, Expected, open_truth
+from expected import RELAY_ROWS_MAX, Expected, Row, open_truth
 from installation import Failure, Installation, RpcError, World
 from make_site import add_plan_options, names_among, plan_of, write_site
 from questions import (KEYS, MAIL_TOPS, OBSERVABLES, WEB_TOPS, ZONES, Count, Criterion, Investigation, LastSeen,
                        Question, Questioner, Search, Top, Week)
 from stories import PAYROLL_LINK, SUPPLIER, TERMS
 from traffic import Plan
+
+TOP_READING_S = 5  # After so long, a node answers with a list that is not proven, and says to try again.
+TOP_TRIES = 10
 
 
 @dataclasses.dataclass(frozen=True)
@@ -98,16 +102,25 @@ class Comparison:
         write_site(plan, site)
         self.truth = open_truth(site / "truth.sqlite")
         installation = Installation(world)
-        installation.feed(site, plan.seed, by_syslog)
+        installation.feed(site, plan.seed, by_syslog, self.truth.execute("SELECT * FROM convictions").fetchall())
         self.answers = Answers(installation)
 
     def question(self, number: int, topic: Topic) -> Question:
         return topic.make(Questioner(self.truth, self.plan, number))
 
+    def ask(self, question: Question, way: str) -> list[Row]:
+        """A top list is asked for again only if muster has run out of time and says so."""
+        for _ in range(TOP_TRIES):
+            begun = time.monotonic()
+            rows = getattr(self.answers, way)(question)
+            if all(row.get("exact", True) for row in rows) or time.monotonic() - begun < TOP_READING_S:
+                break
+        return rows
+
     def difference(self, question: Question, way: str) -> list[str]:
         expected = Expected(self.truth).answer(question)
         try:
-            actual = getattr(self.answers, way)(question)
+            actual = self.ask(question, way)
         except (Failure, RpcError) as problem:
             return [f"the truth has {len(expected)} rows, muster refuses: {str(problem).strip()}"]
         return difference.describe(expected, actual, limit_of(question))

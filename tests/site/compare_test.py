@@ -40,6 +40,18 @@ def rows_in_order() -> None:
         check(words in " ".join(lines) if words else not lines, f"{name}: {lines}")
 
 
+def rows_of_one_name() -> None:
+    """Mail of one campaign can agree in all that names a row of CSV."""
+    def rows(*pairs: str) -> list[dict]:
+        return [{"second": 1, "size": 2, "result": "dropped", "recipients": to, "message_id": id_} for to, id_ in pairs]
+    expected = [{**row, "_rank": 1} for row in rows("a1", "b2")]
+    for name, actual, words in (("turned", ("b2", "a1"), ""),
+                                ("mixed up", ("a2", "b1"), "2 with wrong message_id"),
+                                ("one twice", ("b2", "b2"), "1 with wrong recipients")):
+        lines = difference.describe(expected, rows(*actual))
+        check(words in " ".join(lines) if words else not lines, f"{name}: {lines}")
+
+
 def falsifications(mid: int) -> list[tuple[str, list[tuple[Question, tuple[str, ...]]]]]:
     """A change to one message of the payroll wave, and the questions and ways that must notice it."""
     search, calls = Search((LINK,), limit=100), ("rpc", "page", "terminal")
@@ -58,6 +70,7 @@ def falsifications(mid: int) -> list[tuple[str, list[tuple[Question, tuple[str, 
 
 def main() -> None:
     rows_in_order()
+    rows_of_one_name()
     with World("site") as world:
         comparison = Comparison(world, PLAN)
         (mid,) = comparison.truth.execute(f"SELECT number FROM records WHERE id = {LAST_MAIL}").fetchone()

@@ -20,35 +20,49 @@ def naming_columns(rows: list[Row]) -> list[str]:
     return columns + ["size", "result"] if "second" in columns and "at_ms" not in columns else columns
 
 
-def settle_ties(expected: list[Row], actual: list[Row], limit: int) -> list[Row]:
-    """Rows of one rank may come in any order, and a limit may take any of them: here they follow `actual`."""
-    columns = naming_columns(expected + actual)
-    places = {name_of(row, columns): place for place, row in enumerate(actual)}
-    if expected and "_rank" in expected[0]:
-        expected = sorted(expected, key=lambda row: (row["_rank"], places.get(name_of(row, columns), len(actual))))
-    return expected[:limit or None]
-
-
 def wrong_columns(expected: Row, actual: Row) -> list[str]:
     """Only the columns that a way out has are compared."""
     return [column for column in actual if actual[column] != expected[column]]
 
 
-def faults(expected: list[Row], actual: list[Row]) -> Iterator[tuple[str, Row, Row]]:
-    """What is wrong, the true row and muster's."""
+def partners(expected: list[Row], actual: list[Row]) -> dict[int, int]:
+    """For the place of a true row, that of muster's. Rows can share a name, as in CSV: equal ones are paired first."""
     columns = naming_columns(expected + actual)
     left = collections.defaultdict(list)
-    for row in actual:
-        left[name_of(row, columns)].append(row)
-    for row in expected:
-        same = left[name_of(row, columns)]
-        if not same:
+    for place, row in enumerate(actual):
+        left[name_of(row, columns)].append(place)
+    pairs: dict[int, int] = {}
+    for must_be_equal in (True, False):
+        for place, row in enumerate(expected):
+            same = [] if place in pairs else left[name_of(row, columns)]
+            other = next((one for one in same if not (must_be_equal and wrong_columns(row, actual[one]))), None)
+            if other is not None:
+                pairs[place] = other
+                same.remove(other)
+    return pairs
+
+
+def settle_ties(expected: list[Row], actual: list[Row], limit: int) -> list[Row]:
+    """Rows of one rank may come in any order, and a limit may take any of them: here they follow `actual`."""
+    if expected and "_rank" in expected[0]:
+        pairs = partners(expected, actual)
+        order = sorted(range(len(expected)), key=lambda i: (expected[i]["_rank"], pairs.get(i, len(actual))))
+        expected = [expected[i] for i in order]
+    return expected[:limit or None]
+
+
+def faults(expected: list[Row], actual: list[Row]) -> Iterator[tuple[str, Row, Row]]:
+    """What is wrong, the true row and muster's."""
+    columns, pairs = naming_columns(expected + actual), partners(expected, actual)
+    for place, row in enumerate(expected):
+        if place not in pairs:
             yield "missing", row, {}
         else:
-            other = same.pop(0)
+            other = actual[pairs[place]]
             for column in wrong_columns(row, other):
                 yield f"with wrong {column}", row, {name: other[name] for name in (*columns, column)}
-    yield from (("not expected", {}, row) for rows in left.values() for row in rows)
+    paired = set(pairs.values())
+    yield from (("not expected", {}, row) for place, row in enumerate(actual) if place not in paired)
 
 
 def shown(row: Row, columns: Row) -> str:

@@ -209,10 +209,11 @@ class Expected:
         return [{"count": count if all(map(is_whole_value, search.criteria)) else CountOrUnknown(count)}]
 
     def history(self, question: History) -> list[Row]:
-        """The message, its original and its copies."""
-        serial, mid = f"serial = '{question.serial}' AND kind = 'message'", question.mid
-        family = self.rows(f"SELECT * FROM records WHERE {serial} AND ({mid} IN (number, origin) OR number = "
-                           f"(SELECT origin FROM records WHERE {serial} AND number = {mid})) ORDER BY at_ms")
+        """The original with all its copies, whichever of them is asked for. The site has no copies of copies."""
+        serial = f"serial = '{question.serial}' AND kind = 'message'"
+        (asked,) = self.rows(f"SELECT * FROM records WHERE {serial} AND number = {question.mid}")
+        family = self.rows(f"SELECT * FROM records WHERE {serial} AND at_ms = {asked['at_ms']} "
+                           f"AND {asked['origin'] or asked['number']} IN (number, origin)")
         return [{**self.listed(record), "_rank": record["at_ms"], "history": Mentions(self.facts(record, "remark"))}
                 for record in family]
 

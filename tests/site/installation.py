@@ -90,7 +90,14 @@ class Installation:
         feed.terminate()
         check(feed.wait() == 0, "muster-feed ends well")
 
-    def feed(self, site: pathlib.Path, seed: int, by_syslog: bool) -> None:
+    def await_conviction(self, sha256: str, threat: str) -> None:
+        """The leader gives a late verdict to the messages in the background, and each is then exported again."""
+        def count(*also: dict[str, str]) -> int:
+            return self.node.call("report.count", {"key": "sha256", "value": sha256, "also": list(also)})["count"]
+        wait_for(f"all mail with {sha256} is convicted",
+                 lambda: count({"key": "threat", "value": threat}) == count(), 600, poll_s=0.1)
+
+    def feed(self, site: pathlib.Path, seed: int, by_syslog: bool, convictions: list[tuple[str, str]]) -> None:
         """One folder after the other, each for the whole period: most logs come weeks later than newer ones."""
         chance = random.Random(f"feed {seed}")
         sources = {name: options for name, *options in map(str.split, (site / "feeds").read_text().splitlines())}
@@ -103,4 +110,6 @@ class Installation:
                     self.send_by_syslog(site / name)
                 else:
                     self.push(site / name, sources[name], chance)
-            wait_for("everything is exported", lambda: self.cluster.export()["pending"] == 0, 600, poll_s=0.1)
+            for sha256, threat in convictions:
+                self.await_conviction(sha256, threat)
+            wait_for("everything is exported", lambda: self.cluster.export()["pending"] == 0, 3600, poll_s=0.1)

@@ -52,7 +52,7 @@ def terminal(cluster):
     shown(leader, "note", number, "blocked on the proxy")
     case = shown(other, "show", number)
     check(case["tlp"] == "green" and case["description"] == "=1+1" and len(case["notes"]) == 1, f"{case}")
-    check(case["investigate_url"].startswith("https://visibility.amp.cisco.com/investigate?q="),
+    check(case["investigate_url"].startswith("https://xdr.us.security.cisco.com/investigate?q="),
           case["investigate_url"])
     text = leader.muster("case", "show", number)
     check("\x1b" not in text and "192.0.2.7" in text and "blocked on the proxy" in text, repr(text))

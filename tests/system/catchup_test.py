@@ -14,7 +14,9 @@ Needs root, for network namespaces (partition_test.py).
 SPDX-License-Identifier: Apache-2.0
 """
 import argparse
+import base64
 import os
+import random
 import re
 import signal
 import time
@@ -37,8 +39,10 @@ GROWTH_MAX = (LOG_MAX_MIB + 32 + 16) * MIB
 
 
 def large_record(mid):
-    """Some 9 KiB in the log, more in the store, and few search keys."""
-    deliveries = [{"dcid": mid * 32 + i, "address": "192.0.2.1", "response": f"{mid:08d}{i:02d}" * 25}
+    """Some 9 KiB in the log, hardly less when they are compressed, and few search keys."""
+    noise = random.Random(mid)
+    deliveries = [{"dcid": mid * 32 + i, "address": "192.0.2.1",
+                   "response": base64.b64encode(noise.randbytes(186)).decode()}
                   for i in range(32)]
     return {**record("LARGE", mid), "deliveries": deliveries}
 

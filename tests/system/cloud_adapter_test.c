@@ -312,7 +312,7 @@ static void test_credentials(void **state)
         {"unknown client", "client-x", WORLD_PASSWORD, "AMERICAS", "does not know this client id"},
         {"wrong password", WORLD_CLIENT, "wrong", "AMERICAS", "wrong client password"},
         {"another region", WORLD_CLIENT, WORLD_PASSWORD, "EUROPE", "EUROPE"},
-        {"no such region", WORLD_CLIENT, WORLD_PASSWORD, "APJC", "not supported"},
+        {"no such region", WORLD_CLIENT, WORLD_PASSWORD, "MARS", "not a region"},
     };
     struct world *world = *state;
 

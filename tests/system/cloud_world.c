@@ -605,7 +605,8 @@ struct export_view world_export(struct world *world)
 
     CHECK_OK(store_export(world->store, &arena, &view));
     arena_release(&arena);
-    CHECK_U64(view.produced, view.delivered + view.pending + view.dead_lettered + view.discarded);
+    CHECK_U64(view.produced, view.delivered + view.pending + view.dead_lettered + view.discarded +
+                                 view.not_selected);
     return view;
 }
 

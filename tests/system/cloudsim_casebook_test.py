@@ -65,6 +65,7 @@ def searches(books: Casebooks) -> None:
     expect((len(page.json), page.headers["X-Total-Hits"]), (2, "3"), "the first page")
     page = books.call("GET", "/search?simple_query=wave&" + page.headers["X-Next"])
     expect((len(page.json), page.headers["X-Next"]), (1, None), "the last page")
+    expect(sum(one.get("title") == "Wave" for one in books.call("GET", "/search?query=*").json), 3, "all")
     books.call("DELETE", "/search", status=403)
     for really in ("false", "true"):
         expect(books.call("DELETE", f"/search?query=wave&REALLY_DELETE_ALL_THESE_ENTITIES={really}").json, 3, really)

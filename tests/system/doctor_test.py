@@ -88,8 +88,8 @@ def all_well(node, cloud):
     expect_code(found, "node", "libraft", "ok", "guarded")
     expect_code(found, "cluster", "quorum", "ok", "leader ")
     expect_code(found, "cluster", "feed", "no-records", "muster-feed")
-    refused = node.world.muster(node, "doctor", "--region", "APJC")
-    check(refused[0] != 0 and "Asia-Pacific" in refused[2], f"APJC: {refused}")
+    refused = node.world.muster(node, "doctor", "--region", "MARS")
+    check(refused[0] != 0 and "EUROPE or APJC" in refused[2], f"no such region: {refused}")
     text = node.muster("doctor", "--region", "EUROPE", expect=WARNING)
     check("how to fix: " in text and "\ncluster\n" in text, f"the tree: {text}")
 

@@ -25,6 +25,7 @@ import tempfile
 import threading
 import time
 
+from make_line_logs import access_line, cef_line
 from muster_cluster import Share
 
 DEADLINE_S = 90
@@ -97,6 +98,8 @@ class Node:
         self.records = {}
         self.bodies_differ = 0
         self.requests = 0
+        self.health = {}  # Of the last report.
+        self.takes_reports = False
         self.trouble = trouble
         self.owes_answer = False  # The last request failed, and will come again.
         self.rng = random.Random(7)
@@ -126,6 +129,9 @@ class Node:
 
     def answer(self, method, params):
         if method == "appliance.report":
+            self.health = params.get("health", {})
+            if self.takes_reports:
+                return [None, {"message": "counted"}]
             # As a node of 0.2.0 answers; the feed must go on.
             return [[2, "no such method"], None]
         assert method == "records.submit", method
@@ -446,9 +452,11 @@ class Test:
         """What is no mail log is named, with an exit code of its own; nothing is submitted."""
         two = "".join(f"Mar 10 09:46:40 esa{n} mail_logs: Info: Start MID 5 ICID 7\n" for n in (1, 2)).encode()
         for word, data, args in [("compressed", b"\x1f\x8b\x08\x00", ()),
-                                 ("CEF", b"CEF:0|Cisco|C390|14|X|Y|5|a=b\n", ()),
+                                 ("CEF", b"CEF:0|Cisco|C390|14|X|Y|5|a=b\n", ("--format=mail_logs",)),
+                                 ("give --format", b"name,value\n" * 200000 + message(1), ()),
                                  ("carriage returns", two.replace(b"\n", b"\r"), ()),
-                                 ("--format cef", "CEF:0|Cisco|C390|14|X|Y|5|a=b\n".encode("utf-16"), ()),
+                                 ("--format cef", "CEF:0|Cisco|C390|14|X|Y|5|a=b\n".encode("utf-16"),
+                                  ("--format=access",)),
                                  ("truncated", gzip.compress(b"".join(map(message, range(1, 99))))[:-20],
                                   ("--serial", "S")),
                                  ("unknown kind", b"Notes\n\nCall the vendor.\n\n", ()),
@@ -521,6 +529,61 @@ class Test:
         check(self.run("one", "--serial", "S")[0] == 3, "a refused record is no success")
         os.unlink(self.path("socket"))
 
+    def headerless(self) -> None:
+        """A file without a header is read only if its MIDs continue those of the file before it."""
+        node = Node(self.path("socket"), False)
+        header = b"Fri Jan  2 03:04:05 2026 Info: Version: 14.2.0-620 SN: A\n"
+        self.push("headerless", {"1": gzip.compress(header + b"".join(map(message, range(1, 900)))),
+                                 "2": message(5000), "3": message(901), "4": message(40)})
+        code, left, said = self.remove("headerless")
+        check(code == 7 and set(said) == {"2", "4"} <= set(left), f"exit {code}, {left}, {said}")
+        self.push("headerless", {"5": message(7000), "6": message(902)}, 10)
+        check("another appliance" in self.remove("headerless")[2].get("5", ""), "after a restart")
+        check(sorted(key[1] for key in node.records) == [*range(1, 900), 901, 902], f"{list(node.records)[-5:]}")
+        os.unlink(self.path("socket"))
+
+    def unreadable(self) -> None:
+        """A file that cannot be opened is named and reported, and read as soon as it can be."""
+        node = Node(self.path("socket"), False)
+        node.takes_reports = True
+        self.push("closed", {name: message(mid) for mid, name in enumerate("abc", 1)})
+        os.chmod(self.path("closed/b"), 0)
+        # Root could open it.
+        command = [*(["setpriv", "--bounding-set=-dac_override,-dac_read_search"] if os.geteuid() == 0 else []),
+                   *self.command("closed", "--serial=S")]
+        done = subprocess.run(command, capture_output=True, text=True, timeout=DEADLINE_S, check=False)
+        check(done.returncode == 7 and "closed/b: it cannot be opened" in done.stderr, f"{done}")
+        check(sorted(key[1] for key in node.records) == [1, 3], f"{list(node.records)}")
+        with subprocess.Popen([*command, "--follow", "-q"]) as process:
+            wait_until("a report", lambda: node.health.get("files_unread") == 1, process)
+            os.chmod(self.path("closed/b"), 0o600)
+            wait_until("the file", lambda: len(node.records) == 3, process)
+            terminate(process, node)
+        os.unlink(self.path("socket"))
+
+    def recognised(self) -> None:
+        """Without --format, each way of reading gives what it gives with it."""
+        def printed(path: str, *args: str, data: bytes | None = None) -> bytes:
+            return subprocess.run([self.feed, "--print", "-q", "--serial=S", *args, path], input=data,
+                                  stdout=subprocess.PIPE, timeout=DEADLINE_S, check=True).stdout
+        for form, lines in {"cef": [cef_line("S", n) for n in range(1, 5)],
+                            "access": [access_line(n) for n in range(1, 5)]}.items():
+            data = "".join(lines).encode()
+            self.push(form, {"log": gzip.compress(data)})
+            expected = printed("-", f"--format={form}", data=data)
+            found = [printed("-", data=data), printed("-", data=data.decode().encode("utf-16")),
+                     printed(self.path(form)), printed(self.path(f"{form}/log"))]
+            check(expected.count(b"\n") == 4 and found == [expected] * 4, f"{form}: {found}")
+        node, options = Node(self.path("socket"), False), ("--follow", "-q", "--state", self.path("late.state"))
+        self.push(".", {"late": b"Fri Jan  2 03:04:05 2026 Info: Begin Logfile\n"})
+        for count in (1, 2):
+            with subprocess.Popen(self.command("late", *options)) as process, open(self.path("late"), "a") as file:
+                wait_until("a checkpoint", lambda: os.path.exists(self.path("late.state")), process)
+                print(cef_line("S", count), end="", file=file, flush=True)
+                wait_until("a format that shows late", lambda count=count: len(node.records) == count, process)
+                terminate(process, node)
+        os.unlink(self.path("socket"))
+
     def warned(self) -> None:
         """A quiet service says that its file is no log, and that it was truncated."""
         self.push(".", {"notes": b"Call the vendor.\n"})
@@ -558,6 +621,9 @@ def main():
         test.shown()
         test.other_files()
         test.kept()
+        test.headerless()
+        test.unreadable()
+        test.recognised()
         test.warned()
         test.options()
         test.followed()

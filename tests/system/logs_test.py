@@ -175,6 +175,10 @@ def unnamed(cluster: Cluster, node: Node) -> None:
     lines = [("new", "Start MID 5 ICID 7"), ("old", "Start MID 1 ICID 1"),  # A restart reads again from here.
              ("new", "MID 5 ICID 7 RID 0 To: <bob@corp.test>"), ("new", "Message finished MID 5 done")]
     options = ("--listen", f"tcp:127.0.0.1:{port}", "--serial=old=OLD", str(spool))
+
+    def is_problem() -> bool:
+        return any("has no serial number" in one["what"] for one in cluster.call("cluster.status").get("problems", []))
+
     for run in range(2):
         feed = Feed(node, f"unnamed{run}", *options)
         with wait_for("syslog is heard", lambda: socket.create_connection(("127.0.0.1", port)),
@@ -182,6 +186,7 @@ def unnamed(cluster: Cluster, node: Node) -> None:
             for host, text in ([] if run else lines) + [(f"last{run}", "Start MID 9 ICID 9")]:
                 link.sendall(f"<13>{make_mail_log.stamp(START)} {host} mail_logs: Info: {text}\n".encode())
         wait_for("the last host is named", lambda: f"--serial last{run}=" in feed.log.read_text())
+        wait_for("the cluster lists the problem", is_problem)
         feed.stop()
         check_equal("warnings", feed.log.read_text().count("--serial new="), 1)
         check_equal("kept lines", kept.read_text().count(" new "), 3)

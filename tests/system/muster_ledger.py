@@ -177,6 +177,7 @@ class Feed:
 
 def balance_of(export):
     settled = export["delivered"] + export["pending"] + export["dead_lettered"] + export["discarded"]
+    settled += export.get("not_selected", 0)
     check_equal(f"balance {export}: produced and the sum of its fates", export["produced"], settled)
     return export
 

@@ -50,7 +50,7 @@ def questions(cluster, node):
     check("malicious" in node.muster("pivot", "verdicts", "sender.example"), "in words")
     menu = told(node, "pivot", "menu", "sender.example")
     check([link["module"] for link in menu["links"]] == ["Talos Intelligence"] and menu["faults"], f"{menu}")
-    check(menu["investigate_url"] == "https://visibility.amp.cisco.com/investigate?q=sender.example", f"{menu}")
+    check(menu["investigate_url"] == "https://xdr.us.security.cisco.com/investigate?q=sender.example", f"{menu}")
     check("\x1b" not in node.muster("pivot", "menu", "sender.example"), "a module moves the cursor")
     check("phishing" in node.muster("pivot", "observe", "sender.example"), "what sources say")
     node.muster("pivot", "verdicts", "nonsense", expect=2)

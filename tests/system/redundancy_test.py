@@ -1,4 +1,6 @@
-"""Feeds that survive the loss of a node, and appliances that send the same log to two receivers.
+"""Two receivers of the same log in a set order, the role of feeds, and the list of appliances.
+
+tests/site/outages.py has them at work together, with nodes that fail.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -71,27 +73,6 @@ def role(site: Site) -> None:
     check(code != 0, f"a feed was given a password: {said}")
 
 
-def failover(site: Site) -> None:
-    """The feed's own node leads and is killed; after its return, so is the one that the feed went to."""
-    own = site.cluster.leader()
-    others = [node for node in site.cluster.nodes if node is not own]
-    path = site.folder / "access.log"
-    path.touch()
-    process, log = site.start_feed("failover", "--follow", "--format=access", "--serial=F", "--batch=2", "--socket",
-                                   own.socket, *(f"--address={node.settings['rpc_listen']}" for node in others),
-                                   *site.files, str(path))
-    for turn, victim in enumerate((None, own, others[0]), 1):
-        with path.open("a") as file:
-            file.writelines(access_line(turn * 100 + number) for number in range(COUNT))
-            if victim is not None:
-                victim.kill()
-        wait_for("the records are stored", lambda: site.cluster.export().get("produced", 0) >= turn * COUNT)
-        site.cluster.restart_dead()
-    process.terminate()
-    check("now submitting to" in log.read_text(), "the failover was not reported")
-    check_equal("records and sightings", site.totals(), (3 * COUNT, 3 * COUNT))
-
-
 def receive(site: Site, node: Node, form: str, serial: str, parts: list[bytes]) -> None:
     """One receiver gets each part over a connection of its own, and is restarted in between."""
     port, spool = site.world.free_port(), site.folder / f"spool-{serial}-{node.name}"
@@ -112,15 +93,15 @@ def receive(site: Site, node: Node, form: str, serial: str, parts: list[bytes]) 
 
 
 def two_receivers(site: Site, form: str) -> None:
-    """One receiver gets the whole log. The other one gets it later and is restarted in between; or it is cut off within
-    a line and misses a third, before or after the first has submitted it."""
-    for case in ("restart", "cut-last", "cut-first") if form == "mail_logs" else ("cut-first",):
+    """One receiver gets the whole log. The other one is cut off within a line and misses a third, before or after the
+    first has submitted it."""
+    for case in ("cut-last", "cut-first") if form == "mail_logs" else ("cut-first",):
         serial, before = f"{form}-{case}", site.totals()
         # Each destination has its own syslog header, with the time at which the line was sent there.
         whole, lines = ([f"<14>Jan  2 03:{minute}:00 esa log: {line}".encode() for line in log_of(form, serial)]
                         for minute in (10, 11))
         cut, back = len(lines) // 3 + 4, 2 * len(lines) // 3 + 3
-        parts = [lines[:cut], lines[cut:]] if case == "restart" else [[*lines[:cut], lines[cut][:-9]], lines[back:]]
+        parts = [[*lines[:cut], lines[cut][:-9]], lines[back:]]
         turns = [[b"".join(whole)], [b"".join(part) for part in parts]]
         for node, sent in zip(site.cluster.nodes, turns[::-1] if case == "cut-first" else turns):
             receive(site, node, form, serial, sent)
@@ -133,6 +114,49 @@ def two_receivers(site: Site, form: str) -> None:
         if form == "mail_logs":
             check_equal(serial, {(one["complete"], one["sender_ip"], one["subject"], one["disposition"])
                                  for one in found}, {(True, "198.51.100.7", "Offer", "delivered")})
+
+
+def other_times(site: Site) -> None:
+    """The lines have no time but that of their syslog headers, which differ between the receivers."""
+    def send(node: Node, late_s: int, lines: list[str]) -> None:
+        port, name = site.world.free_port(), f"times-{late_s}"
+        process, log = site.start_feed(name, "--socket", node.socket, "--serial=esa=TIMES",
+                                       f"--listen=tcp:127.0.0.1:{port}", str(site.folder / name))
+        with wait_for("the port is open", lambda: socket.create_connection(("127.0.0.1", port)),
+                      ignore=(ConnectionError,)) as link:
+            link.sendall("".join(f"<14>{stamp(START + number // 3 + late_s)} esa log: Info: {line.split(' Info: ')[1]}"
+                                 for number, line in enumerate(lines)).encode())
+            link.sendall(b"<14>Jan  2 03:04:05 last log: Info: Start MID 1 ICID 1\n")
+        wait_for("every line is read", lambda: "--serial last=" in log.read_text())
+        process.terminate()
+        wait_for("the receiver ends", lambda: process.poll() is not None)
+
+    held = [line.replace("Message done DCID 50 MID 50 to RID [0]", 'MID 50 quarantined to "Policy" (filter)')
+            for line in mail_lines(50)]
+    refused = [mail_lines(60)[0], " Info: ICID 60 REJECT SG BLOCKED match sbrs[-10.0:-3.0] SBRS -9.0\n",
+               " Info: ICID 60 close\n"]
+    lines, before = [*log_of("mail_logs", ""), *refused, *held], site.totals()
+    for node, late_s in zip(site.cluster.nodes, (4, 9, 0)):
+        send(node, late_s, lines)
+    check_equal("records and sightings", site.totals(), (before[0] + COUNT + 2, before[1] + COUNT + 2))
+    release = ' Info: MID 50 released from quarantine "Policy" (manual) t=1\n'
+    send(site.cluster.nodes[0], COUNT * 3 + 8, [release, " Info: Message finished MID 50 done\n"])
+    check_equal("what is new within the same seconds", site.totals()[0], before[0] + COUNT + 3)
+
+
+def whole_after_parts(site: Site) -> None:
+    """One receiver was restarted while a message was in quarantine. The other one's whole record adds nothing."""
+    head = [*mail_lines(70)[:6], f'{stamp(START + 281)} Info: MID 70 quarantined to "Policy" (filter)\n']
+    tail = [f"{stamp(START + 9000)} Info: {text}\n" for text in (
+        'MID 70 released from quarantine "Policy" (manual) t=1',
+        "Message done DCID 70 MID 70 to RID [0] [('from', 'Ann <ann@b.test>')]", "Message finished MID 70 done")]
+    before, path = site.totals()[0], site.folder / "parts"
+    for lines in (head, tail, head + tail):
+        path.write_text("".join(lines))
+        process, log = site.start_feed("parts", "--serial=PARTS", "--socket", site.cluster.leader().socket, str(path))
+        wait_for("the log is read", lambda process=process: process.poll() is not None)
+        check_equal(log.read_text(), process.returncode, 0)
+    check_equal("records", site.totals()[0], before + 2)
 
 
 def appliances(site: Site) -> None:
@@ -157,7 +181,8 @@ def appliances(site: Site) -> None:
                 ["gw-twice", ["mail_logs"], "learning", COUNT, 2 * len(texts), 2 * 4])
     check_equal("the one without records", [before["IDLE"][field] for field in fields[:5]],
                 ["gw-idle", ["mail_logs"], "learning", 0, 2])
-    check_equal("kinds of log", (before["cef-cut-first"]["logs"], before["F"]["logs"]), (["cef"], ["access"]))
+    check_equal("kinds of log", (before["cef-cut-first"]["logs"], before["access-cut-first"]["logs"]),
+                (["cef"], ["access"]))
     table = site.cluster.leader().muster("appliance", "list")
     check(any(row.startswith("gw-twice") and "4.0 %" in row for row in table.splitlines()), table)
 
@@ -179,9 +204,10 @@ def main() -> None:
         cluster.leader().muster("export", "enable", "--yes")
         site = Site(cluster)
         role(site)
-        failover(site)
         for form in ("mail_logs", "cef", "access"):
             two_receivers(site, form)
+        other_times(site)
+        whole_after_parts(site)
         appliances(site)
 
 

@@ -4,6 +4,7 @@ kept through odd and lost answers; the relay answers who has the secret, and sho
 
 SPDX-License-Identifier: Apache-2.0
 """
+import contextlib
 import json
 import os
 import re
@@ -226,6 +227,24 @@ class Relay:
         wait_for("the secret is put back", lambda: self.secret() == secret, 60)
         self.wait_code("")
 
+    def follower_obeys_omissions(self, b: Node, secret: str) -> None:
+        """b is no voter, so an omission is acknowledged without it. Its leader is gone before b hears of that."""
+        question = {"authorization": secret, "type": "email_subject", "value": WANTED["subject"], "deadline_ms": 1000}
+
+        def found() -> list[Any]:
+            return json.loads(b.call_once("relay.ask", question)["sightings"])
+        self.a.muster("export", "omit", "nothing")
+        wait_for("b has that in its copy",
+                 lambda: b.call("export.status", {"stale": True})["omitted"] == "nothing" and found(), 60, PASSING)
+        b.stop()
+        self.a.muster("export", "omit", "subjects")
+        self.a.stop()
+        b.start()
+        with contextlib.suppress(*PASSING):
+            check_equal("what b shows from its old copy", found(), [])
+        self.a.start()
+        check_equal("what b shows", wait_for("b answers again", lambda: [found()], 60, PASSING), [[]])
+
     def members(self) -> None:
         """b becomes the machine and dies. With a heartbeat so rare, only the changes can cause what follows."""
         self.a.stop()
@@ -243,6 +262,7 @@ class Relay:
         found = wait_for("b answers from its own copy", lambda: json.loads(b.call(
             "relay.ask", {"authorization": secret, "type": "cisco_mid", "value": "1"})["sightings"]), 60, PASSING)
         check_equal("sightings", len(found), 1)
+        self.follower_obeys_omissions(b, secret)
         wait_for("b takes over", lambda: self.a.call("registration.hand_over", {"name": "b"}), 60, PASSING)
         wait_for("the instance names b", lambda: b.serial in json.dumps(self.ours()), 60)
         check_equal("the secret after a hand-over", self.secret(), secret)

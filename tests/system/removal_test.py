@@ -12,7 +12,7 @@ import subprocess
 import sys
 import time
 
-from muster_cluster import PASSING, Cluster, World
+from muster_cluster import PASSING, Cluster, Node, World
 from muster_rpc import UNAUTHORIZED, RpcError
 from muster_wait import check, check_equal, wait_for
 
@@ -70,6 +70,32 @@ def remove_and_return(world, cluster):
     check_equal("the feed ends in good order", feed.wait(30), 0)
 
 
+def miss_a_return(cluster: Cluster) -> None:
+    """A node was down while another one was removed and came back, and that one leads now."""
+    stays, sleeper, returner = cluster.nodes
+    stays.muster("cluster", "remove", returner.name, "--yes", "--force")
+    ask_until_removed(returner)
+    wait_for(f"{sleeper.name} knows of the removal",
+             lambda: all(row["name"] != returner.name or row["standing"] == "removed"
+                         for row in sleeper.status()["members"]), 30, PASSING)
+    cluster.wait_voters(1)
+    sleeper.stop()
+    returner.muster("cluster", "reset", "--yes")
+    cluster.wait_standalone(returner)
+    third = Node(cluster.world, "d", cluster.cloud)
+    third.start()
+    cluster.nodes.append(third)
+    for node in returner, third:
+        cluster.join(node, through=stays)
+
+    def leads() -> bool:
+        stays.call("cluster.transfer", {"name": returner.name})
+        return cluster.leader() is returner
+    wait_for(f"{returner.name} leads", leads, 60, (*PASSING, RpcError))
+    sleeper.start()
+    wait_for(f"{sleeper.name} follows it", lambda: sleeper.status(stale=False)["leader"] == returner.name, 30, PASSING)
+
+
 def stop_while_starting(node):
     """The first moments of a process, before it is ours, are the system's: it is asked once it has begun to read."""
     node.stop()
@@ -96,6 +122,10 @@ def main():
         cluster.add_credentials()
         remove_and_return(world, cluster)
         stop_while_starting(cluster.nodes[1])
+    with World("return") as world:
+        cluster = Cluster(world, 3)
+        cluster.form()
+        miss_a_return(cluster)
 
 
 if __name__ == "__main__":

@@ -72,8 +72,12 @@ class Receiver:
         return Node(f"{self.disk}.socket", False)
 
     def fill(self, free_mib: int = 0) -> None:
-        with open(self.disk / "ballast", "wb") as file:
-            os.posix_fallocate(file.fileno(), 0, shutil.disk_usage(self.disk).free - free_mib * MIB)
+        """Again if the feed took some of the free space meanwhile."""
+        def filled() -> bool:
+            with open(self.disk / "ballast", "ab") as file:
+                os.posix_fallocate(file.fileno(), 0, file.tell() + shutil.disk_usage(self.disk).free - free_mib * MIB)
+            return True
+        wait_for("the disk is filled", filled, ignore=(OSError,))
 
     def close(self) -> None:
         subprocess.run(["umount", "--lazy", self.disk], check=True)
@@ -138,7 +142,7 @@ def checkpoint(feed: Receiver) -> None:
 
 def drained(feed: Receiver) -> None:
     """What the system has acknowledged while the spool was full is there after a restart."""
-    feed.fill(7)
+    feed.fill(3)
     feed.start("--disk-reserve=8")
     feed.says("less than 8 MiB free")
     with feed.connect() as link, socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as datagrams:
@@ -150,6 +154,38 @@ def drained(feed: Receiver) -> None:
                 (600, 1, 0))
     feed.start("--disk-reserve=8")
     has_all(feed.node(), 300)
+    feed.stop()
+
+
+def spare(feed: Receiver) -> None:
+    """Stopped on a disk without a free byte, it writes what its spare file makes room for, and counts the rest."""
+    feed.start()
+    feed.connect().close()
+    for count, padding in ((300, 0), (500, 2)):
+        feed.fill()
+        feed.says("syslog over TCP waits")
+        sender = feed.send(messages(1, count, padding))
+        told = feed.stop()
+        sender.join()
+        written = sum(path.read_bytes().count(b"Info:") for path in feed.disk.glob("spool/syslog*"))
+        check_equal("received, cut", (told["syslog_messages"], told["syslog_broken"]), (count * (2 + padding), 0))
+        check_equal("lost", told["syslog_unwritten"], count * (2 + padding) + 600 - written if padding else 0)
+        check(written >= 600, f"{written} lines are written")
+        feed.start()
+        feed.connect().close()
+    node = feed.node()
+    has_all(node, 300)
+    wait_for("the next run reports the loss", lambda: node.health.get("messages_lost") == told["syslog_unwritten"] > 0)
+    feed.stop()
+
+
+def delayed(feed: Receiver) -> None:
+    """The end of a message waits for another receiver's whole record, but not for ever."""
+    node = feed.node()
+    feed.start()
+    feed.send(messages(1, 2).partition(b"\n")[2])
+    has_all(node, 2)
+    check_equal("the order", [key[1] for key in node.records], [2, 1])
     feed.stop()
 
 
@@ -165,6 +201,21 @@ def cut(feed: Receiver) -> None:
         link.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
     told = feed.stop()
     check_equal("received and cut", (told["syslog_messages"], told["syslog_broken"]), (4, 2))
+
+
+def power_cut(feed: Receiver) -> None:
+    """The last file ends with half a line and unwritten blocks, and the clock has gone back."""
+    old = feed.disk / "spool/syslog.@20990102T030405.678"
+    old.parent.mkdir()
+    old.write_bytes(messages(1, 2).replace(b"<14>", b"").replace(b" Info:", b" 127.0.0.1 -: Info:")[:-6] + bytes(9000))
+    node = feed.node()
+    feed.start()
+    feed.says("the spool ended within a line")
+    feed.send(messages(3, 1))
+    wait_for("message 3 is stored", lambda: any(key[1] == 3 for key in list(node.records)))
+    check_equal("the new file's name", max(old.parent.glob("syslog.*")).name, "syslog.@20990102T030405.679")
+    feed.stop()
+    check_equal("finished", {key[1] for key, record in node.records.items() if record.get("finished")}, {1, 3})
 
 
 def configured(feed: Receiver) -> None:
@@ -187,7 +238,7 @@ def configured(feed: Receiver) -> None:
 def main() -> None:
     own_mounts()
     with World("spool") as world:
-        for scenario in (reserve, full, checkpoint, drained, cut, configured):
+        for scenario in (reserve, full, checkpoint, drained, spare, delayed, cut, power_cut, configured):
             print(scenario.__name__, flush=True)
             with contextlib.closing(Receiver(world, scenario.__name__)) as feed:
                 scenario(feed)

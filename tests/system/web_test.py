@@ -21,7 +21,7 @@ from muster_wait import PATIENCE, Failure, check, wait_for
 
 PEOPLE = {"vera": "viewer", "oscar": "operator", "adam": "admin"}
 NEVER = ("cluster.admit", "cluster.recovery_key", "snapshot.begin", "snapshot.read", "peer.forward", "peer.announce",
-         "cluster.join", "session.open", "relay.ask", "no.such")
+         "cluster.join", "session.open", "relay.ask", "relay.tile", "cloud.check", "no.such")
 POLICY = ("default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
           "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'")
 

@@ -10,6 +10,9 @@ describe('the page', () => {
   after(() => stage.close());
   require('./units_test');
   require('./flows_test');
+  require('./daily_test');
+  require('./entries_test');
+  require('./organisation_test');
   require('./states_test');
   require('./hostile_test');
   require('./axe_test');

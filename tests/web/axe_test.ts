@@ -41,6 +41,7 @@ const pages: (Visit & { waits: string; act?: (page: Page) => Promise<unknown> })
   { at: 'members', waits: 'table' },
   { at: 'people', waits: 'table' },
   { at: 'audit', waits: 'table' },
+  { at: 'audit/access?text=board', waits: 'table' },
   { at: 'reports', who: 'analyst', waits: '.v.malicious', act: page => page.locator('button.pivot').first().click() },
   { at: 'reports/senders', who: 'analyst', waits: 'table' },
   { at: 'reports/web', state: 'web requests', waits: 'table' },
@@ -50,6 +51,9 @@ const pages: (Visit & { waits: string; act?: (page: Page) => Promise<unknown> })
     waits: 'a.row-link',
     act: page => page.locator('a.row-link').first().click(),
   },
+  { at: 'messages?q=4002 -to:hr@example.com', waits: '.offers', act: page => page.locator('.bar > .quiet').click() },
+  { at: 'messages?q=invoice-portal.example&view=affected', waits: '.halves table' },
+  { at: 'quarantines', waits: 'table' },
   { at: 'cases', who: 'analyst', waits: 'table' },
   { at: 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031', who: 'analyst', waits: '.v.malicious' },
   { at: 'reports', state: 'no API client', waits: 'table', act: page => page.locator('.launch').click() },
@@ -88,7 +92,7 @@ test('axe finds what is wrong', async () => {
 test('at phone width no page is wider than the window', async () => {
   for (const { waits: _, act: __, ...where } of pages) {
     await stage.visit({ ...where, width: 390, height: 800 }, async page => {
-      await page.locator('main :is(table, form, dl)').first().waitFor();
+      await page.locator('main :is(table, form, dl, .offers)').first().waitFor();
       const width = await page.evaluate(() => document.documentElement.scrollWidth);
       assert.ok(width <= 390, `${where.at} ${where.state ?? ''} is ${width} wide`);
     });

@@ -39,7 +39,9 @@ for (const { name: by, press, write } of hands) {
 
   test(`an administrator enables the cloud service and adds the API client, by ${by}`, async () => {
     await stage.visit({ at: 'cloud', state: 'fresh cluster' }, async page => {
-      await page.getByLabel('Threat Response server').selectOption('EUROPE');
+      await page.getByLabel('Cisco XDR (Threat Response) server').selectOption('APJC');
+      await page.getByText('Only a relay can be registered there.').waitFor();
+      await page.getByLabel('Cisco XDR (Threat Response) server').selectOption('EUROPE');
       await press(page.getByRole('button', { name: 'Enable' }));
       await page.getByText('4 checks passed on mx1').waitFor();
       await press(page.getByRole('button', { name: 'Add an API client' }));
@@ -100,11 +102,35 @@ for (const { name: by, press, write } of hands) {
       const link = casebook.getByRole('link', { name: 'Investigate this case' });
       assert.match(
         (await link.getAttribute('href')) ?? '',
-        /^https:\/\/visibility\.eu\.amp\.cisco\.com\/investigate\?spid=/,
+        /^https:\/\/xdr\.eu\.security\.cisco\.com\/investigate\?spid=/,
       );
       assert.equal(await link.getAttribute('rel'), 'noopener noreferrer');
       await press(page.getByRole('button', { name: 'Undo' }));
       await casebook.getByText(wave.domain).waitFor({ state: 'detached' });
+    });
+  });
+
+  test(`a number that is no MID is offered as a subject, by ${by}`, async () => {
+    await stage.visit({ who: 'helpdesk' }, async page => {
+      await write(page.getByLabel('Search messages'), '4002');
+      await page.keyboard.press('Enter');
+      await page.getByText('No matching messages.').waitFor();
+      await press(page.getByRole('link', { name: 'subject 4002 1' }));
+      await page.getByRole('cell', { name: 'Overdue: invoice 4002' }).waitFor();
+    });
+  });
+
+  test(`the form writes the search text, and a chip takes its part away, by ${by}`, async () => {
+    await stage.visit({ who: 'helpdesk' }, async page => {
+      const box = page.getByLabel('Search messages');
+      await press(page.getByRole('button', { name: 'Filter' }));
+      await write(page.getByLabel('recipient', { exact: true }), 'hr@example.com');
+      await write(page.getByLabel('subject', { exact: true }), 'Order confirmation');
+      await press(page.getByRole('button', { name: 'Show', exact: true }));
+      await page.getByRole('button', { name: 'Remove the filter subject' }).waitFor();
+      assert.equal(await box.inputValue(), 'to:hr@example.com subject:"Order confirmation"');
+      await press(page.getByRole('button', { name: 'Remove the filter subject' }));
+      await until('the box follows', async () => (await box.inputValue()) === 'to:hr@example.com');
     });
   });
 
@@ -128,10 +154,7 @@ test('did we get this? Slash, paste, Enter; a defanged address will do', async (
     await page.keyboard.press('Enter');
     await page.getByText(/\d+ found, newest first/).waitFor();
     await atRest(page);
-    assert.equal(
-      stage.calls('records.search').findLast(call => call.value)?.value,
-      'http://invoice-portal.example/pay/4711',
-    );
+    await page.locator('.chip', { hasText: 'http://invoice-portal.example/pay/4711' }).waitFor();
   });
 });
 
@@ -149,7 +172,7 @@ test('help desk: where a message went, with its timeline beside the list', async
     await page.keyboard.press('Enter');
     await page.getByRole('heading', { name: 'Timeline' }).waitFor();
     await page.getByText(/^Connection from/).waitFor();
-    assert.match(page.url(), /address=hr%40example\.com&open=\d+/);
+    assert.match(page.url(), /q=hr%40example\.com&open=\d+/);
   });
 });
 
@@ -168,6 +191,18 @@ test('the pivot menu of a row opens with Shift+F10, works by letters, and gives 
     await menu.waitFor();
     await page.keyboard.press('m');
     await page.getByRole('heading', { name: 'Messages' }).waitFor();
+  });
+});
+
+test('a casebook that is too large is listed, and cannot be chosen', async () => {
+  await stage.visit({ who: 'analyst', state: 'an old case' }, async page => {
+    const menu = page.getByRole('button', { name: `Pivot menu for ${wave.domain}` });
+    await menu.first().click();
+    await page.getByRole('button', { name: 'Add to another case' }).click();
+    await page.getByRole('dialog', { name: 'Add to another case' }).getByRole('searchbox').fill('e');
+    await page.getByRole('button', { name: 'Search all cases in your organisation' }).click();
+    assert.ok(await page.getByRole('radio', { name: /Everything of last year.*too large/ }).isDisabled());
+    assert.ok(await page.getByRole('radio', { name: /Branch office/ }).isEnabled());
   });
 });
 
@@ -256,6 +291,23 @@ test('an address has its times in it, and shows the same tomorrow', async () => 
   });
 });
 
+test('a case names the scopes that it waits for, and its observables can be copied', async () => {
+  const at = 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031';
+  await stage.visit({ who: 'analyst', at, state: 'inspect scope only' }, async page => {
+    await page.getByText('not saved to the cloud. Missing scope: casebook').waitFor();
+    await page.getByRole('button', { name: 'Copy the observables' }).first().click();
+    await page.getByText('Copied').waitFor();
+    const copied = (await page.evaluate(() => navigator.clipboard.readText())).split('\n');
+    assert.ok(copied.length > 1);
+    for (const value of copied) {
+      const name = value.slice(0, 8);
+      await page.getByRole('cell', { name }).first().waitFor();
+    }
+    await page.locator('main .obs button').first().click();
+    await page.getByRole('dialog').getByTitle('no verdicts. Missing scope: enrich').waitFor();
+  });
+});
+
 test('a case: paste text, add what was found, note, rename', async () => {
   await stage.visit({ who: 'analyst', at: 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031' }, async page => {
     await page
@@ -292,6 +344,19 @@ test('people: a protected change asks for the password once', async () => {
     await page.getByText('night shift can now sign in.').waitFor();
     await page.getByRole('cell', { name: 'night shift', exact: true }).waitFor();
   });
+});
+
+test('a shorter retention says what it deletes before it is saved', async () => {
+  await stage.visit({ at: 'overview' }, async page => {
+    await page.getByRole('button', { name: 'Change Retention: Mail' }).click();
+    await page.getByLabel('Days').fill('30');
+    await page.getByText('Mail: records older than 30 days will be deleted.').waitFor();
+    await page.getByText('Blocked or harmful requests: records older than 30 days').waitFor();
+    assert.equal(stage.mock.world.retention.mail, 90);
+    await page.getByRole('button', { name: 'Save and delete' }).click();
+    await page.getByRole('row', { name: /^Mail 30 days/ }).waitFor();
+  });
+  await stage.visit({ at: 'messages' }, page => page.getByText(/In the cluster: Mail since .* 94 days/).waitFor());
 });
 
 test('anybody changes their own password', async () => {

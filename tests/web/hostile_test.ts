@@ -29,6 +29,8 @@ async function isHarmless(page: Page, at: string): Promise<void> {
 const places: [string, string][] = [
   ['overview', '.note'],
   ['messages', 'a.row-link'],
+  ['messages?direction=mail&view=affected', '.halves table'],
+  ['quarantines', 'table'],
   ['reports/threats', 'table'],
   ['reports/recipients', 'table'],
   ['reports/files', 'table'],

@@ -34,6 +34,7 @@ const pictures: Record<string, Picture> = {
   members: { at: 'members' },
   people: { at: 'people' },
   audit: { at: 'audit' },
+  access: { at: 'audit/access' },
   reports: { at: 'reports', who: 'analyst', act: openPivot },
   'reports-dark': { at: 'reports', who: 'analyst', theme: 'dark' },
   'reports-ja': { at: 'reports/senders', who: 'analyst', language: 'ja' },

@@ -99,6 +99,41 @@ test('with the quota used up the page says until when, and does not call anythin
   });
 });
 
+test('the export is allowed for threats unless more is chosen, and omissions are set before it begins', async () => {
+  await stage.visit({}, async page => {
+    await page.getByRole('button', { name: 'What is sent' }).press('Enter');
+    await page.getByLabel('Records', { exact: true }).selectOption('none');
+    await page.getByRole('dialog').getByRole('button', { name: 'Save' }).press('Enter');
+    await page.getByText('The export is not enabled').waitFor();
+    await page.getByRole('button', { name: 'Allow export' }).press('Enter');
+    await page.getByLabel('Withhold subjects').check();
+    await page.getByRole('dialog').getByRole('button', { name: 'Allow export' }).press('Enter');
+    await page.getByText('Only threats are exported').waitFor();
+    await page.getByText('not selected').waitFor();
+    assert.deepEqual(
+      stage.mock.calls.map(call => call.method).filter(method => /^export\.(enable|disable|select|omit)/.test(method)),
+      ['export.disable', 'export.omit', 'export.select'],
+    );
+    assert.equal(stage.calls('export.omit')[0]?.omitted, 'subjects');
+  });
+});
+
+test('the pivot menu of a withheld value says so, and sends it only when told to', async () => {
+  await stage.visit({ at: `messages?domain=${wave.domain}` }, async page => {
+    stage.mock.world.status.export.omitted = 'web-urls';
+    await page.locator('tbody tr a').first().click();
+    await page
+      .getByRole('button', { name: /^Pivot menu for http/ })
+      .first()
+      .click();
+    await page.getByText(/withholds this value from the cloud \(web-urls\)/).waitFor();
+    assert.equal(await page.getByRole('button', { name: 'Refresh verdict' }).count(), 0);
+    assert.ok(stage.calls('pivot.menu').every(params => params.unless_withheld));
+    await page.getByRole('button', { name: 'Send it and look it up' }).press('Enter');
+    await page.getByText('Talos Intelligence').waitFor();
+  });
+});
+
 test('a change of leader is waited out, without an error', async () => {
   await stage.visit({}, async page => {
     await page.getByRole('button', { name: 'Pause export' }).click();

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { dayRuns, joinDays } from '../../client/web/page/src/pages/flow_days';
-import { keyFor, refanged } from '../../client/web/page/src/pages/search_key';
+import { criterion } from '../../client/web/page/src/pages/search_key';
 import { decodeHost } from '../../client/web/page/src/show/punycode';
 import type { Flow } from '../../client/web/page/src/wire/types';
 import { actorName, auditSentence, infinitive, isRefusal } from '../../client/web/page/src/words/audit_text';
@@ -53,29 +53,10 @@ test('days are those of the calendar, in every zone', () => {
   process.env.TZ = before ?? 'UTC';
 });
 
-test('what was pasted is known by its looks', () => {
-  const rows: [string, string, string][] = [
-    ['invoice-portal[.]example', 'domain', 'invoice-portal.example'],
-    ['hxxps://a[.]example/x?y=1', 'url', 'https://a.example/x?y=1'],
-    ['203.0.113[.]61', 'ip', '203.0.113.61'],
-    ['2001:db8::1', 'ip', '2001:db8::1'],
-    [
-      '9F2C61D07A4B3E85C1A0F97D24BE6D1183C5A7E0F4D29B68A3C7F50DE1B85C6E',
-      'sha256',
-      '9F2C61D07A4B3E85C1A0F97D24BE6D1183C5A7E0F4D29B68A3C7F50DE1B85C6E',
-    ],
-    ['billing[@]a.example ', 'address', 'billing@a.example'],
-    ['<1.2@a.example>', 'message_id', '<1.2@a.example>'],
-    ['203.0.113.0/24', 'network', '203.0.113.0/24'],
-    ['Invoice 7.PDF', 'file', 'Invoice 7.PDF'],
-    ['CORP\\user1@AD', 'user', 'CORP\\user1@AD'],
-    ['24611528', 'mid', '24611528'],
-    ['Overdue: invoice 4711', 'subject', 'Overdue: invoice 4711'],
-    ['請求書', 'subject', '請求書'],
-  ];
-  for (const [pasted, key, value] of rows) {
-    assert.deepEqual([keyFor(refanged(pasted)), refanged(pasted)], [key, value], pasted);
-  }
+test('the form writes a value in quotes where it needs them', () => {
+  assert.equal(criterion('user', 'CORP\\ann'), 'user:CORP\\ann');
+  assert.equal(criterion('file', 'a "b".pdf'), 'file:"a ""b"".pdf"');
+  assert.equal(criterion('file', '(1).pdf'), 'file:"(1).pdf"');
 });
 
 test('punycode is decoded for tooltips, and what is none stays', () => {

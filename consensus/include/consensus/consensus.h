@@ -70,6 +70,9 @@ struct machine {
      * goes on. */
     struct status (*image_write)(void *context, int fd);
 
+    /* May be NULL. About how many bytes an image would have. */
+    uint64_t (*size)(void *context);
+
     /* Replace the state by the image in the file `path`, fully received and its checksum verified,
      * which satisfies `manifest`. The old state must survive a failure or a crash half way. */
     struct status (*image_install)(void *context, const char *path, struct slice manifest);
@@ -145,8 +148,8 @@ struct consensus_options {
     size_t segment_size;            /* 16 MiB: bytes of one log file. */
     size_t snapshot_after_size;     /* 64 MiB of log since the last snapshot. */
     size_t snapshot_trailing_count; /* 4096 entries kept behind a snapshot for slow followers. */
-    /* 256 MiB of log since the last snapshot that are kept, in memory and on disk, for a follower that
-     * is catching up. */
+    /* 256 MiB of log since the last snapshot that are kept, in memory for a follower that is
+     * catching up. More goes to a file. */
     size_t catch_up_log_max;
     uint64_t catch_up_rate_max; /* Bytes per second of all images this node sends; 0: unlimited. */
     size_t pending_size_max;    /* 64 MiB of proposals and unreplicated log, then STATUS_BUSY. */

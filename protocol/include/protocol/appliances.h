@@ -10,6 +10,7 @@
 
 #define RPC_APPLIANCES_MAX 256
 #define RPC_APPLIANCE_LOGS_MAX 32
+#define RPC_FEED_SOURCE_SIZE_MAX 112
 
 struct rpc_appliance {
     struct slice serial;
@@ -56,11 +57,35 @@ struct rpc_appliance_lines {
 };
 extern const struct codec rpc_appliance_lines_codec;
 
+/* What goes wrong at a feed that runs as a service. */
+struct rpc_feed_health {
+    /* Which feed: "HOST:PATH". */
+    struct slice source;
+    /* Logs in its folder that it cannot open, or whose appliance it cannot tell. */
+    uint64_t files_unread;
+    /* Its syslog spool, or the spool's disk. */
+    bool is_full;
+    /* Of syslog, since the last hour without a loss. */
+    uint64_t messages_lost;
+    uint64_t connections_cut;
+    /* Since its start, it has kept back or skipped lines of a host without a serial number. */
+    bool lacks_serial;
+};
+extern const struct codec rpc_feed_health_codec;
+
+static inline bool rpc_feed_is_well(const struct rpc_feed_health *health)
+{
+    return health->files_unread == 0 && !health->is_full && health->messages_lost == 0 &&
+           health->connections_cut == 0 && !health->lacks_serial;
+}
+
 struct rpc_appliance_report {
     /* The kind of log, as in records.submit. */
     struct slice feed;
-    /* rpc_appliance_lines; at least one. */
+    /* rpc_appliance_lines. */
     struct codec_list appliances;
+    /* Its source is empty if the feed has nothing to say of itself. */
+    struct rpc_feed_health health;
 };
 extern const struct codec rpc_appliance_report_codec;
 

@@ -78,6 +78,19 @@ struct rpc_case_note {
 };
 extern const struct codec rpc_case_note_codec;
 
+struct rpc_case_assign {
+    struct slice casebook;
+    struct slice owner; /* A name; empty: nobody. */
+};
+extern const struct codec rpc_case_assign_codec;
+
+/* pivot.history: of `value` if it is not empty, else of the case. */
+struct rpc_pivot_history {
+    struct slice casebook;
+    struct slice value;
+};
+extern const struct codec rpc_pivot_history_codec;
+
 struct rpc_case_remove {
     struct slice casebook;
     bool in_cloud;
@@ -94,6 +107,8 @@ struct rpc_case_brief {
     uint64_t changed_ms;
     uint64_t saved_ms;            /* In the cloud; 0: never. */
     struct codec_list current_of; /* Texts: names. */
+    uint64_t closed_ms;           /* 0: it is open. */
+    struct slice owner;
 };
 extern const struct codec rpc_case_brief_codec;
 
@@ -118,6 +133,7 @@ struct rpc_case_observable {
     uint64_t last_seen_ms;
     struct codec_list
         days; /* struct rpc_case_day, the last seven, today's last; empty: not counted. */
+    struct slice withheld; /* The omissions that keep it from being saved in the cloud. */
 };
 
 struct rpc_case_remark {
@@ -163,6 +179,8 @@ struct rpc_case {
     struct slice
         investigate_url; /* Empty: it cannot be said in an address, and is not saved yet. */
     struct rpc_freshness freshness;
+    uint64_t closed_ms; /* 0: it is open. */
+    struct slice owner;
 };
 extern const struct codec rpc_case_codec;
 
@@ -179,6 +197,7 @@ struct rpc_cloud_case {
     struct slice title;
     uint64_t count; /* Of observables. */
     struct slice by;
+    bool too_large; /* To be mirrored. */
 };
 extern const struct codec rpc_cloud_case_codec;
 

@@ -33,6 +33,7 @@ void json_key(struct json_writer *json, const char *key); /* Plain ASCII, nothin
 void json_put(struct json_writer *json, struct slice text);
 void json_put_u64(struct json_writer *json, uint64_t number);
 void json_put_bool(struct json_writer *json, bool value);
+void json_put_raw(struct json_writer *json, const char *value); /* One that is JSON already. */
 
 /* json_key() and json_put() in one. */
 void json_member(struct json_writer *json, const char *key, struct slice text);

@@ -107,7 +107,7 @@
         "Start replacing the cluster key. With `check`: only list the members that it would "      \
         "wait for.")                                                                               \
     ROW(RPC_SNAPSHOT_BEGIN, snapshot_begin, "snapshot.begin",                                      \
-        rpc_empty_codec, rpc_snapshot_begun_codec, ADMIN, HERE, NO, NONE, NEVER,                   \
+        rpc_snapshot_begin_codec, rpc_snapshot_begun_codec, ADMIN, HERE, NO, NONE, NEVER,          \
         "Start an encrypted snapshot of this node's state. Read it with `snapshot.read`.")         \
     ROW(RPC_SNAPSHOT_NOTE, snapshot_note, "snapshot.note",                                         \
         rpc_name_codec, rpc_noted_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
@@ -149,6 +149,15 @@
     ROW(RPC_RELAY_ASK, relay_ask, "relay.ask",                                                     \
         rpc_relay_question_codec, rpc_relay_answer_codec, GATEWAY, HERE, NO, PARAMS, NEVER,        \
         "Called by the web gateway, with the relay's secret: the sightings of an observable.")     \
+    ROW(RPC_RELAY_REFER, relay_refer, "relay.refer",                                               \
+        rpc_relay_question_codec, rpc_relay_data_codec, GATEWAY, HERE, NO, PARAMS, NEVER,          \
+        "Called by the web gateway, with the relay's secret: links to searches for an observable.")\
+    ROW(RPC_RELAY_TILE, relay_tile, "relay.tile",                                                  \
+        rpc_relay_tile_codec, rpc_relay_data_codec, GATEWAY, HERE, NO, PARAMS, NEVER,              \
+        "Called by the web gateway, with the relay's secret: reports as dashboard tiles.")         \
+    ROW(RPC_CLOUD_CHECK, cloud_check, "cloud.check",                                               \
+        rpc_probe_order_codec, rpc_probe_codec, ADMIN, LEADER, NO, NONE, NEVER,                    \
+        "Begin to try each call of the cloud with test data. Without `begin`: show the progress.") \
     ROW(RPC_CREDENTIALS_LIST, credentials_list, "credentials.list",                                \
         rpc_empty_codec, rpc_credentials_codec, VIEWER, READ, WEB, NONE, STALE,                    \
         "The API clients, without their passwords.")                                               \
@@ -171,13 +180,24 @@
     ROW(RPC_RECORDS_SEARCH, records_search, "records.search",                                      \
         rpc_search_codec, rpc_records_codec, VIEWER, READ, WEB, NONE, STALE,                       \
         "Find messages that match all the criteria, newest first.")                                \
+    ROW(RPC_RECORDS_EXPLAIN, records_explain, "records.explain",                                   \
+        rpc_search_codec, rpc_explanation_codec, VIEWER, READ, WEB, NONE, STALE,                   \
+        "How the text of a search (key `query`) is understood, and similar searches that find "    \
+        "something, with their counts.")                                                           \
     ROW(RPC_RECORDS_SHOW, records_show, "records.show",                                            \
         rpc_message_codec, rpc_records_codec, VIEWER, READ, WEB, NONE, STALE,                      \
         "The full history of a message, with the messages it came from and gave rise to, in "      \
         "time order.")                                                                             \
     ROW(RPC_REPORT_COUNT, report_count, "report.count",                                            \
         rpc_search_codec, rpc_count_codec, VIEWER, READ, WEB, NONE, STALE,                         \
-        "The total number of messages that `records.search` finds.")                               \
+        "The total number of messages that `records.search` finds; 2^64-1 if it is not known.")    \
+    ROW(RPC_REPORT_AFFECTED, report_affected, "report.affected",                                   \
+        rpc_affected_query_codec, rpc_affected_codec, VIEWER, READ, WEB, NONE, STALE,              \
+        "The recipients of the mail that a search or a case finds, by outcome, and the users "     \
+        "who requested its links.")                                                                \
+    ROW(RPC_REPORT_HELD, report_held, "report.held",                                               \
+        rpc_search_codec, rpc_held_codec, VIEWER, READ, WEB, NONE, STALE,                          \
+        "What each quarantine holds and why, and waiting mail with its last answer.")              \
     ROW(RPC_REPORT_FLOW, report_flow, "report.flow",                                               \
         rpc_flow_query_codec, rpc_flow_codec, VIEWER, READ, WEB, NONE, STALE,                      \
         "Message counts per hour or day, by category.")                                            \
@@ -188,13 +208,16 @@
         rpc_empty_codec, rpc_export_codec, VIEWER, READ, WEB, NONE, STALE,                         \
         "The export's state and totals.")                                                          \
     ROW(RPC_EXPORT_ENABLE, export_enable, "export.enable",                                         \
-        rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
+        rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                          \
         "Enable the export of mail metadata to the cloud.")                                        \
+    ROW(RPC_EXPORT_SELECT, export_select, "export.select",                                         \
+        rpc_select_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                         \
+        "Enable the export for threats only. export.enable selects all records again.")            \
     ROW(RPC_EXPORT_DISABLE, export_disable, "export.disable",                                      \
-        rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
+        rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                          \
         "Stop sending records, cases and automatic lookups to the cloud.")                         \
     ROW(RPC_EXPORT_OMIT, export_omit, "export.omit",                                               \
-        rpc_omit_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                            \
+        rpc_omit_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                           \
         "Choose which parts of each message are withheld from the cloud: subjects, recipients, "   \
         "internal, web-urls, or nothing.")                                                         \
     ROW(RPC_EXPORT_PAUSE, export_pause, "export.pause",                                            \
@@ -231,6 +254,9 @@
         rpc_session_open_codec, rpc_session_codec, GATEWAY, HERE, NO, BOTH, NEVER,                 \
         "Called by the web gateway: check a user's name and password, and begin a session "   \
         "on this node.")                                                                           \
+    ROW(RPC_SESSION_INVITE, session_invite, "session.invite",                                      \
+        rpc_name_codec, rpc_invitation_codec, ADMIN, HERE, NO, RESULT, NEVER,                      \
+        "A code that signs the user in once, on this node, within an hour. It ends the last one.") \
     ROW(RPC_SESSION_SHOW, session_show, "session.show",                                            \
         rpc_empty_codec, rpc_session_codec, VIEWER, HERE, NO, NONE, NEVER,                         \
         "Whose session the call was made with, and when it expires.")                              \
@@ -320,6 +346,24 @@
     ROW(RPC_CASE_NOTE, case_note, "case.note",                                                     \
         rpc_case_note_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,            \
         "Add a note to a case, or remove one.")                                                    \
+    ROW(RPC_CASE_CLOSE, case_close, "case.close",                                                  \
+        rpc_case_id_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,              \
+        "Close a case. It can still be read and changed.")                                         \
+    ROW(RPC_CASE_REOPEN, case_reopen, "case.reopen",                                               \
+        rpc_case_id_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,              \
+        "Open a closed case again.")                                                               \
+    ROW(RPC_CASE_ASSIGN, case_assign, "case.assign",                                               \
+        rpc_case_assign_codec, rpc_case_change_codec, OPERATOR, LEADER, WEB, NONE, NEVER,          \
+        "Give a case an owner, or none.")                                                          \
+    ROW(RPC_PIVOT_HISTORY, pivot_history, "pivot.history",                                         \
+        rpc_pivot_history_codec, rpc_pivot_answers_codec, VIEWER, READ, WEB, NONE, STALE,          \
+        "The newest response actions on an observable, or on those of a case.")                    \
+    ROW(RPC_DOMAIN_LIST, domain_list, "domain.list",                                               \
+        rpc_empty_codec, rpc_own_domains_codec, VIEWER, READ, WEB, NONE, STALE,                    \
+        "The site's own domains: those that were set, and those that receive its incoming mail.")  \
+    ROW(RPC_DOMAIN_SET, domain_set, "domain.set",                                                  \
+        rpc_domain_names_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                   \
+        "Name the site's own domains, in place of those that were set before.")                    \
     ROW(RPC_CASE_CURRENT, case_current, "case.current",                                            \
         rpc_case_id_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE, NEVER,                     \
         "Make a case the caller's current one.")                                                   \
@@ -346,6 +390,58 @@
         rpc_appliance_report_codec, rpc_done_codec, OPERATOR, LEADER, NO, NONE, NEVER,             \
         "Called by a feed: the host name of each appliance, and the lines read since the last "    \
         "report.")                                                                                 \
+    ROW(RPC_RETENTION_STATUS, retention_status, "retention.status",                                \
+        rpc_empty_codec, rpc_retention_codec, VIEWER, READ, WEB, NONE, STALE,                      \
+        "How long each kind of record is kept, how far back it reaches, and how many days fit.")   \
+    ROW(RPC_RETENTION_SET, retention_set, "retention.set",                                         \
+        rpc_retention_set_codec, rpc_retention_codec, ADMIN, LEADER, WEB, NONE, NEVER,             \
+        "Keep mail, web (allowed requests) or blocked (and harmful ones) for so many days, or "    \
+        "forever. Older records are deleted. With trial nothing changes.")                         \
+    ROW(RPC_ENTRY_ADD, entry_add, "appliance.add",                                                 \
+        rpc_entry_add_codec, rpc_entries_codec, ADMIN, LEADER, WEB, NONE, NEVER,                   \
+        "Store how to log in to an appliance by SSH. The answer has muster's public key.")         \
+    ROW(RPC_ENTRY_IDENTIFY, entry_identify, "appliance.identify",                                  \
+        rpc_entry_add_codec, rpc_entry_host_key_codec, ADMIN, LEADER, WEB, NONE, NEVER,            \
+        "The host key that an appliance shows. Nothing is stored, and there is no login.")         \
+    ROW(RPC_ENTRY_LIST, entry_list, "appliance.access",                                            \
+        rpc_empty_codec, rpc_entries_codec, VIEWER, READ, WEB, NONE, STALE,                        \
+        "The appliances that muster logs in to, what it saw there, and its public key.")           \
+    ROW(RPC_ENTRY_CHECK, entry_check, "appliance.check",                                           \
+        rpc_name_codec, rpc_entry_checked_codec, ADMIN, LEADER, WEB, NONE, NEVER,                  \
+        "Look at an appliance's cloud menu now, even after a refused login.")                      \
+    ROW(RPC_ENTRY_ACCEPT, entry_accept, "appliance.accept",                                        \
+        rpc_entry_accept_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                   \
+        "Make what was last seen at an appliance a standing warning.")                             \
+    ROW(RPC_ENTRY_REMOVE, entry_remove, "appliance.remove",                                        \
+        rpc_name_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                           \
+        "Stop logging in to an appliance.")                                                        \
+    ROW(RPC_ARCHIVE_ENABLE, archive_enable, "archive.enable",                                      \
+        rpc_archive_enable_codec, rpc_archive_codec, ADMIN, LEADER, NO, PARAMS, NEVER,             \
+        "Try an OpenSearch cluster, install the index template, and send all records there.")      \
+    ROW(RPC_ARCHIVE_STATUS, archive_status, "archive.status",                                      \
+        rpc_empty_codec, rpc_archive_codec, VIEWER, READ, WEB, NONE, STALE,                        \
+        "The archive, how many records it still lacks, and why.")                                  \
+    ROW(RPC_ARCHIVE_DISABLE, archive_disable, "archive.disable",                                   \
+        rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
+        "Stop using the archive. Its indices stay.")                                               \
+    ROW(RPC_DIRECTORY_ENABLE, directory_enable, "directory.enable",                                \
+        rpc_directory_enable_codec, rpc_done_codec, ADMIN, LEADER, NO, PARAMS, NEVER,              \
+        "Try an LDAP directory, and let the members of its groups sign in to the web page.")       \
+    ROW(RPC_DIRECTORY_STATUS, directory_status, "directory.status",                                \
+        rpc_empty_codec, rpc_directory_codec, ADMIN, HERE, WEB, NONE, NEVER,                       \
+        "The directory's settings, and why this node last failed to ask it.")                      \
+    ROW(RPC_DIRECTORY_CHECK, directory_check, "directory.check",                                   \
+        rpc_name_codec, rpc_done_codec, ADMIN, HERE, NO, NONE, NEVER,                              \
+        "Try the directory from this node. With a name: the role that this user would get.")       \
+    ROW(RPC_DIRECTORY_DISABLE, directory_disable, "directory.disable",                             \
+        rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
+        "Stop using the directory, and sign its users out.")                                       \
+    ROW(RPC_ACCESS_LIST, access_list, "access.list",                                               \
+        rpc_access_query_codec, rpc_accesses_codec, ADMIN, HERE, WEB, NONE, NEVER,                 \
+        "Who signed in, searched, opened and downloaded on any member, and what may be missing.")  \
+    ROW(RPC_PEER_ACCESS, peer_access, "peer.access",                                               \
+        rpc_access_query_codec, rpc_accesses_codec, PEER, HERE, NO, NONE, NEVER,                   \
+        "Called by a member: this node's part of `access.list`.")                                  \
     ROW(RPC_PEER_QUARANTINE, peer_quarantine, "peer.quarantine",                                   \
         rpc_quarantine_codec, rpc_quarantined_codec, PEER, HERE, NO, NONE, NEVER,                  \
         "Called by a member whose data is damaged: announce it, take the member out of the "       \

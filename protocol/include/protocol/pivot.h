@@ -75,9 +75,10 @@ struct rpc_verdict {
     uint64_t say;      /* So many sources say that, */
     uint64_t sources;  /* of so many that have an opinion. */
     uint64_t at_ms;    /* When the cloud said so. */
-    struct slice why;  /* waiting, quota, scope, failed, internal, off; empty with a disposition. */
+    struct slice why;  /* waiting, quota, scope, failed, internal, withheld, off; or empty. */
     uint64_t until_ms; /* quota: not before. */
     struct slice what; /* One sentence about `why`; may be empty. */
+    struct slice withheld; /* The omissions that keep it from being looked up automatically. */
 };
 extern const struct codec rpc_verdict_codec;
 
@@ -90,6 +91,7 @@ extern const struct codec rpc_verdicts_codec;
 
 struct rpc_pivot_one {
     struct record_observable observable;
+    bool unless_withheld; /* pivot.menu: do not send what `export omit` withholds, but say so. */
 };
 extern const struct codec rpc_pivot_one_codec;
 
@@ -122,6 +124,8 @@ struct rpc_pivot_menu {
     struct codec_list faults;  /* rpc_pivot_fault */
     struct slice no_actions;   /* Why none could be asked for. */
     struct slice investigate_url;
+    struct slice
+        withheld; /* With unless_withheld: these omissions held it back; nothing was asked. */
 };
 extern const struct codec rpc_pivot_menu_codec;
 

@@ -104,6 +104,7 @@ struct rpc_options {
     bool stale;      /* Reads: answer from this node's own state, whoever leads. */
     struct slice comment; /* The operator's words, for the audit. */
     struct slice session; /* Of session.open: whose call this is. Never traced. */
+    bool download;        /* The result goes into a file; for the access log. */
 };
 extern const struct codec rpc_options_codec;
 
@@ -119,11 +120,21 @@ struct rpc_done {
 };
 extern const struct codec rpc_done_codec;
 
+/* The archive should have answered for this period, and did not. Both times are included; all is zero if nothing is
+ * missing. What the cluster still has of the period is in the answer. */
+struct rpc_missing {
+    uint64_t since_ms;
+    uint64_t until_ms;
+    struct slice reason;
+};
+extern const struct codec rpc_missing_codec;
+
 /* Where an answer comes from: stands in the answers of reads. */
 struct rpc_freshness {
     uint64_t index;  /* Log index applied. */
     bool stale;      /* Asked for, or given because there is no leader. */
     uint64_t age_ms; /* Stale: since the leader was last heard; 0 otherwise. */
+    struct rpc_missing missing;
 };
 extern const struct codec rpc_freshness_codec;
 
@@ -185,11 +196,14 @@ struct rpc_registration {
                                        connector program does. "relay". Empty: by `sse_url`. */
     bool unconfirmed;               /* The connector program said that it was registered before. */
     struct slice url;               /* Where the cloud reaches the relay. */
+    /* Registered through the appliance: proven, unproven (both: muster saw it), gone, or recorded
+     * (not verified). */
+    struct slice verified;
 };
 extern const struct codec rpc_registration_codec;
 
 struct rpc_export {
-    uint64_t produced; /* = delivered + pending + dead_lettered + discarded, always. */
+    uint64_t produced; /* = delivered + pending + dead_lettered + discarded + not_selected. */
     uint64_t delivered;
     uint64_t pending;
     uint64_t dead_lettered;
@@ -212,6 +226,8 @@ struct rpc_export {
     uint64_t calls_last_hour; /* By this cluster: bundles, and tokens asked for. */
     struct slice enabled;     /* yes, no, or by registration: what allows it to send. */
     struct slice omitted;     /* subjects, recipients, internal, web-urls, with commas; nothing */
+    struct slice only;        /* "threats"; empty: all records are selected. */
+    uint64_t not_selected;
 };
 extern const struct codec rpc_export_codec;
 
@@ -313,12 +329,16 @@ extern const struct codec rpc_tokens_codec;
  * `problems` lists every reason that would refuse, `cluster` whom it would join. Otherwise the
  * answer comes when the node is a member (it restarts its consensus on the way; a client that loses
  * the connection asks cluster.status). */
+#define RPC_UNCHECKED_SIZE_MAX 256
+
 struct rpc_join {
     struct slice token;
     bool check;
     bool
         keep_records; /* Submit the node's own undelivered records to the cluster. Otherwise they are
                           only kept aside: node.saved. */
+    /* Why to join even if its appliance cannot be read; for the audit. */
+    struct slice unchecked;
 };
 extern const struct codec rpc_join_codec;
 
@@ -330,6 +350,8 @@ struct rpc_joined {
     struct slice cloud_check; /* unregistered; unreachable: the cloud could not be asked */
     struct slice saved;       /* Folder in which the node's present life is kept aside. */
     uint64_t undelivered;     /* Records in it. */
+    /* What muster saw at its appliance, as a sentence; empty if it does not log in there. */
+    struct slice appliance_check;
 };
 extern const struct codec rpc_joined_codec;
 
@@ -352,6 +374,7 @@ struct rpc_admit {
     struct slice signature; /* Of the statement (see rpc_admit_statement), by the node key. */
     uint64_t level;         /* Of commands that its program knows (store/command.h). */
     struct slice proof;     /* join_proof_make(), or empty. */
+    struct slice unchecked; /* As in rpc_join. */
 };
 extern const struct codec rpc_admit_codec;
 
@@ -363,8 +386,9 @@ struct rpc_admitted {
     struct slice certificate;
     struct slice cluster_key; /* 32 bytes; a secret. */
     uint64_t key_epoch;
-    struct slice cloud_check;  /* unregistered, unreachable */
-    struct codec_list members; /* rpc_member: whom to reach. */
+    struct slice cloud_check;     /* unregistered, unreachable */
+    struct codec_list members;    /* rpc_member: whom to reach. */
+    struct slice appliance_check; /* As in rpc_joined. */
 };
 extern const struct codec rpc_admitted_codec;
 
@@ -544,6 +568,7 @@ extern const struct codec rpc_credential_codec;
 struct rpc_credentials {
     struct codec_list credentials; /* rpc_credential */
     struct rpc_freshness freshness;
+    struct slice portal_url; /* If the configuration replaces the region's. */
 };
 extern const struct codec rpc_credentials_codec;
 
@@ -552,6 +577,7 @@ extern const struct codec rpc_credentials_codec;
 struct rpc_submit {
     struct slice feed;
     struct codec_list records; /* message_record (record.h); 1 to RPC_RECORDS_MAX. */
+    bool inexact_times;        /* Another feed may have them with times a few seconds apart. */
 };
 extern const struct codec rpc_submit_codec;
 
@@ -596,13 +622,16 @@ extern const struct codec rpc_message_codec;
 /* A message: all that its stored revisions say. Fate, external id and time are those of the newest. */
 struct rpc_record {
     uint64_t sequence; /* Its place among others. */
-    struct slice fate; /* pending, delivered, dead */
+    struct slice fate; /* pending, delivered, dead, discarded, not_selected */
     struct slice external_id;
     uint64_t stored_at_ms;
     struct message_record record;
     struct codec_list
         history;        /* Of struct message_outcome: what was true earlier. records.show only. */
     struct slice class; /* record_class() */
+    /* Of record_results() and record_findings(). */
+    struct codec_list results;
+    struct codec_list findings;
 };
 extern const struct codec rpc_record_codec;
 
@@ -618,6 +647,11 @@ struct rpc_records {
 extern const struct codec rpc_records_codec;
 
 /* ---- export ---- */
+
+struct rpc_select {
+    struct slice only; /* As in rpc_export. */
+};
+extern const struct codec rpc_select_codec;
 
 struct rpc_omit {
     struct slice omitted; /* As in rpc_export. */
@@ -734,6 +768,11 @@ struct rpc_session_open {
 };
 extern const struct codec rpc_session_open_codec;
 
+struct rpc_invitation {
+    struct slice code; /* A secret: it stands for the password in one session.open. */
+};
+extern const struct codec rpc_invitation_codec;
+
 struct rpc_session {
     struct slice session; /* 32 random bytes, a secret: from session.open alone, once. */
     struct slice name;
@@ -742,6 +781,7 @@ struct rpc_session {
     uint64_t since_ms;
     uint64_t ends_ms; /* At the latest. */
     struct slice node;
+    bool directory; /* The user is one of the directory. */
 };
 extern const struct codec rpc_session_codec;
 

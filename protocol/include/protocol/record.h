@@ -399,6 +399,7 @@ bool record_answers(const struct message_record *record, enum record_key_kind ki
 
 /* What a message was: "threat", "spam", "refused", "graymail" or "clean", the first that it can be called. */
 const char *record_class(const struct message_record *record);
+bool record_is_threat(const struct message_record *record);
 
 /* Whether `passed_on` lists this record_verdict_class(). */
 bool record_has_passed_on(const struct message_record *record, struct slice finding);

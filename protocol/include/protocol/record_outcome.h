@@ -8,6 +8,11 @@
 
 #include "protocol/record.h"
 
+static inline bool message_disposition_is(struct slice name, enum message_disposition disposition)
+{
+    return slice_equal(name, slice_of(message_disposition_name(disposition)));
+}
+
 /* Whether an account must give way to another of the same recipient, whichever was heard first. */
 bool message_outcome_yields(const struct message_outcome *known,
                             const struct message_outcome *other);

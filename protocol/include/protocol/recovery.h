@@ -82,6 +82,11 @@ struct rpc_noted {
 };
 extern const struct codec rpc_noted_codec;
 
+struct rpc_snapshot_begin {
+    bool compressed; /* The caller can read format 2. */
+};
+extern const struct codec rpc_snapshot_begin_codec;
+
 struct rpc_snapshot_begun {
     uint64_t id;
     bool quorum; /* The node hears a leader: its state is of now. */
@@ -99,6 +104,7 @@ struct rpc_snapshot_part {
     bool ready;
     uint64_t size; /* Of the whole file, once it is ready. */
     struct slice bytes;
+    uint64_t work_ms; /* Processor time spent on making it: grows while there is progress. */
 };
 extern const struct codec rpc_snapshot_part_codec;
 

@@ -1,5 +1,5 @@
 /*
- * The messages of relay.ask, by which muster-web passes on what the cloud asks the relay.
+ * The messages of relay.*, by which muster-web passes on what the cloud asks the relay.
  *
  * The gateway vouches for nobody: each question carries what the caller presented, and the node judges it.
  *
@@ -25,7 +25,21 @@ extern const struct codec rpc_relay_question_codec;
 struct rpc_relay_answer {
     struct slice sightings; /* A JSON array of them, as the export writes them; the newest first. */
     bool more;              /* There may be older ones. */
+    struct rpc_missing missing;
 };
 extern const struct codec rpc_relay_answer_codec;
+
+struct rpc_relay_tile {
+    struct slice authorization;
+    struct slice tile;   /* Empty: the definitions of all. */
+    struct slice period; /* In the cloud's words. Empty: the default. */
+    bool content;        /* Otherwise the tile's definition. */
+};
+extern const struct codec rpc_relay_tile_codec;
+
+struct rpc_relay_data {
+    struct slice data; /* JSON, in the cloud's shape: a tile, or a list of tiles or links. */
+};
+extern const struct codec rpc_relay_data_codec;
 
 #endif

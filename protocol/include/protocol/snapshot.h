@@ -5,7 +5,8 @@
  *     "MUSTERSN"                8 bytes
  *     size of the header        4 bytes, big-endian, at most SNAPSHOT_HEADER_SIZE_MAX
  *     header                    struct snapshot_header, CODEC_TAGS (strict)
- *     body                      the image in pieces of SNAPSHOT_PIECE_SIZE, the last one shorter,
+ *     body                      the image (format 1), or the image as one zstd frame (format 2),
+ *                               in pieces of SNAPSHOT_PIECE_SIZE, the last one shorter,
  *                               each sealed (store/seal.h: AES-256-GCM) and bound to its number
  *                               and to the SHA-256 of everything before the body
  *     SHA-256 of all the above  32 bytes
@@ -26,10 +27,11 @@
 #include "base/secret.h"
 #include "base/status.h"
 
-#define SNAPSHOT_FORMAT 1
+#define SNAPSHOT_FORMAT_PLAIN 1
+#define SNAPSHOT_FORMAT 2
 #define SNAPSHOT_HEADER_SIZE_MAX 4096U
 #define SNAPSHOT_LEAD_SIZE 12U     /* Magic and the header's size. */
-#define SNAPSHOT_PIECE_SIZE 65536U /* Bytes of the image in one sealed piece. */
+#define SNAPSHOT_PIECE_SIZE 65536U /* Bytes of the body in one sealed piece. */
 #define SNAPSHOT_PIECE_OVERHEAD 33U
 #define SNAPSHOT_HASH_SIZE 32U
 #define SNAPSHOT_SALT_SIZE 32U
@@ -52,7 +54,8 @@ struct snapshot_header {
     uint64_t image_size;
     uint64_t key_epoch;
     struct slice salt;
-    struct slice sealed_key; /* The cluster key, under the recovery key. */
+    struct slice sealed_key;  /* The cluster key, under the recovery key. */
+    uint64_t compressed_size; /* Of the image, in format 2; else 0. */
 };
 extern const struct codec snapshot_header_codec;
 

@@ -26,6 +26,8 @@
 #include "base/address.h"
 #include "base/codec.h"
 #include "store/command_table.h"
+#include "store/compress.h"
+#include "store/entry.h"
 
 /* Limits, in bytes unless a name says otherwise. */
 #define STORE_NAME_SIZE_MAX 64   /* Node, operator, credential and cluster names. */
@@ -175,6 +177,7 @@ struct member_admit {
     uint64_t registration_state; /* enum registration_state */
     struct slice statement;      /* The signed statement, kept for the audit. */
     uint64_t cloud_check;        /* enum cloud_check: what the cloud said of the serial. */
+    bool unchecked;              /* Even if its appliance cannot be read. From level 3 on. */
 };
 
 /* Change what is known of a member: standing, addresses, version, certificate. Empty fields stay. A
@@ -291,7 +294,7 @@ struct key_reseal {
     struct codec_list values; /* struct resealed */
 };
 
-#define STORE_SEALED_MAX (STORE_CREDENTIALS_MAX + 4) /* Sealed secrets of a state. */
+#define STORE_SEALED_MAX (STORE_CREDENTIALS_MAX + 7) /* Sealed secrets of a state. */
 
 /* Somebody is given a sealed snapshot of a node's state: written down, changes nothing else. */
 struct snapshot_take {
@@ -500,8 +503,39 @@ struct pending_trim {
     bool for_space;
 };
 
+#define RETENTION_DAYS_MAX 36500
+#define RETENTION_FOREVER UINT32_MAX
+
+/* How long the records of an enum retention_class are kept. It also confirms the leader's clock. */
+struct retention_set {
+    uint64_t retention_class;
+    /* 1 to RETENTION_DAYS_MAX, or RETENTION_FOREVER. */
+    uint64_t days;
+};
+
+/* Delete some thousand records that are too old at the stamp's time (apply/expiry.h). Those that were pending
+ * count as discarded. The outcome's value is how many were deleted. */
+struct records_expire {
+    /* Not 0: instead, about so many of the oldest of the class, whatever their age. */
+    uint64_t count;
+    uint64_t retention_class;
+    /* With `count`: pending records go too, as in pending_trim. */
+    bool with_pending;
+    bool for_space;
+};
+
+#define STORE_PURGE_MAX 1000000
+
+/* A step that takes expired records out of the search index; it reads about so many entries. */
+struct index_purge {
+    uint64_t entries;
+};
+
 /* The highest number that is exact in every JSON reader. */
 #define OUTBOX_UNLIMITED ((UINT64_C(1) << 53U) - 1)
+
+/* Instead of a limit: the store is full and the archive is behind, so no record is taken. */
+#define OUTBOX_CLOSED (OUTBOX_UNLIMITED - 1)
 
 /* How many records may be pending while the export is enabled. Not 0. */
 struct outbox_limit {
@@ -550,6 +584,9 @@ struct export_advance {
     uint64_t from;
     uint64_t to;
     struct codec_list rejects; /* Of struct export_reject, ascending. */
+    /* Level 3: only threats were sent, and so many records were none. */
+    bool only_threats;
+    uint64_t not_selected;
 };
 
 struct export_pause {
@@ -573,6 +610,16 @@ struct export_consent {
 
 struct export_omit {
     uint64_t omitted;
+};
+
+/* As export_consent with CONSENT_GIVEN, but for some records only. That command selects all again. */
+struct export_select {
+    bool only_threats;
+};
+
+/* Somebody asks for `muster cloud check` or `cloud clean`: written down, changes nothing else. */
+struct cloud_probe {
+    struct slice mode; /* check, leave or clean */
 };
 
 /* Give up the pending records up to this sequence, the oldest first: the mark passes them and they count as
@@ -749,6 +796,27 @@ struct case_current {
     uint64_t casebook;
 };
 
+/* State and owner stay in the cluster, so these three make no new revision. Each has no effect if it
+ * comes again. */
+struct case_close {
+    uint64_t casebook;
+};
+
+struct case_reopen {
+    uint64_t casebook;
+};
+
+struct case_assign {
+    uint64_t casebook;
+    struct slice owner; /* A name; empty: nobody. */
+};
+
+#define STORE_OWN_DOMAINS_SIZE_MAX 4096
+
+struct own_domains_set {
+    struct slice domains; /* With commas between them. */
+};
+
 struct case_remove {
     struct slice request;
     uint64_t casebook;
@@ -781,6 +849,8 @@ struct case_mirror {
 /* Intent, before each write to the cloud: the case's next step is fixed in the state (struct case_step). */
 struct case_begin {
     uint64_t casebook;
+    struct codec_list
+        withheld; /* Level 3. Of struct observable: those that are not to be written. */
 };
 
 /* The leader has seen what the cloud has now. What was changed there since the last time is taken over;
@@ -789,6 +859,7 @@ struct case_merge {
     uint64_t casebook;
     struct case_content content;
     bool in_doubt; /* The step was not answered: if it does not show yet, it still may. */
+    struct codec_list withheld; /* As in case_begin. */
 };
 
 /* Why a case is not saved, until a person decides, or changes it. */
@@ -835,6 +906,74 @@ struct appliances_note {
 /* Its records stay. Forgetting one that is not known changes nothing. */
 struct appliance_forget {
     struct slice serial;
+};
+
+/* ---- The archive ---- */
+
+#define STORE_ARCHIVE_URLS_SIZE_MAX 512
+
+struct archive_place {
+    /* Of the nodes of one OpenSearch cluster, with commas between them. */
+    struct slice urls;
+    /* How the names of the indices begin. */
+    struct slice prefix;
+    /* The UUID of that cluster. */
+    struct slice instance;
+    /* Empty: the system's CAs. */
+    struct slice ca_pem;
+    /* Both are empty if it asks for no password. */
+    struct slice user;
+    struct slice sealed_password;
+};
+
+/* The mark stays if instance and prefix do. Otherwise all records are sent again. */
+struct archive_enable {
+    struct archive_place place;
+    uint64_t key_epoch;
+};
+
+/* Forgets the place, the password and the mark. */
+struct archive_disable {
+    uint64_t generation;
+};
+
+/* The archive has the records above `from` and up to `to`; or `error` says why it has no more. */
+struct archive_advance {
+    uint64_t generation;
+    uint64_t from;
+    uint64_t to;
+    struct slice error;
+};
+
+/* ---- The directory ---- */
+
+#define STORE_DIRECTORY_SIZE_MAX 512
+
+/* The fields mean what those of the RPC's directory_settings do. */
+struct directory_place {
+    struct slice urls;
+    /* Empty: the system's CAs. */
+    struct slice ca_pem;
+    /* Both are empty if muster searches anonymously. */
+    struct slice user;
+    struct slice sealed_password;
+    struct slice base;
+    struct slice attribute;
+    struct slice filter;
+    bool active_directory;
+    struct slice admins;
+    struct slice operators;
+    struct slice viewers;
+    uint64_t recheck_s;
+};
+
+struct directory_enable {
+    struct directory_place place;
+    uint64_t key_epoch;
+};
+
+struct directory_disable {
+    uint64_t generation;
 };
 
 /* ---- Any of them ---- */
@@ -927,6 +1066,12 @@ enum refusal {
     REFUSAL_CASE_FULL = 54,
     REFUSAL_CASES_FULL = 55,
     REFUSAL_REINDEXING = 56,
+    REFUSAL_SEEN_REGISTERED = 57,
+    REFUSAL_SEEN_UNREGISTERED = 58,
+    REFUSAL_SECOND_REGISTRATION = 59,
+    REFUSAL_APPLIANCE_UNSEEN = 60,
+    REFUSAL_APPLIANCE_CHANGED = 61,
+    REFUSAL_APPLIANCES_FULL = 62,
     REFUSAL_COUNT,
 };
 

@@ -86,6 +86,8 @@
     ROW(COMMAND_PENDING_DISCARD,           50, pending_discard,         2, NUMBER, up_to)          \
     ROW(COMMAND_OUTBOX_LIMIT,              51, outbox_limit,            3, NONE,   -)              \
     ROW(COMMAND_PENDING_TRIM,              52, pending_trim,            3, NONE,   -)              \
+    ROW(COMMAND_EXPORT_SELECT,             53, export_select,           3, OWN,    -)              \
+    ROW(COMMAND_CLOUD_PROBE,               54, cloud_probe,             3, TEXT,   mode)           \
     /* 56 to 59: the search index. */                                                              \
     ROW(COMMAND_INDEX_CONVERT,             56, index_convert,           2, NONE,   -)              \
     ROW(COMMAND_INDEX_REKEY,               57, index_rekey,             3, NONE,   -)              \
@@ -102,13 +104,33 @@
     ROW(COMMAND_CASE_BEGIN,                78, case_begin,              2, NONE,   -)              \
     ROW(COMMAND_CASE_MERGE,                79, case_merge,              2, NONE,   -)              \
     ROW(COMMAND_CASE_SETTLE,               80, case_settle,             2, NONE,   -)              \
+    ROW(COMMAND_CASE_CLOSE,                81, case_close,              3, NUMBER, casebook)       \
+    ROW(COMMAND_CASE_REOPEN,               82, case_reopen,             3, NUMBER, casebook)       \
+    ROW(COMMAND_CASE_ASSIGN,               83, case_assign,             3, NUMBER, casebook)       \
+    ROW(COMMAND_OWN_DOMAINS_SET,           84, own_domains_set,         3, OWN,    -)              \
     ROW(COMMAND_ACTION_ASK,                85, action_ask,              2, OWN,    -)              \
     ROW(COMMAND_ACTION_SETTLE,             86, action_settle,           2, OWN,    -)              \
     /* 90 to 99: sessions and reports. */                                                          \
     ROW(COMMAND_OPERATOR_PASSWORD,         90, operator_password,       2, TEXT,   name)           \
+    ROW(COMMAND_DIRECTORY_ENABLE,          91, directory_enable,        3, TEXT,   place.urls)     \
+    ROW(COMMAND_DIRECTORY_DISABLE,         92, directory_disable,       3, ALONE,  -)              \
     /* 100 to 109: appliances. */                                                                  \
     ROW(COMMAND_APPLIANCES_NOTE,          100, appliances_note,         3, NONE,   -)              \
     ROW(COMMAND_APPLIANCE_FORGET,         101, appliance_forget,        3, TEXT,   serial)         \
+    ROW(COMMAND_ENTRY_PUT,                102, entry_put,               3, TEXT,   access.name)    \
+    ROW(COMMAND_ENTRY_REMOVE,             103, entry_remove,            3, TEXT,   name)           \
+    ROW(COMMAND_ENTRY_SEE,                104, entry_see,               3, OWN,    -)              \
+    ROW(COMMAND_ENTRY_ACCEPT,             105, entry_accept,            3, TEXT,   name)           \
+    /* 110 to 114: retention. */                                                                   \
+    ROW(COMMAND_RETENTION_SET,        110, retention_set,           3, OWN,    -)                  \
+    ROW(COMMAND_RECORDS_EXPIRE,       111, records_expire,          3, NONE,   -)                  \
+    ROW(COMMAND_INDEX_PURGE,          112, index_purge,             3, NONE,   -)                  \
+    /* 115 to 119: compression. */                                                                 \
+    ROW(COMMAND_RECORDS_COMPRESS,         115, records_compress,        3, NONE,   -)              \
+    /* 120 to 129: the archive. */                                                                 \
+    ROW(COMMAND_ARCHIVE_ENABLE,           120, archive_enable,          3, TEXT,   place.urls)     \
+    ROW(COMMAND_ARCHIVE_DISABLE,          121, archive_disable,         3, ALONE,  -)              \
+    ROW(COMMAND_ARCHIVE_ADVANCE,          122, archive_advance,         3, NONE,   -)              \
     COMMANDS_NEXT(ROW)
 /* clang-format on */
 

@@ -39,6 +39,7 @@ struct selection {
     size_t segment_count;
     uint64_t last;
     uint64_t trimmed;
+    uint64_t expired;
     uint64_t unindexed;
     uint64_t seed;
 };

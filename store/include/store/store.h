@@ -7,7 +7,7 @@
  *   - what apply does depends on the store and the command alone;
  *   - a refusal changes nothing but the applied index, the digest and (for commands an operator
  *       can send) the audit;
- *   - produced = delivered + pending + dead-lettered + discarded, after every command;
+ *   - produced = delivered + pending + dead-lettered + discarded + not selected, after every command;
  *   - a record of a known identity (kind, serial, id, revision) changes nothing.
  *
  * Transactions: commands are applied within an open write transaction; store_flush() commits it
@@ -354,8 +354,10 @@ struct export_view {
     uint64_t outbox_limit;
     /* export_is_enabled() */
     bool enabled;
-    uint64_t consent; /* enum consent, as an operator said. */
-    uint64_t omitted; /* See export_omit. */
+    uint64_t consent;  /* enum consent, as an operator said. */
+    uint64_t omitted;  /* See export_omit. */
+    bool only_threats; /* See export_select. */
+    uint64_t not_selected;
 };
 
 /* Did an admin allow metadata of mail to be sent? Where nobody said anything, registering by muster's
@@ -379,6 +381,8 @@ enum record_fate {
     RECORD_DELIVERED,
     RECORD_DEAD,
     RECORD_DISCARDED, /* An operator gave up its export; stays until it is trimmed. */
+    RECORD_SCREENED,  /* Settled while only threats were selected: delivered if it is one. */
+    RECORD_ARCHIVED,  /* Never from the store: read from the archive, which does not know. */
 };
 
 struct record_view {
@@ -513,6 +517,9 @@ struct story_query {
     uint64_t below;                  /* Not 0: the last ones below this revision instead. */
     uint64_t after_sequence;         /* Only revisions that arrived after this one. */
     const struct record_query *fits; /* For record_view.fits; NULL: every record fits. */
+    /* Optional: the observed_at_ms of one of its records. It spares a look at the search index if the
+     * id is a hash. */
+    uint64_t time_ms;
 };
 
 /* The revisions in their order, at most `count_max`: a list of struct record_view. */
@@ -601,13 +608,17 @@ enum case_deed {
     CASE_CLOUD_ADDED = 6,
     CASE_CLOUD_DROPPED = 7,
     CASE_CLOUD_EDITED = 8,
+    CASE_CLOSED = 9,
+    CASE_REOPENED = 10,
+    CASE_ASSIGNED = 11,
 };
 
 struct case_activity {
     uint64_t at_ms;
     struct slice by;
-    uint64_t deed;  /* enum case_deed */
-    uint64_t count; /* Of observables. */
+    uint64_t deed;      /* enum case_deed */
+    uint64_t count;     /* Of observables. */
+    struct slice owner; /* Of CASE_ASSIGNED. */
 };
 
 struct case_view {
@@ -632,6 +643,8 @@ struct case_view {
     struct codec_list observables; /* struct case_observable, the oldest first. */
     struct codec_list notes;       /* struct case_note_view, the same. */
     struct codec_list activity;    /* struct case_activity, the newest first. */
+    uint64_t closed_ms;            /* 0: it is open. */
+    struct slice owner;
 };
 
 struct case_brief {
@@ -640,6 +653,8 @@ struct case_brief {
     uint64_t count; /* Of observables. */
     uint64_t changed_ms;
     uint64_t saved_ms;
+    uint64_t closed_ms;
+    struct slice owner;
 };
 
 struct case_filter {
@@ -705,6 +720,8 @@ struct case_step {
 struct case_work {
     struct case_view view;
     struct case_step step;
+    uint64_t omitted; /* See export_omit. */
+    uint64_t level;   /* Of the cluster. */
 };
 
 /* The first case above the id `after` that waits for the cloud, or the case `id` itself. STATUS_NOT_FOUND. */

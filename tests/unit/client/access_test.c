@@ -77,7 +77,7 @@ static void check_sighting(const struct message_record *record)
     const struct sighting_key key = {
         .kind = RECORD_WEB, .serial = record->serial, .id = slice_of("1")};
     struct buffer json = {0};
-    CHECK_OK(sighting_write_message(&key, 0, record, &json));
+    CHECK_OK(sighting_write_message(&key, NULL, record, &json));
     CHECK(memmem(json.data, json.size, "\"network.proxy\"", 15) != NULL);
     CHECK(memmem(json.data, json.size, "example.com\"", 12) != NULL);
     CHECK(memmem(json.data, json.size, record->sender_ip.data, record->sender_ip.size) == NULL);

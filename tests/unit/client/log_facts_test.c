@@ -484,6 +484,43 @@ static void test_silent_appliance(void **state)
     harness_destroy(harness);
 }
 
+/* The file of "a" ends after the first line of a connection. Then come `days` of "b". */
+static struct mail_logs *read_turns(struct harness *harness, unsigned days, uint64_t *size)
+{
+    const struct mail_logs_options options = {.names_unknown = true, .in_turns = true};
+    struct mail_logs *logs = NULL;
+    struct buffer log = {0};
+    add_line(&log, "a", 0, message_lines[0], 1);
+    for (unsigned i = 0; i < days * 24 * 12; i++) {
+        unsigned day = 1 + i / (24 * 12);
+        CHECK(buffer_print(&log, "2020-%02u-%02uT%02u:%02u:00Z b log: Info: Status: 0\n",
+                           3 + day / 31, 1 + day % 31, i / 12 % 24, i % 12 * 5));
+    }
+    CHECK_OK(mail_logs_create(&options, 0, harness, harness_on_record, &logs));
+    CHECK_OK(mail_logs_read(logs, buffer_slice(&log)));
+    *size = log.size;
+    buffer_release(&log);
+    return logs;
+}
+
+static void test_next_file_is_awaited(void **state)
+{
+    (void)state;
+    struct harness *harness = harness_create();
+    struct mail_logs_contexts contexts;
+    uint64_t size = 0;
+    struct mail_logs *logs = read_turns(harness, 3, &size);
+    CHECK_U64(mail_logs_checkpoint(logs, UINT64_MAX, &contexts), 0);
+    mail_logs_stop_awaiting(logs);
+    CHECK_U64(mail_logs_checkpoint(logs, UINT64_MAX, &contexts), size);
+    mail_logs_destroy(logs);
+
+    logs = read_turns(harness, 31, &size);
+    CHECK_U64(mail_logs_checkpoint(logs, UINT64_MAX, &contexts), size);
+    mail_logs_destroy(logs);
+    harness_destroy(harness);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -493,6 +530,7 @@ int main(void)
         cmocka_unit_test(test_stray_dates),
         cmocka_unit_test(test_one_clock_jumps),
         cmocka_unit_test(test_silent_appliance),
+        cmocka_unit_test(test_next_file_is_awaited),
     };
     CHECK_OK(time_zone_set("UTC"));
     return cmocka_run_group_tests(tests, NULL, NULL);

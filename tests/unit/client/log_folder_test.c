@@ -216,6 +216,36 @@ static void test_bomb(void **state)
     scratch_remove(place.folder);
 }
 
+/* The checkpoint lies beyond the size from which the ratio of packing is checked. */
+static void test_restart_in_large_packed_file(void **state)
+{
+    (void)state;
+    struct place place;
+    struct buffer text = {0};
+    struct slice chunk;
+    place_make(&place);
+    for (unsigned i = 0; text.size < LOG_UNPACK_FREE_SIZE + 4 * LOG_FOLLOW_CHUNK_SIZE; i++) {
+        CHECK(buffer_print(&text, "%0100u\n", i));
+    }
+    write_packed(&place, FIRST, buffer_slice(&text));
+    struct log_follow *follow = open_folder(&place, false);
+    while (log_follow_position(follow) <= LOG_UNPACK_FREE_SIZE) {
+        CHECK_OK(log_follow_read(follow, &chunk));
+        CHECK(chunk.size > 0);
+    }
+    uint64_t position = log_follow_position(follow);
+    save_all(follow);
+    log_follow_close(follow);
+
+    CHECK(buffer_append(&text, "", 1));
+    follow = open_folder(&place, false);
+    check_reads(follow, text.data + position);
+    CHECK_U64(log_follow_counts(follow)->cuts, 0);
+    log_follow_close(follow);
+    buffer_release(&text);
+    scratch_remove(place.folder);
+}
+
 /* Only files that were read and are no longer needed are removed. */
 static void test_other_kinds_and_removal(void **state)
 {
@@ -371,6 +401,7 @@ int main(void)
         cmocka_unit_test(test_files_being_written),
         cmocka_unit_test(test_compressed),
         cmocka_unit_test(test_bomb),
+        cmocka_unit_test(test_restart_in_large_packed_file),
         cmocka_unit_test(test_other_kinds_and_removal),
         cmocka_unit_test(test_inode_used_again),
         cmocka_unit_test(test_kept_across_restart),

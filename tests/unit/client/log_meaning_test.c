@@ -129,7 +129,8 @@ static void check_sighting(const struct row *row, const struct message_record *r
     const struct sighting_key key = {
         .cluster_id = slice_of("c"), .serial = record->serial, .id = slice_of("1")};
     struct buffer json = {0};
-    CHECK_OK(sighting_write_message(&key, row->omitted, record, &json));
+    CHECK_OK(sighting_write_message(&key, &(struct sighting_options){.omitted = row->omitted},
+                                    record, &json));
     CHECK(row->sent == NULL || scan_contains(buffer_slice(&json), row->sent));
     CHECK(row->not_sent == NULL || !scan_contains(buffer_slice(&json), row->not_sent));
     buffer_release(&json);

@@ -3,6 +3,8 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <stdio.h>
+
 #include "mail_logs_harness.h"
 #include "merge_harness.h"
 #include "protocol/record.h"
@@ -369,6 +371,49 @@ static void test_rejected_message(void **state)
     harness_destroy(whole);
 }
 
+/* Two runs read the lines up to "Receiving Failed", divided anywhere. */
+static void test_rejected_message_in_two_runs(void **state)
+{
+    static const char log[] = REFUSED_WHOLE;
+    (void)state;
+    const char *failure = strstr(log, "Receiving Failed");
+    const char *cut = strchr(strstr(log, "Start MID"), '\n') + 1;
+    for (; cut < failure; cut = strchr(cut, '\n') + 1) {
+        char texts[2][sizeof(HEADER) + sizeof(log)];
+        struct arena arena = {0};
+        struct message_record merged;
+        (void)snprintf(texts[0], sizeof(texts[0]), HEADER "%.*s", (int)(cut - log), log);
+        (void)snprintf(texts[1], sizeof(texts[1]), HEADER "%s", cut);
+        struct harness *head = read_log(texts[0]);
+        struct harness *tail = read_log(texts[1]);
+        CHECK_U64(tail->count, 1);
+        CHECK_OK(message_merge(harness_get(head, 5), harness_get(tail, 5), &arena, &merged));
+        CHECK_SLICE(merged.disposition, slice_of("rejected"));
+        CHECK_SLICE(merged.response, slice_of("Message size exceeds limit"));
+        CHECK_U64(merged.outcomes.count, 2);
+        arena_release(&arena);
+        harness_destroy(head);
+        harness_destroy(tail);
+    }
+}
+
+/* The message of another connection is aborted in the same second, or an unknown one later. */
+static void test_rejected_connection_stays(void **state)
+{
+    /* clang-format off */
+    static const char *const logs[] = {
+        HEADER REFUSED_HEAD DAY(2) "ICID 8 Receiving Failed: Too many connections\n" REFUSED_END,
+        HEADER DAY(1) "ICID 8 Receiving Failed: Too many connections\n" REFUSED_END};
+    /* clang-format on */
+    (void)state;
+    for (size_t i = 0; i < 2; i++) {
+        struct harness *harness = read_log(logs[i]);
+        CHECK_U64(harness->count, 2);
+        CHECK_SLICE(harness_get(harness, 5)->disposition, slice_of("aborted"));
+        harness_destroy(harness);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -379,6 +424,8 @@ int main(void)
         cmocka_unit_test(test_records_of_old),
         cmocka_unit_test(test_reduced),
         cmocka_unit_test(test_rejected_message),
+        cmocka_unit_test(test_rejected_message_in_two_runs),
+        cmocka_unit_test(test_rejected_connection_stays),
         cmocka_unit_test(test_rewritten_copy_inherits_recipients),
         cmocka_unit_test(test_feed_and_leader_inherit_alike),
     };

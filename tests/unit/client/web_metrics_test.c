@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "protocol/retention_messages.h"
 #include "scratch.h"
 
 static unsigned calls;
@@ -25,7 +26,11 @@ struct status web_node_call(struct web_node *node, const struct connection_reque
     calls++;
     if (request->method == RPC_CLUSTER_STATUS) {
         ((struct rpc_cluster_status *)result)->quorum = quorum;
-    } else {
+    } else if (request->method == RPC_RETENTION_STATUS) {
+        static struct rpc_retention_kind kind = {.kind = {"web", 3}, .days = 3};
+        *(struct rpc_retention *)result = (struct rpc_retention){
+            .kinds = {&kind, 1}, .outlook = slice_of("fits"), .days_held = 40};
+    } else if (request->method == RPC_NODE_STATUS) {
         ((struct rpc_node_status *)result)->suspended = suspended;
     }
     return OK;
@@ -71,9 +76,17 @@ static void test_suspended(void **state)
     CHECK(prints("muster_quorum") && prints("muster_export_") && prints("muster_store_"));
 }
 
+static void test_retention(void **state)
+{
+    (void)state;
+    CHECK(prints("\nmuster_retention_days{kind=\"web\"} 3\n"));
+    CHECK(prints("\nmuster_retention_days_held 40\n") && !prints("muster_retention_full_in_days"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(test_ready),
-                                       cmocka_unit_test(test_suspended)};
+                                       cmocka_unit_test(test_suspended),
+                                       cmocka_unit_test(test_retention)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -73,6 +73,12 @@ static struct status write_all(int fd, const void *data, size_t size)
     return OK;
 }
 
+static uint64_t machine_size(void *context)
+{
+    const struct cluster_node *node = context;
+    return node->state.padding;
+}
+
 static struct status machine_image_write(void *context, int fd)
 {
     struct cluster_node *node = context;
@@ -197,6 +203,7 @@ struct status cluster_try_open(struct cluster *cluster, int number, bool bootstr
                                        .applied_index = machine_applied_index,
                                        .snapshot = machine_snapshot,
                                        .image_write = machine_image_write,
+                                       .size = machine_size,
                                        .image_install = machine_image_install,
                                        .room = machine_room,
                                        .address_of = machine_address_of,

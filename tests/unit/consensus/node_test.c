@@ -5,8 +5,11 @@
  */
 #include "cluster.h"
 
+#include <fcntl.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/clock.h"
 #include "base/fault.h"
@@ -358,6 +361,103 @@ static void test_image_under_load(void **state)
     cluster_wait_agreed(&cluster);
 }
 
+static uint64_t snapshots_taken(int number)
+{
+    struct consensus_status status;
+    consensus_status(cluster.nodes[number].consensus, &status);
+    return status.snapshots_taken;
+}
+
+/* Node 2 gets an image so large that the leader cuts its log several times meanwhile. */
+static void outwrite_an_image(char backlog[SCRATCH_PATH_SIZE + 16])
+{
+    cluster_make(&cluster, 3);
+    cluster.options.snapshot_after_size = 32 << 10;
+    cluster.options.snapshot_trailing_count = 4;
+    cluster.options.catch_up_log_max = 256 << 10;
+    cluster.options.catch_up_rate_max = 2 << 20;
+    cluster_start(&cluster, 2);
+    cluster.nodes[0].state.padding = 8 << 20;
+    CHECK_U64(cluster_propose(&cluster, 0, 100, 1024, NULL), 100);
+    cluster_open(&cluster, 2, false);
+    CHECK_OK(cluster_add(&cluster, 0, 2));
+    CHECK_OK(cluster_assign(&cluster, 0, 2, MEMBER_STANDBY));
+    CHECK(cluster_wait(&cluster, serves, &cluster.nodes[0]));
+    cluster_link(&cluster, 0, 2, false);
+    for (uint64_t taken = snapshots_taken(0); snapshots_taken(0) < taken + 5;) {
+        CHECK_U64(cluster_propose(&cluster, 0, 50, 1024, NULL), 50);
+    }
+    (void)snprintf(backlog, SCRATCH_PATH_SIZE + 16, "%s/backlog", cluster.nodes[0].directory);
+    CHECK(access(backlog, F_OK) == 0);
+}
+
+static bool is_removed(struct cluster *unused, void *path)
+{
+    (void)unused;
+    return access(path, F_OK) != 0;
+}
+
+static bool has_installed(struct cluster *unused, void *node)
+{
+    (void)unused;
+    return ((const struct cluster_node *)node)->installs > 0;
+}
+
+static void test_backlog(void **state)
+{
+    char backlog[SCRATCH_PATH_SIZE + 16];
+    struct consensus_status status;
+    struct cluster_node *late = &cluster.nodes[2];
+    (void)state;
+    outwrite_an_image(backlog);
+    cluster_link(&cluster, 0, 2, true);
+    CHECK(cluster_wait(&cluster, has_installed, late));
+    write_until_caught_up(late);
+    cluster_wait_agreed(&cluster);
+    CHECK_U64(late->installs, 1);
+    CHECK_U64(late->replays, 0);
+    consensus_status(late->consensus, &status);
+    CHECK(status.images_resumed > 0);
+    CHECK(cluster_wait(&cluster, is_removed, backlog));
+
+    cluster_close(&cluster, 2);
+    cluster_open(&cluster, 2, false);
+    CHECK_U64(cluster_propose(&cluster, 0, 10, 128, NULL), 10);
+    cluster_wait_agreed(&cluster);
+}
+
+/* A byte changes on the leader's disk: the member gets a second image, not a wrong entry. */
+static void test_damaged_backlog(void **state)
+{
+    char backlog[SCRATCH_PATH_SIZE + 16];
+    uint8_t byte = 0;
+    (void)state;
+    outwrite_an_image(backlog);
+    int fd = open(backlog, O_RDWR | O_CLOEXEC);
+    CHECK(pread(fd, &byte, 1, 700 << 10) == 1);
+    byte ^= 1U;
+    CHECK(pwrite(fd, &byte, 1, 700 << 10) == 1);
+    (void)close(fd);
+    cluster_link(&cluster, 0, 2, true);
+    cluster_wait_agreed(&cluster);
+    CHECK_U64(cluster.nodes[2].installs, 2);
+}
+
+/* A member that never arrives does not fill the leader's disk. */
+static void test_backlog_limit(void **state)
+{
+    char backlog[SCRATCH_PATH_SIZE + 16];
+    struct stat file;
+    (void)state;
+    outwrite_an_image(backlog);
+    while (stat(backlog, &file) == 0) {
+        CHECK(file.st_size < 9 << 20);
+        CHECK_U64(cluster_propose(&cluster, 0, 50, 1024, NULL), 50);
+    }
+    cluster_link(&cluster, 0, 2, true);
+    cluster_wait_agreed(&cluster);
+}
+
 static void test_store_behind_log(void **state)
 {
     (void)state;
@@ -642,6 +742,9 @@ int main(void)
         cmocka_unit_test_teardown(test_pending_limit, remove_cluster),
         cmocka_unit_test_teardown(test_image, remove_cluster),
         cmocka_unit_test_teardown(test_image_under_load, remove_cluster),
+        cmocka_unit_test_teardown(test_backlog, remove_cluster),
+        cmocka_unit_test_teardown(test_damaged_backlog, remove_cluster),
+        cmocka_unit_test_teardown(test_backlog_limit, remove_cluster),
         cmocka_unit_test_teardown(test_store_behind_log, remove_cluster),
         cmocka_unit_test_teardown(test_disk_fails, remove_cluster),
         cmocka_unit_test_teardown(test_disk_fails_in_snapshot, remove_cluster),

@@ -47,9 +47,10 @@ static struct status write_block(int fd, const char *block)
     return OK;
 }
 
-static uint64_t image_version(void *context)
+static uint64_t image_version(void *context, uint64_t needed_index)
 {
     (void)context;
+    (void)needed_index;
     return 1;
 }
 

@@ -296,7 +296,7 @@ static void test_export(void **state)
     record.sender = slice_of("J\u00D6RG@b\u00FCcher.example");
     record.message_id = slice_of("<1@a.example>");
     record.observables = (struct codec_list){links, COUNT(links)};
-    CHECK_OK(sighting_write_message(&key, 0, &record, &out));
+    CHECK_OK(sighting_write_message(&key, NULL, &record, &out));
     const struct slice text = buffer_slice(&out);
     CHECK_U64(count_in(text, ":443"), 0);
     CHECK_U64(count_in(text, "\u00FCcher"), 0);

@@ -83,6 +83,8 @@ static void test_roles(void **state)
         {"gateway signs in", RPC_ROLE_GATEWAY, RPC_SESSION_OPEN, true},
         {"gateway sees the node", RPC_ROLE_GATEWAY, RPC_NODE_STATUS, true},
         {"gateway sees the appliances", RPC_ROLE_GATEWAY, RPC_APPLIANCE_LIST, true},
+        {"gateway sees the archive", RPC_ROLE_GATEWAY, RPC_ARCHIVE_STATUS, true},
+        {"operator enables no archive", RPC_ROLE_OPERATOR, RPC_ARCHIVE_ENABLE, false},
         {"feed reports its lines", RPC_ROLE_FEED, RPC_APPLIANCE_REPORT, true},
         {"feed forgets no appliance", RPC_ROLE_FEED, RPC_APPLIANCE_FORGET, false},
         {"gateway searches not", RPC_ROLE_GATEWAY, RPC_RECORDS_SEARCH, false},

@@ -233,12 +233,66 @@ static void test_why_mail_is_not_stored(void **state)
     }
 }
 
+static void test_lines_not_understood(void **state)
+{
+    static const struct {
+        uint64_t lines;
+        uint64_t not_understood;
+        size_t problem_count;
+    } rows[] = {{99, 99, 0}, {100, 100, 1}, {1000, 199, 0}, {1000, 200, 1}};
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct world world;
+        open_world(&world, STORE_LEVEL);
+        note(&world, 0,
+             (struct appliance_arrival){slice_of("A"), .lines = rows[i].lines,
+                                        .lines_not_understood = rows[i].not_understood});
+        look(&world, 1);
+        CHECK_U64(world.view.problems.count, rows[i].problem_count);
+        note(&world, 25 * HOUR, (struct appliance_arrival){slice_of("A"), .lines = 1});
+        look(&world, 25 * HOUR);
+        CHECK_U64(world.view.problems.count, 0);
+        close_world(&world);
+    }
+}
+
+static size_t count_troubles(const struct feed_troubles *troubles, uint64_t at_ms)
+{
+    struct arena arena = {0};
+    struct rpc_problem problems[RPC_PROBLEMS_MAX];
+    struct problem_list list = {.arena = &arena, .items = problems, .about = ""};
+    feed_troubles_list(troubles, at_ms, &list);
+    arena_release(&arena);
+    return list.count;
+}
+
+static void test_troubles_of_feeds(void **state)
+{
+    struct feed_troubles troubles = {0};
+    char source[] = "a:/spool";
+    struct rpc_feed_health health = {.source = slice_of(source), .is_full = true};
+    (void)state;
+    for (size_t i = 0; i < (size_t)2 * (FEED_TROUBLES_MAX + 1); i++) {
+        source[0] = (char)('a' + i / 2);
+        feed_troubles_note(&troubles, &health, 1);
+        CHECK_U64(count_troubles(&troubles, 1),
+                  i / 2 < FEED_TROUBLES_MAX ? i / 2 + 1 : FEED_TROUBLES_MAX);
+    }
+    feed_troubles_note(&troubles, &(struct rpc_feed_health){.source = slice_of("b:/spool")}, 2);
+    CHECK_U64(count_troubles(&troubles, 2), FEED_TROUBLES_MAX - 1);
+    feed_troubles_note(&troubles, &health, 2);
+    CHECK_U64(count_troubles(&troubles, 2), FEED_TROUBLES_MAX);
+    CHECK_U64(count_troubles(&troubles, 1 + FEED_TROUBLES_LAST_MS), 1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_names_and_counts),
         cmocka_unit_test(test_silence_and_recovery),
         cmocka_unit_test(test_limits),
+        cmocka_unit_test(test_lines_not_understood),
+        cmocka_unit_test(test_troubles_of_feeds),
         cmocka_unit_test(test_only_current_lines_make_a_habit),
         cmocka_unit_test(test_why_mail_is_not_stored),
     };

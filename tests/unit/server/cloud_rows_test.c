@@ -29,7 +29,7 @@ static void test_regions(void **state)
         {"europe", STATUS_OK, REGION_EUROPE},
         {"nam", STATUS_OK, REGION_AMERICAS},
         {"eu", STATUS_OK, REGION_EUROPE},
-        {"APJC", STATUS_REFUSED, 0},
+        {"APJC", STATUS_OK, REGION_APJC},
         {"mars", STATUS_INVALID, 0},
         {"", STATUS_INVALID, 0},
     };
@@ -152,8 +152,8 @@ static void test_sightings(void **state)
     CHECK_SLICE(slice_of(id),
                 slice_of("muster-01234567-sighting-"
                          "5157e62c9dba718c9084783a805d1388e6e44d454b256e2d4c83f21cdac94002"));
-    CHECK_OK(sighting_write(&key, 0, outbox_body(&arena, 7), &first));
-    CHECK_OK(sighting_write(&key, 0, outbox_body(&arena, 7), &second));
+    CHECK_OK(sighting_write(&key, NULL, outbox_body(&arena, 7), &first));
+    CHECK_OK(sighting_write(&key, NULL, outbox_body(&arena, 7), &second));
     CHECK_SLICE(buffer_slice(&first), buffer_slice(&second));
     json_t *value = json_loadb(first.data, first.size, JSON_REJECT_DUPLICATES, NULL);
     assert_non_null(value);
@@ -165,7 +165,7 @@ static void test_sightings(void **state)
                 slice_of("2026-01-02T03:04:05.000Z"));
     json_decref(value);
     key.kind = 9;
-    CHECK_CODE(sighting_write(&key, 0, outbox_body(&arena, 7), &second), STATUS_INVALID);
+    CHECK_CODE(sighting_write(&key, NULL, outbox_body(&arena, 7), &second), STATUS_INVALID);
     CHECK_U64(second.size, first.size);
     buffer_release(&first);
     buffer_release(&second);

@@ -11,7 +11,6 @@
 #include "consensus/consensus.h"
 #include "message_merge.h"
 #include "message_story.h"
-#include "protocol/protocol.h"
 #include "store_fixture.h"
 
 #define LETTERS_MAX 64
@@ -71,7 +70,6 @@ static struct status start(struct submission *submission, struct message_record 
                                            .list = &list,
                                            .feed = slice_of("test"),
                                            .records = {.items = records, .count = count},
-                                           .size = RPC_FRAME_SIZE_MAX,
                                            .ops = &ops,
                                            .context = submission};
     return ingest_start(&submission->ingest, &request);
@@ -333,6 +331,53 @@ static void test_final_state_is_last(void **state)
     close_store();
 }
 
+/* How many messages a count by this sender sees. */
+static size_t count_current(const char *sender)
+{
+    struct record_query page = {
+        .keys = {{RECORD_KEY_SENDER, slice_of(sender)}}, .key_count = 1, .newest_only = true};
+    struct codec_list found;
+    size_t count = 0;
+    CHECK_OK(store_flush(fixture.store));
+    do {
+        CHECK_OK(store_find(fixture.store, &arena, &page, 100, &found, &page.before_sequence));
+        count += found.count;
+    } while (page.before_sequence != 0);
+    return count;
+}
+
+static struct message_record complete_delivery(uint64_t at_ms)
+{
+    struct message_record record = delivery(at_ms);
+    record.start_ms = 1000;
+    record.started = record.finished = record.complete = true;
+    return record;
+}
+
+static void test_complete_record_is_merged(void **state)
+{
+    (void)state;
+    check_row("after a later part");
+    open_at_level(STORE_LEVEL);
+    struct message_record parts[] = {part(9000, NULL, 0), complete_delivery(2000)};
+    parts[1].sender = slice_of("ann@example.com");
+    submit(&parts[0], 1, "PD", 1);
+    submit(&parts[1], 1, "PPD", 1);
+    check_revisions("2000 ann delivered, 9000, 9016 ann delivered");
+    CHECK_U64(count_current("ann@example.com"), 1);
+    close_store();
+
+    check_row("after a complete record from another log");
+    parts[0] = complete_delivery(2000);
+    parts[0].sender = slice_of("ann@example.com");
+    parts[1] = complete_delivery(3000);
+    open_at_level(STORE_LEVEL);
+    submit(&parts[0], 1, "PD", 1);
+    submit(&parts[1], 1, "PD", 1);
+    CHECK_U64(count_current("ann@example.com"), 1);
+    close_store();
+}
+
 /* Start and end have met, and make the message look settled. */
 static void test_middle_comes_last(void **state)
 {
@@ -501,6 +546,29 @@ static void test_split(void **state)
     close_store();
 }
 
+/* Together the two parts exceed a body. The sender is counted after them, and after a third. */
+static void test_too_large_to_merge(void **state)
+{
+    (void)state;
+    open_at_level(STORE_LEVEL);
+    struct message_record parts[] = {*large_arrivals(1), delivery(2000), bounce_and_end(3000)};
+    struct record_observable *links = arena_alloc(&arena, 24, sizeof *links);
+    for (size_t i = 0; i < 24; i++) {
+        char link[2000];
+        (void)snprintf(link, sizeof link, "http://a.test/%01900zu", i);
+        links[i] = (struct record_observable){.type = slice_of("url"),
+                                              .value = arena_copy(&arena, slice_of(link))};
+    }
+    parts[0].mid = 5;
+    parts[1].observables = (struct codec_list){.items = links, .count = 24};
+    for (size_t i = 0; i < 3; i++) {
+        submit(&parts[i], 1, "PD", 1);
+        CHECK_U64(count_current("ann@example.com"), 1);
+    }
+    check_revisions("1000 ann pending pending, 2000 delivered, 3000 bounced");
+    close_store();
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -512,12 +580,14 @@ int main(void)
         cmocka_unit_test(test_result_after_end),
         cmocka_unit_test(test_head_after_whole),
         cmocka_unit_test(test_final_state_is_last),
+        cmocka_unit_test(test_complete_record_is_merged),
         cmocka_unit_test(test_middle_comes_last),
         cmocka_unit_test(test_accepted),
         cmocka_unit_test(test_nothing_raised_at_level_1),
         cmocka_unit_test(test_failures),
         cmocka_unit_test(test_comparing_yields),
         cmocka_unit_test(test_raised_part_is_late),
+        cmocka_unit_test(test_too_large_to_merge),
         cmocka_unit_test(test_split),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -132,6 +132,7 @@ static void test_keys_of_level_3(void **state)
         uint64_t fate;
     } searches[] = {
         {"file", "a.pdf", OWN_COPY},
+        {"query", "to:ann", OWN_COPY},
         {"url", "https://a.example/x", OWN_COPY},
         {"domain", "xn--bcher-kva.example", OWN_COPY},
         {"domain", "a.example", GOES_ON},

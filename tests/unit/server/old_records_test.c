@@ -85,7 +85,8 @@ static void test_search(void **state)
         ask(RPC_RECORDS_SEARCH, &search, &page);
         CHECK_U64(page.records.count, RECORD_COUNT / 10);
         ask(RPC_REPORT_COUNT, &search, &count);
-        CHECK_U64(count.count, UINT64_MAX);
+        /* The messages are read, for which a busy machine may lack the time. */
+        CHECK(count.count == RECORD_COUNT / 10 || count.count == UINT64_MAX);
     }
 }
 

@@ -59,7 +59,9 @@ static void test_levels(void **state)
         uint64_t level;
         bool old_can_read;
     } rows[] = {{"some members are of 0.1.0", 1, true}, {"all know more", 2, false}};
+    struct fixture fixture;
     (void)state;
+    fixture_open(&fixture);
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct arena arena = {0};
         struct buffer bodies = {0};
@@ -67,8 +69,11 @@ static void test_levels(void **state)
         struct message_record records[] = {sample(4711), sample(4712)};
         const struct codec_list list = {.items = records, .count = 2};
         struct record_batch batch;
-        const struct record_puts_options options = {
-            .level = rows[i].level, .arena = &arena, .bodies = &bodies, .size_max = SIZE_MAX};
+        const struct record_puts_options options = {.store = fixture.store,
+                                                    .level = rows[i].level,
+                                                    .arena = &arena,
+                                                    .bodies = &bodies,
+                                                    .size_max = SIZE_MAX};
         struct codec_list puts;
         struct message_record stored;
         old.field_count = OLD_FIELD_COUNT;
@@ -88,6 +93,7 @@ static void test_levels(void **state)
         arena_release(&arena);
         buffer_release(&bodies);
     }
+    fixture_close(&fixture);
 }
 
 /* Refused connections have no MID, and are not one message. */
@@ -98,8 +104,13 @@ static void test_identities(void **state)
     struct message_record records[] = {sample(4711), sample(0)};
     const struct codec_list list = {.items = records, .count = 2};
     struct record_batch batch;
-    const struct record_puts_options options = {
-        .level = 2, .arena = &arena, .bodies = &bodies, .size_max = SIZE_MAX};
+    struct fixture fixture;
+    fixture_open(&fixture);
+    const struct record_puts_options options = {.store = fixture.store,
+                                                .level = 2,
+                                                .arena = &arena,
+                                                .bodies = &bodies,
+                                                .size_max = SIZE_MAX};
     struct codec_list puts;
     (void)state;
     CHECK_OK(record_puts_make(&options, &list, &batch, &puts));
@@ -110,6 +121,7 @@ static void test_identities(void **state)
     CHECK_CODE(record_puts_make(&options, &list, &batch, &puts), STATUS_INVALID);
     arena_release(&arena);
     buffer_release(&bodies);
+    fixture_close(&fixture);
 }
 
 /* ---- What was known earlier ---- */
@@ -125,8 +137,11 @@ static void store_first(struct fixture *fixture)
     struct message_record first = sample(4711);
     const struct codec_list list = {.items = &first, .count = 1};
     struct record_batch batch;
-    const struct record_puts_options options = {
-        .level = 2, .arena = &arena, .bodies = &bodies, .size_max = SIZE_MAX};
+    const struct record_puts_options options = {.store = fixture->store,
+                                                .level = 2,
+                                                .arena = &arena,
+                                                .bodies = &bodies,
+                                                .size_max = SIZE_MAX};
     struct command command = {.type = COMMAND_RECORDS_PUT, .body.records_put.feed = slice_of("x")};
     first.sender = slice_of("ann@example.com");
     first.subject = slice_of("Offer");
@@ -157,12 +172,10 @@ static void test_earlier(void **state)
     static const struct {
         const char *name;
         uint64_t days;
-        size_t size_max;
         bool is_whole;
     } rows[] = {
-        {"three weeks later", 21, 100000, true},
-        {"the command is full", 21, 10, false},
-        {"so late that the MID is another message's", 100, 100000, false},
+        {"three weeks later", 21, true},
+        {"so late that the MID is another message's", 100, false},
     };
     struct fixture fixture;
     (void)state;
@@ -178,7 +191,6 @@ static void test_earlier(void **state)
         const struct record_puts_options options = {.store = fixture.store,
                                                     .level = 2,
                                                     .size_max = SIZE_MAX,
-                                                    .merged_size_max = rows[i].size_max,
                                                     .arena = &arena,
                                                     .bodies = &bodies};
         struct codec_list puts;
@@ -213,7 +225,6 @@ static void test_batch_gone(void **state)
         const struct record_puts_options options = {.store = fixture.store,
                                                     .level = 2,
                                                     .size_max = SIZE_MAX,
-                                                    .may_split = true,
                                                     .arena = &fixture.arena,
                                                     .bodies = &bodies,
                                                     .in_flight = i == 0 ? NULL : &batches[i - 1]};

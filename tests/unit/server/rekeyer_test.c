@@ -1,6 +1,6 @@
 /*
  * Records with the keys of earlier releases, over a real store: they answer the new questions before,
- * while and after they get their new keys, under a new leader for each step.
+ * while and after they get their new keys, under a new leader for each step. Then they are compressed.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -8,6 +8,7 @@
 
 #include <string.h>
 
+#include "compressor.h"
 #include "node/daemon.h"
 #include "question.h"
 #include "store_fixture.h"
@@ -164,6 +165,17 @@ static bool step(void)
     return proposed > 0;
 }
 
+/* How many records a new leader compresses with its first command. */
+static uint64_t compress(void)
+{
+    struct daemon daemon = {.store = fixture.store,
+                            .phase = DAEMON_RUNNING,
+                            .event = {.role = CONSENSUS_LEADER, .ready = true}};
+    proposed = 0;
+    compressor_step(&(struct compressor){0}, &daemon);
+    return proposed > 0 ? fixture.outcome.value : 0;
+}
+
 static void raise_level(void)
 {
     const struct command commands[] = {
@@ -199,9 +211,17 @@ static void test_upgrade(void **state)
     for (unsigned left = (MESSAGES + MESSAGES / 10) / STORE_REKEY_MAX + 1; left > 0; left--) {
         check_questions(false);
         fixture_reopen(&fixture);
+        CHECK_U64(compress(), 0);
         CHECK(step());
     }
     CHECK(!step());
+    check_questions(true);
+    /* The index has 2,560 of them, and a command takes 32 blocks of 64. */
+    CHECK_U64(compress(), 2048);
+    check_questions(true);
+    fixture_reopen(&fixture);
+    CHECK_U64(compress(), 512);
+    CHECK_U64(compress(), 0);
     check_questions(true);
     CHECK_U64(
         count_by_key(&(struct index_key){RECORD_KEY_URL, slice_of("https://a.example:443/x")}), 0);

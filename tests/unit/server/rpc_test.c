@@ -21,6 +21,7 @@
 #include "daemon_harness.h"
 #include "identity.h"
 #include "protocol/appliances.h"
+#include "protocol/entries.h"
 #include "protocol/rpc_frame.h"
 
 static struct daemon_harness node;

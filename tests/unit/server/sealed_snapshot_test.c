@@ -15,6 +15,8 @@
 #include <unistd.h>
 
 #include "base/hex.h"
+#include "base/random.h"
+#include "image_compression.h"
 #include "scratch.h"
 #include "store/seal.h"
 
@@ -51,10 +53,9 @@ static int make_image(const char *folder, size_t size)
     return fd;
 }
 
-static int make_snapshot(const char *folder, size_t size)
+static struct snapshot_header make_header(void)
 {
-    struct arena arena = {0};
-    struct snapshot_header header = {
+    return (struct snapshot_header){
         .cluster_id = slice_of("0123456789abcdef0123456789abcdef"),
         .cluster = slice_of("office"),
         .lineage = 1,
@@ -69,6 +70,12 @@ static int make_snapshot(const char *folder, size_t size)
         .pending = 4,
         .key_epoch = 1,
     };
+}
+
+static int make_snapshot(const char *folder, size_t size)
+{
+    struct arena arena = {0};
+    struct snapshot_header header = make_header();
     int image = make_image(folder, size);
     int out = make_file(folder, "snapshot");
     CHECK_OK(snapshot_pack(image, cluster_key(), &arena, &header, out));
@@ -101,6 +108,52 @@ static void write_checked(int fd, uint8_t *bytes, size_t size)
     CHECK(EVP_Digest(bytes, size - SNAPSHOT_HASH_SIZE, bytes + size - SNAPSHOT_HASH_SIZE,
                      &hash_size, EVP_sha256(), NULL) == 1);
     CHECK(pwrite(fd, bytes, size, 0) == (ssize_t)size);
+}
+
+/* A compressed snapshot of `image`, whose header is wrong about the image's size by `error`. */
+static int make_compressed(const char *folder, int image, int error)
+{
+    struct arena arena = {0};
+    struct snapshot_header header = make_header();
+    int body = make_file(folder, "body");
+    int out = make_file(folder, "snapshot");
+    CHECK_OK(image_compress(image, body, &header.image_size, &header.compressed_size));
+    header.image_size = (uint64_t)((int64_t)header.image_size + error);
+    CHECK_OK(snapshot_pack(body, cluster_key(), &arena, &header, out));
+    (void)close(body);
+    arena_release(&arena);
+    return out;
+}
+
+static void test_compressed(void **state)
+{
+    uint8_t noise[3 * SNAPSHOT_PIECE_SIZE];
+    const size_t size = 32 * (size_t)SNAPSHOT_PIECE_SIZE;
+    char folder[SCRATCH_PATH_SIZE];
+    (void)state;
+    scratch_make(folder);
+    int image = make_image(folder, size);
+    random_bytes(noise, sizeof noise);
+    CHECK(pwrite(image, noise, sizeof noise, 1000) == (ssize_t)sizeof noise);
+    int snapshot = make_compressed(folder, image, 0);
+    int out = make_file(folder, "out");
+    CHECK(size_of(snapshot) > sizeof noise && size_of(snapshot) < size / 4);
+    CHECK_OK(snapshot_unpack(snapshot, cluster_key(), out));
+    CHECK_U64(size_of(out), size);
+    uint8_t *left = content_of(out);
+    uint8_t *right = content_of(image);
+    CHECK(memcmp(left, right, size) == 0);
+    free(left);
+    free(right);
+    for (int error = -1; error <= 1; error += 2) {
+        (void)close(snapshot);
+        snapshot = make_compressed(folder, image, error);
+        CHECK_CODE(snapshot_unpack(snapshot, cluster_key(), -1), STATUS_CORRUPT);
+    }
+    (void)close(snapshot);
+    (void)close(image);
+    (void)close(out);
+    scratch_remove(folder);
 }
 
 static void test_sizes(void **state)
@@ -332,9 +385,10 @@ static void test_golden(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_sizes),  cmocka_unit_test(test_changed), cmocka_unit_test(test_cut),
-        cmocka_unit_test(test_moved),  cmocka_unit_test(test_keys),    cmocka_unit_test(test_newer),
-        cmocka_unit_test(test_golden),
+        cmocka_unit_test(test_sizes),   cmocka_unit_test(test_compressed),
+        cmocka_unit_test(test_changed), cmocka_unit_test(test_cut),
+        cmocka_unit_test(test_moved),   cmocka_unit_test(test_keys),
+        cmocka_unit_test(test_newer),   cmocka_unit_test(test_golden),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

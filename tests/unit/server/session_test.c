@@ -146,6 +146,19 @@ static void test_many_names(void **state)
     CHECK_U64(try_s("another", "2001:db8:0:1::77", NOW), 0);
 }
 
+/* However much it is used, it ends ten minutes after the directory's last answer. */
+static void test_directory_silent(void **state)
+{
+    (void)state;
+    sessions = (struct sessions){0};
+    struct session *session = begin("ada", NOW);
+    session->generation = 1;
+    session->verified_at_ms = NOW;
+    session->used_at_ms = NOW + 599999;
+    CHECK(session_lives(session, NOW + 599999));
+    CHECK(!session_lives(session, NOW + 600000));
+}
+
 static void test_judge(void **state)
 {
     static const struct {
@@ -194,10 +207,15 @@ static void test_strip(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_life),   cmocka_unit_test(test_limits),
-        cmocka_unit_test(test_waits),  cmocka_unit_test(test_many_names),
-        cmocka_unit_test(test_judge),  cmocka_unit_test(test_not_judged),
-        cmocka_unit_test(test_office), cmocka_unit_test(test_strip),
+        cmocka_unit_test(test_life),
+        cmocka_unit_test(test_limits),
+        cmocka_unit_test(test_waits),
+        cmocka_unit_test(test_many_names),
+        cmocka_unit_test(test_directory_silent),
+        cmocka_unit_test(test_judge),
+        cmocka_unit_test(test_not_judged),
+        cmocka_unit_test(test_office),
+        cmocka_unit_test(test_strip),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

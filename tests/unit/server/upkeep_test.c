@@ -5,6 +5,7 @@
  */
 #include "upkeep.h"
 
+#include "base/clock.h"
 #include "node/daemon.h"
 #include "retention.h"
 #include "store_fixture.h"
@@ -150,7 +151,7 @@ static void test_enabled_after_the_decision(void **state)
     (void)state;
     open_with_pending(CONSENT_UNSAID, 10);
     keep_up(UINT64_MAX, 0);
-    CHECK(retention_next(fixture.store, &config, &fixture.arena, &trim));
+    CHECK(retention_next(fixture.store, &config, fixture.at_ms, &fixture.arena, &trim));
     set_consent(CONSENT_GIVEN);
     CHECK_U64(fixture_apply(&fixture, trim), REFUSAL_NONE);
     CHECK_OK(store_export(fixture.store, &fixture.arena, &view));
@@ -219,6 +220,72 @@ static void test_full_store_closes_the_queue(void **state)
     fixture_close(&fixture);
 }
 
+/* The store fills while an archive takes nothing. */
+static void test_archive_closes_the_queue(void **state)
+{
+    const struct command enable = {
+        .type = COMMAND_ARCHIVE_ENABLE,
+        .body.archive_enable = {{.urls = slice_of("https://archive.example"),
+                                 .prefix = slice_of("muster"),
+                                 .instance = slice_of("instance")},
+                                1}};
+    const struct command advance = {.type = COMMAND_ARCHIVE_ADVANCE,
+                                    .body.archive_advance = {.generation = 1, .to = 3000}};
+    struct export_view view;
+    uint64_t number = 0;
+    (void)state;
+    open_with_pending(CONSENT_UNSAID, 0);
+    CHECK_U64(fixture_apply(&fixture, enable), REFUSAL_NONE);
+    CHECK_OK(store_flush(fixture.store));
+    fixture.options.map_size_max = (size_t)4 << 20U;
+    fixture_reopen(&fixture);
+    while (fixture_apply(&fixture, record_command(number + 1)) == REFUSAL_NONE) {
+        if (++number % 100 == 0) {
+            CHECK_OK(store_flush(fixture.store));
+            keep_up(1000, 0);
+        }
+    }
+    CHECK_OK(store_export(fixture.store, &fixture.arena, &view));
+    CHECK_U64(view.outbox_limit, OUTBOX_CLOSED);
+    CHECK_U64(view.retained, number);
+
+    check_row("the archive is back");
+    CHECK_U64(fixture_apply(&fixture, advance), REFUSAL_NONE);
+    keep_up(UINT64_MAX, 0);
+    CHECK_U64(fixture_apply(&fixture, record_command(number + 1)), REFUSAL_NONE);
+    fixture_close(&fixture);
+}
+
+/* Nine requests arrive for each message, until three times what the store holds has come. */
+static void test_requests_never_displace_mail(void **state)
+{
+    const struct command rekey = {.type = COMMAND_INDEX_REKEY, .body.index_rekey.steps = 1};
+    struct retention_view view = {0};
+    uint64_t number = 0;
+    (void)state;
+    open_with_pending(CONSENT_UNSAID, 0);
+    keep_up(0, 0);
+    CHECK_U64(fixture_apply(&fixture, rekey), REFUSAL_NONE);
+    CHECK_OK(store_flush(fixture.store));
+    fixture.options.map_size_max = (size_t)12 << 20U;
+    fixture_reopen(&fixture);
+    fixture.at_ms = clock_now_ms();
+    while (view.classes[RETENTION_BLOCKED].count >= number / 3) {
+        for (unsigned i = 0; i < 200; i++) {
+            struct command command = record_command(++number);
+            struct record_put *put = command.body.records_put.records.items;
+            put->kind = number % 10 == 0 ? RECORD_MESSAGE : RECORD_WEB;
+            CHECK_U64(fixture_apply(&fixture, command), REFUSAL_NONE);
+        }
+        CHECK_OK(store_flush(fixture.store));
+        keep_up(0, 0);
+        CHECK_OK(store_retention(fixture.store, fixture.at_ms, &view));
+        CHECK_U64(view.classes[RETENTION_MAIL].count, number / 10);
+        arena_release(&fixture.arena);
+    }
+    fixture_close(&fixture);
+}
+
 /* More records arrive between two steps than a step converts on an idle node. */
 static void test_conversion_catches_up(void **state)
 {
@@ -254,6 +321,8 @@ int main(void)
                                        cmocka_unit_test(test_enabled_after_the_decision),
                                        cmocka_unit_test(test_store_never_fills),
                                        cmocka_unit_test(test_full_store_closes_the_queue),
+                                       cmocka_unit_test(test_archive_closes_the_queue),
+                                       cmocka_unit_test(test_requests_never_displace_mail),
                                        cmocka_unit_test(test_conversion_catches_up)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -291,7 +291,8 @@ static struct case_step step_of(struct fixture *fixture, uint64_t id)
 
 static struct case_step begin(struct fixture *fixture, uint64_t id)
 {
-    const struct command command = {.type = COMMAND_CASE_BEGIN, .body.case_begin = {id}};
+    const struct command command = {.type = COMMAND_CASE_BEGIN,
+                                    .body.case_begin = {.casebook = id}};
     CHECK_U64(fixture_apply(fixture, command), REFUSAL_NONE);
     return step_of(fixture, id);
 }
@@ -522,8 +523,8 @@ static void test_settle(void **state)
 
     /* In the cloud perhaps: its removal waits until the leader has seen to it. */
     id = open_case(&fixture, "Second", "a");
-    CHECK_U64(fixture_apply(&fixture,
-                            (struct command){.type = COMMAND_CASE_BEGIN, .body.case_begin = {id}}),
+    CHECK_U64(fixture_apply(&fixture, (struct command){.type = COMMAND_CASE_BEGIN,
+                                                       .body.case_begin = {.casebook = id}}),
               REFUSAL_NONE);
     CHECK_U64(fixture_apply(&fixture, (struct command){.type = COMMAND_CASE_REMOVE,
                                                        .body.case_remove = {{0}, id, true}}),

@@ -50,6 +50,7 @@ static const char *const plain_fields[] = {
     "records_put.records.keys.value",
     "records_put.records.packed_keys",
     "index_rekey.records.packed_keys",
+    "records_compress.blocks.frame",
     "case_new.request",
     "case_new.key",
     "case_add.request",
@@ -484,8 +485,12 @@ static void live_records(struct life *life)
     STEP(life, RECORDS_TRIM, .records_trim = {3});
     STEP(life, INDEX_CONVERT, .index_convert = {7, 1});
     STEP(life, INDEX_REKEY, .index_rekey = {.steps = 1});
+    STEP(life, RECORDS_COMPRESS,
+         .records_compress = {{&(struct compressed_block){slice_of("no frame")}, 1}});
     STEP(life, EXPORT_PAUSE, .export_pause = {true, slice_of("maintenance")});
     STEP(life, EXPORT_CONSENT, .export_consent = {CONSENT_GIVEN});
+    STEP(life, EXPORT_SELECT, .export_select = {true});
+    STEP(life, CLOUD_PROBE, .cloud_probe = {slice_of("check")});
     STEP(life, EXPORT_OMIT, .export_omit = {EXPORT_OMITTED_MAX});
     STEP(life, PENDING_DISCARD, .pending_discard = {4});
     STEP(life, OUTBOX_LIMIT, .outbox_limit = {100000});
@@ -503,6 +508,39 @@ static void live_records(struct life *life)
                                            {.serial = slice_of("B")}},
               2}});
     STEP(life, APPLIANCE_FORGET, .appliance_forget = {slice_of("B")});
+    STEP(life, RETENTION_SET, .retention_set = {0, 90});
+    STEP(life, RECORDS_EXPIRE, .records_expire = {0});
+    STEP(life, INDEX_PURGE, .index_purge = {1000});
+    STEP(life, ARCHIVE_ENABLE,
+         .archive_enable = {{.urls = slice_of("https://archive.example"),
+                             .prefix = slice_of("muster"),
+                             .instance = slice_of("uuid"),
+                             .user = slice_of("muster"),
+                             .sealed_password = seal(life, "archive_password", 0)},
+                            life->epoch});
+    STEP(life, ARCHIVE_ADVANCE, .archive_advance = {1, 0, 2, slice_of("429")});
+    STEP(life, ARCHIVE_DISABLE, .archive_disable = {1});
+    STEP(life, ENTRY_PUT,
+         .entry_put = {{.name = slice_of("esa1"), .serial = slice_of("S1")},
+                       {slice_of("ssh-rsa AAAA"), seal(life, "appliance_key", 0)},
+                       life->epoch,
+                       0});
+    STEP(life, ENTRY_PUT,
+         .entry_put = {{.name = slice_of("esa2"), .serial = slice_of("S2")},
+                       .key_epoch = life->epoch,
+                       .generation = 1});
+    STEP(life, ENTRY_SEE, .entry_see = {slice_of("esa1"), 1, {.sight = SIGHT_UNKNOWN}});
+    STEP(life, ENTRY_ACCEPT, .entry_accept = {slice_of("esa1"), slice_of("why")});
+    STEP(life, ENTRY_REMOVE, .entry_remove = {slice_of("esa2")});
+    STEP(life, DIRECTORY_ENABLE,
+         .directory_enable = {{.urls = slice_of("ldaps://dc.example"),
+                               .user = slice_of("cn=muster"),
+                               .sealed_password = seal(life, "directory_password", 0),
+                               .base = slice_of("dc=example"),
+                               .attribute = slice_of("uid"),
+                               .recheck_s = 60},
+                              life->epoch});
+    STEP(life, DIRECTORY_DISABLE, .directory_disable = {1});
     STEP(life, CHECKPOINT, .checkpoint = {0});
     STEP(life, AUDIT_TRIM, .audit_trim = {5});
     STEP(life, SNAPSHOT_TAKE, .snapshot_take = {slice_of("A")});
@@ -541,11 +579,15 @@ static void live_cases(struct life *life)
     STEP(life, CASE_EDIT, .case_edit = {slice_of("r"), 1, 1, slice_of("new title"), {0}, TLP_RED});
     STEP(life, CASE_NOTE, .case_note = {slice_of("r"), 1, slice_of("note"), 0});
     STEP(life, CASE_CURRENT, .case_current = {slice_of("r"), 1});
-    STEP(life, CASE_BEGIN, .case_begin = {1});
+    STEP(life, CASE_BEGIN, .case_begin = {.casebook = 1});
     STEP(life, CASE_MERGE, .case_merge = {.casebook = 1, .content = content});
     STEP(life, CASE_SETTLE, .case_settle = {1, 4, CASE_FAULT_REFUSED, slice_of("error")});
     STEP(life, CASE_DROP, .case_drop = {slice_of("r"), 1, one});
     STEP(life, CASE_MIRROR, .case_mirror = {slice_of("r"), slice_of("key"), other});
+    STEP(life, CASE_CLOSE, .case_close = {1});
+    STEP(life, CASE_REOPEN, .case_reopen = {1});
+    STEP(life, CASE_ASSIGN, .case_assign = {1, slice_of("anna")});
+    STEP(life, OWN_DOMAINS_SET, .own_domains_set = {slice_of("example.com")});
     STEP(life, CASE_REMOVE, .case_remove = {slice_of("r"), 2, false});
 }
 

@@ -614,6 +614,7 @@ static void test_rekey(void **state)
             check_outdated(&fixture);
         }
     }
+    CHECK(fixture_compress(&fixture) > 10000);
     for (int i = 0; i < 20; i++) {
         do_something(&fixture, false, DISTURB_FLUSH);
     }

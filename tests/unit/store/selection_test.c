@@ -170,6 +170,8 @@ static int open_world(void **state)
     }
     add_revisions(3000);
     store_added();
+    CHECK(fixture_compress(fixture) > MESSAGES - MESSAGES / 10);
+    CHECK_OK(store_flush(fixture->store));
     CHECK(!store_keys_outdated(fixture->store));
     return 0;
 }

@@ -72,6 +72,25 @@ struct status fixture_try(struct fixture *fixture, struct command command)
     return apply_next(fixture, bytes);
 }
 
+uint64_t fixture_compress(struct fixture *fixture)
+{
+    struct command command = {.type = COMMAND_RECORDS_COMPRESS};
+    struct compress_position position = {0};
+    uint64_t count = 0;
+    do {
+        struct arena arena = {0};
+        CHECK_OK(
+            store_compress_work(fixture->store, &arena, &position, &command.body.records_compress));
+        if (command.body.records_compress.blocks.count > 0) {
+            CHECK_U64(fixture_apply(fixture, command), REFUSAL_NONE);
+            CHECK(fixture->outcome.value > 0);
+            count += fixture->outcome.value;
+        }
+        arena_release(&arena);
+    } while (command.body.records_compress.blocks.count > 0);
+    return count;
+}
+
 void fixture_replay(struct fixture *fixture, const char *path)
 {
     char line[32];

@@ -41,6 +41,9 @@ enum refusal fixture_apply(struct fixture *fixture, struct command command);
 /* The same, as a status. */
 struct status fixture_try(struct fixture *fixture, struct command command);
 
+/* Compress all that a leader would now. Returns how many records that were. */
+uint64_t fixture_compress(struct fixture *fixture);
+
 /* Apply all that a fixture wrote to its `entries`. */
 void fixture_replay(struct fixture *fixture, const char *path);
 

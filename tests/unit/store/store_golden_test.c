@@ -304,9 +304,10 @@ static unsigned compare(const char *held_path, const char *written_path)
         (void)snprintf(table, sizeof table, "%.*s", (int)name.mv_size, (const char *)name.mv_data);
         unsigned differs = compare_table(&held, &written, table, &count);
         check_row(table);
-        CHECK(differs > 0 || count > 0);
+        const bool is_of_level_3 = strcmp(table, "block") == 0;
+        CHECK(differs > 0 || count > 0 || is_of_level_3);
         differing += differs;
-        tables++;
+        tables += !is_of_level_3;
     }
     check_row("");
     CHECK_U64(tables, 10);

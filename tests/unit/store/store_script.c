@@ -207,7 +207,8 @@ static struct command case_command(struct script *script)
     case 5:
         return (struct command){.type = COMMAND_CASE_REMOVE,
                                 .body.case_remove = {request, id, script_random(script, 2) == 0}};
-    case 6: return (struct command){.type = COMMAND_CASE_BEGIN, .body.case_begin = {id}};
+    case 6:
+        return (struct command){.type = COMMAND_CASE_BEGIN, .body.case_begin = {.casebook = id}};
     case 7:
         return (struct command){
             .type = COMMAND_CASE_SETTLE,

@@ -20,7 +20,10 @@ import {
   type StoredRecord,
   type Verdict,
 } from '../../../client/web/page/src/wire/types';
+import { affected, explained, heldPlaces } from './daily';
 import { clock } from './mail';
+import { accesses, directory } from './organisation';
+import { kindsOf, termsOf } from './search_text';
 import { ago, client, emptyCase, line, type Person, type World } from './world';
 
 export class Refusal extends Error {
@@ -84,6 +87,18 @@ function valuesOf({ record, class: kindOf }: StoredRecord, kind: string): string
 function names(one: StoredRecord, key: string | undefined, value: string | undefined): boolean {
   if (!key) {
     return true;
+  }
+  if (key === 'query') {
+    return termsOf(value ?? '').every(
+      ({ values, excludes }) =>
+        excludes !== values.some(part => (kindsOf[part.key] ?? [part.key]).some(kind => names(one, kind, part.value))),
+    );
+  }
+  if (key === 'parent_domain') {
+    return names(one, 'domain', value);
+  }
+  if (key === 'address') {
+    return names(one, 'query', `address:${value}`);
   }
   if (key === 'word') {
     return (one.record.subject ?? '').toLowerCase().includes((value ?? '').toLowerCase());
@@ -212,6 +227,23 @@ function addTo(one: Case, observables: Observable[], who: Person): number {
     change(one, who, 'added', fresh.length);
   }
   return fresh.length;
+}
+
+function retentionOf(settings: Record<string, number>): Result<'retention.status'> {
+  const stored = [
+    ['mail', 61, 2_440_000, 1.1e9],
+    ['blocked', 61, 183_000, 5.2e7],
+    ['web', 3, 1_500_000, 4.3e8],
+  ] as const;
+  const kinds = stored.map(([kind, reach, records, size]) => ({
+    kind,
+    days: settings[kind] ?? settings.mail ?? 0,
+    is_set: kind in settings,
+    records,
+    size,
+    oldest: new Date(Date.now() - reach * 86_400_000 + 3_600_000).toISOString(),
+  }));
+  return { kinds, outlook: 'fits', limit: 'store', days_held: 94 };
 }
 
 /* The four kinds, defanged or not. */
@@ -351,6 +383,7 @@ function cloudMethods(world: World, confirmed: Set<string>) {
         serial: self?.serial,
         since: ago(0),
         not_after: ago(-90 * 24 * HOUR_MS),
+        ...(registration.through === 'appliance' ? { verified: 'recorded' } : {}),
       });
       return registration;
     },
@@ -390,8 +423,53 @@ function cloudMethods(world: World, confirmed: Set<string>) {
       return done();
     },
     'appliance.list': () => ({ appliances: world.appliances }),
+    'appliance.access': () => ({ entries: world.entries, public_key: 'ssh-rsa AAAA muster' }),
+    'appliance.identify': () => ({ host_key: 'SHA256:shown' }),
+    'appliance.add': ({ name, serial, ssh, ssh_user, host_key }) => {
+      world.entries = world.entries.filter(entry => entry.name !== name);
+      world.entries.push({ name, serial, ssh: `${ssh_user}@${ssh}`, host_key, registration: 'unchecked' });
+      return { entries: world.entries };
+    },
+    'appliance.check': ({ name }) => {
+      const entry = world.entries.find(one => one.name === name);
+      if (!entry) {
+        throw refused('appliance_changed', 'An appliance was added, changed or removed meanwhile.', '');
+      }
+      Object.assign(entry, { registration: 'registered', detail: 'the menu offers DEREGISTER' });
+      return { entry, transcript: '< - DEREGISTER - <b>End</b> it.\n' };
+    },
+    'appliance.accept': ({ name, reason }) => {
+      world.entries = world.entries.map(entry => (entry.name === name ? { ...entry, accepted: reason } : entry));
+      return { message: 'Accepted.' };
+    },
+    'appliance.remove': ({ name }) => {
+      world.entries = world.entries.filter(entry => entry.name !== name);
+      return { message: 'Removed.' };
+    },
     'appliance.forget': ({ serial }) => {
       world.appliances = world.appliances.filter(appliance => appliance.serial !== serial);
+      return done();
+    },
+    'retention.status': () => retentionOf(world.retention),
+    'retention.set': ({ kind, days = 0, trial }) => {
+      const settings = { ...world.retention, [kind]: days };
+      world.retention = trial ? world.retention : settings;
+      return retentionOf(settings);
+    },
+    'export.enable': () => {
+      Object.assign(world.status.export, { enabled: 'yes', only: '' });
+      return done();
+    },
+    'export.select': ({ only }) => {
+      Object.assign(world.status.export, { enabled: 'yes', only });
+      return done();
+    },
+    'export.disable': () => {
+      world.status.export.enabled = 'no';
+      return done();
+    },
+    'export.omit': ({ omitted }) => {
+      world.status.export.omitted = omitted;
       return done();
     },
     'export.pause': ({ reason }) => {
@@ -449,6 +527,8 @@ function peopleMethods(world: World, confirmed: Set<string>) {
       confirmed.add(who.name);
       return done();
     },
+    'access.list': accesses,
+    'directory.status': () => directory,
     'session.list': () => ({
       sessions: [
         {
@@ -473,15 +553,39 @@ function peopleMethods(world: World, confirmed: Set<string>) {
 }
 
 function mailMethods(world: World) {
+  let setDomains: string[] = [];
   return {
     'records.search': params => {
       const all = search(world, params).reverse();
       const limit = params.limit ?? 100;
       return {
-        records: all.slice(0, limit),
+        records: all.slice(0, limit).map(explained),
         more: all.length > limit,
         freshness: world.status.freshness,
       };
+    },
+    'records.explain': params => {
+      const terms = termsOf(params.value ?? '');
+      const offers = terms.flatMap(({ values: [first], without }) => {
+        const query = `${without} subject:${first?.value}`.trim();
+        const count = first?.key === 'mid' ? search(world, { ...params, value: query }).length : 0;
+        return count ? [{ change: 'reading' as const, key: 'subject', value: first?.value ?? '', query, count }] : [];
+      });
+      return { terms, offers };
+    },
+    'report.affected': ({ search: asked = {}, case_id }) => {
+      const wanted = world.cases.find(one => one.id === case_id)?.observables;
+      return affected(
+        search(world, asked).filter(one => !wanted || wanted.some(({ type, value }) => names(one, type, value))),
+      );
+    },
+    'report.held': params => ({ places: heldPlaces(search(world, params)), complete: true }),
+    'domain.list': () => ({
+      domains: [...setDomains.map(domain => ({ domain, set: true })), { domain: 'example.com', set: false }],
+    }),
+    'domain.set': ({ domains }) => {
+      setDomains = domains;
+      return done();
     },
     'report.count': params => ({ count: search(world, params).length, freshness: world.status.freshness }),
     'report.flow': params => flow(world, params),
@@ -497,9 +601,19 @@ function caseMethods(world: World) {
     count: one.observables.length,
     changed: one.changed,
     saved: one.saved,
+    closed: one.closed ?? null,
+    owner: one.owner ?? '',
     current_of: [...world.current].filter(([, id]) => id === one.id).map(([name]) => name),
   });
+  const handle = (id: string | undefined, who: Person, what: string, to: Partial<Case>) => {
+    const one = Object.assign(caseOf(world, id, who), to);
+    one.activity.unshift({ at: ago(0), by: who.name, what, detail: to.owner ?? '' });
+    return answer(one, who);
+  };
   return {
+    'case.close': (params, who) => handle(params.case, who, 'closed', { closed: ago(0) }),
+    'case.reopen': (params, who) => handle(params.case, who, 'reopened', { closed: null }),
+    'case.assign': (params, who) => handle(params.case, who, 'assigned', { owner: params.owner }),
     'case.list': ({ text = '', limit = 100 }) => {
       const wanted = text.toLowerCase();
       const all = world.cases
@@ -573,7 +687,10 @@ function pivotMethods(world: World) {
   return {
     'pivot.find': ({ text }) => ({ found: findObservables(text) }),
     'pivot.verdicts': ({ observables }) => ({ verdicts: observables.map(one => verdictOf(world, one)) }),
-    'pivot.menu': ({ observable }) => ({
+    'pivot.menu': ({ observable, unless_withheld }) => ({
+      ...(unless_withheld && observable.type === 'url' && world.status.export.omitted?.includes('web-urls')
+        ? { withheld: 'web-urls' }
+        : {}),
       links: [
         {
           module: 'Talos Intelligence',
@@ -595,7 +712,7 @@ function pivotMethods(world: World) {
             ]
           : [],
       faults: world.faults.modules,
-      investigate_url: `https://visibility.eu.amp.cisco.com/investigate?q=${encodeURIComponent(observable.value)}`,
+      investigate_url: `https://xdr.eu.security.cisco.com/investigate?q=${encodeURIComponent(observable.value)}`,
     }),
     'pivot.observe': ({ observable }) => ({
       judgements: [
@@ -626,6 +743,10 @@ function pivotMethods(world: World) {
       world.actions.unshift(answer);
       return answer;
     },
+    'pivot.history': (params, who) => {
+      const values = params.value ? [params.value] : caseOf(world, params.case, who).observables.map(one => one.value);
+      return { actions: world.actions.filter(one => values.includes(one.value)) };
+    },
     'pivot.actions': () => ({ actions: world.actions }),
   } satisfies Partial<Handlers>;
 }
@@ -643,7 +764,7 @@ export function makeMethods(world: World): Handlers {
 }
 
 const ranks = { viewer: 0, operator: 1, admin: 2 };
-const notAudited = ['node.check', 'session.list', 'session.confirm', 'case.find'];
+const notAudited = ['access.list', 'directory.status', 'node.check', 'session.list', 'session.confirm', 'case.find'];
 
 /* What holds for every method: its role, a leader, a quorum; and a changing one is written to the audit. */
 export function dispatch(world: World, handlers: Handlers, method: string, params: object, who: Person): unknown {

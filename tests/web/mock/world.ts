@@ -10,9 +10,11 @@ import type {
   Appliance,
   AuditLine,
   Case,
+  CloudCase,
   ClusterStatus,
   DeadLetter,
   Disposition,
+  Entry,
   JoinToken,
   Member,
   Operator,
@@ -52,13 +54,16 @@ export interface World {
   clients: ApiClient[];
   tokens: JoinToken[];
   appliances: Appliance[];
+  entries: Entry[];
+  /* Days by kind; 0 is forever. */
+  retention: Record<string, number>;
   operators: Operator[];
   audit: AuditLine[];
   mail: StoredRecord[];
   dead: DeadLetter[];
   cases: Case[];
   current: Map<string, string>;
-  theirs: { cloud_id: string; title: string; count: number; by: string }[];
+  theirs: CloudCase[];
   verdicts: Map<string, Disposition>;
   actions: Answer[];
   faults: Faults;
@@ -140,7 +145,7 @@ export function emptyCase(id: string, title: string, more: Partial<Case>): Case 
     notes: [],
     activity: [],
     related: [],
-    investigate_url: `https://visibility.eu.amp.cisco.com/investigate?spid=${id}`,
+    investigate_url: `https://xdr.eu.security.cisco.com/investigate?spid=${id}`,
     ...more,
   };
 }
@@ -256,6 +261,8 @@ export function makeWorld(messages = 4000): World {
         pending: 128,
         dead_lettered: 8,
         discarded: 0,
+        enabled: 'yes',
+        omitted: 'nothing',
         paused: false,
         pause_reason: '',
         delivered_at: ago(1000),
@@ -282,6 +289,17 @@ export function makeWorld(messages = 4000): World {
     settings: { voters: 3 },
     clients: [client('main')],
     tokens: [],
+    retention: { mail: 90, web: 3 },
+    entries: [
+      {
+        name: 'esa1',
+        serial: '564D0A1B2C3D-0001',
+        ssh: 'muster@esa1.corp.test:22',
+        host_key: 'SHA256:first',
+        registration: 'unknown',
+        detail: 'an unfamiliar menu offers LINK',
+      },
+    ],
     appliances: [
       appliance('esa1.corp.test', '564D0A1B2C3D-0001'),
       appliance('wsa1.corp.test', '564D0A1B2C3D-0002', { logs: ['access'], lines_not_understood: 10_300 }),
@@ -313,7 +331,10 @@ export function makeWorld(messages = 4000): World {
     })),
     cases: cases(),
     current: new Map([['analyst', 'b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031']]),
-    theirs: [{ cloud_id: 'cloud-9', title: 'Branch office, invoices', count: 4, by: 'branch' }],
+    theirs: [
+      { cloud_id: 'cloud-9', title: 'Branch office, invoices', count: 4, by: 'branch' },
+      { cloud_id: 'cloud-10', title: 'Everything of last year', count: 1200, by: 'branch', too_large: true },
+    ],
     verdicts: new Map(verdicts),
     actions: [],
     faults: {
@@ -385,6 +406,16 @@ export const states: Record<string, (world: World) => void> = {
   },
   'no API client': world => {
     Object.assign(world, { clients: [], cases: [], current: new Map() });
+  },
+  'inspect scope only': world => {
+    const features = [
+      { feature: 'casebook', available: false, missing: 'casebook' },
+      { feature: 'pivot_menu', available: false, missing: 'enrich' },
+    ] as const;
+    world.clients = [client('main', { scopes: 'inspect', features: [...features] })];
+    for (const one of world.cases) {
+      one.cloud = 'waiting';
+    }
   },
   'no response scope': world => {
     world.clients = [

@@ -7,12 +7,25 @@ import { render } from 'preact';
 import { beginEvents } from './live/events';
 import { Frame } from './pages/frame';
 import { SignIn } from './pages/sign_in';
-import { findSession, session } from './wire/session';
+import { refine, route } from './show/route';
+import { findSession, session, signIn } from './wire/session';
 
 function Page() {
   return session.value === undefined ? null : session.value ? <Frame /> : <SignIn />;
 }
 
+/* The link of `muster try` signs in once. If it is used up, the usual form appears. */
+async function acceptInvitation(): Promise<void> {
+  const { user, invitation } = route.value.query;
+  if (user && invitation) {
+    refine({ user: undefined, invitation: undefined }, { replace: true });
+    await signIn(user, invitation).catch(() => null);
+  }
+}
+
+await acceptInvitation();
 await findSession();
 beginEvents();
+/* A second link differs only behind the #, which loads no page. */
+addEventListener('hashchange', () => route.value.query.invitation && location.reload());
 render(<Page />, document.body);

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { useState } from 'preact/hooks';
-import { apiClients, cluster } from '../live/cluster';
+import { apiClients, cluster, portalUrl } from '../live/cluster';
 import { Dialog, Field, Select } from '../show/controls';
 import { Icon } from '../show/icon';
 import { tell } from '../show/notice';
@@ -12,17 +12,25 @@ import { CallError, call } from '../wire/call';
 import { code } from '../wire/types';
 import { t, word } from '../words/words';
 
-/* The servers that take appliances of this kind. */
+/* The hosts of each region. One without `devices`, the portal for registration tokens, takes no appliances. */
 export const regions = {
   AMERICAS: {
     visibility: 'visibility.amp.cisco.com',
     exchange: 'api-sse.cisco.com',
-    portal: 'admin.sse.itd.cisco.com',
+    devices: 'admin.sse.itd.cisco.com',
+    portal: 'xdr.us.security.cisco.com',
   },
   EUROPE: {
     visibility: 'visibility.eu.amp.cisco.com',
     exchange: 'api.eu.sse.itd.cisco.com',
-    portal: 'admin.eu.sse.itd.cisco.com',
+    devices: 'admin.eu.sse.itd.cisco.com',
+    portal: 'xdr.eu.security.cisco.com',
+  },
+  APJC: {
+    visibility: 'visibility.apjc.amp.cisco.com',
+    exchange: '',
+    devices: '',
+    portal: 'xdr.apjc.security.cisco.com',
   },
 } as const;
 
@@ -30,8 +38,11 @@ export type Region = keyof typeof regions;
 
 export const regionOf = (name: string | undefined) => (regions[name as Region] ? (name as Region) : undefined);
 
+/* The host that a registration there talks to. */
+export const hostOf = (region: Region) => regions[region].exchange || regions[region].visibility;
+
 /* The scopes by the names that the portal shows. */
-const scopes = ['Casebook', 'Enrich', 'Private Intelligence', 'Response', 'Inspect'];
+const scopes = ['Casebook', 'Enrich:Read', 'Inspect:Read', 'Private Intel', 'Response', 'Integration'];
 
 export async function refreshClients(): Promise<void> {
   apiClients.value = (await call('credentials.list', {})).credentials;
@@ -43,6 +54,8 @@ export function ClientDialog({ onClose, named }: { onClose: () => void; named?: 
   const [id, setId] = useState('');
   const [password, setPassword] = useState('');
   const [region, setRegion] = useState<string>(regionOf(cluster.value?.registration.region) ?? 'AMERICAS');
+
+  const portal = portalUrl.value || `https://${regions[region as Region].portal}`;
 
   const authenticate = async () => {
     const replace = all.some(client => client.name === name);
@@ -61,7 +74,7 @@ export function ClientDialog({ onClose, named }: { onClose: () => void; named?: 
       about={
         <>
           {t('login_about')}{' '}
-          <a href={`https://${regions[region as Region].visibility}`} target="_blank" rel="noopener noreferrer">
+          <a href={`${portal}/administration/api-clients`} target="_blank" rel="noopener noreferrer">
             {t('login_portal')} <Icon name="out" />
           </a>
         </>
@@ -96,6 +109,7 @@ export function ClientDialog({ onClose, named }: { onClose: () => void; named?: 
             <span class="tag">{scope}</span>
           ))}
         </div>
+        <p class="help">{t('login_scopes_help')}</p>
       </div>
     </Dialog>
   );

@@ -1,5 +1,6 @@
 /*
- * Observables found in pasted text, on the node itself: shown with ticks, what is clean or common not ticked.
+ * Observables found in pasted text, on the node itself: shown with ticks, what is clean, common or the site's own
+ * not ticked.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -12,6 +13,7 @@ import type { Case, Found } from '../wire/types';
 import { t, word } from '../words/words';
 import { isIn, tryAdd } from './current';
 import { VerdictMark } from './observable';
+import { useOwnDomains } from './own_domains';
 import { verdictOf } from './verdicts';
 
 const TYPED_MS = 300;
@@ -20,6 +22,8 @@ export function FoundInText({ text, to, onDone }: { text: string; to: Case | nul
   const [found, setFound] = useState<Found[]>();
   const [problem, setProblem] = useState('');
   const [chosen, setChosen] = useState<Record<string, boolean>>({});
+
+  const own = useOwnDomains();
 
   const look = async (cloud: boolean) => {
     try {
@@ -36,7 +40,9 @@ export function FoundInText({ text, to, onDone }: { text: string; to: Case | nul
 
   const ticked = (one: Found) => {
     const disposition = verdictOf(one).value?.disposition ?? '';
-    return chosen[one.value] ?? !(one.internal || ['clean', 'common'].includes(disposition));
+    return (
+      chosen[one.value] ?? !(own.waiting || own.find(one) || one.internal || ['clean', 'common'].includes(disposition))
+    );
   };
   const wanted = (found ?? []).filter(one => !isIn(to, one) && ticked(one));
   return (
@@ -58,6 +64,7 @@ export function FoundInText({ text, to, onDone }: { text: string; to: Case | nul
                 <Foreign text={one.value} short />
               </span>
               <span class="dim">{isIn(to, one) ? t('in_the_case') : word('type', one.type)}</span>
+              {own.find(one) && <span class="tag">{t('own_domain')}</span>}
             </label>
           ))}
         </div>

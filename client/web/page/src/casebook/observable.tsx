@@ -6,6 +6,7 @@
  */
 import { signal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
+import { has, lacks } from '../live/cluster';
 import { Foreign, plain } from '../show/foreign';
 import { Icon, ShapeMark } from '../show/icon';
 import { clock } from '../show/time';
@@ -29,6 +30,8 @@ function missing(verdict: Verdict | undefined): string {
       return verdict.until ? t('verdict_quota', { time: clock(verdict.until) }) : t('verdict_quota_used');
     case 'internal':
       return t('verdict_internal');
+    case 'withheld':
+      return t('verdict_withheld');
     case 'scope':
       return t('verdict_scope');
     case 'failed':
@@ -36,7 +39,10 @@ function missing(verdict: Verdict | undefined): string {
     case 'off':
       return t('verdict_off');
     default:
-      return t('verdict_waiting');
+      if (has('pivot_menu')) {
+        return t('verdict_waiting');
+      }
+      return lacks('pivot_menu') ? t('verdict_lacks', { scopes: lacks('pivot_menu') }) : t('verdict_no_client');
   }
 }
 

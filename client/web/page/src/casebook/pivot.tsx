@@ -11,20 +11,22 @@ import { closePopup, Dialog, Field, Popup } from '../show/controls';
 import { defanged, Foreign, plain } from '../show/foreign';
 import { Icon, type IconName } from '../show/icon';
 import { attempt, tell } from '../show/notice';
-import { address, go } from '../show/route';
-import { ago, Moment } from '../show/time';
+import { address, go, type Query } from '../show/route';
+import { ago, Moment, moment } from '../show/time';
 import { call } from '../wire/call';
 import { exists, mayCall } from '../wire/session';
 import type { Observable, PivotAction, PivotLink } from '../wire/types';
+import { actorName } from '../words/audit_text';
 import { number, t, word } from '../words/words';
 import { add, choosingCase, current, newCase } from './current';
 import { type Pivot, pivot, VerdictMark } from './observable';
+import { useOwnDomains } from './own_domains';
 import { askAgain, verdictOf } from './verdicts';
 
-const keyOf = (type: string) => (type === 'ipv6' ? 'ip' : type === 'email' ? 'address' : type);
+export const keyOf = (type: string) => (type === 'ipv6' ? 'ip' : type === 'email' ? 'address' : type);
 
-export const messagesOf = ({ type, value }: Observable, times: { from?: string; until?: string } = {}) =>
-  address('messages', '', { [keyOf(type)]: value, ...times });
+export const messagesOf = ({ type, value }: Observable, more: Query = {}) =>
+  address('messages', '', { [keyOf(type)]: value, ...more });
 
 /* Others' text is no address before it was looked at. */
 export function safeLink(url: string): URL | null {
@@ -91,6 +93,29 @@ export function LinkItem({ url, title, about }: { url: string; title: string; ab
   );
 }
 
+/* The last action that each module has completed: a later one may have undone an earlier one. */
+function Done({ of }: { of: Observable }) {
+  const done = useReply('pivot.history', { value: of.value }, ['actions']).value?.actions?.filter(
+    one => one.state === 'done',
+  );
+  return (
+    <>
+      {done?.map(
+        one =>
+          one === done.find(other => other.module === one.module) && (
+            <div class="done-already">
+              {t('done_already', {
+                action: plain(`${one.module}: ${one.title ?? one.action}`),
+                time: one.at ? moment(one.at) : '',
+                by: plain(actorName(one.by), 64),
+              })}
+            </div>
+          ),
+      )}
+    </>
+  );
+}
+
 function Says({ of }: { of: Observable }) {
   const verdict = verdictOf(of).value;
   return (
@@ -110,15 +135,46 @@ function copy(text: string): void {
   void navigator.clipboard.writeText(text).then(() => tell({ text: t('copied') }));
 }
 
-function Modules({ of, act, more }: { of: Observable; act: (action: PivotAction) => void; more: () => void }) {
-  const reply = useReply('pivot.menu', has('pivot_menu') && !of.internal ? { observable: of } : null);
-  const menu = reply.value;
+/* Opening the menu does not ask for a value that `export omit` withholds: the user must say so. */
+function useMenu(of: Observable) {
+  const [insists, insist] = useState(false);
+  const question = insists ? { observable: of } : { observable: of, unless_withheld: true };
+  const reply = useReply('pivot.menu', has('pivot_menu') && !of.internal ? question : null);
+  const withheld = insists ? undefined : reply.value?.withheld;
+  const menu = reply.value?.withheld ? undefined : reply.value;
+  return { menu, error: reply.error, withheld, maySend: insists || Boolean(menu), insist: () => insist(true) };
+}
+
+interface ModulesProps {
+  of: Observable;
+  reply: ReturnType<typeof useMenu>;
+  act: (action: PivotAction) => void;
+  more: () => void;
+}
+
+function Modules({ of, reply, act, more }: ModulesProps) {
+  const { menu } = reply;
   const byModule = (links: PivotLink[]) => links.filter(link => safeLink(link.url));
   if (of.internal) {
     return <p>{t('verdict_internal')}</p>;
   }
   if (!has('pivot_menu') && !menu) {
     return <p>{lacks('pivot_menu') ? t('pivot_lacks', { scopes: lacks('pivot_menu') }) : t('pivot_no_client')}</p>;
+  }
+  if (reply.withheld) {
+    const send = () => {
+      reply.insist();
+      void askAgain(of);
+    };
+    return (
+      <div class="modules">
+        <p>{t('pivot_withheld', { omitted: reply.withheld })}</p>
+        <button type="button" class="it" data-item onClick={send}>
+          <Icon name="search" />
+          <span>{t('send_anyway')}</span>
+        </button>
+      </div>
+    );
   }
   return (
     <div class="modules">
@@ -128,9 +184,11 @@ function Modules({ of, act, more }: { of: Observable; act: (action: PivotAction)
         byModule(menu.links).map(link => (
           <LinkItem url={link.url} title={`${link.module}: ${link.title}`} about={link.about} />
         ))}
-      <Item icon="search" act={more}>
-        {t('more_sources')}
-      </Item>
+      {reply.maySend && (
+        <Item icon="search" act={more}>
+          {t('more_sources')}
+        </Item>
+      )}
       {!menu && !reply.error && <p>{t('asking_modules')}</p>}
       {reply.error && <p class="danger">{reply.error.message}</p>}
       {menu?.faults.map(fault => (
@@ -158,6 +216,7 @@ function Open({ observable: of, anchor, next }: Pivot & { next: (next: Next) => 
   const key = keyOf(of.type) === 'address' ? 'sender' : keyOf(of.type);
   const count = useReply('report.count', { key, value: of.value }).value?.count ?? null;
   const change = mayCall('case.add');
+  const reply = useMenu(of);
   return (
     <Popup
       anchor={anchor}
@@ -180,7 +239,7 @@ function Open({ observable: of, anchor, next }: Pivot & { next: (next: Next) => 
             <Foreign text={of.value} max={2048} />
           </b>
           <span class="sp" />
-          {has('pivot_menu') && !of.internal && (
+          {reply.maySend && (
             <button
               type="button"
               class="quiet"
@@ -205,6 +264,7 @@ function Open({ observable: of, anchor, next }: Pivot & { next: (next: Next) => 
           </button>
         </div>
         <Says of={of} />
+        <Done of={of} />
       </div>
       {change && (
         <>
@@ -228,11 +288,17 @@ function Open({ observable: of, anchor, next }: Pivot & { next: (next: Next) => 
       <Item icon="mail" short="M" act={() => go(messagesOf(of))}>
         {count === null ? t('show_messages') : t('show_n_messages', { n: count })}
       </Item>
+      {exists('report.affected') && (
+        <Item icon="user" act={() => go(messagesOf(of, { view: 'affected' }))}>
+          {t('who_affected')}
+        </Item>
+      )}
       {exists('pivot.menu') && (
         <>
           <hr />
           <Modules
             of={of}
+            reply={reply}
             act={action => next({ kind: 'act', observable: of, action })}
             more={() => next({ kind: 'more', observable: of })}
           />
@@ -254,7 +320,9 @@ function Respond({
 }) {
   const [reason, setReason] = useState(current.value?.title ?? '');
   const day = { since: new Date(Math.floor(Date.now() / 3_600_000 - 23) * 3_600_000).toISOString() };
-  const [search] = useState({ key: keyOf(of.type), value: of.value, ...day });
+  const [search] = useState({ key: of.type === 'domain' ? 'parent_domain' : keyOf(of.type), value: of.value, ...day });
+  const domains = useOwnDomains();
+  const own = domains.find(of);
   const mail = { key: 'class', value: 'mail' };
   const named = useReply('report.count', { ...search, also: [mail] }).value;
   const also = [mail, { key: 'disposition', value: 'delivered' }];
@@ -268,6 +336,8 @@ function Respond({
       }
       ok={plain(action.title, 40)}
       does="pivot.act"
+      danger={Boolean(own)}
+      off={domains.waiting && t('act_count_unknown')}
       onOk={async () => {
         const answer = await call('pivot.act', {
           observable: of,
@@ -283,6 +353,20 @@ function Respond({
       }}
       onClose={onClose}
     >
+      {own && (
+        <div class="note bad" role="alert">
+          <Icon name="warn" />
+          <div>
+            {t('own_warning', { domain: plain(own) })}
+            <label class="tick">
+              <input type="checkbox" required />
+              {t('own_confirm')}
+            </label>
+          </div>
+        </div>
+      )}
+      {domains.failed && <p class="danger">{t('own_unknown')}</p>}
+      <Done of={of} />
       {action.about && <p>{plain(action.about, 500)}</p>}
       <p>{t('act_for_all', { module: plain(action.module) })}</p>
       <p class="dim">

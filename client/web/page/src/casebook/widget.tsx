@@ -14,7 +14,7 @@ import { address, go } from '../show/route';
 import { Moment } from '../show/time';
 import { CallError, call } from '../wire/call';
 import { exists, mayCall } from '../wire/session';
-import { type CaseBrief, code, type Observable } from '../wire/types';
+import { type Case, type CaseBrief, type CloudCase, code, type Observable } from '../wire/types';
 import { number, t } from '../words/words';
 import { ClientDialog } from './client';
 import { askingForClient, choosingCase, current, newCase, openWidget, took, tryAdd, widgetOpen } from './current';
@@ -81,27 +81,39 @@ function addDropped(event: DragEvent): void {
   }
 }
 
-export function Investigate({
-  url,
-  kind = 'btn primary',
-  text,
-}: {
-  url: string | undefined;
-  kind?: string;
-  text: string;
-}) {
-  const safe = safeLink(url ?? '');
-  return safe ? (
-    <a
-      class={kind}
-      href={safe.href}
-      target="_blank"
-      rel="noopener noreferrer"
-      title={t('investigate_tip', { host: safe.host })}
-    >
-      {text} <Icon name="out" />
-    </a>
-  ) : null;
+/* That the portal takes the observables from a link is not confirmed, so they can be pasted there, too. */
+export function Investigate({ of }: { of: Case }) {
+  const safe = safeLink(of.investigate_url ?? '');
+  const copy = async () => {
+    await navigator.clipboard.writeText(of.observables.map(one => one.value).join('\n'));
+    tell({ text: t('copied') });
+  };
+  return (
+    <>
+      {safe && (
+        <a
+          class="btn primary"
+          href={safe.href}
+          target="_blank"
+          rel="noopener noreferrer"
+          title={t('investigate_tip', { host: safe.host })}
+        >
+          {t('investigate_case')} <Icon name="out" />
+        </a>
+      )}
+      {of.observables.length > 0 && (
+        <button
+          type="button"
+          class="quiet"
+          aria-label={t('investigate_copy')}
+          title={t('investigate_copy')}
+          onClick={() => void attempt(copy)}
+        >
+          <Icon name="copy" />
+        </button>
+      )}
+    </>
+  );
 }
 
 function CaseMenu() {
@@ -200,7 +212,7 @@ function Widget() {
       )}
       {one && (
         <footer>
-          <Investigate url={one.investigate_url} text={t('investigate_case')} />
+          <Investigate of={one} />
           <a class="btn" href={address('cases', one.id)}>
             {t('open')}
           </a>
@@ -214,7 +226,7 @@ function Widget() {
 function ChooseCase({ observables }: { observables: Observable[] }) {
   const [text, setText] = useState('');
   const [chosen, setChosen] = useState('');
-  const [theirs, setTheirs] = useState<{ cloud_id: string; title: string; count: number; by: string }[]>();
+  const [theirs, setTheirs] = useState<CloudCase[]>();
   const ours: CaseBrief[] = useReply('case.list', { text, limit: 20 }, ['cases']).value?.cases ?? [];
   const put = async () => {
     const mirrored = theirs?.find(one => one.cloud_id === chosen);
@@ -227,9 +239,9 @@ function ChooseCase({ observables }: { observables: Observable[] }) {
     await call('case.add', { case: to.id, observables }).then(took);
     tell({ text: t('added', { n: observables.length, title: to.title }) });
   };
-  const row = (id: string, title: string, count: number, more: preact.ComponentChildren) => (
+  const row = (id: string, title: string, count: number, more: preact.ComponentChildren, off = false) => (
     <label class="tick">
-      <input type="radio" name="case" checked={chosen === id} onChange={() => setChosen(id)} />
+      <input type="radio" name="case" disabled={off} checked={chosen === id} onChange={() => setChosen(id)} />
       <Foreign text={title} max={80} />
       <span class="dim">{t('n_observables', { n: count })}</span>
       <span class="sp" />
@@ -250,7 +262,15 @@ function ChooseCase({ observables }: { observables: Observable[] }) {
       <div class="found">
         {ours.map(one => row(one.id, one.title, one.count, <Moment at={one.changed} briefly />))}
         {ours.length === 0 && <p class="none">{t('no_case_found')}</p>}
-        {theirs?.map(one => row(one.cloud_id, one.title, one.count, plain(one.by, 40)))}
+        {theirs?.map(one =>
+          row(
+            one.cloud_id,
+            one.title,
+            one.count,
+            one.too_large ? t('case_too_large') : plain(one.by, 40),
+            one.too_large,
+          ),
+        )}
       </div>
       {has('casebook') && (
         <p>

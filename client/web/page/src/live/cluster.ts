@@ -11,6 +11,9 @@ import { t } from '../words/words';
 export const cluster = signal<ClusterStatus | undefined>(undefined);
 export const apiClients = signal<ApiClient[] | undefined>(undefined);
 
+/* The cloud's portal, if the configuration replaces that of the region. */
+export const portalUrl = signal<string | undefined>(undefined);
+
 /* Why nothing can be changed now; empty if it can. */
 export const blocked = computed(() => {
   const status = cluster.value;

@@ -11,6 +11,7 @@ import { exists } from '../wire/session';
 import { code, type Method, type Params, type Result } from '../wire/types';
 import { blocked } from './cluster';
 import { counters, type Topic } from './events';
+import { noteMissing } from './missing';
 
 const GAP_MS = 2000; /* A busy cluster moves its counters all the time. */
 const KEPT_MAX = 40;
@@ -38,7 +39,7 @@ export function forgetReplies(): void {
   kept.clear();
 }
 
-export async function read<M extends Method>(method: M, params: Params<M>): Promise<Result<M>> {
+async function readAnywhere<M extends Method>(method: M, params: Params<M>): Promise<Result<M>> {
   if (blocked.value && method !== 'cluster.status') {
     return await call(method, params, { reads: true, stale: true });
   }
@@ -51,6 +52,12 @@ export async function read<M extends Method>(method: M, params: Params<M>): Prom
     }
     throw error;
   }
+}
+
+export async function read<M extends Method>(method: M, params: Params<M>): Promise<Result<M>> {
+  const answer = await readAnywhere(method, params);
+  noteMissing(`${method} ${JSON.stringify(params)}`, answer);
+  return answer;
 }
 
 interface Held<T> {

@@ -8,11 +8,13 @@ import type { Topic } from '../live/events';
 import { type Reply, read, useAnswer } from '../live/reply';
 import { Foreign } from '../show/foreign';
 import { rangeOf } from '../show/range';
-import { refine, route } from '../show/route';
+import { address, refine, route } from '../show/route';
 import { Moment } from '../show/time';
+import { exists } from '../wire/session';
 import type { AuditLine, Time } from '../wire/types';
 import { actorName, auditSentence, infinitive, isRefusal } from '../words/audit_text';
 import { parts, sentenceFor, t } from '../words/words';
+import { Accesses } from './accesses';
 import { Failed, Freshness } from './freshness';
 import { TimeMenu, useRange } from './time_menu';
 
@@ -121,7 +123,29 @@ export function Deeds({ lines, briefly }: { lines: AuditLine[]; briefly?: boolea
   );
 }
 
-export function AuditPage() {
+function Head({ children }: { children?: preact.ComponentChildren }) {
+  const { id, query } = route.value;
+  const kept = { from: query.from, until: query.until, who: query.who };
+  return (
+    <>
+      <div class="head">
+        <h1>{t('page_audit')}</h1>
+        {children}
+      </div>
+      {exists('access.list') && (
+        <nav class="tabs" aria-label={t('page_audit')}>
+          {['', 'access'].map(tab => (
+            <a href={address('audit', tab, kept)} aria-current={tab === id ? 'page' : undefined}>
+              {tab ? t('access_log') : t('audit_changes')}
+            </a>
+          ))}
+        </nav>
+      )}
+    </>
+  );
+}
+
+function Changes() {
   const range = useRange(7 * 24);
   const actor = route.value.query.who ?? '';
   const filter: Filter = { ...(range ? { since: range.from, until: range.until } : {}), ...(actor ? { actor } : {}) };
@@ -129,10 +153,9 @@ export function AuditPage() {
   const lines = reply.value?.lines;
   return (
     <>
-      <div class="head">
-        <h1>{t('page_audit')}</h1>
+      <Head>
         <Freshness reply={reply} />
-      </div>
+      </Head>
       <div class="bar">
         <TimeMenu range={rangeOf(7 * 24)} />
         <input
@@ -152,5 +175,16 @@ export function AuditPage() {
       )}
       {(reply.value?.more || (lines?.length ?? 0) > PAGE) && <p class="help">{t('audit_more')}</p>}
     </>
+  );
+}
+
+export function AuditPage() {
+  return route.value.id === 'access' ? (
+    <>
+      <Head />
+      <Accesses />
+    </>
+  ) : (
+    <Changes />
   );
 }

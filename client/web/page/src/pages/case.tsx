@@ -8,24 +8,28 @@ import { useEffect, useState } from 'preact/hooks';
 import { choosingCase, current, drop, took } from '../casebook/current';
 import { FoundInText } from '../casebook/found';
 import { drag, Obs, VerdictMark } from '../casebook/observable';
-import { messagesOf } from '../casebook/pivot';
+import { keyOf, messagesOf } from '../casebook/pivot';
 import { quotaUntil, verdictOf } from '../casebook/verdicts';
 import { Investigate, makeCurrent } from '../casebook/widget';
-import { has } from '../live/cluster';
+import { has, lacks } from '../live/cluster';
 import { type Reply, useReply } from '../live/reply';
 import { Button, Dialog, Menu } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { attempt, tell } from '../show/notice';
-import { address, go } from '../show/route';
+import { address, go, refine, route } from '../show/route';
 import { clock, Moment, moment } from '../show/time';
 import { call } from '../wire/call';
 import { caseFile } from '../wire/files';
-import { mayCall } from '../wire/session';
-import type { Case, CaseObservable } from '../wire/types';
+import { exists, mayCall } from '../wire/session';
+import type { Answer, Case, CaseObservable } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { number, t } from '../words/words';
+import { Affected } from './affected';
+import { Handling } from './case_handling';
+import { ActionLog } from './cases';
 import { Trend } from './charts';
 import { Failed } from './freshness';
+import { useHasWeb } from './messages';
 
 const TITLE_MAX = 1024;
 const TEXT_MAX = 5000;
@@ -80,11 +84,18 @@ function Editable(props: {
   );
 }
 
+function whyWaiting(): string {
+  if (lacks('casebook')) {
+    return t('cloud_lacks', { scopes: lacks('casebook') });
+  }
+  return quotaUntil.value ? t('saved_at_quota', { time: clock(quotaUntil.value) }) : t('cloud_waiting');
+}
+
 /* Where the case stands with the cloud. */
 function Saved({ of, put }: { of: Case; put: (value: Case) => void }) {
   const texts: Record<Case['cloud'], string> = {
     '': t('kept_here'),
-    waiting: quotaUntil.value ? t('saved_at_quota', { time: clock(quotaUntil.value) }) : t('cloud_waiting'),
+    waiting: whyWaiting(),
     saved: of.saved ? t('saved_at', { time: moment(of.saved) }) : '',
     deleted: t('cloud_deleted'),
     foreign: t('cloud_foreign'),
@@ -100,7 +111,8 @@ function Saved({ of, put }: { of: Case; put: (value: Case) => void }) {
     go(address('cases', change.case.id));
   };
   return (
-    <p class="dim row wrap">
+    <div class="dim row wrap">
+      {exists('case.close') && <Handling of={of} put={put} />}
       <span>
         {t('opened_by', { time: of.created ? moment(of.created) : '', by: plain(actorName(of.created_by), 64) })} ·{' '}
         {texts[of.cloud]}
@@ -115,11 +127,41 @@ function Saved({ of, put }: { of: Case; put: (value: Case) => void }) {
           {t('as_new_case')}
         </Button>
       )}
-    </p>
+    </div>
   );
 }
 
-function ObservableRow({ of, ticked, tick }: { of: CaseObservable; ticked: boolean; tick: (on: boolean) => void }) {
+/* Mail and web requests are never added up. */
+function Matches({ of }: { of: CaseObservable }) {
+  const mayBeWeb = useHasWeb() && of.messages && ['ip', 'ipv6', 'domain', 'url', 'sha256'].includes(of.type);
+  const search = { key: keyOf(of.type), value: of.value, also: [{ key: 'class', value: 'web' }] };
+  const web = useReply('report.count', mayBeWeb ? search : null).value?.count;
+  if (typeof of.messages !== 'number') {
+    return <>–</>;
+  }
+  return web ? (
+    <>
+      <a href={messagesOf(of, { q: '-class:web' })}>{number(Math.max(of.messages - web, 0))}</a>
+      <div class="nowrap">
+        <a href={messagesOf(of, { direction: 'web' })}>
+          {t('tab_web')} {number(web)}
+        </a>
+      </div>
+    </>
+  ) : (
+    <a href={messagesOf(of)}>{number(of.messages)}</a>
+  );
+}
+
+interface RowProps {
+  of: CaseObservable;
+  /* The last response action that was completed on it. */
+  done: Answer | undefined;
+  ticked: boolean;
+  tick: (on: boolean) => void;
+}
+
+function ObservableRow({ of, done, ticked, tick }: RowProps) {
   const days = of.days?.length ? of.days.map(day => day.messages) : undefined;
   return (
     <tr>
@@ -133,11 +175,19 @@ function ObservableRow({ of, ticked, tick }: { of: CaseObservable; ticked: boole
       </td>
       <td>
         <Obs of={of} />
+        {done && (
+          <div class="done-already">
+            {plain(`${done.module}: ${done.title ?? done.action}`)} – {t('action_done')}
+          </div>
+        )}
+        {of.withheld && <span class="dim"> {t('verdict_withheld')}</span>}
       </td>
       <td class="wide">
         {has('pivot_menu') || verdictOf(of).value ? <VerdictMark of={of} /> : <span class="dim">–</span>}
       </td>
-      <td class="num">{typeof of.messages === 'number' ? <a href={messagesOf(of)}>{number(of.messages)}</a> : '–'}</td>
+      <td class="num">
+        <Matches of={of} />
+      </td>
       <td class="wide">{days && <Trend days={days} bad={verdictOf(of).value?.disposition === 'malicious'} />}</td>
       <td class="num dim wide">
         <Moment at={of.last_seen} briefly />
@@ -151,7 +201,9 @@ function ObservableRow({ of, ticked, tick }: { of: CaseObservable; ticked: boole
   );
 }
 
-function Observables({ of, put }: { of: Case; put: (value: Case) => void }) {
+const showsPeople = () => route.value.query.view === 'affected';
+
+function Observables({ of, actions, put }: { of: Case; actions: Answer[]; put: (value: Case) => void }) {
   const [ticked, setTicked] = useState<ReadonlySet<string>>(new Set());
   const chosen = of.observables.filter(one => ticked.has(one.value));
   const all = chosen.length > 0 && chosen.length === of.observables.length;
@@ -189,6 +241,15 @@ function Observables({ of, put }: { of: Case; put: (value: Case) => void }) {
             </Button>
           </>
         )}
+        {of.observables.length > 0 && exists('report.affected') && (
+          <Button
+            icon="user"
+            aria-pressed={showsPeople()}
+            onPress={() => refine({ view: showsPeople() ? undefined : 'affected' })}
+          >
+            {t('who_affected')}
+          </Button>
+        )}
         {quotaUntil.value !== null && <span class="tag warn">{t('verdict_quota_used')}</span>}
       </header>
       {of.observables.length > 0 ? (
@@ -216,6 +277,7 @@ function Observables({ of, put }: { of: Case; put: (value: Case) => void }) {
               <ObservableRow
                 key={`${one.type} ${one.value}`}
                 of={one}
+                done={actions.find(action => action.state === 'done' && action.value === one.value)}
                 ticked={ticked.has(one.value)}
                 tick={on => tick(one.value, on)}
               />
@@ -339,6 +401,10 @@ const deeds = [
   'cloud_dropped',
   'cloud_edited',
   'acted',
+  'closed',
+  'reopened',
+  'assigned',
+  'unassigned',
 ] as const;
 
 function ActivityList({ of }: { of: Case }) {
@@ -349,7 +415,7 @@ function ActivityList({ of }: { of: Case }) {
       </header>
       <ul class="tl body">
         {of.activity.map(one => {
-          const what = deeds.find(deed => deed === one.what);
+          const what = deeds.find(deed => deed === (one.what === 'assigned' && !one.detail ? 'unassigned' : one.what));
           const values = { by: plain(actorName(one.by), 64), n: one.count ?? 0, detail: plain(one.detail ?? '', 200) };
           return (
             <li>
@@ -420,6 +486,14 @@ function download(href: string): void {
   link.click();
 }
 
+function People({ of }: { of: Case }) {
+  return (
+    <div>
+      <Affected key={of.revision} query={{ case_id: of.id }} hasWeb={useHasWeb()} />
+    </div>
+  );
+}
+
 function Head({ of, put }: { of: Case; put: (value: Case) => void }) {
   const [removing, setRemoving] = useState(false);
   const { id, revision, description } = of;
@@ -477,7 +551,7 @@ function Head({ of, put }: { of: Case; put: (value: Case) => void }) {
         >
           {t('more')}
         </Menu>
-        <Investigate url={of.investigate_url} text={t('investigate_case')} />
+        <Investigate of={of} />
       </div>
       <p class="row">
         <Editable
@@ -501,6 +575,7 @@ function Head({ of, put }: { of: Case; put: (value: Case) => void }) {
 export function CasePage({ id }: { id: string }) {
   const reply: Reply<Case> = useReply('case.show', { case: id }, ['cases', 'actions']);
   const one = reply.value;
+  const actions = useReply('pivot.history', { case: id }, ['cases', 'actions']).value?.actions ?? [];
   const old = one?.saved && Date.now() - Date.parse(one.saved) > OLD_AFTER_MS;
   useEffect(() => {
     if (old && has('casebook')) {
@@ -516,7 +591,9 @@ export function CasePage({ id }: { id: string }) {
       <Saved of={one} put={reply.put} />
       <div class="split gap">
         <div class="grid">
-          <Observables of={one} put={reply.put} />
+          <Observables of={one} actions={actions} put={reply.put} />
+          {showsPeople() && one.observables.length > 0 && <People of={one} />}
+          <ActionLog actions={actions} />
           {mayCall('case.add') && <AddFromText to={one} again={reply.again} />}
         </div>
         <div class="grid">

@@ -5,18 +5,21 @@
  */
 import { useState } from 'preact/hooks';
 import { newCase } from '../casebook/current';
+import { OwnDomains } from '../casebook/own_domains';
 import { useReply } from '../live/reply';
 import { Button } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
-import { address, go } from '../show/route';
+import { address, go, refine, route } from '../show/route';
 import { Moment } from '../show/time';
 import { session } from '../wire/session';
+import type { Answer } from '../wire/types';
 import { actorName } from '../words/audit_text';
 import { number, t, word } from '../words/words';
 import { Failed, Freshness } from './freshness';
 
-function ActionLog() {
-  const actions = useReply('pivot.actions', { limit: 20 }, ['actions']).value?.actions ?? [];
+const CASES_MAX = 1000;
+
+export function ActionLog({ actions = [] }: { actions: Answer[] | undefined }) {
   return actions.length > 0 ? (
     <div class="panel">
       <header>
@@ -53,8 +56,12 @@ function ActionLog() {
 
 export function CasesPage() {
   const [text, setText] = useState('');
-  const reply = useReply('case.list', { ...(text ? { text } : {}), limit: 100 }, ['cases']);
-  const cases = reply.value?.cases ?? [];
+  const reply = useReply('case.list', { ...(text ? { text } : {}), limit: CASES_MAX }, ['cases']);
+  const actions = useReply('pivot.actions', { limit: 20 }, ['actions']).value?.actions;
+  const closed = route.value.query.state === 'closed';
+  const all = reply.value?.cases ?? [];
+  const withState = (isClosed: boolean) => all.filter(one => Boolean(one.closed) === isClosed);
+  const cases = withState(closed);
   return (
     <>
       <div class="head">
@@ -83,6 +90,11 @@ export function CasesPage() {
           value={text}
           onInput={event => setText(event.currentTarget.value)}
         />
+        {[false, true].map(isClosed => (
+          <Button aria-pressed={closed === isClosed} onPress={() => refine({ state: isClosed ? 'closed' : undefined })}>
+            {isClosed ? t('cases_closed') : t('cases_open')} {number(withState(isClosed).length)}
+          </Button>
+        ))}
       </div>
       {reply.value && (
         <div class="panel">
@@ -92,6 +104,7 @@ export function CasesPage() {
                 <tr>
                   <th>{t('case')}</th>
                   <th class="num">{t('observables')}</th>
+                  <th>{t('owner')}</th>
                   <th>{t('current_of')}</th>
                   <th>{t('in_cloud')}</th>
                   <th class="num">{t('changed')}</th>
@@ -109,6 +122,9 @@ export function CasesPage() {
                       )}
                     </td>
                     <td class="num">{number(one.count)}</td>
+                    <td>
+                      <Foreign text={one.owner} />
+                    </td>
                     <td class="dim">{one.current_of.join(', ')}</td>
                     <td class="dim">{one.saved ? <Moment at={one.saved} /> : t('not_saved')}</td>
                     <td class="num dim">
@@ -119,13 +135,16 @@ export function CasesPage() {
               </tbody>
             </table>
           ) : (
-            <p class="none">{text ? t('no_case_found') : t('no_cases')}</p>
+            <p class="none">
+              {text || closed ? t('no_case_found') : all.length > 0 ? t('cases_none_open') : t('no_cases')}
+            </p>
           )}
         </div>
       )}
       <div class="gap">
-        <ActionLog />
+        <ActionLog actions={actions} />
       </div>
+      <OwnDomains />
     </>
   );
 }

@@ -65,18 +65,21 @@ function Bar({
   width,
   tops,
   daily,
+  open,
 }: {
   step: FlowStep;
   x: number;
   width: number;
   tops: { flow: number; threats: number };
   daily: boolean;
+  open: (name?: string) => void;
 }) {
   let y = FLOW.base;
   const bar = (name: MailClass, height: number, base: number) =>
     step[name] > 0 && (
       <rect
         class={`f-${name}`}
+        data-class={name}
         x={x + 1.5}
         y={base - height}
         width={Math.max(width - 3, 1)}
@@ -85,7 +88,8 @@ function Bar({
     );
   const threats = (THREATS.height * step.threat) / tops.threats;
   return (
-    <g>
+    // biome-ignore lint/a11y/noStaticElementInteractions: the chart's table has the same links for the keyboard.
+    <g class="opens" onClick={event => open((event.target as SVGElement).dataset.class)}>
       <title>
         {`${stepName(step.at ?? '', daily)}\n${classes.map(name => `${word('class', name)} ${number(step[name])}`).join('\n')}`}
       </title>
@@ -100,7 +104,15 @@ function Bar({
   );
 }
 
-export function FlowChart({ steps, daily, label }: { steps: FlowStep[]; daily: boolean; label: string }) {
+interface FlowProps {
+  steps: FlowStep[];
+  daily: boolean;
+  label: string;
+  /* A bar was clicked: on the part of one class, or beside its parts. */
+  open: (index: number, name?: string) => void;
+}
+
+export function FlowChart({ steps, daily, label, open }: FlowProps) {
   const { box, width } = useWidth();
   const each = (width - LEFT) / Math.max(steps.length, 1);
   const tops = {
@@ -118,7 +130,15 @@ export function FlowChart({ steps, daily, label }: { steps: FlowStep[]; daily: b
           </text>
           <Scale band={THREATS} marks={[0, tops.threats]} width={width} />
           {steps.map((step, i) => (
-            <Bar key={step.at} step={step} x={LEFT + i * each} width={each} tops={tops} daily={daily} />
+            <Bar
+              key={step.at}
+              step={step}
+              x={LEFT + i * each}
+              width={each}
+              tops={tops}
+              daily={daily}
+              open={name => open(i, name)}
+            />
           ))}
           {steps.map(
             (step, i) =>

@@ -6,7 +6,7 @@
  */
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { ClientDialog, type Region, refreshClients, regionOf, regions } from '../casebook/client';
+import { ClientDialog, hostOf, type Region, refreshClients, regionOf, regions } from '../casebook/client';
 import { apiClients, cluster } from '../live/cluster';
 import { type Reply, useReply } from '../live/reply';
 import { Button, Dialog, Field, Menu, Problem, Select } from '../show/controls';
@@ -18,9 +18,13 @@ import { call } from '../wire/call';
 import { here, mayCall } from '../wire/session';
 import type { ApiClient, Finding, Registration } from '../wire/types';
 import { t, word } from '../words/words';
+import { Entries } from './entries';
 import { Failed } from './freshness';
 
 const ways = ['appliance', 'relay', 'connector'];
+
+/* The leader may look at the appliances first. */
+const timeToLook = ({ through }: Registration) => (through === 'appliance' ? { deadline_ms: 30_000 } : {});
 
 type Place = 'done' | 'now' | 'later';
 
@@ -62,7 +66,8 @@ function useChoice(registration: Registration) {
         name={t('server')}
         value={region}
         onValue={setRegion}
-        choices={Object.entries(regions).map(([key, hosts]) => [key, `${word('region', key)} (${hosts.exchange})`])}
+        choices={Object.keys(regions).map(key => [key, `${word('region', key)} (${hostOf(key as Region)})`])}
+        help={!regions[region as Region].devices && t('region_relay_only')}
       />
       <Select
         name={t('through')}
@@ -128,7 +133,7 @@ function EnableStep({ registration, enabled }: { registration: Registration; ena
           )
         }
       >
-        <p class="dim">{t('server_is', { region: word('region', region), host: regions[region].exchange })}</p>
+        <p class="dim">{t('server_is', { region: word('region', region), host: hostOf(region) })}</p>
         {registration.through && <p class="dim">{wayOf(registration)}</p>}
         {changing && <ServerDialog registration={registration} onClose={() => setChanging(false)} />}
       </Step>
@@ -200,10 +205,15 @@ function RegisterStep({
   const busy = registration.state === 'registering' || registration.state === 'deregistering';
   const way = registration.through;
   const tokenless = way === 'appliance' || way === 'relay';
+  const [confirmed, setConfirmed] = useState(false);
   const register = async () => {
     setProblem(null);
     try {
-      await call('registration.register', { ...(tokenless ? {} : { token: token.trim() }), mode: 'machine' });
+      await call('registration.register', {
+        ...(tokenless ? {} : { token: token.trim() }),
+        ...timeToLook(registration),
+        mode: 'machine',
+      });
       setToken('');
     } catch (error) {
       setProblem(failure(error));
@@ -232,7 +242,18 @@ function RegisterStep({
             </p>
           ) : tokenless ? (
             <div class="gap">
-              <Button kind="primary" does="registration.register" onPress={register}>
+              {way === 'appliance' && mayCall('registration.register') && (
+                <label class="tick under">
+                  <input type="checkbox" checked={confirmed} onChange={() => setConfirmed(!confirmed)} />
+                  {t('register_confirm')}
+                </label>
+              )}
+              <Button
+                kind="primary"
+                does="registration.register"
+                off={way === 'appliance' && !confirmed && t('register_confirm_first')}
+                onPress={register}
+              >
                 {t('register')}
               </Button>
               <Problem {...problem} />
@@ -265,7 +286,7 @@ function RegisterStep({
               <p class="help">
                 {t('token_once')}{' '}
                 {region && (
-                  <a href={`https://${regions[region].portal}`} target="_blank" rel="noopener noreferrer">
+                  <a href={`https://${regions[region].devices}`} target="_blank" rel="noopener noreferrer">
                     {t('open_portal')} <Icon name="out" />
                   </a>
                 )}
@@ -422,7 +443,9 @@ function Deregister({ registration, onClose }: { registration: Registration; onC
       ok={t('deregister')}
       danger
       does="registration.deregister"
-      onOk={() => call('registration.deregister', { mode: 'machine', ...(forget ? { forget } : {}) })}
+      onOk={() =>
+        call('registration.deregister', { mode: 'machine', ...timeToLook(registration), ...(forget ? { forget } : {}) })
+      }
       onClose={onClose}
     >
       <label class="tick">
@@ -439,7 +462,7 @@ function Registered({ registration }: { registration: Registration }) {
   const movable = !registration.through || registration.through === 'relay';
   const delivered = cluster.value?.export.delivered_at;
   const rows: [string, ComponentChildren][] = [
-    [t('server'), region ? `${word('region', region)}, ${regions[region].exchange}` : registration.region],
+    [t('server'), region ? `${word('region', region)}, ${hostOf(region)}` : registration.region],
     [t('registered_machine_name'), t('machine_serial', { machine: registration.machine, serial: registration.serial })],
     [t('since'), registration.since ? fullDay(registration.since) : '–'],
     [t('last_heard'), delivered ? ago(delivered) : '–'],
@@ -485,6 +508,11 @@ export function CloudPage() {
       <div class="head">
         <h1>{t('cloud_title')}</h1>
         {registration && <span class={`tag ${kind}`}>{word('state', registration.state)}</span>}
+        {registration?.verified && (
+          <span class={registration.verified === 'proven' ? 'tag' : 'tag warn'}>
+            {word('verified', registration.verified)}
+          </span>
+        )}
       </div>
       <Failed reply={reply} />
       {registration &&
@@ -493,6 +521,7 @@ export function CloudPage() {
         ) : (
           <Steps registration={registration} />
         ))}
+      <Entries />
     </>
   );
 }

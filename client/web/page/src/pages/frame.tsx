@@ -8,7 +8,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { current, openWidget, widgetOpen } from '../casebook/current';
 import { PivotMenu } from '../casebook/pivot';
 import { Casebook, openCasebook, useCurrentCase } from '../casebook/widget';
-import { apiClients, cluster } from '../live/cluster';
+import { apiClients, cluster, portalUrl } from '../live/cluster';
 import { silent } from '../live/events';
 import { useReply } from '../live/reply';
 import { Dialog, Menu } from '../show/controls';
@@ -25,11 +25,14 @@ import { AuditPage } from './audit';
 import { CasePage } from './case';
 import { CasesPage } from './cases';
 import { CloudPage } from './cloud';
+import { Incomplete } from './freshness';
 import { MembersPage } from './members';
-import { MessagesPage, searchFor } from './messages';
+import { MessagesPage } from './messages';
 import { OverviewPage } from './overview';
 import { NewPassword, PeoplePage } from './people';
+import { QuarantinesPage } from './quarantines';
 import { ReportsPage } from './reports';
+import { SearchBox } from './search_box';
 import { PasswordDialog } from './sign_in';
 
 interface PageView {
@@ -44,6 +47,7 @@ const pages: Record<Page, PageView> = {
   overview: { icon: 'home', show: () => <OverviewPage />, asks: 'cluster.status' },
   reports: { icon: 'chart', show: () => <ReportsPage />, asks: 'report.flow', casebook: true },
   messages: { icon: 'mail', show: () => <MessagesPage />, asks: 'records.search', casebook: true },
+  quarantines: { icon: 'stop', show: () => <QuarantinesPage />, asks: 'report.held' },
   cases: {
     icon: 'book',
     show: () => (route.value.id ? <CasePage key={route.value.id} id={route.value.id} /> : <CasesPage />),
@@ -70,36 +74,6 @@ effect(() => {
     go(address(pageNow()), { replace: true });
   }
 });
-
-function Find() {
-  const [text, setText] = useState('');
-  return (
-    <search class="find">
-      <form
-        onSubmit={event => {
-          event.preventDefault();
-          if (text.trim()) {
-            go(searchFor(text));
-            setText('');
-          }
-        }}
-      >
-        <Icon name="search" />
-        <input
-          id="find"
-          placeholder={t('search_hint')}
-          aria-label={t('search')}
-          aria-keyshortcuts="/"
-          value={text}
-          onInput={event => setText(event.currentTarget.value)}
-          spellcheck={false}
-          autocomplete="off"
-        />
-        <kbd>/</kbd>
-      </form>
-    </search>
-  );
-}
 
 function Health() {
   const status = cluster.value;
@@ -137,7 +111,7 @@ function Person({ showKeys }: { showKeys: () => void }) {
           { name: 'English', chosen: language.value === 'en', act: () => choose('language', 'en') },
           { name: <span lang="ja">日本語</span>, chosen: language.value === 'ja', act: () => choose('language', 'ja') },
           { name: t('keys'), act: showKeys },
-          { name: t('new_password'), act: () => setChanging(true) },
+          ...(session.value?.directory ? [] : [{ name: t('new_password'), act: () => setChanging(true) }]),
           { name: t('sign_out'), act: signOut },
         ]}
       >
@@ -149,7 +123,8 @@ function Person({ showKeys }: { showKeys: () => void }) {
 }
 
 function Pages() {
-  const cases = useReply('case.list', { limit: 100 }, ['cases']).value;
+  const cases = useReply('case.list', { limit: 1000 }, ['cases']).value;
+  const open = cases?.cases.filter(one => !one.closed).length ?? 0;
   const link = (page: Page) => (
     <a
       href={address(page)}
@@ -158,12 +133,7 @@ function Pages() {
     >
       <Icon name={pages[page].icon} />
       <span>{t(`page_${page}`)}</span>
-      {page === 'cases' && cases && cases.cases.length > 0 && (
-        <b>
-          {number(cases.cases.length)}
-          {cases.more && '+'}
-        </b>
-      )}
+      {page === 'cases' && open > 0 && <b>{number(open)}</b>}
     </a>
   );
   const names = (Object.keys(pages) as Page[]).filter(page => exists(pages[page].asks));
@@ -301,6 +271,7 @@ export function Frame() {
   }, [status.value]);
   useEffect(() => {
     apiClients.value = clients.value?.credentials;
+    portalUrl.value = clients.value?.portal_url;
   }, [clients.value]);
 
   const page = pageNow();
@@ -321,7 +292,7 @@ export function Frame() {
           <Brand />
           <b>muster</b> <span>{cluster.value?.name}</span>
         </a>
-        <Find />
+        <SearchBox />
         <div class="sp" />
         <Health />
         <Person showKeys={() => setKeys(true)} />
@@ -329,6 +300,7 @@ export function Frame() {
       <Pages />
       <main ref={main} tabIndex={-1} id="main">
         <NotStoring />
+        <Incomplete />
         {admin && !atLeast('admin') ? <div class="none">{t('needs_admin', { page: t(`page_${page}`) })}</div> : show()}
       </main>
       <Casebook shown={Boolean(casebook) && route.value.id !== current.value?.id} />

@@ -3,10 +3,14 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+import { useEffect } from 'preact/hooks';
 import { knownUntil, silent } from '../live/events';
+import { missing } from '../live/missing';
 import type { Reply } from '../live/reply';
+import { Foreign } from '../show/foreign';
 import { Icon } from '../show/icon';
 import { beforeAdvice, reasonOf } from '../show/notice';
+import { route } from '../show/route';
 import { ago, moment } from '../show/time';
 import { t } from '../words/words';
 
@@ -39,6 +43,36 @@ export function Failed({ reply }: { reply: Asked }) {
       </span>
       <span class="sp" />
       <button type="button" class="link" onClick={() => reply.again()}>
+        {t('try_again')}
+      </button>
+    </div>
+  ) : null;
+}
+
+/* One notice for all answers of a page. */
+export function Incomplete() {
+  const { page, id, query } = route.value;
+  /* Opening a row asks nothing again. */
+  const asked = JSON.stringify([page, id, { ...query, open: undefined }]);
+  useEffect(() => {
+    missing.value = {};
+  }, [asked]);
+  const periods = Object.values(missing.value);
+  const since = periods.map(one => one.since ?? '').sort()[0];
+  const until = periods.map(one => one.until ?? '').sort()[periods.length - 1];
+  return until ? (
+    <div class="note bad" role="alert">
+      <Icon name="warn" />
+      <span>
+        {since
+          ? t('archive_missing', { since: moment(since), until: moment(until) })
+          : t('archive_missing_all', { until: moment(until) })}{' '}
+        <span class="dim">
+          <Foreign text={periods[0]?.reason ?? ''} />
+        </span>
+      </span>
+      <span class="sp" />
+      <button type="button" class="link" onClick={() => location.reload()}>
         {t('try_again')}
       </button>
     </div>

@@ -6,45 +6,29 @@
 import { useEffect, useState } from 'preact/hooks';
 import { tryAdd } from '../casebook/current';
 import { Obs } from '../casebook/observable';
+import { useOwnDomains } from '../casebook/own_domains';
 import { cluster } from '../live/cluster';
 import { type Reply, read, useAnswer, useReply } from '../live/reply';
-import { Button, Dialog, Field, Menu, moveByKeys, Select } from '../show/controls';
+import { Button, Menu, moveByKeys } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import { type Range, rangeOf } from '../show/range';
 import { address, go, type Query, refine, route } from '../show/route';
 import { Moment } from '../show/time';
 import { messagesFile } from '../wire/files';
 import { exists, mayCall } from '../wire/session';
-import type { MessageRecord, Observable, Records, Search, StoredRecord } from '../wire/types';
+import type { MessageRecord, Observable, Records, Search, StoredRecord, Term } from '../wire/types';
 import { number, t, word } from '../words/words';
+import { Affected } from './affected';
 import { Failed, Freshness, feedCommand } from './freshness';
-import { keyFor, searchKeys as keys, nodeKey, refanged } from './search_key';
+import { Findings, Results } from './result_text';
+import { Reach } from './retention';
+import { Offers, SearchForm, TermChip } from './search_box';
+import { searchKeys as keys, searchOf } from './search_key';
 import { TimeMenu, useRange } from './time_menu';
 
 const STEP = 100;
 const SHOWN_MAX = 1000;
 const PAGES_MAX = 20;
-
-export function searchFor(text: string): string {
-  const value = refanged(text);
-  return address('messages', '', { [keyFor(value)]: value });
-}
-
-/* The URL's filters, by the node's names for them; a mail address comes first. */
-function searchOf(query: Query, range: Range | undefined): Search {
-  const direction = query.direction === 'mail' && query.class ? '' : query.direction; /* A bare class is mail's. */
-  const all: Query = { ...query, class: [direction, query.class].filter(Boolean).join(' ') };
-  const named = ['address', ...keys.filter(key => key !== 'address'), 'disposition', 'class', 'serial'].flatMap(key =>
-    all[key] ? [{ key: nodeKey(key), value: all[key] }] : [],
-  );
-  const last = range && new Date(Date.parse(range.until) - 1).toISOString();
-  return {
-    ...named[0],
-    ...(named.length > 1 ? { also: named.slice(1) } : {}),
-    ...(range ? { since: range.from, until: last ?? null } : {}),
-    newest: true,
-  };
-}
 
 /* The node answers with a short page, even an empty one, when it has looked at much. */
 async function readOn(search: Search): Promise<Records> {
@@ -59,51 +43,17 @@ async function readOn(search: Search): Promise<Records> {
   return { ...page, records };
 }
 
-const addressKeys = ['sender', 'recipient', 'from'];
-
-/* An address is asked for in each role; a message that has it in several is listed once. */
-async function find(search: Search): Promise<Records> {
-  if (search.key !== 'address') {
-    return readOn(search);
-  }
-  const pages = await Promise.all(addressKeys.map(key => readOn({ ...search, key })));
-  const all = new Map(pages.flatMap(page => page.records ?? []).map(one => [one.external_id, one]));
-  const began = (one: StoredRecord) => Date.parse(one.record.start ?? '');
-  const records = [...all.values()].sort((a, b) => began(b) - began(a) || b.sequence - a.sequence);
-  const limit = search.limit ?? STEP;
-  return {
-    records: records.slice(0, limit),
-    more: pages.some(page => page.more) || records.length > limit,
-    freshness: (pages[0] as Records).freshness,
-  };
-}
-
-/* Messages with the address in one of `roles`: those of the first, and of the rest, less those of both. */
-async function countAddress(search: Search, [key, ...rest]: string[]): Promise<number | null> {
-  if (!key) {
-    return 0;
-  }
-  const [first, others] = await Promise.all([
-    read('report.count', { ...search, key }).then(reply => reply.count ?? null),
-    countAddress(search, rest),
-  ]);
-  const also = [...(search.also ?? []), { key, value: search.value ?? '' }];
-  const both = first && others ? await countAddress({ ...search, also }, rest) : 0;
-  return first === null || others === null || both === null ? null : first + others - both;
-}
-
 /* null if the node cannot tell; undefined until it has answered. */
-function useCount(search: Search | null): number | null | undefined {
-  const isAddress = search?.key === 'address';
-  const one = useReply('report.count', isAddress ? null : search);
-  const key = isAddress && exists('report.count') ? `address ${JSON.stringify(search)}` : null;
-  const any = useAnswer(key, async () => ({ count: await countAddress(search ?? {}, addressKeys) }));
-  const { value, error } = isAddress ? any : one;
-  return search && !error ? value && (value.count ?? null) : null;
+type Counted = number | null | undefined;
+
+/* Without a search, 0. */
+function useCount(search: Search | null): Counted {
+  const { value, error } = useReply('report.count', search);
+  return search ? (error ? null : value && (value.count ?? null)) : 0;
 }
 
 function useSearch(search: Search): Reply<Records> {
-  return useAnswer(`messages ${JSON.stringify(search)}`, () => find(search));
+  return useAnswer(`messages ${JSON.stringify(search)}`, () => readOn(search));
 }
 
 /* The member that bears the serial number; the number itself if none does. */
@@ -154,6 +104,7 @@ function Happened({ of }: { of: StoredRecord }) {
     record.sender_group && t('in_group', { group: record.sender_group }),
     record.sbrs && t('reputation', { score: record.sbrs }),
   ];
+  const end = [outcomeOf(record, record.disposition), record.response];
   const lines: [string | null, preact.ComponentChildren][] = [
     [record.start, t('connection_from', { from: plain([from || '?', ...rest.filter(Boolean)].join(', '), 400) })],
     ...(record.verdicts ?? []).map(verdict => [null, <Foreign text={verdict} />] as [null, preact.ComponentChildren]),
@@ -169,10 +120,7 @@ function Happened({ of }: { of: StoredRecord }) {
           string,
         ],
     ),
-    [
-      record.last,
-      plain([outcomeOf(record, record.disposition), record.policy, record.response].filter(Boolean).join(', '), 400),
-    ],
+    ...(record.outcomes?.length ? [] : [[record.last, plain(end.filter(Boolean).join(': '), 400)] as [string, string]]),
     ...(of.fate === 'delivered' ? [[null, t('is_sighting')] as [string | null, string]] : []),
   ];
   return (
@@ -198,10 +146,25 @@ function titleOf(record: MessageRecord): string {
 
 type Row = [string, preact.ComponentChildren];
 
-function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
+function Message({
+  of,
+  foreign,
+  onClose,
+}: {
+  of: StoredRecord;
+  foreign: (all: Observable[]) => Observable[];
+  onClose: () => void;
+}) {
   const { record } = of;
   const more = to(record);
   const title = titleOf(record);
+  const web = isWeb(record) ? of.results?.[0] : undefined;
+  const facts: [string, string | undefined][] = [
+    [t('key_category'), web?.category],
+    [t('key_policy'), [record.policy, web?.response].filter(Boolean).join(', ')],
+    [t('key_message_id'), record.message_id],
+    [t('message_size'), record.size ? t('n_bytes', { n: record.size }) : ''],
+  ];
   const rows: Row[] = [
     [t('from'), <Foreign text={senderOf(record)} max={400} />],
     ...(record.from && !isWeb(record) ? [[t('key_header_from'), <Foreign text={record.from} max={400} />] as Row] : []),
@@ -213,7 +176,8 @@ function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
       </>,
     ],
     [t(isWeb(record) ? 'request' : 'subject'), <Foreign text={record.subject} max={600} />],
-    [t('outcome'), <Outcome of={of} />],
+    ...(of.findings?.length ? [[t('verdict'), <Findings of={of} />] as Row] : []),
+    ...facts.flatMap(([name, text]) => (text ? [[name, <Foreign text={text} max={400} />] as Row] : [])),
   ];
   return (
     <section class="panel one" aria-label={title}>
@@ -223,6 +187,7 @@ function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
         <Button kind="quiet" icon="x" label={t('close')} onPress={onClose} />
       </header>
       <div class="body grid">
+        <Results of={of} />
         <dl class="kv tight">
           {rows.map(([name, value]) => [<dt>{name}</dt>, <dd>{value}</dd>])}
           {record.attachments?.map(one => [
@@ -238,7 +203,7 @@ function Message({ of, onClose }: { of: StoredRecord; onClose: () => void }) {
             <div class="row">
               <h2>{t('observables')}</h2>
               <span class="sp" />
-              <Button kind="link" does="case.add" onPress={() => tryAdd(record.observables ?? [])}>
+              <Button kind="link" does="case.add" onPress={() => tryAdd(foreign(record.observables ?? []))}>
                 {t('add_all')}
               </Button>
             </div>
@@ -274,26 +239,17 @@ function Chip({ name, value }: { name: string; value: string }) {
   );
 }
 
-function AddFilter({ onClose }: { onClose: () => void }) {
-  const [key, setKey] = useState<string>('sender');
-  const [value, setValue] = useState('');
-  return (
-    <Dialog
-      title={t('filter')}
-      ok={t('show')}
-      onOk={async () => refine({ [key]: refanged(value), open: undefined })}
-      onClose={onClose}
-    >
-      <Select name={t('by')} value={key} onValue={setKey} choices={keys.map(one => [one, word('key', one)])} />
-      <Field name={t('value')} value={value} onValue={setValue} required autofocus spellcheck={false} />
-    </Dialog>
-  );
-}
-
-const outcomes = ['delivered', 'quarantined', 'dropped', 'bounced', 'rejected'];
+const outcomes = ['delivered', 'pending', 'quarantined', 'dropped', 'bounced', 'rejected'];
 const webOutcomes = ['delivered', 'dropped', 'rejected'];
 
-function Filters({ query, range, count }: { query: Query; range: Range | undefined; count: preact.ComponentChildren }) {
+interface FiltersProps {
+  query: Query;
+  terms: Term[] | undefined;
+  range: Range | undefined;
+  count: preact.ComponentChildren;
+}
+
+function Filters({ query, terms, range, count }: FiltersProps) {
   const [adding, setAdding] = useState(false);
   const shown = [...keys, 'class', 'serial'].filter(name => query[name]);
   const hasWeb = useHasWeb();
@@ -301,6 +257,9 @@ function Filters({ query, range, count }: { query: Query; range: Range | undefin
   const nameOf = (direction = '') => word('direction', direction || (hasWeb ? 'any' : 'both'));
   return (
     <div class="bar">
+      {terms?.map(term => (
+        <TermChip term={term} />
+      ))}
       {shown.map(name => (
         <Chip key={name} name={name} value={query[name] ?? ''} />
       ))}
@@ -336,7 +295,7 @@ function Filters({ query, range, count }: { query: Query; range: Range | undefin
         {t('filter')}
       </Button>
       {count}
-      {adding && <AddFilter onClose={() => setAdding(false)} />}
+      {adding && <SearchForm onClose={() => setAdding(false)} />}
     </div>
   );
 }
@@ -354,10 +313,11 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
       <thead>
         <tr>
           <th class="w-l">{t('time')}</th>
-          <th class="w-24">{t('from')}</th>
+          <th class="w-20">{t('from')}</th>
           <th class="w-20">{t('to')}</th>
           <th>{t('subject')}</th>
           <th class="w-m">{t('on')}</th>
+          <th class="w-l">{t('verdict')}</th>
           <th class="w-l">{t('outcome')}</th>
         </tr>
       </thead>
@@ -395,7 +355,12 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
             <td class="cut">
               {isWeb(one.record) && <span class="tag">{t('tab_web')}</span>} <Foreign text={one.record.subject} />
             </td>
-            <td class="cut dim">{machineOf(one.record.serial)}</td>
+            <td class="cut cut-start dim" title={plain(one.record.serial, 64)}>
+              <bdi>{machineOf(one.record.serial)}</bdi>
+            </td>
+            <td class="cut">
+              <Findings of={one} />
+            </td>
             <td>
               <Outcome of={one} />
             </td>
@@ -425,13 +390,17 @@ function OutcomeCounts({ query }: { query: Query }) {
   );
 }
 
-/* If the list is whole, its length is the total. */
-function totalOf({ records = [], more }: Records, count: number | null | undefined): string {
+/* If the list is whole, its length is the total. Mail and web requests are never added up. */
+function totalOf({ records = [], more }: Records, count: Counted, webCount: Counted): string {
   const total = more ? count : records.length;
-  if (total === null) {
+  const web = more ? webCount : records.filter(one => isWeb(one.record)).length;
+  if (total === null || web === null) {
     return t('n_of_unknown', { n: records.length });
   }
-  return total === undefined ? t('newest_first') : t('n_found', { n: total });
+  if (total === undefined || web === undefined) {
+    return t('newest_first');
+  }
+  return web > 0 && web < total ? t('n_found_both', { n: total - web, web }) : t('n_found', { n: total });
 }
 
 export function MessagesPage() {
@@ -444,22 +413,39 @@ export function MessagesPage() {
   useEffect(() => setLimit(STEP), [key]);
   const narrowed = Object.keys(search).length > 1;
   const count = useCount(search);
+  const explained = useReply('records.explain', query.q ? search : null).value;
+  const { terms, offers } = (query.q && explained) || {};
   const records = reply.value?.records ?? [];
   const open = records.find(one => String(one.sequence) === query.open);
-  const observables = observablesOf(records);
+  const own = useOwnDomains();
+  const foreign = (all: Observable[]) => all.filter(one => !own.find(one));
+  const observables = own.waiting ? [] : foreign(observablesOf(records));
+  const people = query.view === 'affected';
+  const hasWeb = useHasWeb();
+  const isMixed = hasWeb && !query.direction && !query.class;
+  const webCount = useCount(isMixed ? searchOf({ ...query, direction: 'web' }, rangeOf()) : null);
   return (
     <>
       <div class="head">
         <h1>{t('page_messages')}</h1>
         {reply.value && (
           <span class="dim" role="status">
-            {totalOf(reply.value, count)}
+            {totalOf(reply.value, count, webCount)}
           </span>
         )}
         <Button kind="quiet" icon="refresh" label={t('look_again')} onPress={() => reply.again()} />
         {reply.value?.freshness?.stale && <Freshness reply={reply} age={reply.value.freshness.age_ms} />}
         <span class="sp" />
-        {records.length > 0 && (
+        {narrowed && (records.length > 0 || people) && exists('report.affected') && (
+          <Button
+            icon="user"
+            aria-pressed={people}
+            onPress={() => refine({ view: people ? undefined : 'affected', open: undefined })}
+          >
+            {t('who_affected')}
+          </Button>
+        )}
+        {records.length > 0 && !people && (
           <a class="btn wide" href={messagesFile(search)} download="messages.csv">
             {t('export_csv')}
           </a>
@@ -467,6 +453,7 @@ export function MessagesPage() {
       </div>
       <Filters
         query={query}
+        terms={terms}
         range={range}
         count={
           <>
@@ -481,10 +468,14 @@ export function MessagesPage() {
         }
       />
       <Failed reply={reply} />
+      {records.length > 0 && <Offers offers={offers} />}
       {reply.value && records.length === 0 && (
         <div class="panel none">
           {narrowed ? (
-            <p>{t(reply.value.more ? 'narrow_it' : 'nothing_found')}</p>
+            <>
+              <p>{t(reply.value.more ? 'narrow_it' : 'nothing_found')}</p>
+              <Offers offers={offers} instead />
+            </>
           ) : (
             <>
               <p>{t('no_feed')}</p>
@@ -493,7 +484,8 @@ export function MessagesPage() {
           )}
         </div>
       )}
-      {records.length > 0 && (
+      {records.length > 0 && people && <Affected key={key} query={{ search }} hasWeb={hasWeb} />}
+      {records.length > 0 && !people && (
         <div class={`split ${open ? '' : 'only'}`}>
           <div>
             <div class="panel">
@@ -509,9 +501,10 @@ export function MessagesPage() {
               </p>
             )}
           </div>
-          {open && <Message of={open} onClose={() => refine({ open: undefined })} />}
+          {open && <Message of={open} foreign={foreign} onClose={() => refine({ open: undefined })} />}
         </div>
       )}
+      {reply.value && <Reach />}
     </>
   );
 }

@@ -21,8 +21,10 @@ import { number, t, word } from '../words/words';
 import { Appliances } from './appliances';
 import { Deeds, useLatest } from './audit';
 import { Spark } from './charts';
+import { ExportSettings } from './export_settings';
 import { Failed, Freshness } from './freshness';
 import { AddMachine, MembersTable } from './members';
+import { RetentionPanel } from './retention';
 
 function ProblemNote({ problem }: { problem: Problem }) {
   return (
@@ -186,7 +188,7 @@ function Refused({ onClose }: { onClose: () => void }) {
 }
 
 function ExportBalance({ balance }: { balance: Balance }) {
-  const [asked, ask] = useState<'pause' | 'refused' | null>(null);
+  const [asked, ask] = useState<'pause' | 'refused' | 'settings' | null>(null);
   const range = rangeOf(24);
   const flow = useReply('report.flow', range ? { from: range.from, until: range.until, step: 'hour' } : null).value;
   const sums = [
@@ -194,14 +196,19 @@ function ExportBalance({ balance }: { balance: Balance }) {
     [balance.pending, t('pending_n')],
     [balance.dead_lettered, t('refused_n')],
     [balance.discarded, t('discarded_n')],
+    ...(balance.only || balance.not_selected ? [[balance.not_selected ?? 0, t('not_selected_n')] as const] : []),
   ] as const;
+  const off = balance.enabled === 'no';
   const close = () => ask(null);
   return (
     <div class="panel">
       <header>
         <h2>{t('balance')}</h2>
-        <span class="dim">{t('balance_about')}</span>
+        <span class="dim">{t(off ? 'export_off' : balance.only ? 'export_threats' : 'balance_about')}</span>
         <span class="sp" />
+        <Button kind={off ? 'primary' : 'quiet'} does="export.select" onPress={() => ask('settings')}>
+          {t(off ? 'allow_export' : 'limit_export')}
+        </Button>
         {balance.paused ? (
           <Button kind="primary" does="export.resume" onPress={() => call('export.resume', {})}>
             {t('resume_export')}
@@ -237,6 +244,7 @@ function ExportBalance({ balance }: { balance: Balance }) {
         {flow && flow.steps.length > 0 && <Spark steps={flow.steps} />}
       </div>
       {asked === 'pause' && <PauseDialog onClose={close} />}
+      {asked === 'settings' && <ExportSettings balance={balance} onClose={close} />}
       {asked === 'refused' && <Refused onClose={close} />}
     </div>
   );
@@ -311,6 +319,7 @@ export function OverviewPage() {
       <div class="gap">
         <Appliances />
         <ExportBalance balance={status.export} />
+        <RetentionPanel />
         <div class="panel">
           <header>
             <h2>{t('page_members')}</h2>

@@ -13,6 +13,7 @@ import { call } from '../wire/call';
 import { session } from '../wire/session';
 import type { Operator } from '../wire/types';
 import { t, word } from '../words/words';
+import { Directory } from './directory';
 import { Failed, Freshness } from './freshness';
 
 const PASSWORD_MIN = 12;
@@ -118,7 +119,9 @@ function Sessions() {
         <tbody>
           {sessions.map(one => (
             <tr>
-              <td>{one.name}</td>
+              <td>
+                {one.name} {one.directory && <span class="tag">{t('directory')}</span>}
+              </td>
               <td class="dim">
                 <Foreign text={one.origin} />
               </td>
@@ -206,6 +209,7 @@ export function PeoplePage() {
           {operators.length === 0 && <p class="none">{t('no_people')}</p>}
         </div>
       )}
+      <Directory />
       <div class="gap">
         <Sessions />
       </div>

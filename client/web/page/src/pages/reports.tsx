@@ -11,7 +11,7 @@ import { type Reply, read, useAnswer, useReply } from '../live/reply';
 import { Menu } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
 import type { Range } from '../show/range';
-import { address, type Query, refine, route } from '../show/route';
+import { address, go, type Query, refine, route } from '../show/route';
 import { clock, Moment, moment, stepName } from '../show/time';
 import { reportFile } from '../wire/files';
 import { exists } from '../wire/session';
@@ -21,6 +21,7 @@ import { classes, FlowChart, sumOf } from './charts';
 import { dayRuns, joinDays } from './flow_days';
 import { Failed, Freshness, feedCommand } from './freshness';
 import { useHasWeb } from './messages';
+import { searchOf } from './search_key';
 import { TimeMenu, useRange } from './time_menu';
 
 const HOUR_MS = 3_600_000;
@@ -170,8 +171,13 @@ const sumsOf = (steps: FlowStep[]) =>
     number
   >;
 
+const stepView = (view: View, steps: FlowStep[], i: number): View => ({
+  ...view,
+  from: steps[i]?.at ?? '',
+  until: steps[i + 1]?.at ?? view.until,
+});
+
 function FlowTable({ steps, view, daily }: { steps: FlowStep[]; view: View; daily: boolean }) {
-  const within = (i: number): View => ({ ...view, from: steps[i]?.at ?? '', until: steps[i + 1]?.at ?? view.until });
   return (
     <div class="scroll">
       <table>
@@ -189,7 +195,7 @@ function FlowTable({ steps, view, daily }: { steps: FlowStep[]; view: View; dail
               <td class="nowrap">{stepName(step.at ?? '', daily)}</td>
               {classes.map(name => (
                 <td class="num">
-                  <Count count={step[name]} to={messages(within(i), { class: name })} />
+                  <Count count={step[name]} to={messages(stepView(view, steps, i), { class: name })} />
                 </td>
               ))}
             </tr>
@@ -275,6 +281,23 @@ function useFlow(view: View | null): Reply<Flow> {
   return useAnswer(key, () => readFlow(view as View), ['export'], GAP_MS);
 }
 
+/* A link to the week that ends with the newest mail. */
+function WhereMailIs({ view }: { view: View }) {
+  const search = searchOf({ direction: view.direction ?? 'mail', serial: view.serial ?? '' }, undefined);
+  const newest = useReply('records.search', { ...search, limit: 1 }).value?.records?.[0]?.record.start;
+  if (!newest) {
+    return null;
+  }
+  const midnight = (days: number) => new Date(new Date(newest).setHours(24 * days, 0, 0, 0)).toISOString();
+  return (
+    <p>
+      <a href={address('reports', '', { ...route.value.query, from: midnight(-6), until: midnight(1) })}>
+        {t('data_then', { time: moment(newest) })}
+      </a>
+    </p>
+  );
+}
+
 function MailFlow({ view, reply }: { view: View; reply: Reply<Flow> }) {
   const [asTable, setAsTable] = useState(false);
   const daily = isDaily(view);
@@ -282,12 +305,13 @@ function MailFlow({ view, reply }: { view: View; reply: Reply<Flow> }) {
   const steps = flow?.steps ?? [];
   const direction = view.direction ? word('mail', view.direction) : t('all_mail');
   const title = daily ? t('flow_day', { direction }) : t('flow_hour', { direction });
+  const open = (i: number, name?: string) => go(messages(stepView(view, steps, i), name ? { class: name } : {}));
   const tab = (name: string) => address('reports', name, { ...route.value.query });
   if (flow && steps.reduce((sum, step) => sum + sumOf(step), 0) === 0) {
     return (
       <div class="panel none">
         <p>{cluster.value?.export.produced ? t('no_mail_then') : t('no_feed')}</p>
-        {!cluster.value?.export.produced && <p class="mono">{feedCommand}</p>}
+        {cluster.value?.export.produced ? <WhereMailIs view={view} /> : <p class="mono">{feedCommand}</p>}
       </div>
     );
   }
@@ -306,7 +330,7 @@ function MailFlow({ view, reply }: { view: View; reply: Reply<Flow> }) {
           {flow && asTable && <FlowTable steps={steps} view={view} daily={daily} />}
           {!asTable && (
             <div class="body flow">
-              {flow && <FlowChart steps={steps} daily={daily} label={t('flow_label', { title })} />}
+              {flow && <FlowChart steps={steps} daily={daily} label={t('flow_label', { title })} open={open} />}
             </div>
           )}
           {flow?.oldest && Date.parse(flow.oldest) > Date.parse(view.from) && (

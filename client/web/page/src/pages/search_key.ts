@@ -1,10 +1,13 @@
 /*
- * What kind of thing was typed or pasted into the search.
+ * From the page's address to a search. The text of the search box, `q`, is read by the node alone.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+import type { Range } from '../show/range';
+import type { Query } from '../show/route';
+import type { Search } from '../wire/types';
 
-/* What a message can be looked for by; an address is looked for as sender, recipient and From header. */
+/* What an address may name beside `q`; an address is looked for as sender, recipient and From header. */
 export const searchKeys = [
   'domain',
   'parent_domain',
@@ -29,36 +32,25 @@ export const searchKeys = [
   'user',
   'category',
 ] as const;
-export type SearchKey = (typeof searchKeys)[number];
 
-/* The node's name of a key. In the page's address, `from` is the start of the period. */
-export const nodeKey = (key: string) => (key === 'subject' ? 'word' : key === 'header_from' ? 'from' : key);
+/* The node's names of keys. In the page's address, `from` is the start of the period. */
+const nodeKeys: Record<string, string> = { q: 'query', subject: 'word', header_from: 'from' };
 
-/* Endings that no domain has; `zip` is one, too. */
-const fileName =
-  /^[^/\\@]+\.(7z|bat|csv|dll|doc[mx]?|eml|exe|gif|gz|html?|iso|jar|jpe?g|js|lnk|msg|msi|pdf|png|ppt[mx]?|ps1|rar|rtf|svg|txt|vbs|xls[mx]?)$/i;
-
-/* The kind of what was pasted, by its looks. */
-export function keyFor(text: string): SearchKey {
-  const looks: [RegExp, SearchKey][] = [
-    [/^[0-9a-f]{64}$/i, 'sha256'],
-    [/^\d{1,3}(\.\d{1,3}){3}$/, 'ip'],
-    [/^[0-9a-f:]*:[0-9a-f:.]+$/i, 'ip'],
-    [/^([\d.]+|[0-9a-f]*:[0-9a-f:]+)\/\d{1,3}$/i, 'network'],
-    [/^https?:\/\//i, 'url'],
-    [/^<.*@.*>$/, 'message_id'],
-    [/^[^\s\\]+\\[^\s\\]+$/, 'user'],
-    [/^[^\s@]+@[^\s@]+$/, 'address'],
-    [fileName, 'file'],
-    [/^\d+$/, 'mid'],
-    [/^[^\s.]+(\.[^\s.]+)+$/, 'domain'],
-  ];
-  return looks.find(([look]) => look.test(text))?.[1] ?? 'subject';
+export function searchOf(query: Query, range: Range | undefined): Search {
+  const direction = query.direction === 'mail' && query.class ? '' : query.direction; /* A bare class is mail's. */
+  const all: Query = { ...query, class: [direction, query.class].filter(Boolean).join(' ') };
+  const named = ['q', ...searchKeys, 'disposition', 'class', 'serial'].flatMap(key =>
+    all[key] ? [{ key: nodeKeys[key] ?? key, value: all[key] }] : [],
+  );
+  const last = range && new Date(Date.parse(range.until) - 1).toISOString();
+  return {
+    ...named[0],
+    ...(named.length > 1 ? { also: named.slice(1) } : {}),
+    ...(range ? { since: range.from, until: last ?? null } : {}),
+    newest: true,
+  };
 }
 
-/* hxxp and [.] are how people write what shall not be clicked. */
-export const refanged = (text: string) =>
-  text
-    .trim()
-    .replace(/^hxxp/i, 'http')
-    .replaceAll(/\[(\.|:|@|:\/\/)\]/g, '$1');
+/* One criterion of a search text. */
+export const criterion = (key: string, value: string) =>
+  `${key}:${/^[("“”]|\s/.test(value) ? `"${value.replaceAll('"', '""')}"` : value}`;

@@ -236,13 +236,27 @@ interface DialogProps {
   only?: boolean /* There is nothing to cancel. */;
   stays?: boolean /* What follows replaces it. */;
   does?: Method;
+  off?: string | false /* Why it cannot be confirmed now. */;
   onOk: () => Promise<unknown> | undefined;
   onClose: () => void;
   children?: ComponentChildren;
 }
 
 /* A question above the page; what goes wrong is told in it, and what was typed stays. */
-export function Dialog({ title, about, foot, ok, danger, only, stays, does, onOk, onClose, children }: DialogProps) {
+export function Dialog({
+  title,
+  about,
+  foot,
+  ok,
+  danger,
+  only,
+  stays,
+  does,
+  off = false,
+  onOk,
+  onClose,
+  children,
+}: DialogProps) {
   const box = useRef<HTMLDialogElement>(null);
   const id = useId();
   const [busy, setBusy] = useState(false);
@@ -283,7 +297,13 @@ export function Dialog({ title, about, foot, ok, danger, only, stays, does, onOk
           {foot && <span class="dim">{foot}</span>}
           <span class="sp" />
           {!only && <Button onPress={() => box.current?.close()}>{t('cancel')}</Button>}
-          <Button submit kind={danger ? 'primary bad' : 'primary'} {...(does ? { does } : {})} aria-busy={busy}>
+          <Button
+            submit
+            kind={danger ? 'primary bad' : 'primary'}
+            {...(does ? { does } : {})}
+            off={off}
+            aria-busy={busy}
+          >
             {ok}
           </Button>
         </footer>

@@ -43,7 +43,7 @@ export function reasonOf(error: CallError): string {
   if (error.refusal === 'unreachable') {
     return t('gateway_silent');
   }
-  return error.message;
+  return error.refusal === 'directory' ? t('directory_down') : error.message;
 }
 
 /* What is told of a failure; null if the person cancelled. Anything else is a mistake of ours. */

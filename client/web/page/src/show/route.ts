@@ -6,7 +6,17 @@
  */
 import { signal } from '@preact/signals';
 
-export const pages = ['overview', 'reports', 'messages', 'cases', 'cloud', 'members', 'people', 'audit'] as const;
+export const pages = [
+  'overview',
+  'reports',
+  'messages',
+  'quarantines',
+  'cases',
+  'cloud',
+  'members',
+  'people',
+  'audit',
+] as const;
 export type Page = (typeof pages)[number];
 export type Query = Record<string, string>;
 

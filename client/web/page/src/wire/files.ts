@@ -12,4 +12,6 @@ export const messagesFile = (search: Params<'records.search'>) => file('messages
 
 export const caseFile = (id: string, kind: 'json' | 'csv') => file(`case/case.${kind}`, { case: id });
 
+export const affectedFile = (query: Params<'report.affected'>) => file('report/affected.csv', query);
+
 export const reportFile = (top: Params<'report.top'>) => file('report/top.csv', top);

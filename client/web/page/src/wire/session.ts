@@ -12,6 +12,7 @@ export interface Session {
   role: Role;
   ends: Time;
   node: string;
+  directory?: boolean;
   methods: Method[] /* That the cluster has: what needs others is not shown. */;
 }
 

@@ -12,6 +12,14 @@ export interface Freshness {
   index: number;
   stale: boolean;
   age_ms: number;
+  missing?: Missing;
+}
+
+/* The archive did not answer for this period. */
+export interface Missing {
+  since?: Time;
+  until: Time;
+  reason: string;
 }
 
 export interface Done {
@@ -64,6 +72,37 @@ export interface Registration {
   not_after: Time;
   through?: string;
   url?: string;
+  verified?: 'proven' | 'unproven' | 'gone' | 'recorded';
+}
+
+export interface Entry {
+  name: string;
+  serial: string;
+  ssh: string;
+  host_key: string;
+  machine?: string;
+  sha1?: boolean;
+  registration: 'unchecked' | 'registered' | 'not_registered' | 'off' | 'unknown' | 'unreachable';
+  detail?: string;
+  proven?: boolean;
+  accepted?: string;
+  stopped?: boolean;
+}
+
+interface Entries {
+  entries?: Entry[];
+  public_key?: string;
+}
+
+interface EntryForm {
+  name: string;
+  serial: string;
+  ssh: string;
+  ssh_user: string;
+  machine: string;
+  sha1: boolean;
+  new_key: boolean;
+  replace: boolean;
 }
 
 export interface Balance {
@@ -72,6 +111,10 @@ export interface Balance {
   pending: number;
   dead_lettered: number;
   discarded: number;
+  not_selected?: number;
+  enabled?: string;
+  only?: string;
+  omitted?: string;
   paused: boolean;
   pause_reason: string;
   delivered_at: Time;
@@ -113,6 +156,24 @@ export interface Appliance {
   records_last_hour: number;
   lines: number;
   lines_not_understood: number;
+}
+
+export interface RetentionKind {
+  kind: 'mail' | 'blocked' | 'web';
+  days: number;
+  is_set?: boolean;
+  records: number;
+  size: number;
+  oldest?: Time;
+  complete_from?: Time;
+}
+
+export interface Retention {
+  kinds: RetentionKind[];
+  outlook: 'converting' | 'unknown' | 'fits' | 'fills' | 'full';
+  limit: 'store' | 'disk' | 'records_max';
+  full_in_days?: number;
+  days_held?: number;
 }
 
 export interface NodeStatus {
@@ -202,12 +263,25 @@ export interface MessageRecord {
   cut?: boolean;
 }
 
+/* One outcome, and the recipients who share it. */
+export interface RecordResult {
+  disposition: string;
+  recipients?: string[];
+  quarantine?: string;
+  cause?: string;
+  name?: string;
+  response?: string;
+  category?: string;
+}
+
 export interface StoredRecord {
   sequence: number;
   fate: string;
   external_id: string;
   stored_at: Time;
   class?: MailClass;
+  results?: RecordResult[];
+  findings?: string[];
   record: MessageRecord;
 }
 
@@ -234,6 +308,55 @@ export interface Search extends Partial<Key> {
   limit?: number;
 }
 
+/* One criterion of a search text. */
+export interface Term {
+  values: Key[];
+  excludes?: boolean;
+  without: string;
+}
+
+/* A similar search that finds something. */
+export interface Offer extends Key {
+  change: 'reading' | 'without' | 'any_time';
+  query: string;
+  count: number;
+  at_least?: boolean;
+}
+
+export interface AffectedList {
+  list: 'received' | 'held' | 'waiting' | 'stopped' | 'unknown' | 'clicked' | 'blocked' | 'same_host';
+  people: number;
+  rows?: { person: string; count: number; last: Time; detail: string }[];
+  next?: string;
+}
+
+export interface AffectedQuery {
+  search?: Search;
+  case_id?: string;
+  list?: string;
+}
+
+export interface Affected {
+  lists: AffectedList[];
+  messages: number;
+  requests: number;
+  unnamed: number;
+  complete: boolean;
+}
+
+/* A quarantine, or a domain that mail is waiting to go to. */
+export interface HeldPlace {
+  disposition: string;
+  place: string;
+  messages: number;
+  recipients: number;
+  oldest: Time;
+  reasons?: { cause: string; name: string; messages: number }[];
+  answer?: string;
+  answered?: Time;
+  query: string;
+}
+
 export interface DeadLetter {
   sequence: number;
   serial: string;
@@ -250,7 +373,35 @@ export interface Operator {
   web?: boolean;
 }
 
+export interface Access {
+  position: number;
+  at: Time;
+  node?: string;
+  actor?: string;
+  origin?: string;
+  action: string;
+  target?: string;
+  since?: Time;
+  until?: Time;
+}
+
+export interface AccessGap {
+  node: string;
+  cause: string;
+  at?: Time;
+  count?: number;
+  detail?: string;
+}
+
+export interface DirectorySettings {
+  url: string;
+  admins?: string;
+  operators?: string;
+  viewers?: string;
+}
+
 export interface WebSession {
+  directory?: boolean;
   name: string;
   role: string;
   origin: string;
@@ -320,6 +471,15 @@ export interface Top {
   freshness: Freshness;
 }
 
+export interface CloudCase {
+  cloud_id: string;
+  title: string;
+  count: number;
+  by: string;
+  /* To be mirrored. */
+  too_large?: boolean;
+}
+
 export interface CaseBrief {
   id: string;
   title: string;
@@ -327,9 +487,12 @@ export interface CaseBrief {
   changed: Time;
   saved: Time;
   current_of: string[];
+  closed?: Time;
+  owner?: string;
 }
 
 export interface CaseObservable extends Observable {
+  withheld?: string;
   by: string;
   at: Time;
   /* null: counting it would have taken too long. */
@@ -360,6 +523,8 @@ export interface Case {
   cloud: '' | 'waiting' | 'saved' | 'deleted' | 'foreign' | 'failed';
   error: string;
   current: boolean;
+  closed?: Time;
+  owner?: string;
   observables: CaseObservable[];
   notes: { id: string; by: string; at: Time; text: string }[];
   activity: Activity[];
@@ -380,7 +545,7 @@ export interface Verdict extends Observable {
   say?: number;
   sources?: number;
   at?: Time;
-  why?: '' | 'waiting' | 'quota' | 'scope' | 'failed' | 'internal' | 'off';
+  why?: '' | 'waiting' | 'quota' | 'scope' | 'failed' | 'internal' | 'withheld' | 'off';
   until?: Time;
   what?: string;
 }
@@ -400,6 +565,7 @@ export interface PivotAction {
 }
 
 export interface PivotMenu {
+  withheld?: string;
   links: PivotLink[];
   actions: PivotAction[];
   faults: { module: string; what: string }[];
@@ -428,6 +594,11 @@ export interface Answer {
   error?: string;
 }
 
+export interface OwnDomain {
+  domain: string;
+  set: boolean;
+}
+
 export interface Found extends Observable {
   stood: string;
 }
@@ -454,10 +625,10 @@ export interface Methods {
   'registration.status': [None, Registration];
   'registration.enable': [{ region: string; through?: string; url?: string }, Done];
   'registration.disable': [None, Done];
-  'registration.register': [{ token?: string; mode: 'machine' }, Registration];
-  'registration.deregister': [{ mode: 'machine'; forget?: boolean }, Registration];
+  'registration.register': [{ deadline_ms?: number; token?: string; mode: 'machine' }, Registration];
+  'registration.deregister': [{ deadline_ms?: number; mode: 'machine'; forget?: boolean }, Registration];
   'registration.hand_over': [Named, Done];
-  'credentials.list': [None, { credentials: ApiClient[] }];
+  'credentials.list': [None, { credentials: ApiClient[]; portal_url?: string }];
   'credentials.add': [
     { name: string; client_id: string; password: string; region?: string; replace?: boolean },
     ApiClient,
@@ -466,8 +637,21 @@ export interface Methods {
   'credentials.select': [Named, Done];
   'credentials.remove': [Named, Done];
   'records.search': [Search, Records];
+  'records.explain': [Search, { terms?: Term[]; offers?: Offer[] }];
   'appliance.list': [None, { appliances: Appliance[] }];
+  'appliance.access': [None, Entries];
+  'appliance.identify': [EntryForm, { host_key: string }];
+  'appliance.add': [EntryForm & { host_key: string }, Entries];
+  'appliance.check': [{ name: string }, { entry: Entry; transcript?: string }];
+  'appliance.accept': [{ name: string; reason: string }, Done];
+  'appliance.remove': [{ name: string }, Done];
   'appliance.forget': [{ serial: string }, Done];
+  'retention.status': [None, Retention];
+  'retention.set': [{ kind: string; days?: number; forever?: boolean; trial?: boolean }, Retention];
+  'export.enable': [None, Done];
+  'export.select': [{ only: 'threats' }, Done];
+  'export.disable': [None, Done];
+  'export.omit': [{ omitted: string }, Done];
   'export.pause': [{ reason?: string }, Done];
   'export.resume': [None, Done];
   'export.dead_letters': [{ after?: number; limit?: number }, { dead_letters: DeadLetter[] }];
@@ -481,8 +665,15 @@ export interface Methods {
     { after?: number; limit?: number; since?: Time; until?: Time; actor?: string; method?: string },
     { lines: AuditLine[]; next?: number },
   ];
+  'access.list': [
+    { before?: number; limit?: number; since?: Time; until?: Time; actor?: string; text?: string; action?: string },
+    { entries?: Access[]; next?: number; gaps?: AccessGap[] },
+  ];
+  'directory.status': [None, { enabled: boolean; settings: DirectorySettings; error?: string }];
   'session.confirm': [{ password: string }, Done];
   'session.list': [None, { sessions: WebSession[] }];
+  'report.affected': [AffectedQuery, Affected];
+  'report.held': [Search, { places: HeldPlace[]; complete: boolean }];
   'report.count': [Search, Count];
   'report.flow': [{ from: Time; until: Time; step: 'hour' | 'day'; serial?: string; direction?: string }, Flow];
   'report.top': [
@@ -505,14 +696,20 @@ export interface Methods {
   /* The description is replaced, even by nothing; a title or TLP that is not given stays. */
   'case.edit': [{ case: string; revision: number; title?: string; description: string; tlp?: string }, CaseChange];
   'case.note': [{ case: string; text?: string; remove?: string }, CaseChange];
+  'case.close': [InCase, CaseChange];
+  'case.reopen': [InCase, CaseChange];
+  'case.assign': [InCase & { owner: string }, CaseChange];
+  'domain.list': [None, { domains: OwnDomain[] }];
+  'domain.set': [{ domains: string[] }, Done];
+  'pivot.history': [InCase & { value?: string }, { actions: Answer[] }];
   'case.current': [{ case: string }, Done];
-  'case.find': [{ text: string }, { cases: { cloud_id: string; title: string; count: number; by: string }[] }];
+  'case.find': [{ text: string }, { cases: CloudCase[] }];
   'case.mirror': [{ cloud_id: string }, CaseChange];
   'case.refresh': [{ case: string }, Case];
   'case.remove': [{ case: string; in_cloud: boolean }, Done];
   'pivot.find': [{ text: string; cloud?: boolean }, { found: Found[]; more?: boolean }];
   'pivot.verdicts': [{ observables: Observable[]; again?: boolean }, { verdicts: Verdict[] }];
-  'pivot.menu': [{ observable: Observable }, PivotMenu];
+  'pivot.menu': [{ observable: Observable; unless_withheld?: boolean }, PivotMenu];
   'pivot.observe': [{ observable: Observable }, PivotReport];
   'pivot.act': [{ observable: Observable; module: string; action: string; reason: string }, Answer];
   'pivot.actions': [{ after?: number; limit?: number }, { actions: Answer[] }];
@@ -541,8 +738,20 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'operator.add': 'admin',
   'operator.remove': 'admin',
   'session.list': 'admin',
+  'access.list': 'admin',
+  'directory.status': 'admin',
   'node.check': 'operator',
   'appliance.forget': 'operator',
+  'appliance.identify': 'admin',
+  'appliance.add': 'admin',
+  'appliance.check': 'admin',
+  'appliance.accept': 'admin',
+  'appliance.remove': 'admin',
+  'retention.set': 'admin',
+  'export.enable': 'admin',
+  'export.select': 'admin',
+  'export.disable': 'admin',
+  'export.omit': 'admin',
   'export.pause': 'operator',
   'export.resume': 'operator',
   'export.retry': 'operator',
@@ -552,6 +761,10 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'case.drop': 'operator',
   'case.edit': 'operator',
   'case.note': 'operator',
+  'case.close': 'operator',
+  'case.reopen': 'operator',
+  'case.assign': 'operator',
+  'domain.set': 'admin',
   'case.current': 'operator',
   'case.find': 'operator',
   'case.mirror': 'operator',
@@ -574,6 +787,9 @@ export const repeatable: ReadonlySet<Method> = new Set<Method>([
 
 /* Answers that wait for others' products: how long they may take, beyond the usual 10 s. */
 export const patience: Partial<Record<Method, number>> = {
+  'appliance.identify': 30_000,
+  'appliance.add': 30_000,
+  'appliance.check': 30_000,
   'pivot.menu': 65_000,
   'pivot.observe': 95_000,
   'pivot.act': 65_000,

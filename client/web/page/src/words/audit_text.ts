@@ -17,7 +17,7 @@ const variants: [string, RegExp, string][] = [
 
 /* Commands whose target is a labelled number, such as "casebook 3"; their sentences have the label. */
 const numbered =
-  /^(case_(add|drop|edit|note|remove)|dead_letter_.*|key_(rotate|reseal)|level_raise|pending_discard|recovery_key_take|settings_set)$/;
+  /^(case_(add|drop|edit|note|remove|close|reopen|assign)|dead_letter_.*|key_(rotate|reseal)|level_raise|pending_discard|recovery_key_take|settings_set)$/;
 
 /* By bit, from the lowest. */
 const omissions = ['subjects', 'recipients', 'internal', 'web-urls'];
@@ -41,7 +41,9 @@ export function auditSentence(command: string, target: string): [string, string]
 const verbs = Object.entries({
   'added or updated': 'add or update',
   added: 'add',
+  asked: 'ask',
   changed: 'change',
+  closed: 'close',
   confirmed: 'confirm',
   'could not register': 'record a failure to register',
   created: 'create',
@@ -63,6 +65,7 @@ const verbs = Object.entries({
   registered: 'register',
   removed: 'remove',
   renewed: 'renew',
+  reopened: 'reopen',
   requested: 'request',
   Response: 'record that response',
   resumed: 'resume',

@@ -1,0 +1,193 @@
+/*
+ * `muster appliance add`, `check` and the others about the appliances that muster logs in to.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdio.h>
+
+#include "cli_output.h"
+#include "cmd.h"
+#include "protocol/entries.h"
+
+/* The leader logs in to the appliance meanwhile. */
+#define VISIT_PATIENCE_MS 30000U
+
+static bool is(const struct rpc_entry *entry, const char *registration)
+{
+    return slice_equal(entry->registration, slice_of(registration));
+}
+
+static bool is_unregistered(const struct rpc_entry *entry)
+{
+    return is(entry, "not_registered") || is(entry, "off");
+}
+
+/* For people, `registration` says how far it can be believed. */
+static struct rpc_entry in_words(struct cli *cli, struct rpc_entry entry)
+{
+    char words[OUTPUT_TEXT_SIZE];
+    const char *proof = entry.proven ? " (proven)" : " (seen, unproven)";
+    (void)snprintf(
+        words, sizeof words, "%.*s%s",
+        SLICE_ARG(is(&entry, "not_registered") ? slice_of("not registered") : entry.registration),
+        is_unregistered(&entry) || is(&entry, "registered") ? proof : "");
+    entry.registration = arena_copy(&cli->arena, slice_of(words));
+    return entry;
+}
+
+static int show_entries(struct cli *cli, const void *result, bool compact)
+{
+    static const struct column columns[] = {
+        {"NAME", "name", COLUMN_TEXT},      {"SERIAL", "serial", COLUMN_TEXT},
+        {"SSH", "ssh", COLUMN_TEXT},        {"REGISTRATION", "registration", COLUMN_TEXT},
+        {"SINCE", "since_ms", COLUMN_TIME}, {"STOPPED", "stopped", COLUMN_YES_NO},
+    };
+    const struct rpc_entries *entries = result;
+    const struct rpc_entry *all = entries->entries.items;
+    struct rpc_entry rows[RPC_ENTRIES_MAX];
+    for (size_t i = 0; i < entries->entries.count; i++) {
+        rows[i] = in_words(cli, all[i]);
+    }
+    const int exit_code =
+        output_list(cli, &rpc_entry_codec, &(struct codec_list){rows, entries->entries.count},
+                    columns, sizeof(columns) / sizeof(columns[0]),
+                    "muster logs in to no appliance: registrations are recorded, not verified. See "
+                    "`muster appliance add`.");
+    if (!compact && !cli->csv && entries->public_key.size > 0) {
+        (void)printf("\nmuster's key:\n%s\n", output_safe(&cli->arena, entries->public_key));
+    }
+    return exit_code;
+}
+
+static int run_access(struct cli *cli)
+{
+    struct rpc_entries entries = {0};
+    return cmd_read(cli, RPC_ENTRY_LIST, &entries, show_entries);
+}
+
+/* False with `*exit_code` set. */
+static bool pin_host_key(struct cli *cli, struct rpc_entry_add *params, int *exit_code)
+{
+    struct rpc_entry_host_key shown = {0};
+    *exit_code = cli_call(cli, RPC_ENTRY_IDENTIFY, params, &shown);
+    if (*exit_code != 0) {
+        return false;
+    }
+    params->host_key = slice_of(output_safe(&cli->arena, shown.host_key));
+    return cli_confirm(cli, exit_code,
+                       "%s shows the host key %.*s. Compare it with the appliance's own: muster "
+                       "will trust no other.",
+                       output_safe(&cli->arena, params->ssh), SLICE_ARG(params->host_key));
+}
+
+static int run_add(struct cli *cli)
+{
+    struct rpc_entries entries = {0};
+    struct rpc_entry_add params = {
+        .name = cli_argument(cli, 0),
+        .serial = cli_value(cli, CLI_ENTRY_SERIAL),
+        .machine = cli_value(cli, CLI_ENTRY_MACHINE),
+        .ssh = cli_value(cli, CLI_ENTRY_HOST),
+        .ssh_user = cli_value(cli, CLI_ENTRY_USER),
+        .host_key = cli_value(cli, CLI_HOST_KEY),
+        .sha1 = cli_has(cli, CLI_SHA1),
+        .new_key = cli_has(cli, CLI_NEW_KEY),
+        .replace = cli_has(cli, CLI_REPLACE),
+    };
+    int exit_code = 0;
+    if (params.ssh.size == 0 || params.serial.size == 0) {
+        return cli_usage(cli, "--host and --serial are needed");
+    }
+    cli->timeout_ms = cli->timeout_ms == 0 ? VISIT_PATIENCE_MS : cli->timeout_ms;
+    if (params.host_key.size == 0 && !pin_host_key(cli, &params, &exit_code)) {
+        return exit_code;
+    }
+    exit_code = cli_call(cli, RPC_ENTRY_ADD, &params, &entries);
+    if (exit_code != 0 || output_json(cli, &rpc_entries_codec, &entries, &exit_code)) {
+        return exit_code;
+    }
+    (void)printf(
+        "Added, with the host key %.*s.\n"
+        "Give muster's user on the appliance this key (sshconfig, USERKEY, NEW, commit):\n\n%s\n\n"
+        "Then run: muster appliance check %.*s\n",
+        SLICE_ARG(params.host_key), output_safe(&cli->arena, entries.public_key),
+        SLICE_ARG(params.name));
+    return 0;
+}
+
+static void print_transcript(struct cli *cli, struct slice transcript)
+{
+    const char *text = transcript.data;
+    size_t start = 0;
+    for (size_t i = 0; i < transcript.size; i++) {
+        if (text[i] == '\n') {
+            (void)printf("%s\n", output_safe(&cli->arena, (struct slice){text + start, i - start}));
+            start = i + 1;
+        }
+    }
+}
+
+static int run_check(struct cli *cli)
+{
+    static const struct column columns[] = {
+        {"registration", "registration", COLUMN_TEXT},
+        {"because", "detail", COLUMN_TEXT},
+        {"since", "since_ms", COLUMN_TIME},
+        {"accepted", "accepted", COLUMN_TEXT},
+        {"release", "release", COLUMN_TEXT},
+        {"clustered", "clustered", COLUMN_YES_NO},
+        {"logins stopped", "stopped", COLUMN_YES_NO},
+    };
+    struct rpc_entry_checked checked = {0};
+    cli->timeout_ms = cli->timeout_ms == 0 ? VISIT_PATIENCE_MS : cli->timeout_ms;
+    int exit_code =
+        cli_call(cli, RPC_ENTRY_CHECK, &(struct rpc_name){cli_argument(cli, 0)}, &checked);
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    checked.transcript.size = cli_has(cli, CLI_TRANSCRIPT) ? checked.transcript.size : 0;
+    if (!output_json(cli, &rpc_entry_checked_codec, &checked, &exit_code)) {
+        const struct rpc_entry shown = in_words(cli, checked.entry);
+        print_transcript(cli, checked.transcript);
+        exit_code = output_facts(cli, &rpc_entry_codec, &shown, columns,
+                                 sizeof(columns) / sizeof(columns[0]));
+    }
+    if (is_unregistered(&checked.entry)) {
+        return exit_code;
+    }
+    return is(&checked.entry, "unreachable") ? CLI_EXIT_UNREACHABLE : CLI_EXIT_REFUSED;
+}
+
+static int run_accept(struct cli *cli)
+{
+    const struct rpc_entry_accept params = {cli_argument(cli, 0), cli_value(cli, CLI_REASON)};
+    return params.reason.size == 0 ? cli_usage(cli, "--reason is missing")
+                                   : cli_call(cli, RPC_ENTRY_ACCEPT, &params, NULL);
+}
+
+static int run_remove(struct cli *cli)
+{
+    int exit_code = 0;
+    if (!cli_confirm(cli, &exit_code, "muster will no longer see whether %.64s is registered.",
+                     cli->arguments[0])) {
+        return exit_code;
+    }
+    return cli_call(cli, RPC_ENTRY_REMOVE, &(struct rpc_name){cli_argument(cli, 0)}, NULL);
+}
+
+const struct cli_command entry_commands[] = {
+    {"appliance add", "NAME", 1, 1,
+     CLI_TAKES(CLI_ENTRY_HOST) | CLI_TAKES(CLI_ENTRY_SERIAL) | CLI_TAKES(CLI_ENTRY_USER) |
+         CLI_TAKES(CLI_ENTRY_MACHINE) | CLI_TAKES(CLI_HOST_KEY) | CLI_TAKES(CLI_SHA1) |
+         CLI_TAKES(CLI_NEW_KEY) | CLI_TAKES(CLI_REPLACE) | CLI_TAKES(CLI_YES),
+     NULL, "Let muster log in to an appliance, to see whether it is registered", run_add},
+    {"appliance access", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
+     "List the appliances that muster logs in to, what it saw, and its key", run_access},
+    {"appliance check", "NAME", 1, 1, CLI_TAKES(CLI_TRANSCRIPT), NULL,
+     "Look at an appliance now; exit with 0 only if it is not registered", run_check},
+    {"appliance accept", "NAME", 1, 1, CLI_TAKES(CLI_REASON), NULL,
+     "Accept a registration that cannot be ended, or a menu that cannot be read", run_accept},
+    {"appliance remove", "NAME", 1, 1, CLI_TAKES(CLI_YES), NULL, "Stop logging in to an appliance",
+     run_remove},
+    {0},
+};

@@ -1,0 +1,231 @@
+/*
+ * `muster retention`: how long records are kept, and how far back they reach.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdio.h>
+
+#include "base/clock.h"
+#include "cli_output.h"
+#include "cmd.h"
+#include "protocol/retention_messages.h"
+
+#define DAY_MS UINT64_C(86400000)
+
+/* A kind as the table shows it. */
+struct row {
+    struct slice kind;
+    struct slice kept;
+    uint64_t oldest_ms;
+    uint64_t complete_from_ms;
+    uint64_t records;
+    struct slice size;
+    struct slice daily;
+};
+
+static const struct codec_field row_fields[] = {
+    CODEC_FIELD(struct row, 1, kind, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_FIELD(struct row, 2, kept, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_FIELD(struct row, 3, oldest_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct row, 4, complete_from_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct row, 5, records, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct row, 6, size, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_FIELD(struct row, 7, daily, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+};
+static const struct codec row_codec = CODEC(struct row, "row", row_fields);
+
+static bool is(struct slice text, const char *word)
+{
+    return slice_equal(text, slice_of(word));
+}
+
+static const char *days_text(uint64_t days, char out[OUTPUT_TEXT_SIZE])
+{
+    char count[OUTPUT_TEXT_SIZE];
+    (void)snprintf(out, OUTPUT_TEXT_SIZE, "%.32s day%s", output_count(days, count),
+                   days == 1 ? "" : "s");
+    return out;
+}
+
+static const char *kept_text(const struct rpc_retention_kind *kind, char out[OUTPUT_TEXT_SIZE])
+{
+    if (kind->days == 0) {
+        return kind->is_set ? "forever" : "no limit";
+    }
+    return days_text(kind->days, out);
+}
+
+static const char *limit_text(const struct rpc_retention *retention)
+{
+    if (is(retention->limit, "records_max")) {
+        return "the limit on records";
+    }
+    return is(retention->limit, "disk") ? "the disk" : "the store";
+}
+
+/* The rest of a line. */
+static void print_outlook(const struct rpc_retention *retention)
+{
+    char days[OUTPUT_TEXT_SIZE];
+    if (is(retention->outlook, "converting")) {
+        (void)printf("the records of an earlier release are not counted yet\n");
+        return;
+    }
+    if (is(retention->outlook, "unknown")) {
+        (void)printf("how many days fit is known after a day of logs\n");
+        return;
+    }
+    (void)printf("%s", limit_text(retention));
+    if (retention->days_held > 0) {
+        (void)printf(" holds about %s of all kinds, and", days_text(retention->days_held, days));
+    }
+    if (is(retention->outlook, "fills")) {
+        (void)printf(" is full within %s\n", days_text(retention->full_in_days, days));
+    } else {
+        (void)printf(is(retention->outlook, "full") ? " is full\n" : " does not fill up\n");
+    }
+}
+
+void cmd_print_retention_line(struct cli *cli, const struct rpc_retention *retention)
+{
+    const struct rpc_retention_kind *kinds = retention->kinds.items;
+    const uint64_t now_ms = clock_now_ms();
+    for (size_t i = 0; i < retention->kinds.count; i++) {
+        const uint64_t from_ms = rpc_retention_reach_ms(&kinds[i]);
+        char span[OUTPUT_TEXT_SIZE];
+        if (kinds[i].records > 0) {
+            (void)printf("%s %s back; ", output_safe(&cli->arena, kinds[i].kind),
+                         output_span(now_ms > from_ms ? now_ms - from_ms : 0, span));
+        }
+    }
+    print_outlook(retention);
+}
+
+static int show_retention(struct cli *cli, const void *result, bool compact)
+{
+    static const struct column columns[] = {
+        {"KIND", "kind", COLUMN_TEXT},        {"KEPT", "kept", COLUMN_TEXT},
+        {"OLDEST", "oldest_ms", COLUMN_TIME}, {"COMPLETE FROM", "complete_from_ms", COLUMN_TIME},
+        {"RECORDS", "records", COLUMN_COUNT}, {"SIZE", "size", COLUMN_TEXT},
+        {"A DAY", "daily", COLUMN_TEXT},
+    };
+    const struct rpc_retention *retention = result;
+    const struct rpc_retention_kind *kinds = retention->kinds.items;
+    struct row rows[RPC_RETENTION_KINDS_MAX];
+    char texts[RPC_RETENTION_KINDS_MAX][3][OUTPUT_TEXT_SIZE];
+    char text[OUTPUT_TEXT_SIZE];
+    if (compact) {
+        cmd_print_retention_line(cli, retention);
+        return 0;
+    }
+    for (size_t i = 0; i < retention->kinds.count; i++) {
+        const uint64_t daily = kinds[i].records_a_day;
+        rows[i] = (struct row){
+            .kind = kinds[i].kind,
+            .kept = slice_of(kept_text(&kinds[i], texts[i][0])),
+            .oldest_ms = kinds[i].oldest_ms,
+            .complete_from_ms = kinds[i].complete_from_ms,
+            .records = kinds[i].records,
+            .size = slice_of(output_size(kinds[i].size, texts[i][1])),
+            .daily = slice_of(daily == 0 ? "-" : output_count(daily, texts[i][2])),
+        };
+    }
+    const struct codec_list list = {.items = rows, .count = retention->kinds.count};
+    int exit_code =
+        output_list(cli, &row_codec, &list, columns, sizeof columns / sizeof columns[0], "");
+    (void)printf("\nlimits   %s", output_size(retention->capacity, text));
+    if (retention->records_max != 0) {
+        (void)printf(", %s records", output_count(retention->records_max, text));
+    }
+    (void)printf("\noutlook  ");
+    print_outlook(retention);
+    if (retention->waits_until_ms != 0) {
+        (void)printf("The clock has jumped: nothing is deleted for its age until %s.\n",
+                     output_time(retention->waits_until_ms, text));
+    }
+    return exit_code;
+}
+
+static int run_status(struct cli *cli)
+{
+    struct rpc_retention retention = {0};
+    return cmd_read(cli, RPC_RETENTION_STATUS, &retention, show_retention);
+}
+
+static bool read_days(struct slice text, struct rpc_retention_set *out)
+{
+    const char *digits = text.data;
+    out->forever = is(text, "forever");
+    for (size_t i = 0; !out->forever && i < text.size; i++) {
+        if (digits[i] < '0' || digits[i] > '9' || out->days > RPC_RETENTION_DAYS_MAX) {
+            return false;
+        }
+        out->days = out->days * 10 + (uint64_t)(digits[i] - '0');
+    }
+    return out->forever || (out->days >= 1 && out->days <= RPC_RETENTION_DAYS_MAX);
+}
+
+/* Ask first if stored records would go that the present setting keeps. */
+static bool confirm(struct cli *cli, const struct rpc_retention *present,
+                    const struct rpc_retention *wanted, int *exit_code)
+{
+    const struct rpc_retention_kind *old = present->kinds.items;
+    const struct rpc_retention_kind *new = wanted->kinds.items;
+    const uint64_t now_ms = clock_now_ms();
+    struct buffer losses = {0};
+    bool loses = false;
+    for (size_t i = 0; i < present->kinds.count && i < wanted->kinds.count; i++) {
+        char days[OUTPUT_TEXT_SIZE];
+        const bool is_shorter = new[i].days != 0 && (old[i].days == 0 || new[i].days < old[i].days);
+        const bool has_older =
+            is(wanted->outlook, "converting") ||
+            (new[i].records > 0 && new[i].oldest_ms + new[i].days *DAY_MS < now_ms);
+        if (is_shorter && has_older) {
+            (void)buffer_print(&losses, "%s%s older than %s", loses ? ", and " : "",
+                               output_safe(&cli->arena, new[i].kind), days_text(new[i].days, days));
+            loses = true;
+        }
+    }
+    const bool proceeds =
+        !loses ||
+        cli_confirm(cli, exit_code, "This deletes stored records: %.*s. It cannot be undone.",
+                    SLICE_ARG(buffer_slice(&losses)));
+    buffer_release(&losses);
+    return proceeds;
+}
+
+static int run_set(struct cli *cli)
+{
+    struct rpc_retention_set set = {.kind = cli_argument(cli, 0), .trial = true};
+    struct rpc_retention present = {0};
+    struct rpc_retention wanted = {0};
+    if (!is(set.kind, "mail") && !is(set.kind, "web") && !is(set.kind, "blocked")) {
+        return cli_usage(cli, "the kind must be mail, web or blocked");
+    }
+    if (!read_days(cli_argument(cli, 1), &set)) {
+        return cli_usage(cli, "give the days as a number from 1 to %d, or \"forever\"",
+                         RPC_RETENTION_DAYS_MAX);
+    }
+    int exit_code = cli_call(cli, RPC_RETENTION_SET, &set, &wanted);
+    if (exit_code == 0) {
+        exit_code = cli_call(cli, RPC_RETENTION_STATUS, &(struct rpc_empty){0}, &present);
+    }
+    if (exit_code != 0 || !confirm(cli, &present, &wanted, &exit_code)) {
+        return exit_code;
+    }
+    set.trial = false;
+    wanted = (struct rpc_retention){0};
+    exit_code = cli_call(cli, RPC_RETENTION_SET, &set, &wanted);
+    if (exit_code != 0 || output_json(cli, &rpc_retention_codec, &wanted, &exit_code)) {
+        return exit_code;
+    }
+    return show_retention(cli, &wanted, false);
+}
+
+const struct cli_command retention_commands[] = {
+    {"retention status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
+     "Show how long records are kept, how far back they reach, and how many days fit", run_status},
+    {"retention set", "mail|web|blocked DAYS|forever", 2, 2, CLI_TAKES(CLI_YES), NULL,
+     "Set how long mail, allowed web requests, or blocked and harmful ones are kept", run_set},
+    {0},
+};

@@ -1,0 +1,76 @@
+/*
+ * The runs of muster-feed for `muster try` and `muster records import`.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "try_read.h"
+
+#include <stdio.h>
+
+#include "try_programs.h"
+
+struct status try_read_arguments(struct cli *cli, struct try_sources *out)
+{
+    struct status status = OK;
+    for (size_t i = 0; i < cli->argument_count && !failed(status); i++) {
+        status = try_sources_add(out, cli->arguments[i], &cli->arena);
+    }
+    return status;
+}
+
+static const char *serial_for(const struct cli *cli, const struct try_source *source,
+                              bool makes_up_serials)
+{
+    const char *given = cli->values[CLI_LOG_SERIAL];
+    if (source->serial[0] == '\0' || (given == NULL && !makes_up_serials)) {
+        return NULL;
+    }
+    const char *serial = given != NULL ? given : source->serial;
+    (void)fprintf(stderr, "It does not name its appliance, which is shown as %s.\n", serial);
+    return serial;
+}
+
+static struct status start_feed(const struct cli *cli, const struct try_source *source,
+                                const char *serial, struct try_program *out)
+{
+    const char *const options[][2] = {
+        {"--socket", cli->connect.socket_path},
+        {"--address", cli->connect.address},
+        {"--ca", cli->connect.ca_path},
+        {"--certificate", cli->connect.certificate_path},
+        {"--key", cli->connect.key_path},
+        {"--timezone", cli->values[CLI_TIMEZONE]},
+        {"--format", source->format},
+        {"--serial", serial},
+        {"--batch", "1000"},
+        {"--", source->path},
+    };
+    const char *argv[2 + sizeof options / sizeof options[0][0]] = {"muster-feed"};
+    size_t count = 1;
+    for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
+        if (options[i][1] != NULL) {
+            argv[count++] = options[i][0];
+            argv[count++] = options[i][1];
+        }
+    }
+    return try_start(out, argv, NULL);
+}
+
+struct status try_read(const struct cli *cli, const struct try_sources *sources,
+                       bool makes_up_serials, int *exit_code)
+{
+    struct status status = OK;
+    *exit_code = 0;
+    for (size_t i = 0; i < sources->count && !failed(status) && !try_is_interrupted(); i++) {
+        const struct try_source *source = &sources->all[i];
+        struct try_program feed = {0};
+        (void)fprintf(stderr, "%sReading %s\n", i == 0 ? "" : "\n", source->path);
+        status = start_feed(cli, source, serial_for(cli, source, makes_up_serials), &feed);
+        while (try_is_running(&feed) && !try_is_interrupted()) {
+            (void)try_pause(1000, -1);
+        }
+        try_stop(&feed);
+        *exit_code = *exit_code != 0 ? *exit_code : feed.exit_code;
+    }
+    return status;
+}

@@ -1,0 +1,32 @@
+/*
+ * What `muster try` reads: the files and folders that it was given, as runs of muster-feed.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef TRY_SOURCES_H
+#define TRY_SOURCES_H
+
+#include "assemble/input.h"
+#include "base/arena.h"
+
+#define TRY_SOURCES_MAX 256
+#define TRY_SERIAL_SIZE 48
+
+/* A file, or the files of one format in a folder. */
+struct try_source {
+    const char *path;
+    const char *format; /* NULL: muster-feed finds it, or says why it is no log. */
+    char serial
+        [TRY_SERIAL_SIZE]; /* Made up from the folder's name if the logs have none; else empty. */
+};
+
+struct try_sources {
+    struct try_source all[TRY_SOURCES_MAX];
+    size_t count;
+};
+
+/* Add a file, or a folder with its subfolders. Fails if it does not exist, or is a folder without logs. */
+MUST_USE struct status try_sources_add(struct try_sources *sources, const char *path,
+                                       struct arena *arena);
+
+#endif

@@ -1,0 +1,111 @@
+/*
+ * Reading the ends of a log file. Unpacking moves the file's offset, which the caller's own unpacker
+ * shares, so it is put back.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "log_ends.h"
+
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/alloc.h"
+#include "log_unpack.h"
+#include "parse/mail_logs_line.h"
+#include "parse/text_scan.h"
+
+/* Append up to LOG_ENDS_SIZE bytes of the text. `unpack` is NULL for a file that is not compressed. */
+static struct status append_text(int file, struct log_unpack *unpack, uint64_t offset,
+                                 struct buffer *out)
+{
+    struct status status = OK;
+    size_t size = 0;
+    char *text = alloc_bytes(LOG_ENDS_SIZE);
+    if (text != NULL && unpack != NULL) {
+        status = log_unpack_read(unpack, offset, text, LOG_ENDS_SIZE, &size);
+    } else if (text != NULL) {
+        ssize_t got = pread(file, text, LOG_ENDS_SIZE, (off_t)offset);
+        size = got > 0 ? (size_t)got : 0;
+    }
+    bool done = text != NULL && (size == 0 || buffer_append(out, text, size));
+    free(text);
+    return done ? status : fail(STATUS_NO_MEMORY, "read the lines of a file");
+}
+
+struct status log_ends_head(int file, struct buffer *out)
+{
+    struct log_unpack *unpack = NULL;
+    off_t position = lseek(file, 0, SEEK_CUR);
+    struct status status = log_unpack_open(file, &unpack);
+    status = failed(status) ? status : append_text(file, unpack, 0, out);
+    log_unpack_close(unpack);
+    (void)lseek(file, position, SEEK_SET);
+    return status;
+}
+
+/* The last LOG_ENDS_SIZE bytes of the text, or more, into an empty buffer. */
+static struct status read_tail(int file, struct buffer *out)
+{
+    struct stat info = {0};
+    struct log_unpack *unpack = NULL;
+    off_t position = lseek(file, 0, SEEK_CUR);
+    struct status status = log_unpack_open(file, &unpack);
+    bool skips = unpack == NULL && fstat(file, &info) == 0 && (size_t)info.st_size > LOG_ENDS_SIZE;
+    uint64_t offset = skips ? (uint64_t)info.st_size - LOG_ENDS_SIZE : 0;
+    for (size_t got = 1; got > 0 && !failed(status); offset += got) {
+        if (out->size > LOG_ENDS_SIZE) {
+            buffer_consume(out, out->size - LOG_ENDS_SIZE);
+        }
+        size_t before = out->size;
+        status = append_text(file, unpack, offset, out);
+        got = out->size - before;
+    }
+    log_unpack_close(unpack);
+    (void)lseek(file, position, SEEK_SET);
+    return status;
+}
+
+enum log_kind log_ends_kind(int file)
+{
+    struct buffer head = {0};
+    enum log_kind kind =
+        failed(log_ends_head(file, &head)) ? LOG_KIND_UNKNOWN : log_kind_of(buffer_slice(&head));
+    buffer_release(&head);
+    return kind;
+}
+
+/* The MID of the next "Start MID" line; 0 if there is none. */
+static uint64_t next_start(struct slice *text)
+{
+    struct slice line;
+    struct mail_frame frame;
+    while (text->size > 0 && scan_until(text, "\n", &line)) {
+        if (!mail_frame_parse(scan_trim(line), &frame)) {
+            continue;
+        }
+        struct mail_event event = mail_event_parse(frame.text);
+        if (event.kind == MAIL_START) {
+            return event.mid;
+        }
+    }
+    return 0;
+}
+
+bool log_ends_differ(int before, int next)
+{
+    struct buffer tail = {0};
+    struct buffer head = {0};
+    bool is_read = !failed(read_tail(before, &tail)) && !failed(log_ends_head(next, &head));
+    struct slice text = buffer_slice(&tail);
+    uint64_t last = 0;
+    for (uint64_t mid = next_start(&text); mid != 0; mid = next_start(&text)) {
+        last = mid;
+    }
+    text = buffer_slice(&head);
+    uint64_t first = next_start(&text);
+    buffer_release(&tail);
+    buffer_release(&head);
+    return is_read && last != 0 && first != 0 &&
+           (first <= last || first - last > LOG_ENDS_MID_STEP_MAX);
+}

@@ -1,0 +1,28 @@
+/*
+ * What the beginning and the end of a log file tell, without reading it as a log. Files are open, may be
+ * compressed by gzip, and stay the caller's.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef LOG_ENDS_H
+#define LOG_ENDS_H
+
+#include "base/status.h"
+#include "parse/log_kind.h"
+
+#define LOG_ENDS_SIZE ((size_t)64 << 10)
+/* An appliance counts its MIDs up, but not each of them has a "Start MID" line. */
+#define LOG_ENDS_MID_STEP_MAX 100
+
+/* Append the first LOG_ENDS_SIZE bytes of the text. Fails with STATUS_NO_MEMORY, or as
+ * log_unpack_read() does. */
+MUST_USE struct status log_ends_head(int file, struct buffer *out);
+
+/* LOG_KIND_UNKNOWN also if the file cannot be read. */
+enum log_kind log_ends_kind(int file);
+
+/* Whether the first new message of the mail log `next` does not follow the last one of `before`, by
+ * their MIDs. False if one of these ends has no new message. */
+bool log_ends_differ(int before, int next);
+
+#endif

@@ -1,0 +1,52 @@
+/*
+ * Whose case it is, and whether it is open.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { useState } from 'preact/hooks';
+import { took } from '../casebook/current';
+import { Button, Dialog, Field, Menu } from '../show/controls';
+import { plain } from '../show/foreign';
+import { attempt } from '../show/notice';
+import { call } from '../wire/call';
+import { mayCall, session } from '../wire/session';
+import type { Case } from '../wire/types';
+import { t } from '../words/words';
+
+export function Handling({ of, put }: { of: Case; put: (value: Case) => void }) {
+  const [name, setName] = useState<string | null>(null);
+  const assign = async (owner: string) => put(took(await call('case.assign', { case: of.id, owner })));
+  const owner = of.owner ? `${t('owner')}: ${plain(of.owner, 64)}` : t('owner_none');
+  return (
+    <>
+      <span class={`tag ${of.closed ? '' : 'a'}`}>{of.closed ? t('cases_closed') : t('cases_open')}</span>
+      {mayCall('case.assign') ? (
+        <Menu
+          label={t('owner')}
+          kind="quiet"
+          choices={[
+            { name: t('owner_me'), act: () => attempt(() => assign(session.value?.name ?? '')) },
+            { name: t('owner_other'), act: () => setName(of.owner ?? '') },
+            { name: t('owner_none'), act: () => attempt(() => assign('')) },
+          ]}
+        >
+          {owner}
+        </Menu>
+      ) : (
+        <span class="dim">{owner}</span>
+      )}
+      <Button
+        kind="link"
+        does="case.close"
+        onPress={async () => put(took(await call(of.closed ? 'case.reopen' : 'case.close', { case: of.id })))}
+      >
+        {of.closed ? t('reopen_case') : t('close_case')}
+      </Button>
+      {name !== null && (
+        <Dialog title={t('owner')} ok={t('save')} onOk={() => assign(name.trim())} onClose={() => setName(null)}>
+          <Field name={t('key_user')} value={name} onValue={setName} maxLength={64} autofocus />
+        </Dialog>
+      )}
+    </>
+  );
+}

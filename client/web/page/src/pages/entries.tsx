@@ -1,0 +1,239 @@
+/*
+ * The appliances that muster logs in to, to see whether they are registered: adding, checking, accepting, removing.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { useState } from 'preact/hooks';
+import { useReply } from '../live/reply';
+import { Button, Dialog, Field, Menu } from '../show/controls';
+import { Foreign, plain } from '../show/foreign';
+import { attempt, tell } from '../show/notice';
+import { call } from '../wire/call';
+import { mayCall } from '../wire/session';
+import type { Entry } from '../wire/types';
+import { t, word } from '../words/words';
+import { Failed } from './freshness';
+
+const DETAIL_MAX = 240;
+
+const isUnregistered = ({ registration }: Entry) => registration === 'not_registered' || registration === 'off';
+const isClear = (entry: Entry) => isUnregistered(entry) || entry.registration === 'registered';
+
+function Sight({ entry }: { entry: Entry }) {
+  return (
+    <>
+      <b>{word('sight', entry.registration)}</b>{' '}
+      {isClear(entry) && <span class="tag">{t(entry.proven ? 'sight_proven' : 'sight_unproven')}</span>}
+      {entry.stopped && <span class="tag bad">{t('logins_stopped')}</span>}
+      <div class="dim" lang="en">
+        <Foreign text={entry.detail} max={DETAIL_MAX} />
+      </div>
+      {entry.accepted && (
+        <div class="dim">
+          {t('sight_accepted')} <Foreign text={entry.accepted} />
+        </div>
+      )}
+    </>
+  );
+}
+
+function Tick({ name, value, onValue }: { name: string; value: boolean; onValue: (value: boolean) => void }) {
+  return (
+    <label class="tick">
+      <input type="checkbox" checked={value} onChange={event => onValue(event.currentTarget.checked)} />
+      {name}
+    </label>
+  );
+}
+
+/* First the address, then the host key that it shows: that is pinned only after the person has seen it. */
+function Add({ old, onClose }: { old: Entry | undefined; onClose: () => void }) {
+  const [user = 'muster', address = ''] = old?.ssh.split('@') ?? [];
+  const [texts, setTexts] = useState({
+    name: old?.name ?? '',
+    serial: old?.serial ?? '',
+    ssh: address,
+    ssh_user: user,
+    machine: old?.machine ?? '',
+  });
+  const [sha1, setSha1] = useState(old?.sha1 ?? false);
+  const [newKey, setNewKey] = useState(false);
+  const [hostKey, setHostKey] = useState('');
+  const params = { ...texts, sha1, new_key: newKey, replace: old !== undefined };
+  const field = (key: keyof typeof texts) => ({
+    value: texts[key],
+    onValue: (value: string) => setTexts(before => ({ ...before, [key]: value.trim() })),
+    maxLength: key === 'ssh' || key === 'machine' ? 256 : 64,
+  });
+  if (hostKey) {
+    return (
+      <Dialog
+        key="pin"
+        title={t('pin_title')}
+        about={t('pin_about')}
+        ok={t('pin_ok')}
+        does="appliance.add"
+        onOk={() => call('appliance.add', { ...params, host_key: hostKey })}
+        onClose={onClose}
+      >
+        <p class="mono said">{hostKey}</p>
+      </Dialog>
+    );
+  }
+  return (
+    <Dialog
+      key="address"
+      title={old ? plain(old.name) : t('add_entry')}
+      about={t('add_entry_about')}
+      ok={t('show_host_key')}
+      stays
+      does="appliance.identify"
+      onOk={async () => setHostKey((await call('appliance.identify', params, { reads: true })).host_key)}
+      onClose={onClose}
+    >
+      {!old && <Field name={t('name')} {...field('name')} required />}
+      <Field name={t('serial_number')} {...field('serial')} class="mono" required />
+      <Field name={t('ssh_address')} {...field('ssh')} class="mono" required />
+      <Field name={t('ssh_user')} {...field('ssh_user')} required />
+      <Field name={t('entry_machine')} {...field('machine')} help={t('entry_machine_about')} />
+      <Tick name={t('allow_sha1')} value={sha1} onValue={setSha1} />
+      {old && <Tick name={t('new_ssh_key')} value={newKey} onValue={setNewKey} />}
+    </Dialog>
+  );
+}
+
+function Accept({ entry, onClose }: { entry: Entry; onClose: () => void }) {
+  const [reason, setReason] = useState('');
+  return (
+    <Dialog
+      title={plain(entry.name)}
+      about={t('accept_sight_about')}
+      ok={t('accept_sight')}
+      does="appliance.accept"
+      onOk={() => call('appliance.accept', { name: entry.name, reason })}
+      onClose={onClose}
+    >
+      <Field name={t('accept_reason')} value={reason} onValue={setReason} required maxLength={160} />
+    </Dialog>
+  );
+}
+
+type Asked =
+  | { what: 'add'; entry?: Entry }
+  | { what: 'accept' | 'remove'; entry: Entry }
+  | { what: 'checked'; entry: Entry; transcript?: string };
+
+function Question({ asked, onClose }: { asked: Asked; onClose: () => void }) {
+  switch (asked.what) {
+    case 'add':
+      return <Add old={asked.entry} onClose={onClose} />;
+    case 'accept':
+      return <Accept entry={asked.entry} onClose={onClose} />;
+    case 'remove':
+      return (
+        <Dialog
+          title={t('remove_title', { name: plain(asked.entry.name) })}
+          about={t('remove_entry_about')}
+          ok={t('remove')}
+          danger
+          does="appliance.remove"
+          onOk={() => call('appliance.remove', { name: asked.entry.name })}
+          onClose={onClose}
+        />
+      );
+    case 'checked':
+      return (
+        <Dialog title={plain(asked.entry.name)} ok={t('close')} only onOk={() => undefined} onClose={onClose}>
+          <div>
+            <Sight entry={asked.entry} />
+          </div>
+          {asked.transcript && (
+            <details>
+              <summary>{t('transcript')}</summary>
+              <p class="mono said" lang="en">
+                {asked.transcript}
+              </p>
+            </details>
+          )}
+        </Dialog>
+      );
+  }
+}
+
+function Actions({ entry, ask }: { entry: Entry; ask: (asked: Asked) => void }) {
+  const check = () =>
+    attempt(async () => {
+      tell({ text: t('looking_at', { name: plain(entry.name) }) });
+      ask({ what: 'checked', ...(await call('appliance.check', { name: entry.name })) });
+    });
+  const acceptable = !isUnregistered(entry) && entry.registration !== 'unchecked';
+  return (
+    <Menu
+      kind="quiet"
+      label={t('actions_for', { name: plain(entry.name) })}
+      choices={[
+        { name: t('check'), act: check },
+        { name: t('change'), act: () => ask({ what: 'add', entry }) },
+        ...(acceptable ? [{ name: t('accept_sight'), act: () => ask({ what: 'accept', entry }) }] : []),
+        { name: <span class="danger">{t('remove_menu')}</span>, act: () => ask({ what: 'remove', entry }) },
+      ]}
+    />
+  );
+}
+
+export function Entries() {
+  const reply = useReply('appliance.access', {}, ['registration', 'cluster']);
+  const [asked, ask] = useState<Asked | null>(null);
+  const entries = reply.value?.entries ?? [];
+  return (
+    <div class="middle entries">
+      <h2 class="gap under">{t('entries')}</h2>
+      <Failed reply={reply} />
+      {reply.value && <p class="dim">{t(entries.length > 0 ? 'entries_about' : 'no_entries')}</p>}
+      {entries.length > 0 && (
+        <div class="panel scroll gap">
+          <table>
+            <thead>
+              <tr>
+                <th>{t('appliance')}</th>
+                <th>{t('registration')}</th>
+                <th>
+                  <span class="unseen">{t('actions')}</span>
+                </th>
+              </tr>
+            </thead>
+            <tbody>
+              {entries.map(entry => (
+                <tr key={entry.name}>
+                  <td>
+                    <Foreign text={entry.name} />
+                    <div class="dim mono">
+                      <Foreign text={entry.ssh} />
+                    </div>
+                  </td>
+                  <td>
+                    <Sight entry={entry} />
+                  </td>
+                  <td class="num">{mayCall('appliance.check') && <Actions entry={entry} ask={ask} />}</td>
+                </tr>
+              ))}
+            </tbody>
+          </table>
+        </div>
+      )}
+      {reply.value?.public_key && (
+        <details class="gap" open={entries.some(entry => entry.registration === 'unchecked' || entry.stopped)}>
+          <summary>{t('ssh_key')}</summary>
+          <p class="dim">{t('ssh_key_about')}</p>
+          <p class="mono said">{reply.value.public_key}</p>
+        </details>
+      )}
+      <p class="gap">
+        <Button icon="plus" does="appliance.add" onPress={() => ask({ what: 'add' })}>
+          {t('add_entry')}
+        </Button>
+      </p>
+      {asked && <Question asked={asked} onClose={() => ask(null)} />}
+    </div>
+  );
+}

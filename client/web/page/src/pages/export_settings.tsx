@@ -1,0 +1,77 @@
+/*
+ * What the export may send: which records, and without which of their parts.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { useState } from 'preact/hooks';
+import { Dialog, Select } from '../show/controls';
+import { call } from '../wire/call';
+import type { Balance } from '../wire/types';
+import { t } from '../words/words';
+
+const omissions = [
+  ['subjects', 'omit_subjects'],
+  ['recipients', 'omit_recipients'],
+  ['internal', 'omit_internal'],
+  ['web-urls', 'omit_web_urls'],
+] as const;
+
+export function ExportSettings({ balance, onClose }: { balance: Balance; onClose: () => void }) {
+  const off = balance.enabled === 'no';
+  const present = off ? 'none' : balance.only ? 'threats' : 'all';
+  const [records, setRecords] = useState<string>(off ? 'threats' : present);
+  const [omitted, setOmitted] = useState((balance.omitted ?? '').split(','));
+
+  /* Whatever narrows the export goes first, so that nothing unwanted leaves between two calls. */
+  const save = async () => {
+    const words = omissions.flatMap(([name]) => (omitted.includes(name) ? [name] : [])).join(',') || 'nothing';
+    const omit = async () => words !== balance.omitted && call('export.omit', { omitted: words });
+    const select = async () => {
+      if (records === 'threats') {
+        await call('export.select', { only: 'threats' });
+      } else {
+        await call(records === 'all' ? 'export.enable' : 'export.disable', {});
+      }
+    };
+    const widens = off || records === 'all';
+    for (const step of records === present ? [omit] : widens ? [omit, select] : [select, omit]) {
+      await step();
+    }
+  };
+  return (
+    <Dialog
+      title={t('export_settings')}
+      about={t('export_settings_about')}
+      ok={t(off && records !== 'none' ? 'allow_export' : 'save')}
+      does="export.select"
+      onOk={save}
+      onClose={onClose}
+    >
+      <Select
+        name={t('export_records')}
+        value={records}
+        onValue={setRecords}
+        choices={[
+          ['threats', t('records_threats')],
+          ['all', t('records_all')],
+          ['none', t('records_none')],
+        ]}
+        help={t(
+          records === 'threats' ? 'records_threats_help' : records === 'all' ? 'records_all_help' : 'records_none_help',
+        )}
+      />
+      {omissions.map(([name, sentence]) => (
+        <label class="tick">
+          <input
+            type="checkbox"
+            checked={omitted.includes(name)}
+            onChange={event =>
+              setOmitted(event.currentTarget.checked ? [...omitted, name] : omitted.filter(one => one !== name))
+            }
+          />
+          {t(sentence)}
+        </label>
+      ))}
+    </Dialog>
+  );
+}

@@ -1,0 +1,183 @@
+/*
+ * Quarantines: what is held, where, why and since when, and the mail that waits for delivery.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { useReply } from '../live/reply';
+import { Button } from '../show/controls';
+import { Foreign } from '../show/foreign';
+import { Icon } from '../show/icon';
+import { rangeOf } from '../show/range';
+import { address, route } from '../show/route';
+import { Moment } from '../show/time';
+import type { HeldPlace, StoredRecord } from '../wire/types';
+import { number, t } from '../words/words';
+import { Failed } from './freshness';
+import { whyOf } from './result_text';
+import { searchOf } from './search_key';
+import { TimeMenu, useRange } from './time_menu';
+
+const NEWEST = 25;
+const HELD = 'result:quarantined or pending';
+
+/* The messages of a search text, in the page's period. */
+function messages(q: string, open?: number): string {
+  const { from, until } = route.value.query;
+  return address('messages', '', { q, from, until, open: open ? String(open) : undefined });
+}
+
+function Reasons({ of }: { of: HeldPlace }) {
+  return (
+    <ul>
+      {of.reasons?.map(({ cause, name, messages }) => (
+        <li>
+          {whyOf({ cause, name: cause === 'filter' ? name : '', response: name }) || t('held_no_reason')}{' '}
+          <span class="dim">({number(messages)})</span>
+        </li>
+      ))}
+      {of.answer && (
+        <li>
+          <Foreign text={of.answer} />{' '}
+          <span class="dim nowrap">
+            (<Moment at={of.answered} />)
+          </span>
+        </li>
+      )}
+    </ul>
+  );
+}
+
+function Places({ places, waiting }: { places: HeldPlace[]; waiting?: boolean }) {
+  const title = waiting ? t('held_waiting') : t('held_in');
+  const rows = places.filter(one => (one.disposition === 'pending') === Boolean(waiting));
+  return (
+    <section class="panel" aria-label={title}>
+      <header>
+        <h2>{title}</h2>
+      </header>
+      {rows.length === 0 ? (
+        <p class="none">{t('held_none')}</p>
+      ) : (
+        <table class="fixed slim">
+          <thead>
+            <tr>
+              <th class="w-20">{waiting ? t('held_destination') : t('key_quarantine')}</th>
+              <th class="num w-m">{t('messages')}</th>
+              <th class="num w-m">{t('held_recipients')}</th>
+              <th class="w-l">{t('held_oldest')}</th>
+              <th>{waiting ? t('held_answer') : t('held_why')}</th>
+            </tr>
+          </thead>
+          <tbody>
+            {rows.map(one => (
+              <tr>
+                <td>{one.place ? <Foreign text={one.place} /> : <span class="dim">{t('held_unnamed')}</span>}</td>
+                <td class="num">
+                  {one.place ? <a href={messages(one.query)}>{number(one.messages)}</a> : number(one.messages)}
+                </td>
+                <td class="num">{number(one.recipients)}</td>
+                <td class="dim">
+                  <Moment at={one.oldest} />
+                </td>
+                <td>
+                  <Reasons of={one} />
+                </td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      )}
+    </section>
+  );
+}
+
+function HeldRow({ of: { record, results, sequence } }: { of: StoredRecord }) {
+  const result = results?.find(one => ['quarantined', 'pending'].includes(one.disposition));
+  const [first, ...others] = result?.recipients ?? [];
+  return (
+    <tr>
+      <td>
+        <a href={messages(HELD, sequence)}>
+          <Moment at={record.start} />
+        </a>
+      </td>
+      <td class="cut">
+        <Foreign text={record.sender || record.sender_ip} />
+      </td>
+      <td class="cut">
+        <Foreign text={first} />
+        {others.length > 0 && <span class="dim"> +{number(others.length)}</span>}
+      </td>
+      <td class="cut">
+        <Foreign text={record.subject} />
+      </td>
+      <td class="cut">
+        <span class="tag">
+          {result?.disposition === 'pending' ? t('outcome_pending') : <Foreign text={result?.quarantine || '?'} />}
+        </span>{' '}
+        {whyOf(result ?? {})}
+      </td>
+    </tr>
+  );
+}
+
+function Newest({ records }: { records: StoredRecord[] }) {
+  return (
+    <section class="panel" aria-label={t('held_newest')}>
+      <header>
+        <h2>{t('held_newest')}</h2>
+        <span class="sp" />
+        <a href={messages(HELD)}>{t('held_all')}</a>
+      </header>
+      <table class="fixed slim">
+        <thead>
+          <tr>
+            <th class="w-l">{t('time')}</th>
+            <th>{t('from')}</th>
+            <th>{t('to')}</th>
+            <th>{t('subject')}</th>
+            <th class="w-24">{t('held_why')}</th>
+          </tr>
+        </thead>
+        <tbody>
+          {records.map(one => (
+            <HeldRow key={one.sequence} of={one} />
+          ))}
+        </tbody>
+      </table>
+    </section>
+  );
+}
+
+export function QuarantinesPage() {
+  const range = useRange();
+  const reply = useReply('report.held', searchOf({}, rangeOf()));
+  const newest = useReply('records.search', { ...searchOf({ q: HELD }, rangeOf()), limit: NEWEST });
+  const places = reply.value?.places ?? [];
+  const records = newest.value?.records ?? [];
+  return (
+    <>
+      <div class="head">
+        <h1>{t('page_quarantines')}</h1>
+        <Button
+          kind="quiet"
+          icon="refresh"
+          label={t('look_again')}
+          onPress={() => Promise.all([reply.again(), newest.again()])}
+        />
+        <span class="sp" />
+        <TimeMenu range={range} any />
+      </div>
+      <Failed reply={reply.error ? reply : newest} />
+      {reply.value && !reply.value.complete && (
+        <div class="note" role="alert">
+          <Icon name="warn" />
+          {t('held_incomplete')}
+        </div>
+      )}
+      {reply.value && [<Places places={places} />, <Places places={places} waiting />]}
+      {records.length > 0 && <Newest records={records} />}
+      <p class="help gap">{t('held_help')}</p>
+    </>
+  );
+}

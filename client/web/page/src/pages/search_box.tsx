@@ -1,0 +1,158 @@
+/*
+ * The search box, the form for those who prefer fields, and what the node made of the text: its criteria, and similar
+ * searches that find something.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { useEffect, useState } from 'preact/hooks';
+import { Button, Dialog, Field, Select } from '../show/controls';
+import { Foreign, plain } from '../show/foreign';
+import { Icon } from '../show/icon';
+import { address, go, refine, route } from '../show/route';
+import { call } from '../wire/call';
+import type { Offer, Term } from '../wire/types';
+import { number, parts, t, word } from '../words/words';
+import { criterion } from './search_key';
+
+export function SearchBox() {
+  const shown = route.value.query.q ?? '';
+  const [text, setText] = useState(shown);
+  useEffect(() => setText(shown), [shown]);
+  return (
+    <search class="find">
+      <form
+        onSubmit={event => {
+          event.preventDefault();
+          if (text.trim()) {
+            go(address('messages', '', { q: text.trim() }));
+          }
+        }}
+      >
+        <Icon name="search" />
+        <input
+          id="find"
+          placeholder={t('search_hint')}
+          aria-label={t('search')}
+          aria-keyshortcuts="/"
+          value={text}
+          onInput={event => setText(event.currentTarget.value)}
+          onFocus={event => event.currentTarget.select()}
+          spellcheck={false}
+          autocomplete="off"
+        />
+        <kbd>/</kbd>
+      </form>
+    </search>
+  );
+}
+
+/* In a text, `domain` includes the subdomains. */
+const keyNames: Record<string, string> = { domain: 'parent_domain', exact_domain: 'domain', to: 'recipient' };
+const nameOf = (key: string) => word('key', keyNames[key] ?? key);
+
+export function TermChip({ term: { values, excludes, without } }: { term: Term }) {
+  const first = values[0]?.key ?? '';
+  return (
+    <span class="chip">
+      {excludes && <span class="tag">{t('search_not')}</span>}
+      {values.map(({ key, value }, at) => [
+        at > 0 && <span class="dim">{t('search_or')}</span>,
+        key !== values[at - 1]?.key && <span class="dim">{nameOf(key)}</span>,
+        <b>
+          <Foreign text={value} max={100} short />
+        </b>,
+      ])}
+      <Button
+        kind="quiet"
+        icon="x"
+        label={t('remove_filter', { name: nameOf(first) })}
+        onPress={() => refine({ q: without || undefined, open: undefined })}
+      />
+    </span>
+  );
+}
+
+function OfferLink({ offer }: { offer: Offer }) {
+  const period = offer.change === 'any_time' ? { from: undefined, until: undefined } : {};
+  const link = address('messages', '', { ...route.value.query, ...period, q: offer.query, open: undefined });
+  const value = <Foreign text={offer.value} max={60} short />;
+  return (
+    <a class="btn" href={link} title={plain(offer.query, 300)}>
+      <span>
+        {offer.change === 'any_time' && t('any_time')}
+        {offer.change === 'without' && parts('offer_without', { value })}
+        {offer.change === 'reading' && [<span class="dim">{nameOf(offer.key)} </span>, value]}
+      </span>
+      <span class="tag a">
+        {number(offer.count)}
+        {offer.at_least && '+'}
+      </span>
+    </a>
+  );
+}
+
+export function Offers({ offers = [], instead }: { offers: Offer[] | undefined; instead?: boolean }) {
+  return offers.length > 0 ? (
+    <div class="bar offers">
+      <span class="dim">{instead ? t('offers_instead') : t('offers_also')}</span>
+      {offers.map(offer => (
+        <OfferLink offer={offer} />
+      ))}
+    </div>
+  ) : null;
+}
+
+const fields = ['from', 'to', 'subject', 'file', 'domain', 'url'];
+const others = [
+  ...['ip', 'sha256', 'message_id', 'mid', 'address', 'sender', 'header_from', 'sender_domain', 'exact_domain'],
+  ...['verdict', 'threat', 'policy', 'filter', 'quarantine', 'user', 'category', ...fields],
+];
+
+/* It adds to the text of the search box, so whoever uses it learns the keys. */
+export function SearchForm({ onClose }: { onClose: () => void }) {
+  const [values, setValues] = useState<Record<string, string>>({});
+  const [other, setOther] = useState({ key: 'ip', value: '', excludes: false });
+  const search = async () => {
+    const named = fields.flatMap(key => (values[key]?.trim() ? [criterion(key, values[key].trim())] : []));
+    const last = other.value.trim() && `${other.excludes ? '-' : ''}${criterion(other.key, other.value.trim())}`;
+    const q = [route.value.query.q, ...named, last].filter(Boolean).join(' ');
+    /* What the node refuses is said in the form, where it can be corrected. */
+    await call('records.search', { key: 'query', value: q, limit: 1 }, { reads: true, stale: true });
+    refine({ q, open: undefined });
+  };
+  return (
+    <Dialog title={t('filter')} about={t('search_syntax')} ok={t('show')} onOk={search} onClose={onClose}>
+      <div class="pairs">
+        {fields.map(key => (
+          <Field
+            name={nameOf(key)}
+            value={values[key] ?? ''}
+            onValue={value => setValues(before => ({ ...before, [key]: value }))}
+            autofocus={key === 'from'}
+            spellcheck={false}
+          />
+        ))}
+        <Select
+          name={t('search_other')}
+          value={other.key}
+          onValue={key => setOther({ ...other, key })}
+          choices={others.map(key => [key, nameOf(key)])}
+        />
+        <Field
+          name={t('value')}
+          value={other.value}
+          onValue={value => setOther({ ...other, value })}
+          spellcheck={false}
+        />
+      </div>
+      <label class="tick">
+        <input
+          type="checkbox"
+          checked={other.excludes}
+          onChange={event => setOther({ ...other, excludes: event.currentTarget.checked })}
+        />
+        {t('search_exclude')}
+      </label>
+    </Dialog>
+  );
+}

@@ -1,0 +1,436 @@
+/*
+ * The filter for what leaves the cluster. Each omission has a function that finds its values in a text.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/withheld.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#define UTF8_SIZE_MAX 4
+#define MASK "..."
+/* A shorter subject, such as "spam", stands in texts by chance, and masking it there would reveal it. */
+#define QUOTED_SUBJECT_SIZE_MIN 8
+
+static const struct {
+    const char *word;
+    uint64_t omission;
+} omissions[] = {
+    {"subjects", SIGHTING_OMIT_SUBJECTS},
+    {"recipients", SIGHTING_OMIT_RECIPIENTS},
+    {"internal", SIGHTING_OMIT_INTERNAL},
+    {"web-urls", SIGHTING_OMIT_WEB_URLS},
+};
+
+const char *sighting_omitted_words(uint64_t omitted, char out[SIGHTING_OMITTED_SIZE])
+{
+    size_t size = 0;
+
+    (void)snprintf(out, SIGHTING_OMITTED_SIZE, "nothing");
+    for (size_t i = 0; i < sizeof omissions / sizeof omissions[0]; i++) {
+        if ((omitted & omissions[i].omission) != 0) {
+            size += (size_t)snprintf(out + size, SIGHTING_OMITTED_SIZE - size, "%s%s",
+                                     size > 0 ? "," : "", omissions[i].word);
+        }
+    }
+    return out;
+}
+
+static uint64_t omission_of(struct slice word)
+{
+    for (size_t i = 0; i < sizeof omissions / sizeof omissions[0]; i++) {
+        if (slice_equal(word, slice_of(omissions[i].word))) {
+            return omissions[i].omission;
+        }
+    }
+    return 0;
+}
+
+bool sighting_omitted_parse(struct slice words, uint64_t *out)
+{
+    const char *at = words.data;
+    uint64_t omitted = 0;
+    bool known = words.size > 0;
+
+    if (slice_equal(words, slice_of("nothing"))) {
+        *out = 0;
+        return true;
+    }
+    for (size_t size = words.size; size > 0 && known;) {
+        const char *comma = memchr(at, ',', size);
+        size_t word_size = comma != NULL ? (size_t)(comma - at) : size;
+        uint64_t omission = omission_of((struct slice){at, word_size});
+        known = omission != 0 && (comma == NULL || word_size + 1 < size);
+        omitted |= omission;
+        at += comma != NULL ? word_size + 1 : word_size;
+        size -= comma != NULL ? word_size + 1 : word_size;
+    }
+    *out = omitted;
+    return known;
+}
+
+/* ---- Finding values in a text: each function gives the size of the one that begins at `at`, or 0 ---- */
+
+static bool has_at(struct slice text, size_t at, struct slice wanted)
+{
+    return wanted.size > 0 && wanted.size <= text.size - at &&
+           strncasecmp((const char *)text.data + at, wanted.data, wanted.size) == 0;
+}
+
+static bool is_name_byte(char byte)
+{
+    return isalnum((unsigned char)byte) || byte == '-' || byte == '_' || byte == '.' ||
+           (unsigned char)byte >= 0x80;
+}
+
+/* A word also begins after an escape of a URL, such as "%2F". */
+static bool begins_word(struct slice text, size_t at)
+{
+    const char *bytes = text.data;
+    return at == 0 || !isalnum((unsigned char)bytes[at - 1]) || (at >= 3 && bytes[at - 3] == '%');
+}
+
+/* An address or a name that means nothing outside: RFC 6762 and 8375, and ICANN's ".internal". */
+static bool is_internal_name(struct slice host)
+{
+    static const char *const endings[] = {".local", ".internal", ".home.arpa"};
+    for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++) {
+        struct slice ending = slice_of(endings[i]);
+        if (host.size > ending.size && has_at(host, host.size - ending.size, ending)) {
+            return true;
+        }
+    }
+    return record_ip_is_internal(host);
+}
+
+/* Where a host is expected, a single word is a local name too. */
+static bool is_internal_host(struct slice host)
+{
+    return host.size > 0 && (is_internal_name(host) || (memchr(host.data, '.', host.size) == NULL &&
+                                                        memchr(host.data, ':', host.size) == NULL));
+}
+
+static bool is_ipv4_byte(char byte)
+{
+    return isdigit((unsigned char)byte) || byte == '.';
+}
+
+static bool is_ipv6_byte(char byte)
+{
+    return isxdigit((unsigned char)byte) || byte == ':';
+}
+
+static struct slice word_at(struct slice text, size_t at, bool (*belongs)(char byte))
+{
+    const char *bytes = text.data;
+    size_t end = at;
+    while (end < text.size && belongs(bytes[end])) {
+        end++;
+    }
+    while (end > at && bytes[end - 1] == '.') {
+        end--;
+    }
+    return (struct slice){bytes + at, end - at};
+}
+
+/* The whole run of such bytes that begins here; empty within one, so that no byte is read twice. */
+static struct slice run_at(struct slice text, size_t at, bool (*belongs)(char byte))
+{
+    const char *bytes = text.data;
+    bool begins = at == 0 || !belongs(bytes[at - 1]) || (at >= 3 && bytes[at - 3] == '%');
+    return begins ? word_at(text, at, belongs) : (struct slice){bytes + at, 0};
+}
+
+static size_t internal_at(const struct withheld *withheld, struct slice text, size_t at)
+{
+    (void)withheld;
+    struct slice name = run_at(text, at, is_name_byte);
+    if (name.size > 0 && is_internal_name(name)) {
+        return name.size;
+    }
+    if (!begins_word(text, at)) {
+        return 0;
+    }
+    /* These also stand within names: "ip-10.1.2.3". */
+    const struct slice addresses[] = {run_at(text, at, is_ipv4_byte),
+                                      run_at(text, at, is_ipv6_byte)};
+    for (size_t i = 0; i < sizeof addresses / sizeof addresses[0]; i++) {
+        if (addresses[i].size > strlen("::") && record_ip_is_internal(addresses[i])) {
+            return addresses[i].size;
+        }
+    }
+    return 0;
+}
+
+/* Return addresses of lists write "@" as "=", and links as "%40". */
+static const char *const signs[] = {"=", "@", "%40", "%2540"};
+
+/* Not with "=", which stands in every query of a link. */
+static size_t any_address_at(struct slice text, size_t at)
+{
+    size_t sign = at + run_at(text, at, is_name_byte).size;
+    for (size_t i = 1; i < sizeof signs / sizeof signs[0] && sign > at; i++) {
+        if (has_at(text, sign, slice_of(signs[i]))) {
+            size_t domain = sign + strlen(signs[i]);
+            return domain + word_at(text, domain, is_name_byte).size - at;
+        }
+    }
+    return 0;
+}
+
+static size_t address_at(struct slice text, size_t at, struct slice address)
+{
+    bool may_be = address.size > 0 && tolower(*(const unsigned char *)address.data) ==
+                                          tolower(((const unsigned char *)text.data)[at]);
+    const char *sign = may_be ? memrchr(address.data, '@', address.size) : NULL;
+    if (sign == NULL) {
+        return 0;
+    }
+    const struct slice name = {address.data, (size_t)(sign - (const char *)address.data)};
+    const struct slice domain = {sign + 1, address.size - name.size - 1};
+    for (size_t i = 0; i < sizeof signs / sizeof signs[0] && has_at(text, at, name); i++) {
+        size_t size = name.size + strlen(signs[i]);
+        if (has_at(text, at + name.size, slice_of(signs[i])) && has_at(text, at + size, domain)) {
+            return size + domain.size;
+        }
+    }
+    return 0;
+}
+
+/* A web request names nobody, a later part of a message may not, and a long list is cut. */
+static bool lists_all_recipients(const struct message_record *record)
+{
+    return record != NULL && record->recipients.count > 0 &&
+           record->recipients.count >= record->recipient_count;
+}
+
+static size_t listed_recipient_at(const struct message_record *record, struct slice text, size_t at)
+{
+    const struct slice *accepted = record->recipients.items;
+    const struct message_outcome *outcomes = record->outcomes.items; /* Also of rejected ones. */
+    size_t size = 0;
+    for (size_t i = 0; i < record->recipients.count && size == 0; i++) {
+        size = address_at(text, at, accepted[i]);
+    }
+    for (size_t i = 0; i < record->outcomes.count && size == 0; i++) {
+        size = address_at(text, at, outcomes[i].recipient);
+    }
+    return size;
+}
+
+static size_t recipient_at(const struct withheld *withheld, struct slice text, size_t at)
+{
+    if (!begins_word(text, at)) {
+        return 0;
+    }
+    size_t size = withheld->record != NULL ? listed_recipient_at(withheld->record, text, at) : 0;
+    return size > 0 || lists_all_recipients(withheld->record) ? size : any_address_at(text, at);
+}
+
+static bool has_listed_recipient(const struct message_record *record, struct slice value)
+{
+    for (size_t at = 0; at < value.size && record != NULL; at++) {
+        if (begins_word(value, at) && listed_recipient_at(record, value, at) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static size_t subject_at(const struct withheld *withheld, struct slice text, size_t at)
+{
+    if (withheld->record == NULL) {
+        return 0;
+    }
+    const struct slice forms[] = {withheld->record->subject, withheld->record->subject_raw};
+    for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
+        if (forms[i].size >= QUOTED_SUBJECT_SIZE_MIN && has_at(text, at, forms[i])) {
+            return forms[i].size;
+        }
+    }
+    return 0;
+}
+
+static const struct {
+    uint64_t omission;
+    size_t (*size_at)(const struct withheld *withheld, struct slice text, size_t at);
+} finders[] = {
+    {SIGHTING_OMIT_SUBJECTS, subject_at},
+    {SIGHTING_OMIT_RECIPIENTS, recipient_at},
+    {SIGHTING_OMIT_INTERNAL, internal_at},
+};
+
+/* The size of the withheld value at this place; its omission is added to `*found`. */
+static size_t withheld_at(const struct withheld *withheld, struct slice text, size_t at,
+                          uint64_t *found)
+{
+    for (size_t i = 0; i < sizeof finders / sizeof finders[0]; i++) {
+        bool applies = (withheld->omitted & finders[i].omission) != 0;
+        size_t size = applies ? finders[i].size_at(withheld, text, at) : 0;
+        if (size > 0) {
+            *found |= finders[i].omission;
+            return size;
+        }
+    }
+    return 0;
+}
+
+/* ---- Values ---- */
+
+static bool is_type(struct slice type, const char *name)
+{
+    return slice_equal(type, slice_of(name));
+}
+
+/* Of an address, or of a Message-ID with or without its brackets. */
+static struct slice host_after_sign(struct slice value)
+{
+    const char *sign = memrchr(value.data, '@', value.size);
+    return sign != NULL
+               ? word_at(value, (size_t)(sign + 1 - (const char *)value.data), is_name_byte)
+               : (struct slice){0};
+}
+
+/* The omissions that concern a value as a whole. */
+static uint64_t omissions_of_type(const struct message_record *record, struct slice type,
+                                  struct slice value)
+{
+    uint64_t found = 0;
+    struct slice host = {0};
+    if (is_type(type, "url")) {
+        bool may_be_request = record == NULL || record_form_of(record)->kind == RECORD_WEB;
+        found = may_be_request ? SIGHTING_OMIT_WEB_URLS : 0;
+        host = record_url_host(value);
+    } else if (is_type(type, "email") || is_type(type, "email_messageid")) {
+        found = record == NULL && is_type(type, "email") ? SIGHTING_OMIT_RECIPIENTS : 0;
+        host = host_after_sign(value);
+    } else if (is_type(type, "email_subject")) {
+        found = SIGHTING_OMIT_SUBJECTS;
+    } else if (is_type(type, "domain") || is_type(type, "hostname")) {
+        host = value;
+    }
+    return found | (is_internal_host(host) ? SIGHTING_OMIT_INTERNAL : 0);
+}
+
+uint64_t withheld_by(const struct withheld *withheld, struct slice type, struct slice value)
+{
+    if (withheld->omitted == 0 || value.size == 0) {
+        return 0;
+    }
+    uint64_t found = omissions_of_type(withheld->record, type, value) & withheld->omitted;
+    struct withheld within = *withheld;
+    if (!is_type(type, "file_name")) { /* A subject that names the sender does not withhold it. */
+        within.omitted &= ~(uint64_t)SIGHTING_OMIT_SUBJECTS;
+    }
+    /* An "@" alone does not make a sender or a Message-ID a recipient. */
+    if ((is_type(type, "email") || is_type(type, "email_messageid")) &&
+        (within.omitted & SIGHTING_OMIT_RECIPIENTS) != 0) {
+        within.omitted &= ~(uint64_t)SIGHTING_OMIT_RECIPIENTS;
+        found |= has_listed_recipient(withheld->record, value) ? SIGHTING_OMIT_RECIPIENTS : 0;
+    }
+    for (size_t at = 0; at < value.size && (within.omitted & ~found) != 0; at++) {
+        (void)withheld_at(&within, value, at, &found);
+    }
+    return found;
+}
+
+/* ---- Texts ---- */
+
+static bool append_masked(const struct withheld *withheld, struct slice text, struct buffer *out)
+{
+    bool good = true;
+    for (size_t at = 0; at < text.size && good;) {
+        uint64_t found = 0;
+        size_t size = withheld_at(withheld, text, at, &found);
+        good = size > 0 ? buffer_append(out, MASK, strlen(MASK))
+                        : buffer_append(out, (const char *)text.data + at, 1);
+        at += size > 0 ? size : 1;
+    }
+    return good;
+}
+
+/* Without its password. Empty if it is withheld. */
+static struct slice filter_link(const struct withheld *withheld, struct slice url,
+                                char room[RECORD_KEY_SIZE_MAX + 1])
+{
+    struct slice normal = {0};
+    if (url.size == 0 || withheld_by(withheld, slice_of("url"), url) != 0) {
+        return normal;
+    }
+    if (memchr(url.data, '@', url.size) == NULL) {
+        return url;
+    }
+    return record_key_normalise(RECORD_KEY_URL, url, room, &normal) ? normal : (struct slice){0};
+}
+
+/* Where the first link begins; NULL if there is none. */
+static const char *find_link(struct slice text)
+{
+    const char *at = memmem(text.data, text.size, "://", 3);
+    while (at != NULL && at != text.data && isalpha((unsigned char)at[-1])) {
+        at--;
+    }
+    return at;
+}
+
+static bool append_with_links_filtered(const struct withheld *withheld, struct slice text,
+                                       struct buffer *out)
+{
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    /* Within a password, too. */
+    bool may_be_cut = text.size + UTF8_SIZE_MAX > MESSAGE_TEXT_SIZE_MAX;
+    while (text.size > 0) {
+        const char *at = text.data;
+        const char *end = at + text.size;
+        const char *from = find_link(text);
+        if (from == NULL) {
+            return buffer_append(out, at, text.size);
+        }
+        const char *to = memchr(from, ' ', (size_t)(end - from));
+        to = to != NULL ? to : end;
+        bool is_cut = may_be_cut && to == end;
+        const char *word_end = to;
+        while (strchr("'\".,)", to[-1]) != NULL) {
+            to--;
+        }
+        struct slice url = filter_link(withheld, (struct slice){from, (size_t)(to - from)}, room);
+        url = is_cut || url.size == 0 ? slice_of(MASK) : url;
+        if (memmem(to, (size_t)(word_end - to), "...", 3) != NULL) {
+            url.size = 0; /* Cut by record_verdict_shorten(); only its dots are sent. */
+        }
+        if (!buffer_print(out, "%.*s%.*s", (int)(from - at), at, SLICE_ARG(url))) {
+            return false;
+        }
+        text = (struct slice){to, (size_t)(end - to)};
+    }
+    return true;
+}
+
+bool withheld_append(const struct withheld *withheld, struct slice text, struct buffer *out)
+{
+    if (withheld->omitted == 0) {
+        return append_with_links_filtered(withheld, text, out);
+    }
+    struct buffer linked = {0};
+    bool good = append_with_links_filtered(withheld, text, &linked) &&
+                append_masked(withheld, buffer_slice(&linked), out);
+    buffer_release(&linked);
+    return good;
+}
+
+bool withheld_verdict(const struct withheld *withheld, struct slice verdict)
+{
+    const uint64_t of_mail =
+        SIGHTING_OMIT_SUBJECTS | SIGHTING_OMIT_RECIPIENTS | SIGHTING_OMIT_INTERNAL;
+    /* A filter writes what its author likes, in any form. */
+    if ((withheld->omitted & of_mail) != 0 && has_at(verdict, 0, slice_of("Custom Log Entry:"))) {
+        return true;
+    }
+    /* A remediation names a mailbox, and a forged sender the employee who was imitated. */
+    return (withheld->omitted & SIGHTING_OMIT_RECIPIENTS) != 0 &&
+           (has_at(verdict, 0, slice_of("Mailbox remediation:")) ||
+            slice_equal(slice_of(record_verdict_class(verdict)), slice_of("forged")));
+}

@@ -1,0 +1,85 @@
+/*
+ * The terms of a request, and whether a message matches them.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/search_terms.h"
+
+#include "search_value.h"
+
+static struct status begin_term(struct search_terms *terms, struct arena *arena)
+{
+    if (terms->count == SEARCH_TERMS_MAX) {
+        return fail(STATUS_INVALID, "a search has at most %d criteria", SEARCH_TERMS_MAX);
+    }
+    struct search_choice *choices = arena_alloc(arena, SEARCH_VALUE_CHOICES_MAX, sizeof *choices);
+    if (choices == NULL) {
+        return fail(STATUS_NO_MEMORY, "read a search");
+    }
+    terms->items[terms->count++] = (struct search_term){.choices = choices};
+    return OK;
+}
+
+struct status search_terms_add(struct search_terms *terms, struct search_choice choice,
+                               struct arena *arena)
+{
+    struct status status = begin_term(terms, arena);
+    if (!failed(status)) {
+        struct search_term *term = &terms->items[terms->count - 1];
+        term->choices[term->count++] = choice;
+    }
+    return status;
+}
+
+static struct status add_key(struct search_terms *terms, struct slice key, struct slice value,
+                             struct arena *arena)
+{
+    struct search_choice choice = {.text = arena_copy(arena, value)};
+    if (choice.text.data == NULL) {
+        return fail(STATUS_NO_MEMORY, "read a search");
+    }
+    if (slice_equal(key, slice_of(SEARCH_KEY_QUERY))) {
+        return search_terms_parse(value, arena, terms);
+    }
+    if (slice_equal(key, slice_of(SEARCH_KEY_ADDRESS))) {
+        struct status status = begin_term(terms, arena);
+        return failed(status) ? status
+                              : search_value_add(&terms->items[terms->count - 1],
+                                                 SEARCH_KEY_ADDRESS, value, arena);
+    }
+    if (!record_key_kind_parse(key, &choice.kind)) {
+        return fail(STATUS_INVALID, "records are found by " RECORD_KEY_NAMES);
+    }
+    struct status status = search_choice_check(choice, key);
+    return failed(status) ? status : search_terms_add(terms, choice, arena);
+}
+
+struct status search_terms_of(const struct rpc_search *search, struct arena *arena,
+                              struct search_terms *terms)
+{
+    const struct rpc_search_key *also = search->also.items;
+    struct status status =
+        search->key.size > 0 ? add_key(terms, search->key, search->value, arena) : OK;
+    for (size_t i = 0; i < search->also.count && !failed(status); i++) {
+        status = add_key(terms, also[i].key, also[i].value, arena);
+    }
+    return status;
+}
+
+bool search_term_matches(const struct search_term *term, const struct message_record *message)
+{
+    bool found = false;
+    for (size_t i = 0; i < term->count && !found; i++) {
+        found = record_answers(message, term->choices[i].kind, term->choices[i].text);
+    }
+    return found != term->excludes;
+}
+
+bool search_terms_match(const struct search_terms *terms, const struct message_record *message)
+{
+    bool matches = true;
+    for (size_t i = 0; i < terms->count && matches; i++) {
+        matches = search_term_matches(&terms->items[i], message);
+    }
+    return matches;
+}

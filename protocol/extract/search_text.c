@@ -1,0 +1,344 @@
+/*
+ * Reading and writing the text of a search.
+ *
+ *     text   = term...
+ *     term   = ["-" | "not"] value ["or" value]...
+ *     value  = [key ":"] (word | quoted) | key ":(" value ["or" value]... ")"
+ *
+ * A value after "or" has the key of the value before it, unless it names one. Two quotes in a quoted
+ * value stand for one; a backslash is an ordinary character, as in CORP\ann.
+ *
+ * People paste subjects, too. So plain words that follow each other are one term, and "not", "or",
+ * "-" and a key are plain words wherever they cannot be anything else.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <string.h>
+#include <strings.h>
+
+#include "search_value.h"
+
+struct token {
+    struct slice typed;
+    /* NULL if it has none. */
+    const char *key;
+    struct slice value;
+    bool is_quoted;
+    bool excludes;
+};
+
+struct reader {
+    const char *at;
+    const char *end;
+    /* After "key:(" and before ")". */
+    bool is_in_group;
+    struct arena *arena;
+    struct status status;
+};
+
+/* ---- Tokens ---- */
+
+/* With the no-break space, and the space of Japanese keyboards. */
+static const char *const blanks[] = {" ", "\t", "\r", "\n", "\xc2\xa0", "\xe3\x80\x80", NULL};
+static const char *const quotes[] = {"\"", "“", "”", NULL};
+
+/* The size of the mark that stands at `at`; 0 if none does. */
+static size_t mark_at(const char *at, const char *end, const char *const *marks)
+{
+    for (; *marks != NULL; marks++) {
+        if ((size_t)(end - at) >= strlen(*marks) && memcmp(at, *marks, strlen(*marks)) == 0) {
+            return strlen(*marks);
+        }
+    }
+    return 0;
+}
+
+static struct slice between(const char *first, const char *end)
+{
+    return (struct slice){.data = first, .size = (size_t)(end - first)};
+}
+
+static const char *after_blanks(const char *at, const char *end)
+{
+    while (mark_at(at, end, blanks) > 0) {
+        at += mark_at(at, end, blanks);
+    }
+    return at;
+}
+
+static const char *end_of_word(const char *at, const char *end)
+{
+    while (at < end && mark_at(at, end, blanks) == 0) {
+        at++;
+    }
+    return at;
+}
+
+static bool says(struct slice text, const char *word)
+{
+    return text.size == strlen(word) && strncasecmp(text.data, word, text.size) == 0;
+}
+
+/* "form:ann" is a slip of the pen, and would find nothing. "re:hello" and "fe80::1" are values. */
+static bool looks_like_key(struct slice name, const char *value, const char *word_end)
+{
+    const char *bytes = name.data;
+    bool is_hex = true;
+    for (size_t i = 0; i < name.size; i++) {
+        if ((bytes[i] < 'a' || bytes[i] > 'z') && bytes[i] != '_') {
+            return false;
+        }
+        is_hex = is_hex && bytes[i] <= 'f' && bytes[i] != '_';
+    }
+    return value < word_end && *value != '/' && !is_hex && name.size > 1 && !says(name, "re") &&
+           !says(name, "fw") && !says(name, "fwd");
+}
+
+/* Blanks may follow the colon, as in a pasted header. */
+static const char *read_key(struct reader *reader)
+{
+    const char *word_end = end_of_word(reader->at, reader->end);
+    const char *colon = memchr(reader->at, ':', (size_t)(word_end - reader->at));
+    if (colon == NULL) {
+        return NULL;
+    }
+    const struct slice name = between(reader->at, colon);
+    const char *key = search_key_find(name);
+    const char *value = after_blanks(colon + 1, reader->end);
+    if (key == NULL && looks_like_key(name, colon + 1, word_end)) {
+        reader->status = fail(STATUS_INVALID,
+                              "there is no key \"%.*s\"\nUse from, to, subject, file, domain, url, "
+                              "ip, user or result, or put the text in quotes.",
+                              SLICE_ARG(slice_cut(name, 40)));
+    }
+    if (key == NULL || value == reader->end) {
+        return NULL;
+    }
+    reader->is_in_group =
+        *value == '(' && memchr(value, ')', (size_t)(reader->end - value)) != NULL;
+    reader->at = reader->is_in_group ? after_blanks(value + 1, reader->end) : value;
+    return key;
+}
+
+/* A quote that is not closed ends with the text. */
+static struct slice read_quoted(struct reader *reader)
+{
+    char *out = arena_alloc(reader->arena, (size_t)(reader->end - reader->at) + 1, 1);
+    const bool is_straight = *reader->at == '"';
+    size_t size = 0;
+    if (out == NULL) {
+        reader->status = fail(STATUS_NO_MEMORY, "read a search");
+        return (struct slice){0};
+    }
+    reader->at += mark_at(reader->at, reader->end, quotes);
+    while (reader->at < reader->end) {
+        const size_t quote =
+            is_straight ? (size_t)(*reader->at == '"') : mark_at(reader->at, reader->end, quotes);
+        reader->at += quote;
+        if (quote > 0 && (reader->at == reader->end || *reader->at != '"')) {
+            break;
+        }
+        out[size++] = *reader->at++;
+    }
+    return (struct slice){.data = out, .size = size};
+}
+
+static void read_value(struct reader *reader, struct token *token)
+{
+    token->is_quoted = mark_at(reader->at, reader->end, quotes) > 0;
+    if (token->is_quoted) {
+        token->value = read_quoted(reader);
+    } else {
+        const char *end = end_of_word(reader->at, reader->end);
+        end -= reader->is_in_group && end > reader->at && end[-1] == ')';
+        token->value = between(reader->at, end);
+        reader->at = end;
+    }
+    const char *next = after_blanks(reader->at, reader->end);
+    if (reader->is_in_group && next < reader->end && *next == ')') {
+        reader->at = next + 1;
+        reader->is_in_group = false;
+    }
+}
+
+static struct token read_token(struct reader *reader)
+{
+    const char *first = reader->at;
+    struct token token = {.excludes = *first == '-' && end_of_word(first, reader->end) > first + 1};
+    reader->at += token.excludes;
+    token.key = reader->is_in_group ? NULL : read_key(reader);
+    read_value(reader, &token);
+    token.typed = between(first, reader->at);
+    return token;
+}
+
+/* ---- Terms ---- */
+
+static bool is_word(const struct token *token, const char *word)
+{
+    return token->key == NULL && !token->is_quoted && !token->excludes && says(token->value, word);
+}
+
+/* Whether an "or" and another value follow the first token. */
+static bool has_or(const struct token *tokens, size_t count)
+{
+    return count > 2 && is_word(&tokens[1], "or");
+}
+
+static bool is_not(const struct token *tokens, size_t count)
+{
+    return count > 1 && is_word(&tokens[0], "not") && tokens[1].key != NULL && !tokens[1].excludes;
+}
+
+/* How many plain words the tokens begin with. A number among words is a word. */
+static size_t count_words(const struct token *tokens, size_t count, struct arena *arena)
+{
+    size_t words = 0;
+    for (; words < count; words++) {
+        const struct token *token = &tokens[words];
+        const char *keys[SEARCH_READINGS_MAX];
+        (void)search_readings(search_value_refang(token->value, arena), keys);
+        if (token->key != NULL || token->is_quoted || token->excludes ||
+            has_or(token, count - words) || is_not(token, count - words) ||
+            (strcmp(keys[0], "subject") != 0 && strcmp(keys[0], "mid") != 0)) {
+            break;
+        }
+    }
+    return words;
+}
+
+static struct slice span_of(const struct token *first, const struct token *last)
+{
+    return between(first->typed.data, (const char *)last->typed.data + last->typed.size);
+}
+
+static struct status add_value(struct search_term *term, const char *key, struct slice value,
+                               struct arena *arena)
+{
+    const char *keys[SEARCH_READINGS_MAX];
+    if (key == NULL || (strcmp(key, "subject") != 0 && strcmp(key, "file") != 0)) {
+        value = search_value_refang(value, arena);
+    }
+    if (key == NULL) {
+        (void)search_readings(value, keys);
+        key = keys[0];
+    }
+    term->values[term->value_count++] =
+        (struct rpc_search_key){.key = slice_of(key), .value = value};
+    return search_value_add(term, key, value, arena);
+}
+
+/* Every second token is a value. */
+static struct status add_values(struct search_term *term, const struct token *tokens, size_t count,
+                                struct arena *arena)
+{
+    const size_t value_count = (count + 1) / 2;
+    const char *key = NULL;
+    if (value_count > SEARCH_VALUES_MAX) {
+        return fail(STATUS_INVALID, "\"or\" joins at most %d values", SEARCH_VALUES_MAX);
+    }
+    term->values = arena_alloc(arena, value_count, sizeof *term->values);
+    term->choices =
+        arena_alloc(arena, value_count * SEARCH_VALUE_CHOICES_MAX, sizeof *term->choices);
+    struct status status = term->values != NULL && term->choices != NULL
+                               ? OK
+                               : fail(STATUS_NO_MEMORY, "read a search");
+    for (size_t i = 0; i < count && !failed(status); i += 2) {
+        key = tokens[i].key != NULL ? tokens[i].key : key;
+        status = i > 0 && tokens[i].excludes
+                     ? fail(STATUS_INVALID, "\"-\" cannot follow \"or\"\nTo exclude both, write "
+                                            "-to:ann or bob.")
+                     : add_value(term, key, tokens[i].value, arena);
+    }
+    return status;
+}
+
+/* Read the term that the tokens begin with. `*used` gets the number of its tokens. */
+static struct status read_term(const struct token *tokens, size_t count, struct arena *arena,
+                               struct search_term *term, size_t *used)
+{
+    const size_t words = count_words(tokens, count, arena);
+    if (words > 1) {
+        const struct token all = {.key = "subject", .value = span_of(tokens, &tokens[words - 1])};
+        *term = (struct search_term){.typed = all.value, .is_guess = true};
+        *used = words;
+        return add_values(term, &all, 1, arena);
+    }
+    const size_t first = is_not(tokens, count);
+    size_t last = first;
+    while (has_or(&tokens[last], count - last)) {
+        last += 2;
+    }
+    *term = (struct search_term){.excludes = first > 0 || tokens[0].excludes,
+                                 .typed = span_of(tokens, &tokens[last]),
+                                 .is_guess = last == 0 && tokens[0].key == NULL};
+    *used = last + 1;
+    return add_values(term, &tokens[first], last - first + 1, arena);
+}
+
+/* A dash or a single letter between other terms asks for nothing. */
+static bool is_filler(const struct search_term *term, struct status status)
+{
+    return status.code == STATUS_INVALID && term->is_guess && term->value_count == 1 &&
+           slice_equal(term->values[0].key, slice_of("subject"));
+}
+
+static struct status add_terms(const struct token *tokens, size_t count, struct arena *arena,
+                               struct search_terms *terms)
+{
+    const size_t known = terms->count;
+    struct status filler = OK;
+    for (size_t i = 0, used = 0; i < count; i += used) {
+        struct search_term term;
+        struct status status = read_term(&tokens[i], count - i, arena, &term, &used);
+        if (is_filler(&term, status)) {
+            filler = status;
+        } else if (failed(status)) {
+            return status;
+        } else if (terms->count == SEARCH_TERMS_MAX) {
+            return fail(STATUS_INVALID, "a search has at most %d criteria", SEARCH_TERMS_MAX);
+        } else {
+            terms->items[terms->count++] = term;
+        }
+    }
+    return terms->count > known ? OK : filler;
+}
+
+struct status search_terms_parse(struct slice text, struct arena *arena, struct search_terms *terms)
+{
+    if (text.size > RECORD_KEY_SIZE_MAX || !slice_is_text(text)) {
+        return fail(STATUS_INVALID, "a search is a text of at most %d bytes", RECORD_KEY_SIZE_MAX);
+    }
+    text = arena_copy(arena, text);
+    /* No token is empty. */
+    struct token *tokens = arena_alloc(arena, text.size, sizeof *tokens);
+    if (text.data == NULL || tokens == NULL) {
+        return fail(STATUS_NO_MEMORY, "read a search");
+    }
+    struct reader reader = {.end = (const char *)text.data + text.size, .arena = arena};
+    size_t count = 0;
+    reader.at = after_blanks(text.data, reader.end);
+    while (reader.at < reader.end && !failed(reader.status)) {
+        tokens[count++] = read_token(&reader);
+        reader.at = after_blanks(reader.at, reader.end);
+    }
+    return failed(reader.status) ? reader.status : add_terms(tokens, count, arena, terms);
+}
+
+/* ---- Writing ---- */
+
+bool search_value_print(struct buffer *out, struct slice key, struct slice value)
+{
+    const char *bytes = value.size == 0 ? "" : value.data;
+    const char *end = bytes + value.size;
+    const bool is_plain = value.size > 0 && end_of_word(bytes, end) == end && *bytes != '(' &&
+                          mark_at(bytes, end, quotes) == 0;
+    if (is_plain) {
+        return buffer_print(out, "%.*s:%.*s", SLICE_ARG(key), SLICE_ARG(value));
+    }
+    bool done = buffer_print(out, "%.*s:\"", SLICE_ARG(key));
+    for (; done && bytes < end; bytes++) {
+        done = *bytes == '"' ? buffer_append(out, "\"\"", 2) : buffer_append(out, bytes, 1);
+    }
+    return done && buffer_append(out, "\"", 1);
+}

@@ -1,0 +1,314 @@
+/*
+ * The keys of a search text, and what a value looks like.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "search_value.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "protocol/pivot.h"
+#include "protocol/record_verdict.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+#define KEY_KINDS_MAX 3
+
+/* ---- Keys ---- */
+
+/* Keys that a text has beside, or instead of, those of record_key_kind_parse(). */
+static const struct text_key {
+    const char *name;
+    const char *other_name;
+    enum record_key_kind kinds[KEY_KINDS_MAX];
+} text_keys[] = {
+    {"from", NULL, {RECORD_KEY_SENDER, RECORD_KEY_FROM}},
+    {"to", "recipient", {RECORD_KEY_RECIPIENT}},
+    {SEARCH_KEY_ADDRESS, "mailto", {RECORD_KEY_SENDER, RECORD_KEY_RECIPIENT, RECORD_KEY_FROM}},
+    {"header_from", NULL, {RECORD_KEY_FROM}},
+    {"subject", "word", {RECORD_KEY_WORD}},
+    {"domain", "parent_domain", {RECORD_KEY_PARENT_DOMAIN}},
+    {"exact_domain", NULL, {RECORD_KEY_DOMAIN}},
+    {"url", "link", {RECORD_KEY_URL}},
+    {"ip", NULL, {RECORD_KEY_IP, RECORD_KEY_NETWORK}},
+    {"file", "attachment", {RECORD_KEY_SHA256, RECORD_KEY_FILE}},
+    {"message_id", "message-id", {RECORD_KEY_MESSAGE_ID}},
+    {"result", "outcome", {RECORD_KEY_DISPOSITION}},
+    {"serial", "appliance", {RECORD_KEY_SERIAL}},
+};
+
+static bool is_named(struct slice text, const char *name)
+{
+    return name != NULL && text.size == strlen(name) &&
+           strncasecmp(text.data, name, text.size) == 0;
+}
+
+static const struct text_key *find_text_key(struct slice name)
+{
+    for (size_t i = 0; i < COUNT(text_keys); i++) {
+        if (is_named(name, text_keys[i].name) || is_named(name, text_keys[i].other_name)) {
+            return &text_keys[i];
+        }
+    }
+    return NULL;
+}
+
+const char *search_key_find(struct slice name)
+{
+    const struct text_key *key = find_text_key(name);
+    for (unsigned kind = RECORD_KEY_IP; key == NULL && kind < RECORD_KEY_KIND_END; kind++) {
+        if (is_named(name, record_key_kind_name((enum record_key_kind)kind))) {
+            return record_key_kind_name((enum record_key_kind)kind);
+        }
+    }
+    return key == NULL ? NULL : key->name;
+}
+
+/* ---- The looks of a value ---- */
+
+static bool has(struct slice text, char byte)
+{
+    return text.size > 0 && memchr(text.data, byte, text.size) != NULL;
+}
+
+static bool is_key_of(enum record_key_kind kind, struct slice text)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice normal;
+    return record_key_normalise(kind, text, buffer, &normal);
+}
+
+static bool is_question(enum record_key_kind kind, struct slice text)
+{
+    struct arena arena = {0};
+    struct record_key_list keys;
+    bool found = !failed(record_question(kind, text, &arena, &keys)) && keys.count > 0;
+    arena_release(&arena);
+    return found;
+}
+
+static struct slice before(struct slice text, char byte)
+{
+    const char *at = text.size == 0 ? NULL : memchr(text.data, byte, text.size);
+    return at == NULL ? text : (struct slice){text.data, (size_t)(at - (const char *)text.data)};
+}
+
+/* What follows the last dot; empty without one. */
+static struct slice ending_of(struct slice text)
+{
+    const char *dot = text.size == 0 ? NULL : memrchr(text.data, '.', text.size);
+    const char *end = dot == NULL ? NULL : (const char *)text.data + text.size;
+    return dot == NULL ? (struct slice){0} : (struct slice){dot + 1, (size_t)(end - dot - 1)};
+}
+
+static bool is_domain(struct slice text)
+{
+    return ending_of(text).size > 1 && is_key_of(RECORD_KEY_DOMAIN, text);
+}
+
+/* By endings that no domain has. "zip" is also a domain's, but far more often a file's. */
+static bool is_file_name(struct slice text)
+{
+    static const char *const endings[] = {
+        "7z",  "bat", "csv",  "dll", "doc", "docm", "docx", "eml",  "exe",  "gif",
+        "gz",  "htm", "html", "ics", "img", "iso",  "jar",  "jpeg", "jpg",  "js",
+        "lnk", "msg", "msi",  "pdf", "png", "ppt",  "ps1",  "pptm", "pptx", "rar",
+        "rtf", "scr", "svg",  "txt", "vbs", "xls",  "xml",  "zip",  "xlsm", "xlsx"};
+    bool found = false;
+    for (size_t i = 0; i < COUNT(endings); i++) {
+        found = found || is_named(ending_of(text), endings[i]);
+    }
+    return found && !has(text, '/') && !has(text, '@');
+}
+
+static bool is_link(struct slice text)
+{
+    return is_key_of(RECORD_KEY_URL, text) || (has(text, '/') && is_domain(before(text, '/')));
+}
+
+static bool is_ip(struct slice text)
+{
+    return is_key_of(RECORD_KEY_IP, before(text, '/'));
+}
+
+static bool is_in_brackets(struct slice text)
+{
+    const char *bytes = text.data;
+    return text.size > 2 && bytes[0] == '<' && bytes[text.size - 1] == '>';
+}
+
+/* The keys for a value of these looks, with a blank after each. */
+static const char *keys_for(struct slice value)
+{
+    if (is_key_of(RECORD_KEY_SHA256, value)) {
+        return "sha256 ";
+    }
+    if (is_ip(value)) {
+        return "ip subject ";
+    }
+    if (is_link(value)) {
+        return "url domain subject ";
+    }
+    if (is_file_name(value)) {
+        return "file domain subject ";
+    }
+    if (has(value, '\\') && !has(value, ' ')) {
+        return "user subject ";
+    }
+    if (has(value, '@') && !has(value, ' ') && value.size > 1) {
+        return is_in_brackets(value) ? "message_id address " : "address message_id user subject ";
+    }
+    if (is_key_of(RECORD_KEY_MID, value)) {
+        return "mid subject ";
+    }
+    return is_domain(value) ? "domain mailbox user file threat subject "
+                            : "subject address user file threat verdict result policy filter "
+                              "quarantine category ";
+}
+
+size_t search_readings(struct slice value, const char *out[SEARCH_READINGS_MAX])
+{
+    size_t count = 0;
+    for (const char *rest = keys_for(value); *rest != '\0'; rest = strchr(rest, ' ') + 1) {
+        out[count++] = search_key_find(before(slice_of(rest), ' '));
+    }
+    return count;
+}
+
+/* A valid link may contain what only looks defanged. */
+struct slice search_value_refang(struct slice text, struct arena *arena)
+{
+    if (text.size == 0 || is_key_of(RECORD_KEY_URL, text) || has(text, ' ')) {
+        return text;
+    }
+    const struct slice plain = pivot_refang(text, arena);
+    return is_ip(plain) || is_link(plain) || is_domain(plain) || has(plain, '@') ? plain : text;
+}
+
+/* ---- Choices ---- */
+
+/* What a value of the kind looks like, for a caller who gave another. */
+static const char *example_of(enum record_key_kind kind)
+{
+    switch (kind) {
+    case RECORD_KEY_IP: return "192.0.2.7";
+    case RECORD_KEY_DOMAIN:
+    case RECORD_KEY_SENDER_DOMAIN:
+    case RECORD_KEY_PARENT_DOMAIN: return "example.com";
+    case RECORD_KEY_URL: return "https://example.com/a";
+    case RECORD_KEY_SHA256: return "64 hexadecimal digits";
+    case RECORD_KEY_SENDER:
+    case RECORD_KEY_RECIPIENT:
+        return "ann@example.com, how it begins (at least two letters), or @example.com";
+    case RECORD_KEY_MID:
+    case RECORD_KEY_ORIGIN: return "4711";
+    case RECORD_KEY_MESSAGE_ID: return "<1234@example.com>";
+    case RECORD_KEY_MAILBOX: return "ann (at least two letters)";
+    case RECORD_KEY_NETWORK: return "192.0.2.0/24 (at least /16, or /48 of version 6)";
+    case RECORD_KEY_WORD: return "invoice July (a word has at least two letters)";
+    case RECORD_KEY_DISPOSITION:
+        return "delivered, partial, pending, quarantined, dropped, bounced, rejected, aborted, "
+               "allowed, blocked or denied";
+    case RECORD_KEY_VERDICT:
+        return "spam, suspect, marketing, virus, malware, phishing, outbreak, forged, unscanned, "
+               "link, spf, dkim, dmarc, dlp or sender";
+    case RECORD_KEY_CLASS:
+        return "clean, graymail, spam, threat, rejected, mail, web, incoming, outgoing, or "
+               "\"incoming spam\"";
+    case RECORD_KEY_SERIAL: return "the appliance as `muster records show` prints it";
+    case RECORD_KEY_USER: return "ann, or EXAMPLE\\ann@realm";
+    case RECORD_KEY_USER_NAME: return "ann";
+    case RECORD_KEY_FROM: return "ann@example.com, @example.com, or Ann Lee";
+    case RECORD_KEY_FILE: return "invoice.pdf";
+    case RECORD_KEY_POLICY: return "DEFAULT";
+    case RECORD_KEY_FILTER: return "Block_Executables";
+    case RECORD_KEY_QUARANTINE: return "Virus";
+    case RECORD_KEY_THREAT: return "Troj/Agent-A";
+    case RECORD_KEY_CATEGORY: return "IW_news";
+    case RECORD_KEY_KIND_END: break;
+    }
+    return "";
+}
+
+static struct status refuse(enum record_key_kind kind, struct slice name)
+{
+    return fail(STATUS_INVALID, "not a valid %.*s; for example: %s", SLICE_ARG(name),
+                example_of(kind));
+}
+
+struct status search_choice_check(struct search_choice choice, struct slice name)
+{
+    return is_question(choice.kind, choice.text) ? OK : refuse(choice.kind, name);
+}
+
+/* Add the choice if it is a question. False when memory runs out. */
+static bool offer(struct search_term *term, enum record_key_kind kind, const char *prefix,
+                  struct slice text, struct arena *arena)
+{
+    char joined[RECORD_KEY_SIZE_MAX + 1];
+    int size = snprintf(joined, sizeof joined, "%s%.*s", prefix, SLICE_ARG(text));
+    if (size < 0 || (size_t)size >= sizeof joined) {
+        return true;
+    }
+    bool is_lower =
+        kind == RECORD_KEY_DISPOSITION || kind == RECORD_KEY_VERDICT || kind == RECORD_KEY_CLASS;
+    for (int i = 0; is_lower && i < size; i++) {
+        joined[i] = isascii(joined[i]) ? (char)tolower(joined[i]) : joined[i];
+    }
+    /* A mistyped verdict would find nothing, which reads as "there was none". */
+    if (!is_question(kind, slice_of(joined)) ||
+        (kind == RECORD_KEY_VERDICT && !record_verdict_is_class(slice_of(joined)))) {
+        return true;
+    }
+    const struct slice kept = arena_copy(arena, slice_of(joined));
+    term->choices[term->count++] = (struct search_choice){.kind = kind, .text = kept};
+    return kept.data != NULL;
+}
+
+/* "ann.lee" and "example.com" look alike, so a person is asked for as both. */
+static bool offer_kind(struct search_term *term, enum record_key_kind kind, struct slice value,
+                       struct arena *arena)
+{
+    bool is_person =
+        kind == RECORD_KEY_SENDER || kind == RECORD_KEY_RECIPIENT || kind == RECORD_KEY_FROM;
+    if (is_person && is_domain(value) && !offer(term, kind, "@", value, arena)) {
+        return false;
+    }
+    if (kind == RECORD_KEY_URL && !is_key_of(kind, value) && is_domain(before(value, '/'))) {
+        return offer(term, kind, "https://", value, arena) &&
+               offer(term, kind, "http://", value, arena);
+    }
+    if (kind == RECORD_KEY_PARENT_DOMAIN && is_link(value)) {
+        value = is_key_of(RECORD_KEY_URL, value) ? record_url_host(value) : before(value, '/');
+    }
+    if (kind == RECORD_KEY_PARENT_DOMAIN && value.size > 1 && *(const char *)value.data == '@') {
+        value = (struct slice){(const char *)value.data + 1, value.size - 1};
+    }
+    return offer(term, kind, "", value, arena);
+}
+
+struct status search_value_add(struct search_term *term, const char *key, struct slice value,
+                               struct arena *arena)
+{
+    const struct text_key *found = find_text_key(slice_of(key));
+    struct text_key row = found != NULL ? *found : (struct text_key){0};
+    const size_t count = term->count;
+    if (found == NULL) {
+        (void)record_key_kind_parse(slice_of(key), &row.kinds[0]);
+    }
+    /* An address needs no network, and a digest no name. */
+    const bool takes_first = row.kinds[0] == RECORD_KEY_IP || row.kinds[0] == RECORD_KEY_SHA256;
+    enum record_key_kind last = row.kinds[0];
+    for (size_t i = 0; i < KEY_KINDS_MAX && row.kinds[i] != 0; i++) {
+        if (takes_first && term->count > count) {
+            break;
+        }
+        last = takes_first ? row.kinds[i] : last;
+        if (!offer_kind(term, row.kinds[i], value, arena)) {
+            return fail(STATUS_NO_MEMORY, "read a search");
+        }
+    }
+    return term->count > count ? OK : refuse(last, slice_of(key));
+}

@@ -1,0 +1,27 @@
+/*
+ * One value of a search text: its key, and the choices that it stands for.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SEARCH_VALUE_H
+#define SEARCH_VALUE_H
+
+#include "protocol/search_terms.h"
+
+#define SEARCH_VALUE_CHOICES_MAX 6
+
+/* The key's own name for any of its names, in any letter case. NULL if there is no such key. */
+const char *search_key_find(struct slice name);
+
+/* The text without "hxxp" and "[.]" if that makes it an address, a link or the like; else itself. */
+struct slice search_value_refang(struct slice text, struct arena *arena);
+
+/* Add the choices of a value to a term that has space for SEARCH_VALUE_CHOICES_MAX more. `key` is
+ * from search_key_find(). STATUS_INVALID gives an example. STATUS_NO_MEMORY. */
+MUST_USE struct status search_value_add(struct search_term *term, const char *key,
+                                        struct slice value, struct arena *arena);
+
+/* STATUS_INVALID, with an example, unless the choice is a question. `name` is the key as typed. */
+MUST_USE struct status search_choice_check(struct search_choice choice, struct slice name);
+
+#endif

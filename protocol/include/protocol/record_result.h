@@ -1,0 +1,50 @@
+/*
+ * What happened to a message or a web request, and why, in a form that a sentence can be made of.
+ *
+ * A cause is given only where the appliance's own words name it. It is never inferred from a verdict.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_RECORD_RESULT_H
+#define PROTOCOL_RECORD_RESULT_H
+
+#include "protocol/record.h"
+
+/* One outcome, and the recipients who share it. */
+struct record_result {
+    /* message_disposition_name() */
+    struct slice disposition;
+    /* Texts. Empty if the log names none, and for a web request. */
+    struct codec_list recipients;
+    /* Of the latest of these outcomes; 0 if unknown. */
+    uint64_t at_ms;
+    /* That holds the message, or that released or deleted it. */
+    struct slice quarantine;
+    /* Empty, or one of RECORD_CAUSES. */
+    struct slice cause;
+    /* Of the filter, sender group or threat that the cause is about. */
+    struct slice name;
+    /* The last answer or reason as logged, if it says more than the cause. Of a web request: the
+     * proxy's decision. */
+    struct slice response;
+    /* Of a web request: the site's category, in words where muster knows them. */
+    struct slice category;
+};
+extern const struct codec record_result_codec;
+
+#define RECORD_CAUSES                                                                              \
+    "filter, spam, virus, malware, outbreak, dlp, analysis, sender_group, sender, recipient, "     \
+    "released, deleted, category, reputation, application, warning, rule, login, unopened, "       \
+    "unreachable"
+
+/* A list of struct record_result, never empty, at most MESSAGE_OUTCOMES_MAX. Texts borrow from the
+ * record. False when memory runs out. */
+bool record_results(const struct message_record *record, struct arena *arena,
+                    struct codec_list *out);
+
+/* A list of texts: each record_verdict_class() of the record, once. False when memory runs out. */
+#define RECORD_FINDINGS_MAX MESSAGE_VERDICTS_MAX
+bool record_findings(const struct message_record *record, struct arena *arena,
+                     struct codec_list *out);
+
+#endif

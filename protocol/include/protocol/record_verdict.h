@@ -1,0 +1,14 @@
+/*
+ * The words by which verdicts are searched.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_RECORD_VERDICT_H
+#define PROTOCOL_RECORD_VERDICT_H
+
+#include "protocol/record.h"
+
+/* Whether record_verdict_class() gives this word for any verdict. */
+bool record_verdict_is_class(struct slice word);
+
+#endif

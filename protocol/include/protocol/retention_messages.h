@@ -1,0 +1,75 @@
+/*
+ * Messages of the admin RPC about how long records are kept.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_RETENTION_MESSAGES_H
+#define PROTOCOL_RETENTION_MESSAGES_H
+
+#include "protocol/protocol.h"
+
+#define RPC_RETENTION_KINDS_MAX 8
+#define RPC_RETENTION_DAYS_MAX 36500
+
+struct rpc_retention_set {
+    /* mail, blocked or web. */
+    struct slice kind;
+    /* One of the two. */
+    uint64_t days;
+    bool forever;
+    /* Change nothing, and answer as if it had been set. */
+    bool trial;
+};
+extern const struct codec rpc_retention_set_codec;
+
+struct rpc_retention_kind {
+    struct slice kind;
+    /* 0: nothing is deleted for its age. */
+    uint64_t days;
+    /* Otherwise `days` follows from the other kinds, or nothing was set. */
+    bool is_set;
+    uint64_t records;
+    /* Bytes, index included: an estimate. */
+    uint64_t size;
+    /* Over the last week; 0 until records have come for a day. */
+    uint64_t records_a_day;
+    /* 0 if there is no record. */
+    uint64_t oldest_ms;
+    /* No record of this time or later was deleted. 0: none ever was. */
+    uint64_t complete_from_ms;
+};
+extern const struct codec rpc_retention_kind_codec;
+
+/* From when on the kind's records are all there. A few may be older, such as dead letters. */
+static inline uint64_t rpc_retention_reach_ms(const struct rpc_retention_kind *kind)
+{
+    return kind->oldest_ms > kind->complete_from_ms ? kind->oldest_ms : kind->complete_from_ms;
+}
+
+struct rpc_retention {
+    /* rpc_retention_kind: mail, blocked, web. */
+    struct codec_list kinds;
+    /*
+     * converting   records of an earlier release are not counted yet
+     * unknown      records have not come for a day yet
+     * fits         the limit is not reached within ten years
+     * fills        it is reached in `full_in_days`
+     * full         it is reached
+     */
+    struct slice outlook;
+    /* Which limit that is: store, disk or records_max. */
+    struct slice limit;
+    uint64_t full_in_days;
+    /* Days of all kinds together that the limit holds at the present rates. */
+    uint64_t days_held;
+    /* Bytes that records may take. */
+    uint64_t capacity;
+    /* In force; 0: none. */
+    uint64_t records_max;
+    /* Not 0: the clock has jumped, and nothing is deleted for its age until then. */
+    uint64_t waits_until_ms;
+    struct rpc_freshness freshness;
+};
+extern const struct codec rpc_retention_codec;
+
+#endif

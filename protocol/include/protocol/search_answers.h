@@ -1,0 +1,55 @@
+/*
+ * Messages of the admin RPC that say more about a search than its rows. The methods stand in
+ * method_table.h.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_SEARCH_ANSWERS_H
+#define PROTOCOL_SEARCH_ANSWERS_H
+
+#include "protocol/protocol.h"
+
+/* A key of a search whose value is a text: see search_terms.h. */
+#define SEARCH_KEY_QUERY "query"
+/* An address as sender, recipient or From header. */
+#define SEARCH_KEY_ADDRESS "address"
+
+#define SEARCH_TERMS_MAX 16
+/* Of one term of a text. */
+#define SEARCH_VALUES_MAX 16
+
+/* ---- records.explain, of the text of a search ---- */
+
+#define RPC_OFFERS_MAX 24
+
+struct rpc_term {
+    /* Of struct rpc_search_key: any one of them must match. */
+    struct codec_list values;
+    bool excludes;
+    /* The text without this term. */
+    struct slice without;
+};
+extern const struct codec rpc_term_codec;
+
+/* A similar search that finds something. */
+struct rpc_offer {
+    /* "reading": the value under another key. "without": a term is left out. "any_time": no period. */
+    struct slice change;
+    struct slice key;
+    struct slice value;
+    /* The text of that search. */
+    struct slice query;
+    uint64_t count;
+    /* There may be more than `count`. */
+    bool at_least;
+};
+extern const struct codec rpc_offer_codec;
+
+struct rpc_explanation {
+    struct codec_list terms;  /* struct rpc_term */
+    struct codec_list offers; /* struct rpc_offer */
+    struct rpc_freshness freshness;
+};
+extern const struct codec rpc_explanation_codec;
+
+#endif

@@ -1,0 +1,69 @@
+/*
+ * What a search asks for, and the text in which people write it (docs/search.md):
+ *
+ *     from:ann to:bob or carla -subject:"out of office" invoice.pdf
+ *
+ * A message must match every term. A term is a list of choices, of which one must match, or none if
+ * the term excludes. A choice is a question of record_question(). One typed value may stand for
+ * several choices: from:ann is the envelope sender or the From header.
+ *
+ * A request carries such a text as the value of the key "query". Earlier releases refuse that key,
+ * whereas they would ignore a new field and answer another question.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_SEARCH_TERMS_H
+#define PROTOCOL_SEARCH_TERMS_H
+
+#include "protocol/search_answers.h"
+
+#define SEARCH_READINGS_MAX 12
+
+struct search_choice {
+    enum record_key_kind kind;
+    struct slice text;
+};
+
+struct search_term {
+    bool excludes;
+    struct search_choice *choices;
+    size_t count;
+
+    /* The rest is set only for a term of a text. This is its part of the text. */
+    struct slice typed;
+    /* What was understood, under the names that a text has for keys. */
+    struct rpc_search_key *values;
+    size_t value_count;
+    /* It has one value, whose key was chosen by its looks. */
+    bool is_guess;
+};
+
+/* Zero asks for every message. */
+struct search_terms {
+    struct search_term items[SEARCH_TERMS_MAX];
+    size_t count;
+};
+
+/*
+ * Add the terms of a text, or those of a request's `key` and `also`. They lie in `arena`.
+ * STATUS_INVALID says what is wrong, and how to write it. STATUS_NO_MEMORY.
+ */
+MUST_USE struct status search_terms_parse(struct slice text, struct arena *arena,
+                                          struct search_terms *terms);
+MUST_USE struct status search_terms_of(const struct rpc_search *search, struct arena *arena,
+                                       struct search_terms *terms);
+
+/* Add a term with one choice, whose text is borrowed. Fails as above. */
+MUST_USE struct status search_terms_add(struct search_terms *terms, struct search_choice choice,
+                                        struct arena *arena);
+
+bool search_term_matches(const struct search_term *term, const struct message_record *message);
+bool search_terms_match(const struct search_terms *terms, const struct message_record *message);
+
+/* The keys of a text under which a value may be meant, the likeliest first. At least one. */
+size_t search_readings(struct slice value, const char *out[SEARCH_READINGS_MAX]);
+
+/* Append `key:value`, in quotes if it needs them. False when memory runs out. */
+bool search_value_print(struct buffer *out, struct slice key, struct slice value);
+
+#endif

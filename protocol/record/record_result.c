@@ -1,0 +1,242 @@
+/*
+ * Reading causes out of outcomes and of the proxy's codes.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/record_result.h"
+
+#include <string.h>
+#include <strings.h>
+
+#include "protocol/record_names.h"
+#include "web_category.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+#define HTTP_PROXY_LOGIN 407
+#define HTTP_LOGIN 401
+
+static const struct codec_field result_fields[] = {
+    CODEC_FIELD(struct record_result, 1, disposition, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct record_result, 2, recipients, CODEC_TEXTS, MESSAGE_RECIPIENTS_MAX),
+    CODEC_OPTIONAL(struct record_result, 3, at_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct record_result, 4, quarantine, CODEC_TEXT, CODEC_TEXTS_SIZE_MAX),
+    CODEC_OPTIONAL(struct record_result, 5, cause, CODEC_TEXT, RECORD_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct record_result, 6, name, CODEC_TEXT, CODEC_TEXTS_SIZE_MAX),
+    CODEC_OPTIONAL(struct record_result, 7, response, CODEC_TEXT, CODEC_TEXTS_SIZE_MAX),
+    CODEC_OPTIONAL(struct record_result, 8, category, CODEC_TEXT, CODEC_TEXTS_SIZE_MAX),
+};
+const struct codec record_result_codec = CODEC(struct record_result, "result", result_fields);
+
+struct cause_row {
+    const char *begins;
+    const char *cause;
+};
+
+static bool begins(struct slice text, const char *prefix)
+{
+    return text.size >= strlen(prefix) && strncasecmp(text.data, prefix, strlen(prefix)) == 0;
+}
+
+static struct slice find_cause(struct slice text, const struct cause_row *rows, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (begins(text, rows[i].begins)) {
+            return slice_of(rows[i].cause);
+        }
+    }
+    return (struct slice){0};
+}
+
+static struct slice first_name(const struct message_record *record, enum record_name_kind kind)
+{
+    struct slice names[RECORD_NAMES_MAX];
+    return record_names(record, kind, names) > 0 ? names[0] : (struct slice){0};
+}
+
+static bool is(struct slice word, const char *name)
+{
+    return slice_equal(word, slice_of(name));
+}
+
+/* ---- Web requests ---- */
+
+/* The vendor's "ACL decision tags"; the first row that fits counts. */
+static const struct cause_row decisions[] = {
+    {"BLOCK_WBRS", "reputation"},    {"DROP_WBRS", "reputation"}, {"BLOCK_WEBCAT", "category"},
+    {"BLOCK_CUSTOMCAT", "category"}, {"DROP_WEBCAT", "category"}, {"DROP_CUSTOMCAT", "category"},
+    {"BLOCK_AMW", "malware"},        {"BLOCK_AMP", "malware"},    {"BLOCK_AVC", "application"},
+    {"BLOCK_CONTINUE", "warning"},   {"BLOCK_ADMIN", "rule"},     {"DROP_ADMIN", "rule"},
+    {"PASSTHRU", "unopened"},
+};
+
+static struct record_result result_of_request(const struct message_record *record)
+{
+    const struct proxy_request *request = &record->request;
+    struct record_result result = {
+        .disposition = record->disposition,
+        .at_ms = record->start_ms,
+        .cause = find_cause(request->action, decisions, COUNT(decisions)),
+        .response = request->action,
+        .category = web_category_name(request->category),
+    };
+    if (is(record->disposition, "rejected") &&
+        (request->status == HTTP_PROXY_LOGIN || request->status == HTTP_LOGIN)) {
+        result.cause = slice_of("login");
+    } else if (is(record->disposition, "aborted")) {
+        result.cause = slice_of("unreachable");
+    } else if (is(result.cause, "malware")) {
+        result.name = first_name(record, RECORD_NAME_THREAT);
+    }
+    return result;
+}
+
+/* ---- Mail ---- */
+
+static const struct cause_row responses[] = {
+    {"Dropped by CASE", "spam"},
+    {"Dropped by antivirus", "virus"},
+    {"Dropped by amp", "malware"},
+    {"Rejected by RAT", "recipient"},
+    {"Message rejected by Sender Domain Reputation", "sender"},
+    {"REJECT SG ", "sender_group"},
+    {"TCPREFUSE SG ", "sender_group"},
+    {"deleted from quarantine", "deleted"},
+};
+
+/* What stands in brackets after the name of a quarantine. */
+static const struct cause_row holds[] = {
+    {"a/v verdict VIRAL", "virus"},
+    {"DLP", "dlp"},
+    {"UNKNOWN: File analysis", "analysis"},
+    {"Outbreak", "outbreak"},
+};
+
+static struct slice hold_reason(struct slice response)
+{
+    const char *open = response.size == 0 ? NULL : memmem(response.data, response.size, "\" (", 3);
+    const char *end = open == NULL ? NULL : (const char *)response.data + response.size;
+    return open == NULL ? (struct slice){0} : (struct slice){open + 3, (size_t)(end - open - 3)};
+}
+
+static void explain_stop(const struct message_record *record, struct record_result *result)
+{
+    const struct message_record alone = {.disposition = result->disposition,
+                                         .response = result->response};
+    const bool is_held = is(result->disposition, "quarantined");
+    result->quarantine = first_name(&alone, RECORD_NAME_QUARANTINE);
+    result->name = first_name(&alone, RECORD_NAME_FILTER);
+    result->cause = find_cause(result->response, responses, COUNT(responses));
+    if (result->cause.size == 0 && result->name.size > 0) {
+        result->cause = slice_of("filter");
+    } else if (result->cause.size == 0 && is_held) {
+        result->cause = is(result->quarantine, "Spam")
+                            ? slice_of("spam")
+                            : find_cause(hold_reason(result->response), holds, COUNT(holds));
+    }
+    if (is(result->cause, "virus") || is(result->cause, "malware")) {
+        result->name = first_name(record, RECORD_NAME_THREAT);
+    } else if (is(result->cause, "sender_group")) {
+        result->name = record->sender_group;
+    }
+    /* These two have a score or a reason in their text. CEF says only "To POLICY". */
+    bool says_more = is(result->cause, "sender_group") || is(result->cause, "deleted");
+    if ((result->cause.size > 0 && !says_more) || (is_held && begins(result->response, "To "))) {
+        result->response = (struct slice){0};
+    }
+}
+
+static void explain_delivery(const struct message_record *record, struct record_result *result)
+{
+    const struct quarantine_event *events = record->quarantine_events.items;
+    const size_t count = record->quarantine_events.count;
+    /* The other side's "Ok" tells nothing, and differs for each recipient. */
+    result->response = (struct slice){0};
+    if (count > 0 && is(events[count - 1].action, "released") &&
+        events[count - 1].at_ms <= result->at_ms) {
+        const struct message_record alone = {.response = events[count - 1].text};
+        result->cause = slice_of("released");
+        result->quarantine = first_name(&alone, RECORD_NAME_QUARANTINE);
+    }
+}
+
+static struct record_result result_of(const struct message_record *record,
+                                      const struct message_outcome *outcome)
+{
+    struct record_result result = {.disposition = outcome->disposition,
+                                   .at_ms = outcome->at_ms,
+                                   .response = outcome->response};
+    if (is(result.disposition, "delivered")) {
+        explain_delivery(record, &result);
+    } else if (!is(result.disposition, "pending") && !is(result.disposition, "finished")) {
+        explain_stop(record, &result);
+    }
+    return result;
+}
+
+static bool is_same(const struct record_result *one, const struct record_result *other)
+{
+    return slice_equal(one->disposition, other->disposition) &&
+           slice_equal(one->quarantine, other->quarantine) &&
+           slice_equal(one->cause, other->cause) && slice_equal(one->name, other->name) &&
+           slice_equal(one->response, other->response);
+}
+
+static bool add_outcome(const struct message_record *record, const struct message_outcome *outcome,
+                        struct arena *arena, struct codec_list *list)
+{
+    struct record_result *results = list->items;
+    const struct record_result result = result_of(record, outcome);
+    size_t at = 0;
+    while (at < list->count && !is_same(&results[at], &result)) {
+        at++;
+    }
+    struct codec_list *recipients = &results[at].recipients;
+    if (at == list->count) {
+        results[list->count++] = result;
+        recipients->items = arena_alloc(arena, record->outcomes.count, sizeof(struct slice));
+    }
+    results[at].at_ms = result.at_ms > results[at].at_ms ? result.at_ms : results[at].at_ms;
+    if (recipients->items != NULL && outcome->recipient.size > 0) {
+        ((struct slice *)recipients->items)[recipients->count++] = outcome->recipient;
+    }
+    return recipients->items != NULL;
+}
+
+bool record_results(const struct message_record *record, struct arena *arena,
+                    struct codec_list *out)
+{
+    const struct message_outcome *outcomes = record->outcomes.items;
+    struct record_result *results = arena_alloc(arena, record->outcomes.count + 1, sizeof *results);
+    bool done = results != NULL;
+    *out = (struct codec_list){.items = results};
+    for (size_t i = 0; done && i < record->outcomes.count; i++) {
+        done = add_outcome(record, &outcomes[i], arena, out);
+    }
+    if (done && record_form_of(record)->kind == RECORD_WEB) {
+        results[0] = result_of_request(record);
+        out->count = 1;
+    } else if (done && out->count == 0) {
+        /* A rejected connection, or a record of release 0.1.0, which has one outcome for all. */
+        results[out->count++] =
+            result_of(record, &(struct message_outcome){.disposition = record->disposition,
+                                                        .response = record->response,
+                                                        .at_ms = record->last_ms});
+        results[0].recipients = record->recipients;
+    }
+    return done;
+}
+
+bool record_findings(const struct message_record *record, struct arena *arena,
+                     struct codec_list *out)
+{
+    const struct slice *verdicts = record->verdicts.items;
+    struct slice *findings = arena_alloc(arena, record->verdicts.count, sizeof *findings);
+    *out = (struct codec_list){.items = findings};
+    for (size_t i = 0; findings != NULL && i < record->verdicts.count; i++) {
+        const char *finding = record_verdict_class(verdicts[i]);
+        if (finding != NULL && !record_verdicts_have(verdicts, i, finding)) {
+            findings[out->count++] = slice_of(finding);
+        }
+    }
+    return findings != NULL;
+}

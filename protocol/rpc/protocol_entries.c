@@ -1,0 +1,66 @@
+/*
+ * The admin RPC's tables about entries of appliances. How they are written: see protocol_common.c.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/entries.h"
+
+static const struct codec_field rpc_entry_add_fields[] = {
+    CODEC_FIELD(struct rpc_entry_add, 1, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_FIELD(struct rpc_entry_add, 2, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry_add, 3, machine, CODEC_TEXT, RPC_ENTRY_HOST_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry_add, 4, ssh, CODEC_TEXT, RPC_ENTRY_HOST_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry_add, 5, ssh_user, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry_add, 6, host_key, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry_add, 7, sha1, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_entry_add, 8, new_key, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_entry_add, 9, replace, CODEC_BOOL, 1),
+};
+const struct codec rpc_entry_add_codec =
+    CODEC(struct rpc_entry_add, "entry_add", rpc_entry_add_fields);
+
+static const struct codec_field rpc_entry_host_key_fields[] = {
+    CODEC_OPTIONAL(struct rpc_entry_host_key, 1, host_key, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+};
+const struct codec rpc_entry_host_key_codec =
+    CODEC(struct rpc_entry_host_key, "entry_host_key", rpc_entry_host_key_fields);
+
+static const struct codec_field rpc_entry_fields[] = {
+    CODEC_FIELD(struct rpc_entry, 1, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_FIELD(struct rpc_entry, 2, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry, 3, ssh, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry, 4, host_key, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry, 5, registration, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry, 6, detail, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry, 7, since_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_entry, 8, release, CODEC_TEXT, RPC_ID_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry, 9, clustered, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_entry, 10, proven, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_entry, 11, accepted, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry, 12, stopped, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_entry, 13, machine, CODEC_TEXT, RPC_ENTRY_HOST_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry, 14, sha1, CODEC_BOOL, 1),
+};
+const struct codec rpc_entry_codec = CODEC(struct rpc_entry, "entry", rpc_entry_fields);
+
+static const struct codec_field rpc_entries_fields[] = {
+    CODEC_NESTED_OPTIONAL(struct rpc_entries, 1, entries, CODEC_LIST, RPC_ENTRIES_MAX,
+                          &rpc_entry_codec),
+    CODEC_OPTIONAL(struct rpc_entries, 2, public_key, CODEC_TEXT, RPC_PUBLIC_KEY_SIZE_MAX),
+    CODEC_NESTED(struct rpc_entries, 3, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+};
+const struct codec rpc_entries_codec = CODEC(struct rpc_entries, "entries", rpc_entries_fields);
+
+static const struct codec_field rpc_entry_checked_fields[] = {
+    CODEC_NESTED(struct rpc_entry_checked, 1, entry, CODEC_MESSAGE, 0, &rpc_entry_codec),
+    CODEC_OPTIONAL(struct rpc_entry_checked, 2, transcript, CODEC_TEXT, RPC_TRANSCRIPT_SIZE_MAX),
+};
+const struct codec rpc_entry_checked_codec =
+    CODEC(struct rpc_entry_checked, "entry_checked", rpc_entry_checked_fields);
+
+static const struct codec_field rpc_entry_accept_fields[] = {
+    CODEC_FIELD(struct rpc_entry_accept, 1, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_FIELD(struct rpc_entry_accept, 2, reason, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+};
+const struct codec rpc_entry_accept_codec =
+    CODEC(struct rpc_entry_accept, "entry_accept", rpc_entry_accept_fields);

@@ -1,0 +1,42 @@
+/*
+ * The admin RPC's tables about retention. How they are written: see protocol_common.c.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/retention_messages.h"
+
+static const struct codec_field set_fields[] = {
+    CODEC_FIELD(struct rpc_retention_set, 1, kind, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_retention_set, 2, days, CODEC_U64, RPC_RETENTION_DAYS_MAX),
+    CODEC_OPTIONAL(struct rpc_retention_set, 3, forever, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_retention_set, 4, trial, CODEC_BOOL, 1),
+};
+const struct codec rpc_retention_set_codec =
+    CODEC(struct rpc_retention_set, "retention_set", set_fields);
+
+static const struct codec_field kind_fields[] = {
+    CODEC_FIELD(struct rpc_retention_kind, 1, kind, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_FIELD(struct rpc_retention_kind, 2, days, CODEC_U64, RPC_RETENTION_DAYS_MAX),
+    CODEC_OPTIONAL(struct rpc_retention_kind, 3, is_set, CODEC_BOOL, 1),
+    CODEC_FIELD(struct rpc_retention_kind, 4, records, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_retention_kind, 5, size, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_retention_kind, 6, records_a_day, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_retention_kind, 7, oldest_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_retention_kind, 8, complete_from_ms, CODEC_U64, UINT64_MAX),
+};
+const struct codec rpc_retention_kind_codec =
+    CODEC(struct rpc_retention_kind, "retention_kind", kind_fields);
+
+static const struct codec_field retention_fields[] = {
+    CODEC_NESTED(struct rpc_retention, 1, kinds, CODEC_LIST, RPC_RETENTION_KINDS_MAX,
+                 &rpc_retention_kind_codec),
+    CODEC_FIELD(struct rpc_retention, 2, outlook, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_FIELD(struct rpc_retention, 3, limit, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_retention, 4, full_in_days, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_retention, 5, days_held, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_retention, 6, capacity, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_retention, 7, records_max, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_retention, 8, waits_until_ms, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED(struct rpc_retention, 9, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+};
+const struct codec rpc_retention_codec = CODEC(struct rpc_retention, "retention", retention_fields);

@@ -1,0 +1,156 @@
+/*
+ * The entries that wait for the disk, and the worker that writes and reads the files.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "access_log.h"
+
+#include <openssl/sha.h>
+#include <stdio.h>
+
+#include "base/clock.h"
+#include "base/log.h"
+#include "node/daemon.h"
+
+#define WRITE_EVERY_MS 1000U
+
+void access_log_init(struct access_log *log, struct daemon *daemon)
+{
+    log->daemon = daemon;
+    log->work.data = log;
+    log->files.size_max = daemon->config.access_log_mib << 20U;
+    (void)snprintf(log->files.folder, sizeof log->files.folder, "%s/access",
+                   daemon->config.data_directory);
+}
+
+/* "The last hour" moves on between two calls, so the period counts in minutes. */
+static bool is_repeat(struct access_log *log, struct rpc_access entry)
+{
+    struct buffer bytes = {0};
+    uint8_t hash[SHA256_DIGEST_LENGTH];
+    const uint64_t now_ms = clock_monotonic_ms();
+    entry.method = (struct slice){0};
+    entry.since_ms /= ACCESS_REPEAT_MS;
+    entry.until_ms /= ACCESS_REPEAT_MS;
+    const bool is_hashed = !failed(codec_encode(&rpc_access_codec, CODEC_TAGS, &entry, &bytes)) &&
+                           SHA256((const uint8_t *)bytes.data, bytes.size, hash) != NULL;
+    buffer_release(&bytes);
+    size_t oldest = 0;
+    for (size_t i = 0; is_hashed && i < ACCESS_RECENT_MAX; i++) {
+        if (now_ms < log->recent[i].until_ms &&
+            memcmp(log->recent[i].hash, hash, sizeof log->recent[i].hash) == 0) {
+            return true;
+        }
+        oldest = log->recent[i].until_ms < log->recent[oldest].until_ms ? i : oldest;
+    }
+    if (is_hashed) {
+        memcpy(log->recent[oldest].hash, hash, sizeof log->recent[oldest].hash);
+        log->recent[oldest].until_ms = now_ms + ACCESS_REPEAT_MS;
+    }
+    return false;
+}
+
+void access_log_add(struct access_log *log, struct rpc_access entry, bool may_repeat)
+{
+    if (log->files.size_max == 0 || (may_repeat && is_repeat(log, entry))) {
+        return;
+    }
+    entry.at_ms = clock_now_ms();
+    if (log->pending.size > ACCESS_PENDING_SIZE_MAX ||
+        failed(codec_encode(&rpc_access_codec, CODEC_TAGS, &entry, &log->pending))) {
+        log->lost++;
+    }
+}
+
+static void hand_to_worker(struct access_log *log)
+{
+    log->writing = log->pending;
+    log->pending = (struct buffer){0};
+    log->unwritten += log->lost;
+    log->lost = 0;
+}
+
+static void run(uv_work_t *work)
+{
+    struct access_log *log = work->data;
+    struct access_read *read = log->read;
+    if (log->writing.size > 0 || log->unwritten > 0) {
+        log->status =
+            access_files_append(&log->files, buffer_slice(&log->writing), &log->unwritten);
+    }
+    buffer_release(&log->writing);
+    if (read != NULL) {
+        read->reading.lost = log->unwritten;
+        read->status = access_files_read(&log->files, &read->reading, &read->arena, &read->page);
+    }
+}
+
+static void start(struct access_log *log);
+
+static void on_done(uv_work_t *work, int code)
+{
+    struct access_log *log = work->data;
+    struct access_read *read = log->read;
+    (void)code; /* Nothing cancels it. */
+    if (failed(log->status) && !log->is_failing) {
+        log_event(LOG_LEVEL_ERROR, "the access log cannot be written, and loses entries",
+                  log_text("error", log->status.message));
+    }
+    log->is_failing = failed(log->status);
+    log->is_busy = false;
+    if (read != NULL) {
+        read->done(read);
+    }
+    if (log->reads != NULL) {
+        start(log);
+    }
+}
+
+static void start(struct access_log *log)
+{
+    if (log->is_busy) {
+        return;
+    }
+    hand_to_worker(log);
+    log->read = log->reads;
+    log->reads = log->read == NULL ? NULL : log->read->next;
+    log->written_at_ms = clock_monotonic_ms();
+    log->is_busy = true;
+    (void)uv_queue_work(log->daemon->loop, &log->work, run,
+                        on_done); /* Fails only without `run`. */
+}
+
+void access_log_step(struct access_log *log, uint64_t now_ms)
+{
+    if ((log->pending.size > 0 || log->lost > 0 || log->is_failing) &&
+        now_ms >= log->written_at_ms + WRITE_EVERY_MS) {
+        start(log);
+    }
+}
+
+struct status access_log_read(struct access_log *log, struct access_read *read)
+{
+    struct access_read **end = &log->reads;
+    size_t count = 0;
+    for (; *end != NULL; end = &(*end)->next) {
+        count++;
+    }
+    if (count >= ACCESS_READS_MAX) {
+        return fail(STATUS_BUSY, "too many reads of the access log are waiting; try again");
+    }
+    read->next = NULL;
+    *end = read;
+    start(log);
+    return OK;
+}
+
+void access_log_release(struct access_log *log)
+{
+    hand_to_worker(log);
+    log->read = NULL;
+    run(&log->work);
+    if (log->unwritten > 0) {
+        log_event(LOG_LEVEL_ERROR, "entries of the access log are lost",
+                  log_u64("entries", log->unwritten), log_text("error", log->status.message));
+    }
+}

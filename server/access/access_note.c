@@ -1,0 +1,230 @@
+/*
+ * From a call and its result to an entry of the access log.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "access_note.h"
+
+#include <stdio.h>
+
+#include "access_log.h"
+#include "node/call.h"
+#include "node/daemon.h"
+#include "protocol/affected.h"
+#include "protocol/cases.h"
+#include "protocol/csv.h"
+#include "protocol/mail_report.h"
+#include "protocol/relay.h"
+#include "protocol/search_answers.h"
+
+#define CUT_MARK " ..."
+
+struct note {
+    struct rpc_access entry;
+    struct buffer target;
+    /* As bytes. */
+    struct slice result;
+    struct arena arena;
+    bool is_incomplete;
+};
+
+/* Add "key:value", as a search is typed. */
+static void add(struct note *note, struct slice key, struct slice value)
+{
+    if (value.size > 0 &&
+        !buffer_print(&note->target, "%s%.*s%s%.*s", note->target.size > 0 ? " " : "",
+                      (int)key.size, key.size > 0 ? (const char *)key.data : "",
+                      key.size > 0 ? ":" : "", SLICE_ARG(value))) {
+        note->is_incomplete = true;
+    }
+}
+
+static void add_number(struct note *note, const char *key, uint64_t number)
+{
+    char text[32];
+    (void)decimal_write(number, text);
+    add(note, slice_of(key), slice_of(number > 0 ? text : ""));
+}
+
+static void add_criterion(struct note *note, struct slice key, struct slice value)
+{
+    add(note, slice_equal(key, slice_of(SEARCH_KEY_QUERY)) ? (struct slice){0} : key, value);
+}
+
+static void describe_search(struct note *note, const void *params)
+{
+    const struct rpc_search *search = params;
+    const struct rpc_search_key *also = search->also.items;
+    add_criterion(note, search->key, search->value);
+    for (size_t i = 0; i < search->also.count; i++) {
+        add_criterion(note, also[i].key, also[i].value);
+    }
+    add(note, slice_of("serial"), search->serial);
+    note->entry.since_ms = search->since_ms;
+    note->entry.until_ms = search->until_ms;
+}
+
+static void describe_held(struct note *note, const void *params)
+{
+    add(note, slice_of("report"), slice_of("quarantines"));
+    describe_search(note, params);
+}
+
+static void describe_affected(struct note *note, const void *params)
+{
+    const struct rpc_affected_query *query = params;
+    add(note, slice_of("report"), slice_of("affected"));
+    add(note, slice_of("list"), query->list);
+    add(note, slice_of("case"), query->case_id);
+    describe_search(note, &query->search);
+}
+
+static void describe_top(struct note *note, const void *params)
+{
+    const struct rpc_top_query *query = params;
+    add(note, slice_of("top"), query->kind);
+    add(note, slice_of("serial"), query->serial);
+    note->entry.since_ms =
+        query->from_ms < RECORD_TIME_MAX_MS ? query->from_ms : RECORD_TIME_MAX_MS;
+    note->entry.until_ms = query->until_ms < RECORD_TIME_MAX_MS ? query->until_ms : 0;
+}
+
+static bool has_text(const struct buffer *buffer, const struct buffer *part)
+{
+    return part->size == 0 ||
+           (buffer->size > 0 && memmem(buffer->data, buffer->size, part->data, part->size) != NULL);
+}
+
+/* Whose mail it is stands in the entry, because the record may be deleted before the review. */
+static void describe_message(struct note *note, const void *params)
+{
+    const struct rpc_message *message = params;
+    struct rpc_records shown = {0};
+    struct buffer recipients = {0};
+    add_number(note, "mid", message->mid);
+    add_number(note, "icid", message->icid);
+    add(note, slice_of("serial"), message->serial);
+    if (failed(codec_decode(&rpc_records_codec, CODEC_NAMES, note->result, &note->arena, &shown))) {
+        note->is_incomplete = true;
+        return;
+    }
+    const struct rpc_record *rows = shown.records.items;
+    for (size_t i = 0; i < shown.records.count && note->target.size <= RPC_ACCESS_TARGET_SIZE_MAX;
+         i++) {
+        const struct message_record *record = &rows[i].record;
+        if (i == 0 || !slice_equal(record->sender, rows[i - 1].record.sender)) {
+            add(note, slice_of("from"), record->sender);
+            add(note, slice_of("user"), record->request.user);
+        }
+        buffer_clear(&recipients);
+        note->is_incomplete |= !csv_recipients(&recipients, record);
+        if (!has_text(&note->target, &recipients)) {
+            add(note, slice_of("to"), buffer_slice(&recipients));
+        }
+    }
+    buffer_release(&recipients);
+}
+
+static void describe_case(struct note *note, const void *params)
+{
+    const struct rpc_case_id *id = params;
+    add(note, slice_of("case"), id->casebook.size > 0 ? id->casebook : slice_of("current"));
+}
+
+static void describe_relay(struct note *note, const void *params)
+{
+    const struct rpc_relay_question *question = params;
+    note->entry.actor = slice_of("cloud");
+    add(note, question->type, question->value);
+}
+
+static void describe_review(struct note *note, const void *params)
+{
+    const struct rpc_access_query *query = params;
+    add(note, slice_of("actor"), query->actor);
+    add(note, slice_of("text"), query->text);
+}
+
+struct access_row {
+    /* NULL: only a download is recorded. */
+    const char *action;
+    void (*describe)(struct note *note, const void *params);
+};
+
+static const struct access_row rows[RPC_METHOD_COUNT] = {
+    [RPC_RECORDS_SEARCH] = {"search", describe_search},
+    [RPC_RECORDS_EXPLAIN] = {"search", describe_search},
+    [RPC_REPORT_COUNT] = {"search", describe_search},
+    [RPC_RECORDS_SHOW] = {"open", describe_message},
+    [RPC_REPORT_AFFECTED] = {"report", describe_affected},
+    [RPC_REPORT_HELD] = {"report", describe_held},
+    [RPC_REPORT_TOP] = {"report", describe_top},
+    [RPC_CASE_SHOW] = {NULL, describe_case},
+    [RPC_RELAY_ASK] = {"relay", describe_relay},
+    [RPC_ACCESS_LIST] = {"review", describe_review},
+};
+
+static void finish_target(struct note *note)
+{
+    const size_t room = RPC_ACCESS_TARGET_SIZE_MAX - strlen(CUT_MARK);
+    if (note->is_incomplete || note->target.size > room) {
+        note->target.size = slice_cut(buffer_slice(&note->target), room).size;
+        (void)buffer_append(&note->target, CUT_MARK, strlen(CUT_MARK));
+    }
+    note->entry.target = buffer_slice(&note->target);
+}
+
+static void on_result(struct call *call, struct slice result)
+{
+    static const char empty_map = (char)0x80;
+    const struct access_row *row = &rows[call->row - rpc_methods];
+    if (row->action == NULL && !call->options.download) {
+        return;
+    }
+    struct note note = {
+        .entry = {.actor = slice_of(call->caller.actor),
+                  .origin = slice_of(call->caller.origin),
+                  .action = slice_of(call->options.download ? "download" : row->action),
+                  .method = slice_of(call->row->name)},
+        .result = result,
+    };
+    const struct slice bytes =
+        call->params.size > 0 ? buffer_slice(&call->params) : (struct slice){&empty_map, 1};
+    void *params = arena_alloc(&note.arena, 1, call->row->params->size);
+    if (params == NULL ||
+        failed(codec_decode(call->row->params, CODEC_NAMES, bytes, &note.arena, params))) {
+        note.is_incomplete = true;
+    } else {
+        row->describe(&note, params);
+    }
+    finish_target(&note);
+    /* Without an observable the cloud only checks its secret. */
+    if (call->row != &rpc_methods[RPC_RELAY_ASK] || note.target.size > 0) {
+        access_log_add(call->daemon->access_log, note.entry, true);
+    }
+    buffer_release(&note.target);
+    arena_release(&note.arena);
+}
+
+void access_note_call(struct call *call)
+{
+    if (rows[call->row - rpc_methods].describe != NULL) {
+        call->on_result = on_result;
+    }
+}
+
+void access_note_sign_in(struct call *call, struct slice name, bool by_directory, bool is_accepted)
+{
+    char actor[sizeof call->caller.actor] = "";
+    if (name.size > 0) {
+        (void)snprintf(actor, sizeof actor, "operator %.*s", SLICE_ARG(name));
+    }
+    const struct rpc_access entry = {
+        .actor = slice_of(actor),
+        .origin = slice_of(call->caller.origin),
+        .action = slice_of(is_accepted ? "sign-in" : "refused"),
+        .method = slice_of(call->row->name),
+        .target = slice_of(by_directory ? "account:directory" : "account:local"),
+    };
+    access_log_add(call->daemon->access_log, entry, false);
+}

@@ -1,0 +1,20 @@
+/*
+ * Which calls go into the access log, and in which words.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_ACCESS_NOTE_H
+#define SERVER_ACCESS_NOTE_H
+
+#include "base/slice.h"
+
+struct call;
+
+/* If the call's method shows mail, record it when a result goes out. For the node that the caller is
+ * connected to, whichever node makes the answer. */
+void access_note_call(struct call *call);
+
+/* A password was checked. `name` is empty if nobody has the one that was given. */
+void access_note_sign_in(struct call *call, struct slice name, bool by_directory, bool is_accepted);
+
+#endif

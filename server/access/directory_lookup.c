@@ -1,0 +1,196 @@
+/*
+ * The searches for a user and for the groups.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "directory_lookup.h"
+
+#include <stdio.h>
+#include <strings.h>
+
+/* Active Directory's matching rules for "all these bits" and for "through any chain of groups". The
+ * bit 2 of userAccountControl marks a disabled account. */
+#define AD_ENABLED "(!(userAccountControl:1.2.840.113556.1.4.803:=2))"
+#define AD_MEMBER_OF "memberOf:1.2.840.113556.1.4.1941:"
+
+#define GROUP_COUNT 3
+
+static const enum rpc_role roles[GROUP_COUNT] = {RPC_ROLE_ADMIN, RPC_ROLE_OPERATOR,
+                                                 RPC_ROLE_VIEWER};
+
+static const char *group_at(const struct directory_place *place, size_t index)
+{
+    const struct slice groups[GROUP_COUNT] = {place->admins, place->operators, place->viewers};
+    return groups[index].size > 0 ? groups[index].data : NULL;
+}
+
+/* Append "(attribute=value)", with the value escaped (RFC 4515). */
+static bool print_equal(struct directory_link *link, struct buffer *out, const char *attribute,
+                        const char *value)
+{
+    char copy[DIRECTORY_DN_SIZE];
+    (void)snprintf(copy, sizeof copy, "%s", value);
+    struct berval plain = {.bv_len = strlen(copy), .bv_val = copy};
+    struct berval escaped = {0};
+    const bool good = link->ldap->bv2escaped_filter_value(&plain, &escaped) == 0 &&
+                      escaped.bv_val != NULL &&
+                      buffer_print(out, "(%s=%s)", attribute, escaped.bv_val);
+    link->ldap->memfree(escaped.bv_val);
+    return good;
+}
+
+/* The filter for the user of this name; with NULL for any. It ends with a zero byte. */
+static bool print_user_filter(struct directory_link *link, const struct directory_place *place,
+                              const char *name, struct buffer *out)
+{
+    const char *attribute = place->attribute.data;
+    return buffer_print(out, "(&") &&
+           (name == NULL ? buffer_print(out, "(%s=*)", attribute)
+                         : print_equal(link, out, attribute, name)) &&
+           buffer_print(out, "%s%s)", (const char *)place->filter.data,
+                        place->active_directory ? AD_ENABLED : "") &&
+           buffer_append(out, "", 1);
+}
+
+/* At most two entries below the base, with their names. The caller frees `*out` in any case. */
+static struct status search_users(struct directory_link *link, const struct directory_place *place,
+                                  const char *name, LDAPMessage **out)
+{
+    struct buffer filter = {0};
+    char attribute[RPC_NAME_SIZE_MAX + 1];
+    char *attributes[] = {attribute, NULL};
+    (void)slice_to_text(place->attribute, attribute, sizeof attribute);
+    const int code =
+        print_user_filter(link, place, name, &filter)
+            ? link->ldap->search_ext_s(link->handle, place->base.data, LDAP_SCOPE_SUBTREE,
+                                       filter.data, attributes, 0, NULL, NULL, NULL, 2, out)
+            : LDAP_NO_MEMORY;
+    buffer_release(&filter);
+    const struct status status =
+        directory_link_status(link, code == LDAP_SIZELIMIT_EXCEEDED ? LDAP_SUCCESS : code);
+    return failed(status) ? wrap(status, "search %s", (const char *)place->base.data) : OK;
+}
+
+/* Whether the entry exists and matches. */
+static struct status test_entry(struct directory_link *link, const char *dn, const char *filter,
+                                bool *out)
+{
+    char none[] = LDAP_NO_ATTRS;
+    char *attributes[] = {none, NULL};
+    LDAPMessage *found = NULL;
+    const int code = link->ldap->search_ext_s(link->handle, dn, LDAP_SCOPE_BASE, filter, attributes,
+                                              0, NULL, NULL, NULL, 1, &found);
+    *out = code == LDAP_SUCCESS && link->ldap->count_entries(link->handle, found) == 1;
+    (void)link->ldap->msgfree(found);
+    const struct status status =
+        directory_link_status(link, code == LDAP_NO_SUCH_OBJECT ? LDAP_SUCCESS : code);
+    return failed(status) ? wrap(status, "read %s", dn) : OK;
+}
+
+static struct status test_member(struct directory_link *link, const struct directory_place *place,
+                                 const struct directory_user *user, const char *group, bool *out)
+{
+    struct buffer filter = {0};
+    const bool is_printed =
+        place->active_directory
+            ? print_equal(link, &filter, AD_MEMBER_OF, group)
+            : buffer_print(&filter, "(|") && print_equal(link, &filter, "member", user->dn) &&
+                  print_equal(link, &filter, "uniqueMember", user->dn) &&
+                  print_equal(link, &filter, "memberUid", user->name) && buffer_print(&filter, ")");
+    const struct status status =
+        is_printed && buffer_append(&filter, "", 1)
+            ? test_entry(link, place->active_directory ? user->dn : group, filter.data, out)
+            : fail(STATUS_NO_MEMORY, "ask for a group");
+    buffer_release(&filter);
+    return status;
+}
+
+static bool is_usable_name(struct slice name)
+{
+    bool good = name.size > 0 && name.size <= RPC_NAME_SIZE_MAX && slice_is_text(name);
+    unsigned code;
+    for (size_t at = 0; good && at < name.size; at++) {
+        good = slice_control_at(name, at, &code) == 0;
+    }
+    return good;
+}
+
+/* Servers ignore case and more when they match. The logs must show one spelling for one user. */
+static bool take_name(struct berval **values, struct directory_user *user)
+{
+    const struct berval *chosen = values == NULL ? NULL : values[0];
+    for (size_t i = 0; chosen != NULL && values[i] != NULL; i++) {
+        if (values[i]->bv_len == strlen(user->name) &&
+            strncasecmp(values[i]->bv_val, user->name, values[i]->bv_len) == 0) {
+            chosen = values[i];
+        }
+    }
+    const struct slice name =
+        chosen == NULL ? (struct slice){0} : (struct slice){chosen->bv_val, chosen->bv_len};
+    return is_usable_name(name) && slice_to_text(name, user->name, sizeof user->name);
+}
+
+static void take_entry(struct directory_link *link, const struct directory_place *place,
+                       LDAPMessage *found, struct directory_user *user)
+{
+    const int count = link->ldap->count_entries(link->handle, found);
+    if (count != 1) {
+        user->reason = count > 1 ? "several entries have this name"
+                                 : "no entry has this name and passes the filter";
+        return;
+    }
+    LDAPMessage *entry = link->ldap->first_entry(link->handle, found);
+    char *dn = link->ldap->get_dn(link->handle, entry);
+    struct berval **values = link->ldap->get_values_len(link->handle, entry, place->attribute.data);
+    if (!slice_is_text(slice_of(dn)) || !take_name(values, user) ||
+        !slice_to_text(slice_of(dn), user->dn, sizeof user->dn)) {
+        user->reason = "the entry's name or DN is unreadable or too long";
+    }
+    link->ldap->value_free_len(values);
+    link->ldap->memfree(dn);
+}
+
+struct status directory_look_up(struct directory_link *link, const struct directory_place *place,
+                                struct directory_user *user)
+{
+    LDAPMessage *found = NULL;
+    user->dn[0] = '\0';
+    user->role = RPC_ROLE_ANYONE;
+    user->reason = "the entry is in none of the groups";
+    struct status status = search_users(link, place, user->name, &found);
+    if (!failed(status)) {
+        take_entry(link, place, found, user);
+    }
+    (void)link->ldap->msgfree(found);
+    bool is_member = false;
+    for (size_t i = 0; i < GROUP_COUNT && user->dn[0] != '\0' && !is_member && !failed(status);
+         i++) {
+        if (group_at(place, i) != NULL) {
+            status = test_member(link, place, user, group_at(place, i), &is_member);
+            user->role = is_member ? roles[i] : RPC_ROLE_ANYONE;
+        }
+    }
+    return status;
+}
+
+struct status directory_check_place(struct directory_link *link,
+                                    const struct directory_place *place)
+{
+    LDAPMessage *found = NULL;
+    struct status status = search_users(link, place, NULL, &found);
+    if (!failed(status) && link->ldap->count_entries(link->handle, found) < 1) {
+        status = fail(STATUS_UNREACHABLE, "no entry below the base has %s and passes the filter",
+                      (const char *)place->attribute.data);
+    }
+    (void)link->ldap->msgfree(found);
+    for (size_t i = 0; i < GROUP_COUNT && !failed(status); i++) {
+        bool exists = true;
+        if (group_at(place, i) != NULL) {
+            status = test_entry(link, group_at(place, i), "(objectClass=*)", &exists);
+        }
+        if (!failed(status) && !exists) {
+            status = fail(STATUS_UNREACHABLE, "there is no group %s", group_at(place, i));
+        }
+    }
+    return status;
+}

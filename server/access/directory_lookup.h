@@ -1,0 +1,35 @@
+/*
+ * Finding a user in the directory, and the role that the user's groups give. It blocks; the link is
+ * open, and the texts of `place` end with a zero byte.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_DIRECTORY_LOOKUP_H
+#define SERVER_DIRECTORY_LOOKUP_H
+
+#include "directory_link.h"
+#include "protocol/protocol.h"
+
+#define DIRECTORY_DN_SIZE 1024
+
+struct directory_user {
+    /* As given; once the user is found, as the directory spells it. */
+    char name[RPC_NAME_SIZE_MAX + 1];
+    /* Empty unless exactly one entry has the name. */
+    char dn[DIRECTORY_DN_SIZE];
+    /* The highest of the groups; RPC_ROLE_ANYONE: none. */
+    enum rpc_role role;
+    /* Why there is no role, for administrators. */
+    const char *reason;
+};
+
+/* Fill in `user` from its name. A user who does not exist is no failure. */
+MUST_USE struct status directory_look_up(struct directory_link *link,
+                                         const struct directory_place *place,
+                                         struct directory_user *user);
+
+/* Whether base and groups can be read, and some entry could sign in by attribute and filter. */
+MUST_USE struct status directory_check_place(struct directory_link *link,
+                                             const struct directory_place *place);
+
+#endif

@@ -1,0 +1,52 @@
+/*
+ * Loading libldap.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "ldap_library.h"
+
+#include <dlfcn.h>
+#include <pthread.h>
+#include <stddef.h>
+#include <string.h>
+
+static pthread_once_t once = PTHREAD_ONCE_INIT;
+static struct ldap_library library;
+static bool is_loaded;
+
+static const struct {
+    const char *name;
+    size_t offset;
+} functions[] = {
+#define ROW(name) {"ldap_" #name, offsetof(struct ldap_library, name)},
+    LDAP_FUNCTIONS(ROW)
+#undef ROW
+};
+
+static void load(void)
+{
+    void *handle = dlopen("libldap.so.2", RTLD_NOW);
+    handle = handle != NULL ? handle : dlopen("libldap-2.5.so.0", RTLD_NOW);
+    bool good = handle != NULL;
+    for (size_t i = 0; good && i < sizeof functions / sizeof functions[0]; i++) {
+        void *function = dlsym(handle, functions[i].name);
+        memcpy((char *)&library + functions[i].offset, (const void *)&function, sizeof function);
+        good = function != NULL;
+    }
+    /* The first call also initialises the library, which two threads must not do at once. */
+    char *package = NULL;
+    is_loaded = good && library.get_option(NULL, LDAP_OPT_X_TLS_PACKAGE, (void *)&package) == 0;
+    if (package != NULL) {
+        library.uses_gnutls = strcmp(package, "GnuTLS") == 0;
+        library.memfree(package);
+    }
+}
+
+struct status ldap_library_load(const struct ldap_library **out)
+{
+    (void)pthread_once(&once, load);
+    *out = &library;
+    return is_loaded ? OK
+                     : fail(STATUS_UNREACHABLE,
+                            "libldap is missing: install libldap2 or libldap-2.5-0, and restart");
+}

@@ -1,0 +1,170 @@
+/*
+ * The queue of visits.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "visit.h"
+
+#include <assert.h>
+
+#include "base/clock.h"
+#include "base/log.h"
+#include "node/daemon.h"
+
+/* With less time than this, silence would say nothing about the appliance. */
+#define VISIT_MS_MIN 500U
+
+bool visit_is_over(const struct visit *visit)
+{
+    return *visit->is_stopping || clock_monotonic_ms() >= visit->deadline_ms;
+}
+
+static void finish(struct visit *visit)
+{
+    struct daemon *daemon = visit->daemon;
+    struct visit **link = &daemon->visits->first;
+    while (*link != visit) {
+        link = &(*link)->next;
+    }
+    *link = visit->next;
+    secret_release(&visit->key);
+    arena_release(&visit->arena);
+    visit->done(visit);
+    visits_step(daemon);
+}
+
+static bool is_same_look(const struct entry_look *left, const struct entry_look *right)
+{
+    return left->sight == right->sight && slice_equal(left->detail, right->detail) &&
+           slice_equal(left->release, right->release) &&
+           left->is_clustered == right->is_clustered &&
+           left->is_login_refused == right->is_login_refused;
+}
+
+static struct status check_leading(const struct daemon *daemon)
+{
+    return !daemon->visits->is_stopping && daemon_leads(daemon)
+               ? OK
+               : fail(STATUS_UNREACHABLE, "this node is no longer the leader\nAsk again.");
+}
+
+static void on_stored(void *argument, struct status status, struct apply_outcome outcome)
+{
+    struct visit *visit = argument;
+    visit->status =
+        failed(status) || outcome.refusal == REFUSAL_NONE
+            ? status
+            : fail(STATUS_REFUSED, "the entry of %s has changed\nAsk again.", visit->name);
+    finish(visit);
+}
+
+static void on_work(uv_work_t *work)
+{
+    struct visit *visit = work->data;
+    if (!failed(visit->status)) {
+        visit->run(visit);
+    }
+}
+
+static void on_worked(uv_work_t *work, int code)
+{
+    struct visit *visit = work->data;
+    (void)code; /* The work is never cancelled. */
+    const struct command command = {
+        .type = COMMAND_ENTRY_SEE,
+        .body.entry_see = {visit->entry.access.name, visit->entry.generation, visit->look}};
+    visit->status = failed(visit->status) ? visit->status : check_leading(visit->daemon);
+    if (!failed(visit->status) && visit->look.sight != SIGHT_NONE &&
+        !is_same_look(&visit->look, &visit->entry.look)) {
+        log_event(LOG_LEVEL_NOTICE, "looked at an appliance", log_text("name", visit->name),
+                  log_text("registration", sight_name(visit->look.sight)),
+                  log_slice("detail", visit->look.detail));
+        visit->status = daemon_propose(visit->daemon, &command, on_stored, visit);
+        if (!failed(visit->status)) {
+            return;
+        }
+    }
+    finish(visit);
+}
+
+static struct status load_entry(struct visit *visit)
+{
+    const struct keyring *keys = &visit->daemon->identity.keys;
+    const struct seal_purpose of_key = entry_key_purpose();
+    struct entries_view view;
+    struct status status = store_entries(visit->daemon->store, &visit->arena, &view);
+    const struct appliance_entry *entry =
+        failed(status) ? NULL : entry_find(&view, slice_of(visit->name));
+    if (entry == NULL) {
+        return failed(status) ? status
+                              : fail(STATUS_NOT_FOUND, "no appliance was added as %s", visit->name);
+    }
+    visit->entry = *entry;
+    return keyring_open(keys, &of_key, view.key.sealed, &visit->key);
+}
+
+static bool is_late(const struct visit *visit, uint64_t now_ms)
+{
+    return visit->deadline_ms != 0 && now_ms + VISIT_MS_MIN > visit->deadline_ms;
+}
+
+static void start(struct visit *visit, uint64_t now_ms)
+{
+    visit->has_begun = true;
+    visit->status =
+        is_late(visit, now_ms)
+            ? fail(STATUS_BUSY, "there was no time left for the appliance %s\nAsk again.",
+                   visit->name)
+            : check_leading(visit->daemon);
+    if (!failed(visit->status) && visit->name[0] != '\0') {
+        visit->status = load_entry(visit);
+    }
+    if (visit->deadline_ms == 0 || visit->deadline_ms > now_ms + VISIT_MS_MAX) {
+        visit->deadline_ms = now_ms + VISIT_MS_MAX;
+    }
+    visit->work.data = visit;
+    const int code = uv_queue_work(visit->daemon->loop, &visit->work, on_work, on_worked);
+    assert(code == 0); /* It fails only without a callback. */
+}
+
+static bool has_turn(const struct visits *visits, const struct visit *visit)
+{
+    size_t running = 0;
+    for (const struct visit *other = visits->first; other != NULL; other = other->next) {
+        if (other->has_begun && visit->name[0] != '\0' && strcmp(other->name, visit->name) == 0) {
+            return false;
+        }
+        running += other->has_begun;
+    }
+    return running < VISITS_RUNNING_MAX;
+}
+
+void visits_step(struct daemon *daemon)
+{
+    const struct visits *visits = daemon->visits;
+    const uint64_t now_ms = clock_monotonic_ms();
+    for (struct visit *visit = visits->first; visit != NULL; visit = visit->next) {
+        if (!visit->has_begun &&
+            (visits->is_stopping || is_late(visit, now_ms) || has_turn(visits, visit))) {
+            start(visit, now_ms);
+        }
+    }
+}
+
+void visit_begin(struct daemon *daemon, struct visit *visit)
+{
+    struct visit **link = &daemon->visits->first;
+    while (*link != NULL) {
+        link = &(*link)->next;
+    }
+    *link = visit;
+    visit->daemon = daemon;
+    visit->is_stopping = &daemon->visits->is_stopping;
+    visits_step(daemon);
+}
+
+void visits_stop(struct daemon *daemon)
+{
+    daemon->visits->is_stopping = true;
+    visits_step(daemon);
+}

@@ -1,0 +1,70 @@
+/*
+ * Visits: all that the leader does at an appliance. One at a time for each, on a worker thread.
+ *
+ *   waiting --its turn--> running --back on the loop--> storing what changed --> done
+ *
+ * A visit reads its entry when its turn comes, and the next one's turn comes only when the result is
+ * in the state. So a refused login is known before another could be tried.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_VISIT_H
+#define SERVER_VISIT_H
+
+#include <stdatomic.h>
+#include <uv.h>
+
+#include "store/command.h"
+
+struct daemon;
+struct visit;
+
+#define VISITS_RUNNING_MAX 8
+#define VISIT_MS_MAX 25000U
+
+/* Of one daemon. Begins as zero. */
+struct visits {
+    struct visit *first;
+    atomic_bool is_stopping;
+};
+
+/* Allocated and zeroed by the caller, who fills in the first group and may free it in `done`. */
+struct visit {
+    /* Of the entry. Empty: `run` needs none. */
+    char name[STORE_NAME_SIZE_MAX + 1];
+    /* Monotonic. It is brought forward to VISIT_MS_MAX after the start; 0 means only that. */
+    uint64_t deadline_ms;
+    /* An administrator asks: a login that was refused is tried again. */
+    bool is_retry;
+    /* On a worker thread, unless `status` has failed. It may touch nothing but the visit. */
+    void (*run)(struct visit *visit);
+    /* On the loop, exactly once, and never from within visit_begin(). */
+    void (*done)(struct visit *visit);
+
+    /* Failed if it did not run, or if what it found could not be stored. */
+    struct status status;
+    /* These three are valid in `run`. */
+    struct arena arena;
+    struct appliance_entry entry;
+    struct secret key;
+    /* Set by shell_look(), and stored if it differs from the entry's. */
+    struct entry_look look;
+
+    /* Private. */
+    struct daemon *daemon;
+    const atomic_bool *is_stopping;
+    struct visit *next;
+    bool has_begun;
+    uv_work_t work;
+};
+
+void visit_begin(struct daemon *daemon, struct visit *visit);
+
+/* For `run`: has the deadline passed, or is the daemon stopping? */
+bool visit_is_over(const struct visit *visit);
+
+/* Regularly: ends the visits that waited beyond their deadline. */
+void visits_step(struct daemon *daemon);
+void visits_stop(struct daemon *daemon);
+
+#endif

@@ -1,0 +1,249 @@
+/*
+ * From records to documents: read the messages, complete them from the archive, write them, and
+ * delete the documents that they replace. archiver.h has the overview.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "archive_batch.h"
+
+#include "archive_bulk.h"
+#include "archive_query.h"
+
+/* Of the bodies of one batch. Its request is about four times as large. */
+#define BATCH_SIZE_MAX ((size_t)2 << 20U)
+
+/* A recovered cluster gives sequences out again, so the lineage stands above them in a version. */
+#define VERSION_SEQUENCE_BITS 44U
+
+/* All records with one serial and id. */
+struct entry {
+    struct archive_named named;
+    struct archive_action action;
+    /* Of struct message_story. */
+    struct codec_list stories;
+};
+
+struct work {
+    struct archive_batch *batch;
+    struct arena arena;
+    struct entry *entries;
+    size_t count;
+    /* Of the bodies that were read. */
+    size_t size;
+    /* The last sequence that the entries cover. */
+    uint64_t end;
+};
+
+/* ---- Reading ---- */
+
+/* The records above `from` and up to `end`, the last first; at most `count_max`. */
+static struct status read_records(struct work *work, uint64_t from, uint64_t end, size_t count_max,
+                                  struct arena *arena, struct codec_list *out)
+{
+    struct record_query query = {.before_sequence = end + 1};
+    struct record_view *records = arena_alloc(arena, count_max, sizeof *records);
+    struct status status = records == NULL ? fail(STATUS_NO_MEMORY, "read records") : OK;
+    *out = (struct codec_list){.items = records};
+    while (!failed(status) && out->count < count_max && query.before_sequence > from + 1) {
+        struct codec_list found = {0};
+        status = store_find(work->batch->store, arena, &query, count_max - out->count, &found,
+                            &query.before_sequence);
+        const struct record_view *views = found.items;
+        for (size_t i = 0; !failed(status) && i < found.count && views[i].sequence > from; i++) {
+            records[out->count++] = views[i];
+        }
+    }
+    return status;
+}
+
+static uint64_t advance(const struct work *work, uint64_t from, size_t count)
+{
+    const uint64_t last = work->batch->last_sequence;
+    return last - from > count ? from + count : last;
+}
+
+/* Pass over sequences whose records were deleted before the archive was enabled. */
+static struct status skip_gap(struct work *work, uint64_t *from)
+{
+    struct codec_list found = {0};
+    struct status status = OK;
+    while (!failed(status) && found.count == 0 && *from < work->batch->last_sequence) {
+        struct arena arena = {0};
+        const uint64_t end = advance(work, *from, ARCHIVE_BATCH_MAX);
+        status = read_records(work, *from, end, 1, &arena, &found);
+        *from = !failed(status) && found.count == 0 ? end : *from;
+        arena_release(&arena);
+    }
+    return status;
+}
+
+/* The first record of a message in this batch stands for all of them. */
+static struct status add_entry(struct work *work, const struct record_view *record)
+{
+    const struct story_query query = {.kind = record->kind,
+                                      .serial = record->serial,
+                                      .id = record->id,
+                                      .below = UINT64_MAX,
+                                      .time_ms = record->observed_at_ms};
+    struct arena arena = {0};
+    struct codec_list stored = {0};
+    struct status status =
+        store_story(work->batch->store, &arena, &query, STORY_REVISIONS_MAX, &stored);
+    struct record_view *revisions = stored.items;
+    uint64_t newest = 0;
+    bool is_first = !failed(status);
+    for (size_t i = 0; is_first && i < stored.count; i++) {
+        const uint64_t sequence = revisions[i].sequence;
+        is_first = sequence <= work->batch->mark || sequence >= record->sequence;
+        newest = sequence > newest ? sequence : newest;
+        work->size += revisions[i].body.size;
+        revisions[i].serial = record->serial;
+        revisions[i].id = record->id;
+        revisions[i].body = arena_copy(&work->arena, revisions[i].body);
+        status = revisions[i].body.data == NULL ? fail(STATUS_NO_MEMORY, "read records") : status;
+    }
+    /* The mark must never pass a record that was not sent. */
+    if (!failed(status) && stored.count == 0) {
+        status = fail(STATUS_IO, "record %llu is not found by its name",
+                      (unsigned long long)record->sequence);
+    }
+    if (is_first && !failed(status)) {
+        struct entry *entry = &work->entries[work->count++];
+        *entry = (struct entry){
+            .named = {.serial = record->serial, .id = record->id},
+            .action = {record->sequence, work->batch->lineage << VERSION_SEQUENCE_BITS | newest}};
+        status = archive_revisions_add(&entry->named.revisions, &stored, &work->arena)
+                     ? OK
+                     : fail(STATUS_NO_MEMORY, "read records");
+    }
+    arena_release(&arena);
+    return status;
+}
+
+static struct status read_entries(struct work *work)
+{
+    const size_t count_max = work->batch->count_max;
+    struct codec_list found = {0};
+    uint64_t from = work->batch->mark;
+    struct status status = skip_gap(work, &from);
+    work->end = advance(work, from, count_max);
+    work->entries = arena_alloc(&work->arena, count_max, sizeof *work->entries);
+    if (work->entries == NULL) {
+        return fail(STATUS_NO_MEMORY, "read records");
+    }
+    if (!failed(status)) {
+        status = read_records(work, from, work->end, count_max, &work->arena, &found);
+    }
+    const struct record_view *records = found.items;
+    for (size_t i = found.count; i > 0 && !failed(status); i--) {
+        if (work->size > BATCH_SIZE_MAX) {
+            work->end = records[i - 1].sequence - 1;
+            break;
+        }
+        status = add_entry(work, &records[i - 1]);
+    }
+    return status;
+}
+
+/* ---- Completing ---- */
+
+static bool may_lack_parts(const struct work *work, const struct entry *entry)
+{
+    /* The first deletion may have come after the batch began. */
+    const uint64_t from_ms = work->batch->complete_from_ms > 0 ? work->batch->complete_from_ms : 1;
+    const struct message_story *stories = entry->stories.items;
+    bool may = false;
+    for (size_t i = 0; i < entry->stories.count && !may; i++) {
+        may = archive_may_have_more(&stories[i].whole, from_ms);
+    }
+    return may;
+}
+
+static struct status merge_entries(struct work *work)
+{
+    struct archive_named **asked =
+        arena_alloc(&work->arena, work->count, sizeof(struct archive_named *));
+    struct status status = asked == NULL ? fail(STATUS_NO_MEMORY, "merge messages") : OK;
+    size_t count = 0;
+    for (size_t i = 0; i < work->count && !failed(status); i++) {
+        struct entry *entry = &work->entries[i];
+        status = message_stories_group(&entry->named.revisions, &work->arena, &entry->stories);
+        if (!failed(status) && may_lack_parts(work, entry)) {
+            asked[count++] = &entry->named;
+            entry->stories.count = 0;
+        }
+    }
+    if (!failed(status)) {
+        status = archive_query_complete(work->batch->link, asked, count, &work->arena);
+    }
+    for (size_t i = 0; i < work->count && !failed(status); i++) {
+        struct entry *entry = &work->entries[i];
+        if (entry->stories.count == 0) {
+            status = message_stories_group(&entry->named.revisions, &work->arena, &entry->stories);
+        }
+    }
+    return status;
+}
+
+/* ---- Writing ---- */
+
+static void add_puts(struct archive_bulk *bulk, const struct entry *entry)
+{
+    const struct message_story *stories = entry->stories.items;
+    const struct record_view *revisions = entry->named.revisions.items;
+    for (size_t i = 0; i < entry->stories.count; i++) {
+        archive_bulk_put(bulk, entry->action, &stories[i], revisions);
+        revisions += stories[i].revision_count;
+    }
+}
+
+/* A part that came first had a document at its own start. */
+static void add_deletions(struct archive_bulk *bulk, const struct entry *entry)
+{
+    const struct message_story *stories = entry->stories.items;
+    const struct record_view *revisions = entry->named.revisions.items;
+    for (size_t i = 0; i < entry->named.revisions.count; i++) {
+        const uint64_t start_ms = revisions[i].observed_at_ms;
+        bool is_obsolete = i == 0 || start_ms != revisions[i - 1].observed_at_ms;
+        for (size_t story = 0; story < entry->stories.count; story++) {
+            is_obsolete = is_obsolete && start_ms != stories[story].whole.start_ms;
+        }
+        if (is_obsolete) {
+            archive_bulk_delete(bulk, entry->action, &revisions[i], start_ms);
+        }
+    }
+}
+
+/* For the entries up to `work->end`, which a failure lowers. */
+static struct status send_actions(struct work *work,
+                                  void (*add)(struct archive_bulk *, const struct entry *))
+{
+    struct archive_bulk bulk = {.prefix = archive_link_prefix(work->batch->link)};
+    for (size_t i = 0; i < work->count && work->entries[i].action.sequence <= work->end; i++) {
+        add(&bulk, &work->entries[i]);
+    }
+    struct status status = archive_bulk_send(&bulk, work->batch->link, &work->end);
+    archive_bulk_release(&bulk);
+    return status;
+}
+
+struct status archive_batch_send(struct archive_batch *batch)
+{
+    char instance[STORE_ID_SIZE_MAX + 1];
+    struct work work = {.batch = batch};
+    batch->through = batch->mark;
+    /* An index that began without the template would answer wrongly for a month. */
+    struct status status = archive_link_identify(batch->link, instance);
+    status = failed(status) ? status : archive_template_install(batch->link);
+    status = failed(status) ? status : read_entries(&work);
+    status = failed(status) ? status : merge_entries(&work);
+    if (!failed(status)) {
+        /* A document goes only when its successor is confirmed: it may be the only copy of a part. */
+        const struct status put = send_actions(&work, add_puts);
+        status = send_actions(&work, add_deletions);
+        status = failed(put) ? put : status;
+        batch->through = work.end > batch->mark ? work.end : batch->mark;
+    }
+    arena_release(&work.arena);
+    return status;
+}

@@ -1,0 +1,32 @@
+/*
+ * One batch for the archive: the messages of the next records above the mark. On a worker thread.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_ARCHIVE_BATCH_H
+#define SERVER_ARCHIVE_BATCH_H
+
+#include "archive_link.h"
+
+#define ARCHIVE_BATCH_MAX 2000U
+
+struct archive_batch {
+    struct store *store;
+    struct archive_link *link;
+    /* The records above `mark` are due. Those up to `last_sequence` have been flushed. */
+    uint64_t mark;
+    uint64_t last_sequence;
+    /* Sequences; 1 to ARCHIVE_BATCH_MAX. */
+    size_t count_max;
+    uint64_t lineage;
+    /* See archive_may_have_more(). */
+    uint64_t complete_from_ms;
+
+    /* The result, even after a failure: the archive has every record up to this one. */
+    uint64_t through;
+};
+
+/* Fails as archive_link_call() does, or as the store does. */
+MUST_USE struct status archive_batch_send(struct archive_batch *batch);
+
+#endif

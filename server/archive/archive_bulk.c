@@ -1,0 +1,120 @@
+/*
+ * The lines of a bulk request, and the items of its answer.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "archive_bulk.h"
+
+#include "https/json_read.h"
+
+/* A record may be deleted as soon as the mark has passed it, so it must be searchable by then. */
+#define BULK_PATH                                                                                  \
+    "/_bulk?refresh=true&timeout=20s"                                                              \
+    "&filter_path=items.*.status,items.*.result,items.*.error.type,items.*.error.reason"
+
+static void end_line(struct archive_bulk *bulk, const struct json_writer *json)
+{
+    bulk->failed = bulk->failed || json->failed || !buffer_append(&bulk->body, "\n", 1);
+}
+
+static void add_action(struct archive_bulk *bulk, const char *name, struct archive_action action,
+                       const struct record_view *record, uint64_t start_ms)
+{
+    struct json_writer json = {.out = &bulk->body};
+    json_open(&json, '{');
+    json_key(&json, name);
+    json_open(&json, '{');
+    archive_document_write_address(&json, bulk->prefix, record, start_ms);
+    json_key(&json, "version");
+    json_put_u64(&json, action.version);
+    json_member(&json, "version_type", slice_of("external"));
+    json_close(&json, '}');
+    json_close(&json, '}');
+    end_line(bulk, &json);
+    bulk->failed =
+        bulk->failed || !buffer_append(&bulk->sequences, &action.sequence, sizeof action.sequence);
+}
+
+void archive_bulk_put(struct archive_bulk *bulk, struct archive_action action,
+                      const struct message_story *story, const struct record_view *revisions)
+{
+    struct json_writer json = {.out = &bulk->body};
+    add_action(bulk, "index", action, revisions, story->whole.start_ms);
+    archive_document_write(&json, story, revisions);
+    end_line(bulk, &json);
+}
+
+void archive_bulk_delete(struct archive_bulk *bulk, struct archive_action action,
+                         const struct record_view *record, uint64_t start_ms)
+{
+    add_action(bulk, "delete", action, record, start_ms);
+}
+
+static struct status read_item(const json_t *item)
+{
+    const json_t *deletion = json_object_get(item, "delete");
+    const json_t *result = deletion != NULL ? deletion : json_object_get(item, "index");
+    const json_t *error = json_object_get(result, "error");
+    const uint64_t code = json_number(result, "status", 0);
+    const bool is_done =
+        error == NULL && (code == 200 || code == 201 || (code == 404 && deletion != NULL));
+    const bool is_known = code == 409 && slice_equal(json_text(error, "type"),
+                                                     slice_of("version_conflict_engine_exception"));
+    return is_done || is_known ? OK : archive_failure(code, error);
+}
+
+static void stop_before(const struct archive_bulk *bulk, size_t action, uint64_t *through)
+{
+    uint64_t sequence;
+    memcpy(&sequence, bulk->sequences.data + action * sizeof sequence, sizeof sequence);
+    *through = sequence - 1 < *through ? sequence - 1 : *through;
+}
+
+struct status archive_bulk_read(const struct archive_bulk *bulk, const json_t *answer,
+                                uint64_t *through)
+{
+    const json_t *items = json_object_get(answer, "items");
+    const size_t count = bulk->sequences.size / sizeof(uint64_t);
+    if (count > 0 && json_array_size(items) != count) {
+        stop_before(bulk, 0, through);
+        return fail(STATUS_IO, "OpenSearch answers for %zu of %zu documents",
+                    json_array_size(items), count);
+    }
+    for (size_t i = 0; i < count; i++) {
+        struct status status = read_item(json_array_get(items, i));
+        if (failed(status)) {
+            stop_before(bulk, i, through);
+            return status;
+        }
+    }
+    return OK;
+}
+
+struct status archive_bulk_send(const struct archive_bulk *bulk, struct archive_link *link,
+                                uint64_t *through)
+{
+    if (bulk->failed) {
+        *through = 0;
+        return fail(STATUS_NO_MEMORY, "write documents");
+    }
+    if (bulk->body.size == 0) {
+        return OK;
+    }
+    const struct archive_request request = {
+        .method = "POST", .path = BULK_PATH, .body = buffer_slice(&bulk->body), .is_bulk = true};
+    json_t *answer = NULL;
+    struct status status = archive_link_call(link, &request, &answer);
+    if (failed(status)) {
+        stop_before(bulk, 0, through);
+        return status;
+    }
+    status = archive_bulk_read(bulk, answer, through);
+    json_decref(answer);
+    return status;
+}
+
+void archive_bulk_release(struct archive_bulk *bulk)
+{
+    buffer_release(&bulk->body);
+    buffer_release(&bulk->sequences);
+}

@@ -1,0 +1,60 @@
+/*
+ * The archive's documents: one for each message, in an index for each month.
+ *
+ * A document has the message in ECS fields, for other people's tools. Below `muster` it has what
+ * muster itself reads: the search keys, and the stored revisions byte for byte. So the archive's
+ * messages are merged and compared by the same code as the cluster's.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_ARCHIVE_DOCUMENT_H
+#define SERVER_ARCHIVE_DOCUMENT_H
+
+#include "archive_link.h"
+#include "merge/message_story.h"
+#include "protocol/json_write.h"
+
+/* Of a message with more, the first revision and the newest ones are kept. */
+#define ARCHIVE_REVISIONS_SIZE_MAX ((size_t)512 << 10U)
+
+/* Two logs can each have the start of one message, at slightly different times. */
+#define ARCHIVE_START_SPREAD_MS UINT64_C(3600000)
+
+#define ARCHIVE_FIELD_SERIAL "observer.serial_number"
+#define ARCHIVE_FIELD_SIZE 64
+
+/* The field that has the search keys of a kind. */
+void archive_document_key_field(enum record_key_kind kind, char out[ARCHIVE_FIELD_SIZE]);
+
+#define ARCHIVE_NAME_SIZE (STORE_SERIAL_SIZE_MAX + STORE_RECORD_ID_SIZE_MAX + 2)
+
+/* "SERIAL/ID", the field muster.name. Messages share it if an appliance reuses a MID. */
+struct slice archive_document_name(struct slice serial, struct slice id,
+                                   char out[ARCHIVE_NAME_SIZE]);
+
+/* Write _index and _id of the message of this record, if it starts at `start_ms`. */
+void archive_document_write_address(struct json_writer *json, const char *prefix,
+                                    const struct record_view *record, uint64_t start_ms);
+
+/* `revisions` are the story's, oldest first. */
+void archive_document_write(struct json_writer *json, const struct message_story *story,
+                            const struct record_view *revisions);
+
+/* The revisions in a hit of a search, as a list of struct record_view in `arena`, never empty.
+ * STATUS_IO if muster cannot have written the document. */
+MUST_USE struct status archive_document_read(const json_t *hit, struct arena *arena,
+                                             struct codec_list *out);
+
+/* Add `more` to `*revisions`, but none twice. Both are lists of struct record_view with one serial
+ * and id; the result is in the order of revisions. False when memory runs out. */
+bool archive_revisions_add(struct codec_list *revisions, const struct codec_list *more,
+                           struct arena *arena);
+
+/* Whether the cluster may have deleted other parts of this message. It has all records from
+ * `complete_from_ms` on; with 0 it has deleted none. */
+bool archive_may_have_more(const struct message_record *message, uint64_t complete_from_ms);
+
+/* Install the index template, unless OpenSearch has this version of it or a later one. */
+MUST_USE struct status archive_template_install(struct archive_link *link);
+
+#endif

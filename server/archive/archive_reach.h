@@ -1,0 +1,89 @@
+/*
+ * How far one read reaches into the archive, and what is missing from its answer.
+ *
+ * The cluster has every record from some time on. A little later lies the *cut*: messages that
+ * start before it are read from the archive, all others from the cluster, so none comes twice.
+ *
+ * A read begins on a thread that must not wait for the archive. If it finds that it needs the
+ * archive, it ends, and is run again from its beginning on one that may (search/reads.h). If the
+ * archive then fails, or lacks records that the cluster has taken, the cluster alone answers, and
+ * the answer names the period that is incomplete.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_ARCHIVE_REACH_H
+#define SERVER_ARCHIVE_REACH_H
+
+#include "archive_query.h"
+#include "protocol/protocol.h"
+
+struct daemon;
+
+/* Which records a read is about. */
+enum archive_scope {
+    ARCHIVE_ALL,
+    ARCHIVE_MAIL,
+    ARCHIVE_WEB,
+    ARCHIVE_SCOPE_COUNT,
+};
+
+/* Zero is a read without an archive. */
+struct archive_reach {
+    /* The read has ended early, and must be run again with `may_wait`. */
+    bool is_needed;
+    bool may_wait;
+
+    struct store *store;
+    struct archive_shared *shared;
+    struct archive_link *link;
+    /* 0: the cluster has deleted nothing, or there is no archive. */
+    uint64_t complete_from_ms[ARCHIVE_SCOPE_COUNT];
+    /* Monotonic. */
+    uint64_t end_at_ms;
+    /* The archiver has a failure, so waiting for the mark is in vain. */
+    bool is_stalled;
+    bool is_identified;
+    /* The first failure. The archive is not asked after it. */
+    struct status status;
+
+    /* The period that the answer is about, both times included; empty while `until_ms` is 0. */
+    enum archive_scope scope;
+    uint64_t since_ms;
+    uint64_t until_ms;
+    struct rpc_missing missing;
+};
+
+/* ---- On the loop ---- */
+
+void archive_reach_begin(struct archive_reach *reach, struct daemon *daemon, uint64_t end_at_ms);
+
+/* Sets `missing`, which borrows from the reach, and frees the rest. */
+void archive_reach_end(struct archive_reach *reach);
+
+/* ---- On the read's thread. A NULL reach is one without an archive. ---- */
+
+/* 0 if the cluster answers for all times. */
+uint64_t archive_reach_cut_ms(const struct archive_reach *reach, enum archive_scope scope);
+
+/* Note that the answer is about this period; 0 is no bound. */
+void archive_reach_cover(struct archive_reach *reach, enum archive_scope scope, uint64_t since_ms,
+                         uint64_t until_ms);
+
+/* The link, if the archive can be asked now. Otherwise NULL, and either `is_needed` or the status
+ * is set. With a query, it first waits until the archive has the cluster's records that fit. */
+struct archive_link *archive_reach_link(struct archive_reach *reach,
+                                        const struct record_query *query);
+
+/* Note the outcome of a call. True if it was good. */
+bool archive_reach_note(struct archive_reach *reach, struct status status);
+
+/* STATUS_BUSY if the read must end now, to be run again. */
+MUST_USE struct status archive_reach_check(const struct archive_reach *reach);
+
+/* As message_stories(), with the revisions that only the archive has, if it answers. Every
+ * revision fits. */
+MUST_USE struct status archive_reach_stories(struct archive_reach *reach, struct store *store,
+                                             struct arena *arena, const struct story_query *query,
+                                             struct codec_list *out);
+
+#endif

@@ -1,0 +1,231 @@
+/*
+ * Handlers of directory.*. Settings are tried before they are stored, so a mistake locks nobody out.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "base/random.h"
+#include "directory_sessions.h"
+#include "handlers.h"
+#include "node/call.h"
+#include "node/daemon.h"
+#include "protocol/directory_messages.h"
+#include "search/reads.h"
+#include "session.h"
+
+#define ATTRIBUTE_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-"
+
+_Static_assert(RPC_DIRECTORY_CA_SIZE_MAX <= STORE_PEM_SIZE_MAX, "the state takes the RPC's CA");
+_Static_assert(RPC_TEXT_SIZE_MAX <= STORE_DIRECTORY_SIZE_MAX, "the state takes the RPC's texts");
+
+static struct directory_jobs *jobs_of(const struct call *call)
+{
+    return &call->daemon->directory->jobs;
+}
+
+void handle_directory_status(struct call *call)
+{
+    struct directory_view view = {0};
+    const struct status status = store_directory(call->daemon->store, &call->arena, &view);
+    if (failed(status) && status.code != STATUS_NOT_FOUND) {
+        call_fail(call, status);
+        return;
+    }
+    const struct directory_place *place = &view.place;
+    const bool was_asked = !failed(status) && jobs_of(call)->generation == view.generation;
+    const struct rpc_directory answer = {
+        .enabled = !failed(status),
+        .settings = {.url = place->urls,
+                     .user = place->user,
+                     .base = place->base,
+                     .attribute = place->attribute,
+                     .filter = place->filter,
+                     .active_directory = place->active_directory,
+                     .admins = place->admins,
+                     .operators = place->operators,
+                     .viewers = place->viewers,
+                     .recheck_s = place->recheck_s},
+        .error = slice_of(was_asked ? jobs_of(call)->last.message : ""),
+    };
+    call_reply(call, &answer);
+}
+
+/* ---- Checking ---- */
+
+static void on_checked(struct directory_job *job)
+{
+    struct call *call = job->context;
+    const struct directory_user *user = job->users;
+    if (failed(job->status)) {
+        call_fail(call,
+                  fail(STATUS_REFUSED, "the directory cannot be used: %s", job->status.message));
+    } else if (job->user_count == 0) {
+        call_done(call, "%s can use the directory", call->daemon->config.name);
+    } else if (session_is_local_name(call->daemon->store, &call->arena, slice_of(user->name))) {
+        call_done(call, "%s is a local user with a password; the directory is not asked",
+                  user->name);
+    } else if (user->role == RPC_ROLE_ANYONE) {
+        call_fail(call, fail(STATUS_REFUSED, "%s cannot sign in: %s", user->name, user->reason));
+    } else {
+        call_done(call, "%s has the role %s: %.*s", user->name, rpc_role_name(user->role),
+                  SLICE_ARG(slice_cut(slice_of(user->dn), STATUS_MESSAGE_SIZE / 2)));
+    }
+    call_release(call);
+}
+
+void handle_directory_check(struct call *call)
+{
+    struct rpc_name params;
+    if (!call_params(call, &params)) {
+        return;
+    }
+    const struct directory_question question = {.checks_place = true,
+                                                .names = {&params.name, params.name.size > 0},
+                                                .end_at_ms = reads_end_at_ms(call),
+                                                .done = on_checked,
+                                                .context = call};
+    const struct status status = directory_ask(jobs_of(call), call->daemon, &question);
+    if (status.code == STATUS_NOT_FOUND) {
+        call_fail(call, fail(STATUS_REFUSED, "no directory is enabled"));
+    } else if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        call_hold(call);
+    }
+}
+
+/* ---- Enabling ---- */
+
+static void on_enabled(struct call *call, struct apply_outcome outcome)
+{
+    (void)outcome;
+    call_done(call, "enabled; keep a local administrator for when the directory is down");
+}
+
+static void store_place(struct call *call, const struct directory_job *job)
+{
+    const struct keyring *keys = &call->daemon->identity.keys;
+    const struct seal_purpose purpose = directory_seal_purpose();
+    struct buffer sealed = {0};
+    uint8_t nonce[SEAL_NONCE_SIZE];
+    random_bytes(nonce, sizeof nonce);
+    const struct status status =
+        job->own_password.size == 0
+            ? OK
+            : seal_close(secret_slice(&keys->key), (uint32_t)keys->epoch, &purpose, nonce,
+                         secret_slice(&job->own_password), &sealed);
+    struct command command = {.type = COMMAND_DIRECTORY_ENABLE,
+                              .body.directory_enable = {job->view.place, keys->epoch}};
+    command.body.directory_enable.place.sealed_password = buffer_slice(&sealed);
+    if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        call_propose(call, &command, on_enabled);
+    }
+    buffer_release(&sealed);
+}
+
+static void on_tried(struct directory_job *job)
+{
+    struct call *call = job->context;
+    if (call->answered) {
+        /* Its deadline passed meanwhile. */
+    } else if (failed(job->status)) {
+        call_fail_unchanged(
+            call, fail(STATUS_REFUSED, "the directory cannot be used: %s", job->status.message));
+    } else {
+        store_place(call, job);
+    }
+    call_release(call);
+}
+
+static struct directory_place place_of(const struct rpc_directory_enable *params)
+{
+    const struct rpc_directory_settings *settings = &params->settings;
+    const char *attribute = settings->active_directory ? "sAMAccountName" : "uid";
+    return (struct directory_place){
+        .urls = settings->url,
+        .ca_pem = params->ca,
+        .user = settings->user,
+        .base = settings->base,
+        .attribute = settings->attribute.size > 0 ? settings->attribute : slice_of(attribute),
+        .filter = settings->filter,
+        .active_directory = settings->active_directory,
+        .admins = settings->admins,
+        .operators = settings->operators,
+        .viewers = settings->viewers,
+        .recheck_s = settings->recheck_s > 0 ? settings->recheck_s : RPC_DIRECTORY_RECHECK_S,
+    };
+}
+
+static struct status judge_place(const struct directory_place *place, struct slice password)
+{
+    char text[RPC_TEXT_SIZE_MAX + 1];
+    if ((place->user.size == 0) != (password.size == 0)) {
+        return fail(STATUS_INVALID, "give both a user and a password, or neither");
+    }
+    if (place->base.size == 0) {
+        return fail(STATUS_INVALID, "the base is required: the DN below which the users are");
+    }
+    if (place->admins.size + place->operators.size + place->viewers.size == 0) {
+        return fail(STATUS_INVALID, "name a group of admins, operators or viewers");
+    }
+    (void)slice_to_text(place->attribute, text, sizeof text);
+    if (text[strspn(text, ATTRIBUTE_CHARACTERS)] != '\0') {
+        return fail(STATUS_INVALID, "the attribute must be letters, digits and '-'");
+    }
+    (void)slice_to_text(place->filter, text, sizeof text);
+    if (place->filter.size > 0 && (text[0] != '(' || text[place->filter.size - 1] != ')')) {
+        return fail(STATUS_INVALID, "the filter must be in parentheses: (objectClass=person)");
+    }
+    (void)slice_to_text(place->urls, text, sizeof text);
+    return directory_urls_check(text);
+}
+
+void handle_directory_enable(struct call *call)
+{
+    struct rpc_directory_enable params;
+    if (!call_params(call, &params)) {
+        return;
+    }
+    if (!store_takes(call->daemon->store, COMMAND_DIRECTORY_ENABLE)) {
+        call_refuse(call, REFUSAL_LEVEL);
+        return;
+    }
+    const struct directory_place place = place_of(&params);
+    const struct directory_question question = {.trial = &place,
+                                                .trial_password = params.password,
+                                                .checks_place = true,
+                                                .end_at_ms = reads_end_at_ms(call),
+                                                .done = on_tried,
+                                                .context = call};
+    struct status status = judge_place(&place, params.password);
+    status = failed(status) ? status : directory_ask(jobs_of(call), call->daemon, &question);
+    if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        call_hold(call);
+    }
+}
+
+/* ---- Disabling ---- */
+
+static void on_disabled(struct call *call, struct apply_outcome outcome)
+{
+    (void)outcome;
+    call_done(call, "disabled; only local users can sign in");
+}
+
+void handle_directory_disable(struct call *call)
+{
+    struct directory_view view;
+    const struct status status = store_directory(call->daemon->store, &call->arena, &view);
+    if (status.code == STATUS_NOT_FOUND) {
+        call_done(call, "no directory is enabled");
+    } else if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        struct command command = {.type = COMMAND_DIRECTORY_DISABLE,
+                                  .body.directory_disable = {view.generation}};
+        call_propose(call, &command, on_disabled);
+    }
+}

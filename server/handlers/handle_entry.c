@@ -1,0 +1,307 @@
+/*
+ * Handlers of the entries of appliances: adding, checking, accepting, removing.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "appliance/entry_form.h"
+#include "appliance/shell.h"
+#include "appliance/survey.h"
+#include "base/random.h"
+#include "handlers.h"
+#include "node/call.h"
+#include "node/daemon.h"
+#include "node/view_text.h"
+
+_Static_assert(RPC_ENTRIES_MAX == STORE_ENTRIES_MAX, "an answer has all entries");
+
+/* ---- Showing ---- */
+
+static struct rpc_entry show(struct arena *arena, const struct entries_view *view,
+                             const struct appliance_entry *entry)
+{
+    const struct entry_access *access = &entry->access;
+    const bool is_ipv6 = memchr(access->ssh_host.data, ':', access->ssh_host.size) != NULL;
+    return (struct rpc_entry){
+        .name = access->name,
+        .serial = access->serial,
+        .ssh =
+            view_text(arena, "%.*s@%s%.*s%s:%u", SLICE_ARG(access->ssh_user), is_ipv6 ? "[" : "",
+                      SLICE_ARG(access->ssh_host), is_ipv6 ? "]" : "", (unsigned)access->ssh_port),
+        .host_key = access->host_key,
+        .machine = slice_equal(access->machine, access->ssh_host) ? slice_of("") : access->machine,
+        .sha1 = access->allows_sha1,
+        .registration = slice_of(sight_name(entry->look.sight)),
+        .detail = entry->look.detail,
+        .since_ms = entry->since_ms,
+        .release = entry->look.release,
+        .clustered = entry->look.is_clustered,
+        .proven = entry_is_proven(view, entry),
+        .accepted = entry_is_accepted(entry) ? entry->accepted : slice_of(""),
+        .stopped = entry->look.is_login_refused,
+    };
+}
+
+/* False if the call is answered. */
+static bool read_entries(struct call *call, struct entries_view *out)
+{
+    const struct status status = store_entries(call->daemon->store, &call->arena, out);
+    if (failed(status)) {
+        call_fail(call, status);
+    }
+    return !failed(status);
+}
+
+/* NULL if the call is answered. */
+static const struct appliance_entry *find_entry(struct call *call, struct slice name,
+                                                struct entries_view *view)
+{
+    if (!read_entries(call, view)) {
+        return NULL;
+    }
+    const struct appliance_entry *entry = entry_find(view, name);
+    if (entry == NULL) {
+        call_fail(
+            call,
+            fail(STATUS_NOT_FOUND,
+                 "no appliance was added under this name\n`muster appliance access` lists them."));
+    }
+    return entry;
+}
+
+void handle_entry_list(struct call *call)
+{
+    struct entries_view view;
+    struct rpc_entry shown[RPC_ENTRIES_MAX];
+    if (!read_entries(call, &view)) {
+        return;
+    }
+    const struct appliance_entry *all = view.entries.items;
+    for (size_t i = 0; i < view.entries.count; i++) {
+        shown[i] = show(&call->arena, &view, &all[i]);
+    }
+    call_reply(call, &(struct rpc_entries){{shown, view.entries.count},
+                                           view.key.public_key,
+                                           daemon_freshness(call->daemon, call->options.stale)});
+}
+
+/* ---- The visit of a call ---- */
+
+/* In the call's arena. */
+struct errand {
+    struct visit visit; /* First. */
+    struct call *call;
+    void (*answer)(struct errand *errand);
+    struct rpc_entry_add params;
+    struct entry_access access;
+    uint64_t generation;
+    char host_key[SHELL_PIN_SIZE];
+    struct secret private_key;
+    char public_key[STORE_PUBLIC_KEY_SIZE_MAX];
+    struct buffer transcript;
+};
+
+/* NULL if the call is answered. */
+static struct errand *create_errand(struct call *call)
+{
+    struct errand *errand = arena_alloc(&call->arena, 1, sizeof *errand);
+    if (errand == NULL) {
+        call_fail_unchanged(call, fail(STATUS_NO_MEMORY, "visit an appliance"));
+    } else {
+        errand->call = call;
+    }
+    return errand;
+}
+
+static void on_visited(struct visit *visit)
+{
+    struct errand *errand = (struct errand *)visit;
+    struct call *call = errand->call;
+    if (!call->answered && failed(visit->status)) {
+        call_fail(call, visit->status);
+    } else if (!call->answered) {
+        errand->answer(errand);
+    }
+    secret_release(&errand->private_key);
+    buffer_release(&errand->transcript);
+    call_release(call);
+}
+
+static void begin_errand(struct errand *errand, void (*run)(struct visit *visit),
+                         void (*answer)(struct errand *errand))
+{
+    errand->answer = answer;
+    errand->visit.run = run;
+    errand->visit.done = on_visited;
+    errand->visit.deadline_ms = survey_deadline_ms(errand->call);
+    call_hold(errand->call);
+    visit_begin(errand->call->daemon, &errand->visit);
+}
+
+/* ---- Adding ---- */
+
+/* NULL if the call is answered. */
+static struct errand *read_form(struct call *call)
+{
+    struct errand *errand = create_errand(call);
+    if (errand == NULL || !call_params(call, &errand->params)) {
+        return NULL;
+    }
+    const struct status status = entry_form_read(&errand->params, &call->arena, &errand->access);
+    if (failed(status)) {
+        call_fail_unchanged(call, status);
+        return NULL;
+    }
+    return errand;
+}
+
+static void run_identify(struct visit *visit)
+{
+    struct errand *errand = (struct errand *)visit;
+    visit->status = shell_identify(visit, &errand->access, errand->host_key);
+}
+
+static void answer_host_key(struct errand *errand)
+{
+    call_reply(errand->call, &(struct rpc_entry_host_key){slice_of(errand->host_key)});
+}
+
+void handle_entry_identify(struct call *call)
+{
+    struct errand *errand = read_form(call);
+    if (errand != NULL) {
+        begin_errand(errand, run_identify, answer_host_key);
+    }
+}
+
+static void on_added(struct call *call, struct apply_outcome outcome)
+{
+    (void)outcome;
+    handle_entry_list(call);
+}
+
+static void propose_entry(struct errand *errand)
+{
+    const struct keyring *keys = &errand->call->daemon->identity.keys;
+    const struct seal_purpose purpose = entry_key_purpose();
+    const struct slice key = secret_slice(&errand->private_key);
+    struct buffer sealed = {0};
+    uint8_t nonce[SEAL_NONCE_SIZE];
+    random_bytes(nonce, sizeof nonce);
+    const struct status status = key.size == 0
+                                     ? OK
+                                     : seal_close(secret_slice(&keys->key), (uint32_t)keys->epoch,
+                                                  &purpose, nonce, key, &sealed);
+    struct command command = {
+        .type = COMMAND_ENTRY_PUT,
+        .body.entry_put = {errand->access,
+                           {slice_of(errand->public_key), buffer_slice(&sealed)},
+                           keys->epoch,
+                           errand->generation},
+    };
+    if (failed(status)) {
+        call_fail_unchanged(errand->call, status);
+    } else {
+        call_propose(errand->call, &command, on_added);
+    }
+    buffer_release(&sealed);
+}
+
+static void run_make_key(struct visit *visit)
+{
+    struct errand *errand = (struct errand *)visit;
+    visit->status = shell_make_key(&errand->private_key, errand->public_key);
+}
+
+void handle_entry_add(struct call *call)
+{
+    struct entries_view view;
+    struct errand *errand = read_form(call);
+    if (errand == NULL || !read_entries(call, &view)) {
+        return;
+    }
+    errand->generation = view.generation;
+    const struct status status = entry_form_check(&errand->params, &view);
+    if (failed(status)) {
+        call_fail_unchanged(call, status);
+    } else if (errand->params.new_key || view.key.sealed.size == 0) {
+        begin_errand(errand, run_make_key, propose_entry);
+    } else {
+        propose_entry(errand);
+    }
+}
+
+/* ---- Checking, accepting, removing ---- */
+
+static void run_check(struct visit *visit)
+{
+    shell_look(visit, &((struct errand *)visit)->transcript);
+}
+
+static void answer_check(struct errand *errand)
+{
+    struct call *call = errand->call;
+    struct entries_view view;
+    const struct appliance_entry *entry = find_entry(call, slice_of(errand->visit.name), &view);
+    if (entry != NULL) {
+        call_reply(call, &(struct rpc_entry_checked){show(&call->arena, &view, entry),
+                                                     buffer_slice(&errand->transcript)});
+    }
+}
+
+void handle_entry_check(struct call *call)
+{
+    struct rpc_name params;
+    struct entries_view view;
+    struct errand *errand = create_errand(call);
+    if (errand != NULL && call_params(call, &params) &&
+        find_entry(call, params.name, &view) != NULL) {
+        (void)slice_to_text(params.name, errand->visit.name, sizeof errand->visit.name);
+        errand->visit.is_retry = true;
+        begin_errand(errand, run_check, answer_check);
+    }
+}
+
+static void on_accepted(struct call *call, struct apply_outcome outcome)
+{
+    (void)outcome;
+    call_done(call, "Accepted. It stays a warning until muster sees something else.");
+}
+
+void handle_entry_accept(struct call *call)
+{
+    struct rpc_entry_accept params;
+    struct entries_view view;
+    const struct appliance_entry *entry =
+        call_params(call, &params) ? find_entry(call, params.name, &view) : NULL;
+    if (entry == NULL) {
+        return;
+    }
+    if (params.reason.size == 0) {
+        call_fail_unchanged(call, fail(STATUS_INVALID, "a reason is needed"));
+    } else if (entry->look.sight == SIGHT_NONE || sight_is_unregistered(entry->look.sight)) {
+        call_fail_unchanged(call,
+                            fail(STATUS_REFUSED, "there is nothing to accept: the appliance is %s",
+                                 sight_name(entry->look.sight)));
+    } else {
+        struct command command = {.type = COMMAND_ENTRY_ACCEPT,
+                                  .body.entry_accept = {params.name, params.reason}};
+        call->options.comment = params.reason;
+        call_propose(call, &command, on_accepted);
+    }
+}
+
+static void on_removed(struct call *call, struct apply_outcome outcome)
+{
+    (void)outcome;
+    call_done(call, "Removed: muster no longer logs in there. Delete its user on the appliance.");
+}
+
+void handle_entry_remove(struct call *call)
+{
+    struct rpc_name params;
+    struct entries_view view;
+    if (call_params(call, &params) && find_entry(call, params.name, &view) != NULL) {
+        struct command command = {.type = COMMAND_ENTRY_REMOVE, .body.entry_remove = {params.name}};
+        call_propose(call, &command, on_removed);
+    }
+}

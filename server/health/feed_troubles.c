@@ -1,0 +1,79 @@
+/*
+ * The troubles of feeds, as problems.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "feed_troubles.h"
+
+#include "problem_list.h"
+
+void feed_troubles_note(struct feed_troubles *troubles, const struct rpc_feed_health *health,
+                        uint64_t monotonic_ms)
+{
+    struct feed_trouble *place = NULL;
+    for (size_t i = 0; i < FEED_TROUBLES_MAX; i++) {
+        struct feed_trouble *one = &troubles->items[i];
+        if (is(health->source, one->source)) {
+            place = one;
+            break;
+        }
+        place = place == NULL && one->until_ms <= monotonic_ms ? one : place;
+    }
+    if (place == NULL || !slice_to_text(health->source, place->source, sizeof place->source)) {
+        return;
+    }
+    place->health = *health;
+    place->health.source = (struct slice){0};
+    place->until_ms = rpc_feed_is_well(health) ? 0 : monotonic_ms + FEED_TROUBLES_LAST_MS;
+}
+
+static void list_trouble(const struct feed_trouble *one, struct problem_list *list)
+{
+    const struct rpc_feed_health *health = &one->health;
+    if (health->files_unread > 0) {
+        topic_of(list, "feed-files", slice_of(one->source));
+        add(list,
+            view_text(list->arena, "the feed of %s leaves log files unread: %llu", one->source,
+                      (unsigned long long)health->files_unread),
+            "Its journal names each file and the reason.");
+    }
+    if (health->lacks_serial) {
+        topic_of(list, "feed-serial", slice_of(one->source));
+        add(list,
+            view_text(list->arena,
+                      "the feed of %s does not store the log of a host that has no serial number",
+                      one->source),
+            "Its journal names the host. Add --serial HOST=NUMBER and restart the feed.");
+    }
+    if (health->is_full) {
+        topic_of(list, "feed-full", slice_of(one->source));
+        add(list,
+            view_text(list->arena,
+                      "the feed of %s has no room for syslog: senders over TCP wait, and messages "
+                      "over UDP are dropped",
+                      one->source),
+            "Free space on its disk, or raise --spool-max. Its journal says which.");
+        severe(list);
+    }
+    if (health->messages_lost > 0 || health->connections_cut > 0) {
+        topic_of(list, "feed-lost", slice_of(one->source));
+        add(list,
+            view_text(list->arena,
+                      "the feed of %s has lost syslog: messages dropped: %llu; connections cut, "
+                      "with an unknown number of messages: %llu",
+                      one->source, (unsigned long long)health->messages_lost,
+                      (unsigned long long)health->connections_cut),
+            "Its journal has the times. Unless a second receiver got these lines, read the "
+            "appliance's log files of those times with muster-feed.");
+    }
+}
+
+void feed_troubles_list(const struct feed_troubles *troubles, uint64_t monotonic_ms,
+                        struct problem_list *list)
+{
+    for (size_t i = 0; i < FEED_TROUBLES_MAX; i++) {
+        if (troubles->items[i].until_ms > monotonic_ms) {
+            list_trouble(&troubles->items[i], list);
+        }
+    }
+}

@@ -1,0 +1,31 @@
+/*
+ * The forecast: what is kept of each kind of record, and when a limit is reached at the present rates.
+ *
+ * Each class grows by its daily rate until it has its retention's days. The store, the disk and records_max
+ * are compared with the sum, day by day.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_FORECAST_H
+#define SERVER_FORECAST_H
+
+#include "node/daemon.h"
+#include "protocol/retention_messages.h"
+#include "store/retention_view.h"
+
+/* What records may take. UINT64_MAX: no limit. */
+struct forecast_limits {
+    uint64_t store_size;
+    uint64_t disk_size;
+    uint64_t records_max;
+};
+
+/* Of this node. */
+struct forecast_limits forecast_limits_of(struct daemon *daemon, const struct retention_view *view);
+
+/* All of `out` but its freshness. It borrows `kinds`. */
+void forecast_make(const struct retention_view *view, struct forecast_limits limits,
+                   struct rpc_retention_kind kinds[RETENTION_CLASS_COUNT],
+                   struct rpc_retention *out);
+
+#endif

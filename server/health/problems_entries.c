@@ -1,0 +1,104 @@
+/*
+ * Problems that muster found by logging in to appliances.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "problem_list.h"
+
+static void add_about(struct problem_list *list, const struct appliance_entry *entry,
+                      const char *word, struct slice what, const char *remedy)
+{
+    topic_of(list, word, entry->access.name);
+    add(list,
+        view_text(list->arena, "the appliance %.*s %.*s", SLICE_ARG(entry->access.name),
+                  SLICE_ARG(what)),
+        remedy);
+}
+
+static void look_at_sight(struct problem_list *list, const struct appliance_entry *entry,
+                          const struct registration_view *registration)
+{
+    const uint64_t sight = entry->look.sight;
+    const bool has_one = registration->state == REGISTRATION_REGISTERED;
+    const bool is_ours = has_one &&
+                         registration_is_through(registration, REGISTRATION_THROUGH_APPLIANCE) &&
+                         slice_equal(registration->serial, entry->access.serial);
+    if (entry_is_accepted(entry) && !(is_ours && sight == SIGHT_REGISTERED)) {
+        add_about(list, entry, "appliance_accepted",
+                  view_text(list->arena, "is %s, which was accepted: %.*s", sight_name(sight),
+                            SLICE_ARG(entry->accepted)),
+                  "Nothing needs to be done. The warning ends when muster sees something else.");
+    } else if (sight == SIGHT_REGISTERED && !is_ours && has_one) {
+        add_about(list, entry, "second_registration",
+                  slice_of("is registered with the cloud: that is a second registration"),
+                  "Deregister it in its own interface. If that is not possible: `muster appliance "
+                  "accept NAME --reason TEXT`.");
+        severe(list);
+    } else if (sight == SIGHT_REGISTERED && !is_ours) {
+        add_about(list, entry, "unrecorded_registration",
+                  slice_of("is registered with the cloud, and the cluster has no record of it"),
+                  "If it is to be the cluster's registration, run `muster registration register` "
+                  "on its node. Otherwise deregister it in its own interface.");
+    } else if (sight_is_unregistered(sight) && is_ours) {
+        add_about(
+            list, entry, "registration_gone",
+            slice_of("no longer shows the cluster's registration"),
+            "Register it again in its own interface, or run `muster registration deregister`.");
+        severe(list);
+    } else if (sight == SIGHT_NONE) {
+        add_about(list, entry, "appliance_unchecked", slice_of("is not watched yet"),
+                  "Install the key that `muster appliance access` shows, then run `muster "
+                  "appliance check NAME`.");
+    } else if (!sight_is_clear(sight)) {
+        add_about(list, entry, "appliance_unseen",
+                  view_text(list->arena, "may or may not be registered (%s): %.*s",
+                            sight_name(sight), SLICE_ARG(entry->look.detail)),
+                  entry->look.is_login_refused
+                      ? "muster has stopped logging in. Install the key that `muster appliance "
+                        "access` shows, then run `muster appliance check NAME`."
+                      : "See `muster appliance check NAME --transcript`. Pin a new host key with "
+                        "`muster appliance add --replace`.");
+    }
+}
+
+static void look_at_entry(struct problem_list *list, const struct appliance_entry *entry)
+{
+    if (entry->joined_while_registered) {
+        add_about(list, entry, "joined_registered",
+                  slice_of("joined a cluster of appliances while it was registered"),
+                  "Deregister it in its own interface, or run `muster appliance accept NAME "
+                  "--reason TEXT`.");
+        severe(list);
+    }
+}
+
+void problems_entries(struct daemon *daemon, struct problem_list *list)
+{
+    struct entries_view view;
+    struct registration_view registration;
+    if (daemon->store == NULL || failed(store_entries(daemon->store, list->arena, &view)) ||
+        failed(store_registration(daemon->store, list->arena, &registration))) {
+        return;
+    }
+    const struct appliance_entry *all = view.entries.items;
+    /* What is clear comes first, so that many unreachable appliances do not crowd it out. */
+    for (size_t i = 0; i < view.entries.count; i++) {
+        if (sight_is_clear(all[i].look.sight)) {
+            look_at_sight(list, &all[i], &registration);
+        }
+    }
+    for (size_t i = 0; i < view.entries.count; i++) {
+        if (!sight_is_clear(all[i].look.sight)) {
+            look_at_sight(list, &all[i], &registration);
+        }
+        look_at_entry(list, &all[i]);
+    }
+    if (view.key_exposed_to.size > 0) {
+        topic(list, "appliance_key");
+        add(list,
+            view_text(list->arena, "the former member %.*s knew the key for the appliances",
+                      SLICE_ARG(view.key_exposed_to)),
+            "Run `muster appliance add --replace --new-key` for one of them, and replace the key "
+            "on all.");
+    }
+}

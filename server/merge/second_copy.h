@@ -1,0 +1,24 @@
+/*
+ * Recognising a second receiver's copy of a record although its times differ.
+ *
+ * A mail log line that is sent by syslog may have no time but that of the syslog header, or of its
+ * arrival. Two receivers then make records of one message whose revisions are a little apart, and both
+ * would be stored. So a record takes the times of a stored or proposed one if these are near, and if it
+ * says nothing else that the other does not. It is then a duplicate like any other (ingest.h).
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_SECOND_COPY_H
+#define SERVER_SECOND_COPY_H
+
+#include "record_lookup.h"
+
+/* No appliance uses a MID or an ICID again so soon. */
+#define SECOND_COPY_SKEW_MAX_MS 30000U
+
+/* Changes `records` (struct message_record), with lists from `arena`. `in_flight` is the oldest batch
+ * in flight, or NULL. On the thread that applies. */
+MUST_USE struct status second_copy_align(struct store *store, const struct record_batch *in_flight,
+                                         struct arena *arena, struct codec_list records);
+
+#endif

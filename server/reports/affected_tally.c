@@ -1,0 +1,198 @@
+/*
+ * Sorting meetings into rows.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "affected_tally.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Stands between a person and a host in `next`. No name has it, and it sorts before all they have. */
+#define PLACE_SEPARATOR "\t"
+#define PLACE_SIZE (MESSAGE_ADDRESS_SIZE_MAX + MESSAGE_TEXT_SIZE_MAX + 2)
+
+static size_t count_of(const struct affected_tally *tally)
+{
+    return tally->meetings.size / sizeof(struct meeting);
+}
+
+static struct meeting *meetings_of(const struct affected_tally *tally)
+{
+    return (struct meeting *)(void *)tally->meetings.data;
+}
+
+/* A text that is cut ends with an ellipsis: half a URL must not pass for another one. */
+static struct slice keep(struct arena *arena, struct slice text, size_t size_max)
+{
+    char cut[RPC_AFFECTED_DETAIL_SIZE_MAX + 1];
+    if (text.size > size_max) {
+        (void)snprintf(cut, sizeof cut, "%.*s…",
+                       SLICE_ARG(slice_cut(text, size_max - strlen("…"))));
+        text = slice_of(cut);
+    }
+    return arena_copy(arena, text);
+}
+
+void affected_tally_add(struct affected_tally *tally, struct meeting meeting)
+{
+    const size_t count = count_of(tally);
+    if (count == AFFECTED_MEETINGS_MAX) {
+        tally->is_full = true;
+        return;
+    }
+    const struct meeting *last = count > 0 ? &meetings_of(tally)[count - 1] : NULL;
+    meeting.person = keep(&tally->texts, meeting.person, MESSAGE_ADDRESS_SIZE_MAX);
+    meeting.host = keep(&tally->texts, meeting.host, MESSAGE_TEXT_SIZE_MAX);
+    meeting.detail = last != NULL && last->sequence == meeting.sequence
+                         ? last->detail
+                         : keep(&tally->texts, meeting.detail, RPC_AFFECTED_DETAIL_SIZE_MAX);
+    if (meeting.person.data == NULL || meeting.host.data == NULL || meeting.detail.data == NULL ||
+        !buffer_append(&tally->meetings, &meeting, sizeof meeting)) {
+        tally->is_full = true;
+    }
+}
+
+static int compare_numbers(uint64_t left, uint64_t right)
+{
+    return (left > right) - (left < right);
+}
+
+/* ---- Totals ---- */
+
+static int compare_sequences(const void *left, const void *right)
+{
+    const struct meeting *l = left;
+    const struct meeting *r = right;
+    int order = compare_numbers(l->sequence, r->sequence);
+    return order != 0 ? order : compare_numbers(r->unnamed, l->unnamed);
+}
+
+static void count_totals(struct meeting *meetings, size_t count, struct rpc_affected *out)
+{
+    qsort(meetings, count, sizeof *meetings, compare_sequences);
+    for (size_t i = 0; i < count; i++) {
+        if (i == 0 || meetings[i].sequence != meetings[i - 1].sequence) {
+            out->requests += meetings[i].list >= AFFECTED_CLICKED;
+            out->messages += meetings[i].list < AFFECTED_CLICKED;
+            out->unnamed += meetings[i].unnamed;
+        }
+    }
+}
+
+/* ---- Rows ---- */
+
+static int compare_rows(const struct meeting *l, const struct meeting *r)
+{
+    int order = compare_numbers(l->list, r->list);
+    order = order != 0 ? order : slice_compare(l->person, r->person);
+    return order != 0 ? order : slice_compare(l->host, r->host);
+}
+
+static int compare_meetings(const void *left, const void *right)
+{
+    const struct meeting *l = left;
+    const struct meeting *r = right;
+    int order = compare_rows(l, r);
+    order = order != 0 ? order : compare_numbers(l->at_ms, r->at_ms);
+    return order != 0 ? order : compare_numbers(l->sequence, r->sequence);
+}
+
+static struct slice place_of(const struct meeting *meeting, char out[PLACE_SIZE])
+{
+    (void)snprintf(out, PLACE_SIZE, "%.*s" PLACE_SEPARATOR "%.*s", SLICE_ARG(meeting->person),
+                   SLICE_ARG(meeting->host));
+    return slice_of(out);
+}
+
+static struct rpc_affected_row row_of(const struct meeting *meetings, size_t count,
+                                      struct arena *arena)
+{
+    struct rpc_affected_row row = {.person = arena_copy(arena, meetings[0].person),
+                                   .first_ms = meetings[0].at_ms,
+                                   .last_ms = meetings[count - 1].at_ms,
+                                   .detail = arena_copy(arena, meetings[count - 1].detail)};
+    for (size_t i = 0; i < count; i++) {
+        row.count += i == 0 || meetings[i].sequence != meetings[i - 1].sequence;
+    }
+    return row;
+}
+
+struct listing {
+    struct rpc_affected_list *list;
+    size_t row_max;
+    struct slice after;
+    /* Of the row before, and of the last one that was added. */
+    const struct meeting *previous;
+    const struct meeting *added;
+};
+
+/* False when memory runs out. */
+static bool add_row(struct listing *listing, const struct meeting *meetings, size_t count,
+                    struct arena *arena)
+{
+    struct rpc_affected_list *list = listing->list;
+    char place[PLACE_SIZE];
+    list->people +=
+        listing->previous == NULL || !slice_equal(listing->previous->person, meetings->person);
+    listing->previous = meetings;
+    if (listing->row_max == 0 || list->next.size > 0 ||
+        slice_compare(place_of(meetings, place), listing->after) <= 0) {
+        return true;
+    }
+    if (list->rows.count == listing->row_max) {
+        list->next = arena_copy(arena, place_of(listing->added, place));
+        return list->next.data != NULL;
+    }
+    const struct rpc_affected_row row = row_of(meetings, count, arena);
+    ((struct rpc_affected_row *)list->rows.items)[list->rows.count++] = row;
+    listing->added = meetings;
+    return row.person.data != NULL && row.detail.data != NULL;
+}
+
+static bool begin_lists(const struct rpc_affected_query *asked, struct arena *arena,
+                        struct listing listings[AFFECTED_LIST_COUNT], struct codec_list *out)
+{
+    struct rpc_affected_list *lists = arena_alloc(arena, AFFECTED_LIST_COUNT, sizeof *lists);
+    bool done = lists != NULL;
+    for (size_t i = 0; i < AFFECTED_LIST_COUNT && done; i++) {
+        lists[i].list = slice_of(affected_list_name((enum affected_list)i));
+        const size_t row_max = asked->list.size == 0                     ? RPC_AFFECTED_ROWS_FIRST
+                               : slice_equal(asked->list, lists[i].list) ? RPC_AFFECTED_ROWS_MAX
+                                                                         : 0;
+        listings[i] =
+            (struct listing){.list = &lists[i], .row_max = row_max, .after = asked->after};
+        lists[i].rows.items = arena_alloc(arena, row_max, sizeof(struct rpc_affected_row));
+        done = lists[i].rows.items != NULL;
+    }
+    *out = (struct codec_list){.items = lists, .count = AFFECTED_LIST_COUNT};
+    return done;
+}
+
+struct status affected_tally_lists(struct affected_tally *tally,
+                                   const struct rpc_affected_query *asked, struct arena *arena,
+                                   struct rpc_affected *out)
+{
+    struct meeting *meetings = meetings_of(tally);
+    const size_t count = count_of(tally);
+    struct listing listings[AFFECTED_LIST_COUNT];
+    bool done = begin_lists(asked, arena, listings, &out->lists);
+    if (count > 0) {
+        count_totals(meetings, count, out);
+        qsort(meetings, count, sizeof *meetings, compare_meetings);
+    }
+    for (size_t first = 0, end = 0; first < count && done; first = end) {
+        while (end < count && compare_rows(&meetings[first], &meetings[end]) == 0) {
+            end++;
+        }
+        done = meetings[first].person.size == 0 ||
+               add_row(&listings[meetings[first].list], &meetings[first], end - first, arena);
+    }
+    return done ? OK : fail(STATUS_NO_MEMORY, "list the affected people");
+}
+
+void affected_tally_release(struct affected_tally *tally)
+{
+    buffer_release(&tally->meetings);
+    arena_release(&tally->texts);
+}

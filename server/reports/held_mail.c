@@ -1,0 +1,239 @@
+/*
+ * Summing up held and waiting mail by its place.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "held_mail.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/clock.h"
+#include "protocol/record_result.h"
+#include "search/message_finder.h"
+
+/* So that an answer with the most places and reasons fits into a message. */
+#define REASON_SIZE_MAX 120
+
+struct holding {
+    struct report *report;
+    struct rpc_held *out;
+    /* That this walk counts. */
+    struct slice disposition;
+    /* For each place, the last message that was counted there. */
+    uint64_t counted[RPC_HELD_PLACES_MAX];
+    bool no_memory;
+};
+
+static struct slice keep(struct holding *holding, struct slice text)
+{
+    const struct slice kept = arena_copy(&holding->report->arena, text);
+    holding->no_memory = holding->no_memory || kept.data == NULL;
+    return kept;
+}
+
+/* CEF writes the name of a quarantine in capitals. */
+static bool is_same_name(struct slice one, struct slice other)
+{
+    return one.size == other.size &&
+           (one.size == 0 || strncasecmp(one.data, other.data, one.size) == 0);
+}
+
+/* NULL if there are too many. */
+static struct rpc_held_place *find_place(struct holding *holding, struct slice name)
+{
+    struct codec_list *list = &holding->out->places;
+    struct rpc_held_place *places = list->items;
+    name = slice_cut(name, MESSAGE_TEXT_SIZE_MAX);
+    for (size_t i = 0; i < list->count; i++) {
+        if (slice_equal(places[i].disposition, holding->disposition) &&
+            is_same_name(places[i].place, name)) {
+            /* Lower case sorts last: the name is shown as the mail log has it. */
+            places[i].place =
+                slice_compare(name, places[i].place) > 0 ? keep(holding, name) : places[i].place;
+            return &places[i];
+        }
+    }
+    struct rpc_held_reason *reasons =
+        list->count < RPC_HELD_PLACES_MAX
+            ? arena_alloc(&holding->report->arena, RPC_HELD_REASONS_MAX, sizeof *reasons)
+            : NULL;
+    if (reasons == NULL) {
+        holding->out->complete = false;
+        return NULL;
+    }
+    places[list->count] = (struct rpc_held_place){.disposition = holding->disposition,
+                                                  .place = keep(holding, name),
+                                                  .oldest_ms = UINT64_MAX,
+                                                  .reasons.items = reasons};
+    return &places[list->count++];
+}
+
+/* A reason that muster has no word for is given in the log's words. */
+static void add_reason(struct holding *holding, struct rpc_held_place *place,
+                       const struct record_result *result)
+{
+    struct rpc_held_reason *reasons = place->reasons.items;
+    const bool is_filter = slice_equal(result->cause, slice_of("filter"));
+    const struct slice name =
+        slice_cut(is_filter ? result->name : result->response, REASON_SIZE_MAX);
+    size_t at = 0;
+    while (at < place->reasons.count && !(slice_equal(reasons[at].cause, result->cause) &&
+                                          slice_equal(reasons[at].name, name))) {
+        at++;
+    }
+    if (at == RPC_HELD_REASONS_MAX) {
+        return;
+    }
+    if (at == place->reasons.count) {
+        reasons[place->reasons.count++] = (struct rpc_held_reason){
+            .cause = keep(holding, result->cause), .name = keep(holding, name)};
+    }
+    reasons[at].messages++;
+}
+
+static bool is_held(struct slice disposition)
+{
+    return slice_equal(disposition, slice_of(message_disposition_name(MESSAGE_QUARANTINED)));
+}
+
+static struct slice domain_of(struct slice address, char buffer[RECORD_KEY_SIZE_MAX + 1])
+{
+    const char *at = address.size == 0 ? NULL : memrchr(address.data, '@', address.size);
+    struct slice domain = {0};
+    if (at != NULL) {
+        const size_t size = address.size - (size_t)(at + 1 - (const char *)address.data);
+        (void)record_key_normalise(RECORD_KEY_DOMAIN, (struct slice){at + 1, size}, buffer,
+                                   &domain);
+    }
+    return domain;
+}
+
+static void add_recipient(struct holding *holding, const struct message_story *story,
+                          const struct record_result *result, struct slice recipient)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    const bool is_quarantine = is_held(holding->disposition);
+    struct rpc_held_place *place =
+        find_place(holding, is_quarantine ? result->quarantine : domain_of(recipient, buffer));
+    if (place == NULL) {
+        return;
+    }
+    const uint64_t start_ms = story->whole.start_ms;
+    uint64_t *counted =
+        &holding->counted[place - (struct rpc_held_place *)holding->out->places.items];
+    place->recipients += recipient.size > 0;
+    place->oldest_ms = start_ms < place->oldest_ms ? start_ms : place->oldest_ms;
+    place->newest_ms = start_ms > place->newest_ms ? start_ms : place->newest_ms;
+    if (!is_quarantine && result->response.size > 0 && result->at_ms > place->answered_ms) {
+        place->answer = keep(holding, slice_cut(result->response, MESSAGE_TEXT_SIZE_MAX));
+        place->answered_ms = result->at_ms;
+    }
+    if (*counted != story->newest.sequence && is_quarantine) {
+        add_reason(holding, place, result);
+    }
+    place->messages += *counted != story->newest.sequence;
+    *counted = story->newest.sequence;
+}
+
+static struct status visit(void *context, const struct message_story *story)
+{
+    struct holding *holding = context;
+    struct arena arena = {0};
+    struct codec_list list = {0};
+    holding->no_memory = holding->no_memory || !record_results(&story->whole, &arena, &list);
+    for (size_t i = 0; i < list.count && !holding->no_memory; i++) {
+        const struct record_result *result = (const struct record_result *)list.items + i;
+        const struct slice *recipients = result->recipients.items;
+        if (!slice_equal(result->disposition, holding->disposition)) {
+            continue;
+        }
+        if (result->recipients.count == 0) {
+            add_recipient(holding, story, result, (struct slice){0});
+        }
+        for (size_t k = 0; k < result->recipients.count; k++) {
+            add_recipient(holding, story, result, recipients[k]);
+        }
+    }
+    arena_release(&arena);
+    return holding->no_memory ? fail(STATUS_NO_MEMORY, "list held mail") : OK;
+}
+
+static void walk(struct holding *holding, struct search_plan plan, uint64_t span_ms)
+{
+    struct report *report = holding->report;
+    struct message_finder finder = {.store = report->store,
+                                    .reach = report->reach,
+                                    .plan = &plan,
+                                    .end_at_ms = clock_monotonic_ms() + span_ms,
+                                    .context = holding,
+                                    .visit = visit};
+    const struct search_choice result = {RECORD_KEY_DISPOSITION, holding->disposition};
+    bool is_complete = false;
+    struct status status = report->status;
+    status = failed(status) ? status : search_terms_add(&plan.terms, result, &report->arena);
+    status = failed(status) ? status : search_plan_branch(&plan, &report->arena);
+    report->status = failed(status) ? status : message_finder_run(&finder, &is_complete);
+    holding->out->complete = holding->out->complete && is_complete;
+}
+
+static int compare_places(const void *left, const void *right)
+{
+    const struct rpc_held_place *l = left;
+    const struct rpc_held_place *r = right;
+    if (is_held(l->disposition) != is_held(r->disposition)) {
+        return is_held(l->disposition) ? -1 : 1;
+    }
+    return l->messages != r->messages ? (l->messages < r->messages) - (l->messages > r->messages)
+                                      : slice_compare(l->place, r->place);
+}
+
+static int compare_reasons(const void *left, const void *right)
+{
+    const struct rpc_held_reason *l = left;
+    const struct rpc_held_reason *r = right;
+    return l->messages != r->messages ? (l->messages < r->messages) - (l->messages > r->messages)
+                                      : slice_compare(l->name, r->name);
+}
+
+static void finish_place(struct holding *holding, struct rpc_held_place *place)
+{
+    struct buffer text = {0};
+    const bool is_quarantine = is_held(place->disposition);
+    bool done = buffer_print(&text, "result:%.*s", SLICE_ARG(place->disposition));
+    if (place->place.size > 0 && is_quarantine) {
+        done = done && buffer_append(&text, " ", 1) &&
+               search_value_print(&text, slice_of("quarantine"), place->place);
+    } else if (place->place.size > 0) {
+        done = done && buffer_print(&text, " to:@%.*s", SLICE_ARG(place->place));
+    }
+    place->query = keep(holding, buffer_slice(&text));
+    holding->no_memory = holding->no_memory || !done;
+    buffer_release(&text);
+    qsort(place->reasons.items, place->reasons.count, sizeof(struct rpc_held_reason),
+          compare_reasons);
+}
+
+void held_mail(struct report *report, const struct search_plan *plan, struct rpc_held *out)
+{
+    struct holding holding = {.report = report, .out = out};
+    struct rpc_held_place *places =
+        arena_alloc(&report->arena, RPC_HELD_PLACES_MAX, sizeof *places);
+    if (places == NULL) {
+        report->status = fail(STATUS_NO_MEMORY, "list held mail");
+        return;
+    }
+    *out = (struct rpc_held){.places.items = places, .complete = true};
+    holding.disposition = slice_of(message_disposition_name(MESSAGE_QUARANTINED));
+    walk(&holding, *plan, REPORT_MS_MAX * 2 / 3);
+    holding.disposition = slice_of(message_disposition_name(MESSAGE_PENDING));
+    walk(&holding, *plan, REPORT_MS_MAX / 3);
+    qsort(places, out->places.count, sizeof *places, compare_places);
+    for (size_t i = 0; i < out->places.count; i++) {
+        finish_place(&holding, &places[i]);
+    }
+    if (holding.no_memory) {
+        report->status = fail(STATUS_NO_MEMORY, "list held mail");
+    }
+}

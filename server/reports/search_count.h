@@ -1,0 +1,22 @@
+/*
+ * How many messages a search finds: by the index where its keys say all, and else by reading them.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_SEARCH_COUNT_H
+#define SERVER_SEARCH_COUNT_H
+
+#include "report.h"
+#include "search/search_plan.h"
+
+struct search_count {
+    uint64_t count;
+    /* If false, the time ran out, and there are at least `count`. */
+    bool is_exact;
+};
+
+/* Messages are read for at most `reading_ms`. A failure becomes the report's; lack of time is none. */
+struct search_count search_count(struct report *report, const struct search_plan *plan,
+                                 uint64_t reading_ms);
+
+#endif

@@ -1,0 +1,158 @@
+/*
+ * Other readings of a search, with their counts.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "search_offers.h"
+
+#include "search_count.h"
+
+/* For each offer that the index cannot count. "At least" serves as well as the total here. */
+#define OFFER_READING_MS 150
+
+struct offering {
+    struct report *report;
+    const struct rpc_search *asked;
+    struct search_terms terms;
+    struct codec_list *offers;
+};
+
+/* A text that is no search finds nothing. */
+static struct search_count count(struct report *report, const struct rpc_search *search)
+{
+    struct arena arena = {0};
+    struct search_plan plan;
+    struct search_count found = {.is_exact = true};
+    struct status status = search_plan_of(search, &arena, &plan);
+    if (!failed(status)) {
+        found = search_count(report, &plan, OFFER_READING_MS);
+    } else if (status.code != STATUS_INVALID) {
+        report->status = status;
+    }
+    arena_release(&arena);
+    return found;
+}
+
+/* The text with `key:value` in place of the terms from `first` up to `end`; without a key, nothing. */
+static struct slice rewrite(struct offering *offering, size_t first, size_t end,
+                            struct rpc_search_key with)
+{
+    struct buffer text = {0};
+    bool done = true;
+    for (size_t i = 0; i < offering->terms.count && done; i++) {
+        const bool stays = i < first || i >= end;
+        if (stays || (i == first && with.key.size > 0)) {
+            done = (text.size == 0 || buffer_append(&text, " ", 1)) &&
+                   (stays ? buffer_print(&text, "%.*s", SLICE_ARG(offering->terms.items[i].typed))
+                          : search_value_print(&text, with.key, with.value));
+        }
+    }
+    const struct slice kept = arena_copy(&offering->report->arena, buffer_slice(&text));
+    buffer_release(&text);
+    if (!done || kept.data == NULL) {
+        offering->report->status = fail(STATUS_NO_MEMORY, "explain a search");
+    }
+    return kept;
+}
+
+static void try_offer(struct offering *offering, const char *change, struct rpc_search_key about,
+                      struct rpc_search search)
+{
+    if (failed(offering->report->status) || offering->offers->count == RPC_OFFERS_MAX) {
+        return;
+    }
+    const struct search_count found = count(offering->report, &search);
+    if (found.count > 0) {
+        ((struct rpc_offer *)offering->offers->items)[offering->offers->count++] =
+            (struct rpc_offer){.change = slice_of(change),
+                               .key = about.key,
+                               .value = about.value,
+                               .query = search.value,
+                               .count = found.count,
+                               .at_least = !found.is_exact};
+    }
+}
+
+static void try_reading(struct offering *offering, size_t first, size_t end,
+                        struct rpc_search_key reading)
+{
+    struct rpc_search search = *offering->asked;
+    search.value = rewrite(offering, first, end, reading);
+    try_offer(offering, "reading", reading, search);
+}
+
+static void try_readings(struct offering *offering, size_t index)
+{
+    const struct rpc_search_key *typed = &offering->terms.items[index].values[0];
+    const char *keys[SEARCH_READINGS_MAX];
+    const size_t key_count = search_readings(typed->value, keys);
+    for (size_t i = 0; i < key_count; i++) {
+        const struct slice host = record_url_host(typed->value);
+        const bool takes_host = host.size > 0 && strcmp(keys[i], "domain") == 0;
+        if (!slice_equal(slice_of(keys[i]), typed->key)) {
+            try_reading(
+                offering, index, index + 1,
+                (struct rpc_search_key){slice_of(keys[i]), takes_host ? host : typed->value});
+        }
+    }
+}
+
+static void try_less(struct offering *offering, const struct rpc_term *terms)
+{
+    struct rpc_search search = *offering->asked;
+    if (search.since_ms != 0 || search.until_ms != 0) {
+        search.since_ms = search.until_ms = 0;
+        try_offer(offering, "any_time", (struct rpc_search_key){0}, search);
+    }
+    search = *offering->asked;
+    for (size_t i = 0; offering->terms.count > 1 && i < offering->terms.count; i++) {
+        search.value = terms[i].without;
+        try_offer(offering, "without",
+                  (struct rpc_search_key){.value = offering->terms.items[i].typed}, search);
+    }
+}
+
+static void make_offers(struct offering *offering, const struct rpc_term *terms)
+{
+    const size_t term_count = offering->terms.count;
+    const struct search_count own = count(offering->report, offering->asked);
+    const bool is_empty = own.count == 0;
+    /* A pasted subject may have what looks like a key, a domain or an exclusion. */
+    if (is_empty && term_count > 1) {
+        try_reading(offering, 0, term_count,
+                    (struct rpc_search_key){slice_of("subject"), offering->asked->value});
+    }
+    for (size_t i = 0; i < term_count; i++) {
+        const struct search_term *term = &offering->terms.items[i];
+        if (!term->excludes && term->value_count == 1 && (term->is_guess || is_empty)) {
+            try_readings(offering, i);
+        }
+    }
+    if (is_empty) {
+        try_less(offering, terms);
+    }
+}
+
+void search_explain(struct report *report, const struct rpc_search *asked,
+                    struct rpc_explanation *out)
+{
+    struct offering offering = {.report = report, .asked = asked, .offers = &out->offers};
+    struct rpc_term *terms = arena_alloc(&report->arena, SEARCH_TERMS_MAX, sizeof *terms);
+    out->offers.items = arena_alloc(&report->arena, RPC_OFFERS_MAX, sizeof(struct rpc_offer));
+    if (terms == NULL || out->offers.items == NULL) {
+        report->status = fail(STATUS_NO_MEMORY, "explain a search");
+        return;
+    }
+    report->status = search_terms_parse(asked->value, &report->arena, &offering.terms);
+    for (size_t i = 0; i < offering.terms.count; i++) {
+        const struct search_term *term = &offering.terms.items[i];
+        const struct slice without = rewrite(&offering, i, i + 1, (struct rpc_search_key){0});
+        terms[i] = (struct rpc_term){.values = {term->values, term->value_count},
+                                     .excludes = term->excludes,
+                                     .without = slice_cut(without, RECORD_KEY_SIZE_MAX)};
+    }
+    out->terms = (struct codec_list){.items = terms, .count = offering.terms.count};
+    if (!failed(report->status)) {
+        make_offers(&offering, terms);
+    }
+}

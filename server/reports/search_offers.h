@@ -1,0 +1,19 @@
+/*
+ * How the text of a search was understood, and which similar searches find something.
+ *
+ * A value whose key was guessed is always tried under its other keys. If the search finds nothing,
+ * so are values with a key, and the search is tried without each term, and without its period.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_SEARCH_OFFERS_H
+#define SERVER_SEARCH_OFFERS_H
+
+#include "protocol/search_answers.h"
+#include "report.h"
+
+/* `asked` has the text as its first key. Its other keys hold for every offer, too. */
+void search_explain(struct report *report, const struct rpc_search *asked,
+                    struct rpc_explanation *out);
+
+#endif

@@ -1,0 +1,307 @@
+/*
+ * The table of tiles, and their contents.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "tiles.h"
+
+#include <stddef.h>
+
+#include "base/clock.h"
+#include "protocol/markdown.h"
+#include "protocol/withheld.h"
+
+#define DAY_MS (24 * REPORT_HOUR_MS)
+#define VALID_MS UINT64_C(300000)
+
+/* One tile that is being filled. */
+struct filling {
+    struct report *report;
+    const struct tile_query *query;
+    uint64_t from_ms;
+    uint64_t until_ms; /* Before it. */
+};
+
+struct tile {
+    const char *id;
+    const char *type;
+    const char *title;
+    const char *about;
+    json_t *(*fill)(const struct filling *filling);
+
+    /* Of a top list. */
+    const char *kind;
+    const char *by;
+    const char *heading;
+    const char *observable; /* The cloud's type of its values; NULL: they are free text. */
+    bool is_web;
+};
+
+static const struct {
+    const char *name;
+    uint64_t days;
+} periods[] = {{"last_24_hours", 1},
+               {"last_7_days", 7},
+               {"last_30_days", 30},
+               {"last_60_days", 60},
+               {"last_90_days", 90}};
+
+/* ---- Mail flow ---- */
+
+static const struct class_row {
+    const char *key; /* As record_class() has it. */
+    const char *label;
+    size_t offset;
+} classes[] = {
+    {"clean", "Clean", offsetof(struct rpc_flow_step, clean)},
+    {"graymail", "Graymail", offsetof(struct rpc_flow_step, graymail)},
+    {"spam", "Spam", offsetof(struct rpc_flow_step, spam)},
+    {"refused", "Rejected", offsetof(struct rpc_flow_step, refused)},
+    {"threat", "Threats", offsetof(struct rpc_flow_step, threat)},
+};
+#define CLASS_COUNT (sizeof classes / sizeof classes[0])
+
+static json_int_t count_class(const struct rpc_flow_step *step, const struct class_row *class)
+{
+    return (json_int_t) * (const uint64_t *)(const void *)((const char *)step + class->offset);
+}
+
+static json_int_t count_all(const struct rpc_flow_step *step)
+{
+    const uint64_t sum = step->clean + step->graymail + step->spam + step->refused + step->threat;
+    return (json_int_t)sum;
+}
+
+/* Takes both over. NULL if either is. */
+static json_t *append(json_t *list, json_t *item)
+{
+    if (json_array_append_new(list, item) != 0) {
+        json_decref(list);
+        return NULL;
+    }
+    return list;
+}
+
+static json_t *make_bar(const struct filling *filling, const struct rpc_flow_step *step,
+                        uint64_t until_ms)
+{
+    const char *page = filling->query->page_url;
+    char from[CLOCK_TEXT_SIZE];
+    char until[CLOCK_TEXT_SIZE];
+    json_t *values = json_array();
+    (void)clock_format(step->at_ms, from);
+    (void)clock_format(until_ms, until);
+    for (size_t i = 0; i < CLASS_COUNT; i++) {
+        json_t *link = page[0] == '\0' ? NULL
+                                       : json_sprintf("%s/#/messages?from=%s&until=%s&class=%s",
+                                                      page, from, until, classes[i].key);
+        values = append(values, json_pack("{ss sI so*}", "key", classes[i].key, "value",
+                                          count_class(step, &classes[i]), "link_uri", link));
+    }
+    /* "14:00" or "01-02", of "2026-01-02T14:00:00.000Z". */
+    const char *label = filling->query->days == 1 ? from + 11 : from + 5;
+    return json_pack("{ss ss# sI so}", "key", from, "label", label, 5, "value", count_all(step),
+                     "values", values);
+}
+
+static json_t *fill_flow(const struct filling *filling)
+{
+    const struct rpc_flow_query asked = {.from_ms = filling->from_ms,
+                                         .until_ms = filling->until_ms,
+                                         .step =
+                                             slice_of(filling->query->days == 1 ? "hour" : "day")};
+    struct rpc_flow flow = {.appliances.items =
+                                arena_alloc(&filling->report->arena, RPC_MEMBERS_MAX,
+                                            sizeof(struct rpc_flow_appliance))};
+    if (flow.appliances.items == NULL) {
+        return NULL;
+    }
+    report_flow(filling->report, &asked, &flow);
+    const struct rpc_flow_step *steps = flow.steps.items;
+    json_t *keys = json_array();
+    json_t *bars = json_array();
+    for (size_t i = 0; i < CLASS_COUNT; i++) {
+        keys = append(keys, json_pack("{ss ss}", "key", classes[i].key, "label", classes[i].label));
+    }
+    for (size_t i = 0; i < flow.steps.count; i++) {
+        uint64_t until_ms = i + 1 < flow.steps.count ? steps[i + 1].at_ms : filling->until_ms;
+        bars = append(bars, make_bar(filling, &steps[i], until_ms));
+    }
+    return json_pack("{ss so so}", "key_type", "string", "keys", keys, "data", bars);
+}
+
+static json_t *make_metric(const char *icon, const char *label, uint64_t value)
+{
+    return json_pack("{ss ss sI ss}", "icon", icon, "label", label, "value", (json_int_t)value,
+                     "value_unit", "integer");
+}
+
+/* KNOWN: the icon "warning". INFERRED: "email". */
+static json_t *fill_threats(const struct filling *filling)
+{
+    const struct report_scope scope = {.from_ms = filling->from_ms, .until_ms = filling->until_ms};
+    struct rpc_flow_step sums;
+    report_step(filling->report, &scope, &sums);
+    return json_pack(
+        "{s[oooo]}", "data", make_metric("email", "Messages", (uint64_t)count_all(&sums)),
+        make_metric("email", "Spam", sums.spam), make_metric("warning", "Threats", sums.threat),
+        make_metric("warning", "Threats delivered", sums.threat_delivered));
+}
+
+/* ---- Top lists ---- */
+
+/* A row that is withheld keeps its place and its numbers, so that the others' ranks stay true. */
+static bool append_value(const struct filling *filling, const struct rpc_top_value *row,
+                         struct buffer *out)
+{
+    const struct withheld withheld = {.omitted = filling->query->omitted};
+    const char *type = filling->query->tile->observable;
+    struct buffer masked = {0};
+    if (type != NULL && (withheld_by(&withheld, slice_of(type), row->value) != 0 ||
+                         record_ip_is_internal(row->value))) {
+        return buffer_print(out, "(withheld)");
+    }
+    bool done =
+        withheld_append(&withheld, row->label.size > 0 ? row->label : row->value, &masked) &&
+        markdown_append_cell(out, buffer_slice(&masked));
+    buffer_release(&masked);
+    return done;
+}
+
+static json_t *make_line(const struct filling *filling, const struct rpc_top_value *row)
+{
+    struct buffer line = {0};
+    bool done = buffer_print(&line, "| ") && append_value(filling, row, &line) &&
+                buffer_print(&line, " | %llu |", (unsigned long long)row->messages) &&
+                (filling->query->tile->is_web
+                     ? buffer_print(&line, " %llu |", (unsigned long long)row->blocked)
+                     : buffer_print(&line, " %llu | %llu |", (unsigned long long)row->threats,
+                                    (unsigned long long)row->delivered));
+    json_t *text = done ? json_stringn(line.data, line.size) : NULL;
+    buffer_release(&line);
+    return text;
+}
+
+static json_t *fill_top(const struct filling *filling)
+{
+    const struct tile *tile = filling->query->tile;
+    const struct rpc_top_query asked = {.kind = slice_of(tile->kind),
+                                        .by = slice_of(tile->by),
+                                        .from_ms = filling->from_ms,
+                                        .until_ms = filling->until_ms,
+                                        .direction =
+                                            slice_of(tile->is_web ? RECORD_DIRECTION_WEB : "")};
+    struct rpc_top top = {0};
+    report_top(filling->report, &asked, &top);
+    json_t *lines = json_array();
+    if (!top.exact) {
+        lines = append(lines, json_string("**This ranking is not proven, and may lack entries.**"));
+        lines = append(lines, json_string(""));
+    }
+    if (top.values.count == 0) {
+        return json_pack("{so}", "data", append(lines, json_string("No entries in this period.")));
+    }
+    lines = append(lines, json_sprintf("| %s | %s |", tile->heading,
+                                       tile->is_web ? "Requests | Blocked"
+                                                    : "Messages | Threats | Threats delivered"));
+    lines = append(lines, json_string(tile->is_web ? "|---|--:|--:|" : "|---|--:|--:|--:|"));
+    for (size_t i = 0; i < top.values.count && !failed(filling->report->status); i++) {
+        const struct rpc_top_value *rows = top.values.items;
+        lines = append(lines, make_line(filling, &rows[i]));
+    }
+    return json_pack("{so}", "data", lines);
+}
+
+/* ---- The table ---- */
+
+/* clang-format off */
+static const struct tile tiles[] = {
+    {"mail-flow", "vertical_bar_chart", "Mail flow", "Messages by class, for each hour or day (UTC)",
+     .fill = fill_flow},
+    {"mail-threats", "metric_group", "Mail threats", "Threats, and those that reached a recipient",
+     .fill = fill_threats},
+    {"top-threats", "markdown", "Top threats", "The most frequent threats, as the scanners name them",
+     fill_top, "threat", "messages", "Threat", NULL, false},
+    {"top-senders", "markdown", "Top senders", "The senders of the most messages",
+     fill_top, "sender", "messages", "Sender", "email", false},
+    {"top-threat-domains", "markdown", "Top senders of threats", "The sender domains of the most threats",
+     fill_top, "sender_domain", "threats", "Domain", "domain", false},
+    {"web-hosts", "markdown", "Top web hosts", "The hosts with the most web requests",
+     fill_top, "domain", "messages", "Host", "domain", true},
+    {"web-categories", "markdown", "Blocked web categories", "The categories with the most blocked requests",
+     fill_top, "category", "blocked", "Category", NULL, true},
+};
+/* clang-format on */
+
+const struct tile *tile_find(struct slice id)
+{
+    for (size_t i = 0; i < sizeof tiles / sizeof tiles[0]; i++) {
+        if (slice_equal(id, slice_of(tiles[i].id))) {
+            return &tiles[i];
+        }
+    }
+    return NULL;
+}
+
+json_t *tile_define(const struct tile *tile)
+{
+    json_t *names = json_array();
+    for (size_t i = 0; i < sizeof periods / sizeof periods[0]; i++) {
+        names = append(names, json_string(periods[i].name));
+    }
+    return json_pack("{ss ss ss ss ss+ s[ss] so ss}", "id", tile->id, "type", tile->type, "title",
+                     tile->title, "short_description", tile->about, "description", tile->about,
+                     ". Counted from the records that muster has stored.", "tags", "muster",
+                     tile->is_web ? "Web" : "Email", "periods", names, "default_period",
+                     periods[0].name);
+}
+
+json_t *tile_define_all(void)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < sizeof tiles / sizeof tiles[0]; i++) {
+        list = append(list, tile_define(&tiles[i]));
+    }
+    return list;
+}
+
+uint64_t tile_period_days(struct slice period)
+{
+    for (size_t i = 0; i < sizeof periods / sizeof periods[0]; i++) {
+        if (period.size == 0 || slice_equal(period, slice_of(periods[i].name))) {
+            return periods[i].days;
+        }
+    }
+    return 0;
+}
+
+static json_t *make_span(uint64_t from_ms, uint64_t until_ms)
+{
+    char from[CLOCK_TEXT_SIZE];
+    char until[CLOCK_TEXT_SIZE];
+    return json_pack("{ss ss}", "start_time", clock_format(from_ms, from), "end_time",
+                     clock_format(until_ms, until));
+}
+
+/* As in `muster report`, a period ends with the present hour, and a longer one consists of calendar days. */
+json_t *tile_fill(struct report *report, const struct tile_query *query)
+{
+    const uint64_t now_ms = query->now_ms;
+    const uint64_t until_ms = now_ms - now_ms % REPORT_HOUR_MS + REPORT_HOUR_MS;
+    const uint64_t end_ms = query->days == 1 ? until_ms : now_ms - now_ms % DAY_MS + DAY_MS;
+    const uint64_t span_ms = query->days * DAY_MS;
+    const struct filling filling = {report, query, end_ms > span_ms ? end_ms - span_ms : 0,
+                                    until_ms};
+    json_t *content = query->tile->fill(&filling);
+    json_t *times = json_pack("{ss so so}", "cache_scope", "org", "observed_time",
+                              make_span(filling.from_ms, until_ms), "valid_time",
+                              make_span(now_ms, now_ms + VALID_MS));
+    if (json_object_update_new(content, times) != 0 && !failed(report->status)) {
+        report->status = fail(STATUS_NO_MEMORY, "make a tile");
+    }
+    if (failed(report->status)) {
+        json_decref(content);
+        return NULL;
+    }
+    return content;
+}

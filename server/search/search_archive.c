@@ -1,0 +1,120 @@
+/*
+ * From terms to clauses over the search keys in the archive's documents.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "search_archive.h"
+
+static bool begins(struct slice text, const char *word)
+{
+    return text.size >= strlen(word) && memcmp(text.data, word, strlen(word)) == 0;
+}
+
+static enum archive_scope scope_of(const struct search_choice *choice)
+{
+    static const enum record_key_kind of_mail[] = {
+        RECORD_KEY_SENDER, RECORD_KEY_RECIPIENT, RECORD_KEY_MID,        RECORD_KEY_MESSAGE_ID,
+        RECORD_KEY_ORIGIN, RECORD_KEY_MAILBOX,   RECORD_KEY_QUARANTINE, RECORD_KEY_SENDER_DOMAIN};
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    struct slice class;
+    for (size_t i = 0; i < sizeof of_mail / sizeof of_mail[0]; i++) {
+        if (choice->kind == of_mail[i]) {
+            return ARCHIVE_MAIL;
+        }
+    }
+    /* A web request has its class only together with its direction. */
+    if (choice->kind == RECORD_KEY_CLASS &&
+        record_key_normalise(choice->kind, choice->text, room, &class)) {
+        return begins(class, RECORD_DIRECTION_WEB) ? ARCHIVE_WEB : ARCHIVE_MAIL;
+    }
+    return choice->kind == RECORD_KEY_FROM ? ARCHIVE_MAIL : ARCHIVE_ALL;
+}
+
+enum archive_scope search_archive_scope(const struct search_terms *terms)
+{
+    enum archive_scope scope = ARCHIVE_ALL;
+    for (size_t i = 0; i < terms->count && scope == ARCHIVE_ALL; i++) {
+        const struct search_term *term = &terms->items[i];
+        scope = term->excludes ? ARCHIVE_ALL : scope_of(&term->choices[0]);
+        for (size_t choice = 1; choice < term->count; choice++) {
+            scope = scope_of(&term->choices[choice]) == scope ? scope : ARCHIVE_ALL;
+        }
+    }
+    return scope;
+}
+
+static json_t *overflow_of(enum record_key_kind kind)
+{
+    return archive_query_key(kind, slice_of(RECORD_KEY_OVERFLOW));
+}
+
+/* All keys of the choice. With `is_loose`, an overflow of its kind serves instead of a key. */
+static json_t *keys_of(const struct search_choice *choice, bool is_loose)
+{
+    struct arena arena = {0};
+    struct record_key_list keys = {0};
+    json_t *all =
+        failed(record_question(choice->kind, choice->text, &arena, &keys)) ? NULL : json_array();
+    for (size_t i = 0; all != NULL && i < keys.count; i++) {
+        const enum record_key_kind kind = keys.items[i].kind;
+        json_t *key = archive_query_key(kind, keys.items[i].value);
+        if (is_loose && record_key_may_be_missing(kind)) {
+            key = archive_query_any(json_pack("[o,o]", key, overflow_of(kind)));
+        }
+        all = archive_query_add(all, key);
+    }
+    arena_release(&arena);
+    return archive_query_all(all);
+}
+
+/* A choice that its keys do not decide cannot exclude anything here. */
+static json_t *clause_of(const struct search_term *term)
+{
+    json_t *choices = json_array();
+    for (size_t i = 0; i < term->count; i++) {
+        if (!term->excludes || search_choice_is_key(&term->choices[i])) {
+            choices = archive_query_add(choices, keys_of(&term->choices[i], !term->excludes));
+        }
+    }
+    return term->excludes ? json_pack("{s:{s:o}}", "bool", "must_not", choices)
+                          : archive_query_any(choices);
+}
+
+json_t *search_archive_query(const struct search_plan *plan)
+{
+    const struct record_query *window = &plan->window;
+    json_t *all = json_pack("[o]", archive_query_period(window->since_ms, window->until_ms));
+    if (window->serial.size > 0) {
+        all = archive_query_add(all, archive_query_term(ARCHIVE_FIELD_SERIAL, window->serial));
+    }
+    for (size_t i = 0; i < plan->terms.count; i++) {
+        all = archive_query_add(all, clause_of(&plan->terms.items[i]));
+    }
+    return archive_query_all(all);
+}
+
+/* The messages of which the keys do not tell whether they match the choice. */
+static json_t *doubts_of(const struct search_choice *choice)
+{
+    struct arena arena = {0};
+    struct record_key_list keys = {0};
+    if (!search_choice_is_key(choice)) {
+        return keys_of(choice, true);
+    }
+    const bool is_known = !failed(record_question(choice->kind, choice->text, &arena, &keys));
+    json_t *doubts = is_known && keys.count > 0 ? overflow_of(keys.items[0].kind) : NULL;
+    arena_release(&arena);
+    return doubts;
+}
+
+json_t *search_archive_doubts(const struct search_plan *plan)
+{
+    json_t *any = json_pack("[{s:{}}]", "match_none");
+    for (size_t i = 0; i < plan->terms.count; i++) {
+        const struct search_term *term = &plan->terms.items[i];
+        for (size_t choice = 0; choice < term->count; choice++) {
+            any = archive_query_add(any, doubts_of(&term->choices[choice]));
+        }
+    }
+    return archive_query_any(any);
+}

@@ -1,0 +1,22 @@
+/*
+ * A search as a query to the archive.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_SEARCH_ARCHIVE_H
+#define SERVER_SEARCH_ARCHIVE_H
+
+#include "archive/archive_reach.h"
+#include "search_plan.h"
+
+/* Whether the terms can only match mail, or only web requests. */
+enum archive_scope search_archive_scope(const struct search_terms *terms);
+
+/* A query for all messages of the search, and perhaps others: search_terms_match() decides. NULL
+ * when memory runs out. */
+json_t *search_archive_query(const struct search_plan *plan);
+
+/* A query for those of them that their keys do not decide. */
+json_t *search_archive_doubts(const struct search_plan *plan);
+
+#endif

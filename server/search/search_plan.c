@@ -1,0 +1,134 @@
+/*
+ * Branches of a search.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "search_plan.h"
+
+#include "question.h"
+
+bool search_choice_is_key(const struct search_choice *choice)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice normal;
+    return record_key_normalise(choice->kind, choice->text, buffer, &normal);
+}
+
+/* Results, classes, verdicts and appliances are shared by many messages. */
+static bool is_broad(const struct search_term *term)
+{
+    bool found = false;
+    for (size_t i = 0; i < term->count; i++) {
+        const enum record_key_kind kind = term->choices[i].kind;
+        found = found || kind == RECORD_KEY_DISPOSITION || kind == RECORD_KEY_CLASS ||
+                kind == RECORD_KEY_VERDICT || kind == RECORD_KEY_SERIAL;
+    }
+    return found;
+}
+
+/* Mark the broad or the narrow terms that are looked up. Returns the new number of branches. */
+static size_t choose_terms(const struct search_terms *terms, bool broad, size_t count,
+                           bool is_chosen[SEARCH_TERMS_MAX])
+{
+    for (size_t i = 0; i < terms->count; i++) {
+        const struct search_term *term = &terms->items[i];
+        if (!term->excludes && is_broad(term) == broad &&
+            (count == 1 || term->count == 1 || count * term->count <= SEARCH_BRANCHES_MAX)) {
+            is_chosen[i] = true;
+            count *= term->count;
+        }
+    }
+    return count;
+}
+
+/* The branch's number has one digit for each chosen term, in the base of its choices. */
+static void choose_choices(const struct search_terms *terms, const bool is_chosen[SEARCH_TERMS_MAX],
+                           size_t number, struct search_branch *branch)
+{
+    for (size_t i = 0; i < terms->count; i++) {
+        if (is_chosen[i]) {
+            branch->chosen[i] = &terms->items[i].choices[number % terms->items[i].count];
+            number /= terms->items[i].count;
+        }
+    }
+}
+
+static void add_key_at(struct record_query *query, const struct record_key_list *keys, size_t index)
+{
+    if (index < keys->count) {
+        question_add_key(query, &keys->items[index]);
+    }
+}
+
+/* The first key of each choice, and then as many of the others as a query takes. */
+static struct status add_keys(struct search_branch *branch, size_t term_count, struct arena *arena)
+{
+    struct record_key_list keys[SEARCH_TERMS_MAX] = {0};
+    struct record_query *query = &branch->query;
+    for (size_t i = 0; i < term_count; i++) {
+        const struct search_choice *choice = branch->chosen[i];
+        struct status status =
+            choice == NULL ? OK : record_question(choice->kind, choice->text, arena, &keys[i]);
+        if (failed(status)) {
+            return status;
+        }
+        if (keys[i].count > 0 && query->key_count < STORE_QUERY_KEYS_MAX) {
+            branch->is_sure[i] = search_choice_is_key(choice);
+            question_add_key(query, &keys[i].items[0]);
+        }
+    }
+    for (size_t key = 1; key < STORE_QUERY_KEYS_MAX; key++) {
+        for (size_t i = 0; i < term_count; i++) {
+            add_key_at(query, &keys[i], key);
+        }
+    }
+    return OK;
+}
+
+struct status search_plan_branch(struct search_plan *plan, struct arena *arena)
+{
+    const struct search_terms *terms = &plan->terms;
+    bool is_chosen[SEARCH_TERMS_MAX] = {0};
+    const size_t narrow_count = choose_terms(terms, false, 1, is_chosen);
+    plan->branch_count = choose_terms(terms, true, narrow_count, is_chosen);
+    plan->branches = arena_alloc(arena, plan->branch_count, sizeof *plan->branches);
+    struct status status = plan->branches != NULL ? OK : fail(STATUS_NO_MEMORY, "plan a search");
+    for (size_t number = 0; number < plan->branch_count && !failed(status); number++) {
+        struct search_branch *branch = &plan->branches[number];
+        branch->query = plan->window;
+        choose_choices(terms, is_chosen, number, branch);
+        status = add_keys(branch, terms->count, arena);
+    }
+    return status;
+}
+
+struct status search_plan_of(const struct rpc_search *search, struct arena *arena,
+                             struct search_plan *out)
+{
+    *out = (struct search_plan){.window = {.serial = arena_copy(arena, search->serial),
+                                           .since_ms = search->since_ms,
+                                           .until_ms = search->until_ms}};
+    struct status status = out->window.serial.data != NULL
+                               ? search_terms_of(search, arena, &out->terms)
+                               : fail(STATUS_NO_MEMORY, "plan a search");
+    return failed(status) ? status : search_plan_branch(out, arena);
+}
+
+bool search_plan_answers(const struct search_plan *plan, const struct search_branch *branch,
+                         const struct message_story *story, bool has_keys)
+{
+    bool answers = true;
+    for (size_t i = 0; i < plan->terms.count && answers; i++) {
+        const struct search_choice *choice = branch->chosen[i];
+        if (choice == NULL) {
+            answers = search_term_matches(&plan->terms.items[i], &story->whole);
+            continue;
+        }
+        bool may_have_changed =
+            (choice->kind == RECORD_KEY_DISPOSITION || choice->kind == RECORD_KEY_CLASS) &&
+            story->revision_count > 1;
+        answers = (branch->is_sure[i] && has_keys && !may_have_changed) ||
+                  record_answers(&story->whole, choice->kind, choice->text);
+    }
+    return answers;
+}

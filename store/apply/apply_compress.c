@@ -1,0 +1,65 @@
+/*
+ * Replacing plain records by the blocks that the leader made of them.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdlib.h>
+
+#include "apply.h"
+#include "rows/identity_pages.h"
+#include "rows/record_store.h"
+#include "search/search_index.h"
+
+/* zstd adds less than a hundredth to what it cannot compress. */
+#define FRAME_SIZE_MAX (BLOCK_SIZE_MAX + BLOCK_SIZE_MAX / 64)
+
+static const struct codec_field compressed_block_fields[] = {
+    CODEC_FIELD(struct compressed_block, 1, frame, CODEC_BYTES, FRAME_SIZE_MAX),
+};
+static const struct codec compressed_block_codec =
+    CODEC(struct compressed_block, "compressed_block", compressed_block_fields);
+
+static const struct codec_field records_compress_fields[] = {
+    CODEC_NESTED(struct records_compress, 1, blocks, CODEC_LIST, STORE_COMPRESS_BLOCKS_MAX,
+                 &compressed_block_codec),
+};
+COMMAND_CODEC(records_compress);
+
+/* The decoded block, for the caller to free, if it has replaced its records. Otherwise NULL. */
+static struct record_block *take_block(struct txn *txn, struct slice frame, uint64_t last)
+{
+    struct record_block *block = NULL;
+    const struct status status = record_block_decode(frame, &block);
+    if (failed(status)) {
+        if (status.code != STATUS_INVALID) {
+            txn_fail(txn, status);
+        }
+        return NULL;
+    }
+    const struct block_records *records = &block->records;
+    if (records->sequences[0] <= txn->head->export.trimmed ||
+        records->sequences[records->count - 1] > last ||
+        !record_replace_by_block(txn, frame, records)) {
+        free(block);
+        return NULL;
+    }
+    return block;
+}
+
+enum refusal apply_records_compress(struct apply *apply, const struct records_compress *compress)
+{
+    const struct compressed_block *sent = compress->blocks.items;
+    const uint64_t last = search_final_last(apply->txn);
+    struct record_block *blocks[STORE_COMPRESS_BLOCKS_MAX];
+    size_t count = 0;
+    for (size_t i = 0; i < compress->blocks.count && !failed(apply->txn->status); i++) {
+        blocks[count] = take_block(apply->txn, sent[i].frame, last);
+        count += blocks[count] != NULL;
+    }
+    identity_pages_add(apply->txn, blocks, count);
+    for (size_t i = 0; i < count; i++) {
+        apply->value += (uint32_t)blocks[i]->records.count;
+        free(blocks[i]);
+    }
+    return REFUSAL_NONE;
+}

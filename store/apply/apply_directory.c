@@ -1,0 +1,44 @@
+/*
+ * The directory that users sign in with: enabling and disabling it.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "apply.h"
+#include "rows/directory_row.h"
+
+static const struct codec_field directory_enable_fields[] = {
+    CODEC_NESTED(struct directory_enable, 1, place, CODEC_MESSAGE, 0, &directory_place_codec),
+    CODEC_FIELD(struct directory_enable, 2, key_epoch, CODEC_U64, UINT32_MAX),
+};
+COMMAND_CODEC(directory_enable);
+
+enum refusal apply_directory_enable(struct apply *apply, const struct directory_enable *enable)
+{
+    const struct directory_place *place = &enable->place;
+    struct directory_view old;
+    if (place->urls.size == 0 || place->base.size == 0 || place->attribute.size == 0 ||
+        place->recheck_s == 0) {
+        return REFUSAL_FIELD;
+    }
+    if (!key_is_present(apply, enable->key_epoch)) {
+        return REFUSAL_KEY_CHANGED;
+    }
+    (void)directory_row_get(apply->txn, &old);
+    directory_row_put(apply->txn, &(struct directory_view){*place, old.generation + 1});
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field directory_disable_fields[] = {
+    CODEC_FIELD(struct directory_disable, 1, generation, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(directory_disable);
+
+enum refusal apply_directory_disable(struct apply *apply, const struct directory_disable *disable)
+{
+    struct directory_view row;
+    if (directory_row_get(apply->txn, &row) && row.generation != disable->generation) {
+        return REFUSAL_CREDENTIAL_CHANGED;
+    }
+    directory_row_put(apply->txn, &(struct directory_view){.generation = row.generation});
+    return REFUSAL_NONE;
+}

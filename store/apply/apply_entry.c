@@ -1,0 +1,257 @@
+/*
+ * Entries of appliances: storing them, what was seen, and what follows for the registration.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "apply_entry.h"
+
+#include <string.h>
+
+#include "rows/entry_row.h"
+
+/* An empty entry at the place of its name. NULL when memory runs out. */
+static struct appliance_entry *insert(struct txn *txn, struct entries_view *view, struct slice name)
+{
+    const struct appliance_entry *before = view->entries.items;
+    struct appliance_entry *all = arena_alloc(txn->arena, view->entries.count + 1, sizeof *all);
+    size_t at = 0;
+    if (all == NULL) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "add an appliance"));
+        return NULL;
+    }
+    for (size_t i = 0; i < view->entries.count; i++) {
+        const bool is_before = slice_compare(before[i].access.name, name) < 0;
+        all[is_before ? i : i + 1] = before[i];
+        at += is_before;
+    }
+    view->entries = (struct codec_list){.items = all, .count = view->entries.count + 1};
+    return &all[at];
+}
+
+/* No appliance knows a new key yet, so a login would be refused. */
+static void replace_key(struct entries_view *view, const struct entry_key *key)
+{
+    struct appliance_entry *all = view->entries.items;
+    view->key = *key;
+    view->key_exposed_to = (struct slice){0};
+    for (size_t i = 0; i < view->entries.count; i++) {
+        all[i].look = (struct entry_look){0};
+        all[i].since_ms = 0;
+        all[i].generation = view->generation;
+    }
+}
+
+static const struct codec_field entry_put_fields[] = {
+    CODEC_NESTED(struct entry_put, 1, access, CODEC_MESSAGE, 0, &entry_access_codec),
+    CODEC_NESTED(struct entry_put, 2, key, CODEC_MESSAGE, 0, &entry_key_codec),
+    CODEC_FIELD(struct entry_put, 3, key_epoch, CODEC_U64, UINT32_MAX),
+    CODEC_FIELD(struct entry_put, 4, generation, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(entry_put);
+
+enum refusal apply_entry_put(struct apply *apply, const struct entry_put *put)
+{
+    struct entries_view view;
+    (void)entry_row_get(apply->txn, &view);
+    struct appliance_entry *entry = entry_find(&view, put->access.name);
+    if (view.generation != put->generation) {
+        return REFUSAL_APPLIANCE_CHANGED;
+    }
+    if (!key_is_present(apply, put->key_epoch)) {
+        return REFUSAL_KEY_CHANGED;
+    }
+    if (entry == NULL && view.entries.count >= STORE_ENTRIES_MAX) {
+        return REFUSAL_APPLIANCES_FULL;
+    }
+    view.generation++;
+    if (put->key.sealed.size > 0) {
+        replace_key(&view, &put->key);
+    }
+    entry = entry == NULL ? insert(apply->txn, &view, put->access.name) : entry;
+    if (entry != NULL) {
+        const struct appliance_entry same = slice_equal(entry->access.serial, put->access.serial)
+                                                ? *entry
+                                                : (struct appliance_entry){0};
+        *entry = (struct appliance_entry){
+            .access = put->access,
+            .generation = view.generation,
+            .clear_look = same.clear_look,
+            .has_changed = same.has_changed,
+            .joined_while_registered = same.joined_while_registered,
+            .accepted = same.accepted,
+            .accepted_sight = same.accepted_sight,
+        };
+        entry_row_put(apply->txn, &view);
+    }
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field entry_remove_fields[] = {
+    CODEC_FIELD(struct entry_remove, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+};
+COMMAND_CODEC(entry_remove);
+
+enum refusal apply_entry_remove(struct apply *apply, const struct entry_remove *remove)
+{
+    struct entries_view view;
+    (void)entry_row_get(apply->txn, &view);
+    struct appliance_entry *entry = entry_find(&view, remove->name);
+    if (entry == NULL) {
+        return REFUSAL_APPLIANCE_CHANGED;
+    }
+    const struct appliance_entry *last =
+        (struct appliance_entry *)view.entries.items + --view.entries.count;
+    memmove(entry, entry + 1, (size_t)(last - entry) * sizeof *entry);
+    view.generation++;
+    if (view.entries.count == 0) {
+        replace_key(&view, &(struct entry_key){0});
+    }
+    entry_row_put(apply->txn, &view);
+    return REFUSAL_NONE;
+}
+
+static void take_clear_look(struct appliance_entry *entry, const struct entry_look *look)
+{
+    const struct entry_look before = entry->clear_look;
+    const bool was_registered = before.sight == SIGHT_REGISTERED;
+    const bool is_registered = look->sight == SIGHT_REGISTERED;
+    entry->has_changed = before.sight != SIGHT_NONE && slice_equal(before.release, look->release) &&
+                         (entry->has_changed || was_registered != is_registered);
+    entry->joined_while_registered = entry->joined_while_registered && is_registered;
+    entry->clear_look = *look;
+    if (look->sight != entry->accepted_sight) {
+        entry->accepted = (struct slice){0};
+    }
+}
+
+static const struct codec_field entry_see_fields[] = {
+    CODEC_FIELD(struct entry_see, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_FIELD(struct entry_see, 2, generation, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED(struct entry_see, 3, look, CODEC_MESSAGE, 0, &entry_look_codec),
+};
+COMMAND_CODEC(entry_see);
+
+enum refusal apply_entry_see(struct apply *apply, const struct entry_see *see)
+{
+    struct entries_view view;
+    (void)entry_row_get(apply->txn, &view);
+    struct appliance_entry *entry = entry_find(&view, see->name);
+    if (entry == NULL || entry->generation != see->generation) {
+        return REFUSAL_APPLIANCE_CHANGED;
+    }
+    if (entry->clear_look.sight == SIGHT_REGISTERED && !entry->clear_look.is_clustered &&
+        see->look.is_clustered) {
+        entry->joined_while_registered = true;
+        entry->clear_look.is_clustered = true;
+        entry->accepted = (struct slice){0};
+    }
+    if (sight_is_clear(see->look.sight)) {
+        take_clear_look(entry, &see->look);
+    }
+    if (see->look.sight != entry->look.sight) {
+        entry->since_ms = apply->stamp->at_ms;
+    }
+    entry->look = see->look;
+    entry_row_put(apply->txn, &view);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field entry_accept_fields[] = {
+    CODEC_FIELD(struct entry_accept, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_FIELD(struct entry_accept, 2, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+};
+COMMAND_CODEC(entry_accept);
+
+enum refusal apply_entry_accept(struct apply *apply, const struct entry_accept *accept)
+{
+    struct entries_view view;
+    (void)entry_row_get(apply->txn, &view);
+    struct appliance_entry *entry = entry_find(&view, accept->name);
+    if (entry == NULL) {
+        return REFUSAL_APPLIANCE_CHANGED;
+    }
+    entry->accepted = accept->reason;
+    entry->accepted_sight = entry->look.sight;
+    entry->joined_while_registered = false;
+    entry_row_put(apply->txn, &view);
+    return REFUSAL_NONE;
+}
+
+/* ---- What other commands ask ---- */
+
+enum refusal entries_check_join(struct apply *apply, const struct member_admit *admit)
+{
+    struct entries_view view;
+    (void)entry_row_get(apply->txn, &view);
+    return (enum refusal)entry_refuses_join(&view, admit->member.serial, admit->unchecked);
+}
+
+/* The administrator confirms the change that the probe saw. */
+static void prove(struct txn *txn, struct entries_view *view, const struct appliance_entry *entry)
+{
+    struct slice releases[STORE_PROVEN_MAX];
+    const struct slice *before = view->proven.items;
+    size_t count = 0;
+    if (entry == NULL || !entry->has_changed || !sight_is_clear(entry->look.sight) ||
+        entry_is_proven(view, entry)) {
+        return;
+    }
+    for (size_t i = view->proven.count == STORE_PROVEN_MAX; i < view->proven.count; i++) {
+        releases[count++] = before[i];
+    }
+    releases[count++] = entry->look.release;
+    struct entries_view after = *view;
+    after.proven = (struct codec_list){.items = releases, .count = count};
+    entry_row_put(txn, &after);
+}
+
+static bool is_unseen(const struct appliance_entry *entry)
+{
+    return !sight_is_clear(entry->look.sight) && !entry_is_accepted(entry);
+}
+
+enum refusal entries_confirm_registration(struct apply *apply, struct slice serial)
+{
+    struct entries_view view;
+    (void)entry_row_get(apply->txn, &view);
+    const struct appliance_entry *all = view.entries.items;
+    const struct appliance_entry *own = entry_find_serial(&view, serial);
+    if (own != NULL && sight_is_unregistered(own->look.sight)) {
+        return REFUSAL_SEEN_UNREGISTERED;
+    }
+    for (size_t i = 0; i < view.entries.count; i++) {
+        if (&all[i] != own && all[i].look.sight == SIGHT_REGISTERED &&
+            !entry_is_accepted(&all[i])) {
+            return REFUSAL_SECOND_REGISTRATION;
+        }
+        if (is_unseen(&all[i])) {
+            return REFUSAL_APPLIANCE_UNSEEN;
+        }
+    }
+    prove(apply->txn, &view, own);
+    return REFUSAL_NONE;
+}
+
+enum refusal entries_confirm_deregistration(struct apply *apply, struct slice serial)
+{
+    struct entries_view view;
+    (void)entry_row_get(apply->txn, &view);
+    const struct appliance_entry *own = entry_find_serial(&view, serial);
+    if (own != NULL && own->look.sight == SIGHT_REGISTERED) {
+        return REFUSAL_SEEN_REGISTERED;
+    }
+    if (own != NULL && is_unseen(own)) {
+        return REFUSAL_APPLIANCE_UNSEEN;
+    }
+    prove(apply->txn, &view, own);
+    return REFUSAL_NONE;
+}
+
+void entries_expose(struct apply *apply, struct slice member)
+{
+    struct entries_view view;
+    if (entry_row_get(apply->txn, &view) && view.key.sealed.size > 0) {
+        view.key_exposed_to = member;
+        entry_row_put(apply->txn, &view);
+    }
+}

@@ -1,0 +1,24 @@
+/*
+ * Expiry: deleting records out of the middle, by class and time (docs/adr/0014-retention.md).
+ *
+ * The inventory says which lots are due. Their records of the class are read, and each message goes with all
+ * its revisions. A message stays while one of them is too young, a dead letter, pending for an enabled export,
+ * or not yet in the archive. Its lot is then looked at again an hour later.
+ *
+ * The leader runs the same code without writing, to learn whether a command is needed.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_EXPIRY_H
+#define STORE_EXPIRY_H
+
+#include "db/txn.h"
+#include "store/command.h"
+
+/* Returns how many records were deleted. */
+uint64_t expiry_run(struct txn *txn, uint64_t now_ms, const struct records_expire *expire);
+
+/* Would expiry_run() change anything? */
+bool expiry_is_due(struct txn *txn, uint64_t now_ms, const struct records_expire *expire);
+
+#endif

@@ -1,0 +1,48 @@
+/*
+ * Compressing stored records (docs/adr/0012-compression.md).
+ *
+ * Versions of zstd give different bytes for one input, so only the leader compresses. It sends each
+ * block in a command, and every replica stores those bytes once it has compared what they hold with
+ * its own records. No query can tell a compressed record from a plain one.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_COMPRESS_H
+#define STORE_COMPRESS_H
+
+#include "base/codec.h"
+#include "base/status.h"
+
+struct store;
+
+/* Blocks in one command: some milliseconds of work. */
+#define STORE_COMPRESS_BLOCKS_MAX 32
+
+struct compressed_block {
+    /* One frame of zstd (store/rows/record_block.h). */
+    struct slice frame;
+};
+
+/* Replace plain records by blocks. A block is left out unless each of its records is stored plain,
+ * byte for byte, with its final keys, and is indexed and not trimmed. The outcome's value counts the
+ * records that were replaced. */
+struct records_compress {
+    /* Of struct compressed_block. */
+    struct codec_list blocks;
+};
+
+/* How far a leader has looked for plain records. Zero begins with the oldest. */
+struct compress_position {
+    /* No record up to this sequence is looked at. */
+    uint64_t passed;
+    /* The last sequence that was indexed when there was nothing to do. */
+    uint64_t idle_at;
+};
+
+/* Make the next command, in the arena, from all that was applied: for the thread that applies. It has
+ * no blocks if there is nothing to do. Apply it before asking again. */
+MUST_USE struct status store_compress_work(struct store *store, struct arena *arena,
+                                           struct compress_position *position,
+                                           struct records_compress *out);
+
+#endif

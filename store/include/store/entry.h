@@ -1,0 +1,156 @@
+/*
+ * Entries: how muster logs in to an appliance, and what it saw there. From level 3 on.
+ *
+ * The leader looks and proposes what it saw; the state decides on joins and registrations by that.
+ * command.h includes this file.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_ENTRY_H
+#define STORE_ENTRY_H
+
+#include "base/codec.h"
+#include "store/seal.h"
+
+struct store;
+
+#define STORE_ENTRIES_MAX 64
+#define STORE_PROVEN_MAX 16
+#define STORE_PUBLIC_KEY_SIZE_MAX 1024
+
+/* What the appliance's cloud menu showed. Stored: never renumbered. */
+enum sight {
+    SIGHT_NONE = 0, /* Nobody has looked yet. */
+    SIGHT_REGISTERED = 1,
+    SIGHT_NOT_REGISTERED = 2,
+    SIGHT_OFF = 3, /* The cloud service is disabled. */
+    SIGHT_UNKNOWN = 4,
+    SIGHT_UNREACHABLE = 5,
+    SIGHT_COUNT,
+};
+
+static inline bool sight_is_unregistered(uint64_t sight)
+{
+    return sight == SIGHT_NOT_REGISTERED || sight == SIGHT_OFF;
+}
+
+static inline bool sight_is_clear(uint64_t sight)
+{
+    return sight == SIGHT_REGISTERED || sight_is_unregistered(sight);
+}
+
+/* "not_registered"; "unchecked" for SIGHT_NONE. */
+const char *sight_name(uint64_t sight);
+
+/* What an administrator gives. */
+struct entry_access {
+    struct slice name;
+    struct slice serial;
+    /* Its host name within the appliances' own cluster. */
+    struct slice machine;
+
+    struct slice ssh_host;
+    uint64_t ssh_port;
+    struct slice ssh_user;
+    /* "SHA256:" and base64, as ssh-keygen prints it. */
+    struct slice host_key;
+    bool allows_sha1;
+};
+
+/* The result of one look over SSH. */
+struct entry_look {
+    uint64_t sight;
+    /* The menu's verbs, or what went wrong. */
+    struct slice detail;
+    /* Product and version. Empty if the appliance did not tell; `is_clustered` is void then. */
+    struct slice release;
+    bool is_clustered;
+    bool is_login_refused;
+};
+
+struct appliance_entry {
+    struct entry_access access;
+    /* Of the entry_put that made it. */
+    uint64_t generation;
+    struct entry_look look;
+    /* Since when `look.sight` has been the same. */
+    uint64_t since_ms;
+    /* The latest look whose sight was clear. */
+    struct entry_look clear_look;
+    /* A registration came or went between two looks on the release of `clear_look`. */
+    bool has_changed;
+    bool joined_while_registered;
+    /* Why the administrator accepts `accepted_sight`; empty if none does. */
+    struct slice accepted;
+    uint64_t accepted_sight;
+};
+
+/* One key for all appliances: those of one cluster share their users. */
+struct entry_key {
+    /* A line for `sshconfig`. */
+    struct slice public_key;
+    struct slice sealed;
+};
+
+struct entries_view {
+    /* Of struct appliance_entry, by name. */
+    struct codec_list entries;
+    uint64_t generation;
+    struct entry_key key;
+    /* A former member that knew the key. */
+    struct slice key_exposed_to;
+    /* Texts: the releases on which the probe is proven, the latest last. */
+    struct codec_list proven;
+};
+
+/* ---- Commands ---- */
+
+/* Add an entry, or replace that of this name. A key replaces the present one. */
+struct entry_put {
+    struct entry_access access;
+    struct entry_key key;
+    uint64_t key_epoch;
+    /* Of entries_view, as the proposer saw it. */
+    uint64_t generation;
+};
+
+/* The key goes with the last entry. */
+struct entry_remove {
+    struct slice name;
+};
+
+struct entry_see {
+    struct slice name;
+    uint64_t generation;
+    struct entry_look look;
+};
+
+/* Holds until another clear sight is seen. */
+struct entry_accept {
+    struct slice name;
+    struct slice reason;
+};
+
+/* ---- Queries ---- */
+
+/* Without entries the view is empty. */
+MUST_USE struct status store_entries(struct store *store, struct arena *arena,
+                                     struct entries_view *out);
+
+/* NULL if there is none. */
+struct appliance_entry *entry_find(const struct entries_view *view, struct slice name);
+struct appliance_entry *entry_find_serial(const struct entries_view *view, struct slice serial);
+
+bool entry_is_proven(const struct entries_view *view, const struct appliance_entry *entry);
+
+static inline bool entry_is_accepted(const struct appliance_entry *entry)
+{
+    return entry->accepted.size > 0 && entry->accepted_sight == entry->look.sight;
+}
+
+/* An enum refusal: why a node with this serial number may not join. */
+unsigned entry_refuses_join(const struct entries_view *view, struct slice serial, bool unchecked);
+
+struct seal_purpose entry_key_purpose(void);
+
+#endif

@@ -1,0 +1,58 @@
+/*
+ * Retention: how long each class of records is kept, and how much of it there is
+ * (docs/adr/0014-retention.md). For the thread that applies.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_RETENTION_VIEW_H
+#define STORE_RETENTION_VIEW_H
+
+#include "store/retention_class.h"
+#include "store/store.h"
+
+#define RETENTION_DAY_MS UINT64_C(86400000)
+
+struct retention_class_view {
+    /* As it was set: 0 if never, RETENTION_FOREVER, or days. */
+    uint64_t days_set;
+    /* What follows from the settings of all classes: RETENTION_FOREVER, or days. */
+    uint64_t days;
+    /* No record of this time or later was deleted, for any reason. 0: none was ever deleted. */
+    uint64_t complete_from_ms;
+
+    /* The rest is 0 unless the view `is_counted`. Dead letters may be left out. */
+    uint64_t count;
+    uint64_t oldest_ms;
+    /* Its share of the store, index included: an estimate, in bytes. */
+    uint64_t size;
+    /* Records and bytes a day, over the last week. 0 until they have come for a day. */
+    uint64_t daily_count;
+    uint64_t daily_size;
+};
+
+struct retention_view {
+    struct retention_class_view classes[RETENTION_CLASS_COUNT];
+    /* False while the records of an earlier release are being converted. Nothing is deleted by class or age
+     * meanwhile. */
+    bool is_counted;
+    /* Not 0: the clock has jumped, and nothing is deleted for its age until this time. */
+    uint64_t waits_until_ms;
+};
+
+/* It reads up to some hundred records. */
+MUST_USE struct status store_retention(struct store *store, uint64_t now_ms,
+                                       struct retention_view *out);
+
+/* Make the view as it would be after this command, which must be valid. */
+void retention_view_set(struct retention_view *view, const struct retention_set *set);
+
+/* Would this command change anything at this time? */
+bool store_expire_due(struct store *store, uint64_t now_ms, const struct records_expire *expire);
+
+/* The same for index_purge. */
+bool store_purge_due(struct store *store, uint64_t now_ms);
+
+/* "mail", "blocked" or "web". */
+const char *retention_class_name(enum retention_class retention_class);
+
+#endif

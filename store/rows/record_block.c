@@ -1,0 +1,135 @@
+/*
+ * Encoding and decoding blocks; the only file of the store that calls zstd.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "record_block.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <zstd.h>
+
+#include "base/alloc.h"
+#include "big_endian.h"
+
+#define HEADER_SIZE 9U
+#define PLACE_SIZE 6U
+
+/* Level 6 saves a twentieth of the bytes, in three times the time. */
+#define COMPRESSION_LEVEL 3
+
+_Static_assert(HEADER_SIZE + BLOCK_RECORDS_MAX * PLACE_SIZE + BLOCK_SIZE_FULL +
+                       (size_t)2 * STORE_RECORD_SIZE_MAX +
+                       (size_t)STORE_RECORD_KEYS_MAX * (STORE_KEY_SIZE_MAX + 3) <=
+                   BLOCK_SIZE_MAX,
+               "any record fits into a block that is not full");
+
+static bool write_plain(const struct block_records *records, struct buffer *out)
+{
+    uint8_t header[HEADER_SIZE + BLOCK_RECORDS_MAX * PLACE_SIZE];
+    uint8_t *at = big_endian_put(header, records->sequences[0], 8);
+    at = big_endian_put(at, records->count, 1);
+    for (size_t i = 0; i < records->count; i++) {
+        at = big_endian_put(at, records->sequences[i] - records->sequences[0], 2);
+        at = big_endian_put(at, records->stored[i].size, 4);
+    }
+    bool done =
+        buffer_reserve(out, BLOCK_SIZE_FULL) && buffer_append(out, header, (size_t)(at - header));
+    for (size_t i = 0; done && i < records->count; i++) {
+        const size_t flags_at = out->size;
+        done = buffer_append(out, records->stored[i].data, records->stored[i].size);
+        if (done) {
+            out->data[flags_at] = 0;
+        }
+    }
+    return done;
+}
+
+struct status record_block_encode(const struct block_records *records, struct arena *arena,
+                                  struct slice *out)
+{
+    struct buffer plain = {0};
+    struct buffer frame = {0};
+    assert(records->count > 0 && records->count <= BLOCK_RECORDS_MAX);
+    *out = (struct slice){0};
+    if (write_plain(records, &plain) && buffer_reserve(&frame, ZSTD_compressBound(plain.size))) {
+        /* With that much room, it fails only for want of memory. */
+        frame.size =
+            ZSTD_compress(frame.data, frame.capacity, plain.data, plain.size, COMPRESSION_LEVEL);
+        if (!ZSTD_isError(frame.size)) {
+            *out = arena_copy(arena, buffer_slice(&frame));
+        }
+    }
+    buffer_release(&plain);
+    buffer_release(&frame);
+    return out->data != NULL ? OK : fail(STATUS_NO_MEMORY, "compress records");
+}
+
+static bool is_record(struct slice stored)
+{
+    struct record_row row;
+    return record_row_parse(stored, &row) && row.flags == 0;
+}
+
+static bool parse(struct record_block *block)
+{
+    struct block_records *records = &block->records;
+    const uint64_t first = big_endian_get(block->bytes, 8);
+    records->count = block->bytes[8];
+    size_t at = HEADER_SIZE + records->count * PLACE_SIZE;
+    if (first == 0 || records->count == 0 || records->count > BLOCK_RECORDS_MAX ||
+        at > block->size) {
+        return false;
+    }
+    for (size_t i = 0; i < records->count; i++) {
+        const uint8_t *place = block->bytes + HEADER_SIZE + i * PLACE_SIZE;
+        const uint64_t sequence = first + big_endian_get(place, 2);
+        const struct slice stored = {.data = block->bytes + at,
+                                     .size = (size_t)big_endian_get(place + 2, 4)};
+        const bool ascends = i == 0 ? sequence == first : sequence > records->sequences[i - 1];
+        if (!ascends || block_span_base(sequence) != block_span_base(first) ||
+            stored.size > block->size - at || !is_record(stored)) {
+            return false;
+        }
+        records->sequences[i] = sequence;
+        records->stored[i] = stored;
+        at += stored.size;
+    }
+    return at == block->size;
+}
+
+struct status record_block_decode(struct slice frame, struct record_block **out)
+{
+    /* The codes for "unknown" and "no frame" are above any size. */
+    const unsigned long long size = ZSTD_getFrameContentSize(frame.data, frame.size);
+    if (size <= HEADER_SIZE || size > BLOCK_SIZE_MAX ||
+        ZSTD_findFrameCompressedSize(frame.data, frame.size) != frame.size) {
+        return fail(STATUS_INVALID, "a block of records is not one frame of a valid size");
+    }
+    struct record_block *block = alloc_bytes(sizeof *block + (size_t)size);
+    ZSTD_DCtx *context = block == NULL ? NULL : ZSTD_createDCtx();
+    if (context == NULL) {
+        free(block);
+        return fail(STATUS_NO_MEMORY, "decompress records");
+    }
+    *block = (struct record_block){.size = (size_t)size};
+    const size_t written =
+        ZSTD_decompressDCtx(context, block->bytes, block->size, frame.data, frame.size);
+    (void)ZSTD_freeDCtx(context);
+    if (written != block->size || !parse(block)) {
+        free(block);
+        return fail(STATUS_INVALID, "a block of records does not parse");
+    }
+    *out = block;
+    return OK;
+}
+
+bool record_block_find(const struct record_block *block, uint64_t sequence, struct record_row *out)
+{
+    const struct block_records *records = &block->records;
+    size_t at = 0;
+    for (size_t step = BLOCK_RECORDS_MAX / 2; step > 0; step /= 2) {
+        at += at + step < records->count && records->sequences[at + step] <= sequence ? step : 0;
+    }
+    return records->sequences[at] == sequence && record_row_parse(records->stored[at], out);
+}

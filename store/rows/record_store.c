@@ -1,0 +1,528 @@
+/*
+ * Plain records and those in blocks, as one table.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "record_store.h"
+
+#include "big_endian.h"
+#include "block_table.h"
+#include "identity_pages.h"
+
+/* ---- By sequence ---- */
+
+static bool parse_plain(struct txn *txn, uint64_t sequence, struct slice stored,
+                        struct record_row *out)
+{
+    if (!record_row_parse(stored, out)) {
+        txn_fail(txn,
+                 fail(STATUS_CORRUPT, "record %llu does not parse", (unsigned long long)sequence));
+        return false;
+    }
+    return true;
+}
+
+bool record_row_get_plain(struct txn *txn, uint64_t sequence, struct record_row *out)
+{
+    uint64_t key;
+    struct slice stored;
+    return txn_get(txn, TABLE_RECORD, u64_key(sequence, &key), &stored) &&
+           parse_plain(txn, sequence, stored, out);
+}
+
+static bool read_from_block(struct txn *txn, uint64_t sequence, struct block_place place,
+                            bool briefly, struct record_row *out)
+{
+    const struct record_block *block = block_table_read(txn, place.block, briefly);
+    if (block == NULL || !record_block_find(block, sequence, out)) {
+        txn_fail(txn, fail(STATUS_CORRUPT, "record %llu is not in its block",
+                           (unsigned long long)sequence));
+        return false;
+    }
+    out->flags = place.flags;
+    return true;
+}
+
+/* `*block` is the first sequence of the record's block, or 0. Making sure that a plain row is absent
+ * takes long, so that comes last. */
+static bool read_row(struct txn *txn, uint64_t sequence, bool briefly, uint64_t *block,
+                     struct record_row *out)
+{
+    uint64_t key;
+    struct slice stored;
+    *block = 0;
+    if (txn_try(txn, TABLE_RECORD, u64_key(sequence, &key), &stored)) {
+        return parse_plain(txn, sequence, stored, out);
+    }
+    const struct block_place place = block_table_place(txn, sequence);
+    *block = place.block;
+    return place.block != 0 ? read_from_block(txn, sequence, place, briefly, out)
+                            : record_row_get_plain(txn, sequence, out);
+}
+
+bool record_row_get(struct txn *txn, uint64_t sequence, struct record_row *out)
+{
+    uint64_t block;
+    return read_row(txn, sequence, false, &block, out);
+}
+
+uint64_t record_next_plain(struct txn *txn, uint64_t from)
+{
+    uint64_t key;
+    struct scan scan;
+    scan_open(&scan, txn, TABLE_RECORD);
+    uint64_t found = scan_seek(&scan, u64_key(from, &key)) ? u64_of_key(txn, scan.key) : 0;
+    scan_close(&scan);
+    return found;
+}
+
+uint64_t record_next(struct txn *txn, uint64_t from)
+{
+    const uint64_t in_block = block_table_next(txn, from);
+    const uint64_t plain = in_block != 0 && in_block == from ? 0 : record_next_plain(txn, from);
+    return in_block == 0 || (plain != 0 && plain < in_block) ? plain : in_block;
+}
+
+uint64_t record_previous(struct txn *txn, uint64_t from)
+{
+    const uint64_t in_block = block_table_previous(txn, from);
+    uint64_t key;
+    struct scan scan;
+    scan_open(&scan, txn, TABLE_RECORD);
+    bool exists = from < UINT64_MAX && scan_seek(&scan, u64_key(from + 1, &key))
+                      ? scan_previous(&scan)
+                      : scan_last(&scan);
+    const uint64_t plain = exists ? u64_of_key(txn, scan.key) : 0;
+    scan_close(&scan);
+    return plain > in_block ? plain : in_block;
+}
+
+uint64_t record_row_next(struct txn *txn, uint64_t from, uint64_t last, struct record_row *out)
+{
+    if (from > last) {
+        return 0;
+    }
+    if (record_row_get(txn, from, out)) {
+        return from;
+    }
+    const uint64_t found = record_next(txn, from);
+    return found > from && found <= last && record_row_get(txn, found, out) ? found : 0;
+}
+
+uint64_t record_row_previous(struct txn *txn, uint64_t from, uint64_t first, struct record_row *out)
+{
+    if (from < first) {
+        return 0;
+    }
+    if (record_row_get(txn, from, out)) {
+        return from;
+    }
+    const uint64_t found = record_previous(txn, from);
+    return found < from && found >= first && record_row_get(txn, found, out) ? found : 0;
+}
+
+/* ---- Changes ---- */
+
+static struct slice identity_of_put(const struct record_put *put,
+                                    uint8_t storage[RECORD_IDENTITY_SIZE_MAX])
+{
+    return record_identity(put->kind, put->serial, put->id, put->revision, storage);
+}
+
+static struct slice identity_of_row(const struct record_row *row,
+                                    uint8_t storage[RECORD_IDENTITY_SIZE_MAX])
+{
+    return record_identity(row->kind, row->serial, row->id, row->revision, storage);
+}
+
+/* Write the row with these flags to the scratch buffer. False after a failure. */
+static bool write_scratch(struct txn *txn, const struct record_put *put, uint64_t stored_at_ms,
+                          unsigned flags)
+{
+    if (!record_row_pack(&txn->scratch, put, stored_at_ms)) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "store a record"));
+        return false;
+    }
+    record_row_flag(&txn->scratch, flags);
+    return true;
+}
+
+/* A block that lost the record still has its identity until it is dissolved. */
+static bool is_left_in_block(struct txn *txn, uint64_t sequence)
+{
+    return txn->thinned.size == 0 || block_table_place(txn, sequence).block != 0;
+}
+
+static bool take_first(void *context, struct revision found)
+{
+    struct revision *first = context;
+    if (first->sequence == 0) {
+        *first = found;
+    }
+    return false;
+}
+
+static bool is_known_in_block(struct txn *txn, const struct record_put *put)
+{
+    const struct story_query query = {.kind = put->kind,
+                                      .serial = put->serial,
+                                      .id = put->id,
+                                      .from_revision = put->revision,
+                                      .time_ms = put->revision};
+    struct revision first = {0};
+    identity_pages_walk(txn, &query, &first, take_first);
+    return first.sequence != 0 && first.revision == put->revision &&
+           is_left_in_block(txn, first.sequence);
+}
+
+bool record_append(struct txn *txn, uint64_t sequence, const struct record_put *put,
+                   uint64_t stored_at_ms, unsigned flags)
+{
+    uint8_t identity[RECORD_IDENTITY_SIZE_MAX];
+    uint64_t key;
+    if (is_known_in_block(txn, put) ||
+        !txn_insert(txn, TABLE_IDENTITY, identity_of_put(put, identity), u64_key(sequence, &key)) ||
+        !write_scratch(txn, put, stored_at_ms, flags)) {
+        return false;
+    }
+    txn_append(txn, TABLE_RECORD, u64_key(sequence, &key), buffer_slice(&txn->scratch));
+    return true;
+}
+
+static bool get_existing(struct txn *txn, uint64_t sequence, uint64_t *block,
+                         struct record_row *out)
+{
+    if (!read_row(txn, sequence, false, block, out)) {
+        txn_fail(txn, fail(STATUS_CORRUPT, "record %llu is missing", (unsigned long long)sequence));
+        return false;
+    }
+    return true;
+}
+
+/* The block is dissolved by record_store_settle(). */
+static void take_out_of_block(struct txn *txn, uint64_t sequence, uint64_t block)
+{
+    block_table_set(txn, sequence, (struct block_place){0});
+    const uint64_t *thinned = (const uint64_t *)(const void *)txn->thinned.data;
+    for (size_t i = txn->thinned.size / sizeof block; i-- > 0;) {
+        if (thinned[i] == block) {
+            return;
+        }
+    }
+    if (!buffer_append(&txn->thinned, &block, sizeof block)) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "delete a record"));
+    }
+}
+
+static bool copy_to_scratch(struct txn *txn, const struct record_row *row, unsigned flags)
+{
+    struct record_row copy;
+    if (!record_row_copy(row, &txn->scratch, &copy)) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "copy a record"));
+        return false;
+    }
+    record_row_flag(&txn->scratch, flags);
+    return true;
+}
+
+void record_set_flags(struct txn *txn, uint64_t sequence, unsigned flags)
+{
+    struct record_row row;
+    uint64_t block;
+    uint64_t key;
+    if (!get_existing(txn, sequence, &block, &row)) {
+        return;
+    }
+    if (block != 0) {
+        block_table_set(txn, sequence, (struct block_place){.block = block, .flags = flags});
+    } else if (copy_to_scratch(txn, &row, flags)) {
+        txn_put(txn, TABLE_RECORD, u64_key(sequence, &key), buffer_slice(&txn->scratch));
+    }
+}
+
+void record_move(struct txn *txn, uint64_t sequence, uint64_t new_sequence, unsigned flags)
+{
+    uint8_t storage[RECORD_IDENTITY_SIZE_MAX];
+    struct record_row row;
+    uint64_t block;
+    uint64_t key;
+    if (!get_existing(txn, sequence, &block, &row) || !copy_to_scratch(txn, &row, flags)) {
+        return;
+    }
+    const struct slice identity = identity_of_row(&row, storage);
+    txn_append(txn, TABLE_RECORD, u64_key(new_sequence, &key), buffer_slice(&txn->scratch));
+    txn_put(txn, TABLE_IDENTITY, identity, u64_key(new_sequence, &key));
+    if (block != 0) {
+        take_out_of_block(txn, sequence, block);
+    } else {
+        txn_delete(txn, TABLE_RECORD, u64_key(sequence, &key));
+    }
+}
+
+void record_set_keys(struct txn *txn, uint64_t sequence, struct slice packed_keys, unsigned flags)
+{
+    struct record_row row;
+    uint64_t key;
+    if (!record_row_get_plain(txn, sequence, &row)) {
+        return;
+    }
+    const struct record_put put = record_row_as_put(&row, packed_keys);
+    if (write_scratch(txn, &put, row.stored_at_ms, flags)) {
+        txn_put(txn, TABLE_RECORD, u64_key(sequence, &key), buffer_slice(&txn->scratch));
+    }
+}
+
+static void delete_plain(struct txn *txn, uint64_t sequence, const struct record_row *row)
+{
+    uint8_t identity[RECORD_IDENTITY_SIZE_MAX];
+    uint64_t key;
+    txn_delete(txn, TABLE_IDENTITY, identity_of_row(row, identity));
+    txn_delete(txn, TABLE_RECORD, u64_key(sequence, &key));
+}
+
+bool record_delete(struct txn *txn, uint64_t sequence)
+{
+    const uint64_t block = block_table_place(txn, sequence).block;
+    struct record_row row;
+    if (block != 0) {
+        take_out_of_block(txn, sequence, block);
+    } else if (record_row_get_plain(txn, sequence, &row)) {
+        delete_plain(txn, sequence, &row);
+    } else {
+        return false;
+    }
+    txn->head->export.retained--;
+    return true;
+}
+
+/* ---- Into blocks, and out of them ---- */
+
+static struct slice without_flags(struct slice stored)
+{
+    return (struct slice){.data = (const char *)stored.data + 1, .size = stored.size - 1};
+}
+
+bool record_replace_by_block(struct txn *txn, struct slice frame,
+                             const struct block_records *records)
+{
+    uint8_t flags[BLOCK_RECORDS_MAX];
+    struct record_row row;
+    for (size_t i = 0; i < records->count; i++) {
+        if (!record_row_get_plain(txn, records->sequences[i], &row) ||
+            !slice_equal(without_flags(row.stored), without_flags(records->stored[i]))) {
+            return false;
+        }
+        flags[i] = (uint8_t)row.flags;
+    }
+    for (size_t i = 0; i < records->count; i++) {
+        (void)record_row_parse(records->stored[i], &row);
+        delete_plain(txn, records->sequences[i], &row);
+    }
+    block_table_add(txn, frame, records, flags);
+    return true;
+}
+
+static void dissolve(struct txn *txn, const struct record_block *block)
+{
+    for (size_t i = 0; i < block->records.count; i++) {
+        const uint64_t sequence = block->records.sequences[i];
+        const struct block_place place = block_table_place(txn, sequence);
+        uint8_t identity[RECORD_IDENTITY_SIZE_MAX];
+        struct record_row row;
+        uint64_t key;
+        if (place.block != 0 && record_block_find(block, sequence, &row) &&
+            copy_to_scratch(txn, &row, place.flags)) {
+            txn_put(txn, TABLE_RECORD, u64_key(sequence, &key), buffer_slice(&txn->scratch));
+            txn_put(txn, TABLE_IDENTITY, identity_of_row(&row, identity), u64_key(sequence, &key));
+        }
+    }
+    identity_pages_remove(txn, block);
+    block_table_remove(txn, block);
+}
+
+void record_store_settle(struct txn *txn)
+{
+    const uint64_t *thinned = (const uint64_t *)(const void *)txn->thinned.data;
+    for (size_t i = 0; i < txn->thinned.size / sizeof *thinned; i++) {
+        const struct record_block *block = block_table_read(txn, thinned[i], false);
+        if (block != NULL) {
+            dissolve(txn, block);
+        }
+    }
+    buffer_release(&txn->thinned);
+    block_table_release(txn);
+}
+
+/* ---- By identity ---- */
+
+bool record_is_known(struct txn *txn, const struct record_put *put)
+{
+    uint8_t identity[RECORD_IDENTITY_SIZE_MAX];
+    struct slice found;
+    return txn_get(txn, TABLE_IDENTITY, identity_of_put(put, identity), &found) ||
+           is_known_in_block(txn, put);
+}
+
+/* The first revisions in the direction of a query, from all places that have some. */
+struct story {
+    struct txn *txn;
+    bool down;
+    size_t count_max;
+    size_t count;
+    struct revision revisions[RECORD_REVISIONS_MAX];
+};
+
+static bool comes_before(const struct story *story, struct revision one, struct revision other)
+{
+    return story->down ? one.revision > other.revision : one.revision < other.revision;
+}
+
+/* False if the story is full of earlier ones. */
+static bool add_revision(struct story *story, struct revision found)
+{
+    size_t at = story->count;
+    if (at == story->count_max && !comes_before(story, found, story->revisions[--at])) {
+        return false;
+    }
+    story->count = at + 1;
+    for (; at > 0 && comes_before(story, found, story->revisions[at - 1]); at--) {
+        story->revisions[at] = story->revisions[at - 1];
+    }
+    story->revisions[at] = found;
+    return true;
+}
+
+static bool add_from_block(void *context, struct revision found)
+{
+    struct story *story = context;
+    return !is_left_in_block(story->txn, found.sequence) || add_revision(story, found);
+}
+
+static void add_plain(struct story *story, const struct story_query *query)
+{
+    uint8_t storage[RECORD_IDENTITY_SIZE_MAX];
+    const struct slice from =
+        record_identity(query->kind, query->serial, query->id,
+                        story->down ? query->below : query->from_revision, storage);
+    struct scan scan;
+    scan_open(&scan, story->txn, TABLE_IDENTITY);
+    bool more = scan_seek(&scan, from);
+    if (story->down) {
+        more = more ? scan_previous(&scan) : scan_last(&scan);
+    }
+    while (more && record_is_message(from, scan.key)) {
+        const struct revision found = {
+            .revision = big_endian_get((const uint8_t *)scan.key.data + scan.key.size - 8, 8),
+            .sequence = u64_of_key(story->txn, scan.value)};
+        more =
+            add_revision(story, found) && (story->down ? scan_previous(&scan) : scan_next(&scan));
+    }
+    scan_close(&scan);
+}
+
+size_t record_story(struct txn *txn, const struct story_query *query, size_t count_max,
+                    uint64_t *out)
+{
+    struct story story; /* Its revisions are too many to be cleared for each record. */
+    story.txn = txn;
+    story.down = query->below != 0;
+    story.count_max = count_max < RECORD_REVISIONS_MAX ? count_max : RECORD_REVISIONS_MAX;
+    story.count = 0;
+    if (count_max > 0) {
+        identity_pages_walk(txn, query, &story, add_from_block);
+        add_plain(&story, query);
+    }
+    for (size_t i = 0; i < story.count; i++) {
+        out[i] = story.revisions[story.down ? story.count - 1 - i : i].sequence;
+    }
+    return story.count;
+}
+
+size_t record_revisions(struct txn *txn, const struct record_row *row, uint64_t below,
+                        uint64_t out[RECORD_REVISIONS_MAX])
+{
+    const struct story_query query = {
+        .kind = row->kind, .serial = row->serial, .id = row->id, .time_ms = row->observed_at_ms};
+    const size_t found = record_story(txn, &query, RECORD_REVISIONS_MAX, out);
+    size_t count = 0;
+    for (size_t i = 0; i < found; i++) {
+        out[count] = out[i];
+        count += out[count] < below;
+    }
+    return count;
+}
+
+uint64_t record_current_of(struct txn *txn, const uint64_t *sequences, size_t count)
+{
+    uint64_t current = count == 0 ? 0 : sequences[count - 1];
+    for (size_t i = 0; i < count; i++) {
+        struct record_row other;
+        uint64_t block;
+        if (sequences[i] > current && read_row(txn, sequences[i], true, &block, &other) &&
+            record_row_has(&other, &STORE_KEY_LATE)) {
+            current = sequences[i];
+        }
+    }
+    return current;
+}
+
+uint64_t record_current(struct txn *txn, const struct record_row *row, uint64_t below)
+{
+    uint64_t sequences[RECORD_REVISIONS_MAX];
+    size_t count = record_revisions(txn, row, below, sequences);
+    return record_current_of(txn, sequences, count);
+}
+
+struct serials {
+    struct arena *arena;
+    struct slice *items;
+    size_t count;
+    size_t count_max;
+};
+
+static void add_serial(struct txn *txn, struct serials *serials, struct slice serial)
+{
+    for (size_t i = 0; i < serials->count; i++) {
+        if (slice_equal(serials->items[i], serial)) {
+            return;
+        }
+    }
+    serials->items[serials->count] = arena_copy(serials->arena, serial);
+    if (serials->items[serials->count++].data == NULL) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "list appliances"));
+    }
+}
+
+/* Of the keys that begin with `tag`, which is one byte or none, and then like an identity. */
+static void add_serials(struct txn *txn, enum table table, struct slice tag,
+                        struct serials *serials)
+{
+    uint8_t key[1 + RECORD_IDENTITY_SIZE_MAX];
+    struct scan scan;
+    memcpy(key, tag.data, tag.size);
+    scan_open(&scan, txn, table);
+    bool more = tag.size == 0 ? scan_first(&scan) : scan_seek(&scan, tag);
+    while (more && serials->count < serials->count_max &&
+           memcmp(scan.key.data, tag.data, tag.size) == 0) {
+        const struct slice identity = {.data = (const char *)scan.key.data + tag.size,
+                                       .size = scan.key.size - tag.size};
+        struct slice serial;
+        const size_t size = record_identity_next_serial(identity, &serial, key + tag.size).size;
+        if (size == 0) {
+            txn_fail(txn, fail(STATUS_CORRUPT, "the identity of a record does not parse"));
+            break;
+        }
+        add_serial(txn, serials, serial);
+        more = scan_seek(&scan, (struct slice){.data = key, .size = tag.size + size});
+    }
+    scan_close(&scan);
+}
+
+size_t record_serials(struct txn *txn, struct arena *arena, size_t count_max, struct slice *out)
+{
+    const uint8_t tag = BLOCK_ROW_IDENTITIES;
+    struct serials serials = {.arena = arena, .items = out, .count_max = count_max};
+    add_serials(txn, TABLE_BLOCK, (struct slice){.data = &tag, .size = 1}, &serials);
+    add_serials(txn, TABLE_IDENTITY, slice_of(""), &serials);
+    return serials.count;
+}

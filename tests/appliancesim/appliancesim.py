@@ -1,0 +1,231 @@
+#!/usr/bin/python3
+"""A simulated appliance: its command line behind a real SSH server, on loopback. It shares no code with muster.
+
+Banner, prompts, pager, `version` and the form of menus follow published transcripts and clients. The commands
+`cloudserviceconfig` and `threatresponseconfig` and their verbs are INFERRED: no public source confirms them.
+
+    appliancesim.py --directory FOLDER --serial SERIAL [--host NAME]
+
+FOLDER/endpoints.json then has `ssh`, `host_key` and `admin`. At the URL `admin`, GET returns the fields of `State`,
+and POST sets those that its JSON names. That is how an appliance registers or joins a cluster unannounced.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import argparse
+import asyncio
+import dataclasses
+import json
+import os
+import warnings
+
+with warnings.catch_warnings():
+    warnings.simplefilter("ignore")  # Of ciphers that asyncssh knows and nobody here uses.
+    import asyncssh
+
+PAGER = "-Press Any Key For More-"
+VERBS = {
+    "off": ["ENABLE"],
+    "not_registered": ["DISABLE", "REGISTER", "SETTRS"],
+    "registered": ["DISABLE", "DEREGISTER", "SETTRS"],
+}
+QUESTIONS = {
+    "yes_no": "Do you want to enable the service? [Y]> ",
+    "numbered": "What would you like to do?\n1. Switch modes to edit at the cluster.\n2. Start anew here.\n[1]> ",
+    "text": "Choose the operation you want to perform:\n- REGISTER - Register.\nEnter the token:\n[]> ",
+}
+
+
+@dataclasses.dataclass
+class State:
+    serial: str
+    host: str
+    release: str = "15.0.0-416"
+    registration: str = "not_registered"  # A key of VERBS.
+    command: str = "cloudserviceconfig"  # The one that it knows.
+    mode: str = "standalone"  # At login; or Machine, Group, Cluster.
+    user_key: str = ""  # Of the user "muster".
+    page_lines: int = 0  # 0: no pager.
+    split: bool = False  # Each byte in a packet of its own.
+
+    # Faults.
+    verbs: list[str] = dataclasses.field(default_factory=list)  # Instead of those of `registration`.
+    fault: str = ""  # Instead of the menu: a key of QUESTIONS, cut, silence or endless.
+    host_key: str = "first"  # Or second, or sha1: an RSA key with the signature ssh-rsa only.
+    hold_at: str = ""  # Wait at this step ("login", "shell" or a typed line) until the field changes.
+
+    # What happened.
+    held: int = 0
+    connections: int = 0
+    keys_offered: int = 0
+    typed: list[str] = dataclasses.field(default_factory=list)  # Lines; "pager:X" for a key at the pager.
+
+    async def reach(self, step: str) -> None:
+        if self.hold_at and self.hold_at == step:
+            self.held += 1
+            while self.hold_at == step:
+                await asyncio.sleep(0.02)
+
+
+class Terminal:
+    """One login."""
+
+    def __init__(self, state: State, process: asyncssh.SSHServerProcess) -> None:
+        self.state = state
+        self.process = process
+        self.mode = state.mode
+
+    async def write(self, text: str) -> None:
+        output = text.replace("\n", "\r\n").encode()
+        for part in [output[i:i + 1] for i in range(len(output))] if self.state.split else [output]:
+            self.process.stdout.write(part)
+            await self.process.stdout.drain()
+            await asyncio.sleep(0)
+
+    async def read_key(self) -> str:
+        key = await self.process.stdin.read(1)
+        if not key:
+            raise EOFError
+        return key.decode("latin-1")
+
+    async def print(self, text: str) -> None:
+        for number, line in enumerate(text.splitlines(keepends=True)):
+            if self.state.page_lines and number and number % self.state.page_lines == 0:
+                await self.write(PAGER)
+                self.state.typed.append("pager:" + await self.read_key())
+                await self.write("\r" + " " * len(PAGER) + "\r")
+            await self.write(line)
+
+    async def ask(self, prompt: str) -> str:
+        await self.print(prompt)
+        line = ""
+        try:
+            while (key := await self.read_key()) not in "\r\n":
+                line += key
+        except (EOFError, asyncssh.Error):
+            if line:
+                self.state.typed.append(line)
+            raise
+        self.state.typed.append(line)
+        await self.state.reach(line or "empty line")
+        await self.write(line + "\n")
+        return line
+
+    def prompt(self) -> str:
+        name = self.state.host if self.mode == "Machine" else "Main_" + self.mode
+        return f"{self.state.host}> " if self.mode == "standalone" else f"({self.mode} {name})> "
+
+    async def menu(self) -> None:
+        state = self.state
+        lines = "".join(f"- {verb} - See Network > Cloud Service Settings.\n"
+                        for verb in state.verbs or VERBS[state.registration])
+        menu = "\nChoose the operation you want to perform:\n" + lines
+        if state.fault in QUESTIONS:
+            await self.ask(QUESTIONS[state.fault])
+        elif state.fault == "cut":
+            await self.print(menu)
+            raise EOFError
+        elif state.fault == "silence":
+            await self.ask("")
+        elif state.fault == "endless":
+            while True:
+                await self.write(menu * 100)
+        else:
+            await self.ask(menu + "[]> ")
+
+    async def run(self) -> None:
+        state = self.state
+        await state.reach("shell")
+        await self.print(f"AsyncOS {state.release} for Cisco C100V\n\nWelcome to this simulated appliance\n")
+        while (line := await self.ask("\n" + self.prompt())) != "exit":
+            if line == "version":
+                await self.print("\nCurrent Version\n===============\nProduct: Cisco C100V Secure Email Gateway\n"
+                                 f"Model: C100V\nVersion: {state.release}\nSerial #: {state.serial}\n")
+            elif line == state.command:
+                await self.menu()
+            elif line == f"clustermode machine {state.host}" and self.mode != "standalone":
+                self.mode = "Machine"
+            elif line:
+                await self.print(f"\nUnknown command or missing feature key: {line.split()[0]}\n")
+
+
+class Logins(asyncssh.SSHServer):
+    def __init__(self, state: State) -> None:
+        self.state = state
+
+    def connection_made(self, conn: asyncssh.SSHServerConnection) -> None:
+        self.state.connections += 1
+
+    def public_key_auth_supported(self) -> bool:
+        return True
+
+    async def validate_public_key(self, username: str, key: asyncssh.SSHKey) -> bool:
+        self.state.keys_offered += 1
+        await self.state.reach("login")
+        return username == "muster" and key.export_public_key().decode().split()[:2] == self.state.user_key.split()[:2]
+
+
+class Appliance:
+    def __init__(self, state: State) -> None:
+        self.state = state
+        self.keys = {name: asyncssh.generate_private_key("ssh-ed25519") for name in ("first", "second")}
+        self.port = 0
+        self.server: asyncssh.SSHAcceptor | None = None
+
+    async def serve(self, process: asyncssh.SSHServerProcess) -> None:
+        try:
+            if process.term_type and process.command is None:
+                await Terminal(self.state, process).run()
+        except (EOFError, OSError, asyncssh.Error):
+            pass
+        process.exit(0)
+
+    async def listen(self) -> None:
+        """Again on the same port, with the host key that the state names."""
+        name = self.state.host_key
+        if name not in self.keys:
+            self.keys[name] = asyncssh.generate_private_key("ssh-rsa", key_size=2048)
+        pairs = asyncssh.load_keypairs([self.keys[name]])
+        old = {}
+        if name == "sha1":
+            pairs[0].host_key_algorithms = [b"ssh-rsa"]
+            old = {"signature_algs": ["ssh-rsa"]}
+        if self.server:
+            self.server.close()
+        self.server = await asyncssh.listen("127.0.0.1", self.port, server_factory=lambda: Logins(self.state),
+                                            server_host_keys=pairs, process_factory=self.serve, encoding=None,
+                                            line_editor=False, gss_host=None, config=None, reuse_address=True, **old)
+        self.port = self.server.sockets[0].getsockname()[1]
+
+    async def administer(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        head = (await reader.readuntil(b"\r\n\r\n")).decode().lower()
+        size = int(head.partition("content-length:")[2].partition("\r")[0] or 0)
+        changes = json.loads(await reader.readexactly(size) or "{}")
+        known = changes.keys() <= vars(self.state).keys()
+        if known:
+            vars(self.state).update(changes)
+        if known and "host_key" in changes:
+            await self.listen()
+        body = json.dumps({**vars(self.state), "fingerprint": self.keys[self.state.host_key].get_fingerprint()})
+        writer.write(f"HTTP/1.0 {'200 OK' if known else '400 Unknown field'}\r\n\r\n{body}".encode())
+        writer.close()
+
+
+async def main() -> None:
+    parser = argparse.ArgumentParser(description="A simulated appliance.")
+    parser.add_argument("--directory", required=True)
+    parser.add_argument("--serial", required=True)
+    parser.add_argument("--host", default="esa.example")
+    options = parser.parse_args()
+    appliance = Appliance(State(options.serial, options.host))
+    await appliance.listen()
+    admin = await asyncio.start_server(appliance.administer, "127.0.0.1", 0)
+    path = os.path.join(options.directory, "endpoints.json")
+    with open(path + ".new", "w", encoding="utf-8") as file:
+        json.dump({"ssh": f"127.0.0.1:{appliance.port}", "host_key": appliance.keys["first"].get_fingerprint(),
+                   "admin": f"http://127.0.0.1:{admin.sockets[0].getsockname()[1]}"}, file)
+    os.rename(path + ".new", path)
+    await admin.serve_forever()
+
+
+if __name__ == "__main__":
+    asyncio.run(main())

@@ -1,0 +1,135 @@
+"""Reading from the archive: what the cluster has deleted is still found, once, or the answer says what is missing.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import json
+import threading
+import time
+from typing import Any
+
+from archived import Archive, count_stored
+from writing import head, message, submit, tail
+from muster_cluster import STEADY, Cluster, World
+from muster_wait import check, wait_for
+
+DAY = 86400000
+NOW = int(time.time()) * 1000
+OLD = NOW - 40 * DAY
+ODD_NAMES = ['a"}}]}.pdf', "*", "a*.pdf", "a\\u0022.pdf", "x OR _exists_:email", "/.*/", "{{a}}", "請求書.pdf"]
+
+
+def ask_whole(cluster: Cluster, method: str, params: dict[str, Any]) -> dict[str, Any]:
+    """Again if OpenSearch was too slow, as it can be on a busy machine."""
+    def answered() -> dict[str, Any] | None:
+        answer = cluster.call(method, params)
+        reason = answer["freshness"].get("missing", {}).get("reason", "")
+        check(not reason or "time" in reason or "yet" in reason, f"{method} {params}: {reason}")
+        return None if reason else answer
+    return wait_for(f"{method} is answered whole", answered, 120)
+
+
+def search(cluster: Cluster, limit: int = 1000, **params: Any) -> list[dict[str, Any]]:
+    rows: list[dict[str, Any]] = []
+    while True:
+        page = ask_whole(cluster, "records.search", {"limit": limit, **params})
+        rows += page.get("records", [])
+        if not page.get("more"):
+            return rows
+        params.update(before_sequence=page["next"], before_time_ms=page["next_time_ms"])
+
+
+def mids(rows: list[dict[str, Any]]) -> list[int]:
+    return [row["record"]["mid"] for row in rows]
+
+
+def fill(cluster: Cluster, archive: Archive) -> None:
+    """MIDs 1 to 120 are old, and 121 to 130 new; each three have one time. Nothing is deleted while the archive is
+    away."""
+    archive.enable(cluster.leader())
+    archive.front.fault = lambda _: None
+    submit(cluster, [message(mid, (OLD if mid <= 120 else NOW - DAY) + mid // 3 * 1000, sender="list@example.org",
+                             subject="even" if mid % 2 == 0 else "odd one") for mid in range(1, 131)])
+    submit(cluster, [head(200, OLD, subject="held")])
+    submit(cluster, [message(300 + i, OLD, attachments=[{"name": name}]) for i, name in enumerate(ODD_NAMES)])
+    cluster.leader().muster("retention", "set", "mail", "7", "--yes")
+    wait_for("the failure is told", lambda: archive.status().get("error"))
+    check(count_stored(cluster) == 131 + len(ODD_NAMES), "nothing is deleted before it is archived")
+    archive.front.fault = archive.front.forward
+    wait_for("the old records are deleted", lambda: count_stored(cluster) == 10)
+
+
+def check_pages(cluster: Cluster, _archive: Archive) -> None:
+    everything = list(range(130, 0, -1))
+    for limit in (1000, 10, 7):
+        found = mids(search(cluster, limit, key="sender", value="list@example.org"))
+        check(found == everything, f"pages of {limit}: {found}")
+    for text, expected in (("from:list -subject:even", everything[1::2]),
+                           ('from:list subject:"odd one"', everything[1::2]),
+                           ("mid:3 or mid:125 or mid:77", [125, 77, 3])):
+        check(mids(search(cluster, key="query", value=text)) == expected, text)
+        count = ask_whole(cluster, "report.count", {"key": "query", "value": text})["count"]
+        check(count == len(expected), f"{text}: {count}")
+    said = cluster.leader().muster("-o", "json", "records", "search", "sender", "list@example.org", "--before", "50")
+    check(mids(json.loads(said)["records"]) == list(range(49, 0, -1)), "a page begins at a sequence alone")
+
+
+def check_text(cluster: Cluster, _archive: Archive) -> None:
+    for i, name in enumerate(ODD_NAMES):
+        if name != "*":
+            check(mids(search(cluster, key="file", value=name)) == [300 + i], f"{name} is compared as it is")
+
+
+def check_late_part(cluster: Cluster, archive: Archive) -> None:
+    """The release comes after the cluster has deleted the start of its message."""
+    submit(cluster, [tail(200, NOW)])
+    rows = [row for row in search(cluster, key="recipient", value="bob@example.com") if row["record"]["mid"] == 200]
+    archive.wait_complete()
+    rows += search(cluster, key="mid", value="200") + ask_whole(cluster, "records.show", {"mid": 200})["records"]
+    check([(row["record"]["subject"], row["record"]["start_ms"]) for row in rows] == [("held", OLD)] * 3, f"{rows}")
+    check(rows[1]["record"]["disposition"] == rows[2]["record"]["disposition"] == "delivered", f"{rows}")
+    check([one["disposition"] for one in rows[2]["history"]] == ["quarantined"], f"{rows[2]}")
+    check(ask_whole(cluster, "report.count", {"key": "mid", "value": "200"})["count"] == 1, "it counts once")
+    check(len(archive.search({"term": {"email.local_id": "200"}})) == 1, "it is one document")
+    submit(cluster, [head(200, OLD, subject="held")])
+    archive.wait_complete()
+    (hit,) = archive.search({"term": {"email.local_id": "200"}})
+    check(hit["_source"]["event"]["action"] == "delivered", "a log that is fed again takes nothing back")
+
+
+def check_missing(cluster: Cluster) -> None:
+    period = {"from_ms": OLD - DAY, "until_ms": NOW}
+    asked = {"key": "sender", "value": "list@example.org", "since_ms": OLD - DAY}
+    for method, params in (("records.search", asked), ("report.count", asked),
+                           ("report.flow", {**period, "step": "day"}), ("report.top", {**period, "kind": "sender"})):
+        answer = cluster.call(method, params)
+        missing = answer["freshness"].get("missing", {})
+        check((missing.get("since_ms"), missing.get("until_ms")) == (OLD - DAY, OLD + 40000), f"{method}: {missing}")
+        check(answer.get("count", 10) == 10 and len(answer.get("records", [0] * 10)) == 10, f"{method}: {answer}")
+    check(len(search(cluster, **{**asked, "since_ms": NOW - 2 * DAY})) == 10, "a recent period lacks nothing")
+    said = cluster.leader().muster("records", "search", "sender", "list@example.org", expect=4)
+    check("incomplete: " in said and said.count("list@example.org") == 10, said)
+    said = cluster.leader().muster("records", "show", "5", expect=4)
+    check("the archive cannot be asked" in said, said)
+
+
+def check_failures(cluster: Cluster, archive: Archive) -> None:
+    front, go = archive.front, threading.Event()
+    partial = json.dumps({"timed_out": False, "_shards": {"total": 2, "successful": 1, "failed": 1},
+                          "hits": {"hits": []}}).encode()
+    for fault in (lambda _: None,
+                  lambda request: (200, partial) if "_search" in request.path else front.forward(request),
+                  lambda _: (200, b'{"cluster_uuid": "an empty one"}'),
+                  lambda _: go.wait() and None):
+        front.fault = fault
+        check_missing(cluster)
+    go.set()
+    front.fault = front.forward
+
+
+def test(ports: list[int]) -> None:
+    with World("archive") as world:
+        cluster = Cluster(world, 1, log_level="info", **STEADY)
+        cluster.form()
+        archive = Archive(cluster, ports[:1])
+        for step in (fill, check_pages, check_text, check_late_part, check_failures):
+            step(cluster, archive)

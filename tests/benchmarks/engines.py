@@ -1,0 +1,224 @@
+#!/usr/bin/env python3
+"""One node beside DuckDB and OpenSearch, on a month of the invented site: size, ingest, look-ups and reports.
+
+Run it with MUSTER_BUILD=build/release and `duckdb` in PATH. The data goes to TMPDIR; allow 8 KB for each message.
+All times are processor time, so they mean something on a busy machine, too.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import argparse
+import contextlib
+import dataclasses
+import json
+import pathlib
+import re
+import resource
+import statistics
+import subprocess
+import sys
+import time
+from collections.abc import Callable
+
+TESTS = pathlib.Path(__file__).resolve().parent.parent
+sys.path[:0] = [str(TESTS / "system"), str(TESTS / "archive")]
+from archived import Archive  # noqa: E402
+from bench_common import say, table  # noqa: E402
+from muster_cluster import Cluster, Node, World  # noqa: E402
+from muster_wait import check, wait_for  # noqa: E402
+from opensearch import OpenSearch, ask  # noqa: E402
+
+DAY_MS = 86_400_000
+ROUNDS = 5
+HOURS_S = 4 * 3600
+IDLE_SHARE = 0.02  # Of a processor.
+Figures = dict[str, str]
+
+
+@dataclasses.dataclass
+class Field:
+    """What muster, DuckDB and OpenSearch call it."""
+    key: str
+    column: str
+    field: str
+    is_list: bool = False
+
+
+SENDER = Field("sender", "sender", "email.sender.address")
+URL = Field("url", "urls", "url.full", is_list=True)
+LOOKED_UP = {"a sender": SENDER, "a Message-ID": Field("message_id", "message_id", "email.message_id"), "a URL": URL}
+RANKED = {"senders": SENDER, "recipients": Field("recipient", "recipients", "email.to.address", is_list=True),
+          "URLs": URL, "domains": Field("domain", "domains", "related.hosts", is_list=True)}
+
+
+def processor_s(pid: int) -> float:
+    return time.clock_gettime(~pid << 3 | 2)  # As clock_getcpuclockid(3).
+
+
+def timed(pid: int, action: Callable[[], object]) -> str:
+    """The median in ms, and in parentheses the first time."""
+    times = []
+    for _ in range(1 + ROUNDS):
+        before = processor_s(pid)
+        action()
+        times.append(1000 * (processor_s(pid) - before))
+    return f"{statistics.median(times[1:]):,.1f} ({times[0]:,.0f})"
+
+
+def wait_idle(pid: int) -> None:
+    """Until the work in the background is done: compression, filters, merges."""
+    used = [(time.monotonic(), processor_s(pid))]
+
+    def is_idle() -> bool:
+        used.append((time.monotonic(), processor_s(pid)))
+        (then, before), (now, after) = used[max(0, len(used) - 10)], used[-1]
+        return len(used) > 10 and after - before < IDLE_SHARE * (now - then)
+    wait_for("it is idle", is_idle, HOURS_S, poll_s=1)
+
+
+class DuckDB:
+    def __init__(self, folder: pathlib.Path) -> None:
+        self.file = folder / "records.duckdb"
+
+    def run(self, *options: str, **streams: object) -> str:
+        setup = "SET autoinstall_known_extensions = false; SET threads = 1"
+        return subprocess.run(["duckdb", self.file, "-bail", "-cmd", setup, *options],
+                              check=True, text=True, stdout=subprocess.PIPE, **streams).stdout
+
+    def value(self, sql: str) -> object:
+        return next(iter(json.loads(self.run("-json", "-c", sql))[0].values()))
+
+    def timed(self, sql: str) -> str:
+        found = re.findall(r"user (\S+) sys (\S+)", self.run("-csv", input=".timer on\n" + f"{sql};\n" * (1 + ROUNDS)))
+        times = [1000 * (float(user) + float(system)) for user, system in found]
+        return f"{statistics.median(times[1:]):,.1f} ({times[0]:,.0f})"
+
+    def load(self, node: Node, count: int) -> Figures:
+        """Every record with all its fields, as `records follow` prints it."""
+        def observed(kind: str) -> str:
+            return f"list_distinct([one.value FOR one IN record.observables IF one.type = '{kind}']) AS {kind}s"
+        follow = [node.world.program("muster"), "--socket", node.socket, "records", "follow", "--no-wait"]
+        with subprocess.Popen(follow, stdout=subprocess.PIPE) as lines:
+            before = resource.getrusage(resource.RUSAGE_CHILDREN)
+            self.run("-c",
+                     f"CREATE TABLE records AS SELECT record.*, class, {observed('url')}, {observed('domain')} "
+                     "FROM read_json('/dev/stdin', format = 'newline_delimited', sample_size = 100000, "
+                     "ignore_errors = true)", stdin=lines.stdout)
+            after = resource.getrusage(resource.RUSAGE_CHILDREN)
+        check(self.value("SELECT count(*) FROM records") == count, "DuckDB has every record")
+        took_s = after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+        return stored(self.file.stat().st_size, took_s, count)
+
+    @staticmethod
+    def ranking(field: Field) -> str:
+        value = f"unnest({field.column})" if field.is_list else field.column
+        return (f"SELECT value, count(*) AS n FROM (SELECT {value} AS value FROM records WHERE direction <> 'web') "
+                "WHERE value <> '' GROUP BY value ORDER BY n DESC, value")
+
+    def answer(self, values: dict[str, str]) -> Figures:
+        figures = {}
+        for name, field in LOOKED_UP.items():
+            text = "'" + values[name].replace("'", "''") + "'"
+            fits = f"list_contains({field.column}, {text})" if field.is_list else f"{field.column} = {text}"
+            figures[f"find {name}, ms"] = self.timed(f"SELECT start, sender, recipients, subject FROM records "
+                                                     f"WHERE {fits} ORDER BY start DESC LIMIT 100")
+        figures["flow by day, ms"] = self.timed(
+            "SELECT start::DATE, class, count(*) FROM records WHERE direction <> 'web' GROUP BY ALL")
+        for name, field in RANKED.items():
+            figures[f"top 20 {name}, ms"] = self.timed(f"{self.ranking(field)} LIMIT 20")
+        return figures
+
+
+def stored(size: int, took_s: float, count: int) -> Figures:
+    return {"bytes a record": f"{size / count:,.0f}", "store a record, µs": f"{1e6 * took_s / count:,.0f}"}
+
+
+def load_muster(cluster: Cluster, site: pathlib.Path) -> Figures:
+    node = cluster.nodes[0]
+    for logs, *options in map(str.split, (site / "feeds").read_text().splitlines()):
+        subprocess.run([node.world.program("muster-feed"), "--quiet", "--socket", node.socket, *options, site / logs],
+                       check=True)
+    wait_idle(node.process.pid)
+    return stored(node.status()["store_used"], processor_s(node.process.pid), cluster.export()["produced"])
+
+
+def ask_muster(node: Node, values: dict[str, str]) -> Figures:
+    def measure(method: str, **params: object) -> str:
+        def call() -> None:
+            answer = node.call(method, {**params, "deadline_ms": 60_000}, 60)
+            check(any(map(answer.get, ("records", "steps", "values"))), f"{method} {params} found nothing")
+            check(answer.get("exact", True), f"{method} {params} is not exact")
+        return timed(node.process.pid, call)
+    until_ms = node.call("records.search", {"limit": 1})["records"][0]["record"]["start_ms"] + 1
+    month = {"from_ms": until_ms - 31 * DAY_MS, "until_ms": until_ms}
+    return {**{f"find {name}, ms": measure("records.search", key=field.key, value=values[name])
+               for name, field in LOOKED_UP.items()},
+            "flow by day, ms": measure("report.flow", step="day", **month),
+            **{f"top 20 {name}, ms": measure("report.top", kind=field.key, limit=20, **month)
+               for name, field in RANKED.items()}}
+
+
+def measure_opensearch(cluster: Cluster, engine: OpenSearch, values: dict[str, str]) -> Figures:
+    """As muster's archive, so it also has muster's keys and the whole record."""
+    pid, archive = engine.processes[0].pid, Archive(cluster, engine.ports)
+    before = processor_s(pid)
+    archive.enable(cluster.nodes[0])
+    wait_for("the archive has every record", lambda: archive.status()["waiting"] == 0, HOURS_S, poll_s=1)
+    ask(archive.port, "POST", "/_flush")
+    wait_idle(pid)
+    size = ask(archive.port, "GET", "/_stats/store")["_all"]["primaries"]["store"]["size_in_bytes"]
+    figures = stored(size, processor_s(pid) - before, cluster.export()["produced"])
+
+    def measure(**body: object) -> str:
+        path = f"/{archive.prefix}-mail-*/_search?request_cache=false"
+        return timed(pid, lambda: check(ask(archive.port, "POST", path, body)["hits"]["total"]["value"], body))
+    for name, field in LOOKED_UP.items():
+        figures[f"find {name}, ms"] = measure(size=100, query={"term": {field.field: values[name].strip("<>")}},
+                                              sort={"@timestamp": "desc"})
+    days = {"date_histogram": {"field": "@timestamp", "calendar_interval": "day"},
+            "aggs": {"classes": {"terms": {"field": "muster.class"}}}}
+    figures["flow by day, ms"] = measure(size=0, aggs={"days": days})
+    for name, field in RANKED.items():
+        figures[f"top 20 {name}, ms"] = measure(size=0, aggs={"top": {"terms": {"field": field.field, "size": 20}}})
+    return figures
+
+
+def parse() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__.split("SPDX")[0])
+    parser.add_argument("messages", type=int, help="with a fifth as many web requests")
+    parser.add_argument("--site", type=pathlib.Path, help="a folder of tests/site/make_site.py, instead of a new one")
+    parser.add_argument("--opensearch", type=pathlib.Path, metavar="FOLDER",
+                        help="the conda environment that tests/archive/run has installed")
+    return parser.parse_args()
+
+
+def main() -> None:
+    arguments = parse()
+    with contextlib.ExitStack() as stack:
+        engine = stack.enter_context(OpenSearch(arguments.opensearch, 1)) if arguments.opensearch else None
+        world = stack.enter_context(World("engines"))
+        folder = pathlib.Path(world.directory)
+        site = arguments.site or folder / "site"
+        if not arguments.site:
+            subprocess.run([TESTS / "site/make_site.py", site, f"--mails={arguments.messages}",
+                            f"--requests={arguments.messages // 5}"], check=True)
+        cluster = Cluster(world, 1, log_level="notice", scrub_mib_per_s=0, records_max=100_000_000,
+                          store_size_max_mib=262_144)
+        cluster.form()
+        node, duckdb = cluster.nodes[0], DuckDB(folder)
+        sides = {"muster": load_muster(cluster, site)}
+        count = cluster.export()["produced"]
+        say(f"{count:,} records: {sides}")
+        sides["DuckDB"] = duckdb.load(node, count)
+        values = {name: duckdb.value(f"{duckdb.ranking(field)} LIMIT 1 OFFSET {arguments.messages // 1000}")
+                  for name, field in LOOKED_UP.items()}
+        sides["muster"] |= ask_muster(node, values)
+        sides["DuckDB"] |= duckdb.answer(values)
+        if engine:
+            say(f"so far: {sides}")
+            sides["OpenSearch"] = measure_opensearch(cluster, engine, values)
+        print(table([f"{count:,} records", *sides],
+                    [[name, *(figures[name] for figures in sides.values())] for name in sides["muster"]]))
+
+
+if __name__ == "__main__":
+    main()

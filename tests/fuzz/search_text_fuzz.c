@@ -1,0 +1,42 @@
+/*
+ * Fuzzing the text of a search: each value that was understood can be written, and is read back.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "fuzz_input.h"
+#include "protocol/search_terms.h"
+
+static void check_value(const struct rpc_search_key *value)
+{
+    struct arena arena = {0};
+    struct buffer text = {0};
+    struct search_terms again = {0};
+    /* These two keys take a value as it is; the others refang it. */
+    const bool is_kept =
+        slice_equal(value->key, slice_of("subject")) || slice_equal(value->key, slice_of("file"));
+    fuzz_must(slice_is_text(value->value), "a value is text");
+    fuzz_must(search_value_print(&text, value->key, value->value), "it can be written");
+    if (is_kept && text.size <= RECORD_KEY_SIZE_MAX) {
+        fuzz_ok(search_terms_parse(buffer_slice(&text), &arena, &again));
+        fuzz_must(again.count == 1 && again.items[0].value_count == 1 &&
+                      slice_equal(again.items[0].values[0].value, value->value),
+                  "it is read back as the same single value");
+    }
+    buffer_release(&text);
+    arena_release(&arena);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    struct arena arena = {0};
+    struct search_terms terms = {0};
+    const bool is_search = !failed(search_terms_parse((struct slice){data, size}, &arena, &terms));
+    for (size_t i = 0; is_search && i < terms.count; i++) {
+        fuzz_must(terms.items[i].count > 0, "a term has a choice");
+        for (size_t k = 0; k < terms.items[i].value_count; k++) {
+            check_value(&terms.items[i].values[k]);
+        }
+    }
+    arena_release(&arena);
+    return 0;
+}

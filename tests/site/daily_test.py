@@ -1,0 +1,257 @@
+"""Search texts, affected people, held mail, own domains and notices, against the truth of a small site.
+
+    daily_test.py [ROUNDS [SEED]]
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import csv
+import io
+import json
+import sqlite3
+import sys
+import time
+import urllib.parse
+from typing import Any
+
+from company import DOMAINS
+from compare import Comparison
+from expected import condition
+from fates import DAY
+from installation import Installation, World, check
+from make_site import UNTIL, moment
+from questions import KEYS, Criterion, Questioner
+from stories import PAYROLL_LINK, SUPPLIER, TERMS
+from traffic import Plan
+
+TEXT_KEYS = {"from": "header_from", "domain": "exact_domain", "parent_domain": "domain", "recipient": "to"}
+LISTS = {"delivered": "received", "quarantined": "held", "pending": "waiting", "dropped": "stopped",
+         "bounced": "stopped", "rejected": "stopped", "aborted": "stopped"}
+CLOCK_SLACK_MS = 900_000
+UNKNOWN = 2 ** 64 - 1
+People = dict[str, set[str]]
+
+
+def written(criterion: Criterion) -> str:
+    return TEXT_KEYS.get(criterion.key, criterion.key) + ':"' + criterion.typed.replace('"', '""') + '"'
+
+
+def random_search(questioner: Questioner) -> tuple[str, str]:
+    """A text, and its condition in SQL. Its terms come from few records, so that they overlap."""
+    chance = questioner.chance
+    records = [questioner.record() for _ in range(3)]
+    texts, conditions = [], []
+    while len(texts) < 2 or (len(texts) < 4 and chance.random() < 0.4):
+        excludes = chance.random() < (0.5 if texts else 0.1)
+        key = chance.choice(KEYS)
+        criteria = [questioner.criterion(record, key if chance.random() < 0.7 else chance.choice(KEYS))
+                    for record in (records[1:2] if excludes else records)]
+        if chosen := [one for one in criteria if one]:
+            texts.append("-" * excludes + " or ".join(map(written, chosen)))
+            either = " OR ".join(f"({condition(one)})" for one in chosen)
+            conditions.append("NOT " * excludes + f"coalesce({either}, 0)")
+    return " ".join(texts), " AND ".join(conditions)
+
+
+def found(site: Installation, text: str, page_size: int) -> list[tuple[int, str]]:
+    rows, page = [], {"more": True}
+    while page["more"]:
+        page = site.node.call("records.search", {"key": "query", "value": text, "limit": page_size,
+                                                 "before_sequence": page.get("next", 0),
+                                                 "before_time_ms": page.get("next_time_ms", 0)})
+        rows += [(one["record"]["start_ms"], one["record"]["serial"]) for one in page.get("records", [])]
+    return rows
+
+
+def check_search(site: Installation, truth: sqlite3.Connection, text: str, where: str) -> int:
+    expected = sorted(map(tuple, truth.execute(f"SELECT at_ms, serial FROM records WHERE {where}")))
+    rows = found(site, text, len(expected) // 3 + 1)
+    check(sorted(rows) == expected, f"{text}: {len(rows)} found, the truth has {len(expected)}")
+    check([at for at, _ in rows] == sorted((at for at, _ in rows), reverse=True), f"{text}: not the newest first")
+    count = site.node.call("report.count", {"key": "query", "value": text})["count"]
+    check(count in (len(expected), UNKNOWN), f"{text}: {count} counted, the truth has {len(expected)}")
+    return len(expected)
+
+
+def where_of(*pairs: tuple[str, str]) -> str:
+    return " OR ".join(f"({condition(Criterion(key, value, value))})" for key, value in pairs)
+
+
+def check_plain_values(site: Installation, truth: sqlite3.Connection) -> None:
+    """What people paste."""
+    (user,) = truth.execute("SELECT max(user) FROM records WHERE kind = 'request'").fetchone()
+    for text, *pairs in (("pay-roll[.]example", ("parent_domain", "pay-roll.example")),
+                         ("tin-works.example", ("parent_domain", "tin-works.example")),
+                         (SUPPLIER, ("sender", SUPPLIER), ("recipient", SUPPLIER), ("from", SUPPLIER)),
+                         ("from:payroll@larkfield.example", ("from", "payroll@larkfield.example")),
+                         (TERMS.name, ("file", TERMS.name)), (user, ("user", user)),
+                         ("203.0.113.0/24", ("network", "203.0.113.0/24")),
+                         ("Action required: confirm your payroll details", ("subject", "confirm payroll details"))):
+        check(check_search(site, truth, text, where_of(*pairs)), f"{text}: the site has no such mail")
+
+
+def check_offers(site: Installation, truth: sqlite3.Connection) -> None:
+    for text, window, offered, *pairs in (
+            ("8841", {}, "subject:8841", ("subject", "8841")),
+            ("orders", {}, "address:orders", ("mailbox", "orders"), ("from", "orders")),
+            (f"{TERMS.name} to:nobody", {}, TERMS.name, ("file", TERMS.name)),
+            (TERMS.name, {"until_ms": 1}, TERMS.name, ("file", TERMS.name))):
+        (count,) = truth.execute(f"SELECT count(*) FROM records WHERE {where_of(*pairs)}").fetchone()
+        offers = site.node.call("records.explain", {"key": "query", "value": text, **window}).get("offers", [])
+        check(any(one["query"] == offered and (one["count"] == count or one.get("at_least")) for one in offers),
+              f"{text}: {offered} is not offered with {count}: {offers}")
+
+
+def true_people(truth: sqlite3.Connection, where: str, takes_requests: bool) -> People:
+    people: People = {}
+    truth.executescript(f"""
+        DROP TABLE IF EXISTS temp.mail;
+        CREATE TEMP TABLE mail AS WITH RECURSIVE family (id, serial, number, at_ms) AS (
+            SELECT id, serial, number, at_ms FROM records WHERE kind = 'message' AND ({where}) UNION
+            SELECT copy.id, copy.serial, copy.number, copy.at_ms FROM records AS copy
+                JOIN family ON copy.serial = family.serial AND copy.origin = family.number
+                WHERE (SELECT count(*) FROM recipients WHERE record = family.id AND result = 'split'))
+        SELECT * FROM family""")
+    for address, result in truth.execute("SELECT address, result FROM recipients JOIN mail ON record = id"):
+        if result in LISTS:
+            people.setdefault(LISTS[result], set()).add(address)
+
+    def shares(kind: str) -> str:
+        return f"""EXISTS (SELECT 1 FROM facts AS own JOIN facts AS sent USING (kind, value)
+            JOIN mail ON mail.id = sent.record
+            WHERE own.record = records.id AND kind = '{kind}' AND records.at_ms >= mail.at_ms - {CLOCK_SLACK_MS})"""
+    for person, result, has_url in truth.execute(f"""
+            SELECT iif(user != '', user, ip), result,
+                id IN (SELECT record FROM facts WHERE kind = 'url') AS has_url FROM records
+            WHERE kind = 'request' AND fate != 'web-login' AND
+                ({takes_requests} AND ({where}) OR {shares('url')} OR NOT has_url AND {shares('link_host')})"""):
+        people.setdefault("blocked" if result != "delivered" else "clicked" if has_url else "same_host",
+                          set()).add(person)
+    return people
+
+
+def people_in_csv(text: str) -> People:
+    people: People = {}
+    for row in csv.DictReader(io.StringIO(text.removeprefix("\ufeff"), newline="")):
+        people.setdefault(row["list"], set()).add(row["person"])
+    return people
+
+
+def check_people(what: str, told: People, expected: People) -> None:
+    wrong = {name: (sorted(told.get(name, set()) - expected.get(name, set()))[:5],
+                    sorted(expected.get(name, set()) - told.get(name, set()))[:5])
+             for name in told.keys() | expected.keys() if told.get(name) != expected.get(name)}
+    check(not wrong, f"{what}: (not expected, missing) by list: {wrong}")
+
+
+def check_affected(site: Installation, truth: sqlite3.Connection) -> None:
+    wave = true_people(truth, where_of(("url", PAYROLL_LINK)), True)
+    check({name: len(people) for name, people in wave.items()}
+          == {"received": 6, "held": 3, "clicked": 2, "blocked": 1}, f"the truth does not tell the story: {wave}")
+    for text in (PAYROLL_LINK, "pay-roll.example", "confirm your payroll details", "from:mailer.pay-roll.example"):
+        check_people(text, people_in_csv(site.run("muster", "report", "affected", text, "-o", "csv")), wave)
+    case = site.node.call("case.new", {"observables": [{"type": "url", "value": PAYROLL_LINK},
+                                                       {"type": "sha256", "value": TERMS.sha256}]})["case"]["id"]
+    check_people("the case", people_in_csv(site.run("muster", "case", "affected", case, "-o", "csv")),
+                 true_people(truth, where_of(("url", PAYROLL_LINK), ("sha256", TERMS.sha256)), True))
+
+    # These lists are longer than the first answer.
+    everybody = true_people(truth, "1", True)
+    check(len(everybody["received"]) > 100, "the site is too small for a second page")
+    told = people_in_csv(site.run("muster", "report", "affected", "class:mail or web", "-o", "csv"))
+    check_people("everybody", told, everybody)
+    query = urllib.parse.urlencode({"params": json.dumps({"list": "received"})})
+    check_people("the page's file", people_in_csv(site.page.ask("GET", f"/api/v1/file/report/affected.csv?{query}")[2]),
+                 {"received": everybody["received"]})
+
+
+def check_held(site: Installation, truth: sqlite3.Connection) -> None:
+    expected = {tuple(row) for row in truth.execute("""
+        SELECT 'quarantined', lower(value), count(DISTINCT record), count(*), min(at_ms)
+            FROM recipients JOIN facts USING (record) JOIN records ON id = record
+            WHERE recipients.result = 'quarantined' AND facts.kind = 'quarantine' GROUP BY 2
+        UNION SELECT 'pending', substr(address, instr(address, '@') + 1), count(DISTINCT record), count(*), min(at_ms)
+            FROM recipients JOIN records ON id = record WHERE recipients.result = 'pending' GROUP BY 2""")}
+    places: list[dict[str, Any]] = site.node.call("report.held", {})["places"]
+    told = {(one["disposition"], one["place"].lower(), one["messages"], one["recipients"], one["oldest_ms"])
+            for one in places}
+    check(told == expected, f"held mail: not expected {told - expected}, missing {expected - told}")
+    by_name = {one["place"]: one for one in places}
+    check("Greylisted" in by_name[SUPPLIER.partition("@")[2]]["answer"], "waiting mail lacks its last answer")
+    check(len(found(site, by_name["Phishing"]["query"], 100)) == by_name["Phishing"]["messages"],
+          "a quarantine's search finds other messages than it counts")
+
+
+def check_sentences(site: Installation, truth: sqlite3.Connection) -> None:
+    held = truth.execute("""
+            SELECT serial, number, address, value FROM records JOIN recipients ON id = recipients.record
+                JOIN facts ON id = facts.record AND facts.kind = 'filter'
+            WHERE ip = '203.0.113.66' AND records.result = 'quarantined'""").fetchall()
+    check(held, "no filter held a message of the wave")
+    for serial, mid, address, name in held:
+        shown = site.run("muster", "records", "show", mid, "--serial", serial)
+        sentence = f"Held for {address} in the quarantine Phishing: the filter {name} matched."
+        check(sentence.lower() in shown.lower(), shown)
+
+
+def check_own_domains(site: Installation, _truth: sqlite3.Connection) -> None:
+    site.run("muster", "domain", "set", "Bücher.example")
+    listed = {one["domain"]: one["set"] for one in site.node.call("domain.list")["domains"]}
+    check(listed == {"xn--bcher-kva.example": True, **dict.fromkeys(DOMAINS, False)}, f"own domains: {listed}")
+    for value, is_own in ((f"www.{DOMAINS[0]}", True), ("bücher.example", True), (f"not{DOMAINS[0]}", False)):
+        action = json.loads(site.run("muster", "pivot", "menu", value, "--yes", "-o", "json"))["actions"][0]["action"]
+        for is_repeated in (False, True):
+            site.node.muster("pivot", "act", value, action, "--yes", "--reason", "a test")
+            warnings = site.world.cli_outputs[-1][2]
+            check(("is your own domain" in warnings, "Already done" in warnings) == (is_own, is_repeated),
+                  f"{value}: {warnings}")
+
+
+def check_case(site: Installation, _truth: sqlite3.Connection) -> None:
+    """After check_own_domains(), which has acted twice on each of three domains."""
+    observables = [{"type": "domain", "value": "bücher.example"}]
+    case = site.node.call("case.new", {"observables": observables})["case"]["id"]
+    acted = [one["value"] for one in site.node.call("pivot.history", {"case": case})["actions"]]
+    check(acted == ["xn--bcher-kva.example"] * 2, f"the actions of the case: {acted}")
+    for words, owner, is_closed in ((("assign", case, "anna"), "anna", False), (("close", case), "anna", True),
+                                    (("close", case), "anna", True), (("assign", case), "", True),
+                                    (("reopen", case), "", False)):
+        site.run("muster", "case", *words)
+        (listed,) = (one for one in site.node.call("case.list")["cases"] if one["id"] == case)
+        check((listed.get("owner", ""), "closed_ms" in listed) == (owner, is_closed), f"after {words}: {listed}")
+    deeds = [(one["what"], one.get("detail", "")) for one in site.node.call("case.show", {"case": case})["activity"]]
+    check(deeds == [("reopened", ""), ("assigned", ""), ("closed", ""), ("assigned", "anna"), ("opened", "")],
+          f"{deeds}")
+
+
+def check_notice(site: Installation, _truth: sqlite3.Connection) -> None:
+    """The site's threats are old, and raise no notice. A new one raises one, once."""
+    def notices() -> list[str]:
+        text = site.run("muster", "notify", "once", "--delay=0", f"--state-file={site.world.directory}/notices",
+                        "class:threat result:delivered")
+        return [line for line in text.splitlines() if line.startswith("WARNING: threat")]
+    check(notices() == [], "old mail raises a notice")
+    now_ms = int(time.time() * 1000)
+    site.node.call("records.submit", {"records": [
+        {"serial": "NEW", "mid": mid, "revision": now_ms, "start_ms": now_ms, "last_ms": now_ms, "subject": "Hello",
+         "disposition": disposition, "sender": "eve@evil.example", "recipients": ["ann@x.test"], "recipient_count": 1,
+         "verdicts": ["antivirus positive 'Troj/A'"]} for mid, disposition in ((1, "delivered"), (2, "dropped"))]})
+    told = [notices(), notices()]
+    check(told == [['WARNING: threat from eve@evil.example, "Hello": Delivered to ann@x.test.'], []], f"{told}")
+
+
+def main() -> None:
+    rounds, seed = (*map(int, sys.argv[1:]), *(30, 1)[len(sys.argv) - 1:])
+    plan = Plan(seed=seed, start=moment(UNTIL) - 3 * DAY, days=3, mails=300, requests=200)
+    with World("daily") as world:
+        comparison = Comparison(world, plan)
+        site, truth = comparison.answers.installation, comparison.truth
+        for step in (check_plain_values, check_offers, check_affected, check_held, check_sentences):
+            step(site, truth)
+        sizes = [check_search(site, truth, *random_search(Questioner(truth, plan, number))) for number in range(rounds)]
+        check(sum(size > 0 for size in sizes) > rounds / 4, "too few of the random searches find anything")
+        for step in (check_own_domains, check_case, check_notice):
+            step(site, truth)
+
+
+if __name__ == "__main__":
+    main()

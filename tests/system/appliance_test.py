@@ -1,0 +1,270 @@
+#!/usr/bin/env python3
+"""muster looks at simulated appliances over SSH: every menu and fault, the pins, joins, registering, the regular
+looks, and a leader that is killed at each step of a look. The simulator lists all that was typed.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import json
+import os
+import urllib.request
+from concurrent.futures import ThreadPoolExecutor
+
+from canary_test import Search
+from muster_cluster import Cluster, Node, World
+from muster_wait import check, check_equal, wait_for
+
+EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE = 2, 3, 4
+PROGRAM = os.path.join(os.path.dirname(__file__), "..", "appliancesim", "appliancesim.py")
+LOOK = ["version", "cloudserviceconfig", "", "exit"]
+NO_ANSWER = LOOK[:2]
+PLAIN = {"registration": "not_registered", "command": "cloudserviceconfig", "mode": "standalone", "page_lines": 0,
+         "split": False, "verbs": [], "fault": "", "host": "esa.example"}
+
+# What the appliance is like, what muster must make of it, and all that it may type.
+MENUS = [
+    ({}, "not_registered", LOOK),
+    ({"registration": "off"}, "off", LOOK),
+    ({"registration": "registered", "split": True}, "registered", LOOK),
+    ({"mode": "Machine"}, "not_registered", LOOK),
+    ({"mode": "Cluster", "split": True}, "not_registered", ["clustermode machine esa.example", *LOOK]),
+    ({"mode": "Group", "registration": "registered"}, "registered", ["clustermode machine esa.example", *LOOK]),
+    ({"mode": "Cluster", "host": "other"}, "unknown", ["clustermode machine esa.example", "exit"]),
+    ({"page_lines": 4, "split": True, "registration": "registered"}, "registered",
+     ["version", "pager: ", "cloudserviceconfig", "pager: ", "", "exit"]),
+    ({"command": "threatresponseconfig"}, "not_registered", [*NO_ANSWER, "threatresponseconfig", "", "exit"]),
+    ({"command": "neither"}, "unknown", [*NO_ANSWER, "threatresponseconfig", "exit"]),
+    ({"verbs": ["LINK", "SETUP"]}, "unknown", LOOK),
+    ({"verbs": ["ENABLE_ALL", "DISABLE"]}, "unknown", LOOK),
+    ({"verbs": ["ENABLE", "UNREGISTER"]}, "unknown", LOOK),
+    ({"verbs": ["REGISTER", "DEREGISTER"]}, "registered", LOOK),
+    ({"verbs": ["REREGISTER"]}, "registered", LOOK),
+    ({"verbs": ["AUTOREGISTER", "REGISTER"]}, "not_registered", LOOK),
+    *(({"fault": fault}, "unknown", NO_ANSWER) for fault in ("yes_no", "numbered", "text", "cut", "endless")),
+]
+EXITS = {"not_registered": 0, "off": 0, "registered": EXIT_REFUSED, "unknown": EXIT_REFUSED,
+         "unreachable": EXIT_UNREACHABLE}
+
+
+class Appliance:
+    """The simulated appliance that a node stands for."""
+
+    def __init__(self, world: World, node: Node) -> None:
+        self.name = "esa-" + node.name
+        self.serial = node.serial
+        self.path = os.path.join(world.directory, self.name, "endpoints.json")
+        os.mkdir(os.path.dirname(self.path))
+        world.spawn([PROGRAM, "--directory", os.path.dirname(self.path), "--serial", self.serial],
+                    os.path.join(world.directory, self.name + ".log"))
+
+    def endpoint(self, name: str) -> str:
+        wait_for("the simulated appliance listens", lambda: os.path.exists(self.path), 60)
+        with open(self.path, encoding="utf-8") as file:
+            return json.load(file)[name]
+
+    def state(self, **changes: object) -> dict:
+        with urllib.request.urlopen(self.endpoint("admin"), json.dumps(changes).encode(), timeout=30) as reply:
+            return json.loads(reply.read())
+
+    def add(self, node: Node, *options: str, expect: int = 0) -> str:
+        return node.muster("appliance", "add", self.name, "--host", self.endpoint("ssh"), "--serial", self.serial,
+                           "--machine", "esa.example", *options, expect=expect)
+
+    def check(self, node: Node, expected: str, *options: str) -> dict:
+        text = node.muster("appliance", "check", self.name, "-o", "json", *options, expect=EXITS[expected])
+        answer = json.JSONDecoder().raw_decode(text)[0]
+        check_equal(f"the sight of {self.name}: {answer}", answer["entry"]["registration"], expected)
+        return answer
+
+
+def contains(text: str, *parts: str) -> None:
+    check(all(part in text for part in parts), f"{parts} are not all in: {text}")
+
+
+class Test:
+    def __init__(self, world: World) -> None:
+        self.world = world
+        self.cluster = Cluster(world, 4, sse_url="")
+        self.a, self.b, self.c, self.d = self.cluster.nodes
+        self.first, self.second = Appliance(world, self.a), Appliance(world, self.d)
+        self.cluster.nodes.remove(self.d)
+        self.a.start()
+        self.a.muster("cluster", "init", "office")
+
+    def problems(self) -> dict:
+        return {one.get("topic"): one for one in self.cluster.call("cluster.status").get("problems", [])}
+
+    def install_key(self, *appliances: Appliance) -> None:
+        for appliance in appliances:
+            appliance.state(user_key=self.cluster.call("appliance.access")["public_key"])
+
+    def join(self, *options: str, expect: int = EXIT_REFUSED) -> str:
+        token = self.cluster.call("cluster.token.create")["token"]
+        return self.d.muster("cluster", "join", "--yes", "--token-file", "-", *options, secret=token, expect=expect)
+
+    def without_entries(self) -> None:
+        self.a.muster("registration", "enable", "EUROPE", "--through", "appliance")
+        contains(self.a.muster("registration", "register", "--yes"), "recorded, not verified")
+        contains(self.a.muster("registration", "status"), "recorded, not verified")
+        self.a.muster("registration", "deregister", "--yes")
+
+    def access(self) -> None:
+        a, first = self.a, self.first
+        contains(first.add(a, expect=EXIT_USAGE), "--yes")
+        for bad in (("--machine", "x\ncommit"), ("--user", "a b"), ("--host", "127.0.0.1:0"), ("--host-key", "MD5:1")):
+            first.add(a, "--yes", *bad, expect=EXIT_USAGE)
+        contains(first.add(a, "--yes"), first.endpoint("host_key"), "ssh-rsa AAAA")
+        contains(first.add(a, "--yes", expect=EXIT_REFUSED), "--replace")
+        check_equal("logins while adding", first.state()["keys_offered"], 0)
+        check(first.check(a, "unreachable")["entry"]["stopped"], "a refused key stops the logins")
+
+        self.install_key(first)
+        connections = first.state()["connections"]
+        contains(a.muster("registration", "register", "--yes", expect=EXIT_REFUSED), "[appliance_unseen]")
+        check_equal("connections after a refused login", first.state()["connections"], connections)
+        contains(first.check(a, "not_registered", "--transcript")["transcript"], "> version\n", "< - REGISTER - ")
+
+        first.state(host_key="second", keys_offered=0)
+        contains(first.check(a, "unreachable")["entry"]["detail"], first.state()["fingerprint"])
+        check_equal("keys offered to a stranger", first.state()["keys_offered"], 0)
+        pin = first.state(host_key="sha1")["fingerprint"]
+        first.add(a, "--replace", "--host-key", pin)
+        contains(first.check(a, "unreachable")["entry"]["detail"], "--sha1")
+        first.add(a, "--replace", "--host-key", pin, "--sha1")
+        first.check(a, "not_registered")
+        first.add(a, "--replace", "--host-key", first.state(host_key="first")["fingerprint"])
+
+    def expect(self, changes: dict, sight: str, typed: list[str], *options: str) -> None:
+        self.first.state(**{**PLAIN, "serial": self.first.serial, **changes, "typed": []})
+        entry = self.first.check(self.a, sight, *options)["entry"]
+        check(not entry.get("proven"), "menus that change prove nothing until an administrator confirms it")
+        wait_for(f"all lines arrive with {changes}", lambda: len(self.first.state()["typed"]) >= len(typed))
+        check_equal(f"what was typed with {changes}", self.first.state()["typed"], typed)
+
+    def menus(self) -> None:
+        for row in MENUS:
+            self.expect(*row)
+        self.expect({"fault": "silence"}, "unknown", NO_ANSWER, "--timeout", "6")
+        self.expect({"serial": "ANOTHER"}, "unreachable", ["version", "exit"])
+        self.expect({"release": "16.0.0-1", "registration": "registered"}, "registered", LOOK)
+
+    def registering(self) -> None:
+        a, first, second = self.a, self.first, self.second
+        contains(a.muster("registration", "register", "--yes"), "seen on the appliance, unproven")
+        contains(a.muster("registration", "deregister", "--yes", expect=EXIT_REFUSED), "[seen_registered]")
+        first.state(registration="not_registered")
+        a.muster("registration", "deregister", "--yes")
+        check(first.check(a, "not_registered")["entry"]["proven"], "the change was seen and confirmed")
+        contains(a.muster("registration", "register", "--yes", expect=EXIT_REFUSED), "[seen_unregistered]")
+
+        second.add(a, "--host-key", second.endpoint("host_key"))
+        self.install_key(second)
+        first.state(registration="registered")
+        second.state(registration="registered")
+        contains(a.muster("registration", "register", "--yes", expect=EXIT_REFUSED), "[second_registration]")
+        a.muster("appliance", "accept", second.name, "--reason", "smart licensing")
+        a.muster("registration", "register", "--yes")
+        check_equal("the registration", self.cluster.registration()["verified"], "proven")
+        check(not self.problems()["appliance_accepted:esa-d"].get("severe"), "what was accepted is a warning")
+        second.state(registration="off")
+        check(not second.check(a, "off")["entry"].get("proven"), "another release is not proven")
+
+    def watching(self) -> None:
+        """Nobody asks here: the regular look finds it."""
+        self.a.stop()
+        self.a.settings["appliance_look_s"] = 1
+        self.a.start()
+        for appliance, changes, topic in ((self.second, {"registration": "registered"}, "second_registration:esa-d"),
+                                          (self.second, {"mode": "Cluster"}, "joined_registered:esa-d"),
+                                          (self.first, {"registration": "off"}, "registration_gone:esa-a")):
+            check(topic not in self.problems(), f"{topic} comes too early")
+            appliance.state(**changes)
+            check(wait_for(topic, lambda: self.problems().get(topic))["severe"], f"{topic} is a failure")
+        notices = self.a.muster("notify", "once", "--delay=0", f"--state-file={self.world.directory}/notices")
+        contains(notices, "a second registration", "no longer shows the cluster's registration")
+
+        self.second.state(user_key="")
+        wait_for("the login is refused", lambda: "appliance_unseen:esa-d" in self.problems())
+        stopped, going = self.second.state()["connections"], self.first.state()["connections"]
+        wait_for("two more rounds", lambda: self.first.state()["connections"] >= going + 2)
+        check_equal("connections after a refused login", self.second.state()["connections"], stopped)
+        self.install_key(self.second)
+        self.second.state(mode="standalone")
+        self.second.check(self.a, "registered")
+        self.a.stop()
+        del self.a.settings["appliance_look_s"]
+        self.a.start()
+
+    def killed_leaders(self) -> None:
+        """The appliance was last seen unregistered, so a decision without a finished look would admit it."""
+        for node in (self.b, self.c):
+            node.start()
+            self.cluster.join(node)
+        self.cluster.wait_voters(3)
+        self.d.start()
+        for step in ("login", "shell", "version", "cloudserviceconfig", "empty line"):
+            self.second.state(registration="not_registered")
+            leader = self.cluster.leader()
+            self.second.check(leader, "not_registered")
+            token = self.cluster.call("cluster.token.create")["token"]
+            self.second.state(registration="registered", hold_at=step, held=0)
+            with ThreadPoolExecutor() as pool:
+                joining = pool.submit(self.world.muster, self.d, "cluster", "join", "--yes", "--token-file", "-",
+                                      secret=token)
+                wait_for(f"the leader is at {step}", lambda: self.second.state()["held"])
+                leader.kill()
+                self.second.state(hold_at="")
+                self.cluster.restart_dead()
+                check(joining.result()[0] != 0, f"a registered appliance joined, with a kill at {step}")
+            self.cluster.leader()
+            contains(self.join(), "[seen_registered]")
+
+    def joining(self) -> None:
+        contains(self.join("--unchecked", "I am sure"), "[seen_registered]")
+        self.second.state(registration="not_registered")
+        self.join("--check", expect=0)
+        self.second.state(serial="ANOTHER")
+        contains(self.join(), "[appliance_unseen]")
+        self.second.state(serial=self.second.serial, fault="numbered")
+        contains(self.join("--check"), "it asked a question")
+        contains(self.join(), "[appliance_unseen]")
+        self.join("--unchecked", "seen in its page", expect=0)
+        self.cluster.wait_member(self.d)
+        contains(self.a.muster("audit", "list", "--method", "member_admit"),
+                 "esa-d is unknown; unchecked: seen in its page", "on the administrator's word")
+
+    def keys(self) -> None:
+        epoch = self.cluster.call("cluster.key")["key_epoch"]
+        self.d.muster("cluster", "leave", "--yes")
+        wait_for("the cluster key is rotated", lambda: self.cluster.call("cluster.key")["key_epoch"] > epoch, 60)
+        self.first.check(self.b, "off")
+        check("appliance_key" in self.problems(), "a former member knew the key")
+        self.first.add(self.b, "--replace", "--new-key", "--yes")
+        check("appliance_key" not in self.problems(), "the key is a new one")
+        self.first.check(self.b, "unreachable")
+        self.install_key(self.first)
+        self.first.check(self.c, "off")
+
+        search = Search()
+        search.plant("the SSH key", b"PRIVATE KEY-----")
+        for node in self.cluster.nodes:
+            check_equal(f"the key in the files of {node.name}", list(search.of_tree(node.directory)), [])
+        for appliance in (self.first, self.second):
+            self.b.muster("appliance", "remove", appliance.name, "--yes")
+        check("public_key" not in self.cluster.call("appliance.access"), "the key goes with the last appliance")
+
+
+def main() -> None:
+    with World("appliance") as world:
+        test = Test(world)
+        test.without_entries()
+        test.access()
+        test.menus()
+        test.registering()
+        test.watching()
+        test.killed_leaders()
+        test.joining()
+        test.keys()
+
+
+if __name__ == "__main__":
+    main()

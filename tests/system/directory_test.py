@@ -1,0 +1,178 @@
+#!/usr/bin/env python3
+"""Signing in against slapd: TLS, groups, names, passwords, a lost group, and a directory that hangs.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import itertools
+import os
+import signal
+
+from muster_cluster import Cluster, Node, World
+from muster_rpc import RpcError
+from muster_slapd import BASE, READER, READER_PASSWORD, Slapd
+from muster_wait import Failure, check, check_equal, wait_for
+from web_test import begin, make_people, password_of
+
+ODD = "o(d)d*\\"
+USERS = {"ada": "ada", "otto": "otto", "vic": "vic", "nobody": "nobody", "vera": "vera", "certified": "certified",
+         "odd (x)": ODD, "twin1": "twin", "twin2": "twin"}
+GROUPS = {"admins": f"cn=admins,{BASE}", "operators": f"cn=operators,{BASE}", "viewers": f"cn=viewers,{BASE}"}
+origins = (f"192.0.2.{number}" for number in itertools.count(1))
+
+
+def secret_of(name: str) -> str:
+    return f"{name} in the directory, 7be0"
+
+
+def populate(slapd: Slapd) -> None:
+    """One group of each kind."""
+    people = [f"dn: cn={cn},{BASE}\nobjectClass: inetOrgPerson\nsn: x\nuid: {uid}\nuserPassword: {secret_of(uid)}\n"
+              for cn, uid in USERS.items()]
+    slapd.tool("slapadd", "\n".join([
+        *people,
+        f"dn: {GROUPS['admins']}\nobjectClass: groupOfNames\n" + "".join(
+            f"member: cn={cn},{BASE}\n" for cn in ("ada", "vera", "odd (x)", "twin1", "twin2")),
+        f"dn: {GROUPS['operators']}\nobjectClass: groupOfUniqueNames\nuniqueMember: cn=otto,{BASE}\n",
+        f"dn: {GROUPS['viewers']}\nobjectClass: posixGroup\ngidNumber: 1\nmemberUid: vic\nmemberUid: ada\n"
+        "memberUid: certified\n"]))
+
+
+def enable(node: Node, slapd: Slapd, expect: int = 0, secret: str = READER_PASSWORD, **changes: str) -> str:
+    options = {"url": slapd.url, "directory-ca": slapd.ca, "user": READER, "password-file": "-", "base": BASE,
+               "filter": "(!(employeeType=left))", "recheck": "1", **GROUPS, **changes}
+    words = [word for name, value in options.items() if value for word in (f"--{name}", value)]
+    return node.muster("directory", "enable", *words, secret=secret, expect=expect)
+
+
+def answer(node: Node, method: str, params: dict) -> dict:
+    try:
+        return node.call_once(method, params, 60)
+    except RpcError as error:
+        return {"error": str(error)}
+
+
+def sign_in(node: Node, name: str, password: str | None = None, **options) -> dict:
+    """Each from another address, so that none waits for the wrong passwords before it."""
+    return answer(node, "session.open", {"name": name, "password": secret_of(name) if password is None else password,
+                                         "origin": next(origins), "deadline_ms": 40000, **options})
+
+
+def role_of(node: Node, session: dict) -> str | None:
+    return answer(node, "session.show", {"session": session["session"]}).get("role")
+
+
+def enabling(node: Node, slapd: Slapd) -> None:
+    for changes, words in (({"directory-ca": slapd.other_ca}, "TLS failed"), ({"directory-ca": ""}, "TLS failed"),
+                           ({"url": slapd.misnamed_url}, "TLS failed"),
+                           ({"url": slapd.starttls_url, "directory-ca": slapd.other_ca}, "TLS failed"),
+                           ({"secret": "wrong"}, "Invalid credentials"), ({"base": f"ou=x,{BASE}"}, "No such object"),
+                           ({"viewers": f"cn=typo,{BASE}"}, "there is no group cn=typo"),
+                           ({"attribute": "mail"}, "no entry below the base has mail"),
+                           ({"filter": "(((x)"}, "Bad search filter")):
+        text = enable(node, slapd, 3, **changes)
+        check(words in text and "nothing was changed" in text, f"{changes}: {text}")
+    check("hunter2" not in enable(node, slapd, 2, url="ldaps://me:hunter2@127.0.0.1"), "a URL is not repeated")
+    check("No directory" in node.muster("directory", "status"), "nothing is stored so far")
+    enable(node, slapd, url=f"ldaps://127.0.0.1:{node.world.free_port()},{slapd.starttls_url}")
+    first = sign_in(node, "otto")
+    check_equal("through the second server, with StartTLS", first.get("role"), "operator")
+    enable(node, slapd)
+    check_equal("a session under other settings", role_of(node, first), None)
+    check("ada has the role admin" in node.muster("directory", "check", "ADA"), "the check names the role")
+    check("none of the groups" in node.muster("directory", "check", "nobody", expect=3), "and why there is none")
+
+
+def signing_in(node: Node) -> None:
+    for name, password, wanted in (("ada", None, ("ada", "admin")), ("vic", None, ("vic", "viewer")),
+                                   ("OTTO ", secret_of("otto"), ("otto", "operator")), (ODD, None, (ODD, "admin")),
+                                   ("vera", password_of("vera"), ("vera", "viewer"))):
+        session = sign_in(node, name, password)
+        check_equal(f"{name}: {session.get('error')}", (session.get("name"), session.get("role")), wanted)
+    for name, password in (("ada", "wrong"), ("nobody", None), ("unknown", None), ("twin", None), ("vera", None),
+                           ("VERA", secret_of("vera")), ("ad*", secret_of("ada")), ("ad\\61", secret_of("ada")),
+                           ("ada)(uid=ada", secret_of("ada"))):
+        refusal = sign_in(node, name, password).get("error", "")
+        check("the name or the password is wrong" in refusal, f"{name}: {refusal}")
+    check("required" in sign_in(node, "ada", "").get("error", ""), "an empty password")
+    for password, is_right in (("", False), ("wrong", False), (secret_of("ada"), True)):
+        result = answer(node, "session.confirm", {"session": sign_in(node, "ada")["session"], "password": password})
+        check_equal(f"confirming with '{password}': {result}", "error" not in result, is_right)
+    node.muster("operator", "add", "certified", "admin", "--directory", node.directory)
+    result = answer(node, "operator.password", {"session": sign_in(node, "certified")["session"], "name": "certified",
+                                                "password": "a new one for the local admin"})
+    check("in the directory" in result.get("error", ""), f"the password of a local namesake: {result}")
+    entries = node.call("access.list", {"actor": "nobody"})["entries"]
+    check_equal("the access log", (entries[-1]["action"], entries[-1]["target"]), ("refused", "account:directory"))
+
+
+def losing_groups(world: World, node: Node, slapd: Slapd) -> None:
+    ada, vic, otto = sign_in(node, "ada"), sign_in(node, "vic"), sign_in(node, "otto")
+    browser = begin(world, node)
+    status, shown = browser.sign_in(ODD, secret_of(ODD))
+    check_equal("through the page", (status, shown.get("directory")), (200, True))
+    slapd.tool("slapmodify", f"dn: {GROUPS['admins']}\nchangetype: modify\ndelete: member\nmember: cn=ada,{BASE}\n\n"
+                             f"dn: {GROUPS['viewers']}\nchangetype: modify\ndelete: memberUid\nmemberUid: vic\n\n"
+                             f"dn: cn=otto,{BASE}\nchangetype: modify\nadd: employeeType\nemployeeType: left\n")
+    wait_for("the sessions follow", lambda: [role_of(node, one) for one in (ada, vic, otto)] == ["viewer", None, None])
+    check_equal("who kept the group", browser.call("session.list")[0], 200)
+
+
+def key_rotation(node: Node) -> None:
+    epoch = node.call("cluster.key")["key_epoch"]
+    node.muster("cluster", "rotate-key", "--yes")
+    wait_for("the new key", lambda: node.call("cluster.key")["key_epoch"] > epoch)
+    node.stop()
+    node.start()
+    wait_for("ada signs in after a restart", lambda: sign_in(node, "ada").get("role") == "viewer")
+
+
+def outage(node: Node, slapd: Slapd) -> None:
+    ada = sign_in(node, "ada")
+    slapd.process.send_signal(signal.SIGSTOP)
+    wait_for("the sign-in gives up", lambda: "[directory]" in sign_in(node, "ada", deadline_ms=2000).get("error", ""))
+    check("no answer in time" in node.muster("directory", "status"), "the status says why")
+    check_equal("a local administrator", sign_in(node, "adam", password_of("adam")).get("role"), "admin")
+    check_equal("a session outlasts a short outage", role_of(node, ada), "viewer")
+    node.stop()
+    slapd.stop()
+    slapd.start()
+    node.start()
+    ada = wait_for("the directory is back", lambda: (session := sign_in(node, "ada")).get("role") and session)
+    wait_for("it is disabled", lambda: node.muster("directory", "disable", "--yes"), 30, (Failure,))
+    check_equal("its session", role_of(node, ada), None)
+    check("wrong" in sign_in(node, "ada").get("error", ""), "nobody of the directory signs in")
+    check("disabled the directory" in node.muster("audit", "list"), "the audit log has it")
+
+
+def no_secrets(world: World, node: Node) -> None:
+    secrets = [READER_PASSWORD, *map(secret_of, USERS.values())]
+    paths = [os.path.join(folder, name) for folder, _, names in os.walk(node.data) for name in names]
+    for path in (*paths, *world.logs()):
+        with open(path, "rb") as file:
+            content = file.read()
+        check(not any(secret.encode() in content for secret in secrets), f"a password in {path}")
+
+
+def main() -> None:
+    with World("directory") as world:
+        slapd = Slapd(world)
+        populate(slapd)
+        slapd.start()
+        try:
+            cluster = Cluster(world, 1, web_user="nobody")
+            node = cluster.nodes[0]
+            node.environment = {"LDAPTLS_REQCERT": "never", "LDAPTLS_REQSAN": "never", "LDAPTLS_CACERT": slapd.ca}
+            cluster.form()
+            make_people(node)
+            enabling(node, slapd)
+            signing_in(node)
+            losing_groups(world, node, slapd)
+            key_rotation(node)
+            outage(node, slapd)
+            no_secrets(world, node)
+        finally:
+            slapd.stop()
+
+
+if __name__ == "__main__":
+    main()

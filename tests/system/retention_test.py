@@ -1,0 +1,108 @@
+"""Retention on real nodes, with real logs: by age and kind, across a killed leader, and by number.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import json
+import pathlib
+import subprocess
+import time
+
+from muster_cluster import Cluster, Node, World
+from muster_wait import check, check_equal, wait_for
+
+DAY_S = 86400
+
+# The proxy's result, its decision, and the kind that the request is kept as.
+REQUESTS = [("TCP_MISS/200", "DEFAULT_CASE_12", "web"), ("TCP_DENIED/407", "OTHER", "web"),
+            ("TCP_DENIED/403", "BLOCK_WEBCAT_12", "blocked")]
+
+
+def submit_mail(cluster: Cluster, first: int, count: int, days_ago: float) -> None:
+    at_ms = int((time.time() - days_ago * DAY_S) * 1000)
+    cluster.call("records.submit", {"records": [
+        {"serial": "S", "mid": mid, "revision": 1, "start_ms": at_ms, "last_ms": at_ms, "direction": "incoming",
+         "disposition": "delivered", "sender": "ann@a.example"} for mid in range(first, first + count)]})
+
+
+def feed_requests(cluster: Cluster, count: int, days_ago: float) -> None:
+    """So many of each row of REQUESTS."""
+    start_s = time.time() - days_ago * DAY_S
+    log = pathlib.Path(cluster.world.directory, "access")
+    log.write_text("".join(
+        f"{start_s + i / 1000:.3f} 97 10.0.0.7 {result} 8187 GET http://site.example/{i}/{row} - DIRECT/site.example "
+        f"text/plain {decision}-Policy-Identity-NONE-NONE-NONE-DefaultGroup <IW_comp,6.9,-,\"-\",-,-,-,-> -\n"
+        for i in range(count) for row, (result, decision, _) in enumerate(REQUESTS)))
+    subprocess.run([cluster.world.program("muster-feed"), "--socket", cluster.leader().socket, "--serial", "W", log],
+                   check=True, capture_output=True, timeout=120, env=cluster.world.environment())
+
+
+def kept(node: Node) -> dict[str, int]:
+    return {kind["kind"]: kind["records"] for kind in node.call("retention.status", {"stale": True})["kinds"]}
+
+
+def wait_kept(cluster: Cluster, **expected: int) -> None:
+    for node in cluster.running():
+        wait_for(f"{node.name} keeps {expected}", lambda node=node: kept(node) == expected, 60)
+
+
+def counted(cluster: Cluster, value: str) -> int:
+    return cluster.call("report.count", {"key": "class", "value": value})["count"]
+
+
+def by_age(cluster: Cluster) -> None:
+    for first, days_ago in [(1, 100), (301, 40), (601, 2)]:
+        submit_mail(cluster, first, 300, days_ago)
+        feed_requests(cluster, 400, days_ago)
+    wait_kept(cluster, mail=900, blocked=1200, web=2400)
+    node = cluster.followers()[0]
+    for bad in [("mail", "0"), ("mail", "3x"), ("mail", "99999999999999999999999"), ("post", "3")]:
+        node.muster("retention", "set", *bad, expect=2)
+    check("mail older than 90 days" in node.muster("retention", "set", "mail", "90", expect=2), "it asks first")
+    check("forever" in node.muster("retention", "set", "web", "forever"), "what deletes nothing is not asked about")
+    node.muster("retention", "set", "mail", "90", "--yes")
+    node.muster("retention", "set", "web", "3", "--yes")
+    cluster.leader().kill()
+    wait_kept(cluster, mail=600, blocked=800, web=800)
+    cluster.restart_dead()
+    wait_kept(cluster, mail=600, blocked=800, web=800)
+
+    check_equal("counts", (counted(cluster, "mail"), counted(cluster, "web")), (600, 1600))
+    export = cluster.export()
+    check_equal("the balance", (export["produced"], export["pending"], export["discarded"]), (4500, 2200, 2300))
+    status = json.loads(node.muster("retention", "status", "-o", "json"))
+    check_equal("days", [kind["days"] for kind in status["kinds"]], [90, 90, 3])
+    check_equal("the outlook, and no default limit", (status["outlook"], status.get("records_max", 0)), ("fits", 0))
+    check("mail 40 d" in node.muster("status"), "status says how far mail reaches")
+    check("set the retention: web 3d" in node.muster("audit", "list"), "the audit names the change")
+
+    cluster.add_credentials()
+    cluster.call("export.enable")
+    wait_for("the export passes over the gaps", lambda: cluster.export()["pending"] == 0, 120)
+    check_equal("exported", cluster.export()["delivered"], 2200)
+
+
+def by_number(cluster: Cluster) -> None:
+    submit_mail(cluster, 1, 500, 20)
+    feed_requests(cluster, 400, 2)
+    wait_kept(cluster, mail=500, blocked=400, web=100)
+    submit_mail(cluster, 501, 700, 1)
+    wait_kept(cluster, mail=1000, blocked=0, web=0)
+    node = cluster.nodes[0]
+    check("limit of 1000 records" not in node.muster("status"), "records_max alone is no problem")
+    node.muster("retention", "set", "mail", "90")
+    check("the limit of 1000 records is reached" in node.muster("status"), "it undercuts the retention")
+
+
+def main() -> None:
+    with World("retention") as world:
+        cluster = Cluster(world, 3, export_reports_s=0)
+        cluster.form()
+        by_age(cluster)
+    with World("retention-number") as world:
+        cluster = Cluster(world, 1, records_max=1000)
+        cluster.form()
+        by_number(cluster)
+
+
+if __name__ == "__main__":
+    main()

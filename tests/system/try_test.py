@@ -1,0 +1,138 @@
+#!/usr/bin/env python3
+"""`muster try`: from logs of every kind to the page, with a link that signs in once, and nothing left behind.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import gzip
+import os
+import pathlib
+import signal
+import subprocess
+import urllib.parse
+
+from muster_cluster import World
+from muster_wait import PATIENCE, check, check_equal, wait_for
+from web_test import Browser
+
+MAIL = """\
+Mon Aug 31 09:00:00 2026 Info: Version: 14.2.0-620 SN: 564D0A1B2C3D-MX1
+Mon Aug 31 09:00:00 2026 Info: Time offset from UTC: 0 seconds
+Mon Aug 31 09:10:00 2026 Info: Start MID {mid} ICID 77
+Mon Aug 31 09:10:00 2026 Info: MID {mid} ICID 77 From: <ann@example.org>
+Mon Aug 31 09:10:00 2026 Info: MID {mid} ICID 77 RID 0 To: <bob@example.com>
+Mon Aug 31 09:10:04 2026 Info: Message finished MID {mid} done
+"""
+# 2026-09-02 12:30 UTC. It does not name its proxy.
+ACCESS = ('1788352200.000 97 192.0.2.7 TCP_MISS/200 8187 GET http://example.net/ - DIRECT/example.net text/plain '
+          'DEFAULT_CASE_11-PolicyGroup-Identity-NONE-NONE-NONE-DefaultRouting <IW_comp,6.9,-,"-"> -\n')
+
+
+class Trial:
+    def __init__(self, world: World, *arguments: str | pathlib.Path) -> None:
+        self.scratch = pathlib.Path(world.directory) / "t"
+        self.scratch.mkdir(exist_ok=True)
+        self.said = pathlib.Path(world.directory) / "try.log"
+        environment = {**world.environment(), "TMPDIR": str(self.scratch), "MUSTER_SERIAL": "not one!"}
+        with open(self.said, "wb") as said:
+            self.process = subprocess.Popen([world.program("muster"), "try", *arguments], env=environment, text=True,
+                                            stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=said)
+
+    def __enter__(self) -> "Trial":
+        return self
+
+    def __exit__(self, *problem: object) -> None:
+        self.process.kill()
+        self.process.communicate()
+
+    def link(self) -> tuple[str, dict[str, str]]:
+        """The page's address, and what stands behind the #."""
+        link = urllib.parse.urlsplit(self.process.stdout.readline().strip())
+        check(link.netloc, f"no link: {self.said.read_text()}")
+        return f"127.0.0.1:{link.port}", dict(urllib.parse.parse_qsl(link.fragment.partition("?")[2]))
+
+    def check_end(self, code: int) -> None:
+        check_equal("the exit code", self.process.wait(30 * PATIENCE), code)
+        check_equal("what is left", list(self.scratch.iterdir()), [])
+
+
+def write_logs(folder: pathlib.Path) -> None:
+    (folder / "old").mkdir(parents=True)
+    (folder / "mail.current").write_text(MAIL.format(mid=2))
+    (folder / "old" / "first").write_bytes(gzip.compress(MAIL.format(mid=1).encode()))
+    (folder / "aclog").write_text(ACCESS)
+    (folder / "NOTES.txt").write_text("These are the logs of Monday.\n")
+    for path in folder.rglob("*"):
+        os.utime(path, (0, 0))  # Not being written any more.
+
+
+def sign_in(address: str, query: dict[str, str]) -> Browser | None:
+    browser = Browser(address)
+    browser.sign_in(query["user"], query["invitation"])
+    return browser if browser.call("records.search")[0] == 200 else None
+
+
+def found(browser: Browser) -> list[tuple[str, int]]:
+    records = [row["record"] for row in browser.call("records.search")[1]["records"]]
+    return sorted((record["serial"], record["mid"] if "MX" in record["serial"] else 0) for record in records)
+
+
+def test_folder(world: World, logs: pathlib.Path) -> None:
+    with Trial(world, logs) as trial:
+        address, query = trial.link()
+        check_equal("the period", (query["from"], query["until"]),
+                    ("2026-08-31T09:00:00.000Z", "2026-09-02T13:00:00.000Z"))
+        browser = sign_in(address, query)
+        check(browser, "the link does not sign in")
+        check_equal("what is found", found(browser),
+                    [("564D0A1B2C3D-MX1", 1), ("564D0A1B2C3D-MX1", 2), ("UNKNOWN-logs", 0)])
+        print(file=trial.process.stdin, flush=True)
+        second = trial.link()
+        check(sign_in(*second), "the second link does not sign in")
+        check(not sign_in(*second), "a link signs in twice")
+        trial.process.send_signal(signal.SIGINT)
+        trial.check_end(0)
+
+
+def test_keep(world: World, logs: pathlib.Path) -> None:
+    kept = pathlib.Path(world.directory) / "kept"
+    for count, log in enumerate([logs / "mail.current", logs / "old" / "first"], 1):
+        with Trial(world, "--keep", kept, log) as trial:
+            check_equal("messages", len(found(sign_in(*trial.link()))), count)
+            trial.process.terminate()
+            trial.check_end(0)
+
+
+def test_no_log(world: World, logs: pathlib.Path) -> None:
+    (logs / "empty").mkdir()
+    for path, code, cause in ((logs / "NOTES.txt", 7, "NOTES.txt"), (logs / "empty", 2, "has no log"),
+                              (logs / "missing", 3, "No such file")):
+        with Trial(world, path) as trial:
+            trial.check_end(code)
+            check(cause in trial.said.read_text(), f"{path.name}: {trial.said.read_text()}")
+
+
+def test_killed(world: World, logs: pathlib.Path) -> None:
+    with Trial(world, logs / "aclog") as trial:
+        trial.link()
+        pid = trial.process.pid
+        children = pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
+        check_equal("programs that it runs", len(children), 2)
+
+    def is_gone(child: str) -> bool:
+        try:
+            return not pathlib.Path(f"/proc/{child}/cmdline").read_bytes()
+        except OSError:
+            return True
+    wait_for("its programs have ended", lambda: all(map(is_gone, children)))
+
+
+def main() -> None:
+    with World("try") as world:
+        logs = pathlib.Path(world.directory) / "logs"
+        write_logs(logs)
+        for test in test_folder, test_keep, test_no_log, test_killed:
+            test(world, logs)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,118 @@
+/*
+ * The text of a search: how it is understood, and what is refused.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/search_terms.h"
+#include "scratch.h"
+
+#define DIGEST "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+/* Each term as its choices with "|" between them, and ";" after it. */
+static const char *const understood[][2] = {
+    {"", ""},
+    {"from:ann@x.test", "sender ann@x.test|from ann@x.test;"},
+    {"To: bob", "recipient bob;"},
+    {"to:x.test", "recipient @x.test|recipient x.test;"},
+    {"to:ann or bob -subject:hello", "recipient ann|recipient bob;-word hello;"},
+    {"to:(ann OR bob) hello", "recipient ann|recipient bob;word hello;"},
+    {"to:( ann or \"bob\" ) hello", "recipient ann|recipient bob;word hello;"},
+    {"to:ann or sender:bob or carla", "recipient ann|sender bob|sender carla;"},
+    {"not to:ann or bob", "-recipient ann|recipient bob;"},
+    {"-x.test", "-parent_domain x.test;"},
+    {"file:\"a \"\"b\"\".pdf\"", "file a \"b\".pdf;"},
+    {"subject:“out of office”", "word out of office;"},
+    {"subject:\"not closed", "word not closed;"},
+    {"to:ann\xe3\x80\x80請求書", "recipient ann;word 請求書;"},
+    {"result:Quarantined", "disposition quarantined;"},
+    /* The values of the trial. */
+    {"pay-roll.example", "parent_domain pay-roll.example;"},
+    {"a@x.test b@y.test",
+     "sender a@x.test|recipient a@x.test|from a@x.test;sender b@y.test|recipient b@y.test|from "
+     "b@y.test;"},
+    {"invoice.pdf", "file invoice.pdf;"},
+    {"CORP\\user1@AD", "user CORP\\user1@AD;"},
+    {"8841", "mid 8841;"},
+    {"203.0.113.0/24", "network 203.0.113.0/24;"},
+    {"203.0.113[.]7", "ip 203.0.113.7;"},
+    {"fe80::1", "ip fe80::1;"},
+    {DIGEST " file:" DIGEST, "sha256 " DIGEST ";sha256 " DIGEST ";"},
+    {"<1@x.test>", "message_id <1@x.test>;"},
+    {"hxxps://x[.]test/a?b=1", "url https://x.test/a?b=1;"},
+    {"https://x.test/a[.]b", "url https://x.test/a[.]b;"},
+    {"x.test/a", "url https://x.test/a|url http://x.test/a;"},
+    {"exact_domain:x.test domain:@y.test", "domain x.test;parent_domain y.test;"},
+    /* Pasted subjects. */
+    {"Re: Order 8841 - not paid, or", "word Re: Order 8841 - not paid, or;"},
+    {"Action required: confirm", "word Action required: confirm;"},
+    {"re:hello", "word re:hello;"},
+    {"A message from:", "word A message from:;"},
+    {"pay now or later", "word pay;word now|word later;"},
+    {"a.pdf - b.pdf", "file a.pdf;file b.pdf;"},
+};
+
+static void describe(const struct search_terms *terms, struct buffer *out)
+{
+    for (size_t i = 0; i < terms->count; i++) {
+        const struct search_term *term = &terms->items[i];
+        for (size_t k = 0; k < term->count; k++) {
+            CHECK(buffer_print(out, "%s%s %.*s%s", k == 0 && term->excludes ? "-" : "",
+                               record_key_kind_name(term->choices[k].kind),
+                               SLICE_ARG(term->choices[k].text), k + 1 < term->count ? "|" : ";"));
+        }
+    }
+}
+
+static void test_understood(void **state)
+{
+    (void)state;
+    for (size_t i = 0; i < COUNT(understood); i++) {
+        struct arena arena = {0};
+        struct search_terms terms = {0};
+        struct buffer text = {0};
+        check_row(understood[i][0]);
+        CHECK_OK(search_terms_parse(slice_of(understood[i][0]), &arena, &terms));
+        describe(&terms, &text);
+        CHECK_SLICE(buffer_slice(&text), slice_of(understood[i][1]));
+        buffer_release(&text);
+        arena_release(&arena);
+    }
+}
+
+static void test_refused(void **state)
+{
+    static const char *const rows[][2] = {
+        {"form:ann", "there is no key \"form\""},
+        {"ip:ann", "not a valid ip; for example: 192.0.2."},
+        {"10.0.0.0/8", "at least /16"},
+        {"to:ann or -bob", "cannot follow"},
+        {"result:lost", "delivered, partial"},
+        {"verdict:malicious", "virus, malware, phishing"},
+        {"subject:\"\"", "not a valid subject"},
+        {"x", "at least two letters"},
+        {"-", "not a valid subject"},
+        {"mid:1 or 2 or 3 or 4 or 5 or 6 or 7 or 8 or 9 or 1 or 2 or 3 or 4 or 5 or 6 or 7 or 8",
+         "at most 16 values"},
+        {"-1 -2 -3 -4 -5 -6 -7 -8 -9 -1 -2 -3 -4 -5 -6 -7 -8", "at most 16 criteria"},
+    };
+    (void)state;
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct arena arena = {0};
+        struct search_terms terms = {0};
+        check_row(rows[i][0]);
+        const struct status status = search_terms_parse(slice_of(rows[i][0]), &arena, &terms);
+        CHECK_CODE(status, STATUS_INVALID);
+        CHECK(strstr(status.message, rows[i][1]) != NULL);
+        arena_release(&arena);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_understood),
+        cmocka_unit_test(test_refused),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

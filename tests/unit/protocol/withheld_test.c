@@ -1,0 +1,174 @@
+/*
+ * The filter for what leaves, strangers' text in Markdown, and what a sighting says of its cuts.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/withheld.h"
+
+#include "protocol/markdown.h"
+#include "protocol/sighting.h"
+#include "scratch.h"
+
+#define SUBJECTS SIGHTING_OMIT_SUBJECTS
+#define RECIPIENTS SIGHTING_OMIT_RECIPIENTS
+#define INTERNAL SIGHTING_OMIT_INTERNAL
+#define WEB_URLS SIGHTING_OMIT_WEB_URLS
+#define ALL (SUBJECTS | RECIPIENTS | INTERNAL | WEB_URLS)
+
+static struct message_record mail(void)
+{
+    static struct slice recipient = {"bob@corp.test", 13};
+    static struct message_outcome rejected = {.recipient = {"eve@corp.test", 13}};
+    return (struct message_record){.serial = slice_of("S"),
+                                   .mid = 1,
+                                   .disposition = slice_of("delivered"),
+                                   .subject = slice_of("Salary 2027"),
+                                   .recipients = {&recipient, 1},
+                                   .recipient_count = 1,
+                                   .outcomes = {&rejected, 1}};
+}
+
+static void test_values(void **state)
+{
+    static const struct {
+        const char *type;
+        const char *value;
+        uint64_t of_mail;
+        uint64_t of_unknown_origin;
+    } rows[] = {
+        {"email", "ann@example.org", 0, RECIPIENTS},
+        {"email", "Bob@Corp.test", RECIPIENTS, RECIPIENTS},
+        {"email", "bounce-bob=corp.test@list.example", RECIPIENTS, RECIPIENTS},
+        {"email", "jimbob@corp.test", 0, RECIPIENTS},
+        {"email", "root@db1", INTERNAL, INTERNAL | RECIPIENTS},
+        {"email_messageid", "<1@db1.corp.internal>", INTERNAL, INTERNAL},
+        {"email_messageid", "<1@example.org>", 0, 0},
+        {"email_subject", "a", SUBJECTS, SUBJECTS},
+        {"file_name", "salary 2027.xlsx", SUBJECTS, 0},
+        {"url", "http://a.example/", 0, WEB_URLS},
+        {"url", "http://a.example/?u=eve%40corp.test", RECIPIENTS, RECIPIENTS | WEB_URLS},
+        {"url", "http://a.example/?r=%3Fu%3Dann%2540b.test", 0, RECIPIENTS | WEB_URLS},
+        {"url", "http://a.example/@ann?to=b.test", 0, WEB_URLS},
+        {"url", "http://a.example/?to=http%3A%2F%2F10.1.2.3", INTERNAL, INTERNAL | WEB_URLS},
+        {"url", "http://wiki/", INTERNAL, INTERNAL | WEB_URLS},
+        {"domain", "printer.LOCAL", INTERNAL, INTERNAL},
+        {"domain", "my.local.example", 0, 0},
+        {"ip", "10.1.2.3", INTERNAL, INTERNAL},
+        {"ip", "110.1.2.3", 0, 0},
+        {"ipv6", "fd00::1", INTERNAL, INTERNAL},
+        {"ipv6", "2001:db8:fd00::1", 0, 0},
+        {"ipv6", "2001:db8::1", 0, 0},
+    };
+    const struct message_record record = mail();
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct slice type = slice_of(rows[i].type);
+        struct slice value = slice_of(rows[i].value);
+        check_row(rows[i].value);
+        CHECK_U64(withheld_by(&(struct withheld){ALL, &record}, type, value), rows[i].of_mail);
+        CHECK_U64(withheld_by(&(struct withheld){ALL, NULL}, type, value),
+                  rows[i].of_unknown_origin);
+        CHECK_U64(withheld_by(&(struct withheld){ALL & ~rows[i].of_mail, &record}, type, value), 0);
+    }
+}
+
+static void test_unlisted_recipients(void **state)
+{
+    struct message_record records[] = {mail(), mail()};
+    const struct slice link = slice_of("http://a.example/?u=joe%40corp.test");
+    (void)state;
+    records[0].recipient_count = 300;
+    records[1].recipients.count = records[1].recipient_count = 0;
+    for (size_t i = 0; i < sizeof records / sizeof records[0]; i++) {
+        const struct withheld withheld = {RECIPIENTS, &records[i]};
+        CHECK_U64(withheld_by(&withheld, slice_of("url"), link), RECIPIENTS);
+        CHECK_U64(withheld_by(&withheld, slice_of("email"), slice_of("ann@example.org")), 0);
+        CHECK_U64(withheld_by(&withheld, slice_of("email_messageid"), slice_of("<1@a.test>")), 0);
+    }
+}
+
+static void test_texts(void **state)
+{
+    static const char *const rows[][2] = {
+        {"to <BOB@corp.test>: salary 2027.", "to <...>: ...."},
+        {"from mx.corp.internal [10.0.0.1], [fe80::1]", "from ... [...], [...]"},
+        {"URL http://a.example/?u=bob@corp.test has", "URL ... has"},
+        {"by ip-10.1.2.3 and 1.10.1.2.3", "by ip-... and 1.10.1.2.3"},
+        {"ann@example.org at 192.0.2.1", "ann@example.org at 192.0.2.1"},
+    };
+    const struct message_record record = mail();
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct buffer out = {0};
+        check_row(rows[i][0]);
+        CHECK(withheld_append(&(struct withheld){ALL, &record}, slice_of(rows[i][0]), &out));
+        CHECK_SLICE(buffer_slice(&out), slice_of(rows[i][1]));
+        buffer_release(&out);
+    }
+}
+
+static void test_markdown(void **state)
+{
+    static const char *const rows[][2] = {
+        {"250 2.0.0 Ok: queued (BLOCK_AMW_12)", "250 2.0.0 Ok: queued (BLOCK_AMW_12)"},
+        {"![a](http://a.example/)", "`![a](http://a.example/)`"},
+        {"www.a.example", "`www.a.example`"},
+        {"<b> _a_ &amp;", "`<b> _a_ &amp;`"},
+        {"a`` [b](c) `", "``` a`` [b](c) ` ```"},
+        {"a\n\n# b", "`a  # b`"},
+        {"a|b", "`a\\|b`"},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct buffer out = {0};
+        check_row(rows[i][0]);
+        CHECK(markdown_append_cell(&out, slice_of(rows[i][0])));
+        CHECK_SLICE(buffer_slice(&out), slice_of(rows[i][1]));
+        buffer_release(&out);
+    }
+}
+
+static bool says(const struct message_record *record, const char *text)
+{
+    const struct sighting_key key = {
+        .cluster_id = slice_of("c"), .serial = record->serial, .id = slice_of("1")};
+    struct buffer json = {0};
+    CHECK_OK(sighting_write_message(&key, NULL, record, &json));
+    bool found = memmem(json.data, json.size, text, strlen(text)) != NULL;
+    buffer_release(&json);
+    return found;
+}
+
+static void test_description(void **state)
+{
+    char url[RECORD_KEY_SIZE_MAX + 1] = "http://a.example/";
+    struct slice verdicts[MESSAGE_VERDICTS_MAX];
+    struct message_record record = mail();
+    (void)state;
+    record.response = slice_of("[Release](x)");
+    CHECK(says(&record, "response: `[Release](x)`") && !says(&record, "cut:"));
+    CHECK(!says(&record, "source_uri"));
+    record.recipient_count = 300;
+    CHECK(says(&record, "only 1 of 300 recipients"));
+
+    memset(url + strlen(url), 'a', RECORD_KEY_SIZE_MAX - strlen(url));
+    struct record_observable link = {.type = slice_of("url"), .value = slice_of(url)};
+    record.observables = (struct codec_list){&link, 1};
+    CHECK(says(&record, "first 2048 bytes of a URL"));
+
+    for (size_t i = 0; i < MESSAGE_VERDICTS_MAX; i++) {
+        verdicts[i] = (struct slice){url, 200};
+    }
+    verdicts[MESSAGE_VERDICTS_MAX - 1] = slice_of("antivirus positive 'EICAR'");
+    record.verdicts = (struct codec_list){verdicts, MESSAGE_VERDICTS_MAX};
+    CHECK(says(&record, "more details do not fit") && says(&record, "EICAR"));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_values), cmocka_unit_test(test_texts),
+                                       cmocka_unit_test(test_unlisted_recipients),
+                                       cmocka_unit_test(test_markdown),
+                                       cmocka_unit_test(test_description)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,108 @@
+/*
+ * The daily work: who is affected, why a message was stopped, quarantines, and handling a case.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { hands, stage } from './harness';
+import { payUrl, wave } from './mock/mail';
+
+const CASE = 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031';
+
+for (const { name: by, press, write } of hands) {
+  test(`who is affected takes one paste and one press, by ${by}`, async () => {
+    await stage.visit({ who: 'helpdesk' }, async page => {
+      await write(page.getByLabel('Search messages'), payUrl);
+      await page.keyboard.press('Enter');
+      await press(page.getByRole('button', { name: 'Who is affected?' }));
+      const held = page.getByRole('region', { name: 'Held for' });
+      await held
+        .getByRole('cell', { name: /^\w+@example\.com/ })
+        .first()
+        .waitFor();
+      await page.getByText('No proxy log is stored, so clicks are unknown.').waitFor();
+      const file = new URL((await held.getByRole('link').getAttribute('href')) ?? '', page.url());
+      const { list, search } = JSON.parse(file.searchParams.get('params') ?? '');
+      assert.deepEqual([list, search.value], ['held', payUrl]);
+    });
+  });
+
+  test(`a quarantine opens its messages, which say why they are held, by ${by}`, async () => {
+    await stage.visit({ who: 'helpdesk', at: 'quarantines' }, async page => {
+      const link = page.getByRole('row', { name: /^Policy/ }).getByRole('link');
+      const count = await link.textContent();
+      await press(link);
+      await page.getByText(`${count} found, newest first`).waitFor();
+      await press(page.locator('a.row-link').first());
+      await page.getByText(/^Held for \S+ in the quarantine “Policy”: the filter “Hold_Files” matched\.$/).waitFor();
+    });
+  });
+
+  test(`a case gets an owner and is closed, by ${by}`, async () => {
+    await stage.visit({ who: 'analyst', at: CASE }, async page => {
+      await press(page.getByRole('button', { name: 'Owner No owner' }));
+      await press(page.getByRole('menuitem', { name: 'Assign to me' }));
+      await page.getByText('analyst made analyst the owner').waitFor();
+      await press(page.getByRole('button', { name: 'Close case' }));
+      await page.getByRole('button', { name: 'Reopen' }).waitFor();
+      await press(page.getByRole('main').getByRole('link', { name: 'Cases', exact: true }));
+      await press(page.getByRole('button', { name: 'Closed 1' }));
+      await page
+        .getByRole('row', { name: /Invoice phishing/ })
+        .getByRole('cell', { name: 'analyst' })
+        .first()
+        .waitFor();
+    });
+  });
+}
+
+test('an own domain is not ticked in a pasted mail', async () => {
+  await stage.visit({ who: 'analyst', at: CASE }, async page => {
+    await page.getByRole('main').locator('textarea').fill('see mail.example.com and evil.example');
+    await page.getByRole('checkbox', { name: /evil\.example/, checked: true }).waitFor();
+    await page.getByRole('checkbox', { name: /your own domain/, checked: false }).waitFor();
+  });
+});
+
+test('blocking an own domain needs a tick, and what is blocked says so', async () => {
+  await stage.visit({ who: 'admin', at: 'cases' }, async page => {
+    await page.getByRole('button', { name: 'Set domains' }).click();
+    await page.getByLabel('Domains, separated by spaces').fill(`mail.${wave.domain}`);
+    await page.keyboard.press('Enter');
+    await page.getByRole('listitem').getByText(`mail.${wave.domain}`).waitFor();
+    await page
+      .getByRole('link', { name: /Invoice phishing/ })
+      .first()
+      .click();
+    const pivot = page.getByRole('main').getByRole('button', { name: `Pivot menu for ${wave.domain}`, exact: true });
+    await pivot.click();
+    await page.getByRole('button', { name: /Block this domain/ }).click();
+    await page.getByText(`mail.${wave.domain} is your own domain.`).waitFor();
+    await page.getByLabel('Reason').fill('a test');
+    const block = page.getByRole('button', { name: 'Block this domain', exact: true });
+    await block.click();
+    await page.getByLabel('Act on my own domain').check();
+    assert.equal(stage.mock.world.actions.length, 0);
+    await block.click();
+    await page.getByRole('cell', { name: /Umbrella: Block this domain – completed/ }).waitFor();
+    await pivot.click();
+    await page.getByText(/^Already done: “Umbrella: Block this domain”/).waitFor();
+  });
+});
+
+test('a bar of the chart opens as many messages as it says', async () => {
+  await stage.visit({ who: 'analyst' }, async page => {
+    const bar = page.locator('g.opens', { has: page.locator('.f-threat') }).last();
+    const count = /Threats (\d+)/.exec((await bar.locator('title').textContent()) ?? '')?.[1];
+    await bar.locator('.f-threat').click();
+    await page.getByText(`${count} found, newest first`, { exact: true }).waitFor();
+  });
+});
+
+test('an empty report leads to the newest mail', async () => {
+  await stage.visit({ who: 'analyst', at: 'reports?from=2020-01-01T00:00Z&until=2020-01-02T00:00Z' }, async page => {
+    await page.getByRole('link', { name: /^Show the days up to the newest mail/ }).click();
+    await page.locator('g.opens').first().waitFor();
+  });
+});

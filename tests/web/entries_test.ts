@@ -1,0 +1,41 @@
+/*
+ * The appliances that muster logs in to, and a registration that is only recorded.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { stage } from './harness';
+
+test('an appliance is added only after its host key was shown, and is then checked', async () => {
+  await stage.visit({ at: 'cloud' }, async page => {
+    await page.getByRole('button', { name: 'Add an appliance' }).click();
+    await page.getByLabel('Name', { exact: true }).fill('esa2');
+    await page.getByLabel('Serial number').fill('S2');
+    await page.getByLabel('SSH address').fill('esa2.corp.test');
+    await page.getByRole('button', { name: 'Show its host key' }).click();
+    await page.getByText('SHA256:shown').waitFor();
+    assert.deepEqual(stage.calls('appliance.add'), []);
+    await page.getByRole('button', { name: 'Trust and save' }).click();
+    await page.getByText('Not checked yet').waitFor();
+    await page.getByText('ssh-rsa AAAA muster').waitFor();
+    assert.equal(stage.calls('appliance.add')[0]?.host_key, 'SHA256:shown');
+
+    await page.getByRole('button', { name: 'Actions for esa2' }).click();
+    await page.getByRole('menuitem', { name: 'Check' }).click();
+    await page.getByRole('dialog').getByText('seen, unproven').waitFor();
+    await page.getByText('Transcript').click();
+    await page.getByText('DEREGISTER - <b>End</b> it.').waitFor();
+  });
+});
+
+test('a registration through the appliance needs a confirmation, and says that it is not verified', async () => {
+  await stage.visit({ at: 'cloud', state: 'fresh cluster' }, async page => {
+    await page.getByRole('button', { name: 'Enable' }).click();
+    const register = page.getByRole('button', { name: 'Register', exact: true });
+    assert.equal(await register.getAttribute('aria-disabled'), 'true');
+    await page.getByLabel('The appliance shows that it is registered').check();
+    await register.click();
+    await page.getByText('recorded, not verified', { exact: true }).waitFor();
+  });
+});

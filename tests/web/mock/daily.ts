@@ -1,0 +1,54 @@
+/*
+ * What the node works out of the mock's mail: results and findings, affected people, held mail.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import type { Affected, AffectedList, HeldPlace, StoredRecord } from '../../../client/web/page/src/wire/types';
+
+const isWeb = (one: StoredRecord) => one.record.direction === 'web';
+
+export function explained(one: StoredRecord): StoredRecord {
+  const { disposition, recipients = [], response = '' } = one.record;
+  const causes: Record<string, object> = {
+    quarantined: { quarantine: 'Policy', cause: 'filter', name: 'Hold_Files' },
+    dropped: isWeb(one) ? { cause: 'category', category: 'games', response: 'BLOCK_WEBCAT_12' } : { cause: 'spam' },
+    rejected: { response },
+  };
+  const findings = { threat: ['malware'], spam: ['spam'], graymail: ['marketing'] }[one.class as string] ?? [];
+  return { ...one, findings, results: [{ disposition, recipients, ...causes[disposition] }] };
+}
+
+export function affected(found: StoredRecord[]): Affected {
+  const list = (name: AffectedList['list'], web: boolean, disposition: string): AffectedList => {
+    const all = found.filter(one => isWeb(one) === web && one.record.disposition === disposition);
+    const peopleOf = ({ record }: StoredRecord) => (web ? [record.from ?? ''] : (record.recipients ?? []));
+    const rows = [...new Set(all.flatMap(peopleOf))].sort().map(person => {
+      const own = all.filter(one => peopleOf(one).includes(person));
+      const last = own.at(-1)?.record;
+      return { person, count: own.length, last: last?.start ?? null, detail: last?.subject ?? '' };
+    });
+    return { list: name, people: rows.length, rows };
+  };
+  const requests = found.filter(isWeb).length;
+  const lists = [
+    list('received', false, 'delivered'),
+    list('held', false, 'quarantined'),
+    list('clicked', true, 'delivered'),
+    list('blocked', true, 'dropped'),
+  ];
+  return { lists, messages: found.length - requests, requests, unnamed: 0, complete: true };
+}
+
+export function heldPlaces(found: StoredRecord[]): HeldPlace[] {
+  const held = found.filter(one => one.record.disposition === 'quarantined');
+  const messages = held.length;
+  return held.slice(0, 1).map(oldest => ({
+    disposition: 'quarantined',
+    place: 'Policy',
+    messages,
+    recipients: messages,
+    oldest: oldest.record.start,
+    reasons: [{ cause: 'filter', name: 'Hold_Files', messages }],
+    query: 'result:quarantined',
+  }));
+}
