@@ -62,13 +62,21 @@ void cli_help_groups(FILE *out)
                       groups[i].summary);
     }
     (void)fprintf(out, "  and:");
-    size_t used = 0;
+    const size_t indent = strlen("  and:");
+    size_t column = indent;
     for (size_t i = 0; cli_command_at(i) != NULL; i++) {
         const char *words = cli_command_at(i)->words;
         bool seen = i > 0 && strncmp(cli_command_at(i - 1)->words, words, word_size(words)) == 0;
-        if (!is_group(words) && !seen) {
-            (void)fprintf(out, "%s %.*s", used++ == 0 ? "" : ",", (int)word_size(words), words);
+        if (is_group(words) || seen) {
+            continue;
         }
+        (void)fputs(column == indent ? "" : ",", out);
+        if (column + word_size(words) + 2 > LINE_WIDTH) {
+            (void)fprintf(out, "\n%*s", (int)indent, "");
+            column = indent;
+        }
+        (void)fprintf(out, " %.*s", (int)word_size(words), words);
+        column += word_size(words) + 2;
     }
     (void)fprintf(out, "\n\nTo list the commands of a group: muster help cluster\n");
 }

@@ -209,10 +209,12 @@ static bool print_archive(struct buffer *out, const struct rpc_archive *archive)
                         "The last attempt to archive records failed.", archive->error.size > 0);
 }
 
+#define DAY_S UINT64_C(86400)
+
 static bool print_kinds(struct buffer *out, const struct codec_list *list)
 {
     static const char *const rows[][2] = {
-        {"retention_days", "Days for which records are kept; 0: no limit."},
+        {"retention_limit_seconds", "How long records are kept; 0: no limit."},
         {"retention_records", "Records in the store."},
         {"retention_bytes", "Estimated size of the records, with their index."},
         {"retention_oldest_timestamp_seconds", "Time of the oldest record; 0: there is none."},
@@ -223,7 +225,7 @@ static bool print_kinds(struct buffer *out, const struct codec_list *list)
         done = buffer_print(out, "# HELP muster_%s %s\n# TYPE muster_%s gauge\n", rows[row][0],
                             rows[row][1], rows[row][0]);
         for (size_t i = 0; i < list->count && done; i++) {
-            const uint64_t numbers[] = {kinds[i].days, kinds[i].records, kinds[i].size,
+            const uint64_t numbers[] = {kinds[i].days * DAY_S, kinds[i].records, kinds[i].size,
                                         kinds[i].oldest_ms / 1000};
             done = buffer_print(out, "muster_%s", rows[row][0]) &&
                    print_label(out, "{kind", kinds[i].kind) &&
@@ -241,12 +243,12 @@ static bool print_retention(struct buffer *out, const struct rpc_retention *rete
         return true;
     }
     return print_kinds(out, &retention->kinds) &&
-           print_number(out, "retention_days_held", "gauge",
-                        "Days of all kinds that fit at the present rates.",
-                        retention->days_held == 0 ? UINT64_MAX : retention->days_held) &&
-           print_number(out, "retention_full_in_days", "gauge",
-                        "Days until a limit is reached; absent if none will be.",
-                        fills ? retention->full_in_days : UINT64_MAX);
+           print_number(out, "retention_capacity_seconds", "gauge",
+                        "The period of all kinds that fits at the present rates.",
+                        retention->days_held == 0 ? UINT64_MAX : retention->days_held * DAY_S) &&
+           print_number(out, "retention_full_in_seconds", "gauge",
+                        "Time until a limit is reached; absent if none will be.",
+                        fills ? retention->full_in_days * DAY_S : UINT64_MAX);
 }
 
 bool web_metrics_print(struct web_node *node, struct buffer *out)

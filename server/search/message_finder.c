@@ -232,11 +232,11 @@ static struct status step_in_cluster(struct message_finder *finder, size_t count
         const struct record_position at = hits[i].at;
         status = consider_record(finder, &list, &i);
         if (finder->is_full || (i < list.count && message_finder_is_spent(finder))) {
-            next = finder->is_full ? finder->last_visited : at;
+            next = at;
             break;
         }
     }
-    finder->position = next;
+    finder->position = finder->is_full ? finder->last_visited : next;
     *found_count = list.count;
     arena_release(&arena);
     return status;

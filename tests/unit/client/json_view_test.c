@@ -30,7 +30,8 @@ static void test_rows(void **state)
                "\"not_after\":\"1970-01-02T00:00:00.000Z\",\"web\":false}");
     struct rpc_freshness freshness = {.index = UINT64_MAX - 1, .stale = true, .age_ms = UINT64_MAX};
     check_view(&rpc_freshness_codec, &freshness,
-               "{\"index\":\"18446744073709551614\",\"stale\":true,\"age_ms\":null}");
+               "{\"index\":\"18446744073709551614\",\"stale\":true,\"age_ms\":null,"
+               "\"missing\":{\"since\":null,\"until\":null,\"reason\":\"\"}}");
     struct slice texts[] = {slice_of("a: number"), slice_of("b")};
     struct rpc_method_view method = {.method = slice_of("m"),
                                      .params = {.items = texts, .count = 2}};

@@ -79,8 +79,9 @@ static void test_suspended(void **state)
 static void test_retention(void **state)
 {
     (void)state;
-    CHECK(prints("\nmuster_retention_days{kind=\"web\"} 3\n"));
-    CHECK(prints("\nmuster_retention_days_held 40\n") && !prints("muster_retention_full_in_days"));
+    CHECK(prints("\nmuster_retention_limit_seconds{kind=\"web\"} 259200\n"));
+    CHECK(prints("\nmuster_retention_capacity_seconds 3456000\n"));
+    CHECK(!prints("muster_retention_full_in_seconds"));
 }
 
 int main(void)
