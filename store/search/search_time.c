@@ -160,7 +160,7 @@ static struct slice expand(struct search_time *time, struct slice stored)
     memset(time->expanded, 0, size);
     memcpy(time->expanded, bytes + THINNED_HEADER_SIZE, NUMBERS_HEADER_SIZE);
     for (size_t i = 0; i < TIME_BLOCK; i++) {
-        if ((bytes[1 + i / 8] >> i % 8 & 1U) == 0 && taken++ < kept.count) {
+        if ((bytes[1 + i / 8] & 1U << i % 8) == 0 && taken++ < kept.count) {
             memcpy(time->expanded + NUMBERS_HEADER_SIZE + i * kept.width,
                    kept.differences + (taken - 1) * kept.width, kept.width);
         }
