@@ -62,6 +62,7 @@ static void on_work(uv_work_t *work)
 {
     struct visit *visit = work->data;
     if (!failed(visit->status)) {
+        visit->has_run = true;
         visit->run(visit);
     }
 }

@@ -41,8 +41,9 @@ struct visit {
     /* On the loop, exactly once, and never from within visit_begin(). */
     void (*done)(struct visit *visit);
 
-    /* Failed if it did not run, or if what it found could not be stored. */
+    /* Failed if it did not run (`has_run`), or if what it found could not be stored. */
     struct status status;
+    bool has_run;
     /* These three are valid in `run`. */
     struct arena arena;
     struct appliance_entry entry;

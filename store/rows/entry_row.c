@@ -16,6 +16,12 @@ static const struct codec_field entry_access_fields[] = {
     CODEC_OPTIONAL(struct entry_access, 6, ssh_user, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct entry_access, 7, host_key, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct entry_access, 8, allows_sha1, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct entry_access, 9, cluster, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct entry_access, 10, rest_url, CODEC_TEXT, STORE_URL_SIZE_MAX),
+    CODEC_OPTIONAL(struct entry_access, 11, rest_user, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct entry_access, 12, sealed_password, CODEC_BYTES, STORE_SEALED_SIZE_MAX),
+    CODEC_OPTIONAL(struct entry_access, 13, rest_pin, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct entry_access, 14, rest_ca, CODEC_TEXT, STORE_ENTRY_CA_SIZE_MAX),
 };
 const struct codec entry_access_codec =
     CODEC(struct entry_access, "entry_access", entry_access_fields);

@@ -17,6 +17,7 @@ struct store;
 #define STORE_ENTRIES_MAX 64
 #define STORE_PROVEN_MAX 16
 #define STORE_PUBLIC_KEY_SIZE_MAX 1024
+#define STORE_ENTRY_CA_SIZE_MAX 4096
 
 /* What the appliance's cloud menu showed. Stored: never renumbered. */
 enum sight {
@@ -42,7 +43,7 @@ static inline bool sight_is_clear(uint64_t sight)
 /* "not_registered"; "unchecked" for SIGHT_NONE. */
 const char *sight_name(uint64_t sight);
 
-/* What an administrator gives. */
+/* What an administrator gives. The fields of SSH, or those of REST, may all be empty. */
 struct entry_access {
     struct slice name;
     struct slice serial;
@@ -55,6 +56,16 @@ struct entry_access {
     /* "SHA256:" and base64, as ssh-keygen prints it. */
     struct slice host_key;
     bool allows_sha1;
+
+    /* Entries with the same text here share their configuration. Empty: standalone. */
+    struct slice cluster;
+    /* "https://HOST:PORT/esa/api/v2.0" */
+    struct slice rest_url;
+    struct slice rest_user;
+    struct slice sealed_password;
+    /* One of the two: the certificate's key as "sha256//" and base64, or its issuer as PEM. */
+    struct slice rest_pin;
+    struct slice rest_ca;
 };
 
 /* The result of one look over SSH. */
@@ -142,6 +153,16 @@ struct appliance_entry *entry_find(const struct entries_view *view, struct slice
 struct appliance_entry *entry_find_serial(const struct entries_view *view, struct slice serial);
 
 bool entry_is_proven(const struct entries_view *view, const struct appliance_entry *entry);
+
+static inline bool entry_has_ssh(const struct appliance_entry *entry)
+{
+    return entry->access.ssh_host.size > 0;
+}
+
+static inline bool entry_has_rest(const struct appliance_entry *entry)
+{
+    return entry->access.rest_url.size > 0;
+}
 
 static inline bool entry_is_accepted(const struct appliance_entry *entry)
 {

@@ -281,8 +281,10 @@
 {{.type = COMMAND_INDEX_PURGE, .body.index_purge = {7}},
     "017084010102a26d6503a56c6f63616c04a3776879810107"},
 {{.type = COMMAND_ENTRY_PUT,
-  .body.entry_put = {{TEXT("n"), TEXT("s"), TEXT("m"), TEXT("h"), 22, TEXT("u"), TEXT("k"), true}, {TEXT("p"), TEXT("q")}, 2, 3}},
-    "016684010102a26d6503a56c6f63616c04a377687984018801a16e02a17303a16d04a168051606a17507a16b08c3028201a17002c4017103020403"},
+  .body.entry_put = {{TEXT("n"), TEXT("s"), TEXT("m"), TEXT("h"), 22, TEXT("u"), TEXT("k"), true,
+                      TEXT("c"), TEXT("l"), TEXT("r"), TEXT("w"), TEXT("i"), TEXT("a")}, {TEXT("p"), TEXT("q")}, 2, 3}},
+    "016684010102a26d6503a56c6f63616c04a377687984018e01a16e02a17303a16d04a168051606a17507a16b08c3"
+    "09a1630aa16c0ba1720cc401770da1690ea161028201a17002c4017103020403"},
 {{.type = COMMAND_ENTRY_REMOVE, .body.entry_remove = {TEXT("n")}},
     "016784010102a26d6503a56c6f63616c04a37768798101a16e"},
 {{.type = COMMAND_ENTRY_SEE, .body.entry_see = {TEXT("n"), 3, {SIGHT_UNKNOWN, TEXT("d"), TEXT("r"), true, true}}},

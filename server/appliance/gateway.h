@@ -1,0 +1,119 @@
+/*
+ * What muster does at a mail gateway through its REST API: dictionaries and quarantines.
+ *
+ * Every call blocks, and is for the `run` of a visit (visit.h) whose `name` is that of an entry with
+ * REST access (entry_has_rest()). One `run` may make several calls; they share the visit's deadline.
+ * Results are allocated in `arena`, which is the caller's: the visit's own is released before `done`.
+ *
+ * A call is sent at most once. Its status says what is known:
+ *   OK                   done
+ *   STATUS_UNKNOWN       a change was sent, and its answer was lost or not understood
+ *   STATUS_UNAUTHORIZED  not done: the login is refused, now or since an earlier call. The visit
+ *                        stores that, and nothing is sent until `muster appliance check`
+ *   STATUS_NOT_FOUND     not done: there is no such dictionary at this level, or no such message
+ *   any other            surely not done
+ * Calls that only read never give STATUS_UNKNOWN. Messages are printable, and speak of the appliance
+ * as "it". Keep the status in your own struct: `visit->status` can fail after `run`, when leadership
+ * is lost. If `visit->has_run` is false in `done`, nothing was sent.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_GATEWAY_H
+#define SERVER_GATEWAY_H
+
+#include "visit.h"
+
+/* ---- Dictionaries ---- */
+
+/* For an entry without `access.cluster` both mean the appliance's only configuration. */
+enum dictionary_level {
+    DICTIONARY_OF_CLUSTER,
+    /* That of `access.machine`, which hides the cluster's. */
+    DICTIONARY_OF_MACHINE,
+};
+
+struct dictionary_place {
+    const char *name;
+    enum dictionary_level level;
+};
+
+struct dictionary {
+    const struct slice *terms;
+    size_t term_count;
+    /* False also if the answer does not say. */
+    bool ignores_case;
+    bool matches_whole_words;
+};
+
+MUST_USE struct status dictionary_read(struct visit *visit, struct dictionary_place place,
+                                       struct arena *arena, struct dictionary *out);
+
+/* Compares byte for byte. */
+bool dictionary_has(const struct dictionary *dictionary, struct slice term);
+
+/* `term` is sent as it is: the appliance takes it as a regular expression. OK means that the call
+ * was accepted; only a read shows the result. What an appliance does with a term that is already
+ * there, or is missing, is not published: read first. */
+MUST_USE struct status dictionary_add(struct visit *visit, struct dictionary_place place,
+                                      struct slice term);
+MUST_USE struct status dictionary_delete(struct visit *visit, struct dictionary_place place,
+                                         struct slice term);
+
+/* ---- Quarantines ---- */
+
+#define QUARANTINE_ROWS_MAX 100
+
+struct quarantine_query {
+    /* Of a policy, virus or outbreak quarantine, such as "Policy". Empty: the spam quarantine. */
+    struct slice quarantine;
+    /* When the message arrived. The span is widened to whole minutes. */
+    uint64_t from_ms;
+    uint64_t to_ms;
+    /* Parts of addresses; empty: any. The spam quarantine knows only the sender of the header. */
+    struct slice sender;
+    struct slice recipient;
+};
+
+/* Texts are valid UTF-8, cut to GATEWAY_TEXT_SIZE_MAX, and come from a mail: they are hostile. */
+#define GATEWAY_TEXT_SIZE_MAX 255
+#define QUARANTINE_RECIPIENTS_MAX 16
+
+struct quarantine_row {
+    /* The quarantine's own number, for quarantine_act(). */
+    uint64_t mid;
+    /* The MID in the gateway's logs, and that gateway. 0 and empty in the spam quarantine. */
+    uint64_t esa_mid;
+    struct slice esa_host;
+    /* All that hold the message, as the appliance words it. Empty in the spam quarantine. */
+    struct slice quarantines;
+    struct slice sender;
+    /* The first `recipient_count` of `recipient_total`. */
+    const struct slice *recipients;
+    size_t recipient_count;
+    size_t recipient_total;
+    struct slice subject;
+    /* As the appliance words it: "448.90K". */
+    struct slice size;
+    /* To the minute. 0 if the appliance's words were not understood. */
+    uint64_t received_ms;
+};
+
+struct quarantine_rows {
+    /* The newest first; at most QUARANTINE_ROWS_MAX. */
+    const struct quarantine_row *rows;
+    size_t count;
+    /* More messages match, or may match. */
+    bool is_cut;
+};
+
+MUST_USE struct status quarantine_search(struct visit *visit, const struct quarantine_query *query,
+                                         struct arena *arena, struct quarantine_rows *out);
+
+enum quarantine_action { QUARANTINE_RELEASE, QUARANTINE_DELETE };
+
+/* `quarantine` is that of the query, `mid` that of a row. OK only if the appliance counts exactly one
+ * message; STATUS_NOT_FOUND if it counts none. */
+MUST_USE struct status quarantine_act(struct visit *visit, enum quarantine_action action,
+                                      struct slice quarantine, uint64_t mid);
+
+#endif
