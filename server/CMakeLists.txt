@@ -147,6 +147,7 @@ add_room(server
         reports/report_archive.c
         reports/report_top.c
         reports/reporter.c
+        reports/summary_maker.c
         reports/tiles.c
         reports/search_count.c
         reports/search_offers.c

@@ -140,31 +140,36 @@ static void add_summary(struct ranking *ranking, const struct buffer *content)
     }
 }
 
-/* Add a cached summary that is close to `wanted`, and make `summary` cover the records that it
- * lacks. False if there is none. A surplus of a sixteenth loosens the bounds little. */
-static bool add_cached(struct ranking *ranking, const uint64_t *wanted, struct summary *summary)
+/* Find a cached summary that is close to `wanted`, and make its cover the records that it lacks.
+ * A surplus of a sixteenth loosens the bounds little. */
+static bool find_cached(struct store *store, const uint64_t *wanted, struct summary *summary)
 {
     const uint64_t count = bits_count(wanted, SEGMENT_WORDS);
-    if (!summary_cache_find(&ranking->selection->store->summaries, wanted, count / 16, summary)) {
+    if (!summary_cache_find(&store->summaries, wanted, count / 16, summary)) {
         return false;
     }
     for (size_t i = 0; i < SEGMENT_WORDS; i++) {
         summary->cover[i] = wanted[i] & ~summary->cover[i];
     }
     const uint64_t uncovered = bits_count(summary->cover, SEGMENT_WORDS);
-    if (uncovered > UNCOVERED_MAX || uncovered > count / 8) {
-        return false;
-    }
-    add_summary(ranking, &summary->content);
-    return true;
+    return uncovered <= UNCOVERED_MAX && uncovered <= count / 8;
 }
 
 /* The cache is filled inside the transaction, while no other state can be installed; and only once
  * index_rekey can no longer change the keys of a record. */
+static void cache_summary(struct store *store, struct txn *txn, struct summary *summary)
+{
+    if (search_rekey_phase(txn) >= REKEY_CLEARING) {
+        summary->expired = txn->head->export.expired;
+        summary_cache_put(&store->summaries, summary, SUMMARY_VARIANTS_MAX);
+    }
+}
+
 static void add_segment(struct ranking *ranking, struct txn *txn, const uint64_t *wanted,
                         struct summary *summary)
 {
-    if (ranking->uses_summaries && add_cached(ranking, wanted, summary)) {
+    if (ranking->uses_summaries && find_cached(ranking->selection->store, wanted, summary)) {
+        add_summary(ranking, &summary->content);
         tally_cover(txn, summary, &ranking->bounds);
         return;
     }
@@ -172,10 +177,7 @@ static void add_segment(struct ranking *ranking, struct txn *txn, const uint64_t
     if (ranking->bounds.is_full || !selection_has_time(ranking->selection)) {
         ranking->is_partial = true;
     } else if (ranking->uses_summaries && summarise(txn, ranking->bounds.seed, summary)) {
-        if (search_rekey_phase(txn) >= REKEY_CLEARING) {
-            summary->expired = txn->head->export.expired;
-            summary_cache_put(&ranking->selection->store->summaries, summary, SUMMARY_VARIANTS_MAX);
-        }
+        cache_summary(ranking->selection->store, txn, summary);
         add_summary(ranking, &summary->content);
     } else {
         tally_cover(txn, summary, &ranking->bounds);
@@ -294,4 +296,43 @@ struct top_values selection_top(struct selection *selection, const uint64_t *set
     /* A record with more keys than were stored may have any value. */
     list.is_exact = list.is_exact && count_value(&ranking, slice_of(STORE_KEY_OVERFLOW)) == 0;
     return failed(selection->status) ? (struct top_values){0} : list;
+}
+
+/* ---- Ahead of the question ---- */
+
+/* Returns the room that the summary takes in the cache. */
+static size_t prepare_segment(struct selection *selection, const uint64_t *wanted,
+                              struct summary *summary)
+{
+    struct selection_read read;
+    if (bits_count(wanted, SEGMENT_WORDS) == 0 || !selection_read_begin(selection, &read)) {
+        return 0;
+    }
+    if (!find_cached(selection->store, wanted, summary)) {
+        memcpy(summary->cover, wanted, sizeof summary->cover);
+        if (!selection_has_time(selection)) {
+            txn_fail(&read.txn, fail(STATUS_BUSY, "counting takes too long"));
+        } else if (summarise(&read.txn, selection->seed, summary)) {
+            cache_summary(selection->store, &read.txn, summary);
+        }
+    }
+    selection_read_end(selection, &read);
+    return sizeof summary->cover + summary->content.size;
+}
+
+/* All lists of one segment follow each other, so that its blocks are decompressed once. Half of the
+ * cache is left to other summaries; more would push out those that were made first. */
+void selection_prepare_top(struct selection *selection, const struct top_list *lists, size_t count)
+{
+    const size_t room = selection->store->summaries.size_max / 2;
+    struct summary summary = {0};
+    size_t used = 0;
+    for (size_t segment = selection->segment_count; segment-- > 0 && used < room;) {
+        summary.first = selection->segments[segment].first;
+        for (size_t i = 0; i < count && !failed(selection->status); i++) {
+            summary.kind = lists[i].kind;
+            used += prepare_segment(selection, lists[i].set + segment * SEGMENT_WORDS, &summary);
+        }
+    }
+    buffer_release(&summary.content);
 }

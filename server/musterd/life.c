@@ -146,6 +146,7 @@ static void on_tick(uv_timer_t *timer)
         comparer_on_tick(daemon->comparer, now_ms);
         scrubber_step(&life->scrubber, daemon, now_ms);
         filter_maker_step(&life->filter_maker, daemon);
+        summary_maker_step(&life->summary_maker, daemon, now_ms);
         inspector_step(&life->inspector, daemon);
         look_for_damage(daemon);
     } else if (daemon->phase == DAEMON_SUSPENDED) {

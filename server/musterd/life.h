@@ -26,6 +26,7 @@
 #include "repair/scrubber.h"
 #include "repair/succession.h"
 #include "reports/reporter.h"
+#include "reports/summary_maker.h"
 #include "search/compressor.h"
 #include "search/reads.h"
 #include "search/rekeyer.h"
@@ -45,6 +46,7 @@ struct life {
     struct scrubber scrubber;
     struct survey_rounds rounds;
     struct filter_maker filter_maker;
+    struct summary_maker summary_maker;
     struct inspector inspector;
     struct access_log access_log;
     struct directory_sessions directory;

@@ -92,6 +92,15 @@ struct top_values {
 struct top_values selection_top(struct selection *selection, const uint64_t *set, uint64_t kind,
                                 size_t limit);
 
+struct top_list {
+    const uint64_t *set;
+    uint64_t kind;
+};
+
+/* Read now what selection_top() would read for these lists, the newest records first, as far as the
+ * cache has room. STATUS_BUSY if the time ran out; another try gets further. */
+void selection_prepare_top(struct selection *selection, const struct top_list *lists, size_t count);
+
 /* The serial numbers that have records of any time, at most `count_max`: a list of struct slice. */
 struct codec_list selection_serials(struct selection *selection, size_t count_max);
 

@@ -329,6 +329,30 @@ static void test_without_time(void **state)
     arena_release(&arena);
 }
 
+static void test_prepared_list_needs_no_reading(void **state)
+{
+    const struct question all = {.kind = KIND_SKEWED, .limit = 1};
+    struct arena arena = {0};
+    struct selection selection;
+    uint32_t count;
+    (void)state;
+    summary_cache_forget(&world.fixture.store->summaries);
+    const struct top_list list = {select_messages(&all, &arena, &selection), all.kind};
+    selection.has_time = has_no_time;
+    selection_prepare_top(&selection, &list, 1);
+    CHECK_CODE(selection.status, STATUS_BUSY);
+    selection.status = OK;
+    selection.has_time = NULL;
+    selection_prepare_top(&selection, &list, 1);
+    selection.has_time = has_no_time;
+    const struct top_values top = selection_top(&selection, list.set, all.kind, all.limit);
+    CHECK_OK(selection.status);
+    (void)take_first(count_plainly(&all), &count);
+    CHECK(top.is_exact && top.count == 1);
+    CHECK_U64(top.items[0].count, count);
+    arena_release(&arena);
+}
+
 static void test_small_cache(void **state)
 {
     struct summary_cache *cache = &world.fixture.store->summaries;
@@ -422,10 +446,10 @@ static void test_revisions_and_trims(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_any_window),          cmocka_unit_test(test_flat_values),
-        cmocka_unit_test(test_without_time),        cmocka_unit_test(test_small_cache),
-        cmocka_unit_test(test_serials_and_oldest),  cmocka_unit_test(test_pages_by_time),
-        cmocka_unit_test(test_revisions_and_trims),
+        cmocka_unit_test(test_any_window),    cmocka_unit_test(test_flat_values),
+        cmocka_unit_test(test_without_time),  cmocka_unit_test(test_prepared_list_needs_no_reading),
+        cmocka_unit_test(test_small_cache),   cmocka_unit_test(test_serials_and_oldest),
+        cmocka_unit_test(test_pages_by_time), cmocka_unit_test(test_revisions_and_trims),
     };
     return cmocka_run_group_tests(tests, open_world, close_world);
 }

@@ -1,0 +1,93 @@
+/*
+ * Turns on a worker thread, with a rest as long after each. A turn that is under way when the daemon closes ends
+ * first: the loop waits for it, and the store is closed after the loop.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "summary_maker.h"
+
+#include "base/clock.h"
+#include "node/daemon.h"
+#include "report.h"
+
+#define TURN_MS 1000
+#define REST_MS 5000
+#define PERIOD_MS (REPORT_HOUR_MS * 24 * 31)
+
+/* So many new records are left to the first report that wants them. */
+#define NEW_RECORDS_MAX 65536U
+
+static void summarise(struct report *report, struct selection *selection)
+{
+    const struct report_scope any_mail = {0};
+    const struct report_scope web = {.direction = slice_of(RECORD_DIRECTION_WEB)};
+    const uint64_t *mail = report_messages(selection, &any_mail);
+    const uint64_t *threats = report_class(selection, &any_mail, mail, "threat");
+    const uint64_t *requests = report_messages(selection, &web);
+    const uint64_t *blocked = report_disposition(selection, requests, MESSAGE_DROPPED);
+    const struct top_list lists[] = {
+        {threats, RECORD_KEY_SENDER_DOMAIN}, {threats, RECORD_KEY_SENDER},
+        {threats, RECORD_KEY_RECIPIENT},     {threats, RECORD_KEY_URL},
+        {threats, RECORD_KEY_SHA256},        {threats, RECORD_KEY_THREAT},
+        {threats, RECORD_KEY_VERDICT},       {mail, RECORD_KEY_SENDER_DOMAIN},
+        {requests, RECORD_KEY_DOMAIN},       {requests, RECORD_KEY_USER},
+        {blocked, RECORD_KEY_CATEGORY},
+    };
+    /* Anew, or a store whose sets take a whole turn would never get further. */
+    report->end_at_ms = clock_monotonic_ms() + TURN_MS;
+    selection_prepare_top(selection, lists, sizeof lists / sizeof lists[0]);
+}
+
+static void run(uv_work_t *work)
+{
+    struct summary_maker *maker = work->data;
+    struct report report = {.store = maker->store, .end_at_ms = clock_monotonic_ms() + TURN_MS};
+    struct arena arena = {0};
+    struct selection selection =
+        report_selection_begin(&report, &arena, clock_now_ms() - PERIOD_MS, 0);
+    summarise(&report, &selection);
+    report_selection_end(&report, &selection);
+    maker->status = report.status;
+}
+
+static void on_done(uv_work_t *work, int code)
+{
+    struct summary_maker *maker = work->data;
+    (void)code;
+    maker->is_working = false;
+    maker->next_at_ms =
+        clock_monotonic_ms() + (maker->status.code == STATUS_BUSY ? TURN_MS : REST_MS);
+    if (maker->daemon->phase == DAEMON_RUNNING && maker->status.code == STATUS_CORRUPT) {
+        daemon_fail(maker->daemon, wrap(maker->status, "prepare reports"));
+    }
+}
+
+static bool has_work(struct summary_maker *maker, struct store *store)
+{
+    struct arena arena = {0};
+    struct export_view export = {0};
+    const bool is_read = !failed(store_export(store, &arena, &export));
+    arena_release(&arena);
+    /* The sequence goes back when a backup is restored; the difference is then large. */
+    if (!is_read || store_keys_outdated(store) ||
+        (maker->status.code != STATUS_BUSY &&
+         export.last_sequence - maker->sequence <= NEW_RECORDS_MAX)) {
+        return false;
+    }
+    maker->sequence = export.last_sequence;
+    return true;
+}
+
+void summary_maker_step(struct summary_maker *maker, struct daemon *daemon, uint64_t now_ms)
+{
+    if (maker->is_working || now_ms < maker->next_at_ms) {
+        return;
+    }
+    maker->next_at_ms = now_ms + REST_MS;
+    if (has_work(maker, daemon->store)) {
+        maker->work.data = maker;
+        maker->daemon = daemon;
+        maker->store = daemon->store;
+        maker->is_working = uv_queue_work(daemon->loop, &maker->work, run, on_done) == 0;
+    }
+}
