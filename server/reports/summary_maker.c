@@ -14,6 +14,9 @@
 #define REST_MS 5000
 #define PERIOD_MS (REPORT_HOUR_MS * 24 * 31)
 
+/* So many turns do not suffice only if the cache is too small. It is tried again after an hour. */
+#define TURNS_MAX 300U
+
 /* So many new records are left to the first report that wants them. */
 #define NEW_RECORDS_MAX 65536U
 
@@ -38,13 +41,26 @@ static void summarise(struct report *report, struct selection *selection)
     selection_prepare_top(selection, lists, sizeof lists / sizeof lists[0]);
 }
 
+/* The month ends with the newest record, since old logs may have been fed. */
+static uint64_t find_month(struct report *report, struct arena *arena)
+{
+    const struct record_query query = {.until_ms = clock_now_ms()};
+    struct codec_list found = {0};
+    struct record_position next = {0};
+    report->status = store_find_newest(report->store, arena, &query, 1, &found, &next);
+    const struct record_view *newest = found.items;
+    const uint64_t until_ms =
+        !failed(report->status) && found.count > 0 ? newest->observed_at_ms : query.until_ms;
+    return until_ms > PERIOD_MS ? until_ms - PERIOD_MS : 0;
+}
+
 static void run(uv_work_t *work)
 {
     struct summary_maker *maker = work->data;
     struct report report = {.store = maker->store, .end_at_ms = clock_monotonic_ms() + TURN_MS};
     struct arena arena = {0};
     struct selection selection =
-        report_selection_begin(&report, &arena, clock_now_ms() - PERIOD_MS, 0);
+        report_selection_begin(&report, &arena, find_month(&report, &arena), 0);
     summarise(&report, &selection);
     report_selection_end(&report, &selection);
     maker->status = report.status;
@@ -55,8 +71,9 @@ static void on_done(uv_work_t *work, int code)
     struct summary_maker *maker = work->data;
     (void)code;
     maker->is_working = false;
-    maker->next_at_ms =
-        clock_monotonic_ms() + (maker->status.code == STATUS_BUSY ? TURN_MS : REST_MS);
+    maker->turns = maker->status.code == STATUS_BUSY ? maker->turns + 1 : 0;
+    const uint64_t rest_ms = maker->turns % TURNS_MAX == 0 ? REPORT_HOUR_MS : TURN_MS;
+    maker->next_at_ms = clock_monotonic_ms() + (maker->turns == 0 ? REST_MS : rest_ms);
     if (maker->daemon->phase == DAEMON_RUNNING && maker->status.code == STATUS_CORRUPT) {
         daemon_fail(maker->daemon, wrap(maker->status, "prepare reports"));
     }

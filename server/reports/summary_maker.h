@@ -20,6 +20,7 @@ struct summary_maker {
     struct store *store;
     bool is_working;
     uint64_t next_at_ms;  /* Monotonic. */
+    unsigned turns;       /* In a row that did not finish. */
     uint64_t sequence;    /* The last one when the last turn began. */
     struct status status; /* Of the last turn; STATUS_BUSY: it did not finish. */
 };

@@ -37,8 +37,9 @@ def ask(port: int, method: str, path: str, body: object = None) -> Any:
 class OpenSearch:
     """One cluster. `home` is the conda environment that has it."""
 
-    def __init__(self, home: pathlib.Path, count: int) -> None:
+    def __init__(self, home: pathlib.Path, count: int, jvm_options: str = JVM_OPTIONS) -> None:
         self.home = home
+        self.jvm_options = jvm_options
         self.share = Share()
         self.ports = [self.share.free_port() for _ in range(count)]
         self.transports = [self.share.free_port() for _ in range(count)]
@@ -52,7 +53,7 @@ class OpenSearch:
         options = own / "config/jvm.options"
         kept = [line for line in options.read_text().splitlines(True)
                 if not any(word in line for word in REPLACED_OPTIONS)]
-        options.write_text("".join(kept) + "\n" + JVM_OPTIONS)
+        options.write_text("".join(kept) + "\n" + self.jvm_options)
         settings = {"node.name": f"n{number}", "network.host": "127.0.0.1", "http.port": self.ports[number],
                     "transport.port": self.transports[number], "path.data": f"{own}/data", "path.logs": f"{own}/logs",
                     "discovery.seed_hosts": [f"127.0.0.1:{port}" for port in self.transports],

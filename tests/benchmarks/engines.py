@@ -9,10 +9,12 @@ SPDX-License-Identifier: Apache-2.0
 import argparse
 import contextlib
 import dataclasses
+import gzip
 import json
 import pathlib
 import re
 import resource
+import shutil
 import statistics
 import subprocess
 import sys
@@ -31,6 +33,9 @@ DAY_MS = 86_400_000
 ROUNDS = 5
 HOURS_S = 4 * 3600
 IDLE_SHARE = 0.02  # Of a processor.
+SERIALS_BEGIN = b"564D0A1B2C"  # Those of the invented site.
+JVM_OPTIONS = "-Xms4g\n-Xmx4g\n-XX:+UseParallelGC\n"
+REPORT_TRIES = 30
 Figures = dict[str, str]
 
 
@@ -132,11 +137,24 @@ def stored(size: int, took_s: float, count: int) -> Figures:
     return {"bytes a record": f"{size / count:,.0f}", "store a record, µs": f"{1e6 * took_s / count:,.0f}"}
 
 
-def load_muster(cluster: Cluster, site: pathlib.Path) -> Figures:
+def copy_logs(source: pathlib.Path, target: pathlib.Path, serials_begin: bytes) -> None:
+    target.mkdir()
+    for file in source.iterdir():
+        text = gzip.decompress(file.read_bytes()) if file.suffix == ".gz" else file.read_bytes()
+        (target / file.name.removesuffix(".gz")).write_bytes(text.replace(SERIALS_BEGIN, serials_begin))
+
+
+def load_muster(cluster: Cluster, site: pathlib.Path, copies: int) -> Figures:
     node = cluster.nodes[0]
-    for logs, *options in map(str.split, (site / "feeds").read_text().splitlines()):
-        subprocess.run([node.world.program("muster-feed"), "--quiet", "--socket", node.socket, *options, site / logs],
-                       check=True)
+    for copy in range(copies):
+        serials_begin = SERIALS_BEGIN[:-2] + b"%02X" % copy
+        feeds = (site / "feeds").read_bytes().replace(SERIALS_BEGIN, serials_begin).decode()
+        for logs, *options in map(str.split, feeds.splitlines()):
+            folder = pathlib.Path(node.world.directory) / f"{logs}-{copy}"
+            copy_logs(site / logs, folder, serials_begin)
+            subprocess.run([node.world.program("muster-feed"), "--quiet", "--socket", node.socket, *options, folder],
+                           check=True)
+            shutil.rmtree(folder)
     wait_idle(node.process.pid)
     return stored(node.status()["store_used"], processor_s(node.process.pid), cluster.export()["produced"])
 
@@ -144,9 +162,10 @@ def load_muster(cluster: Cluster, site: pathlib.Path) -> Figures:
 def ask_muster(node: Node, values: dict[str, str]) -> Figures:
     def measure(method: str, **params: object) -> str:
         def call() -> None:
-            answer = node.call(method, {**params, "deadline_ms": 60_000}, 60)
-            check(any(map(answer.get, ("records", "steps", "values"))), f"{method} {params} found nothing")
-            check(answer.get("exact", True), f"{method} {params} is not exact")
+            """A list that is not proven in time is asked for again, as its answer advises. All tries count."""
+            answers = (node.call(method, {**params, "deadline_ms": 60_000}, 60) for _ in range(REPORT_TRIES))
+            answer = next((one for one in answers if one.get("exact", True)), {})
+            check(any(map(answer.get, ("records", "steps", "values"))), f"{method} {params} has no exact answer")
         return timed(node.process.pid, call)
     until_ms = node.call("records.search", {"limit": 1})["records"][0]["record"]["start_ms"] + 1
     month = {"from_ms": until_ms - 31 * DAY_MS, "until_ms": until_ms}
@@ -185,6 +204,8 @@ def measure_opensearch(cluster: Cluster, engine: OpenSearch, values: dict[str, s
 def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__.split("SPDX")[0])
     parser.add_argument("messages", type=int, help="with a fifth as many web requests")
+    parser.add_argument("--copies", type=int, default=1, metavar="N",
+                        help="store the site N times, each with serial numbers of its own")
     parser.add_argument("--site", type=pathlib.Path, help="a folder of tests/site/make_site.py, instead of a new one")
     parser.add_argument("--opensearch", type=pathlib.Path, metavar="FOLDER",
                         help="the conda environment that tests/archive/run has installed")
@@ -194,7 +215,8 @@ def parse() -> argparse.Namespace:
 def main() -> None:
     arguments = parse()
     with contextlib.ExitStack() as stack:
-        engine = stack.enter_context(OpenSearch(arguments.opensearch, 1)) if arguments.opensearch else None
+        home = arguments.opensearch
+        engine = stack.enter_context(OpenSearch(home, 1, JVM_OPTIONS)) if home else None
         world = stack.enter_context(World("engines"))
         folder = pathlib.Path(world.directory)
         site = arguments.site or folder / "site"
@@ -205,7 +227,7 @@ def main() -> None:
                           store_size_max_mib=262_144)
         cluster.form()
         node, duckdb = cluster.nodes[0], DuckDB(folder)
-        sides = {"muster": load_muster(cluster, site)}
+        sides = {"muster": load_muster(cluster, site, arguments.copies)}
         count = cluster.export()["produced"]
         say(f"{count:,} records: {sides}")
         sides["DuckDB"] = duckdb.load(node, count)
