@@ -191,9 +191,6 @@ static bool set_options(struct directory_link *link, const char *ca_path)
         {LDAP_OPT_X_TLS_CACERTDIR, NULL},
         {LDAP_OPT_X_TLS_CACERTFILE, ca_path},
         {LDAP_OPT_X_TLS_PROTOCOL_MIN, &(int){LDAP_OPT_X_TLS_PROTOCOL_TLS1_2}},
-        /* With GnuTLS, libldap ignores the option above. */
-        {LDAP_OPT_X_TLS_CIPHER_SUITE,
-         link->ldap->uses_gnutls ? "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1" : NULL},
         /* Last: it makes the context, and reads the CAs. */
         {LDAP_OPT_X_TLS_NEWCTX, &(int){0}},
     };
@@ -223,6 +220,18 @@ static struct status configure(struct directory_link *link, struct slice ca_pem)
     return status;
 }
 
+/* With GnuTLS, libldap ignores the lowest version. A cipher suite could say it, but then libldap leaks
+ * its default suite, 8 KiB for each connection. */
+static struct status check_tls_version(struct directory_link *link)
+{
+    char *name = NULL; /* "TLS1.2" or "TLSv1.2" */
+    (void)link->ldap->get_option(link->handle, LDAP_OPT_X_TLS_VERSION, (void *)&name);
+    const char *minor = name == NULL ? NULL : strstr(name, "1.");
+    const bool is_good = minor != NULL && minor[2] >= '2';
+    link->ldap->memfree(name);
+    return is_good ? OK : fail(STATUS_UNREACHABLE, "TLS failed: version 1.2 or later is needed");
+}
+
 static struct status start_tls(struct directory_link *link, bool is_implicit)
 {
     const int code = is_implicit ? link->ldap->install_tls(link->handle)
@@ -232,7 +241,7 @@ static struct status start_tls(struct directory_link *link, bool is_implicit)
                                         "and for the host in the URL");
     }
     const struct status status = directory_link_status(link, code);
-    return failed(status) ? wrap(status, "start TLS") : OK;
+    return failed(status) ? wrap(status, "start TLS") : check_tls_version(link);
 }
 
 struct status directory_link_bind(struct directory_link *link, const char *dn,

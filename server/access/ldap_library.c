@@ -34,12 +34,8 @@ static void load(void)
         good = function != NULL;
     }
     /* The first call also initialises the library, which two threads must not do at once. */
-    char *package = NULL;
-    is_loaded = good && library.get_option(NULL, LDAP_OPT_X_TLS_PACKAGE, (void *)&package) == 0;
-    if (package != NULL) {
-        library.uses_gnutls = strcmp(package, "GnuTLS") == 0;
-        library.memfree(package);
-    }
+    int version = 0;
+    is_loaded = good && library.get_option(NULL, LDAP_OPT_PROTOCOL_VERSION, &version) == 0;
 }
 
 struct status ldap_library_load(const struct ldap_library **out)

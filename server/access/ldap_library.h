@@ -37,8 +37,6 @@ struct ldap_library {
 #define ROW(name) __typeof__(ldap_##name) *(name);
     LDAP_FUNCTIONS(ROW)
 #undef ROW
-    /* Otherwise it uses OpenSSL. */
-    bool uses_gnutls;
 };
 
 /* Any thread. The library stays loaded. STATUS_UNREACHABLE if it is not installed. */

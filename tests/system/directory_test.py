@@ -3,9 +3,13 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import concurrent.futures
 import itertools
 import os
 import signal
+import socket
+import ssl
+import warnings
 
 from muster_cluster import Cluster, Node, World
 from muster_rpc import RpcError
@@ -59,6 +63,27 @@ def sign_in(node: Node, name: str, password: str | None = None, **options) -> di
 
 def role_of(node: Node, session: dict) -> str | None:
     return answer(node, "session.show", {"session": session["session"]}).get("role")
+
+
+def old_tls(node: Node, slapd: Slapd) -> None:
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.set_ciphers("DEFAULT:@SECLEVEL=0")
+    context.load_cert_chain(f"{slapd.folder}/server.crt", f"{slapd.folder}/server.key")
+    with warnings.catch_warnings(action="ignore"):
+        context.minimum_version = context.maximum_version = ssl.TLSVersion.TLSv1_1
+
+    def receive(server: socket.socket) -> bytes:
+        server.settimeout(60)
+        try:
+            with context.wrap_socket(server.accept()[0], server_side=True) as link:
+                return link.recv(4096)
+        except (ssl.SSLError, ConnectionError):
+            return b""
+    with socket.create_server(("127.0.0.1", 0)) as server, concurrent.futures.ThreadPoolExecutor() as pool:
+        received = pool.submit(receive, server)
+        text = enable(node, slapd, 3, url=f"ldaps://127.0.0.1:{server.getsockname()[1]}")
+        check("TLS failed" in text, f"a server with TLS 1.1: {text}")
+        check(READER_PASSWORD.encode() not in received.result(), "the password was sent with TLS 1.1")
 
 
 def enabling(node: Node, slapd: Slapd) -> None:
@@ -164,6 +189,7 @@ def main() -> None:
             node.environment = {"LDAPTLS_REQCERT": "never", "LDAPTLS_REQSAN": "never", "LDAPTLS_CACERT": slapd.ca}
             cluster.form()
             make_people(node)
+            old_tls(node, slapd)
             enabling(node, slapd)
             signing_in(node)
             losing_groups(world, node, slapd)
