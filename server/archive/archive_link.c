@@ -5,7 +5,6 @@
  */
 #include "archive_link.h"
 
-#include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <stdlib.h>
 #include <uv.h>
@@ -348,8 +347,6 @@ struct status archive_link_call(struct archive_link *link, const struct archive_
         }
     }
     buffer_release(&url);
-    /* libuv's threads end after OpenSSL has, which then cannot free their random generators. */
-    OPENSSL_thread_stop();
     *out = link->answer;
     return link->status;
 }

@@ -214,6 +214,8 @@ int main(int argc, char **argv)
         exit_code = life_run(&config, &next);
         fault_step(FAULT_DAEMON_RESTART);
     } while (next.restart);
+    /* Otherwise libuv's threads end after OpenSSL has, which then cannot free what it keeps for each. */
+    uv_library_shutdown();
     curl_global_cleanup();
     return exit_code;
 }
