@@ -160,6 +160,8 @@ def check_stale(alone):
             continue
         day = {"from_ms": 1767225600000, "until_ms": 1767312000000}
         params = {"records.search": {"key": "mid", "value": "1"}, "records.show": {"mid": 1}, "report.flow": day,
+                  "records.explain": {"key": "query", "value": "mid:1"},
+                  "report.affected": {"search": {"key": "mid", "value": "1"}},
                   "report.top": {**day, "kind": "sender"}}.get(method, {})
         freshness = alone.call(method, dict(params, stale=True)).get("freshness", {})
         check(freshness.get("stale"), f"{method} does not say that it is stale: {freshness}")

@@ -94,6 +94,7 @@ test('the cluster is registered', async () => {
   await open('Cloud service');
   await page.getByRole('button', { name: 'Enable' }).click();
   await page.getByText('in the appliance’s web interface').waitFor();
+  await page.getByLabel('The appliance shows that it is registered').check();
   await page.getByRole('button', { name: 'Register', exact: true }).click();
   await page.getByText('machine mode').waitFor();
   await answered();

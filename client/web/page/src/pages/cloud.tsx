@@ -209,11 +209,11 @@ function RegisterStep({
   const register = async () => {
     setProblem(null);
     try {
-      await call('registration.register', {
-        ...(tokenless ? {} : { token: token.trim() }),
-        ...timeToLook(registration),
-        mode: 'machine',
-      });
+      await call(
+        'registration.register',
+        { ...(tokenless ? {} : { token: token.trim() }), mode: 'machine' },
+        timeToLook(registration),
+      );
       setToken('');
     } catch (error) {
       setProblem(failure(error));
@@ -444,7 +444,7 @@ function Deregister({ registration, onClose }: { registration: Registration; onC
       danger
       does="registration.deregister"
       onOk={() =>
-        call('registration.deregister', { mode: 'machine', ...timeToLook(registration), ...(forget ? { forget } : {}) })
+        call('registration.deregister', { mode: 'machine', ...(forget ? { forget } : {}) }, timeToLook(registration))
       }
       onClose={onClose}
     >

@@ -101,10 +101,16 @@ async function untilAnswered(method: Method, body: object): Promise<unknown> {
   }
 }
 
+interface CallOptions {
+  stale?: boolean;
+  deadline_ms?: number;
+  reads?: boolean /* It changes nothing, whatever role it takes. */;
+}
+
 export async function call<M extends Method>(
   method: M,
   params: Params<M>,
-  { reads, ...options }: { stale?: boolean; reads?: boolean /* It changes nothing, whatever role it takes. */ } = {},
+  { reads, ...options }: CallOptions = {},
 ): Promise<Result<M>> {
   const body = {
     ...params,
