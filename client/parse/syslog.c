@@ -21,17 +21,41 @@ static struct slice after(struct slice bytes, size_t size)
 
 /* --------------------------------------------------------------------------------------- framing */
 
-/* Take off what belongs to a message that was too long. */
+/* The byte that ends the first message, or NULL. The first one found decides for the connection. */
+static const char *find_end(struct syslog_reader *reader, struct slice bytes)
+{
+    const char *text = bytes.data;
+    if (reader->ending == SYSLOG_ENDING_LINE_FEED) {
+        return memchr(text, '\n', bytes.size);
+    }
+    for (size_t i = 0; i < bytes.size; i++) {
+        if (text[i] == '\0') {
+            reader->ending = SYSLOG_ENDING_NUL;
+            return text + i;
+        }
+        if (text[i] == '\n') {
+            reader->ending =
+                reader->ending == SYSLOG_ENDING_NUL ? SYSLOG_ENDING_NUL : SYSLOG_ENDING_LINE_FEED;
+            return text + i;
+        }
+    }
+    return NULL;
+}
+
+/* Take off what belongs to a message that was too long, and NUL bytes between messages. */
 static struct slice skip(struct syslog_reader *reader, struct slice bytes)
 {
     size_t size = reader->skips < bytes.size ? (size_t)reader->skips : bytes.size;
     reader->skips -= size;
     bytes = after(bytes, size);
     if (reader->skips_line && bytes.size > 0) {
-        const char *end = memchr(bytes.data, '\n', bytes.size);
+        const char *end = find_end(reader, bytes);
         reader->skips_line = end == NULL;
         bytes =
             after(bytes, end == NULL ? bytes.size : (size_t)(end + 1 - (const char *)bytes.data));
+    }
+    while (bytes.size > 0 && *(const char *)bytes.data == '\0') {
+        bytes = after(bytes, 1);
     }
     return bytes;
 }
@@ -47,7 +71,7 @@ static bool take(struct syslog_reader *reader, struct slice *bytes, struct slice
     }
     bool is_counted = has_number && scan_begins(text, " <");
     text = is_counted ? after(text, 1) : *bytes;
-    const char *end = is_counted ? NULL : memchr(text.data, '\n', text.size);
+    const char *end = is_counted ? NULL : find_end(reader, text);
     size_t size = is_counted    ? (size_t)count
                   : end != NULL ? (size_t)(end - (const char *)text.data)
                                 : text.size + 1;

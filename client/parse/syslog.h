@@ -6,6 +6,9 @@
  * of it, or end with a line end. Both forms of messages are known: RFC 3164, with all that appliances
  * leave out of it, and RFC 5424.
  *
+ * A NUL byte ends messages only on a connection whose first message without a size ended with one.
+ * Elsewhere it is text, so that a NUL in a subject cannot begin a forged line.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SYSLOG_H
@@ -19,12 +22,15 @@
 #define SYSLOG_MESSAGE_SIZE_MAX                                                                    \
     65000U /* Bytes; a longer one is cut. With its header it is still a line. */
 
+enum syslog_ending { SYSLOG_ENDING_UNKNOWN, SYSLOG_ENDING_LINE_FEED, SYSLOG_ENDING_NUL };
+
 /* Zero-initialised is the beginning of a connection. */
 struct syslog_reader {
     struct buffer bytes; /* Of a message that is not there whole: one message at most. */
     uint64_t skips;      /* Bytes of a message that was too long. */
     bool skips_line;     /* The same, to its line end. */
     uint64_t cuts;       /* Messages that were too long. */
+    enum syslog_ending ending;
 };
 
 /* A message is there, valid during the call. False: stop, as memory ran out. */

@@ -10,10 +10,13 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/magic.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -161,17 +164,50 @@ static bool move_kept(int folder, const char *name)
     return is_moved;
 }
 
+/* There a lease is refused for other reasons than a writer, or knows only this machine's writers. */
+static bool is_remote(int file)
+{
+    struct statfs disk;
+    if (fstatfs(file, &disk) != 0) {
+        return true;
+    }
+    uint32_t type = (uint32_t)disk.f_type;
+    return type == NFS_SUPER_MAGIC || type == CIFS_SUPER_MAGIC || type == SMB2_SUPER_MAGIC ||
+           type == FUSE_SUPER_MAGIC;
+}
+
+/* Whether more may be written to a file that was read as `info` shows it. */
+static bool may_grow(int folder, const char *name, const struct stat *info)
+{
+    struct stat now;
+    uint64_t changed_ns = mtime_ns(info) < ctime_ns(info) ? mtime_ns(info) : ctime_ns(info);
+    bool grows = changed_ns / 1000000 + LOG_FOLDER_STALL_MAX_MS > clock_now_ms();
+    int file = openat(folder, name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
+    if (file < 0) {
+        return grows;
+    }
+    /* A writer that comes during the lease causes a signal. SIGURG is ignored; SIGIO would kill. */
+    if (!is_remote(file) && fcntl(file, F_SETSIG, SIGURG) == 0) {
+        grows = fcntl(file, F_SETLEASE, F_RDLCK) != 0 && (errno == EAGAIN || grows);
+    }
+    grows = grows || fstat(file, &now) != 0 || now.st_ino != info->st_ino ||
+            now.st_size != info->st_size;
+    close(file);
+    return grows;
+}
+
 /* If it fails, the next look does it. A new file may get the inode at once, and begin with the same bytes:
  * nothing of that one has been read. */
 static void remove_read(const struct look *look, int folder, const char *name,
                         struct log_read_file *known, const struct stat *info)
 {
-    if (!look->folder->options.removes || is_needed(look, info)) {
+    const struct log_folder_options *options = &look->folder->options;
+    if (!options->removes || is_needed(look, info) ||
+        (known->stays && look->folder->count <= LOG_FOLDER_KEPT_MAX) ||
+        (!options->is_live && may_grow(folder, name, info))) {
         return;
     }
-    bool is_gone = known->stays
-                       ? look->folder->count > LOG_FOLDER_KEPT_MAX && move_kept(folder, name)
-                       : unlinkat(folder, name, 0) == 0;
+    bool is_gone = known->stays ? move_kept(folder, name) : unlinkat(folder, name, 0) == 0;
     if (is_gone) {
         *known = (struct log_read_file){.identity = known->identity};
     }

@@ -10,6 +10,10 @@
  * must not use up LOG_FOLDER_FILES_MAX: beyond LOG_FOLDER_KEPT_MAX files they are moved into the
  * subfolder LOG_FOLDER_KEPT_NAME, which is not read.
  *
+ * An upload may stall at the end of a line, and then looks whole. So no file is removed or moved while
+ * it is open for writing. The system tells that only to the file's owner and to root, and only on a
+ * local disk. Otherwise the file stays until it has not changed for LOG_FOLDER_STALL_MAX_MS.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef LOG_FOLDER_H
@@ -20,6 +24,8 @@
 
 #define LOG_FOLDER_QUIET_MS 5000
 #define LOG_FOLDER_RETRY_MS 60000
+/* TCP's keep-alive gives up on a dead sender after 2 hours and 11 minutes. */
+#define LOG_FOLDER_STALL_MAX_MS (3 * UINT64_C(3600000))
 #define LOG_FOLDER_KEPT_MAX (LOG_FOLDER_FILES_MAX / 2)
 #define LOG_FOLDER_KEPT_NAME "kept"
 

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 #include <zlib.h>
 
@@ -38,7 +39,7 @@ static void write_file(const struct place *place, const char *name, struct slice
     char path[PATH_MAX];
     (void)snprintf(path, sizeof(path), "%s/%s", place->folder, name);
     int file = open(path, O_WRONLY | O_CREAT | O_APPEND, 0600);
-    CHECK(file >= 0);
+    CHECK(file >= 0 && fchmod(file, 0644) == 0);
     CHECK(write(file, text.data, text.size) == (ssize_t)text.size);
     struct timespec times[2] = {{.tv_sec = at_s}, {.tv_sec = at_s}};
     CHECK(at_s == 0 || futimens(file, times) == 0);
@@ -292,6 +293,57 @@ static void test_inode_used_again(void **state)
     scratch_remove(place.folder);
 }
 
+static void test_upload_stalls_at_line_end(void **state)
+{
+    (void)state;
+    struct place place;
+    place_make(&place);
+    write_file(&place, FIRST, slice_of("one\n"), 100);
+    write_file(&place, SECOND, slice_of("two\n"), 100);
+    int folder = open(place.folder, O_RDONLY | O_DIRECTORY);
+    int upload = openat(folder, FIRST, O_WRONLY | O_APPEND);
+    struct log_follow *follow = open_folder(&place, true);
+    check_reads(follow, "one\ntwo\n");
+    save_all(follow);
+    check_reads(follow, "");
+    CHECK(exists(&place, FIRST));
+
+    CHECK(write(upload, "more\n", 5) == 5);
+    CHECK(futimens(upload, (struct timespec[2]){{.tv_sec = 110}, {.tv_sec = 110}}) == 0);
+    close(upload);
+    write_file(&place, THIRD, slice_of("three\n"), 100);
+    check_reads(follow, "more\nthree\n");
+    save_all(follow);
+    check_reads(follow, "");
+    CHECK(!exists(&place, FIRST));
+    log_follow_close(follow);
+    close(folder);
+    scratch_remove(place.folder);
+}
+
+/* Of another user's file, the system does not say whether it is open. */
+static void test_upload_of_another_user(void **state)
+{
+    (void)state;
+    struct place place;
+    if (geteuid() != 0) {
+        skip();
+    }
+    place_make(&place);
+    write_file(&place, FIRST, slice_of("one\n"), time(NULL) - 4 * (time_t)3600);
+    write_file(&place, SECOND, slice_of("two\n"), time(NULL) - 2 * (time_t)3600);
+    write_file(&place, THIRD, slice_of("three\n"), 100);
+    CHECK(chmod(place.folder, 0777) == 0 && seteuid(65534) == 0);
+    struct log_follow *follow = open_folder(&place, true);
+    check_reads(follow, "one\ntwo\nthree\n");
+    save_all(follow);
+    check_reads(follow, "");
+    CHECK(seteuid(0) == 0);
+    CHECK(!exists(&place, FIRST) && exists(&place, SECOND));
+    log_follow_close(follow);
+    scratch_remove(place.folder);
+}
+
 static void on_kept(void *context, const char *name, enum log_keep reason)
 {
     CHECK(buffer_print(context, "%s:%d ", name, (int)reason));
@@ -404,6 +456,8 @@ int main(void)
         cmocka_unit_test(test_restart_in_large_packed_file),
         cmocka_unit_test(test_other_kinds_and_removal),
         cmocka_unit_test(test_inode_used_again),
+        cmocka_unit_test(test_upload_stalls_at_line_end),
+        cmocka_unit_test(test_upload_of_another_user),
         cmocka_unit_test(test_kept_across_restart),
         cmocka_unit_test(test_two_crashes),
         cmocka_unit_test(test_too_many_kept),

@@ -70,26 +70,35 @@ static bool on_message(void *context, struct slice message)
     return buffer_append(all, message.data, message.size) && buffer_append(all, "|", 1);
 }
 
+#define BYTES(text) ((struct slice){text, sizeof(text) - 1})
+
 /* However the stream is cut into chunks. */
-static void test_framing(void **state)
+static void check_framing(struct slice stream, struct slice expected)
 {
-    (void)state;
-    static const char stream[] =
-        "<1>one\r\n8 <2>two\nx\n<3>three\n\n5 apples\n12 <4>four five6 <6>six<7>end";
-    static const char expected[] =
-        "<1>one\r|<2>two\nx|<3>three|5 apples|<4>four five|<6>six|<7>end|";
-    for (size_t step = 1; step < sizeof(stream); step++) {
+    for (size_t step = 1; step <= stream.size; step++) {
         struct syslog_reader reader = {0};
         struct buffer all = {0};
-        for (size_t at = 0; at < sizeof(stream) - 1; at += step) {
-            size_t left = sizeof(stream) - 1 - at;
-            struct slice chunk = {.data = stream + at, .size = left < step ? left : step};
+        for (size_t at = 0; at < stream.size; at += step) {
+            size_t left = stream.size - at;
+            struct slice chunk = {(const char *)stream.data + at, left < step ? left : step};
             CHECK(syslog_read(&reader, chunk, &all, on_message));
         }
         CHECK(syslog_finish(&reader, &all, on_message));
-        CHECK_SLICE(buffer_slice(&all), slice_of(expected));
+        CHECK_SLICE(buffer_slice(&all), expected);
         buffer_release(&all);
     }
+}
+
+static void test_framing(void **state)
+{
+    (void)state;
+    check_framing(
+        BYTES("<1>one\r\n8 <2>two\nx\n<3>three\n\n5 apples\n12 <4>four five6 <6>six<7>end"),
+        BYTES("<1>one\r|<2>two\nx|<3>three|5 apples|<4>four five|<6>six|<7>end|"));
+    check_framing(BYTES("<1>one\0<2>two\n\0<3>three\0\0<4>four\0"),
+                  BYTES("<1>one|<2>two|<3>three|<4>four|"));
+    check_framing(BYTES("<1>one\n\0<2>two\n\0"), BYTES("<1>one|<2>two|"));
+    check_framing(BYTES("<1>one\n<2>two\0<3>forged\n"), BYTES("<1>one|<2>two\0<3>forged|"));
 }
 
 /* The size is no part of a message, even if the connection ends before the message does. */
