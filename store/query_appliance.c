@@ -7,6 +7,8 @@
 #include "store/appliance.h"
 #include "store_state.h"
 
+#define MINUTE_MS UINT64_C(60000)
+
 /* A period that `from_ms` lies in counts in proportion. */
 static uint64_t sum_from(struct codec_list list, uint64_t from_ms, uint64_t period_ms)
 {
@@ -26,7 +28,7 @@ static struct appliance_view view_of(const struct appliance_row *row, uint64_t n
 {
     uint64_t hour_ago_ms = now_ms > APPLIANCE_HOUR_MS ? now_ms - APPLIANCE_HOUR_MS : 0;
     struct habit habit;
-    appliance_row_get_habit(row, &habit);
+    habit_of_row(&row->habit, &habit);
     return (struct appliance_view){
         .serial = row->serial,
         .host = row->host,
@@ -40,6 +42,24 @@ static struct appliance_view view_of(const struct appliance_row *row, uint64_t n
     };
 }
 
+/* Empty if memory runs out. */
+static struct codec_list source_views(struct arena *arena, struct codec_list stored)
+{
+    const struct source_row *rows = stored.items;
+    struct source_view *views = arena_alloc(arena, stored.count, sizeof *views);
+    for (size_t i = 0; views != NULL && i < stored.count; i++) {
+        struct habit habit;
+        habit_of_row(&rows[i].habit, &habit);
+        views[i] = (struct source_view){
+            .log = rows[i].log,
+            .feed = rows[i].feed,
+            .last_arrival_ms = habit.minute * MINUTE_MS,
+            .silent_at_ms = habit_silent_at_ms(&habit, (habit.minute + 1) * MINUTE_MS),
+        };
+    }
+    return (struct codec_list){.items = views, .count = views == NULL ? 0 : stored.count};
+}
+
 struct status store_appliances(struct store *store, struct arena *arena, uint64_t now_ms,
                                struct codec_list *out)
 {
@@ -51,11 +71,12 @@ struct status store_appliances(struct store *store, struct arena *arena, uint64_
     struct txn txn;
     reader_begin(&txn, store, arena);
     size_t count = appliance_rows(&txn, rows);
+    for (size_t i = 0; i < count && !failed(txn.status); i++) {
+        views[i] = view_of(&rows[i], now_ms);
+        views[i].sources = source_views(arena, source_rows_get(&txn, rows[i].serial));
+    }
     struct status status = reader_end(&txn, store, true, "appliances");
     *out = (struct codec_list){.items = views, .count = failed(status) ? 0 : count};
-    for (size_t i = 0; i < out->count; i++) {
-        views[i] = view_of(&rows[i], now_ms);
-    }
     return status;
 }
 

@@ -107,6 +107,7 @@ static void send_report(struct feed *feed, bool is_final)
         health->is_full = syslog_server_is_full(feed->syslog);
         health->messages_lost = loss.messages;
         health->connections_cut = loss.connections;
+        health->failed_syncs = loss.failed_syncs;
     } else if (feed->follow != NULL) {
         health->files_unread = log_follow_counts(feed->follow)->unread;
     }

@@ -32,6 +32,7 @@ static size_t rows_of(const struct feed_summary *summary, struct row rows[ROWS_M
         {"syslog_drops", "  dropped, over UDP", summary->syslog.drops, true},
         {"syslog_cuts", "  too long, truncated", summary->syslog.cuts, true},
         {"syslog_unwritten", "  lost on a full disk", summary->syslog.unwritten, true},
+        {"syslog_failed_syncs", "Failed syncs of the spool", summary->syslog.failed_syncs, true},
         {"syslog_broken", "Syslog connections cut", summary->syslog.broken, true},
         {"syslog_refused", "Syslog connections refused", summary->syslog.refused, true},
         {"lines", "Lines read", log->lines, false},

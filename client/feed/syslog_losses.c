@@ -1,5 +1,5 @@
 /*
- * The file of losses is one line: the time of the last loss, messages, connections.
+ * The file of losses is one line: the time of the last loss, messages, connections, failed syncs.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -13,14 +13,14 @@
 
 #include "parse/text_scan.h"
 
-#define LINE_SIZE 63
+#define LINE_SIZE 84
 
 static void save(const struct syslog_losses *losses)
 {
     char line[LINE_SIZE + 1];
-    (void)snprintf(line, sizeof line, "%20" PRIu64 " %20" PRIu64 " %20" PRIu64 "\n",
+    (void)snprintf(line, sizeof line, "%20" PRIu64 " %20" PRIu64 " %20" PRIu64 " %20" PRIu64 "\n",
                    atomic_load(&losses->last_ms), atomic_load(&losses->messages),
-                   atomic_load(&losses->connections));
+                   atomic_load(&losses->connections), atomic_load(&losses->failed_syncs));
     /* The journal has the losses even if this fails. */
     (void)!pwrite(losses->file, line, LINE_SIZE, 0);
 }
@@ -43,6 +43,7 @@ void syslog_losses_open(struct syslog_losses *losses, const char *folder)
     losses->last_ms = next_number(&rest);
     losses->messages = next_number(&rest);
     losses->connections = next_number(&rest);
+    losses->failed_syncs = next_number(&rest);
     save(losses);
 }
 
@@ -57,18 +58,19 @@ void syslog_losses_close(struct syslog_losses *losses)
 struct syslog_loss syslog_losses_latest(const struct syslog_losses *losses, uint64_t now_ms)
 {
     return now_ms < losses->last_ms + SYSLOG_LOSSES_LAST_MS
-               ? (struct syslog_loss){losses->messages, losses->connections}
+               ? (struct syslog_loss){losses->messages, losses->connections, losses->failed_syncs}
                : (struct syslog_loss){0};
 }
 
 void syslog_losses_add(struct syslog_losses *losses, struct syslog_loss loss, uint64_t now_ms)
 {
-    if (loss.messages == 0 && loss.connections == 0) {
+    if (loss.messages == 0 && loss.connections == 0 && loss.failed_syncs == 0) {
         return;
     }
     struct syslog_loss before = syslog_losses_latest(losses, now_ms);
     losses->messages = before.messages + loss.messages;
     losses->connections = before.connections + loss.connections;
+    losses->failed_syncs = before.failed_syncs + loss.failed_syncs;
     losses->last_ms = now_ms;
     save(losses);
 }

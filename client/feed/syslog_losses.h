@@ -19,6 +19,8 @@ struct syslog_loss {
     uint64_t messages;
     /* Cut after they had brought a message; how many messages that cost is not known. */
     uint64_t connections;
+    /* Of the spool. What they should have written may be lost. */
+    uint64_t failed_syncs;
 };
 
 /* One thread adds, any thread reads. */
@@ -27,6 +29,7 @@ struct syslog_losses {
     _Atomic uint64_t last_ms;
     _Atomic uint64_t messages;
     _Atomic uint64_t connections;
+    _Atomic uint64_t failed_syncs;
 };
 
 /* Without a file, losses are remembered by this run only. */

@@ -91,6 +91,7 @@ struct syslog_server {
     struct loss drops;
     struct loss broken;
     struct loss refused;
+    struct loss failed_syncs;
     struct syslog_losses losses;
     uint64_t messages_noted; /* In `losses`. */
     uint64_t cuts_unnoted;
@@ -120,10 +121,14 @@ static void report_loss(struct loss *loss, const char *what, bool is_last)
 static void report_losses(struct syslog_server *server, bool is_last)
 {
     uint64_t lost = server->drops.count + server->unwritten.count;
-    const struct syslog_loss news = {lost - server->messages_noted, server->cuts_unnoted};
+    const struct syslog_loss news = {lost - server->messages_noted, server->cuts_unnoted,
+                                     server->spool.failed_syncs - server->failed_syncs.count};
     syslog_losses_add(&server->losses, news, clock_now_ms());
     server->messages_noted = lost;
     server->cuts_unnoted = 0;
+    server->failed_syncs.count = server->spool.failed_syncs;
+    server->failed_syncs.last = server->spool.last_failed_sync;
+    report_loss(&server->failed_syncs, "spool syncs failed, and messages may be lost", is_last);
     report_loss(&server->unwritten, "messages were lost for lack of space", is_last);
     report_loss(&server->drops, "messages over UDP were dropped", is_last);
     report_loss(&server->broken, "connections were cut, and messages may be lost", is_last);
@@ -173,8 +178,9 @@ static void on_synced(uv_fs_t *request)
 {
     struct syslog_server *server = request->data;
     if (request->result < 0) {
-        (void)fprintf(stderr, "muster-feed: sync the spool %s: %s\n", server->spool.folder,
-                      uv_strerror((int)request->result));
+        server->spool.last_failed_sync =
+            fail_errno((int)-request->result, "sync %s", server->spool.folder);
+        server->spool.failed_syncs++;
     }
     uv_fs_req_cleanup(request);
     close(server->sync_file);
@@ -454,6 +460,7 @@ static void *work(void *context)
     struct syslog_server *server = context;
     (void)uv_run(&server->loop, UV_RUN_DEFAULT);
     write_lines(server); /* What came with the last turn. */
+    syslog_spool_close(&server->spool);
     report_losses(server, true);
     return NULL;
 }
@@ -623,6 +630,7 @@ void syslog_server_stop(struct syslog_server *server, struct syslog_counts *out)
         .broken = server->broken.count,
         .refused = server->refused.count,
         .unwritten = server->unwritten.count,
+        .failed_syncs = server->failed_syncs.count,
     };
     (void)uv_loop_close(&server->loop);
     syslog_spool_close(&server->spool);

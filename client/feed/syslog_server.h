@@ -48,6 +48,7 @@ struct syslog_counts {
     uint64_t broken;
     uint64_t refused;   /* Connections: too many, or their TLS handshake failed. */
     uint64_t unwritten; /* Messages for which the disk had no space when the server stopped. */
+    uint64_t failed_syncs;
 };
 
 struct syslog_server;

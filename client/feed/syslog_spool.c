@@ -164,8 +164,8 @@ static void close_file(struct syslog_spool *spool)
         return;
     }
     if (fdatasync(spool->file) != 0) {
-        (void)fprintf(stderr, "muster-feed: %s\n",
-                      fail_errno(errno, "sync the spool %s", spool->folder).message);
+        spool->last_failed_sync = fail_errno(errno, "sync %s", spool->folder);
+        spool->failed_syncs++;
     }
     close(spool->file);
     spool->file = -1;

@@ -39,8 +39,10 @@ struct syslog_spool {
     bool has_spare;
     int file; /* -1: none. */
     uint64_t file_size;
-    bool is_in_line;     /* The file ends within a line. */
-    bool is_unsynced;    /* Written to since syslog_spool_take_unsynced(). */
+    bool is_in_line;       /* The file ends within a line. */
+    bool is_unsynced;      /* Written to since syslog_spool_take_unsynced(). */
+    uint64_t failed_syncs; /* Also the caller's: see syslog_spool_take_unsynced(). */
+    struct status last_failed_sync;
     uint64_t last_ms;    /* In the last file's name. */
     struct buffer lines; /* Not yet written. */
 };
@@ -61,7 +63,7 @@ MUST_USE struct status syslog_spool_open(const char *folder, uint64_t size_max, 
  */
 uint64_t syslog_spool_recover(struct syslog_spool *spool);
 
-/* Syncs what was written. */
+/* Syncs what was written. May be called twice. */
 void syslog_spool_close(struct syslog_spool *spool);
 
 /* Write `lines`. STATUS_FULL: no more must be taken until it succeeds. What the disk had no space for stays in

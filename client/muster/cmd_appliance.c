@@ -31,12 +31,27 @@ static const struct codec_field row_fields[] = {
 };
 static const struct codec row_codec = CODEC(struct row, "row", row_fields);
 
-static struct slice join_logs(struct arena *arena, const struct codec_list *logs)
+static const char *mark_of(const struct rpc_appliance *appliance, struct slice log)
 {
+    const struct rpc_silent_log *silent = appliance->silent_logs.items;
+    const char *mark = "";
+    for (size_t i = 0; i < appliance->silent_logs.count; i++) {
+        if (slice_equal(silent[i].log, log) && silent[i].feed.size == 0) {
+            return " (silent)";
+        }
+        mark = slice_equal(silent[i].log, log) ? " (a feed is silent)" : mark;
+    }
+    return mark;
+}
+
+static struct slice join_logs(struct arena *arena, const struct rpc_appliance *appliance)
+{
+    const struct codec_list *logs = &appliance->logs;
     const struct slice *names = logs->items;
     struct buffer text = {0};
     for (size_t i = 0; i < logs->count; i++) {
-        (void)buffer_print(&text, "%s%.*s", i == 0 ? "" : ",", SLICE_ARG(names[i]));
+        (void)buffer_print(&text, "%s%.*s%s", i == 0 ? "" : ",", SLICE_ARG(names[i]),
+                           mark_of(appliance, names[i]));
     }
     struct slice joined = arena_copy(arena, buffer_slice(&text));
     buffer_release(&text);
@@ -77,7 +92,7 @@ static int show_appliances(struct cli *cli, const void *result, bool compact)
         rows[i] = (struct row){
             .name = appliances[i].name,
             .serial = appliances[i].serial,
-            .logs = join_logs(&cli->arena, &appliances[i].logs),
+            .logs = join_logs(&cli->arena, &appliances[i]),
             .state = appliances[i].state,
             .last_arrival_ms = appliances[i].last_arrival_ms,
             .records_last_hour = appliances[i].records_last_hour,

@@ -5,6 +5,14 @@
  */
 #include "protocol/appliances.h"
 
+static const struct codec_field silent_log_fields[] = {
+    CODEC_FIELD(struct rpc_silent_log, 1, log, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_silent_log, 2, feed, CODEC_TEXT, RPC_FEED_SOURCE_SIZE_MAX),
+    CODEC_FIELD(struct rpc_silent_log, 3, last_arrival_ms, CODEC_U64, UINT64_MAX),
+};
+const struct codec rpc_silent_log_codec =
+    CODEC(struct rpc_silent_log, "silent_log", silent_log_fields);
+
 static const struct codec_field appliance_fields[] = {
     CODEC_FIELD(struct rpc_appliance, 1, serial, CODEC_TEXT, RECORD_SERIAL_SIZE_MAX),
     CODEC_FIELD(struct rpc_appliance, 2, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),
@@ -17,6 +25,8 @@ static const struct codec_field appliance_fields[] = {
     CODEC_FIELD(struct rpc_appliance, 9, records_last_hour, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_appliance, 10, lines, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_appliance, 11, lines_not_understood, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_appliance, 12, silent_logs, CODEC_LIST, RPC_APPLIANCE_LOGS_MAX,
+                          &rpc_silent_log_codec),
 };
 const struct codec rpc_appliance_codec = CODEC(struct rpc_appliance, "appliance", appliance_fields);
 
@@ -51,6 +61,7 @@ static const struct codec_field health_fields[] = {
     CODEC_OPTIONAL(struct rpc_feed_health, 4, messages_lost, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_feed_health, 5, connections_cut, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_feed_health, 6, lacks_serial, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_feed_health, 7, failed_syncs, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_feed_health_codec =
     CODEC(struct rpc_feed_health, "feed_health", health_fields);

@@ -8,6 +8,11 @@
 #include "arrivals.h"
 #include "store/appliance.h"
 
+/* As long as a habit lasts. After that the feed is taken to be retired. */
+#define FEED_SILENCE_MAX_MS (14 * UINT64_C(86400000))
+
+_Static_assert(STORE_APPLIANCE_SOURCES_MAX <= RPC_APPLIANCE_LOGS_MAX, "all can be silent");
+
 static const struct member *find_member(const struct codec_list *members, struct slice serial)
 {
     const struct member *items = members->items;
@@ -19,8 +24,55 @@ static const struct member *find_member(const struct codec_list *members, struct
     return NULL;
 }
 
-static const char *state_of(const struct appliance_view *view, uint64_t now_ms)
+/* The last arrival of what a source is a part of: its kind of log, or the appliance. */
+static uint64_t last_of_whole(const struct appliance_view *view, const struct source_view *part)
 {
+    const struct source_view *sources = view->sources.items;
+    if (part->feed.size == 0) {
+        return view->last_arrival_ms;
+    }
+    for (size_t i = 0; i < view->sources.count; i++) {
+        if (sources[i].log == part->log && sources[i].feed.size == 0) {
+            return sources[i].last_arrival_ms;
+        }
+    }
+    return 0;
+}
+
+/* A source that stopped together with the whole is not named: the whole is. */
+static bool is_silent_alone(const struct appliance_view *view, const struct source_view *source,
+                            uint64_t now_ms)
+{
+    return source->silent_at_ms != 0 && now_ms >= source->silent_at_ms &&
+           last_of_whole(view, source) >= source->last_arrival_ms + HABIT_SILENCE_MIN_MS &&
+           (source->feed.size == 0 || now_ms < source->last_arrival_ms + FEED_SILENCE_MAX_MS);
+}
+
+/* Empty if memory runs out. */
+static struct codec_list silent_logs(struct arena *arena, const struct appliance_view *view,
+                                     uint64_t now_ms)
+{
+    const struct source_view *sources = view->sources.items;
+    struct rpc_silent_log *logs = arena_alloc(arena, view->sources.count, sizeof *logs);
+    size_t count = 0;
+    for (size_t i = 0; logs != NULL && i < view->sources.count; i++) {
+        if (is_silent_alone(view, &sources[i], now_ms)) {
+            logs[count++] = (struct rpc_silent_log){slice_of(arrivals_log_name(sources[i].log)),
+                                                    sources[i].feed, sources[i].last_arrival_ms};
+        }
+    }
+    return (struct codec_list){.items = logs, .count = count};
+}
+
+static const char *state_of(const struct appliance_view *view, struct codec_list silent,
+                            uint64_t now_ms)
+{
+    const struct rpc_silent_log *logs = silent.items;
+    for (size_t i = 0; i < silent.count; i++) {
+        if (logs[i].feed.size == 0) {
+            return "silent";
+        }
+    }
     if (view->silent_at_ms == 0) {
         return "learning";
     }
@@ -30,6 +82,11 @@ static const char *state_of(const struct appliance_view *view, uint64_t now_ms)
 bool appliance_is_silent(const struct rpc_appliance *appliance)
 {
     return slice_equal(appliance->state, slice_of("silent"));
+}
+
+bool appliance_is_wholly_silent(const struct rpc_appliance *appliance, uint64_t now_ms)
+{
+    return appliance->silent_at_ms != 0 && now_ms >= appliance->silent_at_ms;
 }
 
 struct status appliance_list(struct store *store, struct arena *arena, uint64_t now_ms,
@@ -51,18 +108,20 @@ struct status appliance_list(struct store *store, struct arena *arena, uint64_t 
         const struct appliance_view *view = &views[i];
         const struct member *member = find_member(&members, view->serial);
         struct slice logged_name = view->host.size > 0 ? view->host : view->serial;
+        struct codec_list silent = silent_logs(arena, view, now_ms);
         rows[i] = (struct rpc_appliance){
             .serial = view->serial,
             .name = member != NULL ? member->name : logged_name,
             .member = member != NULL,
             .logs = arrivals_log_names(arena, view->logs),
-            .state = slice_of(state_of(view, now_ms)),
+            .state = slice_of(state_of(view, silent, now_ms)),
             .first_arrival_ms = view->first_arrival_ms,
             .last_arrival_ms = view->last_arrival_ms,
             .silent_at_ms = view->silent_at_ms,
             .records_last_hour = view->records_last_hour,
             .lines = view->lines,
             .lines_not_understood = view->lines_not_understood,
+            .silent_logs = silent,
         };
     }
     *out = (struct codec_list){.items = rows, .count = stored.count};

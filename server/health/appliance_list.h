@@ -13,6 +13,8 @@
 MUST_USE struct status appliance_list(struct store *store, struct arena *arena, uint64_t now_ms,
                                       struct codec_list *out);
 
+/* One kind of its logs, or all. */
 bool appliance_is_silent(const struct rpc_appliance *appliance);
+bool appliance_is_wholly_silent(const struct rpc_appliance *appliance, uint64_t now_ms);
 
 #endif

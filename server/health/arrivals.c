@@ -12,6 +12,7 @@
 #define CURRENT_AGE_MAX_MS UINT64_C(86400000)
 
 _Static_assert(RPC_APPLIANCES_MAX == STORE_APPLIANCES_MAX, "appliance.list shows all of them");
+_Static_assert(RPC_FEED_SOURCE_SIZE_MAX == STORE_FEED_SIZE_MAX, "a feed's name is stored whole");
 
 /* The index is the bit in the state: never reordered. */
 static const char *const log_names[] = {"other", "mail_logs", "cef", "access", "scanner"};
@@ -25,6 +26,16 @@ static uint64_t bit_of_feed(struct slice feed)
         }
     }
     return 1;
+}
+
+const char *arrivals_log_name(uint64_t log)
+{
+    for (size_t i = 0; i < LOG_COUNT; i++) {
+        if (log == UINT64_C(1) << i) {
+            return log_names[i];
+        }
+    }
+    return log_names[0];
 }
 
 struct codec_list arrivals_log_names(struct arena *arena, uint64_t logs)
@@ -65,6 +76,30 @@ static struct arrival *find_or_add(struct arrivals *arrivals, struct slice seria
     return arrival;
 }
 
+static void add_source(struct arrivals *arrivals, struct slice serial, uint64_t log,
+                       struct slice feed)
+{
+    for (size_t i = 0; i < arrivals->source_count; i++) {
+        const struct arrival_source *one = &arrivals->sources[i];
+        if (one->log == log && slice_equal(serial, slice_of(one->serial)) &&
+            slice_equal(feed, slice_of(one->feed))) {
+            return;
+        }
+    }
+    struct arrival_source source = {.log = log};
+    if (arrivals->source_count < STORE_NOTED_SOURCES_MAX &&
+        slice_to_text(serial, source.serial, sizeof source.serial) &&
+        (feed.size == 0 || slice_to_text(feed, source.feed, sizeof source.feed))) {
+        arrivals->sources[arrivals->source_count++] = source;
+    }
+}
+
+/* A feed of mail logs also reads the scanners' lines, which say nothing about the mail log. */
+static bool is_mixed(struct slice feed)
+{
+    return slice_equal(feed, slice_of("mail_logs"));
+}
+
 static bool is_current(uint64_t logged_ms, uint64_t now_ms)
 {
     return logged_ms >= now_ms || now_ms - logged_ms <= CURRENT_AGE_MAX_MS;
@@ -81,6 +116,7 @@ void arrivals_add_records(struct arrivals *arrivals, struct slice feed, struct c
     const struct message_record *items = records.items;
     uint64_t log = bit_of_feed(feed);
     struct arrival *arrival = NULL;
+    const struct arrival *noted = NULL;
     for (size_t i = 0; i < records.count; i++) {
         if (i == 0 || !slice_equal(items[i].serial, items[i - 1].serial)) {
             arrival = find_or_add(arrivals, items[i].serial);
@@ -91,6 +127,12 @@ void arrivals_add_records(struct arrivals *arrivals, struct slice feed, struct c
             add(&arrival->counts.records,
                 (i + 1) * new_count / records.count - i * new_count / records.count);
         }
+        bool is_of_log = !is_mixed(feed) || !items[i].supplement;
+        if (arrival != NULL && arrival != noted && is_of_log &&
+            is_current(items[i].last_ms, now_ms)) {
+            add_source(arrivals, items[i].serial, log, (struct slice){0});
+            noted = arrival;
+        }
     }
 }
 
@@ -98,6 +140,7 @@ void arrivals_add_report(struct arrivals *arrivals, const struct rpc_appliance_r
                          uint64_t now_ms)
 {
     const struct rpc_appliance_lines *items = report->appliances.items;
+    uint64_t log = bit_of_feed(report->feed);
     for (size_t i = 0; i < report->appliances.count; i++) {
         struct arrival *arrival = find_or_add(arrivals, items[i].serial);
         if (arrival == NULL) {
@@ -106,10 +149,19 @@ void arrivals_add_report(struct arrivals *arrivals, const struct rpc_appliance_r
         if (items[i].host.size > 0) {
             (void)slice_to_text(items[i].host, arrival->host, sizeof arrival->host);
         }
-        arrival->counts.logs |= bit_of_feed(report->feed);
+        arrival->counts.logs |= log;
         arrival->counts.current |= is_current(items[i].newest_ms, now_ms);
         add(&arrival->counts.lines, items[i].lines);
         add(&arrival->counts.lines_not_understood, items[i].lines_not_understood);
+        if (!is_current(items[i].newest_ms, now_ms)) {
+            continue;
+        }
+        if (!is_mixed(report->feed)) {
+            add_source(arrivals, items[i].serial, log, (struct slice){0});
+        }
+        if (report->health.source.size > 0) {
+            add_source(arrivals, items[i].serial, log, report->health.source);
+        }
     }
 }
 
@@ -133,8 +185,10 @@ static void on_done(void *argument, struct status status, struct apply_outcome o
 void arrivals_step(struct arrivals *arrivals, struct daemon *daemon, uint64_t monotonic_ms)
 {
     struct appliance_arrival items[STORE_APPLIANCES_MAX];
+    struct appliance_source sources[STORE_NOTED_SOURCES_MAX];
     if (!daemon_leads(daemon)) {
         arrivals->count = 0;
+        arrivals->source_count = 0;
     }
     if (arrivals->count == 0 || arrivals->proposing || monotonic_ms < arrivals->next_at_ms) {
         return;
@@ -144,12 +198,19 @@ void arrivals_step(struct arrivals *arrivals, struct daemon *daemon, uint64_t mo
         items[i].serial = slice_of(arrivals->items[i].serial);
         items[i].host = slice_of(arrivals->items[i].host);
     }
+    for (size_t i = 0; i < arrivals->source_count; i++) {
+        const struct arrival_source *one = &arrivals->sources[i];
+        sources[i] =
+            (struct appliance_source){slice_of(one->serial), one->log, slice_of(one->feed)};
+    }
     const struct command command = {
         .type = COMMAND_APPLIANCES_NOTE,
         .body.appliances_note.arrivals = {.items = items, .count = arrivals->count},
+        .body.appliances_note.sources = {.items = sources, .count = arrivals->source_count},
     };
     /* Below level 3 the command is not proposed, and the counts are dropped. */
     arrivals->proposing = !failed(daemon_propose(daemon, &command, on_done, arrivals));
     arrivals->count = 0;
+    arrivals->source_count = 0;
     arrivals->next_at_ms = monotonic_ms + PROPOSE_EVERY_MS;
 }

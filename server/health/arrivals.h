@@ -23,10 +23,19 @@ struct arrival {
     struct appliance_arrival counts;
 };
 
+/* See struct appliance_source. */
+struct arrival_source {
+    char serial[STORE_SERIAL_SIZE_MAX + 1];
+    char feed[STORE_FEED_SIZE_MAX + 1];
+    uint64_t log;
+};
+
 /* Zero-initialised is empty. */
 struct arrivals {
     struct arrival items[STORE_APPLIANCES_MAX];
     size_t count;
+    struct arrival_source sources[STORE_NOTED_SOURCES_MAX];
+    size_t source_count;
     bool proposing;
     /* Monotonic. */
     uint64_t next_at_ms;
@@ -47,6 +56,9 @@ void arrivals_remove(struct arrivals *arrivals, struct slice serial);
 
 /* With every tick. */
 void arrivals_step(struct arrivals *arrivals, struct daemon *daemon, uint64_t monotonic_ms);
+
+/* The name of the kind of log with this bit. */
+const char *arrivals_log_name(uint64_t log);
 
 /* The names of the kinds of log whose bits are set, as texts. Empty if memory runs out. */
 struct codec_list arrivals_log_names(struct arena *arena, uint64_t logs);

@@ -55,6 +55,15 @@ static void list_trouble(const struct feed_trouble *one, struct problem_list *li
             "Free space on its disk, or raise --spool-max. Its journal says which.");
         severe(list);
     }
+    if (health->failed_syncs > 0) {
+        topic_of(list, "feed-sync", slice_of(one->source));
+        add(list,
+            view_text(list->arena,
+                      "the feed of %s may have lost syslog: syncs of its spool that failed: %llu",
+                      one->source, (unsigned long long)health->failed_syncs),
+            "Check its disk. Its journal has the times and the error. Unless a second receiver got "
+            "these lines, read the appliance's log files of those times with muster-feed.");
+    }
     if (health->messages_lost > 0 || health->connections_cut > 0) {
         topic_of(list, "feed-lost", slice_of(one->source));
         add(list,

@@ -503,7 +503,7 @@ struct status problems_list(struct daemon *daemon, struct arena *arena,
     problems_key(daemon, &list);
     list.about = "appliances";
     struct codec_list appliances = appliances_to_judge(daemon, arena, out);
-    problems_appliances(&list, appliances);
+    problems_appliances(&list, appliances, clock_now_ms());
     problems_feeds(daemon, &list);
     problems_entries(daemon, &list);
     list.about = "mail";

@@ -19,6 +19,8 @@
 #define NOT_UNDERSTOOD_LINES_MIN 100
 #define NOT_UNDERSTOOD_PROBLEMS_MAX 5
 
+#define SILENT_FEEDS_MAX 5
+
 static struct slice name_of(struct problem_list *list, const struct rpc_appliance *appliance)
 {
     return slice_equal(appliance->name, appliance->serial)
@@ -49,11 +51,40 @@ static void add_not_understood(struct problem_list *list, const struct rpc_appli
         "forget SERIAL`.");
 }
 
-static void add_silent(struct problem_list *list, const struct rpc_appliance *appliance)
+/* Of the kinds of log that are silent, the one that stopped last; NULL if there is none. */
+static const struct rpc_silent_log *find_silent_kind(const struct rpc_appliance *appliance)
+{
+    const struct rpc_silent_log *logs = appliance->silent_logs.items;
+    const struct rpc_silent_log *found = NULL;
+    for (size_t i = 0; i < appliance->silent_logs.count; i++) {
+        if (logs[i].feed.size == 0 &&
+            (found == NULL || logs[i].last_arrival_ms > found->last_arrival_ms)) {
+            found = &logs[i];
+        }
+    }
+    return found;
+}
+
+/* One topic for a part and the whole, so that no notice calls the part resolved when the rest stops. */
+static void add_silent(struct problem_list *list, const struct rpc_appliance *appliance,
+                       uint64_t now_ms)
 {
     char since[CLOCK_TEXT_SIZE];
     struct slice name = name_of(list, appliance);
+    const struct rpc_silent_log *kind = find_silent_kind(appliance);
     topic_of(list, "appliance", appliance->serial);
+    if (kind != NULL && !appliance_is_wholly_silent(appliance, now_ms)) {
+        add(list,
+            view_text(list->arena,
+                      "the appliance %.*s is silent in one log: no record of its %.*s has arrived "
+                      "since %s, which is unusual for it",
+                      SLICE_ARG(name), SLICE_ARG(kind->log),
+                      clock_format(kind->last_arrival_ms, since)),
+            "Check that log subscription, and the muster-feed that reads it. If it was ended on "
+            "purpose: `muster appliance forget SERIAL`.");
+        severe(list);
+        return;
+    }
     add_told(list,
              view_text(list->arena,
                        "the appliance %.*s is silent: no log has arrived since %s, which is "
@@ -64,14 +95,51 @@ static void add_silent(struct problem_list *list, const struct rpc_appliance *ap
     severe(list);
 }
 
-void problems_appliances(struct problem_list *list, struct codec_list appliances)
+static void add_silent_feed(struct problem_list *list, const struct rpc_appliance *appliance,
+                            const struct rpc_silent_log *log)
+{
+    char since[CLOCK_TEXT_SIZE];
+    struct slice name = name_of(list, appliance);
+    topic_of(list, "feed-silent", log->feed);
+    add(list,
+        view_text(
+            list->arena,
+            "the feed of %.*s has brought no %.*s of %.*s since %s, although another feed has",
+            SLICE_ARG(log->feed), SLICE_ARG(log->log), SLICE_ARG(name),
+            clock_format(log->last_arrival_ms, since)),
+        "Check that feed's service, and the appliance's subscription to it. If it is retired: "
+        "`muster appliance forget SERIAL`, for each appliance that it served.");
+}
+
+/* Each feed once, with the first appliance that it lacks. */
+static void add_silent_feeds(struct problem_list *list, struct codec_list appliances)
+{
+    const struct rpc_appliance *items = appliances.items;
+    struct slice named[SILENT_FEEDS_MAX];
+    size_t count = 0;
+    for (size_t i = 0; i < appliances.count; i++) {
+        const struct rpc_silent_log *logs = items[i].silent_logs.items;
+        for (size_t j = 0; j < items[i].silent_logs.count && count < SILENT_FEEDS_MAX; j++) {
+            size_t at = 0;
+            while (at < count && !slice_equal(named[at], logs[j].feed)) {
+                at++;
+            }
+            if (at == count && logs[j].feed.size > 0) {
+                named[count++] = logs[j].feed;
+                add_silent_feed(list, &items[i], &logs[j]);
+            }
+        }
+    }
+}
+
+void problems_appliances(struct problem_list *list, struct codec_list appliances, uint64_t now_ms)
 {
     const struct rpc_appliance *items = appliances.items;
     size_t silent_count = 0;
     size_t not_understood_count = 0;
     for (size_t i = 0; i < appliances.count; i++) {
         if (appliance_is_silent(&items[i]) && ++silent_count <= PROBLEMS_SILENT_MAX) {
-            add_silent(list, &items[i]);
+            add_silent(list, &items[i], now_ms);
         }
         if (is_not_understood(&items[i]) && ++not_understood_count <= NOT_UNDERSTOOD_PROBLEMS_MAX) {
             add_not_understood(list, &items[i]);
@@ -83,6 +151,7 @@ void problems_appliances(struct problem_list *list, struct codec_list appliances
             "`muster appliance list` shows them. Check the feeds that they share.");
         severe(list);
     }
+    add_silent_feeds(list, appliances);
     if (appliances.count == RPC_APPLIANCES_MAX) {
         topic(list, "appliances-full");
         add(list,
@@ -142,7 +211,7 @@ static bool all_are_silent(struct codec_list appliances, uint64_t now_ms)
     const struct rpc_appliance *items = appliances.items;
     bool any = false;
     for (size_t i = 0; i < appliances.count; i++) {
-        if (appliance_is_silent(&items[i])) {
+        if (appliance_is_wholly_silent(&items[i], now_ms)) {
             any = true;
         } else if (items[i].silent_at_ms != 0 ||
                    items[i].last_arrival_ms + LEARNING_ACTIVE_MS > now_ms) {

@@ -13,7 +13,7 @@
 #define PROBLEMS_SILENT_MAX 20
 
 /* Add the problems of `appliances` (struct rpc_appliance). */
-void problems_appliances(struct problem_list *list, struct codec_list appliances);
+void problems_appliances(struct problem_list *list, struct codec_list appliances, uint64_t now_ms);
 
 /* Add what feeds have reported to this node. */
 void problems_feeds(struct daemon *daemon, struct problem_list *list);

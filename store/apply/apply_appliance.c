@@ -18,9 +18,18 @@ static const struct codec_field arrival_fields[] = {
 static const struct codec arrival_codec =
     CODEC(struct appliance_arrival, "arrival", arrival_fields);
 
+static const struct codec_field source_fields[] = {
+    CODEC_FIELD(struct appliance_source, 1, serial, CODEC_TEXT, STORE_SERIAL_SIZE_MAX),
+    CODEC_FIELD(struct appliance_source, 2, log, CODEC_U64, UINT32_MAX),
+    CODEC_OPTIONAL(struct appliance_source, 3, feed, CODEC_TEXT, STORE_FEED_SIZE_MAX),
+};
+static const struct codec source_codec = CODEC(struct appliance_source, "source", source_fields);
+
 static const struct codec_field appliances_note_fields[] = {
     CODEC_NESTED(struct appliances_note, 1, arrivals, CODEC_LIST, STORE_APPLIANCES_MAX,
                  &arrival_codec),
+    CODEC_NESTED_OPTIONAL(struct appliances_note, 2, sources, CODEC_LIST, STORE_NOTED_SOURCES_MAX,
+                          &source_codec),
 };
 COMMAND_CODEC(appliances_note);
 
@@ -65,11 +74,50 @@ static void put_arrival(struct apply *apply, struct appliance_row row,
         add_count(row.lines_not_understood, at_ms, arrival->lines_not_understood, APPLIANCE_HOUR_MS,
                   APPLIANCE_HOURS, not_understood);
     if (arrival->current) {
-        appliance_row_get_habit(&row, &habit);
+        habit_of_row(&row.habit, &habit);
         habit_note(&habit, at_ms);
-        appliance_row_set_habit(&row, &habit);
+        row.habit = habit_row_of(&habit);
     }
     appliance_row_put(apply->txn, &row);
+}
+
+/* The source's own row, else a free one, else the one that has been silent longest. */
+static size_t place_of(const struct source_row *rows, size_t count,
+                       const struct appliance_source *source)
+{
+    size_t oldest = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (rows[i].log == source->log && slice_equal(rows[i].feed, source->feed)) {
+            return i;
+        }
+        oldest = rows[i].habit.minute < rows[oldest].habit.minute ? i : oldest;
+    }
+    return count < STORE_APPLIANCE_SOURCES_MAX ? count : oldest;
+}
+
+static void put_source(struct apply *apply, const struct appliance_source *source)
+{
+    struct appliance_row appliance;
+    struct source_row rows[STORE_APPLIANCE_SOURCES_MAX] = {0};
+    struct habit habit = {0};
+    if (!appliance_row_get(apply->txn, source->serial, &appliance)) {
+        return;
+    }
+    struct codec_list stored = source_rows_get(apply->txn, source->serial);
+    for (size_t i = 0; i < stored.count; i++) {
+        rows[i] = ((const struct source_row *)stored.items)[i];
+    }
+    size_t place = place_of(rows, stored.count, source);
+    if (rows[place].log == source->log && slice_equal(rows[place].feed, source->feed)) {
+        habit_of_row(&rows[place].habit, &habit);
+    }
+    uint64_t minute = habit.minute;
+    habit_note(&habit, apply->stamp->at_ms);
+    if (habit.minute != minute) {
+        rows[place] = (struct source_row){source->log, source->feed, habit_row_of(&habit)};
+        source_rows_put(apply->txn, source->serial,
+                        (struct codec_list){rows, stored.count + (place == stored.count)});
+    }
 }
 
 enum refusal apply_appliances_note(struct apply *apply, const struct appliances_note *note)
@@ -89,6 +137,10 @@ enum refusal apply_appliances_note(struct apply *apply, const struct appliances_
         if (is_known || row_count <= STORE_APPLIANCES_MAX) {
             put_arrival(apply, is_known ? row : first, &arrivals[i]);
         }
+    }
+    const struct appliance_source *sources = note->sources.items;
+    for (size_t i = 0; i < note->sources.count; i++) {
+        put_source(apply, &sources[i]);
     }
     return REFUSAL_NONE;
 }

@@ -27,46 +27,71 @@ static const struct codec_field row_fields[] = {
                           &count_codec),
     CODEC_NESTED_OPTIONAL(struct appliance_row, 8, lines_not_understood, CODEC_LIST,
                           APPLIANCE_HOURS, &count_codec),
-    CODEC_OPTIONAL(struct appliance_row, 9, habit_minute, CODEC_U64, UINT64_MAX),
-    CODEC_OPTIONAL(struct appliance_row, 10, habit_periods, CODEC_U64, HABIT_PERIODS),
-    CODEC_OPTIONAL(struct appliance_row, 11, habit_longest, CODEC_BYTES,
+    CODEC_OPTIONAL(struct appliance_row, 9, habit.minute, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct appliance_row, 10, habit.periods, CODEC_U64, HABIT_PERIODS),
+    CODEC_OPTIONAL(struct appliance_row, 11, habit.longest, CODEC_BYTES,
                    sizeof(uint8_t[HABIT_SLOTS][2])),
-    CODEC_OPTIONAL(struct appliance_row, 12, habit_latest, CODEC_BYTES,
+    CODEC_OPTIONAL(struct appliance_row, 12, habit.latest, CODEC_BYTES,
                    sizeof(uint8_t[HABIT_LATEST][2])),
 };
 static const struct codec row_codec = CODEC(struct appliance_row, "appliance", row_fields);
 
+static const struct codec_field source_fields[] = {
+    CODEC_FIELD(struct source_row, 1, log, CODEC_U64, UINT32_MAX),
+    CODEC_OPTIONAL(struct source_row, 2, feed, CODEC_TEXT, STORE_FEED_SIZE_MAX),
+    CODEC_FIELD(struct source_row, 3, habit.minute, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct source_row, 4, habit.periods, CODEC_U64, HABIT_PERIODS),
+    CODEC_FIELD(struct source_row, 5, habit.longest, CODEC_BYTES, sizeof(uint8_t[HABIT_SLOTS][2])),
+    CODEC_FIELD(struct source_row, 6, habit.latest, CODEC_BYTES, sizeof(uint8_t[HABIT_LATEST][2])),
+};
+static const struct codec source_codec = CODEC(struct source_row, "source", source_fields);
+
+struct sources_row {
+    struct codec_list sources;
+};
+
+static const struct codec_field sources_fields[] = {
+    CODEC_NESTED(struct sources_row, 1, sources, CODEC_LIST, STORE_APPLIANCE_SOURCES_MAX,
+                 &source_codec),
+};
+static const struct codec sources_codec = CODEC(struct sources_row, "sources", sources_fields);
+
 static const char prefix[] = "appliance/";
+static const char sources_prefix[] = "sources/";
 
 #define PREFIX_SIZE (sizeof prefix - 1)
 #define KEY_SIZE (PREFIX_SIZE + STORE_SERIAL_SIZE_MAX)
 
-static struct slice key_of(struct slice serial, char storage[KEY_SIZE])
+_Static_assert(sizeof sources_prefix <= sizeof prefix, "KEY_SIZE holds both keys");
+
+static struct slice key_of(const char *start, struct slice serial, char storage[KEY_SIZE])
 {
     size_t size = serial.size < STORE_SERIAL_SIZE_MAX ? serial.size : STORE_SERIAL_SIZE_MAX;
-    memcpy(storage, prefix, PREFIX_SIZE);
+    struct slice first = slice_of(start);
+    memcpy(storage, first.data, first.size);
     if (size > 0) {
-        memcpy(storage + PREFIX_SIZE, serial.data, size);
+        memcpy(storage + first.size, serial.data, size);
     }
-    return (struct slice){storage, PREFIX_SIZE + size};
+    return (struct slice){storage, first.size + size};
 }
 
 bool appliance_row_get(struct txn *txn, struct slice serial, struct appliance_row *out)
 {
     char storage[KEY_SIZE];
-    return row_get(txn, TABLE_META, key_of(serial, storage), &row_codec, out);
+    return row_get(txn, TABLE_META, key_of(prefix, serial, storage), &row_codec, out);
 }
 
 void appliance_row_put(struct txn *txn, const struct appliance_row *row)
 {
     char storage[KEY_SIZE];
-    row_put(txn, TABLE_META, key_of(row->serial, storage), &row_codec, row);
+    row_put(txn, TABLE_META, key_of(prefix, row->serial, storage), &row_codec, row);
 }
 
 void appliance_row_delete(struct txn *txn, struct slice serial)
 {
     char storage[KEY_SIZE];
-    txn_delete(txn, TABLE_META, key_of(serial, storage));
+    txn_delete(txn, TABLE_META, key_of(prefix, serial, storage));
+    txn_delete(txn, TABLE_META, key_of(sources_prefix, serial, storage));
 }
 
 size_t appliance_rows(struct txn *txn, struct appliance_row *out)
@@ -87,22 +112,37 @@ size_t appliance_rows(struct txn *txn, struct appliance_row *out)
     return count;
 }
 
-void appliance_row_get_habit(const struct appliance_row *row, struct habit *out)
+struct codec_list source_rows_get(struct txn *txn, struct slice serial)
+{
+    char storage[KEY_SIZE];
+    struct sources_row row;
+    return row_get(txn, TABLE_META, key_of(sources_prefix, serial, storage), &sources_codec, &row)
+               ? row.sources
+               : (struct codec_list){0};
+}
+
+void source_rows_put(struct txn *txn, struct slice serial, struct codec_list rows)
+{
+    char storage[KEY_SIZE];
+    row_put(txn, TABLE_META, key_of(sources_prefix, serial, storage), &sources_codec,
+            &(struct sources_row){rows});
+}
+
+void habit_of_row(const struct habit_row *row, struct habit *out)
 {
     *out = (struct habit){0};
-    if (row->habit_longest.size == sizeof out->longest &&
-        row->habit_latest.size == sizeof out->latest) {
-        out->minute = row->habit_minute;
-        out->periods = row->habit_periods;
-        memcpy(out->longest, row->habit_longest.data, sizeof out->longest);
-        memcpy(out->latest, row->habit_latest.data, sizeof out->latest);
+    if (row->longest.size == sizeof out->longest && row->latest.size == sizeof out->latest) {
+        out->minute = row->minute;
+        out->periods = row->periods;
+        memcpy(out->longest, row->longest.data, sizeof out->longest);
+        memcpy(out->latest, row->latest.data, sizeof out->latest);
     }
 }
 
-void appliance_row_set_habit(struct appliance_row *row, const struct habit *habit)
+struct habit_row habit_row_of(const struct habit *habit)
 {
-    row->habit_minute = habit->minute;
-    row->habit_periods = habit->periods;
-    row->habit_longest = (struct slice){habit->longest, sizeof habit->longest};
-    row->habit_latest = (struct slice){habit->latest, sizeof habit->latest};
+    return (struct habit_row){.minute = habit->minute,
+                              .periods = habit->periods,
+                              .longest = {habit->longest, sizeof habit->longest},
+                              .latest = {habit->latest, sizeof habit->latest}};
 }

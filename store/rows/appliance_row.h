@@ -1,5 +1,6 @@
 /*
- * Rows of appliances, in the meta table under "appliance/" and the serial number.
+ * Rows of appliances, in the meta table under "appliance/" and the serial number. The habits of an
+ * appliance's sources are a second row, under "sources/", which changes at most once a minute for each.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -21,6 +22,14 @@ struct appliance_count {
     uint64_t count;
 };
 
+/* The fields of struct habit. */
+struct habit_row {
+    uint64_t minute;
+    uint64_t periods;
+    struct slice longest;
+    struct slice latest;
+};
+
 struct appliance_row {
     struct slice serial;
     struct slice host;
@@ -31,24 +40,32 @@ struct appliance_row {
     struct codec_list records;
     struct codec_list lines;
     struct codec_list lines_not_understood;
-    /* The fields of struct habit. */
-    uint64_t habit_minute;
-    uint64_t habit_periods;
-    struct slice habit_longest;
-    struct slice habit_latest;
+    struct habit_row habit;
+};
+
+/* See struct appliance_source. */
+struct source_row {
+    uint64_t log;
+    struct slice feed;
+    struct habit_row habit;
 };
 
 bool appliance_row_get(struct txn *txn, struct slice serial, struct appliance_row *out);
 void appliance_row_put(struct txn *txn, const struct appliance_row *row);
+/* With its sources. */
 void appliance_row_delete(struct txn *txn, struct slice serial);
 
 /* Decode the rows into `out`, by serial number, and count them. `out` is NULL, or has room for
  * STORE_APPLIANCES_MAX. */
 size_t appliance_rows(struct txn *txn, struct appliance_row *out);
 
-void appliance_row_get_habit(const struct appliance_row *row, struct habit *out);
+/* At most STORE_APPLIANCE_SOURCES_MAX of struct source_row. */
+struct codec_list source_rows_get(struct txn *txn, struct slice serial);
+void source_rows_put(struct txn *txn, struct slice serial, struct codec_list rows);
+
+void habit_of_row(const struct habit_row *row, struct habit *out);
 
 /* The row borrows from `habit`. */
-void appliance_row_set_habit(struct appliance_row *row, const struct habit *habit);
+struct habit_row habit_row_of(const struct habit *habit);
 
 #endif

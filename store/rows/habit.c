@@ -5,6 +5,7 @@
  */
 #include "store/habit.h"
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
 
@@ -19,10 +20,18 @@
 #define SKEW_MAX_MINUTES 60
 /* Missed arrivals are counted in millionths. */
 #define ONE_ARRIVAL UINT64_C(1000000)
+#define SILENCE_MARK UINT64_C(0x8000)
+
+_Static_assert(PAUSE_MAX_MINUTES < SILENCE_MARK, "a gap leaves the bit free");
 
 static uint64_t gap_get(const uint8_t gap[2])
 {
-    return (uint64_t)gap[0] << 8U | gap[1];
+    return ((uint64_t)gap[0] << 8U | gap[1]) & ~SILENCE_MARK;
+}
+
+static bool is_marked(const struct habit *habit, uint64_t slot)
+{
+    return ((uint64_t)habit->longest[slot % HABIT_SLOTS][0] << 8U & SILENCE_MARK) != 0;
 }
 
 static void gap_set(uint8_t gap[2], uint64_t minutes)
@@ -34,32 +43,6 @@ static void gap_set(uint8_t gap[2], uint64_t minutes)
 static uint64_t larger(uint64_t a, uint64_t b)
 {
     return a > b ? a : b;
-}
-
-void habit_note(struct habit *habit, uint64_t at_ms)
-{
-    uint64_t minute = at_ms / MINUTE_MS;
-    if (habit->periods == 0 || minute > habit->minute + PAUSE_MAX_MINUTES ||
-        minute + SKEW_MAX_MINUTES < habit->minute) {
-        *habit = (struct habit){.minute = minute, .periods = 1};
-    }
-    if (minute <= habit->minute) {
-        return;
-    }
-    uint64_t gap = minute - habit->minute;
-    uint64_t slot = habit->minute / SLOT_MINUTES;
-    uint8_t *first = habit->longest[slot % HABIT_SLOTS];
-    gap_set(first, larger(gap_get(first), gap));
-    while (++slot <= minute / SLOT_MINUTES) {
-        gap_set(habit->longest[slot % HABIT_SLOTS], gap);
-    }
-    memmove(&habit->latest[1], &habit->latest[0], sizeof habit->latest - sizeof habit->latest[0]);
-    gap_set(habit->latest[0], gap);
-    if (habit->periods < HABIT_PERIODS &&
-        minute / PERIOD_MINUTES != habit->minute / PERIOD_MINUTES) {
-        habit->periods++;
-    }
-    habit->minute = minute;
 }
 
 /* The longest gap in a half hour; 0 if that is not known. */
@@ -126,4 +109,53 @@ uint64_t habit_silent_at_ms(const struct habit *habit, uint64_t since_ms)
     }
     paused = paused < PAUSE_MAX_MINUTES ? paused : PAUSE_MAX_MINUTES;
     return since_ms + larger(paused * MINUTE_MS, HABIT_SILENCE_MIN_MS);
+}
+
+/* Whether most half hours from `first` to `last` were in another silence a day or a week earlier. */
+static bool is_repeated(const struct habit *habit, uint64_t first, uint64_t last)
+{
+    uint64_t count = 0;
+    for (uint64_t slot = first; slot <= last; slot++) {
+        count += (slot - DAY_SLOTS < first && is_marked(habit, slot - DAY_SLOTS)) ||
+                 (slot - WEEK_SLOTS < first && is_marked(habit, slot - WEEK_SLOTS));
+    }
+    return 2 * count > last - first + 1;
+}
+
+/* The pause from the last arrival to `minute`. */
+static void note_pause(struct habit *habit, uint64_t minute)
+{
+    uint64_t first = habit->minute / SLOT_MINUTES;
+    uint64_t last = minute / SLOT_MINUTES;
+    uint64_t silent_at_ms = habit_silent_at_ms(habit, habit->minute * MINUTE_MS);
+    bool is_silence = silent_at_ms != 0 && silent_at_ms <= minute * MINUTE_MS;
+    bool is_outage = is_silence && !is_repeated(habit, first, last);
+    for (uint64_t slot = first; slot <= last; slot++) {
+        uint8_t *longest = habit->longest[slot % HABIT_SLOTS];
+        uint64_t before = gap_get(habit->longest[(slot - WEEK_SLOTS) % HABIT_SLOTS]);
+        uint64_t gap = is_outage && before != 0 ? before : minute - habit->minute;
+        bool marks = (is_silence && before != 0) || (slot == first && is_marked(habit, slot));
+        gap = slot == first ? larger(gap_get(longest), gap) : gap;
+        gap_set(longest, marks ? gap | SILENCE_MARK : gap);
+    }
+}
+
+void habit_note(struct habit *habit, uint64_t at_ms)
+{
+    uint64_t minute = at_ms / MINUTE_MS;
+    if (habit->periods == 0 || minute > habit->minute + PAUSE_MAX_MINUTES ||
+        minute + SKEW_MAX_MINUTES < habit->minute) {
+        *habit = (struct habit){.minute = minute, .periods = 1};
+    }
+    if (minute <= habit->minute) {
+        return;
+    }
+    note_pause(habit, minute);
+    memmove(&habit->latest[1], &habit->latest[0], sizeof habit->latest - sizeof habit->latest[0]);
+    gap_set(habit->latest[0], minute - habit->minute);
+    if (habit->periods < HABIT_PERIODS &&
+        minute / PERIOD_MINUTES != habit->minute / PERIOD_MINUTES) {
+        habit->periods++;
+    }
+    habit->minute = minute;
 }

@@ -13,8 +13,9 @@ import socket
 import struct
 import subprocess
 import threading
+import types
 
-from disk_test import own_mounts
+from disk_test import Strace, own_mounts
 from feed_test import Node
 from muster_cluster import World
 from muster_wait import check, check_equal, wait_for
@@ -218,6 +219,23 @@ def power_cut(feed: Receiver) -> None:
     check_equal("finished", {key[1] for key, record in node.records.items() if record.get("finished")}, {1, 3})
 
 
+def failed_sync(feed: Receiver) -> None:
+    """A sync that fails is counted, and told to the cluster, also by the next run."""
+    feed.start()
+    feed.connect().close()
+    strace = Strace(feed.world, types.SimpleNamespace(name="the feed", directory=feed.world.directory,
+                                                      process=feed.process), "fdatasync", "EIO", "1+")
+    feed.send(messages(1, 1))
+    feed.says("spool syncs failed, and messages may be lost")
+    strace.end()
+    count = feed.stop()["syslog_failed_syncs"]
+    node = feed.node()
+    feed.start()
+    wait_for("the next run reports it", lambda: node.health.get("failed_syncs") == count > 0)
+    has_all(node, 1)
+    feed.stop()
+
+
 def configured(feed: Receiver) -> None:
     """The reserve follows the node's configuration, which only this mount namespace sees."""
     upper, work = feed.disk / "upper", feed.disk / "work"
@@ -238,7 +256,7 @@ def configured(feed: Receiver) -> None:
 def main() -> None:
     own_mounts()
     with World("spool") as world:
-        for scenario in (reserve, full, checkpoint, drained, spare, delayed, cut, power_cut, configured):
+        for scenario in (reserve, full, checkpoint, drained, spare, delayed, cut, power_cut, failed_sync, configured):
             print(scenario.__name__, flush=True)
             with contextlib.closing(Receiver(world, scenario.__name__)) as feed:
                 scenario(feed)

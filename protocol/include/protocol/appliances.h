@@ -12,6 +12,16 @@
 #define RPC_APPLIANCE_LOGS_MAX 32
 #define RPC_FEED_SOURCE_SIZE_MAX 112
 
+/* One kind of log, or one feed's copy of it, has stopped while more of the appliance arrived. */
+struct rpc_silent_log {
+    struct slice log;
+    /* As rpc_feed_health.source. Empty: the log arrives by no feed. */
+    struct slice feed;
+    /* To the minute. */
+    uint64_t last_arrival_ms;
+};
+extern const struct codec rpc_silent_log_codec;
+
 struct rpc_appliance {
     struct slice serial;
     /* Of the member with this serial number, else the host name in its log, else the serial. */
@@ -19,7 +29,7 @@ struct rpc_appliance {
     bool member;
     /* Texts: mail_logs, cef, access, scanner; other for records of another program. */
     struct codec_list logs;
-    /* active, silent, or learning while it has no habit to be judged by. */
+    /* active; silent, also if only one kind of log is; learning while it has no habit. */
     struct slice state;
     uint64_t first_arrival_ms;
     uint64_t last_arrival_ms;
@@ -30,6 +40,8 @@ struct rpc_appliance {
     /* Read by all feeds in the 24 hours up to the last arrival; 0 if no feed reports them. */
     uint64_t lines;
     uint64_t lines_not_understood;
+    /* rpc_silent_log */
+    struct codec_list silent_logs;
 };
 extern const struct codec rpc_appliance_codec;
 
@@ -70,13 +82,15 @@ struct rpc_feed_health {
     uint64_t connections_cut;
     /* Since its start, it has kept back or skipped lines of a host without a serial number. */
     bool lacks_serial;
+    /* Of its syslog spool, since the last hour without a loss. */
+    uint64_t failed_syncs;
 };
 extern const struct codec rpc_feed_health_codec;
 
 static inline bool rpc_feed_is_well(const struct rpc_feed_health *health)
 {
     return health->files_unread == 0 && !health->is_full && health->messages_lost == 0 &&
-           health->connections_cut == 0 && !health->lacks_serial;
+           health->connections_cut == 0 && !health->lacks_serial && health->failed_syncs == 0;
 }
 
 struct rpc_appliance_report {

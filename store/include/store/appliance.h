@@ -9,6 +9,16 @@
 #include "store/habit.h"
 #include "store/store.h"
 
+/* See struct appliance_source. */
+struct source_view {
+    uint64_t log;
+    struct slice feed;
+    /* To the minute. */
+    uint64_t last_arrival_ms;
+    /* habit_silent_at_ms() of the pause since the end of that minute. */
+    uint64_t silent_at_ms;
+};
+
 struct appliance_view {
     struct slice serial;
     /* As its log last gave it; may be empty. */
@@ -24,6 +34,8 @@ struct appliance_view {
     /* In the 24 hours up to its last arrival. */
     uint64_t lines;
     uint64_t lines_not_understood;
+    /* struct source_view; only from store_appliances(). */
+    struct codec_list sources;
 };
 
 /* All of them, by serial number: at most STORE_APPLIANCES_MAX of struct appliance_view. */

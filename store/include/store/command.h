@@ -897,10 +897,26 @@ struct appliance_arrival {
     bool current;
 };
 
+#define STORE_APPLIANCE_SOURCES_MAX 16
+#define STORE_NOTED_SOURCES_MAX 1024
+#define STORE_FEED_SIZE_MAX 112
+
+/* A part of an appliance's arrivals that has a habit of its own: one kind of log, or what one feed
+ * brings of it. Beyond STORE_APPLIANCE_SOURCES_MAX, the one that has been silent longest goes. */
+struct appliance_source {
+    struct slice serial;
+    /* One bit, as in appliance_arrival.logs. */
+    uint64_t log;
+    /* Empty: whichever feed. */
+    struct slice feed;
+};
+
 /* They arrived at the time of the stamp. New appliances beyond STORE_APPLIANCES_MAX are left out. */
 struct appliances_note {
     /* struct appliance_arrival */
     struct codec_list arrivals;
+    /* struct appliance_source: those that brought something current. */
+    struct codec_list sources;
 };
 
 /* Its records stay. Forgetting one that is not known changes nothing. */

@@ -15,6 +15,10 @@
  * HABIT_MISSED of them are missed. A quiet night or weekend thus misses about one, and the busy
  * morning after it misses the rest within minutes.
  *
+ * A pause that became a silence is taken for an outage: its half hours keep the gaps of the week
+ * before, and are marked. It is learnt only if most of them were marked a day or a week earlier, too.
+ * In the first week nothing tells an outage from a night or a weekend, and every pause is learnt.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef STORE_HABIT_H
@@ -30,7 +34,7 @@
 #define HABIT_PERIODS 6
 
 /* Zero-initialised: nothing has arrived. Gaps are minutes, big-endian as they are stored; 0 is
- * "not known". */
+ * "not known", and the highest bit marks a silence. */
 struct habit {
     /* Of the last arrival, since 1970 UTC. */
     uint64_t minute;

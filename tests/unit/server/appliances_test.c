@@ -8,6 +8,7 @@
 #include "health/appliance_list.h"
 #include "health/arrivals.h"
 #include "health/problems_intake.h"
+#include "store/appliance.h"
 #include "store_fixture.h"
 
 #define MINUTE_MS UINT64_C(60000)
@@ -77,7 +78,7 @@ static const char *look(struct world *world, uint64_t minute)
     uint64_t now_ms = START_MS + minute * MINUTE_MS;
     struct problem_list list = {.arena = &world->arena, .items = world->problems, .about = ""};
     CHECK_OK(appliance_list(world->fixture.store, &world->arena, now_ms, &world->appliances));
-    problems_appliances(&list, world->appliances);
+    problems_appliances(&list, world->appliances, now_ms);
     world->view.problems = (struct codec_list){.items = list.items, .count = list.count};
     return problems_not_storing(&world->view, world->appliances, now_ms);
 }
@@ -140,6 +141,98 @@ static void test_silence_and_recovery(void **state)
     CHECK_U64(world.view.problems.count, 0);
     CHECK_U64(world.appliances.count, 2);
     close_world(&world);
+}
+
+/* Every minute, each of the sources of the appliance A. */
+static void flow(struct world *world, uint64_t from, uint64_t to, struct appliance_source *sources,
+                 size_t count)
+{
+    struct appliance_arrival arrival = {.serial = slice_of("A"), .current = true};
+    for (uint64_t minute = from; minute <= to; minute++) {
+        const struct command command = {
+            .type = COMMAND_APPLIANCES_NOTE,
+            .stamp = {.at_ms = START_MS + minute * MINUTE_MS, .actor = slice_of("muster")},
+            .body.appliances_note = {{&arrival, 1}, {sources, count}},
+        };
+        CHECK_U64(fixture_apply(&world->fixture, command), REFUSAL_NONE);
+    }
+}
+
+static void test_one_log_or_feed_stops(void **state)
+{
+    struct world world;
+    const struct slice serial = slice_of("A");
+    struct appliance_source sources[] = {{serial, 4, {0}},
+                                         {serial, 2, {0}},
+                                         {serial, 2, slice_of("mx1:/spool")},
+                                         {serial, 2, slice_of("mx2:/spool")}};
+    (void)state;
+    open_world(&world, STORE_LEVEL);
+    flow(&world, 0, 60, sources, 4);
+    assert_string_equal(look(&world, 70), "silence");
+    CHECK_U64(world.view.problems.count, 1);
+
+    flow(&world, 61, 70, sources, 3);
+    assert_string_equal(look(&world, 70), "");
+    CHECK_U64(world.view.problems.count, 1);
+    CHECK_SLICE(world.problems[0].topic, slice_of("feed-silent:mx2:/spool"));
+    assert_false(world.problems[0].severe);
+
+    flow(&world, 71, 80, sources, 1);
+    assert_string_equal(look(&world, 80), "");
+    CHECK_U64(world.view.problems.count, 2);
+    CHECK_SLICE(world.problems[0].what,
+                slice_of("the appliance A is silent in one log: no record of its mail_logs has "
+                         "arrived since 2026-01-05T01:10:00.000Z, which is unusual for it"));
+    assert_true(world.problems[0].severe && appliance_is_silent(world.appliances.items));
+
+    flow(&world, 81, 81, sources, 4);
+    look(&world, 81);
+    CHECK_U64(world.view.problems.count, 0);
+    forget(&world, "A");
+    flow(&world, 82, 100, sources, 1);
+    look(&world, 100);
+    CHECK_U64(world.view.problems.count, 0);
+    close_world(&world);
+}
+
+static void test_oldest_source_makes_room(void **state)
+{
+    struct world world;
+    char feed[] = "a:/spool";
+    struct appliance_source source = {slice_of("A"), 2, slice_of(feed)};
+    struct codec_list views;
+    (void)state;
+    open_world(&world, STORE_LEVEL);
+    for (uint64_t i = 0; i <= STORE_APPLIANCE_SOURCES_MAX; i++) {
+        feed[0] = (char)('a' + i);
+        flow(&world, i, i, &source, 1);
+    }
+    CHECK_OK(store_appliances(world.fixture.store, &world.arena, START_MS, &views));
+    struct codec_list sources = ((const struct appliance_view *)views.items)->sources;
+    CHECK_U64(sources.count, STORE_APPLIANCE_SOURCES_MAX);
+    CHECK_SLICE(((const struct source_view *)sources.items)->feed, slice_of(feed));
+    close_world(&world);
+}
+
+static void test_scanner_lines_are_no_mail_log(void **state)
+{
+    static struct arrivals arrivals;
+    struct message_record record = {
+        .serial = slice_of("A"), .last_ms = START_MS, .supplement = true};
+    struct rpc_appliance_lines lines = {.serial = slice_of("A"), .lines = 1, .newest_ms = START_MS};
+    const struct rpc_appliance_report report = {
+        slice_of("mail_logs"), {&lines, 1}, {.source = slice_of("mx1:/spool")}};
+    (void)state;
+    arrivals_add_records(&arrivals, report.feed, (struct codec_list){&record, 1}, 1, START_MS);
+    arrivals_add_report(&arrivals, &report, START_MS);
+    arrivals_add_report(&arrivals, &report, START_MS);
+    CHECK_U64(arrivals.source_count, 1);
+    assert_string_equal(arrivals.sources[0].feed, "mx1:/spool");
+    record.supplement = false;
+    arrivals_add_records(&arrivals, report.feed, (struct codec_list){&record, 1}, 0, START_MS);
+    CHECK_U64(arrivals.source_count, 2);
+    assert_string_equal(arrivals.sources[1].feed, "");
 }
 
 static void test_limits(void **state)
@@ -290,6 +383,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_names_and_counts),
         cmocka_unit_test(test_silence_and_recovery),
+        cmocka_unit_test(test_one_log_or_feed_stops),
+        cmocka_unit_test(test_oldest_source_makes_room),
+        cmocka_unit_test(test_scanner_lines_are_no_mail_log),
         cmocka_unit_test(test_limits),
         cmocka_unit_test(test_lines_not_understood),
         cmocka_unit_test(test_troubles_of_feeds),

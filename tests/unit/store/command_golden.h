@@ -262,8 +262,10 @@
 {{.type = COMMAND_APPLIANCES_NOTE,
   .body.appliances_note = {
       .arrivals = {.items = (struct appliance_arrival[]){{TEXT("S"), TEXT("h"), 2, 3, 9, 1, true}},
-                   .count = 1}}},
-    "016484010102a26d6503a56c6f63616c04a37768798101918701a15302a168030204030509060107c3"},
+                   .count = 1},
+      .sources = {.items = (struct appliance_source[]){{TEXT("S"), 2, TEXT("f")}}, .count = 1}}},
+    "016484010102a26d6503a56c6f63616c04a37768798201918701a15302a168030204030509060107c3"
+    "02918301a153020203a166"},
 {{.type = COMMAND_CASE_CLOSE, .body.case_close = {7}},
     "015184010102a26d6503a56c6f63616c04a3776879810107"},
 {{.type = COMMAND_CASE_REOPEN, .body.case_reopen = {7}},

@@ -71,6 +71,21 @@ static bool busy_with_a_long_pause(uint64_t minute)
     return minute < DAY || minute >= DAY + 3 * WEEK;
 }
 
+static bool busy_with_an_outage(uint64_t minute)
+{
+    return minute < 2 * WEEK + 9 * HOUR || minute >= 2 * WEEK + 3 * DAY;
+}
+
+static bool office_with_an_outage(uint64_t minute)
+{
+    return office(minute) && busy_with_an_outage(minute);
+}
+
+static bool quiet_nights_begin(uint64_t minute)
+{
+    return minute < 2 * WEEK || by_day(minute);
+}
+
 static uint64_t ms_of(uint64_t minute)
 {
     return MONDAY_MS + minute * MINUTE_MS;
@@ -101,6 +116,12 @@ static const struct {
      4 * WEEK + 10 * HOUR + 5},
     {"office, in its second night", office, 2 * DAY, 2 * DAY + 8 * HOUR, 2 * DAY + 10 * HOUR + 5},
     {"back after three weeks", busy_with_a_long_pause, DAY + 3 * WEEK + 5, NEVER, NEVER},
+    {"a week after an outage", busy_with_an_outage, 3 * WEEK + DAY, 3 * WEEK + DAY + 5,
+     3 * WEEK + DAY + 5},
+    {"two weeks after an outage", busy_with_an_outage, 4 * WEEK + 2 * DAY, 4 * WEEK + 2 * DAY + 5,
+     4 * WEEK + 2 * DAY + 5},
+    {"office, a week after an outage", office_with_an_outage, 3 * WEEK + DAY + 12 * HOUR,
+     3 * WEEK + DAY + 12 * HOUR + 5, 3 * WEEK + DAY + 12 * HOUR + 5},
     {"sparse", sparse, 3 * WEEK, 3 * WEEK + HOUR, 3 * WEEK + 8 * HOUR},
 };
 
@@ -144,6 +165,8 @@ static const struct {
     {"summer time begins", office_with_summer_time, WEEK + 8 * HOUR},
     {"summer time ends", office_with_winter_time, WEEK + 8 * HOUR},
     {"sparse", sparse, DAY},
+    {"office after an outage", office_with_an_outage, 2 * WEEK + 3 * DAY + 8 * HOUR},
+    {"quiet nights begin", quiet_nights_begin, 3 * WEEK + DAY + 8 * HOUR},
 };
 
 /* The first arrival after `known_from` that ends a silence. */

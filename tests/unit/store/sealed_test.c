@@ -506,7 +506,8 @@ static void live_records(struct life *life)
          .appliances_note = {
              {(struct appliance_arrival[]){{slice_of("A"), slice_of("esa1"), 2, 3, 40, 1, true},
                                            {.serial = slice_of("B")}},
-              2}});
+              2},
+             {&(struct appliance_source){slice_of("A"), 2, slice_of("mx1:/spool")}, 1}});
     STEP(life, APPLIANCE_FORGET, .appliance_forget = {slice_of("B")});
     STEP(life, RETENTION_SET, .retention_set = {0, 90});
     STEP(life, RECORDS_EXPIRE, .records_expire = {0});
