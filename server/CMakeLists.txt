@@ -74,6 +74,9 @@ add_room(server
         node/view_text.c
         appliance/dialogue.c
         appliance/entry_form.c
+        appliance/gateway.c
+        appliance/gateway_reply.c
+        appliance/rest.c
         appliance/shell.c
         appliance/survey.c
         appliance/visit.c

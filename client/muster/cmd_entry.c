@@ -11,6 +11,7 @@
 
 /* The leader logs in to the appliance meanwhile. */
 #define VISIT_PATIENCE_MS 30000U
+#define COMPARE "Compare it with the appliance's own: muster will trust no other."
 
 static bool is(const struct rpc_entry *entry, const char *registration)
 {
@@ -31,7 +32,8 @@ static struct rpc_entry in_words(struct cli *cli, struct rpc_entry entry)
         words, sizeof words, "%.*s%s",
         SLICE_ARG(is(&entry, "not_registered") ? slice_of("not registered") : entry.registration),
         is_unregistered(&entry) || is(&entry, "registered") ? proof : "");
-    entry.registration = arena_copy(&cli->arena, slice_of(words));
+    entry.registration = entry.ssh.size > 0 ? arena_copy(&cli->arena, slice_of(words))
+                                            : slice_of("not seen: no SSH");
     return entry;
 }
 
@@ -41,6 +43,7 @@ static int show_entries(struct cli *cli, const void *result, bool compact)
         {"NAME", "name", COLUMN_TEXT},      {"SERIAL", "serial", COLUMN_TEXT},
         {"SSH", "ssh", COLUMN_TEXT},        {"REGISTRATION", "registration", COLUMN_TEXT},
         {"SINCE", "since_ms", COLUMN_TIME}, {"STOPPED", "stopped", COLUMN_YES_NO},
+        {"REST", "rest", COLUMN_TEXT},      {"CLUSTER", "cluster", COLUMN_TEXT},
     };
     const struct rpc_entries *entries = result;
     const struct rpc_entry *all = entries->entries.items;
@@ -65,24 +68,74 @@ static int run_access(struct cli *cli)
     return cmd_read(cli, RPC_ENTRY_LIST, &entries, show_entries);
 }
 
-/* False with `*exit_code` set. */
-static bool pin_host_key(struct cli *cli, struct rpc_entry_add *params, int *exit_code)
+/* Ask for the pins that were not given. False with `*exit_code` set. */
+static bool confirm_pins(struct cli *cli, struct rpc_entry_add *params, int *exit_code)
 {
-    struct rpc_entry_host_key shown = {0};
-    *exit_code = cli_call(cli, RPC_ENTRY_IDENTIFY, params, &shown);
+    const bool lacks_host_key = params->ssh.size > 0 && params->host_key.size == 0;
+    const bool lacks_certificate =
+        params->rest_url.size > 0 && params->certificate.size + params->rest_ca.size == 0;
+    struct rpc_entry_pins shown = {0};
+    if (lacks_host_key || lacks_certificate) {
+        *exit_code = cli_call(cli, RPC_ENTRY_IDENTIFY, params, &shown);
+    }
     if (*exit_code != 0) {
         return false;
     }
-    params->host_key = slice_of(output_safe(&cli->arena, shown.host_key));
-    return cli_confirm(cli, exit_code,
-                       "%s shows the host key %.*s. Compare it with the appliance's own: muster "
-                       "will trust no other.",
-                       output_safe(&cli->arena, params->ssh), SLICE_ARG(params->host_key));
+    if (lacks_host_key) {
+        params->host_key = slice_of(output_safe(&cli->arena, shown.host_key));
+    }
+    if (lacks_certificate) {
+        params->certificate = slice_of(output_safe(&cli->arena, shown.certificate));
+    }
+    return (!lacks_host_key ||
+            cli_confirm(cli, exit_code, "%s shows the host key %.*s. " COMPARE,
+                        output_safe(&cli->arena, params->ssh), SLICE_ARG(params->host_key))) &&
+           (!lacks_certificate ||
+            cli_confirm(cli, exit_code, "%s shows a certificate with the key %.*s. " COMPARE,
+                        output_safe(&cli->arena, params->rest_url),
+                        SLICE_ARG(params->certificate)));
+}
+
+static void print_added(struct cli *cli, const struct rpc_entry_add *params,
+                        struct slice public_key)
+{
+    if (params->ssh.size > 0) {
+        (void)printf("Added, with the host key %.*s.\nGive muster's user on the appliance this key "
+                     "(sshconfig, USERKEY, NEW, commit):\n\n%s\n\n",
+                     SLICE_ARG(params->host_key), output_safe(&cli->arena, public_key));
+    }
+    if (params->rest_url.size > 0) {
+        (void)printf("Added its REST API, with %s%.*s.\n",
+                     params->rest_ca.size > 0 ? "your CA" : "the certificate ",
+                     SLICE_ARG(params->certificate));
+    }
+    (void)printf("Then run: muster appliance check %.*s%s\n", SLICE_ARG(params->name),
+                 params->ssh.size > 0 ? "" : " --rest");
+}
+
+static int add(struct cli *cli, struct rpc_entry_add *params)
+{
+    struct rpc_entries entries = {0};
+    struct secret password = {0};
+    int exit_code = 0;
+    cli->timeout_ms = cli->timeout_ms == 0 ? VISIT_PATIENCE_MS : cli->timeout_ms;
+    if (!confirm_pins(cli, params, &exit_code) ||
+        (params->rest_url.size > 0 &&
+         !cli_secret(cli, CLI_PASSWORD_FILE, "Password on the appliance", &password, &exit_code))) {
+        return exit_code;
+    }
+    params->password = secret_slice(&password);
+    exit_code = cli_call(cli, RPC_ENTRY_ADD, params, &entries);
+    secret_release(&password);
+    if (exit_code == 0 && !output_json(cli, &rpc_entries_codec, &entries, &exit_code)) {
+        print_added(cli, params, entries.public_key);
+    }
+    return exit_code;
 }
 
 static int run_add(struct cli *cli)
 {
-    struct rpc_entries entries = {0};
+    char ca[RPC_ENTRY_CA_SIZE_MAX + 1];
     struct rpc_entry_add params = {
         .name = cli_argument(cli, 0),
         .serial = cli_value(cli, CLI_ENTRY_SERIAL),
@@ -93,26 +146,21 @@ static int run_add(struct cli *cli)
         .sha1 = cli_has(cli, CLI_SHA1),
         .new_key = cli_has(cli, CLI_NEW_KEY),
         .replace = cli_has(cli, CLI_REPLACE),
+        .cluster = cli_value(cli, CLI_ENTRY_CLUSTER),
+        .rest_url = cli_value(cli, CLI_REST_URL),
+        .rest_user = cli_value(cli, CLI_REST_USER),
+        .certificate = cli_value(cli, CLI_REST_CERTIFICATE),
     };
-    int exit_code = 0;
-    if (params.ssh.size == 0 || params.serial.size == 0) {
-        return cli_usage(cli, "--host and --serial are needed");
+    if (params.ssh.size + params.rest_url.size == 0 || params.serial.size == 0) {
+        return cli_usage(cli, "--serial is needed, and --host or --rest-url");
     }
-    cli->timeout_ms = cli->timeout_ms == 0 ? VISIT_PATIENCE_MS : cli->timeout_ms;
-    if (params.host_key.size == 0 && !pin_host_key(cli, &params, &exit_code)) {
-        return exit_code;
+    if (params.rest_url.size == 0 && cli_has(cli, CLI_PASSWORD_FILE)) {
+        return cli_usage(cli, "--password-file needs --rest-url");
     }
-    exit_code = cli_call(cli, RPC_ENTRY_ADD, &params, &entries);
-    if (exit_code != 0 || output_json(cli, &rpc_entries_codec, &entries, &exit_code)) {
-        return exit_code;
-    }
-    (void)printf(
-        "Added, with the host key %.*s.\n"
-        "Give muster's user on the appliance this key (sshconfig, USERKEY, NEW, commit):\n\n%s\n\n"
-        "Then run: muster appliance check %.*s\n",
-        SLICE_ARG(params.host_key), output_safe(&cli->arena, entries.public_key),
-        SLICE_ARG(params.name));
-    return 0;
+    const char *path = cli->values[CLI_REST_CA];
+    const struct status status =
+        path == NULL ? OK : cmd_read_ca(path, ca, sizeof ca, &params.rest_ca);
+    return failed(status) ? cli_explain_status(cli, status) : add(cli, &params);
 }
 
 static void print_transcript(struct cli *cli, struct slice transcript)
@@ -137,6 +185,8 @@ static int run_check(struct cli *cli)
         {"release", "release", COLUMN_TEXT},
         {"clustered", "clustered", COLUMN_YES_NO},
         {"logins stopped", "stopped", COLUMN_YES_NO},
+        {"REST API", "rest", COLUMN_TEXT},
+        {"REST error", "rest_error", COLUMN_TEXT},
     };
     struct rpc_entry_checked checked = {0};
     cli->timeout_ms = cli->timeout_ms == 0 ? VISIT_PATIENCE_MS : cli->timeout_ms;
@@ -145,12 +195,20 @@ static int run_check(struct cli *cli)
     if (exit_code != 0) {
         return exit_code;
     }
+    const bool is_rest_ok = slice_equal(checked.entry.rest, slice_of("ok"));
     checked.transcript.size = cli_has(cli, CLI_TRANSCRIPT) ? checked.transcript.size : 0;
     if (!output_json(cli, &rpc_entry_checked_codec, &checked, &exit_code)) {
-        const struct rpc_entry shown = in_words(cli, checked.entry);
+        struct rpc_entry shown = in_words(cli, checked.entry);
+        if (is_rest_ok) {
+            shown.rest = slice_of(checked.rest_serial_seen ? "ok, with the right serial number"
+                                                           : "ok; it shows no serial number");
+        }
         print_transcript(cli, checked.transcript);
         exit_code = output_facts(cli, &rpc_entry_codec, &shown, columns,
                                  sizeof(columns) / sizeof(columns[0]));
+    }
+    if (cli_has(cli, CLI_REST)) {
+        return is_rest_ok ? exit_code : CLI_EXIT_UNREACHABLE;
     }
     if (is_unregistered(&checked.entry)) {
         return exit_code;
@@ -168,7 +226,8 @@ static int run_accept(struct cli *cli)
 static int run_remove(struct cli *cli)
 {
     int exit_code = 0;
-    if (!cli_confirm(cli, &exit_code, "muster will no longer see whether %.64s is registered.",
+    if (!cli_confirm(cli, &exit_code,
+                     "muster will no longer log in to %.64s, or see whether it is registered.",
                      cli->arguments[0])) {
         return exit_code;
     }
@@ -179,11 +238,13 @@ const struct cli_command entry_commands[] = {
     {"appliance add", "NAME", 1, 1,
      CLI_TAKES(CLI_ENTRY_HOST) | CLI_TAKES(CLI_ENTRY_SERIAL) | CLI_TAKES(CLI_ENTRY_USER) |
          CLI_TAKES(CLI_ENTRY_MACHINE) | CLI_TAKES(CLI_HOST_KEY) | CLI_TAKES(CLI_SHA1) |
-         CLI_TAKES(CLI_NEW_KEY) | CLI_TAKES(CLI_REPLACE) | CLI_TAKES(CLI_YES),
-     NULL, "Let muster log in to an appliance, to see whether it is registered", run_add},
+         CLI_TAKES(CLI_NEW_KEY) | CLI_TAKES(CLI_REST_URL) | CLI_TAKES(CLI_REST_USER) |
+         CLI_TAKES(CLI_PASSWORD_FILE) | CLI_TAKES(CLI_REST_CERTIFICATE) | CLI_TAKES(CLI_REST_CA) |
+         CLI_TAKES(CLI_ENTRY_CLUSTER) | CLI_TAKES(CLI_REPLACE) | CLI_TAKES(CLI_YES),
+     "a password", "Let muster log in to an appliance, by SSH or through its REST API", run_add},
     {"appliance access", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
      "List the appliances that muster logs in to, what it saw, and its key", run_access},
-    {"appliance check", "NAME", 1, 1, CLI_TAKES(CLI_TRANSCRIPT), NULL,
+    {"appliance check", "NAME", 1, 1, CLI_TAKES(CLI_TRANSCRIPT) | CLI_TAKES(CLI_REST), NULL,
      "Look at an appliance now; exit with 0 only if it is not registered", run_check},
     {"appliance accept", "NAME", 1, 1, CLI_TAKES(CLI_REASON), NULL,
      "Accept a registration that cannot be ended, or a menu that cannot be read", run_accept},

@@ -15,15 +15,22 @@ static const struct codec_field rpc_entry_add_fields[] = {
     CODEC_OPTIONAL(struct rpc_entry_add, 7, sha1, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_entry_add, 8, new_key, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_entry_add, 9, replace, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_entry_add, 10, cluster, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry_add, 11, rest_url, CODEC_TEXT, RPC_ENTRY_HOST_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry_add, 12, rest_user, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry_add, 13, password, CODEC_TEXT, RPC_PASSWORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry_add, 14, certificate, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry_add, 15, rest_ca, CODEC_TEXT, RPC_ENTRY_CA_SIZE_MAX),
 };
 const struct codec rpc_entry_add_codec =
     CODEC(struct rpc_entry_add, "entry_add", rpc_entry_add_fields);
 
-static const struct codec_field rpc_entry_host_key_fields[] = {
-    CODEC_OPTIONAL(struct rpc_entry_host_key, 1, host_key, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+static const struct codec_field rpc_entry_pins_fields[] = {
+    CODEC_OPTIONAL(struct rpc_entry_pins, 1, host_key, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry_pins, 2, certificate, CODEC_TEXT, RPC_NAME_SIZE_MAX),
 };
-const struct codec rpc_entry_host_key_codec =
-    CODEC(struct rpc_entry_host_key, "entry_host_key", rpc_entry_host_key_fields);
+const struct codec rpc_entry_pins_codec =
+    CODEC(struct rpc_entry_pins, "entry_pins", rpc_entry_pins_fields);
 
 static const struct codec_field rpc_entry_fields[] = {
     CODEC_FIELD(struct rpc_entry, 1, name, CODEC_TEXT, RPC_NAME_SIZE_MAX),
@@ -40,6 +47,13 @@ static const struct codec_field rpc_entry_fields[] = {
     CODEC_OPTIONAL(struct rpc_entry, 12, stopped, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_entry, 13, machine, CODEC_TEXT, RPC_ENTRY_HOST_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_entry, 14, sha1, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_entry, 15, cluster, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry, 16, rest_url, CODEC_TEXT, RPC_ENTRY_HOST_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry, 17, rest_user, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry, 18, certificate, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry, 19, rest_ca, CODEC_TEXT, RPC_ENTRY_CA_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry, 20, rest, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry, 21, rest_error, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
 };
 const struct codec rpc_entry_codec = CODEC(struct rpc_entry, "entry", rpc_entry_fields);
 
@@ -54,6 +68,7 @@ const struct codec rpc_entries_codec = CODEC(struct rpc_entries, "entries", rpc_
 static const struct codec_field rpc_entry_checked_fields[] = {
     CODEC_NESTED(struct rpc_entry_checked, 1, entry, CODEC_MESSAGE, 0, &rpc_entry_codec),
     CODEC_OPTIONAL(struct rpc_entry_checked, 2, transcript, CODEC_TEXT, RPC_TRANSCRIPT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_entry_checked, 3, rest_serial_seen, CODEC_BOOL, 1),
 };
 const struct codec rpc_entry_checked_codec =
     CODEC(struct rpc_entry_checked, "entry_checked", rpc_entry_checked_fields);

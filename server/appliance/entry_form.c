@@ -1,5 +1,5 @@
 /*
- * The checks of an entry. Its names reach a command line, so each has a narrow
+ * The checks of an entry. Its names reach a command line, a URL and a header, so each has a narrow
  * alphabet.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -8,10 +8,16 @@
 
 #include <stdlib.h>
 
+#include "base/x509.h"
+#include "node/view_text.h"
+#include "store/command.h"
+
 #define DIGITS "0123456789"
 #define ALPHANUMERIC DIGITS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 #define NAME_LETTERS ALPHANUMERIC ".-_"
 #define SSH_PORT 22
+#define REST_PORT 6443
+#define REST_BASE "/esa/api/v2.0"
 /* Of a SHA-256 in base64, without padding. */
 #define HASH_DIGITS 43
 
@@ -27,13 +33,13 @@ static bool is_made_of(struct slice text, const char *letters)
     return text.size == 0 || bytes[0] != '-';
 }
 
-static bool is_fingerprint(struct slice text)
+static bool is_pin(struct slice pin, const char *start, const char *end)
 {
-    static const char start[] = "SHA256:";
-    return text.size == strlen(start) + HASH_DIGITS &&
-           memcmp(text.data, start, strlen(start)) == 0 &&
-           is_made_of((struct slice){(const char *)text.data + strlen(start), HASH_DIGITS},
-                      ALPHANUMERIC "+/");
+    const char *text = pin.data;
+    return pin.size == strlen(start) + HASH_DIGITS + strlen(end) &&
+           memcmp(text, start, strlen(start)) == 0 &&
+           is_made_of((struct slice){text + strlen(start), HASH_DIGITS}, ALPHANUMERIC "+/") &&
+           memcmp(text + pin.size - strlen(end), end, strlen(end)) == 0;
 }
 
 /* "HOST" or "[IPV6]", and perhaps ":PORT". Returns what follows, or NULL. */
@@ -56,6 +62,11 @@ static const char *read_address(const char *text, struct slice *host, uint64_t *
     return *port > 0 && *port <= UINT16_MAX ? text + 1 + size : NULL;
 }
 
+static struct slice user_of(const struct rpc_entry_add *params)
+{
+    return params->ssh_user.size > 0 ? params->ssh_user : slice_of("muster");
+}
+
 static struct status read_ssh(const struct rpc_entry_add *params, struct arena *arena,
                               struct entry_access *out)
 {
@@ -65,33 +76,99 @@ static struct status read_ssh(const struct rpc_entry_add *params, struct arena *
     if (rest == NULL || rest[0] != '\0') {
         return fail(STATUS_INVALID, "the address for SSH must be HOST, HOST:PORT or [IPV6]:PORT");
     }
-    out->ssh_user = params->ssh_user.size > 0 ? params->ssh_user : slice_of("muster");
+    out->ssh_user = user_of(params);
     out->machine = params->machine.size > 0 ? params->machine : out->ssh_host;
     out->host_key = params->host_key;
     out->allows_sha1 = params->sha1;
     return OK;
 }
 
+static struct status read_rest(const struct rpc_entry_add *params, struct arena *arena,
+                               struct entry_access *out)
+{
+    static const char scheme[] = "https://";
+    const char *text = arena_copy(arena, params->rest_url).data;
+    struct slice host = {0};
+    uint64_t port = REST_PORT;
+    const char *path = text != NULL && strncmp(text, scheme, strlen(scheme)) == 0
+                           ? read_address(text + strlen(scheme), &host, &port)
+                           : NULL;
+    if (path == NULL ||
+        (strcmp(path, "") != 0 && strcmp(path, "/") != 0 && strcmp(path, REST_BASE) != 0)) {
+        return fail(STATUS_INVALID, "the URL of the REST API must be https://HOST[:PORT]");
+    }
+    const bool is_ipv6 = text[strlen(scheme)] == '[';
+    out->rest_url = view_text(arena, "%s%s%.*s%s:%u" REST_BASE, scheme, is_ipv6 ? "[" : "",
+                              SLICE_ARG(host), is_ipv6 ? "]" : "", (unsigned)port);
+    if (out->rest_url.size == 0 || out->rest_url.size > STORE_URL_SIZE_MAX) {
+        return fail(STATUS_INVALID, "the URL of the REST API is too long");
+    }
+    out->rest_user = params->rest_user.size > 0 ? params->rest_user : user_of(params);
+    out->rest_pin = params->certificate;
+    out->rest_ca = params->rest_ca;
+    out->machine = out->machine.size > 0 ? out->machine : host;
+    return OK;
+}
+
 struct status entry_form_read(const struct rpc_entry_add *params, struct arena *arena,
                               struct entry_access *out)
 {
-    *out = (struct entry_access){
-        .name = params->name, .serial = params->serial, .machine = params->machine};
-    if (params->name.size == 0 || params->serial.size == 0 || params->ssh.size == 0) {
-        return fail(STATUS_INVALID, "an appliance needs a name, a serial number, and an address");
+    *out = (struct entry_access){.name = params->name,
+                                 .serial = params->serial,
+                                 .machine = params->machine,
+                                 .cluster = params->cluster};
+    if (params->name.size == 0 || params->serial.size == 0 ||
+        params->ssh.size + params->rest_url.size == 0) {
+        return fail(STATUS_INVALID,
+                    "an appliance needs a name, a serial number, and an address for SSH or REST");
     }
     if (!is_made_of(params->name, NAME_LETTERS) || !is_made_of(params->serial, NAME_LETTERS) ||
-        !is_made_of(params->machine, NAME_LETTERS) || !is_made_of(params->ssh_user, NAME_LETTERS)) {
+        !is_made_of(params->machine, NAME_LETTERS) || !is_made_of(params->cluster, NAME_LETTERS) ||
+        !is_made_of(params->ssh_user, NAME_LETTERS) ||
+        !is_made_of(params->rest_user, NAME_LETTERS "@")) {
         return fail(STATUS_INVALID,
                     "names and serial numbers have only letters, digits, '.', '-' and '_'");
     }
-    return read_ssh(params, arena, out);
+    const struct status status = params->ssh.size > 0 ? read_ssh(params, arena, out) : OK;
+    return failed(status) || params->rest_url.size == 0 ? status : read_rest(params, arena, out);
+}
+
+static struct status check_rest(const struct rpc_entry_add *params)
+{
+    uint8_t hash[X509_HASH_SIZE];
+    if (params->rest_url.size == 0) {
+        return params->password.size + params->certificate.size + params->rest_ca.size == 0
+                   ? OK
+                   : fail(STATUS_INVALID, "a password, pin or CA needs the URL of the REST API");
+    }
+    if (params->password.size == 0) {
+        return fail(STATUS_INVALID, "the REST API needs a password");
+    }
+    if (params->rest_ca.size == 0) {
+        return is_pin(params->certificate, "sha256//", "=")
+                   ? OK
+                   : fail(STATUS_INVALID, "the certificate must be a pin as `curl --pinnedpubkey` "
+                                          "takes it: sha256//...");
+    }
+    if (params->certificate.size > 0) {
+        return fail(STATUS_INVALID, "give either the certificate's pin or its CA");
+    }
+    /* Every viewer can read this text. */
+    const bool has_key =
+        memmem(params->rest_ca.data, params->rest_ca.size, "PRIVATE", strlen("PRIVATE")) != NULL;
+    return has_key || failed(x509_fingerprint(params->rest_ca, hash))
+               ? fail(STATUS_INVALID, "the CA must be certificates in PEM, without a key")
+               : OK;
 }
 
 struct status entry_form_check(const struct rpc_entry_add *params, const struct entries_view *view)
 {
     const struct appliance_entry *all = view->entries.items;
-    if (!is_fingerprint(params->host_key)) {
+    const struct status status = check_rest(params);
+    if (failed(status)) {
+        return status;
+    }
+    if (params->ssh.size > 0 && !is_pin(params->host_key, "SHA256:", "")) {
         return fail(STATUS_INVALID,
                     "the host key must be a fingerprint as `ssh-keygen -l` prints it: SHA256:...");
     }

@@ -9,12 +9,12 @@
 #include "protocol/entries.h"
 #include "store/entry.h"
 
-/* The host key may be missing. `out` borrows from `params` and `arena`. STATUS_INVALID
+/* All but the password; pins may be missing. `out` borrows from `params` and `arena`. STATUS_INVALID
  * says what is wrong. */
 MUST_USE struct status entry_form_read(const struct rpc_entry_add *params, struct arena *arena,
                                        struct entry_access *out);
 
-/* Is the host key there, and is there no conflict with other entries? */
+/* Are the pins and the password there, and is there no conflict with other entries? */
 MUST_USE struct status entry_form_check(const struct rpc_entry_add *params,
                                         const struct entries_view *view);
 

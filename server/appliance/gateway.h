@@ -94,7 +94,7 @@ struct quarantine_row {
     struct slice subject;
     /* As the appliance words it: "448.90K". */
     struct slice size;
-    /* To the minute. 0 if the appliance's words were not understood. */
+    /* 0 if the appliance's words were not understood. */
     uint64_t received_ms;
 };
 
@@ -115,5 +115,12 @@ enum quarantine_action { QUARANTINE_RELEASE, QUARANTINE_DELETE };
  * message; STATUS_NOT_FOUND if it counts none. */
 MUST_USE struct status quarantine_act(struct visit *visit, enum quarantine_action action,
                                       struct slice quarantine, uint64_t mid);
+
+/* ---- Checking ---- */
+
+/* Try the login; the result is in `visit->reply`. Two thirds of the time stay for a look over SSH. A
+ * retry also compares the serial number if the appliance shows one; another one stops the logins.
+ * True if it showed the entry's. */
+bool gateway_check(struct visit *visit);
 
 #endif

@@ -1,6 +1,7 @@
 /*
  * SSH sessions. libssh does not block here: each call is repeated until it is done, so that one
- * deadline holds for all of them and a stopping daemon does not wait.
+ * deadline holds for all of them and a stopping daemon does not wait. Only looking up a host's name
+ * blocks, for as long as the resolver allows.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -148,6 +149,25 @@ struct status shell_identify(const struct visit *visit, const struct entry_acces
     return status;
 }
 
+/* libssh tells these cases apart only in its message. */
+static struct status judge_login(const struct shell *shell, int code)
+{
+    const char *words = ssh_get_error(shell->session);
+    if (code == SSH_AUTH_SUCCESS) {
+        return OK;
+    }
+    /* libssh itself denies, and offers no key, if the server announces no signature with SHA-2. */
+    if (strstr(words, "PUBLICKEY_ACCEPTED_TYPES") != NULL) {
+        return fail(STATUS_UNREACHABLE, "it takes only SHA-1 signatures of users; see --sha1");
+    }
+    if (code == SSH_AUTH_DENIED || code == SSH_AUTH_PARTIAL ||
+        strstr(words, "Received SSH_MSG_DISCONNECT") != NULL) {
+        return fail(STATUS_UNAUTHORIZED, "it refused muster's key for the user %.*s",
+                    SLICE_ARG(shell->visit->entry.access.ssh_user));
+    }
+    return failure(shell, "log in");
+}
+
 /* STATUS_UNAUTHORIZED if the appliance refuses. */
 static struct status log_in(struct shell *shell)
 {
@@ -175,11 +195,7 @@ static struct status log_in(struct shell *shell)
             code = ssh_userauth_publickey(shell->session, NULL, shell->key);
         } while (code == SSH_AUTH_AGAIN && await(shell));
     }
-    if (code == SSH_AUTH_DENIED || code == SSH_AUTH_PARTIAL) {
-        return fail(STATUS_UNAUTHORIZED, "it refused muster's key for the user %.*s",
-                    SLICE_ARG(access->ssh_user));
-    }
-    return code == SSH_AUTH_SUCCESS ? OK : failure(shell, "log in");
+    return judge_login(shell, code);
 }
 
 static int request_terminal(ssh_channel channel)
@@ -234,7 +250,7 @@ static void converse(const struct shell *shell, struct dialogue *dialogue)
 void shell_look(struct visit *visit, struct buffer *transcript)
 {
     const struct entry_access *access = &visit->entry.access;
-    if (visit->entry.look.is_login_refused && !visit->is_retry) {
+    if (!entry_has_ssh(&visit->entry) || (visit->entry.look.is_login_refused && !visit->is_retry)) {
         return;
     }
     struct shell shell = {.visit = visit};

@@ -9,6 +9,7 @@
 
 #include "base/alloc.h"
 #include "base/clock.h"
+#include "gateway.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "shell.h"
@@ -27,6 +28,9 @@ struct round_visit {
 /* A login that has never been tried waits for the administrator, who must first create the user. */
 static void run_round(struct visit *visit)
 {
+    if (visit->entry.reply.is_tried) {
+        (void)gateway_check(visit);
+    }
     if (visit->entry.look.sight != SIGHT_NONE) {
         shell_look(visit, NULL);
     }
@@ -146,7 +150,7 @@ void survey_before(struct call *call, struct slice serial, void (*next)(struct c
     const struct appliance_entry *all = view.entries.items;
     for (size_t i = 0; i < view.entries.count; i++) {
         const struct entry_access *access = &all[i].access;
-        if (serial.size == 0 || slice_equal(serial, access->serial)) {
+        if (entry_has_ssh(&all[i]) && (serial.size == 0 || slice_equal(serial, access->serial))) {
             visits[i] = (struct survey_visit){
                 {.deadline_ms = survey_deadline_ms(call), .run = run_look, .done = on_looked},
                 survey};

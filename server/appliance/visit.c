@@ -28,6 +28,7 @@ static void finish(struct visit *visit)
     }
     *link = visit->next;
     secret_release(&visit->key);
+    secret_release(&visit->password);
     arena_release(&visit->arena);
     visit->done(visit);
     visits_step(daemon);
@@ -41,6 +42,38 @@ static bool is_same_look(const struct entry_look *left, const struct entry_look 
            left->is_login_refused == right->is_login_refused;
 }
 
+static bool is_same_reply(const struct entry_reply *left, const struct entry_reply *right)
+{
+    return left->is_tried == right->is_tried && slice_equal(left->error, right->error) &&
+           left->is_stopped == right->is_stopped;
+}
+
+/* The next change to store, if there is one. */
+static bool take_change(struct visit *visit, struct command *out)
+{
+    struct appliance_entry *entry = &visit->entry;
+    if (visit->look.sight != SIGHT_NONE && !is_same_look(&visit->look, &entry->look)) {
+        log_event(LOG_LEVEL_NOTICE, "looked at an appliance", log_text("name", visit->name),
+                  log_text("registration", sight_name(visit->look.sight)),
+                  log_slice("detail", visit->look.detail));
+        entry->look = visit->look;
+        *out = (struct command){
+            .type = COMMAND_ENTRY_SEE,
+            .body.entry_see = {entry->access.name, entry->generation, visit->look}};
+        return true;
+    }
+    if (visit->reply.is_tried && !is_same_reply(&visit->reply, &entry->reply)) {
+        log_event(LOG_LEVEL_NOTICE, "called an appliance", log_text("name", visit->name),
+                  log_slice("error", visit->reply.error));
+        entry->reply = visit->reply;
+        *out = (struct command){
+            .type = COMMAND_ENTRY_NOTE,
+            .body.entry_note = {entry->access.name, entry->generation, visit->reply}};
+        return true;
+    }
+    return false;
+}
+
 static struct status check_leading(const struct daemon *daemon)
 {
     return !daemon->visits->is_stopping && daemon_leads(daemon)
@@ -48,13 +81,20 @@ static struct status check_leading(const struct daemon *daemon)
                : fail(STATUS_UNREACHABLE, "this node is no longer the leader\nAsk again.");
 }
 
-static void on_stored(void *argument, struct status status, struct apply_outcome outcome)
+static void store_next(void *argument, struct status status, struct apply_outcome outcome)
 {
     struct visit *visit = argument;
-    visit->status =
-        failed(status) || outcome.refusal == REFUSAL_NONE
-            ? status
-            : fail(STATUS_REFUSED, "the entry of %s has changed\nAsk again.", visit->name);
+    struct command command;
+    if (!failed(status) && outcome.refusal != REFUSAL_NONE) {
+        status = fail(STATUS_REFUSED, "the entry of %s has changed\nAsk again.", visit->name);
+    }
+    visit->status = failed(status) ? status : check_leading(visit->daemon);
+    if (!failed(visit->status) && take_change(visit, &command)) {
+        visit->status = daemon_propose(visit->daemon, &command, store_next, visit);
+        if (!failed(visit->status)) {
+            return;
+        }
+    }
     finish(visit);
 }
 
@@ -71,27 +111,14 @@ static void on_worked(uv_work_t *work, int code)
 {
     struct visit *visit = work->data;
     (void)code; /* The work is never cancelled. */
-    const struct command command = {
-        .type = COMMAND_ENTRY_SEE,
-        .body.entry_see = {visit->entry.access.name, visit->entry.generation, visit->look}};
-    visit->status = failed(visit->status) ? visit->status : check_leading(visit->daemon);
-    if (!failed(visit->status) && visit->look.sight != SIGHT_NONE &&
-        !is_same_look(&visit->look, &visit->entry.look)) {
-        log_event(LOG_LEVEL_NOTICE, "looked at an appliance", log_text("name", visit->name),
-                  log_text("registration", sight_name(visit->look.sight)),
-                  log_slice("detail", visit->look.detail));
-        visit->status = daemon_propose(visit->daemon, &command, on_stored, visit);
-        if (!failed(visit->status)) {
-            return;
-        }
-    }
-    finish(visit);
+    store_next(visit, visit->status, (struct apply_outcome){0});
 }
 
 static struct status load_entry(struct visit *visit)
 {
     const struct keyring *keys = &visit->daemon->identity.keys;
     const struct seal_purpose of_key = entry_key_purpose();
+    const struct seal_purpose of_password = entry_password_purpose(slice_of(visit->name));
     struct entries_view view;
     struct status status = store_entries(visit->daemon->store, &visit->arena, &view);
     const struct appliance_entry *entry =
@@ -101,7 +128,13 @@ static struct status load_entry(struct visit *visit)
                               : fail(STATUS_NOT_FOUND, "no appliance was added as %s", visit->name);
     }
     visit->entry = *entry;
-    return keyring_open(keys, &of_key, view.key.sealed, &visit->key);
+    if (entry_has_ssh(entry)) {
+        status = keyring_open(keys, &of_key, view.key.sealed, &visit->key);
+    }
+    if (!failed(status) && entry_has_rest(entry)) {
+        status = keyring_open(keys, &of_password, entry->access.sealed_password, &visit->password);
+    }
+    return status;
 }
 
 static bool is_late(const struct visit *visit, uint64_t now_ms)

@@ -44,12 +44,15 @@ struct visit {
     /* Failed if it did not run (`has_run`), or if what it found could not be stored. */
     struct status status;
     bool has_run;
-    /* These three are valid in `run`. */
+    /* These four are valid in `run`. */
     struct arena arena;
     struct appliance_entry entry;
     struct secret key;
-    /* Set by shell_look(), and stored if it differs from the entry's. */
+    struct secret password;
+    /* Set by shell_look() and rest_call(), and stored if they differ from the entry's. */
     struct entry_look look;
+    struct entry_reply reply;
+    char reply_error[STATUS_MESSAGE_SIZE];
 
     /* Private. */
     struct daemon *daemon;

@@ -169,7 +169,7 @@ struct status admission_of_appliance(struct store *store, const struct rpc_admit
     const struct appliance_entry *entry =
         failed(status) ? NULL : entry_find_serial(&view, admit->serial);
     *out = (struct admission_look){0};
-    if (entry == NULL) {
+    if (entry == NULL || !entry_has_ssh(entry)) {
         return status;
     }
     const uint64_t sight = entry->look.sight;

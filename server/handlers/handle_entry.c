@@ -4,6 +4,8 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "appliance/entry_form.h"
+#include "appliance/gateway.h"
+#include "appliance/rest.h"
 #include "appliance/shell.h"
 #include "appliance/survey.h"
 #include "base/random.h"
@@ -13,24 +15,43 @@
 #include "node/view_text.h"
 
 _Static_assert(RPC_ENTRIES_MAX == STORE_ENTRIES_MAX, "an answer has all entries");
+_Static_assert(RPC_ENTRY_CA_SIZE_MAX == STORE_ENTRY_CA_SIZE_MAX, "each CA can be stored");
 
 /* ---- Showing ---- */
+
+static struct slice ssh_address(struct arena *arena, const struct entry_access *access)
+{
+    if (access->ssh_host.size == 0) {
+        return slice_of("");
+    }
+    const bool is_ipv6 = memchr(access->ssh_host.data, ':', access->ssh_host.size) != NULL;
+    return view_text(arena, "%.*s@%s%.*s%s:%u", SLICE_ARG(access->ssh_user), is_ipv6 ? "[" : "",
+                     SLICE_ARG(access->ssh_host), is_ipv6 ? "]" : "", (unsigned)access->ssh_port);
+}
+
+static const char *rest_state(const struct appliance_entry *entry)
+{
+    if (!entry->reply.is_tried) {
+        return entry_has_rest(entry) ? "unchecked" : "";
+    }
+    if (entry->reply.is_stopped) {
+        return "stopped";
+    }
+    return entry->reply.error.size > 0 ? "failed" : "ok";
+}
 
 static struct rpc_entry show(struct arena *arena, const struct entries_view *view,
                              const struct appliance_entry *entry)
 {
     const struct entry_access *access = &entry->access;
-    const bool is_ipv6 = memchr(access->ssh_host.data, ':', access->ssh_host.size) != NULL;
     return (struct rpc_entry){
         .name = access->name,
         .serial = access->serial,
-        .ssh =
-            view_text(arena, "%.*s@%s%.*s%s:%u", SLICE_ARG(access->ssh_user), is_ipv6 ? "[" : "",
-                      SLICE_ARG(access->ssh_host), is_ipv6 ? "]" : "", (unsigned)access->ssh_port),
+        .ssh = ssh_address(arena, access),
         .host_key = access->host_key,
         .machine = slice_equal(access->machine, access->ssh_host) ? slice_of("") : access->machine,
         .sha1 = access->allows_sha1,
-        .registration = slice_of(sight_name(entry->look.sight)),
+        .registration = slice_of(entry_has_ssh(entry) ? sight_name(entry->look.sight) : ""),
         .detail = entry->look.detail,
         .since_ms = entry->since_ms,
         .release = entry->look.release,
@@ -38,6 +59,13 @@ static struct rpc_entry show(struct arena *arena, const struct entries_view *vie
         .proven = entry_is_proven(view, entry),
         .accepted = entry_is_accepted(entry) ? entry->accepted : slice_of(""),
         .stopped = entry->look.is_login_refused,
+        .cluster = access->cluster,
+        .rest_url = access->rest_url,
+        .rest_user = access->rest_user,
+        .certificate = access->rest_pin,
+        .rest_ca = access->rest_ca,
+        .rest = slice_of(rest_state(entry)),
+        .rest_error = entry->reply.error,
     };
 }
 
@@ -95,9 +123,11 @@ struct errand {
     struct entry_access access;
     uint64_t generation;
     char host_key[SHELL_PIN_SIZE];
+    char certificate[REST_PIN_SIZE];
     struct secret private_key;
     char public_key[STORE_PUBLIC_KEY_SIZE_MAX];
     struct buffer transcript;
+    bool is_serial_seen;
 };
 
 /* NULL if the call is answered. */
@@ -157,19 +187,27 @@ static struct errand *read_form(struct call *call)
 static void run_identify(struct visit *visit)
 {
     struct errand *errand = (struct errand *)visit;
-    visit->status = shell_identify(visit, &errand->access, errand->host_key);
+    const struct entry_access *access = &errand->access;
+    if (access->ssh_host.size > 0 && access->host_key.size == 0) {
+        visit->status = shell_identify(visit, access, errand->host_key);
+    }
+    if (!failed(visit->status) && access->rest_url.size > 0 &&
+        access->rest_pin.size + access->rest_ca.size == 0) {
+        visit->status = rest_identify(visit, access->rest_url, errand->certificate);
+    }
 }
 
-static void answer_host_key(struct errand *errand)
+static void answer_pins(struct errand *errand)
 {
-    call_reply(errand->call, &(struct rpc_entry_host_key){slice_of(errand->host_key)});
+    call_reply(errand->call,
+               &(struct rpc_entry_pins){slice_of(errand->host_key), slice_of(errand->certificate)});
 }
 
 void handle_entry_identify(struct call *call)
 {
     struct errand *errand = read_form(call);
     if (errand != NULL) {
-        begin_errand(errand, run_identify, answer_host_key);
+        begin_errand(errand, run_identify, answer_pins);
     }
 }
 
@@ -179,31 +217,43 @@ static void on_added(struct call *call, struct apply_outcome outcome)
     handle_entry_list(call);
 }
 
+/* Nothing stays nothing. */
+static struct status seal(const struct keyring *keys, struct seal_purpose purpose,
+                          struct slice plain, struct buffer *out)
+{
+    uint8_t nonce[SEAL_NONCE_SIZE];
+    random_bytes(nonce, sizeof nonce);
+    return plain.size == 0 ? OK
+                           : seal_close(secret_slice(&keys->key), (uint32_t)keys->epoch, &purpose,
+                                        nonce, plain, out);
+}
+
 static void propose_entry(struct errand *errand)
 {
     const struct keyring *keys = &errand->call->daemon->identity.keys;
-    const struct seal_purpose purpose = entry_key_purpose();
-    const struct slice key = secret_slice(&errand->private_key);
-    struct buffer sealed = {0};
-    uint8_t nonce[SEAL_NONCE_SIZE];
-    random_bytes(nonce, sizeof nonce);
-    const struct status status = key.size == 0
-                                     ? OK
-                                     : seal_close(secret_slice(&keys->key), (uint32_t)keys->epoch,
-                                                  &purpose, nonce, key, &sealed);
+    struct buffer key = {0};
+    struct buffer password = {0};
+    struct status status =
+        seal(keys, entry_key_purpose(), secret_slice(&errand->private_key), &key);
+    if (!failed(status)) {
+        status = seal(keys, entry_password_purpose(errand->access.name), errand->params.password,
+                      &password);
+    }
     struct command command = {
         .type = COMMAND_ENTRY_PUT,
         .body.entry_put = {errand->access,
-                           {slice_of(errand->public_key), buffer_slice(&sealed)},
+                           {slice_of(errand->public_key), buffer_slice(&key)},
                            keys->epoch,
                            errand->generation},
     };
+    command.body.entry_put.access.sealed_password = buffer_slice(&password);
     if (failed(status)) {
         call_fail_unchanged(errand->call, status);
     } else {
         call_propose(errand->call, &command, on_added);
     }
-    buffer_release(&sealed);
+    buffer_release(&key);
+    buffer_release(&password);
 }
 
 static void run_make_key(struct visit *visit)
@@ -223,7 +273,8 @@ void handle_entry_add(struct call *call)
     const struct status status = entry_form_check(&errand->params, &view);
     if (failed(status)) {
         call_fail_unchanged(call, status);
-    } else if (errand->params.new_key || view.key.sealed.size == 0) {
+    } else if (errand->params.new_key ||
+               (errand->params.ssh.size > 0 && view.key.sealed.size == 0)) {
         begin_errand(errand, run_make_key, propose_entry);
     } else {
         propose_entry(errand);
@@ -234,7 +285,9 @@ void handle_entry_add(struct call *call)
 
 static void run_check(struct visit *visit)
 {
-    shell_look(visit, &((struct errand *)visit)->transcript);
+    struct errand *errand = (struct errand *)visit;
+    errand->is_serial_seen = entry_has_rest(&visit->entry) && gateway_check(visit);
+    shell_look(visit, &errand->transcript);
 }
 
 static void answer_check(struct errand *errand)
@@ -244,7 +297,8 @@ static void answer_check(struct errand *errand)
     const struct appliance_entry *entry = find_entry(call, slice_of(errand->visit.name), &view);
     if (entry != NULL) {
         call_reply(call, &(struct rpc_entry_checked){show(&call->arena, &view, entry),
-                                                     buffer_slice(&errand->transcript)});
+                                                     buffer_slice(&errand->transcript),
+                                                     errand->is_serial_seen});
     }
 }
 

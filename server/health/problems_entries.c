@@ -70,6 +70,22 @@ static void look_at_entry(struct problem_list *list, const struct appliance_entr
                   "--reason TEXT`.");
         severe(list);
     }
+    if (entry->reply.error.size > 0) {
+        add_about(
+            list, entry, "appliance_rest",
+            view_text(list->arena, "takes no REST calls: %.*s", SLICE_ARG(entry->reply.error)),
+            entry->reply.is_stopped
+                ? "muster has stopped logging in. Correct it there or with `muster appliance "
+                  "add --replace`, then run `muster appliance check NAME --rest`."
+                : "Run `muster appliance check NAME --rest`. Pin a new certificate with "
+                  "`muster appliance add --replace`.");
+    }
+    if (entry->exposed_to.size > 0) {
+        add_about(list, entry, "appliance_password",
+                  view_text(list->arena, "has a password that the former member %.*s knew",
+                            SLICE_ARG(entry->exposed_to)),
+                  "Change it on the appliance, then run `muster appliance add --replace`.");
+    }
 }
 
 void problems_entries(struct daemon *daemon, struct problem_list *list)
@@ -88,7 +104,7 @@ void problems_entries(struct daemon *daemon, struct problem_list *list)
         }
     }
     for (size_t i = 0; i < view.entries.count; i++) {
-        if (!sight_is_clear(all[i].look.sight)) {
+        if (entry_has_ssh(&all[i]) && !sight_is_clear(all[i].look.sight)) {
             look_at_sight(list, &all[i], &registration);
         }
         look_at_entry(list, &all[i]);

@@ -69,9 +69,9 @@ enum refusal apply_entry_put(struct apply *apply, const struct entry_put *put)
     }
     entry = entry == NULL ? insert(apply->txn, &view, put->access.name) : entry;
     if (entry != NULL) {
-        const struct appliance_entry same = slice_equal(entry->access.serial, put->access.serial)
-                                                ? *entry
-                                                : (struct appliance_entry){0};
+        const bool is_same =
+            slice_equal(entry->access.serial, put->access.serial) && put->access.ssh_host.size > 0;
+        const struct appliance_entry same = is_same ? *entry : (struct appliance_entry){0};
         *entry = (struct appliance_entry){
             .access = put->access,
             .generation = view.generation,
@@ -156,6 +156,26 @@ enum refusal apply_entry_see(struct apply *apply, const struct entry_see *see)
     return REFUSAL_NONE;
 }
 
+static const struct codec_field entry_note_fields[] = {
+    CODEC_FIELD(struct entry_note, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_FIELD(struct entry_note, 2, generation, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED(struct entry_note, 3, reply, CODEC_MESSAGE, 0, &entry_reply_codec),
+};
+COMMAND_CODEC(entry_note);
+
+enum refusal apply_entry_note(struct apply *apply, const struct entry_note *note)
+{
+    struct entries_view view;
+    (void)entry_row_get(apply->txn, &view);
+    struct appliance_entry *entry = entry_find(&view, note->name);
+    if (entry == NULL || entry->generation != note->generation) {
+        return REFUSAL_APPLIANCE_CHANGED;
+    }
+    entry->reply = note->reply;
+    entry_row_put(apply->txn, &view);
+    return REFUSAL_NONE;
+}
+
 static const struct codec_field entry_accept_fields[] = {
     CODEC_FIELD(struct entry_accept, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_FIELD(struct entry_accept, 2, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
@@ -207,7 +227,7 @@ static void prove(struct txn *txn, struct entries_view *view, const struct appli
 
 static bool is_unseen(const struct appliance_entry *entry)
 {
-    return !sight_is_clear(entry->look.sight) && !entry_is_accepted(entry);
+    return entry_has_ssh(entry) && !sight_is_clear(entry->look.sight) && !entry_is_accepted(entry);
 }
 
 enum refusal entries_confirm_registration(struct apply *apply, struct slice serial)
@@ -250,8 +270,13 @@ enum refusal entries_confirm_deregistration(struct apply *apply, struct slice se
 void entries_expose(struct apply *apply, struct slice member)
 {
     struct entries_view view;
-    if (entry_row_get(apply->txn, &view) && view.key.sealed.size > 0) {
-        view.key_exposed_to = member;
-        entry_row_put(apply->txn, &view);
+    if (!entry_row_get(apply->txn, &view)) {
+        return;
     }
+    struct appliance_entry *all = view.entries.items;
+    view.key_exposed_to = view.key.sealed.size > 0 ? member : (struct slice){0};
+    for (size_t i = 0; i < view.entries.count; i++) {
+        all[i].exposed_to = entry_has_rest(&all[i]) ? member : (struct slice){0};
+    }
+    entry_row_put(apply->txn, &view);
 }

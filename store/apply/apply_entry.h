@@ -16,7 +16,7 @@ enum refusal entries_check_join(struct apply *apply, const struct member_admit *
 enum refusal entries_confirm_registration(struct apply *apply, struct slice serial);
 enum refusal entries_confirm_deregistration(struct apply *apply, struct slice serial);
 
-/* This former member knew the key. */
+/* This former member knew the key and the passwords. */
 void entries_expose(struct apply *apply, struct slice member);
 
 #endif

@@ -5,6 +5,8 @@
  */
 #include "entry_row.h"
 
+#include <stdio.h>
+
 #include "store/command.h"
 
 static const struct codec_field entry_access_fields[] = {
@@ -41,6 +43,13 @@ static const struct codec_field entry_look_fields[] = {
 };
 const struct codec entry_look_codec = CODEC(struct entry_look, "entry_look", entry_look_fields);
 
+static const struct codec_field entry_reply_fields[] = {
+    CODEC_OPTIONAL(struct entry_reply, 1, is_tried, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct entry_reply, 2, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct entry_reply, 3, is_stopped, CODEC_BOOL, 1),
+};
+const struct codec entry_reply_codec = CODEC(struct entry_reply, "entry_reply", entry_reply_fields);
+
 static const struct codec_field entry_fields[] = {
     CODEC_NESTED(struct appliance_entry, 1, access, CODEC_MESSAGE, 0, &entry_access_codec),
     CODEC_FIELD(struct appliance_entry, 2, generation, CODEC_U64, UINT64_MAX),
@@ -51,6 +60,8 @@ static const struct codec_field entry_fields[] = {
     CODEC_OPTIONAL(struct appliance_entry, 7, joined_while_registered, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct appliance_entry, 8, accepted, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct appliance_entry, 9, accepted_sight, CODEC_U64, SIGHT_COUNT - 1),
+    CODEC_NESTED(struct appliance_entry, 10, reply, CODEC_MESSAGE, 0, &entry_reply_codec),
+    CODEC_OPTIONAL(struct appliance_entry, 11, exposed_to, CODEC_TEXT, STORE_NAME_SIZE_MAX),
 };
 static const struct codec entry_codec = CODEC(struct appliance_entry, "entry", entry_fields);
 
@@ -127,7 +138,7 @@ bool entry_is_proven(const struct entries_view *view, const struct appliance_ent
 unsigned entry_refuses_join(const struct entries_view *view, struct slice serial, bool unchecked)
 {
     const struct appliance_entry *entry = entry_find_serial(view, serial);
-    if (entry == NULL || sight_is_unregistered(entry->look.sight)) {
+    if (entry == NULL || !entry_has_ssh(entry) || sight_is_unregistered(entry->look.sight)) {
         return REFUSAL_NONE;
     }
     if (entry->look.sight == SIGHT_REGISTERED) {
@@ -139,4 +150,11 @@ unsigned entry_refuses_join(const struct entries_view *view, struct slice serial
 struct seal_purpose entry_key_purpose(void)
 {
     return seal_purpose_of(slice_of("appliance_key"), 0);
+}
+
+struct seal_purpose entry_password_purpose(struct slice name)
+{
+    char what[sizeof "appliance/" + STORE_NAME_SIZE_MAX];
+    (void)snprintf(what, sizeof what, "appliance/%.*s", SLICE_ARG(name));
+    return seal_purpose_of(slice_of(what), 0);
 }

@@ -12,6 +12,7 @@
 extern const struct codec entry_access_codec;
 extern const struct codec entry_key_codec;
 extern const struct codec entry_look_codec;
+extern const struct codec entry_reply_codec;
 
 /* False, with an empty view, if there has never been an entry. */
 bool entry_row_get(struct txn *txn, struct entries_view *out);

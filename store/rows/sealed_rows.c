@@ -1,7 +1,7 @@
 /*
  * Sealed secrets: the CA's key, the token and the device keys of the registration, the archive's
- * password, the key for appliances, the directory's password, the client passwords, in this order;
- * credentials by name.
+ * password, the key for appliances, the directory's password, the appliances' passwords, the client
+ * passwords, in this order; appliances and credentials by name.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -53,6 +53,12 @@ static size_t list_fields(struct sealed_rows *rows, struct slice *out[STORE_SEAL
             out[count++] = fixed[i];
         }
     }
+    struct appliance_entry *entries = rows->entries.entries.items;
+    for (size_t i = 0; i < rows->entries.entries.count; i++) {
+        if (entries[i].access.sealed_password.size > 0) {
+            out[count++] = &entries[i].access.sealed_password;
+        }
+    }
     for (size_t i = 0; i < rows->credentials.count && count < STORE_SEALED_MAX; i++) {
         out[count++] = &credentials[i].sealed_password;
     }
@@ -80,6 +86,12 @@ static struct seal_purpose purpose_of(const struct sealed_rows *rows, const stru
     }
     if (field == &rows->directory.place.sealed_password) {
         return directory_seal_purpose();
+    }
+    const struct appliance_entry *entries = rows->entries.entries.items;
+    for (size_t i = 0; i < rows->entries.entries.count; i++) {
+        if (field == &entries[i].access.sealed_password) {
+            return entry_password_purpose(entries[i].access.name);
+        }
     }
     size_t i = 0;
     while (field != &credentials[i].sealed_password) {
@@ -155,7 +167,7 @@ void sealed_rows_replace(struct txn *txn, const struct codec_list *values, uint6
     if (rows.archive.place.sealed_password.size > 0) {
         archive_row_put(txn, &rows.archive);
     }
-    if (rows.entries.key.sealed.size > 0) {
+    if (rows.entries.entries.count > 0) {
         entry_row_put(txn, &rows.entries);
     }
     if (rows.directory.place.sealed_password.size > 0) {

@@ -1,22 +1,28 @@
 #!/usr/bin/python3
-"""A simulated appliance: its command line behind a real SSH server, on loopback. It shares no code with muster.
+"""A simulated appliance: its command line behind a real SSH server, and its REST API (rest_api.py), on loopback.
+It shares no code with muster.
 
 Banner, prompts, pager, `version` and the form of menus follow published transcripts and clients. The commands
 `cloudserviceconfig` and `threatresponseconfig` and their verbs are INFERRED: no public source confirms them.
 
     appliancesim.py --directory FOLDER --serial SERIAL [--host NAME]
 
-FOLDER/endpoints.json then has `ssh`, `host_key` and `admin`. At the URL `admin`, GET returns the fields of `State`,
-and POST sets those that its JSON names. That is how an appliance registers or joins a cluster unannounced.
+FOLDER/endpoints.json then has `ssh`, `host_key`, `rest`, `certificate` (its pin), `ca` (a file), `plain_rest` and
+`admin`. At the URL `admin`, GET returns the fields of `State`, and POST sets those that its JSON names. That is how
+an appliance registers or joins a cluster unannounced.
 
 SPDX-License-Identifier: Apache-2.0
 """
 import argparse
 import asyncio
 import dataclasses
+import http
 import json
 import os
 import warnings
+
+from certificates import Certificates
+from rest_api import BASE, Refusal, RestApi, RestState
 
 with warnings.catch_warnings():
     warnings.simplefilter("ignore")  # Of ciphers that asyncssh knows and nobody here uses.
@@ -36,13 +42,9 @@ QUESTIONS = {
 
 
 @dataclasses.dataclass
-class State:
-    serial: str
-    host: str
-    release: str = "15.0.0-416"
+class State(RestState):
     registration: str = "not_registered"  # A key of VERBS.
     command: str = "cloudserviceconfig"  # The one that it knows.
-    mode: str = "standalone"  # At login; or Machine, Group, Cluster.
     user_key: str = ""  # Of the user "muster".
     page_lines: int = 0  # 0: no pager.
     split: bool = False  # Each byte in a packet of its own.
@@ -51,13 +53,23 @@ class State:
     verbs: list[str] = dataclasses.field(default_factory=list)  # Instead of those of `registration`.
     fault: str = ""  # Instead of the menu: a key of QUESTIONS, cut, silence or endless.
     host_key: str = "first"  # Or second, or sha1: an RSA key with the signature ssh-rsa only.
-    hold_at: str = ""  # Wait at this step ("login", "shell" or a typed line) until the field changes.
+    user_signatures: str = ""  # sha1: it takes only ssh-rsa from users, whatever its host key. Set with `host_key`.
+    hangs_up: bool = False  # At a wrong key it disconnects instead of refusing.
+    # An HTTP status, html or silence, without an effect; ignored: success without an effect; lost, cut, endless or
+    # late_500: after the effect.
+    rest_fault: str = ""
+    rest_fault_on: str = ""  # The start of the `requests` that it hits.
+    rest_body: str = ""  # Instead of the reply's own; in Latin-1, so that it can be any bytes.
+    rest_certificate: str = "first"  # See Certificates.
+    # Wait at this step until the field changes: "login", "shell", a typed line, "before POST", "after GET", ...
+    hold_at: str = ""
 
     # What happened.
     held: int = 0
     connections: int = 0
     keys_offered: int = 0
     typed: list[str] = dataclasses.field(default_factory=list)  # Lines; "pager:X" for a key at the pager.
+    requests: list[str] = dataclasses.field(default_factory=list)  # "GET health"; without the query.
 
     async def reach(self, step: str) -> None:
         if self.hold_at and self.hold_at == step:
@@ -154,6 +166,7 @@ class Logins(asyncssh.SSHServer):
 
     def connection_made(self, conn: asyncssh.SSHServerConnection) -> None:
         self.state.connections += 1
+        self.connection = conn
 
     def public_key_auth_supported(self) -> bool:
         return True
@@ -161,7 +174,76 @@ class Logins(asyncssh.SSHServer):
     async def validate_public_key(self, username: str, key: asyncssh.SSHKey) -> bool:
         self.state.keys_offered += 1
         await self.state.reach("login")
-        return username == "muster" and key.export_public_key().decode().split()[:2] == self.state.user_key.split()[:2]
+        offered = key.export_public_key().decode().split()[:2]
+        is_known = username == "muster" and offered == self.state.user_key.split()[:2]
+        if not is_known and self.state.hangs_up:
+            self.connection.disconnect(asyncssh.DISC_NO_MORE_AUTH_METHODS_AVAILABLE, "Too many failures")
+        return is_known
+
+
+async def read_request(reader: asyncio.StreamReader) -> tuple[str, str, dict[str, str], bytes]:
+    first, *lines = (await reader.readuntil(b"\r\n\r\n")).decode("latin-1").strip().split("\r\n")
+    method, target, _ = first.split(" ")
+    headers = {name.lower(): value.strip() for name, _, value in (line.partition(":") for line in lines)}
+    return method, target, headers, await reader.readexactly(int(headers.get("content-length", 0)))
+
+
+def head_of(code: int, size: int, kind: str = "application/json") -> bytes:
+    return (f"HTTP/1.1 {code} {http.HTTPStatus(code).phrase}\r\nContent-Type: {kind}\r\nContent-Length: {size}\r\n"
+            "Connection: close\r\n\r\n").encode()
+
+
+class RestServer:
+    """One request a connection, and the faults."""
+
+    def __init__(self, state: State, certificates: Certificates) -> None:
+        self.state = state
+        self.certificates = certificates
+        self.api = RestApi(state)
+
+    async def respond(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        state = self.state
+        method, target, headers, content = await read_request(reader)
+        state.requests.append(f"{method} {target.removeprefix(BASE).partition('?')[0]}")
+        fault = state.rest_fault if state.requests[-1].startswith(state.rest_fault_on) else ""
+        await state.reach("before " + method)
+        if fault == "silence":
+            await reader.read()
+            return
+        if fault == "html":
+            page = b"<html><body>Please sign in</body></html>"
+            writer.write(head_of(200, len(page), "text/html") + page)
+            return
+        if fault.isdigit():
+            code, reply = Refusal(int(fault), "A simulated fault.").reply
+        elif fault == "ignored":
+            code, reply = 200, {"data": {"message": "Done"}}
+        else:
+            code, reply = self.api.answer(method, target, headers, content)
+        await state.reach("after " + method)
+        body = (state.rest_body or json.dumps(reply)).encode("latin-1")
+        if fault == "endless":
+            writer.write(head_of(code, 1 << 40))
+            while True:
+                writer.write(b" " * 65536)
+                await writer.drain()
+                await asyncio.sleep(0)
+        elif fault != "lost":
+            writer.write(head_of(500 if fault == "late_500" else code, len(body) + (fault == "cut")) + body)
+
+    async def serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        try:
+            await self.respond(reader, writer)
+        except (EOFError, OSError, ValueError):
+            pass
+        writer.close()
+
+    async def listen(self, is_secure: bool) -> str:
+        contexts = self.certificates.contexts
+        # OpenSSL calls this even for a client that names no server.
+        contexts["first"].sni_callback = lambda tls, *_: setattr(tls, "context", contexts[self.state.rest_certificate])
+        server = await asyncio.start_server(self.serve, "127.0.0.1", 0, ssl=contexts["first"] if is_secure else None)
+        return f"{'https' if is_secure else 'http'}://127.0.0.1:{server.sockets[0].getsockname()[1]}"
 
 
 class Appliance:
@@ -188,6 +270,7 @@ class Appliance:
         old = {}
         if name == "sha1":
             pairs[0].host_key_algorithms = [b"ssh-rsa"]
+        if "sha1" in (name, self.state.user_signatures):
             old = {"signature_algs": ["ssh-rsa"]}
         if self.server:
             self.server.close()
@@ -197,12 +280,13 @@ class Appliance:
         self.port = self.server.sockets[0].getsockname()[1]
 
     async def administer(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        head = (await reader.readuntil(b"\r\n\r\n")).decode().lower()
-        size = int(head.partition("content-length:")[2].partition("\r")[0] or 0)
-        changes = json.loads(await reader.readexactly(size) or "{}")
+        changes = json.loads((await read_request(reader))[-1] or "{}")
         known = changes.keys() <= vars(self.state).keys()
         if known:
             vars(self.state).update(changes)
+        if known and "dictionaries" in changes:
+            self.state.save_cluster()
+        self.state.load_cluster()
         if known and "host_key" in changes:
             await self.listen()
         body = json.dumps({**vars(self.state), "fingerprint": self.keys[self.state.host_key].get_fingerprint()})
@@ -218,10 +302,14 @@ async def main() -> None:
     options = parser.parse_args()
     appliance = Appliance(State(options.serial, options.host))
     await appliance.listen()
+    certificates = Certificates(options.directory)
+    rest = RestServer(appliance.state, certificates)
     admin = await asyncio.start_server(appliance.administer, "127.0.0.1", 0)
     path = os.path.join(options.directory, "endpoints.json")
     with open(path + ".new", "w", encoding="utf-8") as file:
         json.dump({"ssh": f"127.0.0.1:{appliance.port}", "host_key": appliance.keys["first"].get_fingerprint(),
+                   "rest": await rest.listen(True), "plain_rest": await rest.listen(False),
+                   "certificate": certificates.pins["first"], "ca": certificates.ca_path,
                    "admin": f"http://127.0.0.1:{admin.sockets[0].getsockname()[1]}"}, file)
     os.rename(path + ".new", path)
     await admin.serve_forever()

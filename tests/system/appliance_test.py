@@ -5,16 +5,14 @@ looks, and a leader that is killed at each step of a look. The simulator lists a
 SPDX-License-Identifier: Apache-2.0
 """
 import json
-import os
-import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 
+import simulated_appliance
 from canary_test import Search
 from muster_cluster import Cluster, Node, World
 from muster_wait import check, check_equal, wait_for
 
 EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE = 2, 3, 4
-PROGRAM = os.path.join(os.path.dirname(__file__), "..", "appliancesim", "appliancesim.py")
 LOOK = ["version", "cloudserviceconfig", "", "exit"]
 NO_ANSWER = LOOK[:2]
 PLAIN = {"registration": "not_registered", "command": "cloudserviceconfig", "mode": "standalone", "page_lines": 0,
@@ -45,25 +43,11 @@ EXITS = {"not_registered": 0, "off": 0, "registered": EXIT_REFUSED, "unknown": E
          "unreachable": EXIT_UNREACHABLE}
 
 
-class Appliance:
+class Appliance(simulated_appliance.Appliance):
     """The simulated appliance that a node stands for."""
 
     def __init__(self, world: World, node: Node) -> None:
-        self.name = "esa-" + node.name
-        self.serial = node.serial
-        self.path = os.path.join(world.directory, self.name, "endpoints.json")
-        os.mkdir(os.path.dirname(self.path))
-        world.spawn([PROGRAM, "--directory", os.path.dirname(self.path), "--serial", self.serial],
-                    os.path.join(world.directory, self.name + ".log"))
-
-    def endpoint(self, name: str) -> str:
-        wait_for("the simulated appliance listens", lambda: os.path.exists(self.path), 60)
-        with open(self.path, encoding="utf-8") as file:
-            return json.load(file)[name]
-
-    def state(self, **changes: object) -> dict:
-        with urllib.request.urlopen(self.endpoint("admin"), json.dumps(changes).encode(), timeout=30) as reply:
-            return json.loads(reply.read())
+        super().__init__(world, "esa-" + node.name, node.serial)
 
     def add(self, node: Node, *options: str, expect: int = 0) -> str:
         return node.muster("appliance", "add", self.name, "--host", self.endpoint("ssh"), "--serial", self.serial,
@@ -117,6 +101,10 @@ class Test:
         check_equal("logins while adding", first.state()["keys_offered"], 0)
         check(first.check(a, "unreachable")["entry"]["stopped"], "a refused key stops the logins")
 
+        first.state(hangs_up=True)
+        first.add(a, "--replace", "--yes")
+        check(first.check(a, "unreachable")["entry"].get("stopped"), "so does a disconnection at the key")
+
         self.install_key(first)
         connections = first.state()["connections"]
         contains(a.muster("registration", "register", "--yes", expect=EXIT_REFUSED), "[appliance_unseen]")
@@ -131,7 +119,10 @@ class Test:
         contains(first.check(a, "unreachable")["entry"]["detail"], "--sha1")
         first.add(a, "--replace", "--host-key", pin, "--sha1")
         first.check(a, "not_registered")
-        first.add(a, "--replace", "--host-key", first.state(host_key="first")["fingerprint"])
+        first.add(a, "--replace", "--host-key", first.state(host_key="first", user_signatures="sha1")["fingerprint"])
+        entry = first.check(a, "unreachable")["entry"]
+        check("--sha1" in entry["detail"] and not entry.get("stopped"), f"the key was not even offered: {entry}")
+        first.state(host_key="first", user_signatures="")
 
     def expect(self, changes: dict, sight: str, typed: list[str], *options: str) -> None:
         self.first.state(**{**PLAIN, "serial": self.first.serial, **changes, "typed": []})

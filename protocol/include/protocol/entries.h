@@ -10,10 +10,11 @@
 
 #define RPC_ENTRIES_MAX 64
 #define RPC_ENTRY_HOST_SIZE_MAX 256
+#define RPC_ENTRY_CA_SIZE_MAX 4096
 #define RPC_PUBLIC_KEY_SIZE_MAX 1024
 #define RPC_TRANSCRIPT_SIZE_MAX 16384
 
-/* appliance.identify needs no host key. */
+/* SSH and REST are each optional. appliance.identify needs neither pins nor password. */
 struct rpc_entry_add {
     struct slice name;
     struct slice serial;
@@ -28,13 +29,25 @@ struct rpc_entry_add {
     /* Replace muster's key, which all appliances share. */
     bool new_key;
     bool replace;
+    /* The same text for all appliances that share their configuration; empty if standalone. */
+    struct slice cluster;
+    /* "https://HOST", and a port other than 6443. */
+    struct slice rest_url;
+    /* Default: `ssh_user`. */
+    struct slice rest_user;
+    struct slice password;
+    /* One of the two: "sha256//...", or PEM. */
+    struct slice certificate;
+    struct slice rest_ca;
 };
 extern const struct codec rpc_entry_add_codec;
 
-struct rpc_entry_host_key {
+/* Those that the params lacked. */
+struct rpc_entry_pins {
     struct slice host_key;
+    struct slice certificate;
 };
-extern const struct codec rpc_entry_host_key_codec;
+extern const struct codec rpc_entry_pins_codec;
 
 struct rpc_entry {
     struct slice name;
@@ -44,7 +57,7 @@ struct rpc_entry {
     struct slice host_key;
     struct slice machine;
     bool sha1;
-    /* unchecked, registered, not_registered, off, unknown or unreachable. */
+    /* unchecked, registered, not_registered, off, unknown or unreachable; empty without SSH. */
     struct slice registration;
     /* The menu's verbs, or what went wrong. */
     struct slice detail;
@@ -54,8 +67,16 @@ struct rpc_entry {
     bool proven;
     /* The reason, if an administrator has accepted `registration`. */
     struct slice accepted;
-    /* A login was refused, and only appliance.check tries it again. */
+    /* A login by SSH was refused, and only appliance.check tries it again. */
     bool stopped;
+    struct slice cluster;
+    struct slice rest_url;
+    struct slice rest_user;
+    struct slice certificate;
+    struct slice rest_ca;
+    /* unchecked, ok, failed, or stopped (until appliance.check); empty without REST. */
+    struct slice rest;
+    struct slice rest_error;
 };
 extern const struct codec rpc_entry_codec;
 
@@ -70,6 +91,8 @@ extern const struct codec rpc_entries_codec;
 struct rpc_entry_checked {
     struct rpc_entry entry;
     struct slice transcript;
+    /* The REST API showed the entry's serial number. */
+    bool rest_serial_seen;
 };
 extern const struct codec rpc_entry_checked_codec;
 

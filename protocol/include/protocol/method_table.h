@@ -398,17 +398,17 @@
         "Keep mail, web (allowed requests) or blocked (and harmful ones) for so many days, or "    \
         "forever. Older records are deleted. With trial nothing changes.")                         \
     ROW(RPC_ENTRY_ADD, entry_add, "appliance.add",                                                 \
-        rpc_entry_add_codec, rpc_entries_codec, ADMIN, LEADER, WEB, NONE, NEVER,                   \
-        "Store how to log in to an appliance by SSH. The answer has muster's public key.")         \
+        rpc_entry_add_codec, rpc_entries_codec, ADMIN, LEADER, WEB, PARAMS, NEVER,                 \
+        "Store how to log in to an appliance, by SSH or REST. The answer has muster's public key.")\
     ROW(RPC_ENTRY_IDENTIFY, entry_identify, "appliance.identify",                                  \
-        rpc_entry_add_codec, rpc_entry_host_key_codec, ADMIN, LEADER, WEB, NONE, NEVER,            \
-        "The host key that an appliance shows. Nothing is stored, and there is no login.")         \
+        rpc_entry_add_codec, rpc_entry_pins_codec, ADMIN, LEADER, WEB, PARAMS, NEVER,              \
+        "The host key and certificate that an appliance shows. There is no login.")                \
     ROW(RPC_ENTRY_LIST, entry_list, "appliance.access",                                            \
         rpc_empty_codec, rpc_entries_codec, VIEWER, READ, WEB, NONE, STALE,                        \
         "The appliances that muster logs in to, what it saw there, and its public key.")           \
     ROW(RPC_ENTRY_CHECK, entry_check, "appliance.check",                                           \
         rpc_name_codec, rpc_entry_checked_codec, ADMIN, LEADER, WEB, NONE, NEVER,                  \
-        "Look at an appliance's cloud menu now, even after a refused login.")                      \
+        "Look at an appliance's cloud menu and try its REST API now, even after a refused login.") \
     ROW(RPC_ENTRY_ACCEPT, entry_accept, "appliance.accept",                                        \
         rpc_entry_accept_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                   \
         "Make what was last seen at an appliance a standing warning.")                             \

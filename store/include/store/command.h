@@ -294,7 +294,8 @@ struct key_reseal {
     struct codec_list values; /* struct resealed */
 };
 
-#define STORE_SEALED_MAX (STORE_CREDENTIALS_MAX + 7) /* Sealed secrets of a state. */
+/* Sealed secrets of a state. */
+#define STORE_SEALED_MAX (STORE_CREDENTIALS_MAX + STORE_ENTRIES_MAX + 7)
 
 /* Somebody is given a sealed snapshot of a node's state: written down, changes nothing else. */
 struct snapshot_take {

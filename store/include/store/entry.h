@@ -79,6 +79,15 @@ struct entry_look {
     bool is_login_refused;
 };
 
+/* How the last call of the REST API went. */
+struct entry_reply {
+    bool is_tried;
+    /* Empty if the appliance was reached and took the login. */
+    struct slice error;
+    /* The login was refused, or another appliance answers. */
+    bool is_stopped;
+};
+
 struct appliance_entry {
     struct entry_access access;
     /* Of the entry_put that made it. */
@@ -94,6 +103,9 @@ struct appliance_entry {
     /* Why the administrator accepts `accepted_sight`; empty if none does. */
     struct slice accepted;
     uint64_t accepted_sight;
+    struct entry_reply reply;
+    /* A former member that knew the password. */
+    struct slice exposed_to;
 };
 
 /* One key for all appliances: those of one cluster share their users. */
@@ -136,6 +148,12 @@ struct entry_see {
     struct entry_look look;
 };
 
+struct entry_note {
+    struct slice name;
+    uint64_t generation;
+    struct entry_reply reply;
+};
+
 /* Holds until another clear sight is seen. */
 struct entry_accept {
     struct slice name;
@@ -173,5 +191,6 @@ static inline bool entry_is_accepted(const struct appliance_entry *entry)
 unsigned entry_refuses_join(const struct entries_view *view, struct slice serial, bool unchecked);
 
 struct seal_purpose entry_key_purpose(void);
+struct seal_purpose entry_password_purpose(struct slice name);
 
 #endif

@@ -293,6 +293,8 @@
     "016884010102a26d6503a56c6f63616c04a37768798301a16e02030385010402a16403a17204c305c3"},
 {{.type = COMMAND_ENTRY_ACCEPT, .body.entry_accept = {TEXT("n"), TEXT("r")}},
     "016984010102a26d6503a56c6f63616c04a37768798201a16e02a172"},
+{{.type = COMMAND_ENTRY_NOTE, .body.entry_note = {TEXT("n"), 3, {true, TEXT("e"), true}}},
+    "016a84010102a26d6503a56c6f63616c04a37768798301a16e0203038301c302a16503c3"},
 {{.type = COMMAND_DIRECTORY_ENABLE,
   .body.directory_enable = {{TEXT("u"), TEXT("c"), TEXT("n"), TEXT("s"), TEXT("b"), TEXT("t"), TEXT("f"),
                              true, TEXT("a"), TEXT("o"), TEXT("v"), 60}, 2}},

@@ -522,7 +522,9 @@ static void live_records(struct life *life)
     STEP(life, ARCHIVE_ADVANCE, .archive_advance = {1, 0, 2, slice_of("429")});
     STEP(life, ARCHIVE_DISABLE, .archive_disable = {1});
     STEP(life, ENTRY_PUT,
-         .entry_put = {{.name = slice_of("esa1"), .serial = slice_of("S1")},
+         .entry_put = {{.name = slice_of("esa1"),
+                        .serial = slice_of("S1"),
+                        .sealed_password = seal(life, "appliance/esa1", 0)},
                        {slice_of("ssh-rsa AAAA"), seal(life, "appliance_key", 0)},
                        life->epoch,
                        0});
@@ -531,6 +533,7 @@ static void live_records(struct life *life)
                        .key_epoch = life->epoch,
                        .generation = 1});
     STEP(life, ENTRY_SEE, .entry_see = {slice_of("esa1"), 1, {.sight = SIGHT_UNKNOWN}});
+    STEP(life, ENTRY_NOTE, .entry_note = {slice_of("esa1"), 1, {.is_tried = true}});
     STEP(life, ENTRY_ACCEPT, .entry_accept = {slice_of("esa1"), slice_of("why")});
     STEP(life, ENTRY_REMOVE, .entry_remove = {slice_of("esa2")});
     STEP(life, DIRECTORY_ENABLE,

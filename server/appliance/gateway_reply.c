@@ -1,0 +1,276 @@
+/*
+ * The JSON of a gateway's replies.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "gateway_reply.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "https/json_read.h"
+
+#define ESCAPE_SIZE 6 /* \uXXXX */
+
+/* ---- Text that jansson refuses ---- */
+
+/* The code unit of the escape at the start of `text`; -1 if there is none. */
+static long escaped_unit(const char *text)
+{
+    char digits[5] = "";
+    if (strncmp(text, "\\u", 2) != 0) {
+        return -1;
+    }
+    for (size_t i = 0; i < 4; i++) {
+        digits[i] = text[2 + i];
+        if (!isxdigit((unsigned char)digits[i])) {
+            return -1;
+        }
+    }
+    return strtol(digits, NULL, 16);
+}
+
+/* Replace an escape of NUL, or of half a surrogate pair. Returns how many bytes were looked at. */
+static size_t mend_escape(char *text)
+{
+    static const char replacement[ESCAPE_SIZE] = {'\\', 'u', 'f', 'f', 'f', 'd'};
+    const long unit = escaped_unit(text);
+    if (unit < 0) {
+        return text[0] == '\\' && text[1] == '\\' ? 2 : 1;
+    }
+    if (unit >> 10 == 0xD800 >> 10 && escaped_unit(text + ESCAPE_SIZE) / 1024 == 0xDC00 / 1024) {
+        return (size_t)2 * ESCAPE_SIZE;
+    }
+    if (unit == 0 || (unit >= 0xD800 && unit <= 0xDFFF)) {
+        memcpy(text, replacement, sizeof replacement);
+    }
+    return ESCAPE_SIZE;
+}
+
+/* One mail with an ill-formed subject must not hide all others. NULL if the reply is not JSON, or
+ * reports an error. */
+static json_t *read_reply(struct slice body)
+{
+    struct arena arena = {0};
+    char *text = (char *)(uintptr_t)arena_copy(&arena, body).data;
+    const bool is_text = slice_is_text(body);
+    for (size_t at = 0; text != NULL && at < body.size; at += mend_escape(text + at)) {
+        if (!is_text && (unsigned char)text[at] > 0x7F) {
+            text[at] = '?';
+        }
+    }
+    json_t *reply = text == NULL ? NULL : json_read((struct slice){text, body.size});
+    arena_release(&arena);
+    if (json_object_get(reply, "error") != NULL) {
+        json_decref(reply);
+        return NULL;
+    }
+    return reply;
+}
+
+static struct status not_understood(void)
+{
+    return fail(STATUS_CORRUPT, "its answer was not understood");
+}
+
+/* A text, or a list that begins with one. */
+static struct slice first_text(const json_t *value)
+{
+    const json_t *text = json_is_array(value) ? json_array_get(value, 0) : value;
+    return slice_of(json_is_string(text) ? json_string_value(text) : "");
+}
+
+/* ---- Dictionaries ---- */
+
+static const json_t *find_dictionary(const json_t *data, const char *name)
+{
+    for (size_t i = 0; i < json_array_size(data); i++) {
+        if (slice_equal(json_text(json_array_get(data, i), "name"), slice_of(name))) {
+            return json_array_get(data, i);
+        }
+    }
+    const struct slice own = json_text(data, "name");
+    return own.size == 0 || slice_equal(own, slice_of(name)) ? data : NULL;
+}
+
+static bool is_on(const json_t *object, const char *key)
+{
+    return json_number(object, key, 0) == 1 || json_is_true(json_object_get(object, key));
+}
+
+static struct status read_dictionary(const json_t *data, struct arena *arena,
+                                     struct dictionary *out)
+{
+    const json_t *words = json_object_get(data, "words");
+    const size_t count = json_array_size(words);
+    const uint64_t announced = json_number(json_object_get(data, "words_count"), "term_count",
+                                           json_is_array(words) ? 0 : UINT64_MAX);
+    struct slice *terms = arena_alloc(arena, count, sizeof *terms);
+    if (announced > count) {
+        return not_understood();
+    }
+    bool has_memory = terms != NULL;
+    for (size_t i = 0; has_memory && i < count; i++) {
+        terms[i] = arena_copy(arena, first_text(json_array_get(words, i)));
+        has_memory = terms[i].data != NULL;
+        if (has_memory && terms[i].size == 0) {
+            return not_understood();
+        }
+    }
+    *out = (struct dictionary){terms, count, is_on(data, "ignorecase"), is_on(data, "wholewords")};
+    return has_memory ? OK : fail(STATUS_NO_MEMORY, "read a dictionary");
+}
+
+struct status gateway_reply_dictionary(struct slice body, const char *name, struct arena *arena,
+                                       struct dictionary *out)
+{
+    json_t *reply = read_reply(body);
+    const struct status status =
+        read_dictionary(find_dictionary(json_object_get(reply, "data"), name), arena, out);
+    json_decref(reply);
+    if (failed(status)) {
+        *out = (struct dictionary){0};
+    }
+    return status;
+}
+
+/* ---- Quarantines ---- */
+
+/* "20 Sep 2022 15:13 (GMT +01:00)" or "07 Sep 2022 08:10:33 (GMT)"; 0 for anything else. */
+static uint64_t read_time_ms(struct slice text)
+{
+    static const char *const forms[] = {
+        "%d %b %Y %H:%M (GMT %z)",
+        "%d %b %Y %H:%M:%S (GMT %z)",
+        "%d %b %Y %H:%M (GMT)",
+        "%d %b %Y %H:%M:%S (GMT)",
+    };
+    for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
+        struct tm parts = {0};
+        const char *end = strptime(text.data, forms[i], &parts);
+        if (end != NULL && *end == '\0') {
+            const long offset_s = parts.tm_gmtoff; /* timegm() clears it. */
+            const time_t seconds = timegm(&parts) - offset_s;
+            return seconds > 0 ? (uint64_t)seconds * 1000 : 0;
+        }
+    }
+    return 0;
+}
+
+/* Remembers that memory ran out, so that there is one check at the end. */
+struct copier {
+    struct arena *arena;
+    bool has_failed;
+};
+
+static struct slice copy_text(struct copier *copier, const json_t *value)
+{
+    const struct slice copy =
+        arena_copy(copier->arena, slice_cut(first_text(value), GATEWAY_TEXT_SIZE_MAX));
+    copier->has_failed |= copy.data == NULL;
+    return copy;
+}
+
+/* The spam quarantine and the others have different names for the same. */
+static const json_t *either(const json_t *object, const char *key, const char *spam_key)
+{
+    const json_t *value = json_object_get(object, key);
+    return value != NULL ? value : json_object_get(object, spam_key);
+}
+
+static struct quarantine_row read_row(struct copier *copier, const json_t *item)
+{
+    const json_t *attributes = json_object_get(item, "attributes");
+    const json_t *listed = either(attributes, "recipient", "envelopeRecipient");
+    const size_t total = json_array_size(listed);
+    const size_t count = total < QUARANTINE_RECIPIENTS_MAX ? total : QUARANTINE_RECIPIENTS_MAX;
+    struct slice *recipients = arena_alloc(copier->arena, count, sizeof *recipients);
+    copier->has_failed |= recipients == NULL;
+    for (size_t i = 0; recipients != NULL && i < count; i++) {
+        recipients[i] = copy_text(copier, json_array_get(listed, i));
+    }
+    return (struct quarantine_row){
+        .mid = json_number(item, "mid", 0),
+        .esa_mid = json_number(attributes, "esaMid", 0),
+        .esa_host = copy_text(copier, json_object_get(attributes, "esaHostName")),
+        .quarantines = copy_text(copier, json_object_get(attributes, "inQuarantines")),
+        .sender = copy_text(copier, either(attributes, "sender", "fromAddress")),
+        .recipients = recipients,
+        .recipient_count = count,
+        .recipient_total = total,
+        .subject = copy_text(copier, json_object_get(attributes, "subject")),
+        .size = copy_text(copier, json_object_get(attributes, "size")),
+        .received_ms = read_time_ms(first_text(either(attributes, "received", "date"))),
+    };
+}
+
+static struct status read_rows(const json_t *reply, struct arena *arena,
+                               struct quarantine_rows *out)
+{
+    const json_t *data = json_object_get(reply, "data");
+    const uint64_t total = json_number(json_object_get(reply, "meta"), "totalCount", UINT64_MAX);
+    const size_t listed = json_array_size(data);
+    const size_t count = listed < QUARANTINE_ROWS_MAX ? listed : QUARANTINE_ROWS_MAX;
+    struct quarantine_row *rows = arena_alloc(arena, count, sizeof *rows);
+    struct copier copier = {arena, rows == NULL};
+    if (!json_is_array(data) && total != 0) {
+        return not_understood();
+    }
+    for (size_t i = 0; !copier.has_failed && i < count; i++) {
+        rows[i] = read_row(&copier, json_array_get(data, i));
+        if (rows[i].mid == 0) {
+            return not_understood();
+        }
+    }
+    if (copier.has_failed) {
+        return fail(STATUS_NO_MEMORY, "read a quarantine");
+    }
+    /* A full page counts as cut, because `totalCount` may be that of the page. */
+    *out = (struct quarantine_rows){
+        rows, count, count == QUARANTINE_ROWS_MAX || (total != UINT64_MAX && total > count)};
+    return OK;
+}
+
+struct status gateway_reply_rows(struct slice body, struct arena *arena,
+                                 struct quarantine_rows *out)
+{
+    json_t *reply = read_reply(body);
+    *out = (struct quarantine_rows){0};
+    const struct status status = read_rows(reply, arena, out);
+    json_decref(reply);
+    return status;
+}
+
+/* ---- Single values ---- */
+
+bool gateway_reply_has_data(struct slice body)
+{
+    json_t *reply = read_reply(body);
+    const bool has_data = json_object_get(reply, "data") != NULL;
+    json_decref(reply);
+    return has_data;
+}
+
+uint64_t gateway_reply_count(struct slice body)
+{
+    json_t *reply = read_reply(body);
+    const uint64_t count = json_number(json_object_get(reply, "data"), "totalCount", UINT64_MAX);
+    json_decref(reply);
+    return count;
+}
+
+void gateway_reply_serial(struct slice body, char out[STORE_SERIAL_SIZE_MAX + 1])
+{
+    json_t *reply = read_reply(body);
+    const json_t *message = json_array_get(json_object_get(reply, "data"), 0);
+    const struct slice serial = json_text(json_object_get(message, "attributes"), "serialNumber");
+    bool is_good = slice_to_text(serial, out, STORE_SERIAL_SIZE_MAX + 1);
+    for (size_t i = 0; is_good && i < serial.size; i++) {
+        is_good = out[i] > ' ' && out[i] <= '~';
+    }
+    if (!is_good) {
+        out[0] = '\0';
+    }
+    json_decref(reply);
+}

@@ -1,0 +1,28 @@
+/*
+ * Reading a gateway's replies. Their shapes are those that published clients expect; the envelope of
+ * a dictionary is recorded nowhere, so the likely ones are taken. Any other reply is STATUS_CORRUPT,
+ * never an empty result.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_GATEWAY_REPLY_H
+#define SERVER_GATEWAY_REPLY_H
+
+#include "gateway.h"
+
+/* The results are in `arena`. STATUS_CORRUPT, STATUS_NO_MEMORY. */
+MUST_USE struct status gateway_reply_dictionary(struct slice body, const char *name,
+                                                struct arena *arena, struct dictionary *out);
+MUST_USE struct status gateway_reply_rows(struct slice body, struct arena *arena,
+                                          struct quarantine_rows *out);
+
+/* Is it JSON with `data`, and without `error`? */
+bool gateway_reply_has_data(struct slice body);
+
+/* `data.totalCount`; UINT64_MAX if there is none. */
+uint64_t gateway_reply_count(struct slice body);
+
+/* Of the first message that tracking lists: printable ASCII, or empty. */
+void gateway_reply_serial(struct slice body, char out[STORE_SERIAL_SIZE_MAX + 1]);
+
+#endif

@@ -1,0 +1,213 @@
+/*
+ * Calls of the REST API, with libcurl.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "rest.h"
+
+#include <openssl/evp.h>
+#include <stdio.h>
+
+#include "base/clock.h"
+#include "base/x509.h"
+#include "https/http_setup.h"
+#include "protocol/protocol.h"
+
+#define LOGIN_SIZE (STORE_NAME_SIZE_MAX + 1 + RPC_PASSWORD_SIZE_MAX + 1)
+#define AUTHORIZATION "Authorization: Basic "
+#define AUTHORIZATION_SIZE (sizeof AUTHORIZATION + (size_t)2 * LOGIN_SIZE)
+#define HTTP_UNAUTHORIZED 401
+
+static size_t on_bytes(char *bytes, size_t size, size_t count, void *context)
+{
+    struct http_call *call = context;
+    call->overflowed = size * count > REST_ANSWER_SIZE_MAX - call->received.size;
+    return !call->overflowed && buffer_append(&call->received, bytes, size * count) ? size * count
+                                                                                    : 0;
+}
+
+/* NOLINTNEXTLINE(bugprone-easily-swappable-parameters): libcurl's signature. */
+static int on_progress(void *visit, curl_off_t expected, curl_off_t received, curl_off_t to_send,
+                       curl_off_t sent)
+{
+    (void)expected;
+    (void)received;
+    (void)to_send;
+    (void)sent;
+    return visit_is_over(visit);
+}
+
+static bool set_up(struct visit *visit, struct http_call *call)
+{
+    const uint64_t now_ms = clock_monotonic_ms();
+    call->timeout_ms = visit->deadline_ms > now_ms ? (unsigned)(visit->deadline_ms - now_ms) : 1;
+    call->easy = curl_easy_init();
+    return call->easy != NULL &&
+           http_setup(call->easy, call, "muster/" MUSTER_VERSION, NULL, on_bytes) == CURLE_OK &&
+           curl_easy_setopt(call->easy, CURLOPT_XFERINFOFUNCTION, on_progress) == CURLE_OK &&
+           curl_easy_setopt(call->easy, CURLOPT_XFERINFODATA, visit) == CURLE_OK &&
+           curl_easy_setopt(call->easy, CURLOPT_NOPROGRESS, 0L) == CURLE_OK;
+}
+
+/* Only for a call that pins a key, or that sends nothing. */
+static bool ignore_issuer(CURL *easy)
+{
+    return curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L) == CURLE_OK &&
+           curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L) == CURLE_OK &&
+           curl_easy_setopt(easy, CURLOPT_CAINFO, NULL) == CURLE_OK;
+}
+
+static bool set_pin(CURL *easy, struct slice pin)
+{
+    char text[REST_PIN_SIZE];
+    return pin.size == 0 || (slice_to_text(pin, text, sizeof text) &&
+                             curl_easy_setopt(easy, CURLOPT_PINNEDPUBLICKEY, text) == CURLE_OK &&
+                             ignore_issuer(easy));
+}
+
+/* The words stay the same from call to call, because each change of them is stored. */
+static struct status failure(const struct http_call *call, CURLcode code)
+{
+    long sent = 0;
+    if (call->easy != NULL) {
+        (void)curl_easy_getinfo(call->easy, CURLINFO_REQUEST_SIZE, &sent);
+    }
+    if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH) {
+        return fail(STATUS_UNREACHABLE, "its certificate is not the pinned one");
+    }
+    if (code == CURLE_PEER_FAILED_VERIFICATION) {
+        return fail(
+            STATUS_UNREACHABLE,
+            "its certificate is not from the given CA, is for another name, or has expired");
+    }
+    if (call->overflowed) {
+        return fail(STATUS_UNKNOWN, "its answer is larger than 1 MiB");
+    }
+    const bool is_late = code == CURLE_OPERATION_TIMEDOUT || code == CURLE_ABORTED_BY_CALLBACK;
+    const char *words = is_late ? "no answer in time" : curl_easy_strerror(code);
+    return sent > 0 || code == CURLE_SEND_ERROR
+               ? fail(STATUS_UNKNOWN, "its answer was lost: %s", words)
+               : fail(STATUS_UNREACHABLE, "connect to its REST API: %s", words);
+}
+
+static void write_authorization(const struct visit *visit, char out[AUTHORIZATION_SIZE])
+{
+    char login[LOGIN_SIZE];
+    (void)snprintf(login, sizeof login, "%.*s:%.*s", SLICE_ARG(visit->entry.access.rest_user),
+                   SLICE_ARG(secret_slice(&visit->password)));
+    memcpy(out, AUTHORIZATION, sizeof AUTHORIZATION);
+    (void)EVP_EncodeBlock((unsigned char *)out + strlen(AUTHORIZATION), (unsigned char *)login,
+                          (int)strlen(login));
+    secret_wipe(login, sizeof login);
+}
+
+static struct status perform(struct visit *visit, struct http_call *call, struct rest_answer *out)
+{
+    const struct entry_access *access = &visit->entry.access;
+    long answered = 0;
+    if (!set_up(visit, call) || !set_pin(call->easy, access->rest_pin)) {
+        return fail(STATUS_NO_MEMORY, "call its REST API");
+    }
+    const CURLcode code = curl_easy_perform(call->easy);
+    (void)curl_easy_getinfo(call->easy, CURLINFO_RESPONSE_CODE, &answered);
+    if (answered == HTTP_UNAUTHORIZED) {
+        return fail(STATUS_UNAUTHORIZED, "it refused the password of the user %.*s",
+                    SLICE_ARG(access->rest_user));
+    }
+    if (code != CURLE_OK) {
+        return failure(call, code);
+    }
+    out->code = (unsigned)answered;
+    out->body = arena_copy(&visit->arena, buffer_slice(&call->received));
+    return out->body.data == NULL ? fail(STATUS_UNKNOWN, "there is no memory for its answer") : OK;
+}
+
+void rest_note(struct visit *visit, struct status status)
+{
+    (void)snprintf(visit->reply_error, sizeof visit->reply_error, "%s", status.message);
+    visit->reply = (struct entry_reply){
+        .is_tried = true,
+        .error = slice_of(visit->reply_error),
+        .is_stopped = status.code == STATUS_UNAUTHORIZED,
+    };
+}
+
+static struct status check_allowed(const struct visit *visit)
+{
+    const struct entry_reply *stored = &visit->entry.reply;
+    if (!entry_has_rest(&visit->entry)) {
+        return fail(STATUS_INVALID, "it was added without --rest-url");
+    }
+    if (visit->reply.is_stopped || (stored->is_stopped && !visit->is_retry)) {
+        return fail(
+            STATUS_UNAUTHORIZED, "%.*s; logins are stopped until `muster appliance check %s`",
+            SLICE_ARG(visit->reply.is_stopped ? visit->reply.error : stored->error), visit->name);
+    }
+    return visit_is_over(visit) ? fail(STATUS_TIMEOUT, "no time was left to call it") : OK;
+}
+
+struct status rest_call(struct visit *visit, struct rest_request request, struct rest_answer *out)
+{
+    const struct entry_access *access = &visit->entry.access;
+    char authorization[AUTHORIZATION_SIZE];
+    struct buffer url = {0};
+    struct status status = check_allowed(visit);
+    *out = (struct rest_answer){0};
+    if (failed(status)) {
+        return status;
+    }
+    if (!buffer_print(&url, "%.*s%.*s%c", SLICE_ARG(access->rest_url), SLICE_ARG(request.path),
+                      '\0')) {
+        return fail(STATUS_NO_MEMORY, "call its REST API");
+    }
+    write_authorization(visit, authorization);
+    struct http_call call = {
+        .method = request.method,
+        .url = buffer_slice(&url).data,
+        .headers = {authorization, "Accept: application/json",
+                    request.body.size > 0 ? "Content-Type: application/json" : NULL},
+        .body = request.body,
+        .once = true,
+        .ca_pem = access->rest_ca,
+    };
+    status = perform(visit, &call, out);
+    curl_easy_cleanup(call.easy);
+    buffer_release(&call.received);
+    buffer_release(&url);
+    secret_wipe(authorization, sizeof authorization);
+    rest_note(visit, status);
+    return status;
+}
+
+static struct status read_pin(CURL *easy, char out[REST_PIN_SIZE])
+{
+    static const char label[] = "Cert:";
+    static const char method[] = "sha256//";
+    struct curl_certinfo *chain = NULL;
+    uint8_t hash[X509_HASH_SIZE];
+    const bool has_chain =
+        curl_easy_getinfo(easy, CURLINFO_CERTINFO, &chain) == CURLE_OK && chain->num_of_certs > 0;
+    for (const struct curl_slist *line = has_chain ? chain->certinfo[0] : NULL; line != NULL;
+         line = line->next) {
+        if (strncmp(line->data, label, strlen(label)) == 0 &&
+            !failed(x509_key_hash(slice_of(line->data + strlen(label)), hash))) {
+            memcpy(out, method, sizeof method);
+            (void)EVP_EncodeBlock((unsigned char *)out + strlen(method), hash, sizeof hash);
+            return OK;
+        }
+    }
+    return fail(STATUS_UNREACHABLE, "its REST API shows no certificate that can be read");
+}
+
+struct status rest_identify(struct visit *visit, struct slice url, char out[REST_PIN_SIZE])
+{
+    struct http_call call = {.method = "GET", .url = arena_copy(&visit->arena, url).data};
+    const bool is_ready = call.url != NULL && set_up(visit, &call) && ignore_issuer(call.easy) &&
+                          curl_easy_setopt(call.easy, CURLOPT_CONNECT_ONLY, 1L) == CURLE_OK &&
+                          curl_easy_setopt(call.easy, CURLOPT_CERTINFO, 1L) == CURLE_OK;
+    const CURLcode code = is_ready ? curl_easy_perform(call.easy) : CURLE_OUT_OF_MEMORY;
+    struct status status = code == CURLE_OK ? read_pin(call.easy, out) : failure(&call, code);
+    status.code = failed(status) ? STATUS_UNREACHABLE : STATUS_OK;
+    curl_easy_cleanup(call.easy);
+    return status;
+}

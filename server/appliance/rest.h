@@ -1,0 +1,50 @@
+/*
+ * Calls of an appliance's REST API. Everything here blocks, and is for the `run` of a visit.
+ *
+ * The rules of https/http_client.h hold, with two differences: no proxy is used, and an entry may pin
+ * the certificate's key instead of naming its CA. Each call has a connection of its own, and is sent
+ * at most once. The login is Basic, because the lifetime of tokens varies.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_REST_H
+#define SERVER_REST_H
+
+#include "visit.h"
+
+#define REST_ANSWER_SIZE_MAX ((size_t)1 << 20U)
+/* With its terminating zero. */
+#define REST_PIN_SIZE (STORE_NAME_SIZE_MAX + 1)
+
+struct rest_request {
+    const char *method;
+    /* What follows the entry's URL: "/health". */
+    struct slice path;
+    /* JSON, or empty. */
+    struct slice body;
+};
+
+struct rest_answer {
+    unsigned code;
+    /* In the visit's arena. */
+    struct slice body;
+};
+
+/*
+ * Sets `visit->reply` if it tried to connect.
+ *   OK                   an answer arrived whole, with any code but 401
+ *   STATUS_UNAUTHORIZED  the login is refused, or logins are stopped; nothing was done
+ *   STATUS_UNKNOWN       sent at least in part, and no whole answer came, or too large a one
+ *   any other            nothing was sent
+ */
+MUST_USE struct status rest_call(struct visit *visit, struct rest_request request,
+                                 struct rest_answer *out);
+
+/* Set `visit->reply`. STATUS_UNAUTHORIZED stops the logins. */
+void rest_note(struct visit *visit, struct status status);
+
+/* The pin of the certificate that `url` shows. No request is sent. */
+MUST_USE struct status rest_identify(struct visit *visit, struct slice url,
+                                     char out[REST_PIN_SIZE]);
+
+#endif

@@ -1,0 +1,235 @@
+"""The simulated appliance's REST API: login, health, dictionaries, quarantines, tracking and one report.
+
+Routes and replies follow published clients and their recorded outputs. INFERRED are the envelope of a dictionary,
+the words of all errors, and what happens to a duplicate or missing term, or at a level without the dictionary.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import base64
+import dataclasses
+import datetime
+import http
+import json
+import os
+import re
+import secrets
+import urllib.parse
+from typing import Any
+
+BASE = "/esa/api/v2.0/"
+Reply = tuple[int, dict[str, Any]]
+
+
+@dataclasses.dataclass
+class RestState:
+    serial: str
+    host: str
+    release: str = "15.0.0-416"  # Before 15 there is no config/.
+    mode: str = "standalone"  # At login; or Machine, Group, Cluster.
+    password: str = "simulated-passphrase"  # Of the user "muster".
+    zone: str = "+00:00"  # Of the times in replies; "" is written "(GMT)".
+
+    # Level ("cluster" or "machine"), name, terms. A standalone appliance has only "machine".
+    dictionaries: dict[str, dict[str, list[str]]] = dataclasses.field(
+        default_factory=lambda: {"cluster": {}, "machine": {}})
+    cluster_file: str = ""  # Simulators with the same file share the level "cluster".
+    inherits: bool = False  # A machine without its own dictionary shows the cluster's, instead of 404.
+    case_sensitive: list[str] = dataclasses.field(default_factory=lambda: ["muster_urls"])  # Names of dictionaries.
+    whole_words: list[str] = dataclasses.field(default_factory=list)
+    duplicates: str = "accept"  # Or refuse, which also refuses to delete a missing term.
+    added_code: int = 201  # Or 200.
+    # Each has quarantine ("" for spam), mid, esa_mid, sender, recipients, subject and received (epoch seconds).
+    quarantined: list[dict[str, Any]] = dataclasses.field(default_factory=list)
+    tracks: bool = True  # Message tracking has a message, and so shows the serial number.
+
+    # What happened.
+    released: list[int] = dataclasses.field(default_factory=list)
+    deleted: list[int] = dataclasses.field(default_factory=list)
+
+    def load_cluster(self) -> None:
+        if self.cluster_file and os.path.exists(self.cluster_file):
+            with open(self.cluster_file, encoding="utf-8") as file:
+                self.dictionaries["cluster"] = json.load(file)
+
+    def save_cluster(self) -> None:
+        if self.cluster_file:
+            with open(f"{self.cluster_file}.{os.getpid()}", "w", encoding="utf-8") as file:
+                json.dump(self.dictionaries.get("cluster", {}), file)
+            os.rename(file.name, self.cluster_file)
+
+
+class Refusal(Exception):
+    def __init__(self, code: int, message: str) -> None:
+        super().__init__(message)
+        self.reply: Reply = code, {"error": {"message": message, "code": str(code),
+                                             "explanation": f"{code} = {http.HTTPStatus(code).description}."}}
+
+
+def read_span(query: dict[str, str], pattern: str) -> tuple[float, float]:
+    """`pattern` is that of the minutes."""
+    texts = [query.get("startDate", ""), query.get("endDate", "")]
+    if not all(re.fullmatch(rf"\d{{4}}-\d\d-\d\dT\d\d:{pattern}:00\.000Z", text) for text in texts):
+        raise Refusal(400, "Invalid startDate or endDate.")
+    start, end = (datetime.datetime.strptime(text, "%Y-%m-%dT%H:%M:%S.%f%z").timestamp() for text in texts)
+    return start, end
+
+
+def page_of(query: dict[str, str], rows: list[dict[str, Any]]) -> Reply:
+    """`rows` has the oldest first. Half a pair of parameters gives no data."""
+    if ("offset" in query) != ("limit" in query) or ("orderBy" in query) != ("orderDir" in query):
+        return 200, {"meta": {"totalCount": 0}, "data": []}
+    ordered = rows[::-1] if query.get("orderDir") == "desc" else rows
+    page = ordered[int(query.get("offset", 0)):][:int(query.get("limit", 25))]
+    return 200, {"meta": {"totalCount": len(rows)}, "data": page}
+
+
+def passes(query: dict[str, str], operator: str, value: str, texts: list[str]) -> bool:
+    if (operator in query) != (value in query) or query.get(operator, "contains") != "contains":
+        raise Refusal(400, f"Invalid {operator}.")
+    return value not in query or any(query[value].lower() in text.lower() for text in texts)
+
+
+class RestApi:
+    def __init__(self, state: RestState) -> None:
+        self.state = state
+        self.tokens: set[str] = set()
+
+    def is_user(self, name: bytes, password: bytes) -> bool:
+        return (name, password) == (b"muster", self.state.password.encode())
+
+    def log_in(self, data: dict[str, str]) -> Reply:
+        if not self.is_user(base64.b64decode(data["userName"]), base64.b64decode(data["passphrase"])):
+            raise Refusal(401, "Invalid username or passphrase.")
+        self.tokens.add(token := secrets.token_urlsafe())
+        return 200, {"data": {"userName": "muster", "role": "Operator", "is2FactorRedirectRequired": False,
+                              "jwtToken": token}}
+
+    def authorize(self, headers: dict[str, str]) -> None:
+        scheme, _, login = headers.get("authorization", "").partition(" ")
+        name, _, password = base64.b64decode(login).partition(b":")
+        if headers.get("jwttoken") not in self.tokens and not (scheme == "Basic" and self.is_user(name, password)):
+            raise Refusal(401, "Invalid username or passphrase.")
+
+    def level_of(self, query: dict[str, str]) -> str:
+        mode = query.get("mode")
+        if int(self.state.release.split(".")[0]) < 15:
+            raise Refusal(404, "Not found.")
+        if query.get("device_type") != "esa" or (mode is None) != (self.state.mode == "standalone"):
+            raise Refusal(400, "Invalid device_type, or mode is missing or superfluous.")
+        if mode not in (None, "cluster") and (mode, query.get("host_name")) != ("machine", self.state.host):
+            raise Refusal(400, "Invalid mode or host_name.")
+        return mode or "machine"
+
+    def change_terms(self, method: str, terms: list[str], words: list[Any]) -> Reply:
+        is_adding = method == "POST"
+        if not words or not all(isinstance(word, list if is_adding else str) for word in words):
+            raise Refusal(400, "Invalid words.")
+        given = [word[0] if is_adding else word for word in words]
+        if self.state.duplicates == "refuse" and any((term in terms) == is_adding for term in given):
+            raise Refusal(400, "The word already exists." if is_adding else "The word does not exist.")
+        terms[:] = terms + given if is_adding else [term for term in terms if term not in given]
+        if is_adding:
+            return self.state.added_code, {"data": {"message": "Added Successfully"}}
+        return 200, {"data": {"message": "Deleted Successfully"}}
+
+    def dictionary(self, method: str, route: list[str], query: dict[str, str], body: dict[str, Any]) -> Reply:
+        state, level = self.state, self.level_of(query)
+        state.load_cluster()
+        terms = state.dictionaries.get(level, {}).get(route[0])
+        if terms is None and state.inherits and method == "GET":
+            terms = state.dictionaries.get("cluster", {}).get(route[0])
+        if terms is None:
+            raise Refusal(404, "The dictionary does not exist.")
+        if (method, route[1:]) == ("GET", []):
+            return 200, {"data": {"name": route[0], "encoding": "utf-8", "words": [[term, 1] for term in terms],
+                                  "ignorecase": int(route[0] not in state.case_sensitive),
+                                  "wholewords": int(route[0] in state.whole_words),
+                                  "words_count": {"term_count": len(terms), "smart_identifier_count": 0}}}
+        if method not in ("POST", "DELETE") or route[1:] != ["words"]:
+            raise Refusal(404, "Not found.")
+        reply = self.change_terms(method, terms, body["data"]["words"])
+        if level == "cluster":
+            state.save_cluster()
+        return reply
+
+    def local_time(self, seconds: int) -> str:
+        zone = self.state.zone
+        moment = datetime.datetime.fromtimestamp(seconds, datetime.datetime.strptime(zone or "Z", "%z").tzinfo)
+        return moment.strftime(f"%d %b %Y %H:%M (GMT {zone})" if zone else "%d %b %Y %H:%M:%S (GMT)")
+
+    def row_of(self, message: dict[str, Any]) -> dict[str, Any]:
+        if message["quarantine"]:
+            own = {"esaMid": message["esa_mid"], "esaHostName": self.state.host, "sender": message["sender"],
+                   "inQuarantines": message["quarantine"], "recipient": message["recipients"],
+                   "received": self.local_time(message["received"]),
+                   "scheduledExit": self.local_time(message["received"] + 10 * 86400)}
+        else:
+            own = {"fromAddress": [message["sender"]], "envelopeRecipient": message["recipients"],
+                   "toAddress": message["recipients"], "date": self.local_time(message["received"])}
+        return {"mid": message["mid"], "attributes": {**own, "subject": message["subject"], "size": "1.50K"}}
+
+    def search(self, query: dict[str, str]) -> Reply:
+        start, end = read_span(query, r"\d\d")
+        if query["quarantineType"] == "spam":
+            names, order = [""], "date"
+            sender, recipient = ("filterOperator", "filterValue"), "envelopeRecipientFilterOperator"
+        else:
+            names, order = [name for name in query["quarantines"].split(",") if name], "received"
+            sender, recipient = ("envelopeSenderFilterBy", "envelopeSenderFilterValue"), "envelopeRecipientFilterBy"
+        if query.get("orderBy", order) != order or query.get("filterBy", "from_address") != "from_address":
+            raise Refusal(400, "Invalid orderBy or filterBy.")
+        return page_of(query, [
+            self.row_of(one) for one in sorted(self.state.quarantined, key=lambda one: one["received"])
+            if one["quarantine"] in names and start <= one["received"] <= end
+            and passes(query, *sender, [one["sender"]])
+            and passes(query, recipient, "envelopeRecipientFilterValue", one["recipients"])])
+
+    def act(self, action: str, body: dict[str, Any]) -> Reply:
+        state = self.state
+        name = "" if body["quarantineType"] == "spam" else body["quarantineName"]
+        if body.get("action", "delete") != action or not all(isinstance(mid, int) for mid in body["mids"]):
+            raise Refusal(400, "Invalid action or mids.")
+        hit = [one for one in state.quarantined if one["quarantine"] == name and one["mid"] in body["mids"]]
+        state.quarantined = [one for one in state.quarantined if one not in hit]
+        (state.released if action == "release" else state.deleted).extend(one["mid"] for one in hit)
+        return 200, {"data": {"action": action, "totalCount": len(hit)}}
+
+    def route(self, method: str, path: str, query: dict[str, str], body: dict[str, Any]) -> Reply:
+        if path.startswith("config/dictionaries/"):
+            return self.dictionary(method, [urllib.parse.unquote(part) for part in path.split("/")[2:]], query, body)
+        match method, path:
+            case "GET", "health":
+                return 200, {"data": {
+                    "percentage_cpu_load": 5, "percentage_ram_utilization": 10, "percentage_swap_utilization": 0,
+                    "percentage_queue_utilization": 1, "resource_conservation": 0, "messages_in_workqueue": 0,
+                    "messages_in_pvo_quarantines": sum(bool(one["quarantine"]) for one in self.state.quarantined)}}
+            case "GET", "quarantine/messages":
+                return self.search(query)
+            case ("POST" | "DELETE"), "quarantine/messages":
+                return self.act("release" if method == "POST" else "delete", body)
+            case "GET", "message-tracking/messages" if query["searchOption"] == "messages":
+                read_span(query, r"\d\d")
+                tracked = {"attributes": {"mid": [1], "hostName": self.state.host, "serialNumber": self.state.serial}}
+                return page_of(query, [tracked] if self.state.tracks else [])
+            case "GET", "reporting/mail_incoming_traffic_summary" if query["device_type"] == "esa":
+                read_span(query, "00")
+                return 200, {"meta": {"totalCount": -1}, "data": {
+                    "type": "mail_incoming_traffic_summary", "resultSet": [{"total_recipients": 0}]}}
+        raise Refusal(404, "Not found.")
+
+    def answer(self, method: str, target: str, headers: dict[str, str], content: bytes) -> Reply:
+        url = urllib.parse.urlsplit(target)
+        try:
+            if not url.path.startswith(BASE):
+                raise Refusal(404, "Not found.")
+            if content and not headers.get("content-type", "").startswith("application/json"):
+                raise Refusal(415, "The body must be JSON.")
+            body = json.loads(content or "{}")
+            if (method, url.path) == ("POST", BASE + "login"):
+                return self.log_in(body["data"])
+            self.authorize(headers)
+            return self.route(method, url.path[len(BASE):], dict(urllib.parse.parse_qsl(url.query)), body)
+        except Refusal as refusal:
+            return refusal.reply
+        except (KeyError, TypeError, ValueError) as error:
+            return Refusal(400, f"Missing or invalid parameter: {error}").reply

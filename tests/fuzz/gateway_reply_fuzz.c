@@ -1,0 +1,86 @@
+/*
+ * Fuzzing the readers of a gateway's replies. The input is read as a whole reply, and as a value at
+ * each place of a familiar one. Whatever comes out is text within its limits.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "appliance/gateway_reply.h"
+#include "fuzz_input.h"
+
+#define ROW "{\"data\":[{\"mid\":1,\"attributes\":{"
+
+static const struct {
+    const char *before;
+    const char *after;
+} frames[] = {
+    {"", ""},
+    {"{\"data\":", "}"},
+    {"{\"data\":{\"words\":[", "]}}"},
+    {"{\"data\":[{\"name\":\"d\",\"words\":[[\"", "\",1]]}]}"},
+    {"{\"data\":{\"totalCount\":", "}}"},
+    {ROW "\"recipient\":[", "]}}]}"},
+    {ROW "\"subject\":\"", "\"}}]}"},
+    {ROW "\"subject\":\"\\ud83d\\u", "\"}}]}"},
+    {ROW "\"date\":\"20 Sep ", "\"}}]}"},
+    {ROW "\"received\":\"20 Sep 2022 15:13 (GMT ", ")\"}}]}"},
+    {ROW "\"serialNumber\":\"", "\"}}]}"},
+};
+
+static void check_text(struct slice text)
+{
+    fuzz_must(slice_is_text(text) && text.size <= GATEWAY_TEXT_SIZE_MAX, "a row has short texts");
+}
+
+static void check_row(const struct quarantine_row *row)
+{
+    const struct slice texts[] = {row->esa_host, row->quarantines, row->sender, row->subject,
+                                  row->size};
+    fuzz_must(row->mid > 0, "a row can be acted on");
+    fuzz_must(row->recipient_count <= QUARANTINE_RECIPIENTS_MAX &&
+                  row->recipient_count <= row->recipient_total,
+              "recipients are bounded");
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        check_text(texts[i]);
+    }
+    for (size_t i = 0; i < row->recipient_count; i++) {
+        check_text(row->recipients[i]);
+    }
+}
+
+static void read_all(struct slice body)
+{
+    struct arena arena = {0};
+    struct dictionary dictionary;
+    struct quarantine_rows found;
+    char serial[STORE_SERIAL_SIZE_MAX + 1];
+    const bool has_data = gateway_reply_has_data(body);
+    const bool is_dictionary = !failed(gateway_reply_dictionary(body, "d", &arena, &dictionary));
+    fuzz_must(is_dictionary ? has_data : dictionary.term_count == 0, "terms come from `data`");
+    for (size_t i = 0; i < dictionary.term_count; i++) {
+        fuzz_must(dictionary.terms[i].size > 0 && slice_is_text(dictionary.terms[i]),
+                  "a term is text");
+    }
+    const bool has_rows = !failed(gateway_reply_rows(body, &arena, &found));
+    fuzz_must(found.count <= (has_rows ? QUARANTINE_ROWS_MAX : 0), "rows are bounded");
+    for (size_t i = 0; i < found.count; i++) {
+        check_row(&found.rows[i]);
+    }
+    fuzz_must(has_data || gateway_reply_count(body) == UINT64_MAX, "a count comes from `data`");
+    gateway_reply_serial(body, serial);
+    fuzz_must(slice_is_text(slice_of(serial)), "a serial number can be stored");
+    arena_release(&arena);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    struct fuzz_input input = {.at = data, .left = size};
+    const size_t choice = fuzz_u8(&input) % (sizeof frames / sizeof frames[0]);
+    struct buffer body = {0};
+    if (buffer_print(&body, "%s", frames[choice].before) &&
+        buffer_append(&body, input.at, input.left) &&
+        buffer_print(&body, "%s", frames[choice].after)) {
+        read_all(buffer_slice(&body));
+    }
+    buffer_release(&body);
+    return 0;
+}

@@ -1,0 +1,277 @@
+#!/usr/bin/env python3
+"""muster and the REST API of a simulated appliance: each call against each variant and fault (through gateway_call),
+then adding, checking, the regular calls and the password in a cluster.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import json
+import os
+import subprocess
+from typing import Any
+
+from canary_test import Search
+from muster_cluster import Cluster, World
+from muster_wait import check, check_equal, wait_for
+from simulated_appliance import PASSWORD, Appliance
+
+EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE = 2, 3, 4
+NOON = 1714737600  # 2024-05-03T12:00:00Z
+ODD = 'a+b&c="d"\\ü%41@example.org'
+CHANGES = ("add", "remove", "release", "delete")
+
+# A fault, whether a change has its effect, and the statuses of a change and of a read.
+FAULTS = [
+    ("401", False, "unauthorized", "unauthorized"),
+    ("403", False, "refused", "refused"),
+    ("302", False, "unknown", "io"),
+    ("500", False, "unknown", "io"),
+    ("html", False, "unknown", "corrupt"),
+    ("late_500", True, "unknown", "io"),
+    ("lost", True, "unknown", "io"),
+    ("cut", True, "unknown", "io"),
+    ("endless", True, "unknown", "io"),
+]
+# A dictionary's reply, and its terms; None if it must not be understood.
+DICTIONARIES = [
+    ('{"data": [{"name": "other", "words": [["x", 1]]}, {"name": "d", "words": [["a", 1], "b"]}]}', ["a", "b"]),
+    ('{"data": {"name": "d", "words_count": {"term_count": 0}}}', []),
+    ('{"data": {"name": "other", "words": []}}', None),
+    ('{"data": {"name": "d"}}', None),
+    ('{"data": {"words": [["a", 1]], "words_count": {"term_count": 2}}}', None),
+    ('{"data": {"words": [[1]]}}', None),
+    ('{"data": {"words": []}, "error": {"code": "500"}}', None),
+]
+
+
+def message(mid: int, quarantine: str = "", **fields: Any) -> dict[str, Any]:
+    return {"mid": mid, "quarantine": quarantine, "esa_mid": mid + 1000 if quarantine else 0, "subject": "Invoice",
+            "sender": "mallory@example.org", "recipients": ["bob@example.com"], "received": NOON + 60 * mid, **fields}
+
+
+def contains(text: str, *parts: str) -> None:
+    check(all(part in text for part in parts), f"{parts} are not all in: {text}")
+
+
+class Calls:
+    def __init__(self, program: subprocess.Popen, appliance: Appliance) -> None:
+        self.program = program
+        self.appliance = appliance
+        self.state = appliance.state
+        self.access = {"url": appliance.endpoint("rest") + "/esa/api/v2.0", "pin": appliance.endpoint("certificate"),
+                       "password": PASSWORD, "machine": "esa.example", "dictionary": "d"}
+
+    def ask(self, call: str, status: str = "ok", **fields: Any) -> dict[str, Any]:
+        assert self.program.stdin and self.program.stdout
+        print(json.dumps({**self.access, "call": call, **fields}), file=self.program.stdin, flush=True)
+        result = json.loads(self.program.stdout.readline())
+        check_equal(f"{call} {fields}: {result['message']}", result["status"], status)
+        return result
+
+    def mids(self, **query: Any) -> list[int]:
+        return [row["mid"] for row in self.ask("search", **query)["rows"]]
+
+    def dictionaries(self) -> None:
+        self.state(dictionaries={"machine": {"d": ["old"]}})
+        for code in (200, 201):
+            self.state(added_code=code)
+            self.ask("add", term=ODD)
+        check_equal("terms", self.ask("read")["terms"], ["old", ODD, ODD])
+        self.ask("remove", term=ODD)
+        self.state(duplicates="refuse", case_sensitive=["d"], whole_words=["d"])
+        contains(self.ask("add", "refused", term="old")["message"], "HTTP 400: The word already exists")
+        self.ask("remove", "refused", term="missing")
+        check_equal("what is stored", self.state()["dictionaries"]["machine"], {"d": ["old"]})
+        check_equal("settings", self.ask("read")["settings"], [False, True])
+        self.ask("read", "not_found", dictionary="d/words?")
+        self.ask("read", "refused", cluster="superfluous")
+
+        self.state(mode="Cluster", dictionaries={"cluster": {"d": []}, "machine": {}})
+        self.ask("add", "refused", term="without a mode")
+        self.ask("add", term="shared", cluster="c")
+        self.ask("read", "not_found", cluster="c", level="machine")
+        self.state(dictionaries={**self.state()["dictionaries"], "machine": {"d": ["own"]}})
+        check_equal("levels", [self.ask("read", cluster="c", level=level)["terms"] for level in ("cluster", "machine")],
+                    [["shared"], ["own"]])
+        self.state(mode="standalone", release="14.2.0-620")
+        contains(self.ask("add", "not_found", term="a")["message"], "older than 15.0")
+        self.state(release="15.0.0-416")
+        for body, terms in DICTIONARIES:
+            self.state(rest_body=body)
+            check_equal(body, self.ask("read", "corrupt" if terms is None else "ok")["terms"], terms or [])
+        self.state(rest_body="")
+
+    def searches(self) -> None:
+        for quarantine in ("", "File Analysis"):
+            odd = message(2, quarantine, sender=ODD, recipients=["bob@example.com", ODD])
+            self.state(quarantined=[message(1, quarantine), odd, message(3, quarantine), message(4, "Virus")])
+            for zone in ("", "+00:00", "+01:00", "-03:30"):
+                self.state(zone=zone)
+                check_equal(f"the row in the zone {zone}", self.ask("search", quarantine=quarantine)["rows"][1],
+                            {**odd, "recipient_total": 2})
+            check_equal("by sender", self.mids(quarantine=quarantine, sender=ODD), [2])
+            check_equal("by recipient", self.mids(quarantine=quarantine, recipient=ODD), [2])
+            check_equal("odd times are widened", self.mids(
+                quarantine=quarantine, from_ms=(NOON + 150) * 1000, to_ms=(NOON + 151) * 1000), [3, 2])
+        check(not self.ask("search", quarantine="Virus")["cut"], "one row is all")
+
+        hostile = message(101, subject="\0\ud83d \U0001f600\\u0000" + "é" * 200, recipients=["a"] * 17)
+        self.state(quarantined=[*map(message, range(1, 101)), hostile])
+        found = self.ask("search")
+        check_equal("a cut list", (len(found["rows"]), found["cut"]), (100, True))
+        row = found["rows"][0]
+        check_equal("a hostile row", (row["subject"], len(row["recipients"]), row["recipient_total"]),
+                    ("\ufffd\ufffd \U0001f600\\u0000" + "é" * 119, 16, 17))
+        self.state(rest_body='{"data": [{"mid": 5, "attributes": {"subject": "\xff", "date": "noon"}}]}')
+        check_equal("bytes", [(row["subject"], row["received"]) for row in self.ask("search")["rows"]], [("?", 0)])
+        self.state(rest_body='{"data": [{"attributes": {}}]}')
+        self.ask("search", "corrupt")
+        self.state(rest_body="")
+
+    def actions(self) -> None:
+        self.state(quarantined=[message(1), message(2), message(3, "Policy"), message(4, "Policy")])
+        self.ask("release", "not_found", quarantine="Policy", mid=1003)
+        self.ask("delete", "not_found", mid=3)
+        for call, quarantine, mid in (("release", "", 1), ("delete", "", 2), ("release", "Policy", 3),
+                                      ("delete", "Policy", 4)):
+            self.ask(call, quarantine=quarantine, mid=mid)
+        state = self.state(rest_fault="ignored")
+        check_equal("released and deleted", (state["released"], state["deleted"]), ([1, 3], [2, 4]))
+        self.ask("release", "unknown", mid=1)
+
+    def faults(self) -> None:
+        for fault, has_effect, of_change, of_read in FAULTS:
+            self.state(rest_fault=fault, requests=[], released=[], deleted=[], quarantined=[message(1), message(2)],
+                       dictionaries={"machine": {"d": ["remove"]}})
+            for call in CHANGES:
+                self.ask(call, of_change, term=call, mid=1 + (call == "delete"))
+            self.ask("read", of_read)
+            self.ask("search", of_read)
+            state = self.state()
+            check_equal(f"requests with {fault}", len(state["requests"]), len(CHANGES) + 2)
+            check_equal(f"effects with {fault}",
+                        (state["dictionaries"]["machine"]["d"], state["released"], state["deleted"]),
+                        (["add"], [1], [2]) if has_effect else (["remove"], [], []))
+        self.state(rest_fault="silence")
+        contains(self.ask("release", "unknown", mid=1, timeout_ms=3000)["message"], "no answer in time")
+        self.state(rest_fault="")
+        self.ask("add", "unauthorized", term="a", password="wrong")
+
+    def trust(self) -> None:
+        with open(self.appliance.endpoint("ca"), encoding="utf-8") as file:
+            by_ca = {"pin": "", "ca": file.read()}
+        self.state(rest_certificate="renewed")
+        self.ask("read", **by_ca)
+        self.state(requests=[])
+        contains(self.ask("add", "unreachable", term="a")["message"], "not the pinned one")
+        for name in ("second", "misnamed"):
+            self.state(rest_certificate=name)
+            contains(self.ask("add", "unreachable", term="a", **by_ca)["message"], "not from the given CA")
+        self.state(rest_certificate="first")
+        self.ask("add", "unreachable", term="a", pin="")
+        self.ask("add", "unreachable", term="a", url=self.appliance.endpoint("plain_rest") + "/esa/api/v2.0")
+        self.ask("add", "timeout", term="a", timeout_ms=0)
+        check_equal("requests to strangers", self.state()["requests"], [])
+
+
+class Access:
+    def __init__(self, world: World, appliance: Appliance) -> None:
+        self.appliance = appliance
+        self.state = appliance.state
+        # The appliance's plain port answers no CONNECT, so a call through this proxy would fail.
+        self.cluster = Cluster(world, 2, sse_url="", cloud_proxy=appliance.endpoint("plain_rest"))
+        self.a, self.b = self.cluster.nodes
+        self.a.start()
+        self.b.start()
+        self.a.muster("cluster", "init", "office")
+
+    def check(self, expected: str) -> dict[str, Any]:
+        text = self.a.muster("appliance", "check", self.appliance.name, "--rest", "-o", "json",
+                             expect=0 if expected == "ok" else EXIT_UNREACHABLE)
+        answer = json.JSONDecoder().raw_decode(text)[0]
+        check_equal(f"the REST API in {answer}", answer["entry"]["rest"], expected)
+        return answer
+
+    def problems(self) -> dict[str, str]:
+        return {one.get("topic", ""): one["what"] for one in self.cluster.call("cluster.status").get("problems", [])}
+
+    def adding(self) -> None:
+        a, appliance = self.a, self.appliance
+        url = appliance.endpoint("rest")
+        for bad in (("--rest-url", appliance.endpoint("plain_rest")), ("--rest-url", url + "/?"),
+                    ("--rest-url", url.replace("//", "//u@")), ("--rest-user", "a:b"), ("--cluster", "a&b"),
+                    ("--certificate", "/etc/key.pem"), ("--rest-ca", appliance.path)):
+            appliance.add_rest(a, *bad, expect=EXIT_USAGE)
+        contains(appliance.add_rest(a, "--yes", password="wrong"), appliance.endpoint("certificate"))
+        check_equal("requests while adding", self.state()["requests"], [])
+        contains(self.check("stopped")["entry"]["rest_error"], "refused the password")
+        appliance.add_rest(a, "--replace", "--rest-ca", appliance.endpoint("ca"))
+        check(self.check("ok").get("rest_serial_seen"), "tracking shows the serial number")
+        self.state(tracks=False)
+        check(not self.check("ok").get("rest_serial_seen"), "no message shows no serial number")
+        self.state(tracks=True, serial="ANOTHER")
+        contains(self.check("stopped")["entry"]["rest_error"], "ANOTHER")
+        self.state(serial=appliance.serial, rest_fault="html")
+        self.check("stopped")
+        self.state(rest_fault="")
+        self.check("ok")
+
+        contains(a.muster("appliance", "check", appliance.name, expect=EXIT_REFUSED), "no SSH")
+        check_equal("problems", [topic for topic in self.problems() if topic.startswith("appliance")], [])
+        self.cluster.join(self.b)
+        contains(a.muster("audit", "list", "--method", "member_admit"), "on the administrator's word")
+
+    def password(self) -> None:
+        self.state(password="a new one, with ü and :")
+        self.appliance.add_rest(self.b, "--replace", password=self.state()["password"])
+        epoch = self.cluster.call("cluster.key")["key_epoch"]
+        self.b.muster("cluster", "leave", "--yes")
+        self.cluster.nodes.remove(self.b)
+        wait_for("the cluster key is rotated", lambda: self.cluster.call("cluster.key")["key_epoch"] > epoch, 60)
+        self.check("ok")
+        check("appliance_password:esa" in self.problems(), "a former member knew the password")
+        search = Search()
+        for password in (PASSWORD, self.state()["password"]):
+            search.plant("a password", password.encode())
+        for node in (self.a, self.b):
+            check_equal(f"passwords in the files of {node.name}", search.of_tree(node.directory), [])
+        check_equal("passwords in an answer", search.of(json.dumps(self.cluster.call("appliance.access")).encode()), [])
+
+    def watching(self) -> None:
+        """The entry "clock" shows that rounds go on."""
+        self.a.muster("appliance", "add", "clock", "--serial", "S2", "--host", self.appliance.endpoint("ssh"), "--yes")
+        self.state(user_key=self.cluster.call("appliance.access")["public_key"])
+        self.a.muster("appliance", "check", "clock", expect=EXIT_UNREACHABLE)
+        self.a.stop()
+        self.a.settings["appliance_look_s"] = 1
+        self.a.start()
+        for changes, words in (({"rest_certificate": "second"}, "not the pinned one"),
+                               ({"rest_certificate": "first", "rest_fault": "401"}, "refused the password")):
+            self.state(**changes)
+            wait_for(words, lambda: words in self.problems().get("appliance_rest:esa", ""))
+        connections = self.state(rest_fault="", requests=[])["connections"]
+        wait_for("two more rounds", lambda: self.state()["connections"] >= connections + 2)
+        check_equal("requests after a refused login", self.state()["requests"], [])
+        self.check("ok")
+        check("appliance_rest:esa" not in self.problems(), "the problem ends")
+
+
+def main() -> None:
+    with World("appliance_rest") as world:
+        appliance = Appliance(world, "esa", "S1")
+        with subprocess.Popen([os.path.join(world.build, "tests", "system", "gateway_call")],
+                              stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as program:
+            calls = Calls(program, appliance)
+            calls.dictionaries()
+            calls.searches()
+            calls.actions()
+            calls.faults()
+            calls.trust()
+        check_equal("the exit code of gateway_call", program.returncode, 0)
+        access = Access(world, appliance)
+        access.adding()
+        access.password()
+        access.watching()
+
+
+if __name__ == "__main__":
+    main()

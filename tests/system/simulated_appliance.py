@@ -1,0 +1,38 @@
+"""Starting and steering tests/appliancesim. The fields of its state are described there.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import json
+import os
+import urllib.request
+
+from muster_cluster import Node, World
+from muster_wait import wait_for
+
+PROGRAM = os.path.join(os.path.dirname(__file__), "..", "appliancesim", "appliancesim.py")
+PASSWORD = "simulated-passphrase"
+
+
+class Appliance:
+    def __init__(self, world: World, name: str, serial: str) -> None:
+        self.name = name
+        self.serial = serial
+        self.path = os.path.join(world.directory, name, "endpoints.json")
+        os.mkdir(os.path.dirname(self.path))
+        world.spawn([PROGRAM, "--directory", os.path.dirname(self.path), "--serial", serial],
+                    os.path.join(world.directory, name + ".log"))
+
+    def endpoint(self, name: str) -> str:
+        wait_for("the simulated appliance listens", lambda: os.path.exists(self.path), 60)
+        with open(self.path, encoding="utf-8") as file:
+            return json.load(file)[name]
+
+    def state(self, **changes: object) -> dict:
+        with urllib.request.urlopen(self.endpoint("admin"), json.dumps(changes).encode(), timeout=30) as reply:
+            return json.loads(reply.read())
+
+    def add_rest(self, node: Node, *options: str, password: str = PASSWORD, expect: int = 0) -> str:
+        """Its certificate is pinned, unless the options say how to trust it."""
+        pin = [] if {"--yes", "--rest-ca"} & set(options) else ["--certificate", self.endpoint("certificate")]
+        return node.muster("appliance", "add", self.name, "--serial", self.serial, "--rest-url", self.endpoint("rest"),
+                           *pin, "--password-file", "-", *options, secret=password, expect=expect)
