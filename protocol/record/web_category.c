@@ -1,5 +1,6 @@
 /*
- * Common categories of the proxy. Logs have their abbreviation after "IW_".
+ * Common categories of the proxy. Logs have their abbreviation after "IW_". A row needs a
+ * source that has both code and name; any other category is shown as its code.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -15,7 +16,6 @@ struct slice web_category_name(struct slice code)
         {"IW_comp", "computers"},
         {"IW_csec", "computer security"},
         {"IW_edu", "education"},
-        {"IW_ent", "entertainment"},
         {"IW_fnnc", "finance"},
         {"IW_gamb", "gambling"},
         {"IW_game", "games"},
