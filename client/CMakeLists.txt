@@ -57,6 +57,7 @@ add_room(client
 
 add_program(muster
     SOURCES
+        muster/appliance_label.c
         muster/audit_text.c
         muster/cli.c
         muster/cli_ask.c

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "appliance_label.h"
 #include "base/clock.h"
 #include "cli_output.h"
 #include "cmd.h"
@@ -165,7 +166,8 @@ static void print_shares(struct cli *cli, const struct rpc_flow *flow)
     const char *gap = "\n";
     for (size_t i = 0; i < flow->appliances.count; i++) {
         if (rows[i].messages > 0) {
-            const struct slice name = rows[i].name.size > 0 ? rows[i].name : rows[i].serial;
+            const struct slice name =
+                rows[i].name.size > 0 ? rows[i].name : appliance_label(cli, rows[i].serial);
             (void)printf("%sAppliance %s: %s\n", gap, output_safe(&cli->arena, name),
                          output_count(rows[i].messages, count));
             gap = "";

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "appliance_label.h"
 #include "base/clock.h"
 #include "cli_output.h"
 #include "cli_terms.h"
@@ -285,7 +286,7 @@ static void print_message(struct cli *cli, const struct rpc_record *row)
     char size[OUTPUT_TEXT_SIZE];
     (void)printf("%s%s of %s: %s%s\n", output_colour(cli, COLOUR_BOLD),
                  output_safe(&cli->arena, record_name(cli, record)),
-                 output_safe(&cli->arena, record->serial),
+                 output_safe(&cli->arena, appliance_label(cli, record->serial)),
                  output_safe(&cli->arena, terms_result(cli, record)), output_plain(cli));
     for (size_t i = 0; i < row->results.count && !record_is_file_verdict(record); i++) {
         const struct record_result *result = (const struct record_result *)row->results.items + i;

@@ -4,12 +4,23 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { computed, signal } from '@preact/signals';
+import { plain } from '../show/foreign';
 import { exists } from '../wire/session';
-import type { ApiClient, ClusterStatus, Method } from '../wire/types';
+import type { ApiClient, Appliance, ClusterStatus, Method } from '../wire/types';
 import { t } from '../words/words';
 
 export const cluster = signal<ClusterStatus | undefined>(undefined);
 export const apiClients = signal<ApiClient[] | undefined>(undefined);
+
+/* Those whose logs arrive. */
+export const appliances = signal<Appliance[]>([]);
+
+/* The name of the member or the host with this serial number; else the number, which is never cut: serial numbers often
+ * differ only at their end. */
+export function applianceName(serial: string): string {
+  const known = [...(cluster.value?.members ?? []), ...appliances.value].find(one => one.serial === serial);
+  return plain(known?.name ?? serial, 64);
+}
 
 /* The cloud's portal, if the configuration replaces that of the region. */
 export const portalUrl = signal<string | undefined>(undefined);

@@ -8,7 +8,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { current, openWidget, widgetOpen } from '../casebook/current';
 import { PivotMenu } from '../casebook/pivot';
 import { Casebook, openCasebook, useCurrentCase } from '../casebook/widget';
-import { apiClients, cluster, portalUrl } from '../live/cluster';
+import { apiClients, appliances, cluster, portalUrl } from '../live/cluster';
 import { silent } from '../live/events';
 import { useReply } from '../live/reply';
 import { Dialog, Menu } from '../show/controls';
@@ -265,7 +265,11 @@ export function Frame() {
   useKeys(() => setKeys(true));
   const status = useReply('cluster.status', {}, ['cluster', 'registration', 'export']);
   const clients = useReply('credentials.list', {}, ['registration', 'cluster']);
+  const known = useReply('appliance.list', {}, ['cluster']).value;
   useCurrentCase();
+  useEffect(() => {
+    appliances.value = known?.appliances ?? [];
+  }, [known]);
   useEffect(() => {
     cluster.value = status.value;
   }, [status.value]);

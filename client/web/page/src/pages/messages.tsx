@@ -7,7 +7,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { tryAdd } from '../casebook/current';
 import { Obs } from '../casebook/observable';
 import { useOwnDomains } from '../casebook/own_domains';
-import { cluster } from '../live/cluster';
+import { applianceName } from '../live/cluster';
 import { type Reply, read, useAnswer, useReply } from '../live/reply';
 import { Button, Menu, moveByKeys } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
@@ -55,10 +55,6 @@ function useCount(search: Search | null): Counted {
 function useSearch(search: Search): Reply<Records> {
   return useAnswer(`messages ${JSON.stringify(search)}`, () => readOn(search));
 }
-
-/* The member that bears the serial number; the number itself if none does. */
-export const machineOf = (serial: string) =>
-  cluster.value?.members.find(member => member.serial === serial)?.name ?? plain(serial, 20);
 
 export const useHasWeb = () => Boolean(useCount({ key: 'class', value: 'web' }));
 
@@ -137,7 +133,7 @@ function Happened({ of }: { of: StoredRecord }) {
 
 /* Only a message has a MID. */
 function titleOf(record: MessageRecord): string {
-  const on = machineOf(record.serial);
+  const on = applianceName(record.serial);
   if (record.mid) {
     return t('message_on', { mid: String(record.mid), on });
   }
@@ -222,7 +218,7 @@ function Message({
 }
 
 function Chip({ name, value }: { name: string; value: string }) {
-  const shown = name === 'class' ? word(name, value) : name === 'serial' ? machineOf(value) : value;
+  const shown = name === 'class' ? word(name, value) : name === 'serial' ? applianceName(value) : value;
   return (
     <span class="chip">
       <span class="dim">{word('key', name)}</span>
@@ -356,7 +352,7 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
               {isWeb(one.record) && <span class="tag">{t('tab_web')}</span>} <Foreign text={one.record.subject} />
             </td>
             <td class="cut cut-start dim" title={plain(one.record.serial, 64)}>
-              <bdi>{machineOf(one.record.serial)}</bdi>
+              <bdi>{applianceName(one.record.serial)}</bdi>
             </td>
             <td class="cut">
               <Findings of={one} />

@@ -6,10 +6,10 @@
 import { useState } from 'preact/hooks';
 import { Obs, VerdictMark } from '../casebook/observable';
 import { quotaUntil } from '../casebook/verdicts';
-import { byName, cluster, has } from '../live/cluster';
+import { applianceName, byName, cluster, has } from '../live/cluster';
 import { type Reply, read, useAnswer, useReply } from '../live/reply';
 import { Menu } from '../show/controls';
-import { Foreign, plain } from '../show/foreign';
+import { Foreign } from '../show/foreign';
 import type { Range } from '../show/range';
 import { address, go, type Query, refine, route } from '../show/route';
 import { clock, Moment, moment, stepName } from '../show/time';
@@ -205,10 +205,6 @@ function FlowTable({ steps, view, daily }: { steps: FlowStep[]; view: View; dail
     </div>
   );
 }
-
-/* Serial numbers often differ only at their end, so they are shown whole. */
-const applianceName = (serial: string) =>
-  cluster.value?.members.find(member => member.serial === serial)?.name ?? plain(serial, 64);
 
 function Sums({ flow, view }: { flow: Flow; view: View }) {
   const sums = sumsOf(flow.steps);
