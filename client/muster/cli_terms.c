@@ -45,7 +45,7 @@ static const struct {
     {"refused", "REJECTED", "REFUSED"},   {"undelivered", "UNEXPORTED", "UNDELIVERED"},
     {"given", "KEY SENT", "GIVEN"},       {"held", "KEY CONFIRMED", "HOLDS"},
     {"silent", "UNREACHABLE", "SILENT"},  {"says", "RESPONSE", "SAYS"},
-    {"disposition", "OUTCOME", "RESULT"}, {"messages", "MATCHES", "MESSAGES"},
+    {"disposition", "OUTCOME", "RESULT"},
 };
 
 /* A user named root or muster keeps the prefix, to be told apart. */

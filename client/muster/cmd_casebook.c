@@ -119,6 +119,35 @@ static void show_list(struct cli *cli, const char *title, const char *field_name
     }
 }
 
+/* On the wire, `messages` includes the web requests. */
+static int show_observables(struct cli *cli, const struct rpc_case *casebook)
+{
+    static const struct column columns[] = {
+        {"TYPE", "type", COLUMN_TEXT},
+        {"VALUE", "value", COLUMN_TEXT},
+        {"MESSAGES", "messages", COLUMN_COUNT},
+        {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
+        {"ADDED BY", "by", COLUMN_TEXT},
+        {"WITHHELD", "withheld", COLUMN_TEXT},
+        {"WEB REQUESTS", "requests", COLUMN_COUNT},
+    };
+    const struct rpc_case_observable *items = casebook->observables.items;
+    struct rpc_case shown = *casebook;
+    struct rpc_case_observable *rows =
+        arena_alloc(&cli->arena, shown.observables.count, sizeof *rows);
+    if (rows == NULL) {
+        return cli_explain_status(cli, fail(STATUS_NO_MEMORY, "show the case"));
+    }
+    for (size_t i = 0; i < shown.observables.count; i++) {
+        rows[i] = items[i];
+        rows[i].messages -= items[i].requests;
+        rows[i].requests = items[i].messages == UINT64_MAX ? UINT64_MAX : items[i].requests;
+    }
+    shown.observables.items = rows;
+    show_list(cli, "Observables", "observables", &shown, columns, sizeof columns / sizeof *columns);
+    return 0;
+}
+
 static void tell_withheld(const struct rpc_case *casebook)
 {
     const struct rpc_case_observable *items = casebook->observables.items;
@@ -172,11 +201,6 @@ static int show_case(struct cli *cli, const struct rpc_case *casebook)
         {"error", "error", COLUMN_TEXT},
         {"investigate", "investigate_url", COLUMN_TEXT},
     };
-    static const struct column observables[] = {
-        {"TYPE", "type", COLUMN_TEXT},         {"VALUE", "value", COLUMN_TEXT},
-        {"MATCHES", "messages", COLUMN_COUNT}, {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
-        {"ADDED BY", "by", COLUMN_TEXT},       {"WITHHELD", "withheld", COLUMN_TEXT},
-    };
     static const struct column notes[] = {
         {"NOTE", "id", COLUMN_TEXT},
         {"TIME", "at_ms", COLUMN_TIME},
@@ -190,8 +214,7 @@ static int show_case(struct cli *cli, const struct rpc_case *casebook)
     };
     int exit_code =
         output_facts(cli, &rpc_case_codec, casebook, facts, sizeof facts / sizeof *facts);
-    show_list(cli, "Observables", "observables", casebook, observables,
-              sizeof observables / sizeof *observables);
+    exit_code = exit_code != 0 ? exit_code : show_observables(cli, casebook);
     show_list(cli, "Notes", "notes", casebook, notes, sizeof notes / sizeof *notes);
     show_actions(cli, casebook->id);
     show_list(cli, "Related cases", "related", casebook, related, sizeof related / sizeof *related);

@@ -480,6 +480,19 @@ static void print_terms(struct cli *cli, const struct codec_list *list)
     buffer_release(&text);
 }
 
+static void print_found(uint64_t messages, uint64_t requests)
+{
+    char count[OUTPUT_TEXT_SIZE];
+    if (messages > 0) {
+        (void)fprintf(stderr, "%s message%s%s", output_count(messages, count),
+                      messages == 1 ? "" : "s", requests > 0 ? " and " : "");
+    }
+    if (requests > 0) {
+        (void)fprintf(stderr, "%s web request%s", output_count(requests, count),
+                      requests == 1 ? "" : "s");
+    }
+}
+
 /* For people only. The rows are printed already, so a failure here is not reported. */
 static void print_offers(struct cli *cli, const struct rpc_search *search, bool is_empty)
 {
@@ -495,9 +508,9 @@ static void print_offers(struct cli *cli, const struct rpc_search *search, bool 
     }
     for (size_t i = 0; i < explanation.offers.count; i++) {
         const struct rpc_offer *offer = (const struct rpc_offer *)explanation.offers.items + i;
-        char count[OUTPUT_TEXT_SIZE];
-        (void)fprintf(stderr, "  %s%s found by: %s%s\n", offer->at_least ? "at least " : "",
-                      output_count(offer->count, count), output_safe(&cli->arena, offer->query),
+        (void)fputs(offer->at_least ? "  at least " : "  ", stderr);
+        print_found(offer->count - offer->requests, offer->requests);
+        (void)fprintf(stderr, " found by: %s%s\n", output_safe(&cli->arena, offer->query),
                       slice_equal(offer->change, slice_of("any_time"))
                           ? " (without --since and --until)"
                           : "");

@@ -96,19 +96,25 @@ static bool put_time(struct buffer *out, uint64_t at_ms, const char *end)
     return csv_text(out, slice_of(at_ms == 0 ? "" : clock_format(at_ms, text)), end);
 }
 
+static bool put_count(struct buffer *out, bool is_counted, uint64_t count, const char *end)
+{
+    return is_counted ? buffer_print(out, "%llu%s", (unsigned long long)count, end)
+                      : buffer_print(out, "%s", end);
+}
+
 static bool put_row(struct buffer *out, const struct rpc_case_observable *observable)
 {
-    bool good = csv_text(out, observable->type, ",") && csv_text(out, observable->value, ",");
-    if (good && observable->messages != UINT64_MAX) {
-        good = buffer_print(out, "%llu", (unsigned long long)observable->messages);
-    }
-    return good && buffer_append(out, ",", 1) && put_time(out, observable->last_seen_ms, ",") &&
-           csv_text(out, observable->by, ",") && put_time(out, observable->at_ms, "\r\n");
+    const bool is_counted = observable->messages != UINT64_MAX;
+    return csv_text(out, observable->type, ",") && csv_text(out, observable->value, ",") &&
+           put_count(out, is_counted, observable->messages - observable->requests, ",") &&
+           put_time(out, observable->last_seen_ms, ",") && csv_text(out, observable->by, ",") &&
+           put_time(out, observable->at_ms, ",") &&
+           put_count(out, is_counted, observable->requests, "\r\n");
 }
 
 struct status case_file_csv(const struct rpc_case *casebook, struct buffer *out)
 {
-    static const char head[] = CSV_MARK "type,value,messages,last seen,added by,added\r\n";
+    static const char head[] = CSV_MARK "type,value,messages,last seen,added by,added,requests\r\n";
     const struct rpc_case_observable *observables = casebook->observables.items;
     bool good = buffer_append(out, head, sizeof head - 1);
     for (size_t i = 0; i < casebook->observables.count && good; i++) {

@@ -130,6 +130,7 @@ static void run_count(struct job *job)
 {
     const struct search_count found = search_count(&job->report, &job->plan, COUNT_READING_MS);
     job->view.count.count = found.is_exact ? found.count : UINT64_MAX;
+    job->view.count.requests = found.is_exact ? found.requests : 0;
 }
 
 void handle_report_count(struct call *call)

@@ -29,6 +29,7 @@ struct trend {
 
 struct day_count {
     const uint64_t *messages;
+    const uint64_t *requests;
     uint64_t since_ms;
     struct rpc_case_day *days;
 };
@@ -37,9 +38,11 @@ static void add_to_days(void *context, size_t word, const uint64_t times_ms[64])
 {
     const struct day_count *count = context;
     for (uint64_t left = count->messages[word]; left != 0; left &= left - 1) {
-        uint64_t day = (times_ms[__builtin_ctzll(left)] - count->since_ms) / DAY_MS;
+        const int bit = __builtin_ctzll(left);
+        uint64_t day = (times_ms[bit] - count->since_ms) / DAY_MS;
         if (day < RPC_CASE_DAYS) {
             count->days[day].messages++;
+            count->days[day].requests += count->requests[word] >> bit & 1;
         }
     }
 }
@@ -52,6 +55,7 @@ static void count_days(struct trend *trend, const struct index_key *key, struct 
     struct selection selection =
         report_selection_begin(&trend->report, &arena, count.since_ms, trend->now_ms);
     count.messages = selection_messages(&selection, key, 1);
+    count.requests = report_requests(&selection, count.messages);
     selection_times(&selection, count.messages, &count, add_to_days);
     report_selection_end(&trend->report, &selection);
 }
@@ -64,6 +68,7 @@ static bool count_by_index(struct trend *trend, const struct index_key *key,
     struct selection selection = report_selection_begin(&trend->report, &arena, 0, 0);
     const uint64_t *messages = selection_messages(&selection, key, 1);
     const uint64_t total = selection_count(&selection, messages);
+    const uint64_t requests = selection_count(&selection, report_requests(&selection, messages));
     const struct record_position newest = selection_newest(&selection, messages);
     report_selection_end(&trend->report, &selection);
     if (total > 0) {
@@ -73,6 +78,7 @@ static bool count_by_index(struct trend *trend, const struct index_key *key,
         return false;
     }
     observable->messages = total;
+    observable->requests = requests;
     observable->last_seen_ms = newest.time_ms;
     observable->days.count = RPC_CASE_DAYS;
     return true;
@@ -81,6 +87,7 @@ static bool count_by_index(struct trend *trend, const struct index_key *key,
 struct tally {
     uint64_t now_ms;
     uint64_t messages;
+    uint64_t requests;
     uint64_t last_seen_ms;
     struct rpc_case_day *days;
 };
@@ -89,10 +96,15 @@ static void tally_message(void *context, const struct message_record *message)
 {
     struct tally *tally = context;
     uint64_t time_ms = message->start_ms;
+    const bool is_request = record_form_of(message)->kind == RECORD_WEB;
     tally->messages++;
+    tally->requests += is_request;
     tally->last_seen_ms = time_ms > tally->last_seen_ms ? time_ms : tally->last_seen_ms;
     if (time_ms <= tally->now_ms && tally->now_ms - time_ms < RPC_CASE_DAYS * DAY_MS) {
-        tally->days[RPC_CASE_DAYS - 1 - (tally->now_ms - time_ms) / DAY_MS].messages++;
+        struct rpc_case_day *day =
+            &tally->days[RPC_CASE_DAYS - 1 - (tally->now_ms - time_ms) / DAY_MS];
+        day->messages++;
+        day->requests += is_request;
     }
 }
 
@@ -106,6 +118,7 @@ static bool count_by_reading(struct trend *trend, const struct question *questio
         question_read(trend->report.store, question, end_at_ms, &tally, tally_message);
     if (!failed(status)) {
         observable->messages = tally.messages;
+        observable->requests = tally.requests;
         observable->last_seen_ms = tally.last_seen_ms;
         observable->days.count = RPC_CASE_DAYS;
     }
@@ -156,7 +169,7 @@ static bool look_for(struct trend *trend, struct rpc_case_observable *observable
 }
 
 /* False for an observable that no record can be found by. */
-static bool prepare_total(struct arena *arena, const struct rpc_case_observable *observable,
+static bool prepare_total(struct arena *arena, struct rpc_case_observable *observable,
                           struct archive_total *total)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
@@ -168,9 +181,8 @@ static bool prepare_total(struct arena *arena, const struct rpc_case_observable 
         failed(record_question(kind, observable->value, arena, &keys)) || keys.count == 0) {
         return false;
     }
-    total->key = keys.items[0];
-    total->days = arena_alloc(arena, RPC_CASE_DAYS, sizeof *total->days);
-    return total->days != NULL;
+    *total = (struct archive_total){.key = keys.items[0], .observable = observable};
+    return true;
 }
 
 /* A case cannot say that a period is missing, so without an answer nothing is counted. */
@@ -180,25 +192,12 @@ static void count_in_archive(struct trend *trend)
     const struct codec_list *list = &trend->casebook->observables;
     struct rpc_case_observable *observables = list->items;
     struct archive_total *totals = arena_alloc(&arena, list->count, sizeof *totals);
-    size_t *indexes = arena_alloc(&arena, list->count, sizeof *indexes);
     size_t count = 0;
-    for (size_t i = 0; totals != NULL && indexes != NULL && i < list->count; i++) {
-        indexes[count] = i;
+    for (size_t i = 0; totals != NULL && i < list->count; i++) {
         count += prepare_total(&arena, &observables[i], &totals[count]);
     }
-    const bool is_counted =
-        count > 0 &&
-        report_archive_totals(&trend->report, trend->now_ms, RPC_CASE_DAYS, totals, count) &&
-        !failed(trend->report.status);
-    for (size_t i = 0; is_counted && i < count; i++) {
-        struct rpc_case_observable *observable = &observables[indexes[i]];
-        struct rpc_case_day *days = observable->days.items;
-        observable->messages = totals[i].messages;
-        observable->last_seen_ms = totals[i].last_seen_ms;
-        observable->days.count = RPC_CASE_DAYS;
-        for (size_t day = 0; day < RPC_CASE_DAYS; day++) {
-            days[day].messages = totals[i].days[day];
-        }
+    if (count > 0) {
+        (void)report_archive_totals(&trend->report, trend->now_ms, totals, count);
     }
     arena_release(&arena);
 }

@@ -114,6 +114,11 @@ uint64_t *report_disposition(struct selection *selection, const uint64_t *set,
                   slice_of(message_disposition_name(disposition)));
 }
 
+uint64_t *report_requests(struct selection *selection, const uint64_t *set)
+{
+    return narrow(selection, set, RECORD_KEY_CLASS, slice_of(RECORD_DIRECTION_WEB));
+}
+
 void report_add_key(struct record_query *query, enum record_key_kind kind, struct slice value)
 {
     query->keys[query->key_count++] = (struct index_key){.kind = kind, .value = value};

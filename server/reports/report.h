@@ -57,6 +57,9 @@ uint64_t *report_class(struct selection *selection, const struct report_scope *s
 uint64_t *report_disposition(struct selection *selection, const uint64_t *set,
                              enum message_disposition disposition);
 
+/* A new set of the web requests in `set`. */
+uint64_t *report_requests(struct selection *selection, const uint64_t *set);
+
 /* The value is borrowed. */
 void report_add_key(struct record_query *query, enum record_key_kind kind, struct slice value);
 

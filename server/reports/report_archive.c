@@ -70,9 +70,25 @@ static json_t *both(json_t *one, json_t *other)
     return archive_query_all(json_pack("[o,o]", one, other));
 }
 
+static json_t *class_key(const char *class)
+{
+    return archive_query_key(RECORD_KEY_CLASS, slice_of(class));
+}
+
+/* Aggregations that count the web requests of a bucket as "requests". */
+static json_t *requests_among(void)
+{
+    return json_pack("{s:o}", "requests", filter(class_key(RECORD_DIRECTION_WEB)));
+}
+
 static uint64_t count_in(const json_t *parent, const char *name)
 {
     return json_number(json_object_get(parent, name), "doc_count", 0);
+}
+
+static uint64_t at_most(uint64_t count, uint64_t bound)
+{
+    return count < bound ? count : bound;
 }
 
 static const json_t *buckets_in(const json_t *parent, const char *name)
@@ -107,7 +123,7 @@ static json_t *histogram(uint64_t from_ms, uint64_t step_ms)
 
 /* Add the doubtful messages that match, those of one request at least. False if the time runs out. */
 static bool count_doubtful(struct report *report, const struct search_plan *plan,
-                           uint64_t end_at_ms, uint64_t *count)
+                           uint64_t end_at_ms, struct search_count *count)
 {
     struct record_position after = {0};
     struct codec_list found = {.count = READ_COUNT};
@@ -121,7 +137,9 @@ static bool count_doubtful(struct report *report, const struct search_plan *plan
         for (size_t i = 0; i < found.count && !failed(status); i++) {
             struct message_story story;
             status = archive_hit_story(&hits[i], &arena, &story);
-            *count += !failed(status) && search_terms_match(&plan->terms, &story.whole);
+            if (!failed(status) && search_terms_match(&plan->terms, &story.whole)) {
+                search_count_add(count, &story.whole);
+            }
             after = hits[i].position;
         }
         arena_release(&arena);
@@ -137,16 +155,22 @@ bool report_archive_count(struct report *report, const struct search_plan *plan,
     if (!begin(report, search_archive_scope(&plan->terms), &plan->window, &link) || link == NULL) {
         return failed(report->status);
     }
-    json_t *answer = aggregate(report, search_archive_query(plan),
-                               json_pack("{s:o}", "doubtful", filter(search_archive_doubts(plan))));
+    json_t *answer = aggregate(
+        report, search_archive_query(plan),
+        json_pack("{s:o,s:{s:o,s:o}}", "requests", filter(class_key(RECORD_DIRECTION_WEB)),
+                  "doubtful", "filter", search_archive_doubts(plan), "aggs", requests_among()));
     const uint64_t doubtful = count_in(results_of(answer), "doubtful");
+    const uint64_t requests = count_in(results_of(answer), "requests");
+    const uint64_t doubtful_requests =
+        count_in(json_object_get(results_of(answer), "doubtful"), "requests");
     const uint64_t total =
         json_number(json_object_get(json_object_get(answer, "hits"), "total"), "value", 0);
     json_decref(answer);
     out->count = total > doubtful ? total - doubtful : 0;
+    out->requests = at_most(requests - at_most(doubtful_requests, requests), out->count);
     const uint64_t end_at_ms =
         doubtful > READ_COUNT_MAX ? 0 : clock_monotonic_ms() + READ_SLOWNESS * reading_ms;
-    out->is_exact = doubtful == 0 || count_doubtful(report, plan, end_at_ms, &out->count);
+    out->is_exact = doubtful == 0 || count_doubtful(report, plan, end_at_ms, out);
     return !failed(report->reach->status);
 }
 
@@ -164,11 +188,6 @@ static bool begin_scope(struct report *report, const struct report_scope *scope,
     const struct record_query window = {.since_ms = scope->from_ms,
                                         .until_ms = scope->until_ms - (scope->until_ms > 1)};
     return begin(report, is_web(scope) ? ARCHIVE_WEB : ARCHIVE_MAIL, &window, link);
-}
-
-static json_t *class_key(const char *class)
-{
-    return archive_query_key(RECORD_KEY_CLASS, slice_of(class));
 }
 
 static json_t *of_class(const char *class)
@@ -410,25 +429,28 @@ bool report_archive_top(struct report *report, const struct rpc_top_query *asked
 
 /* ---- Totals ---- */
 
-static void read_total(const json_t *bucket, uint64_t from_ms, size_t day_count,
-                       struct archive_total *total)
+static void read_total(const json_t *bucket, uint64_t from_ms, struct rpc_case_observable *total)
 {
+    struct rpc_case_day *counts = total->days.items;
     const json_t *days = buckets_in(json_object_get(bucket, "recent"), "days");
     total->messages = json_number(bucket, "doc_count", 0);
+    total->requests = at_most(count_in(bucket, "requests"), total->messages);
     total->last_seen_ms = time_in(bucket, "last");
+    total->days.count = RPC_CASE_DAYS;
     for (size_t i = 0; i < json_array_size(days); i++) {
         const json_t *day = json_array_get(days, i);
         const uint64_t index = (json_number(day, "key", UINT64_MAX) - from_ms) / DAY_MS;
-        if (index < day_count) {
-            total->days[index] = json_number(day, "doc_count", 0);
+        if (index < RPC_CASE_DAYS) {
+            counts[index].messages = json_number(day, "doc_count", 0);
+            counts[index].requests = at_most(count_in(day, "requests"), counts[index].messages);
         }
     }
 }
 
-bool report_archive_totals(struct report *report, uint64_t now_ms, size_t day_count,
-                           struct archive_total *totals, size_t count)
+bool report_archive_totals(struct report *report, uint64_t now_ms, struct archive_total *totals,
+                           size_t count)
 {
-    const uint64_t from_ms = now_ms - day_count * DAY_MS + 1;
+    const uint64_t from_ms = now_ms - RPC_CASE_DAYS * DAY_MS + 1;
     struct archive_link *link;
     if (!begin(report, ARCHIVE_ALL, &(struct record_query){0}, &link) || link == NULL) {
         return failed(report->status);
@@ -437,15 +459,17 @@ bool report_archive_totals(struct report *report, uint64_t now_ms, size_t day_co
     for (size_t i = 0; i < count; i++) {
         keys = archive_query_add(keys, archive_query_key(totals[i].key.kind, totals[i].key.value));
     }
-    json_t *columns = json_pack("{s:o,s:{s:o,s:{s:{s:o}}}}", "last", extreme_time("max"), "recent",
-                                "filter", archive_query_period(from_ms, now_ms), "aggs", "days",
-                                "date_histogram", histogram(from_ms, DAY_MS));
+    json_t *columns =
+        json_pack("{s:o,s:o,s:{s:o,s:{s:{s:o,s:o}}}}", "last", extreme_time("max"), "requests",
+                  filter(class_key(RECORD_DIRECTION_WEB)), "recent", "filter",
+                  archive_query_period(from_ms, now_ms), "aggs", "days", "date_histogram",
+                  histogram(from_ms, DAY_MS), "aggs", requests_among());
     json_t *answer = aggregate(
         report, archive_query_any(json_incref(keys)),
         json_pack("{s:{s:{s:o},s:o}}", "totals", "filters", "filters", keys, "aggs", columns));
-    for (size_t i = 0; i < count; i++) {
-        read_total(json_array_get(buckets_in(results_of(answer), "totals"), i), from_ms, day_count,
-                   &totals[i]);
+    for (size_t i = 0; answer != NULL && i < count; i++) {
+        read_total(json_array_get(buckets_in(results_of(answer), "totals"), i), from_ms,
+                   totals[i].observable);
     }
     json_decref(answer);
     return !failed(report->reach->status);

@@ -10,6 +10,7 @@
 #ifndef SERVER_REPORT_ARCHIVE_H
 #define SERVER_REPORT_ARCHIVE_H
 
+#include "protocol/cases.h"
 #include "search_count.h"
 
 /* See search_count(). */
@@ -26,14 +27,12 @@ bool report_archive_top(struct report *report, const struct rpc_top_query *asked
 
 struct archive_total {
     struct record_key key;
-    uint64_t messages;
-    uint64_t last_seen_ms;
-    /* The caller's; of 24 hours each, and the last ends at `now_ms`. */
-    uint64_t *days;
+    /* It gets the counts of all times. Its days are of 24 hours each, and the last ends at `now_ms`. */
+    struct rpc_case_observable *observable;
 };
 
-/* The messages of all times that have each key. */
-bool report_archive_totals(struct report *report, uint64_t now_ms, size_t day_count,
-                           struct archive_total *totals, size_t count);
+/* Count the messages that have each key. Without an answer, the observables stay as they are. */
+bool report_archive_totals(struct report *report, uint64_t now_ms, struct archive_total *totals,
+                           size_t count);
 
 #endif

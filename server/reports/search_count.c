@@ -120,7 +120,7 @@ static void apply_term(struct report *report, struct selection *selection,
     }
 }
 
-static uint64_t count_by_index(struct report *report, const struct search_plan *plan)
+static struct search_count count_by_index(struct report *report, const struct search_plan *plan)
 {
     struct arena arena = {0};
     struct selection selection =
@@ -141,17 +141,19 @@ static uint64_t count_by_index(struct report *report, const struct search_plan *
             apply_term(report, &selection, plan, &plan->terms.items[i], set);
         }
     }
-    const uint64_t count = selection_count(&selection, set);
+    const struct search_count count = {
+        .count = selection_count(&selection, set),
+        .requests = selection_count(&selection, report_requests(&selection, set)),
+        .is_exact = true};
     report_selection_end(report, &selection);
-    return count;
+    return failed(report->status) ? (struct search_count){0} : count;
 }
 
 /* ---- By reading ---- */
 
 static struct status count_message(void *context, const struct message_story *story)
 {
-    (void)story;
-    (*(uint64_t *)context)++;
+    search_count_add(context, &story->whole);
     return OK;
 }
 
@@ -171,14 +173,12 @@ struct search_count search_count(struct report *report, const struct search_plan
         report->end_at_ms = reading_end_ms;
     }
     if (is_indexed(report, plan)) {
-        out.count = count_by_index(report, plan);
-        out.is_exact = !failed(report->status);
-        out.count = out.is_exact ? out.count : 0;
+        out = count_by_index(report, plan);
     } else if (report_goes_on(report)) {
         struct message_finder finder = {.store = report->store,
                                         .plan = plan,
                                         .end_at_ms = reading_end_ms,
-                                        .context = &out.count,
+                                        .context = &out,
                                         .visit = count_message};
         report->status = message_finder_run(&finder, &out.is_exact);
     }

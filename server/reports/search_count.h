@@ -11,9 +11,17 @@
 
 struct search_count {
     uint64_t count;
+    /* So many of `count` are web requests. */
+    uint64_t requests;
     /* If false, the time ran out, and there are at least `count`. */
     bool is_exact;
 };
+
+static inline void search_count_add(struct search_count *count, const struct message_record *record)
+{
+    count->count++;
+    count->requests += record_form_of(record)->kind == RECORD_WEB;
+}
 
 /* Messages are read for at most `reading_ms`. A failure becomes the report's; lack of time is none. */
 struct search_count search_count(struct report *report, const struct search_plan *plan,

@@ -69,7 +69,8 @@ static void try_offer(struct offering *offering, const char *change, struct rpc_
                                .value = about.value,
                                .query = search.value,
                                .count = found.count,
-                               .at_least = !found.is_exact};
+                               .at_least = !found.is_exact,
+                               .requests = found.requests};
     }
 }
 

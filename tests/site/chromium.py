@@ -74,6 +74,22 @@ def new_tab(directory: str) -> Iterator[Command]:
         shutil.rmtree(profile, ignore_errors=True)
 
 
+def shown_at(command: Command, address: str, *texts: str) -> str:
+    """Open an address, and wait until the page has these texts. Gives the address that it then has."""
+    def evaluate(expression: str) -> str:
+        return command("Runtime.evaluate", expression=expression, returnByValue=True)["result"].get("value", "")
+
+    def has_texts() -> bool:
+        shown = evaluate("document.body?.innerText")
+        if not all(text in shown for text in texts):
+            raise LookupError(shown)
+        return True
+    command("Page.navigate", url="about:blank")
+    command("Page.navigate", url=address)
+    wait_for(f"the page shows {texts}", has_texts, ignore=(LookupError,), poll_s=0.1)
+    return evaluate("location.href")
+
+
 def last_week(installation: Installation, zone: str, now_ms: int) -> list[list[str]]:
     """Reports, all mail, "Last 7 days", as a table: its cells."""
     address = f"https://{installation.page.address}/"

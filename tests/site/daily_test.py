@@ -7,21 +7,24 @@ SPDX-License-Identifier: Apache-2.0
 import csv
 import io
 import json
+import pathlib
 import sqlite3
 import sys
 import time
 import urllib.parse
 from typing import Any
 
-from company import DOMAINS
+from chromium import new_tab, shown_at
+from company import DOMAINS, MX3
 from compare import Comparison
 from expected import condition
 from fates import DAY
-from installation import Installation, World, check
+from installation import Installation, World, check, wait_for
 from make_site import UNTIL, moment
 from questions import KEYS, Criterion, Questioner
 from stories import PAYROLL_LINK, SUPPLIER, TERMS
 from traffic import Plan
+from try_test import Trial
 
 TEXT_KEYS = {"from": "header_from", "domain": "exact_domain", "parent_domain": "domain", "recipient": "to"}
 LISTS = {"delivered": "received", "quarantined": "held", "pending": "waiting", "dropped": "stopped",
@@ -62,13 +65,24 @@ def found(site: Installation, text: str, page_size: int) -> list[tuple[int, str]
     return rows
 
 
+def true_parts(truth: sqlite3.Connection, where: str) -> tuple[int, int]:
+    """Mail, and web requests."""
+    kinds = [kind for (kind,) in truth.execute(f"SELECT kind FROM records WHERE {where}")]
+    return len(kinds) - kinds.count("request"), kinds.count("request")
+
+
+def parts(answer: dict[str, Any], total: str) -> tuple[int, int]:
+    return answer[total] - answer.get("requests", 0), answer.get("requests", 0)
+
+
 def check_search(site: Installation, truth: sqlite3.Connection, text: str, where: str) -> int:
     expected = sorted(map(tuple, truth.execute(f"SELECT at_ms, serial FROM records WHERE {where}")))
     rows = found(site, text, len(expected) // 3 + 1)
     check(sorted(rows) == expected, f"{text}: {len(rows)} found, the truth has {len(expected)}")
     check([at for at, _ in rows] == sorted((at for at, _ in rows), reverse=True), f"{text}: not the newest first")
-    count = site.node.call("report.count", {"key": "query", "value": text})["count"]
-    check(count in (len(expected), UNKNOWN), f"{text}: {count} counted, the truth has {len(expected)}")
+    count = site.node.call("report.count", {"key": "query", "value": text})
+    check(count["count"] == UNKNOWN or parts(count, "count") == true_parts(truth, where),
+          f"{text}: {count} counted, the truth has {true_parts(truth, where)}")
     return len(expected)
 
 
@@ -93,12 +107,69 @@ def check_offers(site: Installation, truth: sqlite3.Connection) -> None:
     for text, window, offered, *pairs in (
             ("8841", {}, "subject:8841", ("subject", "8841")),
             ("orders", {}, "address:orders", ("mailbox", "orders"), ("from", "orders")),
+            (f"{PAYROLL_LINK}2", {}, "domain:login.pay-roll.example", ("parent_domain", "login.pay-roll.example")),
             (f"{TERMS.name} to:nobody", {}, TERMS.name, ("file", TERMS.name)),
             (TERMS.name, {"until_ms": 1}, TERMS.name, ("file", TERMS.name))):
-        (count,) = truth.execute(f"SELECT count(*) FROM records WHERE {where_of(*pairs)}").fetchone()
+        count = true_parts(truth, where_of(*pairs))
         offers = site.node.call("records.explain", {"key": "query", "value": text, **window}).get("offers", [])
-        check(any(one["query"] == offered and (one["count"] == count or one.get("at_least")) for one in offers),
+        check(any(one["query"] == offered and (parts(one, "count") == count or one.get("at_least")) for one in offers),
               f"{text}: {offered} is not offered with {count}: {offers}")
+
+
+def check_mail_and_web(site: Installation, truth: sqlite3.Connection) -> None:
+    """The terminal tells them apart in offers, in a case and in its file."""
+    mail, web = true_parts(truth, where_of(("url", PAYROLL_LINK)))
+    check(mail > web == 3, f"the truth does not tell the story: {mail}, {web}")
+    site.node.muster("records", "search", f"{PAYROLL_LINK} to:nobody")
+    said = site.world.cli_outputs[-1][2]
+    check(f"  {mail} messages and 3 web requests found by: {PAYROLL_LINK}" in said, said)
+    case = site.node.call("case.new", {"observables": [{"type": "url", "value": PAYROLL_LINK}]})["case"]["id"]
+    shown = site.run("muster", "case", "show", case)
+    cells = next(line.split() for line in shown.splitlines() if line.startswith("url "))
+    check((cells[2], cells[-1]) == (str(mail), "3"), shown)
+    (row,) = csv.DictReader(io.StringIO(site.run("muster", "case", "export", case, "--csv")))
+    check((row["messages"], row["requests"]) == (str(mail), "3"), f"{row}")
+
+
+def check_trend(site: Installation, _truth: sqlite3.Connection) -> None:
+    """The site's own days are too long ago."""
+    now_ms, link = int(time.time() * 1000), "https://trend.example/"
+    records = [{"serial": "TREND", "revision": at_ms, "start_ms": at_ms, "last_ms": at_ms, "disposition": "delivered",
+                "observables": [{"type": "url", "value": link}],
+                **({"direction": "web", "mid": 0, "icid": number} if is_web else {"mid": number})}
+               for number, (hours, is_web) in enumerate(((1, False), (2, True), (3, True), (30, False), (200, True)), 1)
+               for at_ms in [now_ms - hours * 3_600_000]]
+    site.node.call("records.submit", {"records": records})
+    case = site.node.call("case.new", {"observables": [{"type": "url", "value": link}]})["case"]["id"]
+    (told,) = site.node.call("case.show", {"case": case})["observables"]
+    check([parts(one, "messages") for one in (told, *told["days"])] == [(2, 3), *[(0, 0)] * 5, (1, 0), (1, 2)],
+          f"{told}")
+
+
+def check_names(site: Installation, truth: sqlite3.Connection) -> None:
+    """A feed tells the host name of an appliance that is no member."""
+    (mid,) = truth.execute("SELECT max(number) FROM records WHERE serial = ? AND kind = 'message'",
+                           (MX3.serial,)).fetchone()
+    site.node.call("appliance.report", {"feed": "cef", "appliances": [
+        {"serial": MX3.serial, "host": "gate3", "lines": 1, "lines_not_understood": 0}]})
+    wait_for("the terminal names the appliance", lambda: f"{mid} of gate3 ({MX3.serial}): "
+             in site.run("muster", "records", "show", mid, "--serial", MX3.serial), poll_s=0.1)
+    shown = site.run("muster", "report", "flow", "--since", "2025-03-30", "--until", "2025-04-05")
+    check(f"Appliance gate3 ({MX3.serial}): " in shown, shown)
+
+
+def check_try(site: Installation, truth: sqlite3.Connection) -> None:
+    """The link of `muster try` opens the report of all mail in a browser, once."""
+    (count,) = truth.execute("SELECT count(*) FROM records WHERE counts AND serial = ?", (MX3.serial,)).fetchone()
+    logs = pathlib.Path(site.world.directory, "site", "mx3-cef")
+    with Trial(site.world, logs, "--timezone", MX3.zone) as trial, new_tab(site.world.directory) as command:
+        link = trial.process.stdout.readline().strip()
+        address = shown_at(command, link, f"\n{count} messages\n")
+        check("invitation" not in address, f"the browser keeps the secret: {address}")
+        command("Network.clearBrowserCookies")
+        shown_at(command, link, "Sign in")
+        trial.process.terminate()
+        trial.check_end(0)
 
 
 def true_people(truth: sqlite3.Connection, where: str, takes_requests: bool) -> People:
@@ -245,11 +316,11 @@ def main() -> None:
     with World("daily") as world:
         comparison = Comparison(world, plan)
         site, truth = comparison.answers.installation, comparison.truth
-        for step in (check_plain_values, check_offers, check_affected, check_held, check_sentences):
+        for step in (check_plain_values, check_offers, check_affected, check_held, check_sentences, check_try):
             step(site, truth)
         sizes = [check_search(site, truth, *random_search(Questioner(truth, plan, number))) for number in range(rounds)]
         check(sum(size > 0 for size in sizes) > rounds / 4, "too few of the random searches find anything")
-        for step in (check_own_domains, check_case, check_notice):
+        for step in (check_mail_and_web, check_names, check_trend, check_own_domains, check_case, check_notice):
             step(site, truth)
 
 

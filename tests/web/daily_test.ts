@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hands, stage } from './harness';
-import { payUrl, wave } from './mock/mail';
+import { addRequests, payUrl, wave } from './mock/mail';
 
 const CASE = 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031';
 
@@ -88,6 +88,30 @@ test('blocking an own domain needs a tick, and what is blocked says so', async (
     await page.getByRole('cell', { name: /Umbrella: Block this domain – completed/ }).waitFor();
     await pivot.click();
     await page.getByText(/^Already done: “Umbrella: Block this domain”/).waitFor();
+  });
+});
+
+test('a case and the pivot menu count mail and web requests apart, and the list names the proxy', async () => {
+  await stage.visit({ who: 'analyst', at: 'cases' }, async page => {
+    const { mail, cases, appliances } = stage.mock.world;
+    const observable = { type: 'domain', value: 'games.example' };
+    mail.at(-1)?.record.observables?.push(observable);
+    addRequests(mail, appliances[1]?.serial ?? '', 'ann');
+    cases[0]?.observables.push({ ...observable, by: 'analyst', at: null });
+    await page
+      .getByRole('link', { name: /Invoice phishing/ })
+      .first()
+      .click();
+    const row = page.getByRole('row', { name: /games\.example/ });
+    await row.getByRole('link', { name: '1', exact: true }).waitFor();
+    await row.getByRole('img', { name: 'messages per 24 hours, last 7 days: 0, 0, 0, 0, 0, 0, 1' }).waitFor();
+    await row.getByRole('img', { name: 'web requests per 24 hours, last 7 days: 0, 0, 0, 0, 0, 0, 3' }).waitFor();
+    await row.getByRole('button', { name: 'Pivot menu for games.example' }).click();
+    await page.getByRole('button', { name: 'Show 1 message and 3 web requests' }).waitFor();
+    await page.keyboard.press('Escape');
+    await row.getByRole('link', { name: 'Web 3' }).click();
+    await page.getByText('3 found, newest first').waitFor();
+    await page.getByRole('cell', { name: 'wsa1.corp.test' }).first().waitFor();
   });
 });
 

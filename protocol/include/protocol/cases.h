@@ -121,6 +121,7 @@ extern const struct codec rpc_cases_codec;
 
 struct rpc_case_day {
     uint64_t messages;
+    uint64_t requests; /* So many of `messages` are web requests. */
 };
 
 struct rpc_case_observable {
@@ -134,6 +135,7 @@ struct rpc_case_observable {
     struct codec_list
         days; /* struct rpc_case_day, the last seven, today's last; empty: not counted. */
     struct slice withheld; /* The omissions that keep it from being saved in the cloud. */
+    uint64_t requests;     /* So many of `messages` are web requests. */
 };
 
 struct rpc_case_remark {

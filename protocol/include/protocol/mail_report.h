@@ -17,6 +17,8 @@ struct rpc_count {
     uint64_t
         count; /* UINT64_MAX: more than can be counted while somebody waits, or not by the index alone. */
     struct rpc_freshness freshness;
+    /* So many of `count` are web requests, and the rest is mail. 0 if `count` is unknown. */
+    uint64_t requests;
 };
 extern const struct codec rpc_count_codec;
 

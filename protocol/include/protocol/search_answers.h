@@ -42,6 +42,8 @@ struct rpc_offer {
     uint64_t count;
     /* There may be more than `count`. */
     bool at_least;
+    /* So many of `count` are web requests. */
+    uint64_t requests;
 };
 extern const struct codec rpc_offer_codec;
 

@@ -9,7 +9,7 @@
 static void test_files(void **state)
 {
     struct rpc_case_observable observables[] = {
-        {.type = slice_of("domain"), .value = slice_of("a.example"), .messages = 3},
+        {.type = slice_of("domain"), .value = slice_of("a.example"), .messages = 5, .requests = 2},
         {.type = slice_of("file_name"), .value = slice_of("=1+\"1\""), .messages = UINT64_MAX},
     };
     struct rpc_case_remark note = {.text = slice_of("a\nnote")};
@@ -23,9 +23,9 @@ static void test_files(void **state)
     (void)state;
     CHECK_OK(case_file_csv(&casebook, &out));
     CHECK_SLICE(buffer_slice(&out),
-                slice_of("\xEF\xBB\xBFtype,value,messages,last seen,added by,added\r\n"
-                         "\"domain\",\"a.example\",3,\"\",\"\",\"\"\r\n"
-                         "\"file_name\",\"'=1+\"\"1\"\"\",,\"\",\"\",\"\"\r\n"));
+                slice_of("\xEF\xBB\xBFtype,value,messages,last seen,added by,added,requests\r\n"
+                         "\"domain\",\"a.example\",3,\"\",\"\",\"\",2\r\n"
+                         "\"file_name\",\"'=1+\"\"1\"\"\",,\"\",\"\",\"\",\r\n"));
     buffer_clear(&out);
     CHECK_OK(case_file_json(&casebook, &out));
     CHECK_SLICE(buffer_slice(&out),

@@ -188,17 +188,29 @@ function top(world: World, params: Params<'report.top'>): Result<'report.top'> {
   };
 }
 
+function requestsIn(found: StoredRecord[]): { requests?: number } {
+  const requests = found.filter(one => one.record.direction === 'web').length;
+  return requests > 0 ? { requests } : {};
+}
+
 /* What the mail has of each observable of a case. */
 function shown(world: World, one: Case, who: Person): Case {
   const counted = one.observables.map(observable => {
     const all = search(world, { key: observable.type, value: observable.value });
-    const days = Array.from({ length: 7 }, (_, day) => ({
-      messages: all.filter(({ record }) => {
+    const days = Array.from({ length: 7 }, (_, day) => {
+      const found = all.filter(({ record }) => {
         const back = clock.now() - Date.parse(record.start ?? '');
         return Math.floor(back / (24 * HOUR_MS)) === 6 - day;
-      }).length,
-    }));
-    return { ...observable, messages: all.length, last_seen: all.at(-1)?.record.start ?? null, days };
+      });
+      return { messages: found.length, ...requestsIn(found) };
+    });
+    return {
+      ...observable,
+      messages: all.length,
+      ...requestsIn(all),
+      last_seen: all.at(-1)?.record.start ?? null,
+      days,
+    };
   });
   return { ...one, observables: counted, current: world.current.get(who.name) === one.id };
 }
@@ -587,7 +599,10 @@ function mailMethods(world: World) {
       setDomains = domains;
       return done();
     },
-    'report.count': params => ({ count: search(world, params).length, freshness: world.status.freshness }),
+    'report.count': params => {
+      const found = search(world, params);
+      return { count: found.length, ...requestsIn(found), freshness: world.status.freshness };
+    },
     'report.flow': params => flow(world, params),
     'report.top': params => top(world, params),
   } satisfies Partial<Handlers>;

@@ -17,13 +17,22 @@ import { call } from '../wire/call';
 import { exists, mayCall } from '../wire/session';
 import type { Observable, PivotAction, PivotLink } from '../wire/types';
 import { actorName } from '../words/audit_text';
+import { mailAndWeb } from '../words/counts';
 import { number, t, word } from '../words/words';
 import { add, choosingCase, current, newCase } from './current';
 import { type Pivot, pivot, VerdictMark } from './observable';
 import { useOwnDomains } from './own_domains';
 import { askAgain, verdictOf } from './verdicts';
 
-export const keyOf = (type: string) => (type === 'ipv6' ? 'ip' : type === 'email' ? 'address' : type);
+/* As in the search box, a domain includes those below it. */
+const keys: Record<string, string> = {
+  ipv6: 'ip',
+  domain: 'parent_domain',
+  email: 'address',
+  email_messageid: 'message_id',
+  file_name: 'file',
+};
+export const keyOf = (type: string) => keys[type] ?? type;
 
 export const messagesOf = ({ type, value }: Observable, more: Query = {}) =>
   address('messages', '', { [keyOf(type)]: value, ...more });
@@ -213,8 +222,7 @@ function Modules({ of, reply, act, more }: ModulesProps) {
 type Next = { kind: 'act'; observable: Observable; action: PivotAction } | { kind: 'more'; observable: Observable };
 
 function Open({ observable: of, anchor, next }: Pivot & { next: (next: Next) => void }) {
-  const key = keyOf(of.type) === 'address' ? 'sender' : keyOf(of.type);
-  const count = useReply('report.count', { key, value: of.value }).value?.count ?? null;
+  const { count, requests } = useReply('report.count', { key: keyOf(of.type), value: of.value }).value ?? {};
   const change = mayCall('case.add');
   const reply = useMenu(of);
   return (
@@ -286,7 +294,7 @@ function Open({ observable: of, anchor, next }: Pivot & { next: (next: Next) => 
         </>
       )}
       <Item icon="mail" short="M" act={() => go(messagesOf(of))}>
-        {count === null ? t('show_messages') : t('show_n_messages', { n: count })}
+        {typeof count === 'number' ? t('show_counted', { count: mailAndWeb(count, requests) }) : t('show_messages')}
       </Item>
       {exists('report.affected') && (
         <Item icon="user" act={() => go(messagesOf(of, { view: 'affected' }))}>
@@ -320,7 +328,7 @@ function Respond({
 }) {
   const [reason, setReason] = useState(current.value?.title ?? '');
   const day = { since: new Date(Math.floor(Date.now() / 3_600_000 - 23) * 3_600_000).toISOString() };
-  const [search] = useState({ key: of.type === 'domain' ? 'parent_domain' : keyOf(of.type), value: of.value, ...day });
+  const [search] = useState({ key: keyOf(of.type), value: of.value, ...day });
   const domains = useOwnDomains();
   const own = domains.find(of);
   const mail = { key: 'class', value: 'mail' };

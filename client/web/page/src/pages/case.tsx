@@ -23,6 +23,7 @@ import { caseFile } from '../wire/files';
 import { exists, mayCall } from '../wire/session';
 import type { Answer, Case, CaseObservable } from '../wire/types';
 import { actorName } from '../words/audit_text';
+import { mailAndWeb } from '../words/counts';
 import { number, t } from '../words/words';
 import { Affected } from './affected';
 import { Handling } from './case_handling';
@@ -131,26 +132,53 @@ function Saved({ of, put }: { of: Case; put: (value: Case) => void }) {
   );
 }
 
+/* A case counts a domain without those below it, and an address as the sender. */
+const countedKeys: Record<string, string> = { domain: 'domain', email: 'sender' };
+
 /* Mail and web requests are never added up. */
-function Matches({ of }: { of: CaseObservable }) {
-  const mayBeWeb = useHasWeb() && of.messages && ['ip', 'ipv6', 'domain', 'url', 'sha256'].includes(of.type);
-  const search = { key: keyOf(of.type), value: of.value, also: [{ key: 'class', value: 'web' }] };
-  const web = useReply('report.count', mayBeWeb ? search : null).value?.count;
-  if (typeof of.messages !== 'number') {
+function Matches({ of: { type, value, messages, requests = 0 } }: { of: CaseObservable }) {
+  const link = (direction: string) => address('messages', '', { [countedKeys[type] ?? keyOf(type)]: value, direction });
+  if (typeof messages !== 'number') {
     return <>–</>;
   }
-  return web ? (
+  return (
     <>
-      <a href={messagesOf(of, { q: '-class:web' })}>{number(Math.max(of.messages - web, 0))}</a>
-      <div class="nowrap">
-        <a href={messagesOf(of, { direction: 'web' })}>
-          {t('tab_web')} {number(web)}
-        </a>
-      </div>
+      <a href={link('mail')}>{number(messages - requests)}</a>
+      {requests > 0 && (
+        <div class="nowrap">
+          <a href={link('web')}>
+            {t('tab_web')} {number(requests)}
+          </a>
+        </div>
+      )}
     </>
-  ) : (
-    <a href={messagesOf(of)}>{number(of.messages)}</a>
   );
+}
+
+/* So that a domain that is used only through its hosts does not look unused. */
+function WithSubdomains({ of }: { of: CaseObservable }) {
+  const search = of.type === 'domain' ? { key: keyOf(of.type), value: of.value } : null;
+  const { count, requests } = useReply('report.count', search).value ?? {};
+  return count && count > (of.messages ?? 0) ? (
+    <div>
+      <a href={messagesOf(of)}>{t('with_subdomains', { count: mailAndWeb(count, requests) })}</a>
+    </div>
+  ) : null;
+}
+
+function Trends({ of }: { of: CaseObservable }) {
+  const { days = [] } = of;
+  const bad = verdictOf(of).value?.disposition === 'malicious';
+  return days.length > 0 ? (
+    <>
+      <Trend days={days.map(day => day.messages - (day.requests ?? 0))} says="trend" bad={bad} />
+      {Boolean(of.requests) && (
+        <div>
+          <Trend days={days.map(day => day.requests ?? 0)} says="trend_web" bad={bad} />
+        </div>
+      )}
+    </>
+  ) : null;
 }
 
 interface RowProps {
@@ -162,7 +190,6 @@ interface RowProps {
 }
 
 function ObservableRow({ of, done, ticked, tick }: RowProps) {
-  const days = of.days?.length ? of.days.map(day => day.messages) : undefined;
   return (
     <tr>
       <td class="w-tick">
@@ -181,6 +208,7 @@ function ObservableRow({ of, done, ticked, tick }: RowProps) {
           </div>
         )}
         {of.withheld && <span class="dim"> {t('verdict_withheld')}</span>}
+        <WithSubdomains of={of} />
       </td>
       <td class="wide">
         {has('pivot_menu') || verdictOf(of).value ? <VerdictMark of={of} /> : <span class="dim">–</span>}
@@ -188,7 +216,9 @@ function ObservableRow({ of, done, ticked, tick }: RowProps) {
       <td class="num">
         <Matches of={of} />
       </td>
-      <td class="wide">{days && <Trend days={days} bad={verdictOf(of).value?.disposition === 'malicious'} />}</td>
+      <td class="wide">
+        <Trends of={of} />
+      </td>
       <td class="num dim wide">
         <Moment at={of.last_seen} briefly />
       </td>
@@ -266,7 +296,7 @@ function Observables({ of, actions, put }: { of: Case; actions: Answer[]; put: (
               </th>
               <th class="w-40">{t('observable')}</th>
               <th class="wide">{t('verdict')}</th>
-              <th class="num w-m">{t('in_your_mail')}</th>
+              <th class="num w-m">{t('messages')}</th>
               <th class="wide w-time">{t('seven_days')}</th>
               <th class="num wide w-m">{t('last_seen')}</th>
               <th class="wide w-m">{t('added_by')}</th>

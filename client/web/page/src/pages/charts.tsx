@@ -182,10 +182,10 @@ export function Spark({ steps }: { steps: FlowStep[] }) {
 }
 
 /* Messages a day in the last seven; red where a malicious observable was not seen before. */
-export function Trend({ days, bad }: { days: number[]; bad: boolean }) {
+export function Trend({ days, says, bad }: { days: number[]; says: 'trend' | 'trend_web'; bad: boolean }) {
   const top = Math.max(...days, 1);
   return (
-    <svg class="trend" width={48} height={16} role="img" aria-label={t('trend', { days: days.join(', ') })}>
+    <svg class="trend" width={48} height={16} role="img" aria-label={t(says, { days: days.join(', ') })}>
       {days.map((count, day) => {
         const height = Math.round((14 * count) / top) + 1;
         return (

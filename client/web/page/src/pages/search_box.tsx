@@ -11,7 +11,8 @@ import { Icon } from '../show/icon';
 import { address, go, refine, route } from '../show/route';
 import { call } from '../wire/call';
 import type { Offer, Term } from '../wire/types';
-import { number, parts, t, word } from '../words/words';
+import { mailAndWeb } from '../words/counts';
+import { parts, t, word } from '../words/words';
 import { criterion } from './search_key';
 
 export function SearchBox() {
@@ -76,6 +77,7 @@ function OfferLink({ offer }: { offer: Offer }) {
   const period = offer.change === 'any_time' ? { from: undefined, until: undefined } : {};
   const link = address('messages', '', { ...route.value.query, ...period, q: offer.query, open: undefined });
   const value = <Foreign text={offer.value} max={60} short />;
+  const count = mailAndWeb(offer.count, offer.requests);
   return (
     <a class="btn" href={link} title={plain(offer.query, 300)}>
       <span>
@@ -83,10 +85,7 @@ function OfferLink({ offer }: { offer: Offer }) {
         {offer.change === 'without' && parts('offer_without', { value })}
         {offer.change === 'reading' && [<span class="dim">{nameOf(offer.key)} </span>, value]}
       </span>
-      <span class="tag a">
-        {number(offer.count)}
-        {offer.at_least && '+'}
-      </span>
+      <span class="tag a">{offer.at_least ? t('at_least', { count }) : count}</span>
     </a>
   );
 }

@@ -321,6 +321,7 @@ export interface Offer extends Key {
   query: string;
   count: number;
   at_least?: boolean;
+  requests?: number;
 }
 
 export interface AffectedList {
@@ -423,6 +424,8 @@ export interface AuditLine {
 /* The exact number of messages that a search finds; null: there are too many to count. */
 export interface Count {
   count: number | null;
+  /* So many of them are web requests. */
+  requests?: number;
   freshness: Freshness;
 }
 
@@ -498,7 +501,8 @@ export interface CaseObservable extends Observable {
   /* null: counting it would have taken too long. */
   messages?: number | null;
   last_seen?: Time;
-  days?: { messages: number }[];
+  requests?: number;
+  days?: { messages: number; requests?: number }[];
 }
 
 export interface Activity {

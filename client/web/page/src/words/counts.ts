@@ -1,0 +1,16 @@
+/*
+ * Counts in words. The node counts web requests among the messages; people are told each by itself.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { t } from './words';
+
+/* "9 messages and 3 web requests", of which `count` is the sum. */
+export function mailAndWeb(count: number, requests = 0): string {
+  const mail = t('n_messages', { n: count - requests });
+  const web = t('n_web_requests', { n: requests });
+  if (requests === 0) {
+    return mail;
+  }
+  return count === requests ? web : t('mail_and_web', { mail, web });
+}
