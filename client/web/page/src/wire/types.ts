@@ -629,8 +629,8 @@ export interface Methods {
   'registration.status': [None, Registration];
   'registration.enable': [{ region: string; through?: string; url?: string }, Done];
   'registration.disable': [None, Done];
-  'registration.register': [{ deadline_ms?: number; token?: string; mode: 'machine' }, Registration];
-  'registration.deregister': [{ deadline_ms?: number; mode: 'machine'; forget?: boolean }, Registration];
+  'registration.register': [{ token?: string; mode: 'machine' }, Registration];
+  'registration.deregister': [{ mode: 'machine'; forget?: boolean }, Registration];
   'registration.hand_over': [Named, Done];
   'credentials.list': [None, { credentials: ApiClient[]; portal_url?: string }];
   'credentials.add': [
