@@ -80,6 +80,7 @@ add_program(muster
         muster/cmd_doctor.c
         muster/cmd_domain.c
         muster/cmd_entry.c
+        muster/cmd_remedy.c
         muster/cmd_export.c
         muster/cmd_follow.c
         muster/cmd_inspect.c

@@ -29,6 +29,7 @@ add_room(protocol
         rpc/protocol_directory.c
         rpc/protocol_entries.c
         rpc/protocol_own_domains.c
+        rpc/protocol_remedy.c
         rpc/protocol_pivot.c
         rpc/protocol_probe.c
         rpc/protocol_records.c
@@ -76,6 +77,7 @@ add_room(protocol
         observables.h
         directory_messages.h
         own_domains.h
+        remedy.h
         pivot.h
         protocol.h
         record.h

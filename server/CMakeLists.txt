@@ -79,6 +79,9 @@ add_room(server
         appliance/rest.c
         appliance/shell.c
         appliance/survey.c
+        appliance/term.c
+        appliance/listing.c
+        appliance/remedies.c
         appliance/visit.c
         cluster/admission.c
         cluster/announce.c
@@ -194,6 +197,9 @@ add_room(server
         handlers/handle_directory.c
         handlers/handle_domain.c
         handlers/handle_entry.c
+        handlers/action_request.c
+        handlers/handle_dictionary.c
+        handlers/handle_held_mail.c
         handlers/handle_export.c
         handlers/handle_key.c
         handlers/handle_node.c

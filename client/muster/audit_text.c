@@ -97,6 +97,10 @@ static const struct {
     {"action_settle", "action *: done", "Response action * completed"},
     {"action_settle", "action *: failed", "Response action * failed"},
     {"action_settle", "action *: outcome unknown", "Response action * has an unknown outcome"},
+    {"remedy_ask", "*", "requested the response action \"*\""},
+    {"remedy_settle", "action *: done", "Response action * completed"},
+    {"remedy_settle", "action *: failed", "Response action * failed"},
+    {"remedy_settle", "action *: outcome unknown", "Response action * has an unknown outcome"},
 };
 
 /* How a sentence begins, and how it does after "tried to". The first row that matches is used. */

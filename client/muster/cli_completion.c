@@ -44,6 +44,7 @@ static const struct {
          "sender from recipient mailbox subject file result verdict threat class policy filter "
          "quarantine ip network domain parent_domain sender_domain url sha256 mid message_id "
          "origin user category"},
+    {"quarantine @(search|release|delete) 0", .words = "spam Policy Virus Outbreak"},
     {"report top 0", .words = "domain sender ip recipient url sha256 verdict"},
     {"report web 0", .words = "category user domain ip url"},
     {"export omit 0", .words = "subjects recipients internal web-urls nothing"},

@@ -32,6 +32,8 @@ static const struct {
     {"report", "Mail volume, top senders and web requests"},
     {"case", "Cases: groups of related observables"},
     {"pivot", "Verdicts on an observable, and response actions"},
+    {"dictionary", "List senders and URLs on the gateways, for their filters"},
+    {"quarantine", "Search, release and delete mail that the gateways hold"},
     {"domain", "Your own domains, which nobody should block by mistake"},
     {"snapshot", "Save the cluster's state, and restore it"},
     {"operator", "Users and their roles"},

@@ -23,6 +23,7 @@ extern const struct cli_command directory_commands[];
 extern const struct cli_command doctor_commands[];
 extern const struct cli_command domain_commands[];
 extern const struct cli_command entry_commands[];
+extern const struct cli_command remedy_commands[];
 extern const struct cli_command export_commands[];
 extern const struct cli_command follow_commands[];
 extern const struct cli_command import_commands[];

@@ -3,7 +3,10 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "cmd_pivot.h"
+
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -355,6 +358,29 @@ static int exit_of_state(struct slice state)
     return slice_equal(state, slice_of("failed")) ? CLI_EXIT_ERROR : CLI_EXIT_UNKNOWN;
 }
 
+int cmd_show_action(struct cli *cli, const struct rpc_pivot_answer *answer)
+{
+    static const struct column outcome_columns[] = {
+        {"APPLIANCE", "appliance", COLUMN_TEXT},
+        {"STATE", "state", COLUMN_TEXT},
+        {"ERROR", "error", COLUMN_TEXT},
+    };
+    int exit_code = 0;
+    if (output_json(cli, &rpc_pivot_answer_codec, answer, &exit_code)) {
+        return exit_code != 0 ? exit_code : exit_of_state(answer->state);
+    }
+    exit_code = output_facts(cli, &rpc_pivot_answer_codec, answer, COLUMNS(answer_columns));
+    /* The module of a release or deletion is its one gateway. */
+    const struct rpc_action_outcome *first = answer->outcomes.items;
+    if (exit_code == 0 && answer->outcomes.count > 0 &&
+        !slice_equal(first->appliance, answer->module)) {
+        (void)printf("\n");
+        exit_code = output_list(cli, &rpc_action_outcome_codec, &answer->outcomes,
+                                COLUMNS(outcome_columns), "");
+    }
+    return exit_code != 0 ? exit_code : exit_of_state(answer->state);
+}
+
 /* What somebody should know before confirming the action. */
 static void warn_of_action(struct cli *cli, const struct record_observable *observable,
                            const struct rpc_pivot_action *action)
@@ -412,19 +438,34 @@ static int run_pivot_act(struct cli *cli)
     act.action = action->action;
     act.request_id = (struct slice){request_id, sizeof request_id};
     exit_code = cli_call(cli, RPC_PIVOT_ACT, &act, &answer);
+    return exit_code != 0 ? exit_code : cmd_show_action(cli, &answer);
+}
+
+static int show_one_action(struct cli *cli)
+{
+    struct rpc_pivot_answers answers = {0};
+    char *end = NULL;
+    const struct rpc_page page = {.after = strtoull(cli->arguments[0], &end, 10) + 1, .limit = 1};
+    if (*end != '\0' || end == cli->arguments[0]) {
+        return cli_usage(cli, "ID must be a number that `muster pivot actions` shows");
+    }
+    const int exit_code = cli_call(cli, RPC_PIVOT_ACTIONS, &page, &answers);
+    const struct rpc_pivot_answer *answer = answers.actions.items;
     if (exit_code != 0) {
         return exit_code;
     }
-    if (!output_json(cli, &rpc_pivot_answer_codec, &answer, &exit_code)) {
-        exit_code = output_facts(cli, &rpc_pivot_answer_codec, &answer, COLUMNS(answer_columns));
-    }
-    return exit_code != 0 ? exit_code : exit_of_state(answer.state);
+    return answers.actions.count > 0 && slice_equal(answer->id, cli_argument(cli, 0))
+               ? cmd_show_action(cli, answer)
+               : cli_explain_status(cli, fail(STATUS_NOT_FOUND, "there is no such action"));
 }
 
 static int run_pivot_actions(struct cli *cli)
 {
     struct rpc_page page = {0};
     struct rpc_pivot_answers answers = {0};
+    if (cli->argument_count > 0) {
+        return show_one_action(cli);
+    }
     if (!cli_number(cli, CLI_AFTER, 0, &page.after) ||
         !cli_number(cli, CLI_LIMIT, 0, &page.limit)) {
         return CLI_EXIT_USAGE;
@@ -454,7 +495,7 @@ const struct cli_command pivot_commands[] = {
      "Show judgements, sightings and indicators of an observable (up to 90 s)", run_pivot_observe},
     {"pivot act", "VALUE ACTION", 2, 2, CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_REASON), NULL,
      "Run a response action that `pivot menu` lists", run_pivot_act},
-    {"pivot actions", NULL, 0, 0, CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT), NULL,
-     "List the response actions and their outcomes", run_pivot_actions},
+    {"pivot actions", "[ID]", 0, 1, CLI_TAKES(CLI_AFTER) | CLI_TAKES(CLI_LIMIT), NULL,
+     "List the response actions, or show one with each gateway's outcome", run_pivot_actions},
     {0},
 };

@@ -20,6 +20,7 @@
 #include "protocol/pivot.h"
 #include "protocol/recovery.h"
 #include "protocol/relay.h"
+#include "protocol/remedy.h"
 #include "protocol/retention_messages.h"
 #include "protocol/search_answers.h"
 

@@ -151,6 +151,14 @@ static const struct codec_field act_fields[] = {
 };
 const struct codec rpc_pivot_act_codec = CODEC(struct rpc_pivot_act, "pivot_act", act_fields);
 
+static const struct codec_field outcome_fields[] = {
+    CODEC_FIELD(struct rpc_action_outcome, 1, appliance, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_FIELD(struct rpc_action_outcome, 2, state, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_action_outcome, 3, error, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+};
+const struct codec rpc_action_outcome_codec =
+    CODEC(struct rpc_action_outcome, "action_outcome", outcome_fields);
+
 static const struct codec_field answer_fields[] = {
     CODEC_FIELD(struct rpc_pivot_answer, 1, id, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_FIELD(struct rpc_pivot_answer, 2, state, CODEC_TEXT, RPC_WORD_SIZE_MAX),
@@ -163,6 +171,8 @@ static const struct codec_field answer_fields[] = {
     CODEC_FIELD(struct rpc_pivot_answer, 9, value, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
     CODEC_FIELD(struct rpc_pivot_answer, 10, reason, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_pivot_answer, 11, error, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_pivot_answer, 12, outcomes, CODEC_LIST, PIVOT_ROWS_MAX,
+                          &rpc_action_outcome_codec),
 };
 const struct codec rpc_pivot_answer_codec =
     CODEC(struct rpc_pivot_answer, "pivot_answer", answer_fields);

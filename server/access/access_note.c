@@ -15,6 +15,7 @@
 #include "protocol/csv.h"
 #include "protocol/mail_report.h"
 #include "protocol/relay.h"
+#include "protocol/remedy.h"
 #include "protocol/search_answers.h"
 
 #define CUT_MARK " ..."
@@ -68,6 +69,17 @@ static void describe_held(struct note *note, const void *params)
 {
     add(note, slice_of("report"), slice_of("quarantines"));
     describe_search(note, params);
+}
+
+static void describe_quarantine(struct note *note, const void *params)
+{
+    const struct rpc_quarantine_search *search = params;
+    add(note, slice_of("quarantine"), search->quarantine);
+    add(note, slice_of("appliance"), search->appliance);
+    add(note, slice_of("from"), search->sender);
+    add(note, slice_of("to"), search->recipient);
+    note->entry.since_ms = search->since_ms;
+    note->entry.until_ms = search->until_ms;
 }
 
 static void describe_affected(struct note *note, const void *params)
@@ -155,6 +167,7 @@ static const struct access_row rows[RPC_METHOD_COUNT] = {
     [RPC_RECORDS_SEARCH] = {"search", describe_search},
     [RPC_RECORDS_EXPLAIN] = {"search", describe_search},
     [RPC_REPORT_COUNT] = {"search", describe_search},
+    [RPC_QUARANTINE_SEARCH] = {"search", describe_quarantine},
     [RPC_RECORDS_SHOW] = {"open", describe_message},
     [RPC_REPORT_AFFECTED] = {"report", describe_affected},
     [RPC_REPORT_HELD] = {"report", describe_held},

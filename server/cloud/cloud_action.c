@@ -197,7 +197,8 @@ static void settle_inherited(struct cloud *cloud)
     }
     const struct action_view *actions = all.items;
     for (size_t i = 0; i < all.count && found == 0; i++) {
-        found = actions[i].state == ACTION_ASKED ? actions[i].number : 0;
+        const bool is_open = actions[i].state == ACTION_ASKED && actions[i].remedy == REMEDY_NONE;
+        found = is_open ? actions[i].number : 0;
     }
     arena_release(&arena);
     cloud->pivot.inherited = found;

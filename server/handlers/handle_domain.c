@@ -28,6 +28,7 @@
 
 struct listing {
     struct read_job job; /* First. */
+    own_domains_learnt next;
     struct message_finder finder;
     struct search_plan plan;
     struct arena arena;
@@ -118,7 +119,7 @@ static void on_learnt(struct read_job *job)
         call_fail(call, job->status);
     } else if (!call->answered) {
         listing->view.freshness = daemon_freshness(call->daemon, call->options.stale);
-        call_reply(call, &listing->view);
+        listing->next(call, &listing->view);
     }
     arena_release(&listing->arena);
     free(listing);
@@ -141,7 +142,7 @@ static struct status add_set_domains(struct listing *listing)
     return status;
 }
 
-void handle_domain_list(struct call *call)
+void learn_own_domains(struct call *call, own_domains_learnt next)
 {
     const struct rpc_search delivered = {.key = slice_of(SEARCH_KEY_QUERY),
                                          .value = slice_of("class:incoming result:delivered")};
@@ -151,6 +152,7 @@ void handle_domain_list(struct call *call)
         return;
     }
     listing->job = (struct read_job){.call = call, .run = learn, .done = on_learnt};
+    listing->next = next;
     listing->finder = (struct message_finder){
         .store = call->daemon->store, .plan = &listing->plan, .context = listing, .visit = visit};
     struct status status = add_set_domains(listing);
@@ -161,6 +163,16 @@ void handle_domain_list(struct call *call)
     } else {
         reads_begin(&listing->job);
     }
+}
+
+static void reply_domains(struct call *call, const struct rpc_own_domains *own)
+{
+    call_reply(call, own);
+}
+
+void handle_domain_list(struct call *call)
+{
+    learn_own_domains(call, reply_domains);
 }
 
 static void on_set(struct call *call, struct apply_outcome outcome)

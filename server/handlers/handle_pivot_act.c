@@ -6,45 +6,16 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include <string.h>
-
-#include "base/random.h"
+#include "action_request.h"
 #include "case_view.h"
 #include "cloud/cloud_pivot.h"
 #include "handlers.h"
-#include "health/views.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/pivot.h"
 
 #define OFFER_GOOD_MS 600000U
 #define ACTIONS_DEFAULT 50U
-
-static struct slice state_name(uint64_t state)
-{
-    static const char *const names[] = {[ACTION_ASKED] = "asked",
-                                        [ACTION_DONE] = "done",
-                                        [ACTION_FAILED] = "failed",
-                                        [ACTION_UNKNOWN] = "unknown"};
-    return slice_of(state <= ACTION_UNKNOWN ? names[state] : "unknown");
-}
-
-static struct rpc_pivot_answer view_action(struct call *call, const struct action_view *action)
-{
-    return (struct rpc_pivot_answer){
-        .id = view_text(&call->arena, "%llu", (unsigned long long)action->number),
-        .state = state_name(action->state),
-        .at_ms = action->at_ms,
-        .by = action->actor,
-        .module = action->module,
-        .action = action->action,
-        .title = action->title,
-        .type = action->type,
-        .value = action->value,
-        .reason = action->reason,
-        .error = action->error,
-    };
-}
 
 /* ---- pivot.actions ---- */
 
@@ -66,8 +37,12 @@ void handle_pivot_actions(struct call *call)
         return;
     }
     size_t count = actions.count > limit ? limit : actions.count;
-    for (size_t i = 0; i < count; i++) {
-        rows[i] = view_action(call, (const struct action_view *)actions.items + i);
+    for (size_t i = 0; i < count && !failed(status); i++) {
+        status = action_show(&call->arena, (const struct action_view *)actions.items + i, &rows[i]);
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+        return;
     }
     const struct rpc_pivot_answers view = {
         .actions = {rows, count},
@@ -84,7 +59,7 @@ static struct slice one_form(struct call *call, struct slice value)
 {
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice normal = {0};
-    for (unsigned kind = RECORD_KEY_IP; kind <= RECORD_KEY_SHA256 && normal.size == 0; kind++) {
+    for (unsigned kind = RECORD_KEY_IP; kind <= RECORD_KEY_SENDER && normal.size == 0; kind++) {
         (void)record_key_normalise((enum record_key_kind)kind, value, buffer, &normal);
     }
     normal = arena_copy(&call->arena, normal);
@@ -139,62 +114,31 @@ void handle_pivot_history(struct call *call)
     if (!failed(status)) {
         status = store_actions(call->daemon->store, &call->arena, 0, STORE_ACTIONS_MAX, &actions);
     }
-    if (failed(status)) {
-        call_fail(call, status);
-        return;
-    }
-    for (size_t i = 0; i < actions.count && !view.more; i++) {
+    for (size_t i = 0; i < actions.count && !view.more && !failed(status); i++) {
         const struct action_view *action = (const struct action_view *)actions.items + i;
         const bool is_asked = is_listed(&values, action->value);
         view.more = is_asked && view.actions.count == PIVOT_ROWS_MAX;
         if (is_asked && !view.more) {
-            rows[view.actions.count++] = view_action(call, action);
+            status = action_show(&call->arena, action, &rows[view.actions.count++]);
         }
     }
-    call_reply(call, &view);
+    if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        call_reply(call, &view);
+    }
 }
 
 /* ---- pivot.act ---- */
 
 struct act_state {
+    struct action_request request; /* First. */
     struct rpc_pivot_act params;
     struct record_observable observable;
-    uint8_t request_id[PIVOT_REQUEST_SIZE];
     struct rpc_pivot_menu offer;
     struct cloud_ask ask;
     struct cloud_trigger trigger;
 };
-
-static struct slice request_of(const struct act_state *state)
-{
-    return (struct slice){state->request_id, sizeof state->request_id};
-}
-
-/* What the state has of the request. False if it has nothing; otherwise the call is answered. */
-static bool reply_known(struct call *call)
-{
-    const struct act_state *state = call->state;
-    struct action_view action;
-    struct status status =
-        store_action_of_request(call->daemon->store, &call->arena, request_of(state), &action);
-    if (status.code == STATUS_NOT_FOUND) {
-        return false;
-    }
-    if (failed(status)) {
-        call_fail(call, status);
-    } else {
-        const struct rpc_pivot_answer view = view_action(call, &action);
-        call_reply(call, &view);
-    }
-    return true;
-}
-
-static void reply_now(struct call *call)
-{
-    if (!reply_known(call)) {
-        call_fail(call, fail(STATUS_UNKNOWN, "the cluster no longer has a record of this action"));
-    }
-}
 
 static void on_triggered(struct cloud_trigger *trigger, struct status status)
 {
@@ -202,7 +146,7 @@ static void on_triggered(struct cloud_trigger *trigger, struct status status)
     if (failed(status)) {
         call_fail(call, status);
     } else {
-        reply_now(call);
+        action_request_reply(call);
     }
     call_release(call);
 }
@@ -212,7 +156,7 @@ static void on_asked(struct call *call, struct apply_outcome outcome)
     struct act_state *state = call->state;
     if (outcome.value == 0) {
         /* The same request came twice at once: the other one carries it out. */
-        reply_now(call);
+        action_request_reply(call);
         return;
     }
     state->trigger =
@@ -248,71 +192,34 @@ static void on_offer(struct cloud_ask *ask, struct status status)
     } else {
         struct command command = {
             .type = COMMAND_ACTION_ASK,
-            .body.action_ask = {.request_id = request_of(state),
-                                .type = state->observable.type,
+            .body.action_ask = {.type = state->observable.type,
                                 .value = state->observable.value,
                                 .module = offer->module,
                                 .action = offer->action,
-                                .title = offer->title,
-                                .reason = state->params.reason},
+                                .title = offer->title},
         };
-        call->options.comment = state->params.reason; /* The audit's line has it. */
+        action_request_fill(call, &command.body.action_ask);
         call_propose(call, &command, on_asked);
     }
     call_release(call);
 }
 
-static struct status check_act(struct call *call, struct act_state *state)
-{
-    const struct rpc_pivot_act *params = &state->params;
-    struct status status = pivot_normalise(params->observable.type, params->observable.value,
-                                           &call->arena, &state->observable);
-    if (failed(status)) {
-        return status;
-    }
-    if (params->reason.size == 0) {
-        return fail(STATUS_INVALID, "a response action needs a reason, for the audit log");
-    }
-    if (state->observable.internal) {
-        return fail(STATUS_INVALID, "this is an internal address");
-    }
-    if (params->request_id.size != 0 && params->request_id.size != PIVOT_REQUEST_SIZE) {
-        return fail(STATUS_INVALID, "request_id must be %d bytes long", PIVOT_REQUEST_SIZE);
-    }
-    return OK;
-}
-
 void handle_pivot_act(struct call *call)
 {
-    struct act_state *state = arena_alloc(&call->arena, 1, sizeof *state);
-    if (state == NULL) {
-        call_fail(call, fail(STATUS_NO_MEMORY, "ask for a response action"));
+    struct act_state *state = action_request_create(call, sizeof *state);
+    if (state == NULL || !call_params(call, &state->params) ||
+        !action_request_begin(call, state->params.reason, state->params.request_id)) {
         return;
     }
-    call->state = state;
-    if (!call_params(call, &state->params)) {
-        return;
+    const struct record_observable *asked = &state->params.observable;
+    struct status status =
+        pivot_normalise(asked->type, asked->value, &call->arena, &state->observable);
+    if (!failed(status) && state->observable.internal) {
+        status = fail(STATUS_INVALID, "this is an internal address");
     }
-    if (strcmp(call->daemon->config.respond_role, "admin") == 0 &&
-        call->caller.role < RPC_ROLE_ADMIN) {
-        call_fail(
-            call,
-            fail(STATUS_UNAUTHORIZED,
-                 "response actions need the role admin here, as set by the option `respond_role`"));
-        return;
-    }
-    struct status status = check_act(call, state);
     if (failed(status)) {
         call_fail(call, status);
         return;
-    }
-    if (state->params.request_id.size == 0) {
-        random_bytes(state->request_id, sizeof state->request_id);
-    } else {
-        memcpy(state->request_id, state->params.request_id.data, sizeof state->request_id);
-        if (reply_known(call)) {
-            return;
-        }
     }
     state->ask = (struct cloud_ask){.topic = CLOUD_ACTIONS,
                                     .observable = state->observable,

@@ -35,6 +35,11 @@ bool is_own_password(struct call *call);
 bool is_found_here(const struct call *call);
 /* A stale read may come to any node, one without its workers too. False: answered, for this one is not the leader. */
 bool asks_leader(struct call *call);
+struct rpc_own_domains;
+/* The domains are valid until it returns. */
+typedef void (*own_domains_learnt)(struct call *call, const struct rpc_own_domains *own);
+/* Calls `next` with those that are set and learnt, or answers. */
+void learn_own_domains(struct call *call, own_domains_learnt next);
 /* `omitted`: bits of enum sighting_omission, with all that were acknowledged before the call came. */
 typedef void (*relay_admitted)(struct call *call, uint64_t omitted);
 /* Calls `admitted`, or answers. STATUS_REFUSED: this is not the relay's secret. STATUS_NO_QUORUM: this node is cut

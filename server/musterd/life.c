@@ -126,6 +126,7 @@ static void on_tick(uv_timer_t *timer)
         rekeyer_step(&life->rekeyer, daemon);
         compressor_step(&life->compressor, daemon);
         archiver_step(&life->archiver, daemon);
+        remedies_step(daemon);
         survey_step(&life->rounds, daemon);
         arrivals_step(&life->arrivals, daemon, now_ms);
         file_verdicts_step(daemon->file_verdicts, daemon->store,
@@ -257,6 +258,7 @@ static void close_parts(struct life *life)
     access_reviews_step(&life->access_log, UINT64_MAX);
     directory_jobs_step(&life->directory.jobs, UINT64_MAX);
     archiver_stop(&life->archiver);
+    remedies_stop(daemon);
     visits_stop(daemon);
     membership_stop(daemon->membership);
     joiner_stop(daemon->joiner);
@@ -484,6 +486,7 @@ int life_run(const struct config *config, struct life_next *next)
     daemon->reads->archive = &life->archive_reads;
     daemon->archiver = &life->archiver;
     daemon->visits = &life->visits;
+    daemon->remedies = &life->remedies;
     daemon->ingests = &life->ingests;
     daemon->arrivals = &life->arrivals;
     daemon->inspector = &life->inspector;

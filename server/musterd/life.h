@@ -8,6 +8,7 @@
 #define SERVER_LIFE_H
 
 #include "access/access_log.h"
+#include "appliance/remedies.h"
 #include "appliance/survey.h"
 #include "archive/archiver.h"
 #include "cluster/audit_journal.h"
@@ -45,6 +46,7 @@ struct life {
     struct reporter reporter;
     struct scrubber scrubber;
     struct survey_rounds rounds;
+    struct remedies remedies;
     struct filter_maker filter_maker;
     struct summary_maker summary_maker;
     struct inspector inspector;

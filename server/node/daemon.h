@@ -57,6 +57,7 @@ struct snapshotter;
 struct succession;
 struct tls_context;
 struct visits;
+struct remedies;
 
 enum daemon_phase {
     DAEMON_STARTING,
@@ -136,6 +137,7 @@ struct daemon {
     struct arrivals *arrivals;     /* Of logs, by appliance. Never NULL. */
     struct archiver *archiver;     /* Never NULL. */
     struct visits *visits;         /* To appliances. Never NULL. */
+    struct remedies *remedies;     /* Never NULL. */
     struct access_log *access_log; /* Never NULL, nor is the next. */
     struct directory_sessions *directory;
     struct inspector *inspector;

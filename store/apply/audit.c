@@ -149,11 +149,8 @@ static void print_export_select(struct txn *txn, const struct command *command,
 }
 
 /* "Block this domain: sender.example", cut at a character. */
-static void print_action_ask(struct txn *txn, const struct command *command,
-                             char out[AUDIT_TARGET_SIZE])
+static void print_ask(const struct action_ask *ask, char out[AUDIT_TARGET_SIZE])
 {
-    const struct action_ask *ask = &command->body.action_ask;
-    (void)txn;
     (void)snprintf(out, AUDIT_TARGET_SIZE, "%.*s: %.*s", SLICE_ARG(ask->title),
                    SLICE_ARG(ask->value));
     for (size_t size = strlen(out); size > 0 && !slice_is_text(slice_of(out));) {
@@ -161,16 +158,44 @@ static void print_action_ask(struct txn *txn, const struct command *command,
     }
 }
 
-static void print_action_settle(struct txn *txn, const struct command *command,
-                                char out[AUDIT_TARGET_SIZE])
+static void print_action_ask(struct txn *txn, const struct command *command,
+                             char out[AUDIT_TARGET_SIZE])
+{
+    (void)txn;
+    print_ask(&command->body.action_ask, out);
+}
+
+static void print_remedy_ask(struct txn *txn, const struct command *command,
+                             char out[AUDIT_TARGET_SIZE])
+{
+    (void)txn;
+    print_ask(&command->body.remedy_ask.ask, out);
+}
+
+static const char *settled_word(uint64_t state)
 {
     static const char *const words[] = {
         [ACTION_DONE] = "done", [ACTION_FAILED] = "failed", [ACTION_UNKNOWN] = "outcome unknown"};
+    return state >= ACTION_DONE && state <= ACTION_UNKNOWN ? words[state] : "";
+}
+
+static void print_action_settle(struct txn *txn, const struct command *command,
+                                char out[AUDIT_TARGET_SIZE])
+{
     const struct action_settle *settle = &command->body.action_settle;
-    bool known = settle->state >= ACTION_DONE && settle->state <= ACTION_UNKNOWN;
     (void)txn;
     (void)snprintf(out, AUDIT_TARGET_SIZE, "action %llu: %s", (unsigned long long)settle->number,
-                   known ? words[settle->state] : "");
+                   settled_word(settle->state));
+}
+
+static void print_remedy_settle(struct txn *txn, const struct command *command,
+                                char out[AUDIT_TARGET_SIZE])
+{
+    const struct remedy_settle *settle = &command->body.remedy_settle;
+    (void)txn;
+    (void)snprintf(out, AUDIT_TARGET_SIZE, "action %llu (%.*s): %s",
+                   (unsigned long long)settle->number, SLICE_ARG(settle->outcome.appliance),
+                   settled_word(settle->outcome.state));
 }
 
 static void print_dead_letter_retry(struct txn *txn, const struct command *command,

@@ -200,6 +200,9 @@ static const struct refusal_row {
                                    "Look at them, then try again: muster appliance access."},
     [REFUSAL_APPLIANCES_FULL] = {"appliances_full", "The maximum number of appliances was added.",
                                  "Remove one: muster appliance remove NAME."},
+    [REFUSAL_MESSAGE_TAKEN] = {"message_taken",
+                               "This message is being released or deleted already.",
+                               "See what became of it: muster pivot actions."},
 };
 
 static const struct refusal_row *row_of(enum refusal refusal)

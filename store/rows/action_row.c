@@ -10,6 +10,13 @@
 
 #include "command_fields.h"
 
+static const struct codec_field outcome_fields[] = {
+    CODEC_FIELD(struct remedy_outcome, 1, appliance, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_FIELD(struct remedy_outcome, 2, state, CODEC_U64, ACTION_UNKNOWN),
+    CODEC_OPTIONAL(struct remedy_outcome, 3, error, CODEC_TEXT, STORE_OUTCOME_SIZE_MAX),
+};
+const struct codec remedy_outcome_codec = CODEC(struct remedy_outcome, "outcome", outcome_fields);
+
 static const struct codec_field action_fields[] = {
     CODEC_FIELD(struct action_view, 1, number, CODEC_U64, UINT32_MAX),
     CODEC_FIELD(struct action_view, 2, state, CODEC_U64, STORE_ENUM_MAX),
@@ -23,6 +30,11 @@ static const struct codec_field action_fields[] = {
     CODEC_OPTIONAL(struct action_view, 10, title, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
     CODEC_FIELD(struct action_view, 11, reason, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct action_view, 12, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct action_view, 13, remedy, CODEC_U64, REMEDY_DELETE),
+    CODEC_NESTED_OPTIONAL(struct action_view, 14, outcomes, CODEC_LIST, STORE_ENTRIES_MAX,
+                          &remedy_outcome_codec),
+    CODEC_OPTIONAL(struct action_view, 15, quarantine, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct action_view, 16, mid, CODEC_U64, UINT64_MAX),
 };
 static const struct codec action_codec = CODEC(struct action_view, "action", action_fields);
 

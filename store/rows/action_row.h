@@ -10,6 +10,8 @@
 #include "db/txn.h"
 #include "store/store.h"
 
+extern const struct codec remedy_outcome_codec;
+
 bool action_row_get(struct txn *txn, uint64_t number, struct action_view *out);
 void action_row_put(struct txn *txn, const struct action_view *row);
 void action_row_delete(struct txn *txn, const struct action_view *row);

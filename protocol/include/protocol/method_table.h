@@ -415,6 +415,30 @@
     ROW(RPC_ENTRY_REMOVE, entry_remove, "appliance.remove",                                        \
         rpc_name_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,                           \
         "Stop logging in to an appliance.")                                                        \
+    ROW(RPC_DICTIONARY_ADD, dictionary_add, "dictionary.add",                                      \
+        rpc_dictionary_change_codec, rpc_pivot_answer_codec,                                       \
+        OPERATOR, LEADER, WEB, NONE, NEVER,                                                        \
+        "List a sender (email), a sender's domain or a URL on all gateways, and read it back.")    \
+    ROW(RPC_DICTIONARY_REMOVE, dictionary_remove, "dictionary.remove",                             \
+        rpc_dictionary_change_codec, rpc_pivot_answer_codec,                                       \
+        OPERATOR, LEADER, WEB, NONE, NEVER,                                                        \
+        "Unlist a sender, a sender's domain or a URL on all gateways, and read it back.")          \
+    ROW(RPC_DICTIONARY_SHOW, dictionary_show, "dictionary.show",                                   \
+        rpc_name_codec, rpc_dictionary_terms_codec,                                                \
+        OPERATOR, LEADER, WEB, NONE, NEVER,                                                        \
+        "Read muster's two dictionaries at one gateway.")                                          \
+    ROW(RPC_QUARANTINE_SEARCH, quarantine_search, "quarantine.search",                             \
+        rpc_quarantine_search_codec, rpc_quarantine_messages_codec,                                \
+        OPERATOR, LEADER, WEB, NONE, NEVER,                                                        \
+        "Ask the gateways what a quarantine holds now. That for spam is called `spam`.")           \
+    ROW(RPC_QUARANTINE_RELEASE, quarantine_release, "quarantine.release",                          \
+        rpc_quarantine_act_codec, rpc_pivot_answer_codec,                                          \
+        OPERATOR, LEADER, WEB, NONE, NEVER,                                                        \
+        "Release a message that this search finds, at most once.")                                 \
+    ROW(RPC_QUARANTINE_DELETE, quarantine_delete, "quarantine.delete",                             \
+        rpc_quarantine_act_codec, rpc_pivot_answer_codec,                                          \
+        OPERATOR, LEADER, WEB, NONE, NEVER,                                                        \
+        "Delete a message that this search finds, at most once.")                                  \
     ROW(RPC_ARCHIVE_ENABLE, archive_enable, "archive.enable",                                      \
         rpc_archive_enable_codec, rpc_archive_codec, ADMIN, LEADER, NO, PARAMS, NEVER,             \
         "Try an OpenSearch cluster, install the index template, and send all records there.")      \

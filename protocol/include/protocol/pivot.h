@@ -170,6 +170,14 @@ struct rpc_pivot_act {
 };
 extern const struct codec rpc_pivot_act_codec;
 
+/* Of an action at the gateways (remedy.h): what became of it at one of them. */
+struct rpc_action_outcome {
+    struct slice appliance;
+    struct slice state;
+    struct slice error;
+};
+extern const struct codec rpc_action_outcome_codec;
+
 struct rpc_pivot_answer {
     struct slice id;
     struct slice state; /* asked, done, failed, unknown */
@@ -182,6 +190,7 @@ struct rpc_pivot_answer {
     struct slice value;
     struct slice reason;
     struct slice error;
+    struct codec_list outcomes; /* rpc_action_outcome; none for an action of the cloud. */
 };
 extern const struct codec rpc_pivot_answer_codec;
 

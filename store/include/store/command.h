@@ -688,6 +688,43 @@ struct action_settle {
     struct slice error;
 };
 
+/* A remedy is a response action at gateways. Stored: never renumbered. */
+enum remedy_kind {
+    REMEDY_NONE = 0, /* An action of the cloud. */
+    REMEDY_LIST = 1,
+    REMEDY_UNLIST = 2,
+    REMEDY_RELEASE = 3,
+    REMEDY_DELETE = 4,
+};
+
+static inline bool remedy_is_listing(uint64_t kind)
+{
+    return kind == REMEDY_LIST || kind == REMEDY_UNLIST;
+}
+
+#define STORE_OUTCOME_SIZE_MAX 256 /* Of the error at one gateway. */
+
+struct remedy_outcome {
+    struct slice appliance;
+    uint64_t state; /* enum action_state */
+    struct slice error;
+};
+
+/* As action_ask. Refused while another action on the same message is not settled. */
+struct remedy_ask {
+    struct action_ask ask;
+    uint64_t remedy;              /* enum remedy_kind */
+    struct codec_list appliances; /* Texts: names of entries, in order. One for a message. */
+    struct slice quarantine;      /* Of a message; empty for the spam quarantine. */
+    uint64_t mid;                 /* The quarantine's number for the message. */
+};
+
+/* What became of it at one gateway. Refused unless that was asked and not settled yet. */
+struct remedy_settle {
+    uint64_t number;
+    struct remedy_outcome outcome;
+};
+
 /* ---- Operators ---- */
 
 enum role {
@@ -1089,6 +1126,7 @@ enum refusal {
     REFUSAL_APPLIANCE_UNSEEN = 60,
     REFUSAL_APPLIANCE_CHANGED = 61,
     REFUSAL_APPLIANCES_FULL = 62,
+    REFUSAL_MESSAGE_TAKEN = 63,
     REFUSAL_COUNT,
 };
 

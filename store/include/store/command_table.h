@@ -132,6 +132,9 @@
     ROW(COMMAND_ARCHIVE_ENABLE,           120, archive_enable,          3, TEXT,   place.urls)     \
     ROW(COMMAND_ARCHIVE_DISABLE,          121, archive_disable,         3, ALONE,  -)              \
     ROW(COMMAND_ARCHIVE_ADVANCE,          122, archive_advance,         3, NONE,   -)              \
+    /* 140 to 149: remedies. */                                                                    \
+    ROW(COMMAND_REMEDY_ASK,               140, remedy_ask,              3, OWN,    -)              \
+    ROW(COMMAND_REMEDY_SETTLE,            141, remedy_settle,           3, OWN,    -)              \
     COMMANDS_NEXT(ROW)
 /* clang-format on */
 

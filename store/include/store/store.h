@@ -555,6 +555,11 @@ struct action_view {
     struct slice title;
     struct slice reason;
     struct slice error;
+    /* Of a remedy, see struct remedy_ask. */
+    uint64_t remedy;
+    struct codec_list outcomes; /* struct remedy_outcome */
+    struct slice quarantine;
+    uint64_t mid;
 };
 
 /* Newest first, those below `before` (0: all), at most `count_max`. */

@@ -98,11 +98,80 @@ static void test_the_newest_are_kept(void **state)
     fixture_close(&fixture);
 }
 
+static struct command remedy_command(const char *request_id, enum remedy_kind kind,
+                                     struct slice *appliances, size_t count)
+{
+    struct command command = ask_command(request_id);
+    const struct action_ask ask = command.body.action_ask;
+    command.type = COMMAND_REMEDY_ASK;
+    command.body.remedy_ask = (struct remedy_ask){ask, kind, {appliances, count}, {0}, 7};
+    return command;
+}
+
+static struct command outcome_command(uint64_t number, const char *appliance, uint64_t state)
+{
+    struct command command = settle_command(number, state);
+    command.type = COMMAND_REMEDY_SETTLE;
+    command.body.remedy_settle = (struct remedy_settle){
+        number, {slice_of(appliance), state, slice_of(state == ACTION_DONE ? "" : "why")}};
+    return command;
+}
+
+static void test_a_listing_is_settled_by_its_gateways(void **state)
+{
+    struct fixture fixture;
+    struct arena arena = {0};
+    struct action_view action;
+    struct slice names[] = {slice_of("a"), slice_of("b"), slice_of("c"), slice_of("c")};
+    (void)state;
+    begin(&fixture);
+    CHECK_U64(fixture_apply(&fixture, remedy_command("request 00000001", REMEDY_LIST, names, 4)),
+              REFUSAL_FIELD);
+    CHECK_U64(fixture_apply(&fixture, remedy_command("request 00000001", REMEDY_LIST, names, 3)),
+              REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, settle_command(1, ACTION_DONE)), REFUSAL_FIELD);
+    CHECK_U64(fixture_apply(&fixture, outcome_command(1, "d", ACTION_DONE)), REFUSAL_FIELD);
+    CHECK_U64(fixture_apply(&fixture, outcome_command(1, "a", ACTION_FAILED)), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, outcome_command(1, "a", ACTION_DONE)), REFUSAL_FIELD);
+    CHECK_U64(fixture_apply(&fixture, outcome_command(1, "b", ACTION_UNKNOWN)), REFUSAL_NONE);
+    CHECK_OK(store_action(fixture.store, &arena, 1, &action));
+    CHECK_U64(action.state, ACTION_ASKED);
+    CHECK_U64(fixture_apply(&fixture, outcome_command(1, "c", ACTION_DONE)), REFUSAL_NONE);
+    CHECK_OK(store_action(fixture.store, &arena, 1, &action));
+    CHECK_U64(action.state, ACTION_UNKNOWN);
+    CHECK_SLICE(action.error, slice_of("done on 1 of 3 gateways; b: why"));
+    arena_release(&arena);
+    fixture_close(&fixture);
+}
+
+static void test_a_message_has_one_action_at_a_time(void **state)
+{
+    struct fixture fixture;
+    struct slice names[] = {slice_of("a"), slice_of("b")};
+    const struct command release = remedy_command("request 00000001", REMEDY_RELEASE, names, 1);
+    const struct command rival = remedy_command("request 00000002", REMEDY_DELETE, names, 1);
+    (void)state;
+    begin(&fixture);
+    CHECK_U64(fixture_apply(&fixture, remedy_command("request 00000003", REMEDY_DELETE, names, 2)),
+              REFUSAL_FIELD);
+    CHECK_U64(fixture_apply(&fixture, release), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, release), REFUSAL_NONE);
+    CHECK_U64(
+        fixture_apply(&fixture, remedy_command("request 00000003", REMEDY_DELETE, names + 1, 1)),
+        REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, rival), REFUSAL_MESSAGE_TAKEN);
+    CHECK_U64(fixture_apply(&fixture, outcome_command(1, "a", ACTION_FAILED)), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, rival), REFUSAL_NONE);
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_life),
         cmocka_unit_test(test_the_newest_are_kept),
+        cmocka_unit_test(test_a_listing_is_settled_by_its_gateways),
+        cmocka_unit_test(test_a_message_has_one_action_at_a_time),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

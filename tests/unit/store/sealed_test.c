@@ -46,6 +46,7 @@ static const char *const plain_fields[] = {
     "operator_put.fingerprint",
     "operator_password.hash",
     "action_ask.request_id",
+    "remedy_ask.ask.request_id",
     "records_put.records.body",
     "records_put.records.keys.value",
     "records_put.records.packed_keys",
@@ -502,6 +503,12 @@ static void live_records(struct life *life)
                         slice_of("Umbrella"), slice_of("i/block"), slice_of("Block"),
                         slice_of("phishing")});
     STEP(life, ACTION_SETTLE, .action_settle = {1, ACTION_DONE, {0}});
+    STEP(life, REMEDY_ASK,
+         .remedy_ask = {{slice_of("fedcba9876543210"), slice_of("domain"), slice_of("a.example"),
+                         slice_of("Gateways"), slice_of("list"), slice_of("List"), slice_of("why")},
+                        REMEDY_LIST,
+                        {(struct slice[]){slice_of("esa1")}, 1}});
+    STEP(life, REMEDY_SETTLE, .remedy_settle = {2, {slice_of("esa1"), ACTION_DONE, {0}}});
     STEP(life, APPLIANCES_NOTE,
          .appliances_note = {
              {(struct appliance_arrival[]){{slice_of("A"), slice_of("esa1"), 2, 3, 40, 1, true},

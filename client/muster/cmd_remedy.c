@@ -1,0 +1,263 @@
+/*
+ * `muster dictionary` and `muster quarantine`: response actions at the gateways.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/random.h"
+#include "cli_output.h"
+#include "cmd.h"
+#include "cmd_pivot.h"
+#include "protocol/remedy.h"
+
+/* A gateway may take 25 s, and a remedy may need it twice. */
+#define PATIENCE_MS 65000U
+
+#define COLUMNS(columns) (columns), sizeof(columns) / sizeof((columns)[0])
+
+static int call_patiently(struct cli *cli, enum rpc_method method, const void *params, void *result)
+{
+    cli->timeout_ms = cli->timeout_ms == 0 ? PATIENCE_MS : cli->timeout_ms;
+    return cli_call(cli, method, params, result);
+}
+
+static const char *safe(struct cli *cli, struct slice text)
+{
+    return output_safe(&cli->arena, text);
+}
+
+/* An answer that lacks a part ends as unreachable, so that no script takes it for whole. */
+static int explain_faults(struct cli *cli, const struct codec_list *faults, int exit_code)
+{
+    const struct rpc_pivot_fault *rows = faults->items;
+    for (size_t i = 0; i < faults->count; i++) {
+        const struct slice what = rows[i].what;
+        const char *end = memchr(what.data, '\n', what.size);
+        const size_t size = end != NULL ? (size_t)(end - (const char *)what.data) : what.size;
+        (void)fprintf(stderr, "%s was not read: %s\n", safe(cli, rows[i].module),
+                      safe(cli, (struct slice){what.data, size}));
+    }
+    return exit_code == 0 && faults->count > 0 ? CLI_EXIT_UNREACHABLE : exit_code;
+}
+
+/* `request_id` is a field of `params`. */
+static int ask_for_remedy(struct cli *cli, enum rpc_method method, const void *params,
+                          struct slice *request_id)
+{
+    struct rpc_pivot_answer answer = {0};
+    uint8_t id[PIVOT_REQUEST_SIZE];
+    random_bytes(id, sizeof id);
+    *request_id = arena_copy(&cli->arena, (struct slice){id, sizeof id});
+    const int exit_code = call_patiently(cli, method, params, &answer);
+    return exit_code != 0 ? exit_code : cmd_show_action(cli, &answer);
+}
+
+/* ---- Dictionaries ---- */
+
+static int change_dictionary(struct cli *cli, enum rpc_method method)
+{
+    const struct slice value = pivot_refang(cli_argument(cli, 0), &cli->arena);
+    const char *type = "domain";
+    const char *what = "mail from senders at";
+    int exit_code = 0;
+    if (value.size > 0 && memmem(value.data, value.size, "://", 3) != NULL) {
+        type = "url";
+        what = "mail with the link";
+    } else if (value.size > 0 && memchr(value.data, '@', value.size) != NULL) {
+        type = "email";
+        what = "mail from";
+    }
+    struct rpc_dictionary_change change = {.observable = {.type = slice_of(type), .value = value},
+                                           .reason = cli_value(cli, CLI_REASON)};
+    if (change.reason.size == 0) {
+        return cli_usage(cli, "a response action needs --reason, for the audit log");
+    }
+    if (!cli_confirm(cli, &exit_code, "On all gateways, your filter will %s %s %s.",
+                     method == RPC_DICTIONARY_ADD ? "apply to" : "no longer apply to", what,
+                     safe(cli, value))) {
+        return exit_code;
+    }
+    return ask_for_remedy(cli, method, &change, &change.request_id);
+}
+
+static int run_dictionary_add(struct cli *cli)
+{
+    return change_dictionary(cli, RPC_DICTIONARY_ADD);
+}
+
+static int run_dictionary_remove(struct cli *cli)
+{
+    return change_dictionary(cli, RPC_DICTIONARY_REMOVE);
+}
+
+static int run_dictionary_show(struct cli *cli)
+{
+    static const struct column columns[] = {
+        {"DICTIONARY", "dictionary", COLUMN_TEXT},
+        {"VALUE", "value", COLUMN_TEXT},
+        {"TERM", "term", COLUMN_TEXT},
+    };
+    const struct rpc_name params = {cli_argument(cli, 0)};
+    struct rpc_dictionary_terms terms = {0};
+    int exit_code = call_patiently(cli, RPC_DICTIONARY_SHOW, &params, &terms);
+    if (exit_code == 0 && !output_json(cli, &rpc_dictionary_terms_codec, &terms, &exit_code) &&
+        (terms.terms.count > 0 || terms.faults.count == 0)) {
+        exit_code = output_list(cli, &rpc_dictionary_term_codec, &terms.terms, COLUMNS(columns),
+                                "Nothing is listed.");
+    }
+    if (terms.more) {
+        (void)fprintf(stderr, "There are more terms: see the gateway's own pages.\n");
+    }
+    return explain_faults(cli, &terms.faults, exit_code);
+}
+
+/* ---- Quarantines ---- */
+
+static int search_quarantine(struct cli *cli, struct rpc_quarantine_search *search,
+                             struct rpc_quarantine_messages *found)
+{
+    search->sender = cli_value(cli, CLI_HELD_SENDER);
+    search->recipient = cli_value(cli, CLI_HELD_RECIPIENT);
+    if (!cli_time_ms(cli, CLI_SINCE, &search->since_ms) ||
+        !cli_time_ms(cli, CLI_UNTIL, &search->until_ms)) {
+        return CLI_EXIT_USAGE;
+    }
+    return call_patiently(cli, RPC_QUARANTINE_SEARCH, search, found);
+}
+
+/* "ann@example.com and 2 more" */
+static struct slice recipients_of(struct cli *cli, const struct rpc_quarantine_message *message)
+{
+    const struct slice *all = message->recipients.items;
+    char text[RPC_TEXT_SIZE_MAX];
+    if (message->recipients.count == 0 || message->recipient_count < 2) {
+        return message->recipients.count > 0 ? all[0] : slice_of("?");
+    }
+    (void)snprintf(text, sizeof text, "%s and %llu more", safe(cli, slice_cut(all[0], 256)),
+                   (unsigned long long)message->recipient_count - 1);
+    return arena_copy(&cli->arena, slice_of(text));
+}
+
+struct shown_message {
+    struct rpc_quarantine_message message; /* First. */
+    struct slice to;
+};
+
+static int show_messages(struct cli *cli, const struct codec_list *messages)
+{
+    static const struct column columns[] = {
+        {"APPLIANCE", "appliance", COLUMN_TEXT},
+        {"ID", "id", COLUMN_TEXT},
+        {"RECEIVED", "at_ms", COLUMN_TIME},
+        {"FROM", "sender", COLUMN_TEXT},
+        {"TO", "to", COLUMN_TEXT},
+        {"SUBJECT", "subject", COLUMN_TEXT},
+    };
+    static const struct codec_field to = CODEC_FIELD(struct shown_message, 48, to, CODEC_TEXT, 0);
+    struct codec_field fields[CODEC_FIELDS_MAX];
+    struct shown_message rows[REMEDY_MESSAGES_MAX];
+    const struct codec codec =
+        output_extend(&rpc_quarantine_message_codec, &to, 1, sizeof rows[0], fields);
+    const struct rpc_quarantine_message *all = messages->items;
+    for (size_t i = 0; i < messages->count; i++) {
+        rows[i] = (struct shown_message){all[i], recipients_of(cli, &all[i])};
+    }
+    return output_list(cli, &codec, &(struct codec_list){rows, messages->count}, COLUMNS(columns),
+                       "No message was found in this quarantine.");
+}
+
+static int run_quarantine_search(struct cli *cli)
+{
+    struct rpc_quarantine_search search = {.quarantine = cli_argument(cli, 0),
+                                           .appliance = cli_argument(cli, 1)};
+    struct rpc_quarantine_messages found = {0};
+    int exit_code = search_quarantine(cli, &search, &found);
+    if (exit_code == 0 && !output_json(cli, &rpc_quarantine_messages_codec, &found, &exit_code) &&
+        (found.messages.count > 0 || found.faults.count == 0)) {
+        exit_code = show_messages(cli, &found.messages);
+    }
+    if (found.more) {
+        (void)fprintf(stderr, "There may be more: narrow with --sender, --recipient or --until.\n");
+    }
+    return explain_faults(cli, &found.faults, exit_code);
+}
+
+static bool read_id(const char *text, uint64_t *out)
+{
+    errno = 0;
+    *out = strtoull(text, NULL, 10);
+    return errno == 0 && text[0] != '\0' && text[strspn(text, "0123456789")] == '\0';
+}
+
+static bool confirm_message(struct cli *cli, enum rpc_method method,
+                            const struct rpc_quarantine_message *message, int *exit_code)
+{
+    return cli_confirm(cli, exit_code, "%s \"%s\" from %s to %s. muster cannot undo it.",
+                       method == RPC_QUARANTINE_RELEASE ? "Release" : "Delete",
+                       safe(cli, message->subject), safe(cli, message->sender),
+                       safe(cli, recipients_of(cli, message)));
+}
+
+static int act_on_message(struct cli *cli, enum rpc_method method)
+{
+    struct rpc_quarantine_act act = {
+        .search = {.quarantine = cli_argument(cli, 0), .appliance = cli_argument(cli, 1)},
+        .reason = cli_value(cli, CLI_REASON)};
+    struct rpc_quarantine_messages found = {0};
+    if (act.reason.size == 0) {
+        return cli_usage(cli, "a response action needs --reason, for the audit log");
+    }
+    if (!read_id(cli->arguments[2], &act.id)) {
+        return cli_usage(cli, "ID must be a number that `muster quarantine search` shows");
+    }
+    int exit_code = search_quarantine(cli, &act.search, &found);
+    exit_code = explain_faults(cli, &found.faults, exit_code);
+    const struct rpc_quarantine_message *messages = found.messages.items;
+    for (size_t i = 0; exit_code == 0 && i < found.messages.count; i++) {
+        if (messages[i].id == act.id) {
+            return confirm_message(cli, method, &messages[i], &exit_code)
+                       ? ask_for_remedy(cli, method, &act, &act.request_id)
+                       : exit_code;
+        }
+    }
+    return exit_code != 0
+               ? exit_code
+               : cli_explain_status(cli, fail(STATUS_REFUSED,
+                                              "the search finds no message with this ID\nGive the "
+                                              "options with which `quarantine search` showed it."));
+}
+
+static int run_quarantine_release(struct cli *cli)
+{
+    return act_on_message(cli, RPC_QUARANTINE_RELEASE);
+}
+
+static int run_quarantine_delete(struct cli *cli)
+{
+    return act_on_message(cli, RPC_QUARANTINE_DELETE);
+}
+
+#define ACTS (CLI_TAKES(CLI_YES) | CLI_TAKES(CLI_REASON))
+#define SEARCHES                                                                                   \
+    (CLI_TAKES(CLI_HELD_SENDER) | CLI_TAKES(CLI_HELD_RECIPIENT) | CLI_TAKES(CLI_SINCE) |           \
+     CLI_TAKES(CLI_UNTIL))
+
+const struct cli_command remedy_commands[] = {
+    {"dictionary add", "VALUE", 1, 1, ACTS, NULL,
+     "List a sender, a sender's domain or a URL on all gateways", run_dictionary_add},
+    {"dictionary remove", "VALUE", 1, 1, ACTS, NULL,
+     "Unlist a sender, a sender's domain or a URL on all gateways", run_dictionary_remove},
+    {"dictionary show", "APPLIANCE", 1, 1, 0, NULL, "Read what is listed on a gateway",
+     run_dictionary_show},
+    {"quarantine search", "QUARANTINE [APPLIANCE]", 1, 2, SEARCHES, NULL,
+     "Ask the gateways what a quarantine holds: spam, Policy, Virus ...", run_quarantine_search},
+    {"quarantine release", "QUARANTINE APPLIANCE ID", 3, 3, SEARCHES | ACTS, NULL,
+     "Release a message that `quarantine search` shows", run_quarantine_release},
+    {"quarantine delete", "QUARANTINE APPLIANCE ID", 3, 3, SEARCHES | ACTS, NULL,
+     "Delete a message that `quarantine search` shows", run_quarantine_delete},
+    {0},
+};

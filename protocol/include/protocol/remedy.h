@@ -1,0 +1,97 @@
+/*
+ * The messages of remedies: muster's dictionaries on the gateways, and their quarantines. A remedy is
+ * a response action, and is answered as one (pivot.h).
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_REMEDY_H
+#define PROTOCOL_REMEDY_H
+
+#include "protocol/pivot.h"
+
+#define REMEDY_TERMS_MAX 2000    /* In one answer. */
+#define REMEDY_MESSAGES_MAX 200  /* In one answer. */
+#define REMEDY_RECIPIENTS_MAX 16 /* Of one message. */
+
+/* The name of the spam quarantine. */
+#define REMEDY_SPAM "spam"
+
+/* ---- dictionary.add, dictionary.remove and dictionary.show ---- */
+
+struct rpc_dictionary_change {
+    /* Of the type email, domain or url. */
+    struct record_observable observable;
+    /* Both as in struct rpc_pivot_act. */
+    struct slice reason;
+    struct slice request_id;
+};
+extern const struct codec rpc_dictionary_change_codec;
+
+struct rpc_dictionary_term {
+    struct slice dictionary;
+    struct slice term;
+    /* Both empty if muster does not write such a term. */
+    struct slice type;
+    struct slice value;
+};
+extern const struct codec rpc_dictionary_term_codec;
+
+struct rpc_dictionary_terms {
+    struct codec_list terms; /* rpc_dictionary_term */
+    bool more;
+    struct codec_list faults; /* rpc_pivot_fault, with the dictionary as the module. */
+};
+extern const struct codec rpc_dictionary_terms_codec;
+
+/* ---- quarantine.search, quarantine.release and quarantine.delete ---- */
+
+struct rpc_quarantine_search {
+    /* REMEDY_SPAM, or the name of a policy, virus or outbreak quarantine. */
+    struct slice quarantine;
+    /* Of an entry. Empty: all that have REST access. */
+    struct slice appliance;
+    /* Parts of addresses. */
+    struct slice sender;
+    struct slice recipient;
+    /* 0: 30 days before the end, and now. */
+    uint64_t since_ms;
+    uint64_t until_ms;
+};
+extern const struct codec rpc_quarantine_search_codec;
+
+struct rpc_quarantine_message {
+    struct slice appliance;
+    /* The quarantine's own number. */
+    uint64_t id;
+    /* In the gateway's logs; 0 in the spam quarantine. */
+    uint64_t mid;
+    uint64_t at_ms;
+    struct slice sender;
+    /* Texts: the first of `recipient_count`. */
+    struct codec_list recipients;
+    uint64_t recipient_count;
+    struct slice subject;
+    struct slice size;
+    /* All that hold the message, in the gateway's words. */
+    struct slice quarantines;
+};
+extern const struct codec rpc_quarantine_message_codec;
+
+struct rpc_quarantine_messages {
+    struct codec_list messages; /* rpc_quarantine_message, newest first. */
+    bool more;
+    struct codec_list faults; /* rpc_pivot_fault, with the appliance as the module. */
+};
+extern const struct codec rpc_quarantine_messages_codec;
+
+struct rpc_quarantine_act {
+    /* It names an appliance. It is run again, and must find the message. */
+    struct rpc_quarantine_search search;
+    uint64_t id;
+    /* Both as in struct rpc_pivot_act. */
+    struct slice reason;
+    struct slice request_id;
+};
+extern const struct codec rpc_quarantine_act_codec;
+
+#endif

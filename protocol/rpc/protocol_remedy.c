@@ -1,0 +1,82 @@
+/*
+ * The admin RPC's tables about remedies. How they are written: see protocol_common.c.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/remedy.h"
+
+static const struct codec_field change_fields[] = {
+    CODEC_NESTED(struct rpc_dictionary_change, 1, observable, CODEC_MESSAGE, 0,
+                 &record_observable_codec),
+    CODEC_FIELD(struct rpc_dictionary_change, 2, reason, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_dictionary_change, 3, request_id, CODEC_BYTES, PIVOT_REQUEST_SIZE),
+};
+const struct codec rpc_dictionary_change_codec =
+    CODEC(struct rpc_dictionary_change, "dictionary_change", change_fields);
+
+static const struct codec_field term_fields[] = {
+    CODEC_FIELD(struct rpc_dictionary_term, 1, dictionary, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_FIELD(struct rpc_dictionary_term, 2, term, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_dictionary_term, 3, type, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_dictionary_term, 4, value, CODEC_TEXT, RECORD_KEY_SIZE_MAX),
+};
+const struct codec rpc_dictionary_term_codec =
+    CODEC(struct rpc_dictionary_term, "dictionary_term", term_fields);
+
+static const struct codec_field terms_fields[] = {
+    CODEC_NESTED_OPTIONAL(struct rpc_dictionary_terms, 1, terms, CODEC_LIST, REMEDY_TERMS_MAX,
+                          &rpc_dictionary_term_codec),
+    CODEC_OPTIONAL(struct rpc_dictionary_terms, 2, more, CODEC_BOOL, 1),
+    CODEC_NESTED_OPTIONAL(struct rpc_dictionary_terms, 3, faults, CODEC_LIST, PIVOT_ROWS_MAX,
+                          &rpc_pivot_fault_codec),
+};
+const struct codec rpc_dictionary_terms_codec =
+    CODEC(struct rpc_dictionary_terms, "dictionary_terms", terms_fields);
+
+static const struct codec_field search_fields[] = {
+    CODEC_FIELD(struct rpc_quarantine_search, 1, quarantine, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_quarantine_search, 2, appliance, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_quarantine_search, 3, sender, CODEC_TEXT, MESSAGE_ADDRESS_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_quarantine_search, 4, recipient, CODEC_TEXT,
+                   MESSAGE_ADDRESS_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_quarantine_search, 5, since_ms, CODEC_U64, RECORD_TIME_MAX_MS),
+    CODEC_OPTIONAL(struct rpc_quarantine_search, 6, until_ms, CODEC_U64, RECORD_TIME_MAX_MS),
+};
+const struct codec rpc_quarantine_search_codec =
+    CODEC(struct rpc_quarantine_search, "quarantine_search", search_fields);
+
+static const struct codec_field message_fields[] = {
+    CODEC_FIELD(struct rpc_quarantine_message, 1, appliance, CODEC_TEXT, RPC_NAME_SIZE_MAX),
+    CODEC_FIELD(struct rpc_quarantine_message, 2, id, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_quarantine_message, 3, mid, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_quarantine_message, 4, at_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_quarantine_message, 5, sender, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_quarantine_message, 6, recipients, CODEC_TEXTS,
+                   REMEDY_RECIPIENTS_MAX),
+    CODEC_OPTIONAL(struct rpc_quarantine_message, 7, recipient_count, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_quarantine_message, 8, subject, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_quarantine_message, 9, size, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_quarantine_message, 10, quarantines, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+};
+const struct codec rpc_quarantine_message_codec =
+    CODEC(struct rpc_quarantine_message, "quarantine_message", message_fields);
+
+static const struct codec_field messages_fields[] = {
+    CODEC_NESTED_OPTIONAL(struct rpc_quarantine_messages, 1, messages, CODEC_LIST,
+                          REMEDY_MESSAGES_MAX, &rpc_quarantine_message_codec),
+    CODEC_OPTIONAL(struct rpc_quarantine_messages, 2, more, CODEC_BOOL, 1),
+    CODEC_NESTED_OPTIONAL(struct rpc_quarantine_messages, 3, faults, CODEC_LIST, PIVOT_ROWS_MAX,
+                          &rpc_pivot_fault_codec),
+};
+const struct codec rpc_quarantine_messages_codec =
+    CODEC(struct rpc_quarantine_messages, "quarantine_messages", messages_fields);
+
+static const struct codec_field act_fields[] = {
+    CODEC_NESTED(struct rpc_quarantine_act, 1, search, CODEC_MESSAGE, 0,
+                 &rpc_quarantine_search_codec),
+    CODEC_FIELD(struct rpc_quarantine_act, 2, id, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct rpc_quarantine_act, 3, reason, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_quarantine_act, 4, request_id, CODEC_BYTES, PIVOT_REQUEST_SIZE),
+};
+const struct codec rpc_quarantine_act_codec =
+    CODEC(struct rpc_quarantine_act, "quarantine_act", act_fields);

@@ -1,0 +1,18 @@
+/*
+ * Listing or unlisting one term at one gateway: read, change if needed, read back.
+ *
+ * The read decides, not the answer to the change. So all of it can be repeated.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_LISTING_H
+#define SERVER_LISTING_H
+
+#include "term.h"
+#include "visit.h"
+
+/* For the `run` of a visit. OK: a read has shown the result. STATUS_UNKNOWN: a change was sent, and
+ * no read followed. Otherwise the gateway is not as it should be, and the message says why. */
+MUST_USE struct status listing_change(struct visit *visit, const struct term *term, bool is_wanted);
+
+#endif

@@ -1,0 +1,319 @@
+/*
+ * The jobs of remedies.
+ *
+ *   waiting --its turn--> visiting --> decided --proposed--> settling --applied--> (freed)
+ *      |                                ^   ^                    |
+ *      +----- inherited release --------+   +---- not applied ---+
+ *
+ * A job of an earlier term is freed as soon as nothing of it is under way.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "remedies.h"
+
+#include <stdlib.h>
+
+#include "base/alloc.h"
+#include "base/clock.h"
+#include "base/fault.h"
+#include "gateway.h"
+#include "listing.h"
+#include "node/call.h"
+#include "node/daemon.h"
+#include "survey.h"
+
+/* Actions that one step reads. */
+#define FOLLOW_MAX 100
+
+enum job_phase { JOB_WAITING, JOB_VISITING, JOB_DECIDED, JOB_SETTLING, JOB_OVER };
+
+struct remedy_job {
+    struct visit visit; /* First. */
+    struct daemon *daemon;
+    struct remedy_job *next;
+    enum job_phase phase;
+    /* Its term has ended. */
+    atomic_bool is_void;
+    uint64_t number;
+    enum remedy_kind kind;
+    char cluster[STORE_NAME_SIZE_MAX + 1];
+    /* Only its dictionary and text. */
+    struct term term;
+    char quarantine[STORE_NAME_SIZE_MAX + 1];
+    uint64_t mid;
+    /* Of the job, once it is decided. */
+    struct status outcome;
+};
+
+/* ---- At the gateway ---- */
+
+static struct status act_on_message(struct remedy_job *job)
+{
+    return quarantine_act(&job->visit,
+                          job->kind == REMEDY_RELEASE ? QUARANTINE_RELEASE : QUARANTINE_DELETE,
+                          slice_of(job->quarantine), job->mid);
+}
+
+static void run_job(struct visit *visit)
+{
+    struct remedy_job *job = (struct remedy_job *)visit;
+    if (job->is_void) {
+        return;
+    }
+    fault_step(FAULT_ACTION_SEND);
+    if (!entry_has_rest(&visit->entry)) {
+        job->outcome = fail(STATUS_NOT_FOUND, "it no longer has REST access");
+    } else if (remedy_is_listing(job->kind)) {
+        job->outcome = listing_change(visit, &job->term, job->kind == REMEDY_LIST);
+    } else {
+        job->outcome = act_on_message(job);
+    }
+    fault_step(FAULT_ACTION_ANSWERED);
+}
+
+static void on_visited(struct visit *visit)
+{
+    struct remedy_job *job = (struct remedy_job *)visit;
+    job->phase = JOB_DECIDED;
+    if (!visit->has_run) {
+        job->outcome = fail(STATUS_UNREACHABLE, "%s", visit->status.message);
+    }
+    remedies_step(job->daemon);
+}
+
+static bool has_turn(const struct remedies *remedies, const struct remedy_job *job)
+{
+    for (const struct remedy_job *other = remedies->jobs; other != job; other = other->next) {
+        const bool shares = strcmp(other->visit.name, job->visit.name) == 0 ||
+                            (job->cluster[0] != '\0' && strcmp(other->cluster, job->cluster) == 0);
+        if (shares && other->phase <= JOB_VISITING) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* ---- In the state ---- */
+
+static void on_settled(void *argument, struct status status, struct apply_outcome outcome)
+{
+    struct remedy_job *job = argument;
+    (void)outcome; /* Refused: it is settled already, or its action is no longer kept. */
+    job->phase = failed(status) ? JOB_DECIDED : JOB_OVER;
+    if (!failed(status) || job->is_void) {
+        remedies_step(job->daemon);
+    }
+}
+
+static void settle(struct remedy_job *job)
+{
+    const char *message = failed(job->outcome) ? job->outcome.message : "";
+    const enum action_state failure =
+        job->outcome.code == STATUS_UNKNOWN ? ACTION_UNKNOWN : ACTION_FAILED;
+    /* Without the remedy on the second line. A message that was cut may end within a character. */
+    struct slice error = {message, strcspn(message, "\n")};
+    error = slice_cut(error, STORE_OUTCOME_SIZE_MAX);
+    while (!slice_is_text(error)) {
+        error.size--;
+    }
+    const struct command command = {
+        .type = COMMAND_REMEDY_SETTLE,
+        .body.remedy_settle = {
+            job->number,
+            {slice_of(job->visit.name), failed(job->outcome) ? failure : ACTION_DONE, error}}};
+    if (!failed(daemon_propose(job->daemon, &command, on_settled, job))) {
+        job->phase = JOB_SETTLING;
+    }
+}
+
+/* ---- Making jobs ---- */
+
+static void describe_job(struct remedy_job *job, const struct action_view *action,
+                         bool is_inherited)
+{
+    struct arena arena = {0};
+    job->number = action->number;
+    job->kind = (enum remedy_kind)action->remedy;
+    job->mid = action->mid;
+    (void)slice_to_text(action->quarantine, job->quarantine, sizeof job->quarantine);
+    if (remedy_is_listing(job->kind)) {
+        job->outcome = term_make(action->type, action->value, &arena, &job->term);
+        job->term.observable = (struct record_observable){0};
+    } else if (is_inherited) {
+        job->outcome = fail(STATUS_UNKNOWN, "the leader changed while it was in progress: search "
+                                            "the quarantine to see whether the message is there");
+    }
+    job->phase = failed(job->outcome) ? JOB_DECIDED : JOB_WAITING;
+    arena_release(&arena);
+}
+
+/* All or none. False when memory runs out. */
+static bool add_jobs(struct daemon *daemon, const struct action_view *action,
+                     const struct entries_view *entries)
+{
+    const struct remedy_outcome *outcomes = action->outcomes.items;
+    struct remedy_job **end = &daemon->remedies->jobs;
+    while (*end != NULL) {
+        end = &(*end)->next;
+    }
+    struct remedy_job **link = end;
+    for (size_t i = 0; i < action->outcomes.count; i++) {
+        if (outcomes[i].state != ACTION_ASKED) {
+            continue;
+        }
+        struct remedy_job *job = alloc_zeroed(1, sizeof *job);
+        if (job == NULL) {
+            for (job = *end; job != NULL; job = job->next) {
+                job->phase = JOB_OVER;
+            }
+            return false;
+        }
+        const struct appliance_entry *entry = entry_find(entries, outcomes[i].appliance);
+        job->daemon = daemon;
+        job->visit.run = run_job;
+        job->visit.done = on_visited;
+        (void)slice_to_text(outcomes[i].appliance, job->visit.name, sizeof job->visit.name);
+        (void)slice_to_text(entry != NULL ? entry->access.cluster : slice_of(""), job->cluster,
+                            sizeof job->cluster);
+        describe_job(job, action, action->number <= daemon->remedies->inherited);
+        *link = job;
+        link = &job->next;
+    }
+    return true;
+}
+
+static bool read_newest(struct daemon *daemon, uint64_t *number)
+{
+    struct arena arena = {0};
+    struct codec_list newest;
+    const bool is_read = !failed(store_actions(daemon->store, &arena, 0, 1, &newest));
+    *number = is_read && newest.count > 0 ? ((const struct action_view *)newest.items)->number : 0;
+    arena_release(&arena);
+    return is_read;
+}
+
+static void follow_actions(struct daemon *daemon)
+{
+    struct remedies *remedies = daemon->remedies;
+    struct arena arena = {0};
+    struct entries_view entries;
+    struct action_view action;
+    uint64_t newest = 0;
+    bool goes_on = read_newest(daemon, &newest) && newest > remedies->followed &&
+                   !failed(store_entries(daemon->store, &arena, &entries));
+    if (goes_on && newest - remedies->followed > STORE_ACTIONS_MAX) {
+        remedies->followed = newest - STORE_ACTIONS_MAX;
+    }
+    for (unsigned i = 0; goes_on && remedies->followed < newest && i < FOLLOW_MAX; i++) {
+        goes_on = !failed(store_action(daemon->store, &arena, remedies->followed + 1, &action)) &&
+                  add_jobs(daemon, &action, &entries);
+        remedies->followed += goes_on;
+    }
+    arena_release(&arena);
+}
+
+static void follow_term(struct daemon *daemon)
+{
+    struct remedies *remedies = daemon->remedies;
+    const uint64_t term = daemon_leads(daemon) && !remedies->is_stopping ? daemon->event.term : 0;
+    if (term == remedies->term) {
+        return;
+    }
+    for (struct remedy_job *job = remedies->jobs; job != NULL; job = job->next) {
+        job->is_void = true;
+    }
+    remedies->followed = 0;
+    remedies->term = term != 0 && read_newest(daemon, &remedies->inherited) ? term : 0;
+}
+
+/* ---- Stepping ---- */
+
+static void step_jobs(struct daemon *daemon)
+{
+    struct remedy_job **link = &daemon->remedies->jobs;
+    while (*link != NULL) {
+        struct remedy_job *job = *link;
+        const bool is_idle = job->phase == JOB_WAITING || job->phase == JOB_DECIDED;
+        if (job->phase == JOB_OVER || (job->is_void && is_idle)) {
+            *link = job->next;
+            free(job);
+            continue;
+        }
+        if (job->phase == JOB_DECIDED) {
+            settle(job);
+        } else if (job->phase == JOB_WAITING && has_turn(daemon->remedies, job)) {
+            job->phase = JOB_VISITING;
+            visit_begin(daemon, &job->visit);
+        }
+        link = &job->next;
+    }
+}
+
+static bool is_open(const struct remedies *remedies, uint64_t number)
+{
+    const struct remedy_job *job = remedies->jobs;
+    while (job != NULL && job->number != number) {
+        job = job->next;
+    }
+    return job != NULL || number > remedies->followed;
+}
+
+static void step_waits(struct remedies *remedies)
+{
+    const uint64_t now_ms = clock_monotonic_ms();
+    struct remedy_wait **link = &remedies->waits;
+    while (*link != NULL) {
+        struct remedy_wait *wait = *link;
+        if (remedies->term != 0 && is_open(remedies, wait->number) &&
+            now_ms < survey_deadline_ms(wait->call)) {
+            link = &wait->next;
+            continue;
+        }
+        *link = wait->next;
+        if (remedies->term == 0) {
+            call_fail(wait->call,
+                      fail(STATUS_UNKNOWN, "the leader changed while the action was in progress; "
+                                           "`muster pivot actions` shows what is known of it"));
+        } else {
+            wait->reply(wait->call);
+        }
+        call_release(wait->call);
+    }
+}
+
+void remedies_step(struct daemon *daemon)
+{
+    follow_term(daemon);
+    if (daemon->remedies->term != 0) {
+        follow_actions(daemon);
+    }
+    step_jobs(daemon);
+    step_waits(daemon->remedies);
+}
+
+void remedies_stop(struct daemon *daemon)
+{
+    daemon->remedies->is_stopping = true;
+    remedies_step(daemon);
+}
+
+struct status remedies_admit(struct daemon *daemon)
+{
+    size_t count = 0;
+    follow_term(daemon);
+    for (const struct remedy_job *job = daemon->remedies->jobs; job != NULL; job = job->next) {
+        count++;
+    }
+    return count < REMEDY_JOBS_MAX
+               ? OK
+               : fail(STATUS_BUSY, "too many actions wait for the gateways\nAsk again later.");
+}
+
+void remedies_wait(struct remedy_wait *wait)
+{
+    struct daemon *daemon = wait->call->daemon;
+    call_hold(wait->call);
+    wait->next = daemon->remedies->waits;
+    daemon->remedies->waits = wait;
+    remedies_step(daemon);
+}

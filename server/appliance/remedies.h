@@ -1,0 +1,60 @@
+/*
+ * Remedies: response actions that the leader carries out at gateways.
+ *
+ *   remedy_ask in the state ─► a job for each gateway ─► its visit ─► remedy_settle in the state
+ *
+ * The leader follows the actions by their numbers, and makes the jobs of each once in its term. Of
+ * those that it inherits, it carries out a listing again, which reads before it writes. It never sends
+ * an inherited release or deletion: the leader before may have sent it, so it becomes unknown.
+ *
+ * Jobs at one gateway, or at gateways that share their configuration, run in the order of the actions.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_REMEDIES_H
+#define SERVER_REMEDIES_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/status.h"
+
+struct call;
+struct daemon;
+struct remedy_job;
+
+/* Jobs that are not settled; then no more remedies are taken. */
+#define REMEDY_JOBS_MAX 256
+
+/* In the arena of its call. */
+struct remedy_wait {
+    struct call *call;
+    uint64_t number;
+    /* Once the action is settled, or shortly before the call's deadline. It answers the call. */
+    void (*reply)(struct call *call);
+    struct remedy_wait *next;
+};
+
+/* Of one daemon. Begins as zero. */
+struct remedies {
+    /* In which this node leads; 0 if it does not. */
+    uint64_t term;
+    /* Numbers of actions: the last of earlier terms, and the last that has its jobs. */
+    uint64_t inherited;
+    uint64_t followed;
+    struct remedy_job *jobs;
+    struct remedy_wait *waits;
+    bool is_stopping;
+};
+
+/* Regularly, and when a remedy was stored. */
+void remedies_step(struct daemon *daemon);
+void remedies_stop(struct daemon *daemon);
+
+/* Before a remedy is proposed, so that it does not count as inherited. STATUS_BUSY. */
+MUST_USE struct status remedies_admit(struct daemon *daemon);
+
+/* Holds the call. If this node stops leading, the call fails with STATUS_UNKNOWN. */
+void remedies_wait(struct remedy_wait *wait);
+
+#endif

@@ -1,0 +1,157 @@
+/*
+ * Making and reading terms.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "term.h"
+
+#include <string.h>
+
+#include "protocol/pivot.h"
+
+#define URL_EDGE "[\\s\"<>]"
+
+static const struct term_form {
+    const char *type;
+    const char *dictionary;
+    const char *prefix;
+    const char *suffix;
+    /* Besides letters and digits: what stands for itself, and what does so only in brackets. */
+    const char *plain;
+    const char *special;
+} forms[] = {
+    {"email", TERM_SENDERS, "^", "$", "@-_=", ".+"},
+    {"domain", TERM_SENDERS, "@", "$", "-_", "."},
+    {"url", TERM_URLS, "(^|" URL_EDGE ")", "($|" URL_EDGE ")", "@-_=:/%&~!;", ".+?#$(),"},
+};
+#define FORM_COUNT (sizeof forms / sizeof forms[0])
+
+static bool is_type(struct slice type, const char *name)
+{
+    return slice_equal(type, slice_of(name));
+}
+
+static struct slice domain_of(struct slice address)
+{
+    const char *at = memchr(address.data, '@', address.size);
+    return (struct slice){at + 1, address.size - (size_t)(at + 1 - (const char *)address.data)};
+}
+
+struct record_observable term_site(const struct term *term)
+{
+    return is_type(term->observable.type, "email")
+               ? (struct record_observable){.type = slice_of("domain"),
+                                            .value = domain_of(term->observable.value)}
+               : term->observable;
+}
+
+static struct status normalise_sender(struct slice value, struct arena *arena,
+                                      struct record_observable *out)
+{
+    char address[RECORD_KEY_SIZE_MAX + 1];
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice domain;
+    if (!record_key_normalise(RECORD_KEY_SENDER, value, address, &value) ||
+        !record_key_normalise(RECORD_KEY_DOMAIN, domain_of(value), buffer, &domain) ||
+        !slice_equal(domain, domain_of(value))) {
+        return fail(STATUS_INVALID, "the value is not a valid address");
+    }
+    *out = (struct record_observable){.type = slice_of("email"), .value = arena_copy(arena, value)};
+    return out->value.data != NULL ? OK : fail(STATUS_NO_MEMORY, "read an address");
+}
+
+static bool is_one_of(char c, const char *set)
+{
+    return c != '\0' && strchr(set, c) != NULL;
+}
+
+static bool is_letter_or_digit(char c)
+{
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+}
+
+static struct status refuse_character(char c)
+{
+    return c > ' ' && c <= '~'
+               ? fail(STATUS_INVALID, "a value with the character %c cannot be listed safely", c)
+               : fail(STATUS_INVALID, "a value with letters outside ASCII cannot be listed safely");
+}
+
+/* "http://evil.example/" is the one form of "http://evil.example", too. */
+static bool is_root_url(struct slice url)
+{
+    const struct slice host = record_url_host(url);
+    const char *end = (const char *)url.data + url.size;
+    return host.size > 0 &&
+           memchr(host.data, '/', (size_t)(end - (const char *)host.data)) == end - 1;
+}
+
+static struct status write_text(const struct term_form *form, struct term *term)
+{
+    const struct slice value = term->observable.value;
+    const char *bytes = value.data;
+    /* The longest character, the "?" of a root and the suffix must still fit. */
+    const char *last = term->text + TERM_SIZE_MAX - strlen("[.]?") - strlen(form->suffix);
+    char *at = stpcpy(term->text, form->prefix);
+    for (size_t i = 0; i < value.size; i++) {
+        if (at > last) {
+            return fail(STATUS_INVALID, "the value is too long to be listed");
+        }
+        if (is_letter_or_digit(bytes[i]) || is_one_of(bytes[i], form->plain)) {
+            *at++ = bytes[i];
+        } else if (is_one_of(bytes[i], form->special)) {
+            at = stpcpy(at, (const char[]){'[', bytes[i], ']', '\0'});
+        } else {
+            return refuse_character(bytes[i]);
+        }
+    }
+    (void)stpcpy(stpcpy(at, is_root_url(value) ? "?" : ""), form->suffix);
+    return OK;
+}
+
+struct status term_make(struct slice type, struct slice value, struct arena *arena,
+                        struct term *out)
+{
+    const struct term_form *form = forms;
+    while (form < forms + FORM_COUNT && !is_type(type, form->type)) {
+        form++;
+    }
+    if (form == forms + FORM_COUNT) {
+        return fail(STATUS_INVALID, "only a sender (email), a domain or a url can be listed");
+    }
+    const struct status status = is_type(type, "email")
+                                     ? normalise_sender(value, arena, &out->observable)
+                                     : pivot_normalise(type, value, arena, &out->observable);
+    out->dictionary = form->dictionary;
+    return failed(status) ? status : write_text(form, out);
+}
+
+static bool read_form(const struct term_form *form, struct slice text, struct arena *arena,
+                      struct term *out)
+{
+    const char *bytes = text.data;
+    char value[TERM_SIZE_MAX];
+    size_t size = 0;
+    if (text.size > TERM_SIZE_MAX) {
+        return false;
+    }
+    for (size_t i = strlen(form->prefix); i + strlen(form->suffix) < text.size; i++) {
+        const bool is_root_mark = bytes[i] == '?' && bytes[i - 1] != '[';
+        if (bytes[i] != '[' && bytes[i] != ']' && !is_root_mark) {
+            value[size++] = bytes[i];
+        }
+    }
+    return size > 0 &&
+           !failed(term_make(slice_of(form->type), (struct slice){value, size}, arena, out)) &&
+           slice_equal(slice_of(out->text), text);
+}
+
+bool term_read(struct slice text, struct arena *arena, struct term *out)
+{
+    for (size_t i = 0; i < FORM_COUNT; i++) {
+        if (read_form(&forms[i], text, arena, out)) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -1,0 +1,192 @@
+/*
+ * Requests for response actions.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "action_request.h"
+
+#include <string.h>
+
+#include "base/random.h"
+#include "node/call.h"
+#include "node/daemon.h"
+#include "node/view_text.h"
+
+static struct slice state_name(uint64_t state)
+{
+    static const char *const names[] = {[ACTION_ASKED] = "asked",
+                                        [ACTION_DONE] = "done",
+                                        [ACTION_FAILED] = "failed",
+                                        [ACTION_UNKNOWN] = "unknown"};
+    return slice_of(state <= ACTION_UNKNOWN ? names[state] : "unknown");
+}
+
+struct status action_show(struct arena *arena, const struct action_view *action,
+                          struct rpc_pivot_answer *out)
+{
+    const struct remedy_outcome *stored = action->outcomes.items;
+    struct rpc_action_outcome *outcomes =
+        arena_alloc(arena, action->outcomes.count, sizeof *outcomes);
+    if (outcomes == NULL) {
+        return fail(STATUS_NO_MEMORY, "show a response action");
+    }
+    for (size_t i = 0; i < action->outcomes.count; i++) {
+        outcomes[i] = (struct rpc_action_outcome){stored[i].appliance, state_name(stored[i].state),
+                                                  stored[i].error};
+    }
+    *out = (struct rpc_pivot_answer){
+        .id = view_text(arena, "%llu", (unsigned long long)action->number),
+        .state = state_name(action->state),
+        .at_ms = action->at_ms,
+        .by = action->actor,
+        .module = action->module,
+        .action = action->action,
+        .title = action->title,
+        .type = action->type,
+        .value = action->value,
+        .reason = action->reason,
+        .error = action->error,
+        .outcomes = {outcomes, action->outcomes.count},
+    };
+    return OK;
+}
+
+static struct slice id_of(const struct call *call)
+{
+    const struct action_request *request = call->state;
+    return (struct slice){request->id, sizeof request->id};
+}
+
+/* False if the state has nothing of the request; otherwise the call is answered. */
+static bool reply_known(struct call *call)
+{
+    struct action_view action;
+    struct rpc_pivot_answer view;
+    struct status status =
+        store_action_of_request(call->daemon->store, &call->arena, id_of(call), &action);
+    if (status.code == STATUS_NOT_FOUND) {
+        return false;
+    }
+    status = failed(status) ? status : action_show(&call->arena, &action, &view);
+    if (failed(status)) {
+        call_fail(call, status);
+    } else {
+        call_reply(call, &view);
+    }
+    return true;
+}
+
+void action_request_reply(struct call *call)
+{
+    if (!reply_known(call)) {
+        call_fail(call, fail(STATUS_UNKNOWN, "the cluster no longer has a record of this action"));
+    }
+}
+
+void *action_request_create(struct call *call, size_t size)
+{
+    call->state = arena_alloc(&call->arena, 1, size);
+    if (call->state == NULL) {
+        call_fail(call, fail(STATUS_NO_MEMORY, "ask for a response action"));
+    }
+    return call->state;
+}
+
+static struct status check_request(const struct call *call, struct slice reason, struct slice id)
+{
+    if (strcmp(call->daemon->config.respond_role, "admin") == 0 &&
+        call->caller.role < RPC_ROLE_ADMIN) {
+        return fail(
+            STATUS_UNAUTHORIZED,
+            "response actions need the role admin here, as set by the option `respond_role`");
+    }
+    if (reason.size == 0) {
+        return fail(STATUS_INVALID, "a response action needs a reason, for the audit log");
+    }
+    if (id.size != 0 && id.size != PIVOT_REQUEST_SIZE) {
+        return fail(STATUS_INVALID, "request_id must be %d bytes long", PIVOT_REQUEST_SIZE);
+    }
+    return OK;
+}
+
+bool action_request_begin(struct call *call, struct slice reason, struct slice id)
+{
+    struct action_request *request = call->state;
+    const struct status status = check_request(call, reason, id);
+    if (failed(status)) {
+        call_fail(call, status);
+        return false;
+    }
+    request->reason = reason;
+    if (id.size == 0) {
+        random_bytes(request->id, sizeof request->id);
+        return true;
+    }
+    memcpy(request->id, id.data, sizeof request->id);
+    return !reply_known(call);
+}
+
+void action_request_fill(struct call *call, struct action_ask *ask)
+{
+    const struct action_request *request = call->state;
+    ask->request_id = id_of(call);
+    ask->reason = request->reason;
+    call->options.comment = request->reason;
+}
+
+/* ---- Remedies ---- */
+
+static void on_remedy_asked(struct call *call, struct apply_outcome outcome)
+{
+    struct action_request *request = call->state;
+    request->wait = (struct remedy_wait){call, outcome.value, action_request_reply, NULL};
+    remedies_wait(&request->wait);
+}
+
+void action_request_remedy(struct call *call, const struct remedy_ask *remedy)
+{
+    struct command command = {.type = COMMAND_REMEDY_ASK, .body.remedy_ask = *remedy};
+    const struct status status = remedies_admit(call->daemon);
+    if (failed(status)) {
+        call_fail_unchanged(call, status);
+        return;
+    }
+    action_request_fill(call, &command.body.remedy_ask.ask);
+    call_propose(call, &command, on_remedy_asked);
+}
+
+static struct status find_gateways(struct call *call, struct slice name, struct codec_list *out)
+{
+    struct entries_view view;
+    const struct status status = store_entries(call->daemon->store, &call->arena, &view);
+    if (failed(status)) {
+        return status;
+    }
+    const struct appliance_entry *all = view.entries.items;
+    struct slice *names = arena_alloc(&call->arena, view.entries.count, sizeof *names);
+    if (names == NULL) {
+        return fail(STATUS_NO_MEMORY, "list the gateways");
+    }
+    *out = (struct codec_list){.items = names};
+    for (size_t i = 0; i < view.entries.count; i++) {
+        if (entry_has_rest(&all[i]) && (name.size == 0 || slice_equal(name, all[i].access.name))) {
+            names[out->count++] = all[i].access.name;
+        }
+    }
+    if (out->count > 0) {
+        return OK;
+    }
+    return name.size > 0 ? fail(STATUS_NOT_FOUND, "no appliance of this name has REST access\n"
+                                                  "`muster appliance access` lists them.")
+                         : fail(STATUS_NOT_FOUND, "no appliance has REST access\nGive it with "
+                                                  "`muster appliance add NAME --rest-url URL`.");
+}
+
+bool action_gateways(struct call *call, struct slice name, struct codec_list *out)
+{
+    const struct status status = find_gateways(call, name, out);
+    if (failed(status)) {
+        call_fail(call, status);
+    }
+    return !failed(status);
+}

@@ -1,0 +1,42 @@
+/*
+ * What all requests for a response action share, whether the cloud or a gateway carries it out: the
+ * role, the reason, the request's id, and the answer. The `state` of such a call begins with this struct.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_ACTION_REQUEST_H
+#define SERVER_ACTION_REQUEST_H
+
+#include "appliance/remedies.h"
+#include "protocol/pivot.h"
+#include "store/store.h"
+
+struct action_request {
+    uint8_t id[PIVOT_REQUEST_SIZE];
+    struct slice reason;
+    struct remedy_wait wait;
+};
+
+/* A zeroed state of this size for the call. NULL if the call is answered. */
+void *action_request_create(struct call *call, size_t size);
+
+/* False if the call is answered: refused, or with the action that has this id already. */
+bool action_request_begin(struct call *call, struct slice reason, struct slice id);
+
+/* Gives `ask` the id and the reason, and the audit's line the reason. */
+void action_request_fill(struct call *call, struct action_ask *ask);
+
+/* Answer with what the state has of the request. */
+void action_request_reply(struct call *call);
+
+/* Store a remedy, and answer when the gateways have had it. */
+void action_request_remedy(struct call *call, const struct remedy_ask *remedy);
+
+/* The names of the entries with REST access, as texts; only `name`, unless that is empty. False if the
+ * call is answered, as it is when there are none. */
+bool action_gateways(struct call *call, struct slice name, struct codec_list *out);
+
+MUST_USE struct status action_show(struct arena *arena, const struct action_view *action,
+                                   struct rpc_pivot_answer *out);
+
+#endif

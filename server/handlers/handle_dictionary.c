@@ -1,0 +1,192 @@
+/*
+ * Handlers of dictionary.*: muster's two dictionaries on the gateways.
+ *
+ *     a term for the value? ─► not an own domain? ─► a remedy for all gateways (appliance/remedies.h)
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <string.h>
+
+#include "action_request.h"
+#include "appliance/gateway.h"
+#include "appliance/survey.h"
+#include "appliance/term.h"
+#include "handlers.h"
+#include "node/call.h"
+#include "node/daemon.h"
+#include "node/view_text.h"
+#include "protocol/own_domains.h"
+#include "protocol/remedy.h"
+
+/* ---- dictionary.add and dictionary.remove ---- */
+
+struct change_state {
+    struct action_request request; /* First. */
+    struct term term;
+    struct codec_list gateways;
+};
+
+/* False if the call is answered. */
+static bool read_change(struct call *call)
+{
+    struct rpc_dictionary_change params;
+    struct change_state *state = action_request_create(call, sizeof *state);
+    if (state == NULL || !call_params(call, &params) ||
+        !action_request_begin(call, params.reason, params.request_id)) {
+        return false;
+    }
+    const struct status status =
+        term_make(params.observable.type, params.observable.value, &call->arena, &state->term);
+    if (failed(status)) {
+        call_fail_unchanged(call, status);
+        return false;
+    }
+    return action_gateways(call, slice_of(""), &state->gateways);
+}
+
+static const char *noun_of(struct slice type)
+{
+    if (slice_equal(type, slice_of("email"))) {
+        return "sender";
+    }
+    return slice_equal(type, slice_of("url")) ? "URL" : "sender domain";
+}
+
+static void ask_for_change(struct call *call, enum remedy_kind kind)
+{
+    const struct change_state *state = call->state;
+    const struct record_observable *observable = &state->term.observable;
+    const struct remedy_ask remedy = {
+        .ask = {.type = observable->type,
+                .value = observable->value,
+                .module = slice_of("Gateways"),
+                .action = slice_of(kind == REMEDY_LIST ? "list" : "unlist"),
+                .title =
+                    view_text(&call->arena, "%s this %s", kind == REMEDY_LIST ? "List" : "Unlist",
+                              noun_of(observable->type))},
+        .remedy = kind,
+        .appliances = state->gateways,
+    };
+    action_request_remedy(call, &remedy);
+}
+
+static void list_unless_own(struct call *call, const struct rpc_own_domains *own)
+{
+    const struct change_state *state = call->state;
+    const struct record_observable site = term_site(&state->term);
+    const struct rpc_own_domain *domain = own_domain_find(own, &site);
+    if (domain != NULL) {
+        call_fail_unchanged(call, fail(STATUS_REFUSED,
+                                       "%.*s is your own domain, and cannot be listed\n"
+                                       "`muster domain list` shows your domains.",
+                                       SLICE_ARG(slice_cut(domain->domain, 80))));
+    } else if (site.internal) {
+        call_fail_unchanged(call, fail(STATUS_REFUSED, "this is an internal address"));
+    } else {
+        ask_for_change(call, REMEDY_LIST);
+    }
+}
+
+void handle_dictionary_add(struct call *call)
+{
+    if (read_change(call)) {
+        learn_own_domains(call, list_unless_own);
+    }
+}
+
+void handle_dictionary_remove(struct call *call)
+{
+    if (read_change(call)) {
+        ask_for_change(call, REMEDY_UNLIST);
+    }
+}
+
+/* ---- dictionary.show ---- */
+
+static const char *const dictionaries[] = {TERM_SENDERS, TERM_URLS};
+#define DICTIONARY_COUNT (sizeof dictionaries / sizeof dictionaries[0])
+
+/* In the call's arena. */
+struct showing {
+    struct visit visit; /* First. */
+    struct call *call;
+    struct arena arena;
+    struct rpc_dictionary_terms view;
+    struct rpc_dictionary_term terms[REMEDY_TERMS_MAX];
+    struct rpc_pivot_fault faults[DICTIONARY_COUNT];
+};
+
+static void show_terms(struct showing *showing, const char *name, const struct dictionary *found)
+{
+    const size_t count_max = REMEDY_TERMS_MAX / DICTIONARY_COUNT;
+    struct term term;
+    showing->view.more |= found->term_count > count_max;
+    for (size_t i = 0; i < found->term_count && i < count_max; i++) {
+        struct rpc_dictionary_term *row = &showing->terms[showing->view.terms.count++];
+        row->dictionary = slice_of(name);
+        row->term = slice_cut(found->terms[i], TERM_SIZE_MAX);
+        if (term_read(found->terms[i], &showing->arena, &term) &&
+            strcmp(term.dictionary, name) == 0) {
+            row->type = term.observable.type;
+            row->value = term.observable.value;
+        }
+    }
+}
+
+/* The machine's own dictionary, if it has one, is the one that its filters use. */
+static void run_show(struct visit *visit)
+{
+    struct showing *showing = (struct showing *)visit;
+    for (size_t i = 0; i < DICTIONARY_COUNT; i++) {
+        struct dictionary_place place = {dictionaries[i], DICTIONARY_OF_MACHINE};
+        struct dictionary found;
+        struct status status = dictionary_read(visit, place, &showing->arena, &found);
+        if (status.code == STATUS_NOT_FOUND && visit->entry.access.cluster.size > 0) {
+            place.level = DICTIONARY_OF_CLUSTER;
+            status = dictionary_read(visit, place, &showing->arena, &found);
+        }
+        if (failed(status)) {
+            showing->faults[showing->view.faults.count++] = (struct rpc_pivot_fault){
+                slice_of(place.name), view_text(&showing->arena, "%s", status.message)};
+        } else {
+            show_terms(showing, place.name, &found);
+        }
+    }
+}
+
+static void on_shown(struct visit *visit)
+{
+    struct showing *showing = (struct showing *)visit;
+    struct call *call = showing->call;
+    if (visit->has_run) {
+        call_reply(call, &showing->view);
+    } else {
+        call_fail(call, visit->status);
+    }
+    arena_release(&showing->arena);
+    call_release(call);
+}
+
+void handle_dictionary_show(struct call *call)
+{
+    struct rpc_name params;
+    struct codec_list gateways;
+    if (!call_params(call, &params) || !action_gateways(call, params.name, &gateways)) {
+        return;
+    }
+    struct showing *showing = arena_alloc(&call->arena, 1, sizeof *showing);
+    if (params.name.size == 0 || showing == NULL) {
+        call_fail(call, showing == NULL ? fail(STATUS_NO_MEMORY, "read the dictionaries")
+                                        : fail(STATUS_INVALID, "name an appliance"));
+        return;
+    }
+    showing->call = call;
+    showing->view.terms.items = showing->terms;
+    showing->view.faults.items = showing->faults;
+    showing->visit.deadline_ms = survey_deadline_ms(call);
+    showing->visit.run = run_show;
+    showing->visit.done = on_shown;
+    (void)slice_to_text(params.name, showing->visit.name, sizeof showing->visit.name);
+    call_hold(call);
+    visit_begin(call->daemon, &showing->visit);
+}

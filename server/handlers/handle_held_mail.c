@@ -1,0 +1,288 @@
+/*
+ * Handlers of quarantine.*: the mail that the gateways hold now.
+ *
+ *     the caller's search, again ─► finds the message? ─► a remedy for its gateway (appliance/remedies.h)
+ *
+ * So only a number that the quarantine has just given is sent back, and the audit names the sender.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdlib.h>
+
+#include "action_request.h"
+#include "appliance/gateway.h"
+#include "appliance/survey.h"
+#include "base/clock.h"
+#include "handlers.h"
+#include "node/call.h"
+#include "node/daemon.h"
+#include "node/view_text.h"
+#include "protocol/remedy.h"
+
+#define SPAN_DEFAULT_MS (30ULL * 24 * 3600 * 1000)
+
+_Static_assert(QUARANTINE_RECIPIENTS_MAX <= REMEDY_RECIPIENTS_MAX,
+               "an answer has all that are read");
+
+/* ---- Searching ---- */
+
+struct held_search;
+
+struct held_visit {
+    struct visit visit; /* First. */
+    struct held_search *search;
+    struct arena arena;
+    struct status status;
+    struct quarantine_rows found;
+};
+
+/* In the call's arena, like its visits. */
+struct held_search {
+    struct call *call;
+    struct quarantine_query query;
+    struct held_visit *visits;
+    size_t visit_count;
+    size_t done_count;
+    /* What was found is valid until it returns. */
+    void (*next)(struct held_search *search);
+};
+
+static void run_search(struct visit *visit)
+{
+    struct held_visit *own = (struct held_visit *)visit;
+    own->status = quarantine_search(visit, &own->search->query, &own->arena, &own->found);
+}
+
+static void on_searched(struct visit *visit)
+{
+    struct held_visit *own = (struct held_visit *)visit;
+    struct held_search *search = own->search;
+    own->status = visit->has_run ? own->status : visit->status;
+    own->found = failed(own->status) ? (struct quarantine_rows){0} : own->found;
+    if (++search->done_count < search->visit_count) {
+        return;
+    }
+    if (!search->call->answered) {
+        search->next(search);
+    }
+    for (size_t i = 0; i < search->visit_count; i++) {
+        arena_release(&search->visits[i].arena);
+    }
+    call_release(search->call);
+}
+
+static struct status read_query(const struct rpc_quarantine_search *params,
+                                struct quarantine_query *out)
+{
+    const bool is_spam = slice_equal(params->quarantine, slice_of(REMEDY_SPAM));
+    const uint64_t to_ms = params->until_ms != 0 ? params->until_ms : clock_now_ms();
+    const uint64_t default_ms = to_ms > SPAN_DEFAULT_MS ? to_ms - SPAN_DEFAULT_MS : 0;
+    *out = (struct quarantine_query){
+        .quarantine = is_spam ? slice_of("") : params->quarantine,
+        .from_ms = params->since_ms != 0 ? params->since_ms : default_ms,
+        .to_ms = to_ms,
+        .sender = params->sender,
+        .recipient = params->recipient,
+    };
+    if (params->quarantine.size == 0) {
+        return fail(STATUS_INVALID, "name a quarantine, such as Policy or " REMEDY_SPAM);
+    }
+    return out->from_ms <= to_ms ? OK : fail(STATUS_INVALID, "the period ends before it begins");
+}
+
+static void begin_search(struct call *call, const struct rpc_quarantine_search *params,
+                         void (*next)(struct held_search *search))
+{
+    struct codec_list names;
+    if (!action_gateways(call, params->appliance, &names)) {
+        return;
+    }
+    struct held_search *search = arena_alloc(&call->arena, 1, sizeof *search);
+    struct held_visit *visits = arena_alloc(&call->arena, names.count, sizeof *visits);
+    if (search == NULL || visits == NULL) {
+        call_fail(call, fail(STATUS_NO_MEMORY, "search a quarantine"));
+        return;
+    }
+    *search = (struct held_search){
+        .call = call, .visits = visits, .visit_count = names.count, .next = next};
+    const struct status status = read_query(params, &search->query);
+    if (failed(status)) {
+        call_fail(call, status);
+        return;
+    }
+    call_hold(call);
+    for (size_t i = 0; i < names.count; i++) {
+        struct visit *visit = &visits[i].visit;
+        visits[i].search = search;
+        visit->deadline_ms = survey_deadline_ms(call);
+        visit->run = run_search;
+        visit->done = on_searched;
+        (void)slice_to_text(((const struct slice *)names.items)[i], visit->name,
+                            sizeof visit->name);
+        visit_begin(call->daemon, visit);
+    }
+}
+
+/* ---- quarantine.search ---- */
+
+/* The recipients are copied, because a list's items are not const. */
+struct shown_message {
+    struct slice recipients[QUARANTINE_RECIPIENTS_MAX];
+};
+
+struct found_row {
+    const struct quarantine_row *row;
+    const char *appliance;
+};
+
+static int compare_newest_first(const void *left, const void *right)
+{
+    const struct found_row *one = left;
+    const struct found_row *other = right;
+    if (one->row->received_ms != other->row->received_ms) {
+        return one->row->received_ms > other->row->received_ms ? -1 : 1;
+    }
+    const int order = strcmp(one->appliance, other->appliance);
+    return order != 0 ? order
+                      : (one->row->mid < other->row->mid) - (one->row->mid > other->row->mid);
+}
+
+static struct rpc_quarantine_message show_message(struct found_row found,
+                                                  struct shown_message *storage)
+{
+    const struct quarantine_row *row = found.row;
+    for (size_t i = 0; i < row->recipient_count; i++) {
+        storage->recipients[i] = row->recipients[i];
+    }
+    return (struct rpc_quarantine_message){
+        .appliance = slice_of(found.appliance),
+        .id = row->mid,
+        .mid = row->esa_mid,
+        .at_ms = row->received_ms,
+        .sender = row->sender,
+        .recipients = {storage->recipients, row->recipient_count},
+        .recipient_count = row->recipient_total,
+        .subject = row->subject,
+        .size = row->size,
+        .quarantines = row->quarantines,
+    };
+}
+
+static void reply_search(struct held_search *search)
+{
+    struct arena *arena = &search->call->arena;
+    struct rpc_quarantine_message messages[REMEDY_MESSAGES_MAX];
+    struct rpc_pivot_fault faults[STORE_ENTRIES_MAX];
+    struct rpc_quarantine_messages view = {.messages.items = messages, .faults.items = faults};
+    struct shown_message *storage = arena_alloc(arena, REMEDY_MESSAGES_MAX, sizeof *storage);
+    struct found_row *all =
+        arena_alloc(arena, search->visit_count * QUARANTINE_ROWS_MAX, sizeof *all);
+    size_t count = 0;
+    if (storage == NULL || all == NULL) {
+        call_fail(search->call, fail(STATUS_NO_MEMORY, "search a quarantine"));
+        return;
+    }
+    for (size_t i = 0; i < search->visit_count; i++) {
+        const struct held_visit *own = &search->visits[i];
+        if (failed(own->status)) {
+            faults[view.faults.count++] =
+                (struct rpc_pivot_fault){slice_of(own->visit.name), slice_of(own->status.message)};
+        }
+        for (size_t j = 0; j < own->found.count; j++) {
+            all[count++] = (struct found_row){&own->found.rows[j], own->visit.name};
+        }
+        view.more |= own->found.is_cut;
+    }
+    qsort(all, count, sizeof *all, compare_newest_first);
+    for (size_t i = 0; i < count && i < REMEDY_MESSAGES_MAX; i++) {
+        messages[view.messages.count++] = show_message(all[i], &storage[i]);
+    }
+    view.more |= count > REMEDY_MESSAGES_MAX;
+    call_reply(search->call, &view);
+}
+
+void handle_quarantine_search(struct call *call)
+{
+    struct rpc_quarantine_search params;
+    if (call_params(call, &params)) {
+        begin_search(call, &params, reply_search);
+    }
+}
+
+/* ---- quarantine.release and quarantine.delete ---- */
+
+struct act_state {
+    struct action_request request; /* First. */
+    struct rpc_quarantine_act params;
+    enum remedy_kind kind;
+};
+
+static void ask_for_act(struct held_search *search, const struct quarantine_row *row)
+{
+    struct call *call = search->call;
+    const struct act_state *state = call->state;
+    const bool is_release = state->kind == REMEDY_RELEASE;
+    struct slice appliance = state->params.search.appliance;
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice sender;
+    if (!record_key_normalise(RECORD_KEY_SENDER, row->sender, buffer, &sender)) {
+        sender = row->sender.size > 0 ? row->sender : slice_of("<>");
+    }
+    const struct remedy_ask remedy = {
+        .ask = {.type = slice_of("email"),
+                .value = sender,
+                .module = appliance,
+                .action = slice_of(is_release ? "release" : "delete"),
+                .title = view_text(&call->arena, "%s message %llu in the quarantine %.*s",
+                                   is_release ? "Release" : "Delete", (unsigned long long)row->mid,
+                                   SLICE_ARG(state->params.search.quarantine))},
+        .remedy = state->kind,
+        .appliances = {&appliance, 1},
+        .quarantine = search->query.quarantine,
+        .mid = row->mid,
+    };
+    action_request_remedy(call, &remedy);
+}
+
+static void pick_message(struct held_search *search)
+{
+    const struct act_state *state = search->call->state;
+    const struct held_visit *own = &search->visits[0];
+    for (size_t i = 0; i < own->found.count; i++) {
+        if (own->found.rows[i].mid == state->params.id) {
+            ask_for_act(search, &own->found.rows[i]);
+            return;
+        }
+    }
+    call_fail_unchanged(
+        search->call,
+        failed(own->status)
+            ? fail(STATUS_UNREACHABLE, "%s: %s", own->visit.name, own->status.message)
+            : fail(STATUS_NOT_FOUND, "the search no longer finds this message\nSearch again."));
+}
+
+static void act(struct call *call, enum remedy_kind kind)
+{
+    struct act_state *state = action_request_create(call, sizeof *state);
+    if (state == NULL || !call_params(call, &state->params) ||
+        !action_request_begin(call, state->params.reason, state->params.request_id)) {
+        return;
+    }
+    state->kind = kind;
+    if (state->params.search.appliance.size == 0) {
+        call_fail_unchanged(call,
+                            fail(STATUS_INVALID, "name the appliance that holds the message"));
+    } else {
+        begin_search(call, &state->params.search, pick_message);
+    }
+}
+
+void handle_quarantine_release(struct call *call)
+{
+    act(call, REMEDY_RELEASE);
+}
+
+void handle_quarantine_delete(struct call *call)
+{
+    act(call, REMEDY_DELETE);
+}

@@ -1,0 +1,39 @@
+/*
+ * Fuzzing terms: a value of any bytes gives none, or one that is read back as that value. A gateway's
+ * term of any bytes is read safely.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <string.h>
+
+#include "appliance/term.h"
+#include "fuzz_input.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    /* Type, and the valid value that the input stands in. */
+    static const char *const forms[][3] = {
+        {"email", "", ""}, {"email", "", "@a.example"}, {"domain", "", ".example"},
+        {"url", "", ""},   {"url", "http://", ""},      {"url", "http://a.example/", ""},
+    };
+    struct arena arena = {0};
+    struct buffer value = {0};
+    struct term made;
+    struct term read;
+    (void)term_read((struct slice){data, size}, &arena, &read);
+    for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
+        buffer_clear(&value);
+        if (buffer_append(&value, forms[i][1], strlen(forms[i][1])) &&
+            buffer_append(&value, data, size) &&
+            buffer_append(&value, forms[i][2], strlen(forms[i][2])) &&
+            !failed(term_make(slice_of(forms[i][0]), buffer_slice(&value), &arena, &made))) {
+            fuzz_must(strpbrk(made.text, "*{}") == NULL, "a term repeats nothing");
+            fuzz_must(term_read(slice_of(made.text), &arena, &read) &&
+                          slice_equal(read.observable.value, made.observable.value),
+                      "a term is read back as its value");
+        }
+    }
+    buffer_release(&value);
+    arena_release(&arena);
+    return 0;
+}

@@ -1,0 +1,261 @@
+#!/usr/bin/env python3
+"""Listing on simulated gateways, and their quarantines: what a term matches, every fault, and a leader that is killed
+at each step. The truth is what the simulators received and hold.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import json
+import os
+import re
+import string
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+from muster_cluster import PASSING, Cluster, World
+from muster_fault import Mortal
+from muster_rpc import RpcError
+from muster_wait import Failure, check, check_equal, wait_for
+from simulated_appliance import Appliance
+
+EXIT_FAILED, EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE, EXIT_UNKNOWN = 1, 2, 3, 4, 6
+SENDERS, URLS = "muster_senders", "muster_urls"
+EMPTY: dict[str, list[str]] = {SENDERS: [], URLS: []}
+ACT = ("--reason", "phishing of May", "--yes")
+RELEASE, DELETE = "POST quarantine/messages", "DELETE quarantine/messages"
+
+# Type, value, and the texts that are this value.
+LISTED = [
+    ("email", "Bad.Guy+x=y@Evil-1.example", ["bad.guy+x=y@evil-1.example"]),
+    ("domain", "evil.example", ["a@evil.example", '"a@b"@evil.example']),
+    ("domain", "bücher.example", ["a@xn--bcher-kva.example"]),
+    ("url", "http://evil.example", ["http://evil.example", "http://evil.example/"]),
+    ("url", "https://evil.example:8/a.b/(C)+$?d=1,2&e=%2F#f~!;@",
+     ["https://evil.example:8/a.b/(C)+$?d=1,2&e=%2F#f~!;@"]),
+]
+# A pattern, a way out of one, or nothing that a gateway could match.
+REFUSED = [
+    *(("email", f"a{sign}b@evil.example") for sign in "*?^$|()[]{}\\\"', é\n"),
+    *(("url", f"http://evil.example/a{sign}b") for sign in "*^|[]{}\\\"'` é\n"),
+    ("email", "@evil.example"), ("email", "a@example"), ("email", "a@b@evil.example"), ("email", "a@evil.example."),
+    ("domain", "*.example"), ("domain", "example"), ("domain", ".*"), ("domain", ""), ("ip", "192.0.2.1"),
+    ("url", "http://evil.example/" + "a" * 1000), ("url", "http://evil.example/" + "." * 400),
+]
+
+
+def contains(text: str, *parts: str) -> None:
+    check(all(part in text for part in parts), f"{parts} are not all in: {text}")
+
+
+def near_misses(text: str, first: int) -> set[str]:
+    """The text with one character replaced, added or removed, from `first` on."""
+    signs = set(string.printable) - set(string.whitespace + '"<>')
+    return {text[:i] + sign + text[i + skip:] for i in range(first, len(text) + 1) for skip in (0, 1)
+            for sign in {"", *signs}}
+
+
+class Test:
+    """`alone` is standalone; `one` and `two` share their configuration."""
+
+    def __init__(self, world: World) -> None:
+        self.gateways = [Appliance(world, name, name.upper()) for name in ("alone", "one", "two")]
+        self.alone, self.one, self.two = self.gateways
+        self.cluster = Cluster(world, 3, kind=Mortal)
+        self.cluster.form()
+        wait_for("all know the commands", lambda: self.cluster.leader().status()["level"] >= 3, 30, PASSING)
+        self.node = self.cluster.followers()[0]
+        self.shared = os.path.join(world.directory, "shared.json")
+        self.last_mid = 0
+
+    def add_gateways(self) -> None:
+        contains(self.node.muster("dictionary", "add", "evil.example", *ACT, expect=EXIT_REFUSED), "no appliance has")
+        self.alone.state(dictionaries={"machine": EMPTY})
+        self.alone.add_rest(self.node)
+        with open(self.shared, "w", encoding="utf-8") as file:
+            json.dump(EMPTY, file)
+        for gateway in (self.one, self.two):
+            gateway.state(mode="Cluster", host=gateway.name, cluster_file=self.shared, inherits=gateway is self.two)
+            gateway.add_rest(self.node, "--cluster", "pair", "--machine", gateway.name)
+
+    def terms(self, name: str) -> list[str]:
+        with open(self.shared, encoding="utf-8") as file:
+            shared = json.load(file)[name]
+        check_equal("the terms of the standalone gateway", self.alone.state()["dictionaries"]["machine"][name], shared)
+        return shared
+
+    def forget_requests(self) -> None:
+        for gateway in self.gateways:
+            gateway.state(requests=[])
+
+    def changes(self) -> list[str]:
+        return [one for gateway in self.gateways for one in gateway.state()["requests"] if not one.startswith("GET")]
+
+    def change(self, verb: str, kind: str, value: str) -> dict:
+        params = {"observable": {"type": kind, "value": value}, "reason": "why"}
+        return self.node.call(f"dictionary.{verb}", params, 60)
+
+    def told(self, *arguments: str, expect: int = 0) -> dict:
+        return json.JSONDecoder().raw_decode(self.node.muster("-o", "json", *arguments, expect=expect))[0]
+
+    def terms_match_only_their_value(self) -> None:
+        """The gateway's guide says that its expressions are those of Python."""
+        for kind, value, texts in LISTED:
+            name = URLS if kind == "url" else SENDERS
+            check_equal(f"listing {value}", self.change("add", kind, value)["state"], "done")
+            (term,) = self.terms(name)
+            pattern = re.compile(term)
+            check("*" not in term and all(pattern.search(text) for text in texts), f"{term} misses one of {texts}")
+            # Any mailbox is at a domain.
+            others = near_misses(texts[0], texts[0].index("@") + 1 if kind == "domain" else 0) - set(texts)
+            wrong = [one for one in others if pattern.search(one) and not (kind == "domain" and one.count("@") > 1)]
+            check(not wrong, f"{term} also matches {wrong[:5]}")
+            if kind == "url":
+                check(all(pattern.search(form.format(texts[0])) for form in ('<a href="{}">', "see {} now", "<{}>")),
+                      f"{term} is not found in a text")
+            (shown,) = self.told("dictionary", "show", "one")["terms"]
+            check_equal("unlisting what is shown", self.change("remove", shown["type"], shown["value"])["state"], "done")
+            check_equal(f"after unlisting {value}", self.terms(name), [])
+
+    def refusals(self) -> None:
+        self.node.muster("domain", "set", "corp.example")
+        self.forget_requests()
+        own = [("email", "boss@corp.example"), ("domain", "CORP.example."), ("domain", "mail.corp.example"),
+               ("url", "https://www.corp.example/login"), ("url", "http://10.0.0.1/")]
+        for kind, value in REFUSED + own:
+            try:
+                raise Failure(f"{value!r} is taken: {self.change('add', kind, value)}")
+            except RpcError as problem:
+                check(("corp" in value.lower()) == ("own domain" in problem.message), f"{value!r}: {problem}")
+        self.node.muster("dictionary", "add", "evil.example", "--yes", expect=EXIT_USAGE)
+        check_equal("calls for refused values", [one.state()["requests"] for one in self.gateways], [[], [], []])
+
+    def outcomes(self, verb: str, expect: int) -> dict[str, str]:
+        answer = self.told("dictionary", verb, "bad@evil[.]example", *ACT, expect=expect)
+        return {one["appliance"]: f"{one['state']} {one.get('error', '')}".strip() for one in answer["outcomes"]}
+
+    def listing(self) -> None:
+        all_done = {"alone": "done", "one": "done", "two": "done"}
+        self.forget_requests()
+        for _ in range(2):
+            check_equal("a listing", self.outcomes("add", 0), all_done)
+            check_equal("once alone, and once for the pair", len(self.changes()), 2)
+        lines = self.told("audit", "list", "--method", "remedy_ask")["lines"]
+        check_equal("the audit", (lines[-1]["target"], lines[-1]["comment"]),
+                    ("List this sender: bad@evil.example", "phishing of May"))
+        history = self.node.call("pivot.history", {"value": "Bad@evil.example"})["actions"]
+        contains(self.node.muster("pivot", "actions", history[0]["id"]), "alone", "two", "phishing of May")
+
+        self.alone.state(rest_fault="lost", rest_fault_on="DELETE")
+        check_equal("a lost answer is settled by reading", self.outcomes("remove", 0), all_done)
+        for changes, words in [({"rest_fault": "ignored", "rest_fault_on": "POST"}, "does not show it"),
+                               ({"rest_fault": "403"}, "403"), ({"rest_fault": "html", "rest_fault_on": "GET"}, ""),
+                               ({"rest_fault": "", "whole_words": [SENDERS]}, "whole words"),
+                               ({"whole_words": [], "dictionaries": {"machine": {}}}, "no dictionary")]:
+            self.alone.state(**changes)
+            outcomes = self.outcomes("add", EXIT_FAILED)
+            contains(outcomes.pop("alone"), "failed", words)
+            check_equal(f"the others, with {changes}", outcomes, {"one": "done", "two": "done"})
+        self.alone.state(dictionaries={"machine": EMPTY}, case_sensitive=[])
+        contains(self.node.muster("dictionary", "add", "hxxp://evil.example/A", *ACT, expect=EXIT_FAILED),
+                 "done on 2 of 3 gateways", "Case sensitive")
+        self.alone.state(case_sensitive=[URLS])
+        self.two.state(dictionaries={"cluster": EMPTY, "machine": EMPTY})
+        contains(self.outcomes("add", EXIT_FAILED)["two"], "hides")
+        self.two.state(dictionaries={"cluster": EMPTY, "machine": {}})
+        self.outcomes("remove", 0)
+
+    def quarantine_one(self, quarantine: str = "Policy") -> int:
+        self.last_mid += 1
+        message = {"quarantine": quarantine, "mid": self.last_mid, "esa_mid": 1000 + self.last_mid,
+                   "sender": "bad@evil.example", "recipients": ["ann@corp.example"], "subject": "Pay \x1b[2Jnow",
+                   "received": int(time.time()) - 600}
+        self.alone.state(quarantined=[message], requests=[], released=[], deleted=[])
+        return self.last_mid
+
+    def held(self) -> tuple[list[int], list[int], list[str]]:
+        state = self.alone.state()
+        return state["released"], state["deleted"], [one for one in state["requests"] if not one.startswith("GET")]
+
+    def quarantines(self) -> None:
+        mid = self.quarantine_one()
+        text = self.node.muster("quarantine", "search", "Policy", "--sender", "evil")
+        check("\x1b" not in text and "ann@corp.example" in text, text)
+        check(not self.told("quarantine", "search", "spam").get("messages"), "spam is another quarantine")
+        self.node.muster("quarantine", "release", "Policy", "alone", str(1000 + mid), *ACT, expect=EXIT_REFUSED)
+        params = {"search": {"quarantine": "Policy", "appliance": "alone"}, "id": mid, "reason": "why",
+                  "request_id": os.urandom(16)}
+        answers = [self.node.call("quarantine.release", params, 60) for _ in range(2)]
+        check(answers[0] == answers[1] and answers[0]["state"] == "done", f"the same request twice: {answers}")
+        try:
+            raise Failure(f"released again: {self.node.call('quarantine.release', {**params, 'request_id': b''})}")
+        except RpcError as problem:
+            contains(problem.message, "no longer finds")
+        check_equal("a release", self.held(), ([mid], [], [RELEASE]))
+
+        for fault, exit_code, deleted in [("", 0, True), ("lost", EXIT_UNKNOWN, True), ("403", EXIT_FAILED, False)]:
+            mid = self.quarantine_one("")
+            self.alone.state(rest_fault=fault, rest_fault_on="DELETE")
+            self.node.muster("quarantine", "delete", "spam", "alone", str(mid), *ACT, expect=exit_code)
+            check_equal(f"a deletion with the fault {fault}", self.held(), ([], [mid] * deleted, [DELETE]))
+        self.alone.state(rest_fault="")
+        self.one.state(rest_fault="500")
+        contains(self.node.muster("quarantine", "search", "spam", expect=EXIT_UNREACHABLE), "one was not read", "ann@")
+        self.one.state(rest_fault="")
+
+    def kill_leader_at(self, step: str, method: str, params: dict) -> dict:
+        """`step` is a fault point of the leader, or a place where the standalone gateway waits. Gives the action."""
+        leader = self.cluster.leader()
+        assert isinstance(leader, Mortal)
+        process, is_held = leader.process, " " in step
+        if is_held:
+            self.alone.state(hold_at=step, held=0)
+        else:
+            leader.arm(step)
+        with ThreadPoolExecutor(1) as pool:
+            asked = pool.submit(leader.call_once, method, {**params, "reason": step}, 60)
+            if is_held:
+                wait_for(f"the gateway is {step}", lambda: self.alone.state()["held"])
+                leader.kill()
+                self.alone.state(hold_at="")
+            check(asked.exception() is not None, f"a leader that died {step} has answered")
+        wait_for("the leader is dead", lambda: process.poll() is not None)
+        self.cluster.check_alive()
+        self.cluster.restart_dead()
+
+        def settled() -> dict | None:
+            action = self.cluster.call("pivot.actions")["actions"][0]
+            return action if action["reason"] == step and action["state"] != "asked" else None
+        return wait_for(f"the next leader has settled the action of {step}", settled, 60)
+
+    def leader_dies(self) -> None:
+        steps = ["call.applied", "action.send", "before POST", "after POST", "action.answered"]
+        for i, step in enumerate(steps):
+            observable = {"type": "email", "value": f"n{i}@evil.example"}
+            action = self.kill_leader_at(step, "dictionary.add", {"observable": observable})
+            check_equal(f"a listing, killed at {step}: {action}", action["state"], "done")
+            with open(self.shared, encoding="utf-8") as file:
+                for terms in (json.load(file)[SENDERS], self.alone.state()["dictionaries"]["machine"][SENDERS]):
+                    check(any(re.search(term, observable["value"]) for term in terms), f"{step}: {terms}")
+        for step in steps:
+            mid = self.quarantine_one()
+            action = self.kill_leader_at(step, "quarantine.release",
+                                         {"search": {"quarantine": "Policy", "appliance": "alone"}, "id": mid})
+            check_equal(f"a release, killed at {step}", action["state"], "unknown")
+            # Work at a gateway is done in order: a repeated release would come before this.
+            self.cluster.call("dictionary.remove", {"observable": {"type": "domain", "value": "x.example"},
+                                                    "reason": "why"})
+            is_sent = step not in steps[:2]
+            wait_for("the gateway has finished", lambda: self.held()[0] == [mid] * is_sent)
+            check_equal(f"what was sent, killed at {step}", self.held()[2], [RELEASE] * is_sent)
+
+
+def main() -> None:
+    with World("remedy") as world:
+        test = Test(world)
+        for step in (test.add_gateways, test.terms_match_only_their_value, test.refusals, test.listing,
+                     test.quarantines, test.leader_dies):
+            print(step.__name__, flush=True)
+            step()
+
+
+if __name__ == "__main__":
+    main()
