@@ -340,6 +340,7 @@ static struct status ask_cluster(struct joiner *joiner, bool check)
     struct ask_question question = {
         .addresses = {.count = joiner->token.address_count},
         .compose = compose,
+        .extra_ms = ASK_ADMIT_EXTRA_MS,
         .believe_key = is_named,
         .done = check ? on_checked : on_admitted,
         .context = joiner,

@@ -31,8 +31,8 @@
 #define TOKEN_TTL_MIN_S 60
 #define PROOF_LEVEL 2 /* Of clusters in which every member takes a proof instead of the secret. */
 #define STATEMENT_AGE_MAX_MS UINT64_C(600000) /* A statement is of now, give or take the clocks. */
-/* A silent appliance uses up the call's time. The joiner waits longer, and that is left for the cloud. */
-#define AFTER_LOOK_MS (ASK_TIMEOUT_MS - RPC_DEADLINE_DEFAULT_MS - 500U)
+
+_Static_assert(ASK_ADMIT_EXTRA_MS >= VISIT_MS_MAX, "a silent appliance leaves time for the cloud");
 
 /* ---- Tokens ---- */
 
@@ -429,8 +429,8 @@ static void on_surveyed(struct call *call)
         call_fail_unchanged(call, status);
         return;
     }
-    if (state->look.words.size > 0) {
-        call->deadline_at_ms += AFTER_LOOK_MS;
+    if (state->look.words.size == 0) { /* There was no appliance to look at. */
+        call->deadline_at_ms -= ASK_ADMIT_EXTRA_MS;
     }
     call_hold(call);
     cloud_lookup(call->daemon->cloud, state->admit.serial, on_looked_up, call);
@@ -461,6 +461,7 @@ void handle_cluster_admit(struct call *call)
         status = admission_of_joiner(call->daemon->store, &state->admit, state->node_id,
                                      &state->admission);
     }
+    call->deadline_at_ms += ASK_ADMIT_EXTRA_MS;
     if (failed(status)) {
         call_fail(call, status);
     } else if (state->admit.serial.size == 0) {

@@ -77,6 +77,15 @@ static bool is_believed(const struct ask *ask, struct stream *stream)
     return known && ask->question.believe(ask->question.context, node_id);
 }
 
+static void on_timeout(uv_timer_t *timer)
+{
+    struct ask *ask = timer->data;
+    if (ask->stream != NULL) {
+        stream_close_because(ask->stream, fail(STATUS_TIMEOUT, "%s does not answer",
+                                               ask->question.addresses.texts[ask->at]));
+    }
+}
+
 static void on_open(struct stream *stream, void *context)
 {
     struct ask *ask = context;
@@ -96,6 +105,8 @@ static void on_open(struct stream *stream, void *context)
     if (!failed(status)) {
         struct slice request = buffer_slice(&ask->request);
         ask->asked = true;
+        (void)uv_timer_start(&ask->timer, on_timeout,
+                             uv_timer_get_due_in(&ask->timer) + ask->question.extra_ms, 0);
         status = stream_write(stream, &request, 1);
         fault_step(FAULT_ASK_SENT);
     }
@@ -183,15 +194,6 @@ static const struct stream_handlers ask_handlers = {
     .on_read = on_read,
     .on_close = on_close,
 };
-
-static void on_timeout(uv_timer_t *timer)
-{
-    struct ask *ask = timer->data;
-    if (ask->stream != NULL) {
-        stream_close_because(ask->stream, fail(STATUS_TIMEOUT, "%s does not answer",
-                                               ask->question.addresses.texts[ask->at]));
-    }
-}
 
 static void try_next(struct ask *ask, struct status last)
 {

@@ -24,6 +24,8 @@ struct uv_loop_s;
 /* For each address, from connecting to the answer: beyond RPC_DEADLINE_DEFAULT_MS, so that the
  * node's own word about a deadline comes first. */
 #define ASK_TIMEOUT_MS 15000U
+/* cluster.admit takes so much longer if the leader looks at the joiner's appliance. */
+#define ASK_ADMIT_EXTRA_MS 25000U
 
 struct ask_addresses {
     size_t count;
@@ -54,6 +56,8 @@ struct ask_question {
     struct ask_addresses addresses;
     struct slice request;
     ask_compose compose; /* Not NULL: instead of `request`. */
+    /* Added to ASK_TIMEOUT_MS once the request is sent. */
+    uint64_t extra_ms;
     ask_believe believe;
     ask_believe_key believe_key;
     ask_done done;

@@ -32,6 +32,7 @@
 #include "base/stream.h"
 #include "cluster/doubt.h"
 #include "handlers/session.h"
+#include "node/ask.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/rpc_frame.h"
@@ -428,6 +429,10 @@ void forward_call(struct forwarder *forwarder, struct call *call)
     forwarder->waiting[call->forward_id % FORWARD_CALLS_MAX] = call;
     forwarder->waiting_count++;
     call->changing = call->row->routing == RPC_LEADER;
+    if (call->row == &rpc_methods[RPC_CLUSTER_ADMIT]) {
+        call->deadline_at_ms +=
+            ASK_ADMIT_EXTRA_MS; /* Only the leader knows whether it needs that. */
+    }
     call_hold(call);
 }
 
