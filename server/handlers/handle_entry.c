@@ -195,6 +195,11 @@ static void run_identify(struct visit *visit)
         access->rest_pin.size + access->rest_ca.size == 0) {
         visit->status = rest_identify(visit, access->rest_url, errand->certificate);
     }
+    if (failed(visit->status)) {
+        visit->status =
+            fail(visit->status.code, "%.170s\nCheck the address, and that the leader can reach it.",
+                 visit->status.message);
+    }
 }
 
 static void answer_pins(struct errand *errand)

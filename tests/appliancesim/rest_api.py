@@ -1,4 +1,4 @@
-"""The simulated appliance's REST API: login, health, dictionaries, quarantines, tracking and one report.
+"""The simulated appliance's REST API: login, health, dictionaries, quarantines and tracking.
 
 Routes and replies follow published clients and their recorded outputs. INFERRED are the envelope of a dictionary,
 the words of all errors, and what happens to a duplicate or missing term, or at a level without the dictionary.
@@ -65,10 +65,10 @@ class Refusal(Exception):
                                              "explanation": f"{code} = {http.HTTPStatus(code).description}."}}
 
 
-def read_span(query: dict[str, str], pattern: str) -> tuple[float, float]:
-    """`pattern` is that of the minutes."""
+def read_span(query: dict[str, str]) -> tuple[float, float]:
+    """Whole minutes only."""
     texts = [query.get("startDate", ""), query.get("endDate", "")]
-    if not all(re.fullmatch(rf"\d{{4}}-\d\d-\d\dT\d\d:{pattern}:00\.000Z", text) for text in texts):
+    if not all(re.fullmatch(r"\d{4}-\d\d-\d\dT\d\d:\d\d:00\.000Z", text) for text in texts):
         raise Refusal(400, "Invalid startDate or endDate.")
     start, end = (datetime.datetime.strptime(text, "%Y-%m-%dT%H:%M:%S.%f%z").timestamp() for text in texts)
     return start, end
@@ -169,7 +169,7 @@ class RestApi:
         return {"mid": message["mid"], "attributes": {**own, "subject": message["subject"], "size": "1.50K"}}
 
     def search(self, query: dict[str, str]) -> Reply:
-        start, end = read_span(query, r"\d\d")
+        start, end = read_span(query)
         if query["quarantineType"] == "spam":
             names, order = [""], "date"
             sender, recipient = ("filterOperator", "filterValue"), "envelopeRecipientFilterOperator"
@@ -208,13 +208,9 @@ class RestApi:
             case ("POST" | "DELETE"), "quarantine/messages":
                 return self.act("release" if method == "POST" else "delete", body)
             case "GET", "message-tracking/messages" if query["searchOption"] == "messages":
-                read_span(query, r"\d\d")
+                read_span(query)
                 tracked = {"attributes": {"mid": [1], "hostName": self.state.host, "serialNumber": self.state.serial}}
                 return page_of(query, [tracked] if self.state.tracks else [])
-            case "GET", "reporting/mail_incoming_traffic_summary" if query["device_type"] == "esa":
-                read_span(query, "00")
-                return 200, {"meta": {"totalCount": -1}, "data": {
-                    "type": "mail_incoming_traffic_summary", "resultSet": [{"total_recipients": 0}]}}
         raise Refusal(404, "Not found.")
 
     def answer(self, method: str, target: str, headers: dict[str, str], content: bytes) -> Reply:

@@ -199,7 +199,7 @@ class Access:
         url = appliance.endpoint("rest")
         for bad in (("--rest-url", appliance.endpoint("plain_rest")), ("--rest-url", url + "/?"),
                     ("--rest-url", url.replace("//", "//u@")), ("--rest-user", "a:b"), ("--cluster", "a&b"),
-                    ("--certificate", "/etc/key.pem"), ("--rest-ca", appliance.path)):
+                    ("--rest-pin", "/etc/key.pem"), ("--rest-ca", appliance.path)):
             appliance.add_rest(a, *bad, expect=EXIT_USAGE)
         contains(appliance.add_rest(a, "--yes", password="wrong"), appliance.endpoint("certificate"))
         check_equal("requests while adding", self.state()["requests"], [])

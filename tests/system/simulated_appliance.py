@@ -33,6 +33,6 @@ class Appliance:
 
     def add_rest(self, node: Node, *options: str, password: str = PASSWORD, expect: int = 0) -> str:
         """Its certificate is pinned, unless the options say how to trust it."""
-        pin = [] if {"--yes", "--rest-ca"} & set(options) else ["--certificate", self.endpoint("certificate")]
+        pin = [] if {"--yes", "--rest-ca"} & set(options) else ["--rest-pin", self.endpoint("certificate")]
         return node.muster("appliance", "add", self.name, "--serial", self.serial, "--rest-url", self.endpoint("rest"),
                            *pin, "--password-file", "-", *options, secret=password, expect=expect)
