@@ -11,6 +11,7 @@ describe('the page', () => {
   require('./units_test');
   require('./flows_test');
   require('./daily_test');
+  require('./remedy_test');
   require('./entries_test');
   require('./organisation_test');
   require('./states_test');

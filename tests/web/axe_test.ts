@@ -54,6 +54,7 @@ const pages: (Visit & { waits: string; act?: (page: Page) => Promise<unknown> })
   { at: 'messages?q=4002 -to:hr@example.com', waits: '.offers', act: page => page.locator('.bar > .quiet').click() },
   { at: 'messages?q=invoice-portal.example&view=affected', waits: '.halves table' },
   { at: 'quarantines', waits: 'table' },
+  { at: 'quarantines', state: 'gateways', waits: 'main form', act: page => page.locator('main form button').click() },
   { at: 'cases', who: 'analyst', waits: 'table' },
   { at: 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031', who: 'analyst', waits: '.v.malicious' },
   { at: 'reports', state: 'no API client', waits: 'table', act: page => page.locator('.launch').click() },

@@ -1,5 +1,6 @@
 /*
- * The browser's part of deploy/demo-phishing --page: an analyst pastes a reported mail and blocks its domain.
+ * The browser's part of deploy/demo-phishing --page: an analyst pastes a reported mail and blocks its domain
+ * and lists its sender.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -52,6 +53,13 @@ try {
   await page.getByRole('button', { name: 'Block this domain', exact: true }).click();
   await page.getByText('Umbrella: “Block this domain” completed.').waitFor();
   await shown('the domain is blocked');
+
+  await page.locator('a.row-link').first().click();
+  await page.getByRole('button', { name: `Pivot menu for billing@${domain}` }).click();
+  await page.getByRole('button', { name: 'List this sender …', exact: true }).click();
+  await page.getByRole('button', { name: 'List this sender', exact: true }).click();
+  await page.getByText('Listed on these gateways:').waitFor();
+  await shown('the sender is listed on all gateways');
   assert.deepEqual(complaints.get(page), []);
 } finally {
   await browser.close();

@@ -23,6 +23,7 @@ import {
 import { affected, explained, heldPlaces } from './daily';
 import { clock } from './mail';
 import { accesses, directory } from './organisation';
+import { remedyMethods } from './remedies';
 import { kindsOf, termsOf } from './search_text';
 import { ago, client, emptyCase, line, type Person, type World } from './world';
 
@@ -775,11 +776,20 @@ export function makeMethods(world: World): Handlers {
     ...mailMethods(world),
     ...caseMethods(world),
     ...pivotMethods(world),
+    ...remedyMethods(world),
   };
 }
 
 const ranks = { viewer: 0, operator: 1, admin: 2 };
-const notAudited = ['access.list', 'directory.status', 'node.check', 'session.list', 'session.confirm', 'case.find'];
+const notAudited = [
+  'access.list',
+  'directory.status',
+  'node.check',
+  'session.list',
+  'session.confirm',
+  'case.find',
+  'quarantine.search',
+];
 
 /* What holds for every method: its role, a leader, a quorum; and a changing one is written to the audit. */
 export function dispatch(world: World, handlers: Handlers, method: string, params: object, who: Person): unknown {

@@ -446,6 +446,13 @@ export const states: Record<string, (world: World) => void> = {
       Object.assign(one, { leader: false, connected: one.self, heard_ms_ago: one.self ? 0 : 6 * MINUTE_MS });
     }
   },
+  gateways: world => {
+    world.entries = ['esa1', 'down'].map(name => ({
+      ...(world.entries[0] as Entry),
+      name,
+      rest: `muster@https://${name}.corp.test:6443`,
+    }));
+  },
   'silent appliances': world => {
     for (const one of world.appliances) {
       Object.assign(one, { state: 'silent', last_arrival: ago(25 * MINUTE_MS) });

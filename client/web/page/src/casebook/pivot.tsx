@@ -7,7 +7,7 @@
 import { useState } from 'preact/hooks';
 import { has, lacks } from '../live/cluster';
 import { useReply } from '../live/reply';
-import { closePopup, Dialog, Field, Popup } from '../show/controls';
+import { closePopup, Dialog, Popup } from '../show/controls';
 import { defanged, Foreign, plain } from '../show/foreign';
 import { Icon, type IconName } from '../show/icon';
 import { attempt, tell } from '../show/notice';
@@ -22,6 +22,16 @@ import { number, t, word } from '../words/words';
 import { add, choosingCase, current, newCase } from './current';
 import { type Pivot, pivot, VerdictMark } from './observable';
 import { useOwnDomains } from './own_domains';
+import {
+  actionName,
+  isListable,
+  type Listing,
+  ListOnGateways,
+  listingTitle,
+  ReasonField,
+  RecentMail,
+  useGateways,
+} from './remedy';
 import { askAgain, verdictOf } from './verdicts';
 
 /* As in the search box, a domain includes those below it. */
@@ -33,6 +43,9 @@ const keys: Record<string, string> = {
   file_name: 'file',
 };
 export const keyOf = (type: string) => keys[type] ?? type;
+
+/* The cloud and the cases do not know senders; the gateways do. */
+const isSender = (of: Observable) => of.type === 'email';
 
 export const messagesOf = ({ type, value }: Observable, more: Query = {}) =>
   address('messages', '', { [keyOf(type)]: value, ...more });
@@ -114,7 +127,7 @@ function Done({ of }: { of: Observable }) {
           one === done.find(other => other.module === one.module) && (
             <div class="done-already">
               {t('done_already', {
-                action: plain(`${one.module}: ${one.title ?? one.action}`),
+                action: actionName(one),
                 time: one.at ? moment(one.at) : '',
                 by: plain(actorName(one.by), 64),
               })}
@@ -148,7 +161,7 @@ function copy(text: string): void {
 function useMenu(of: Observable) {
   const [insists, insist] = useState(false);
   const question = insists ? { observable: of } : { observable: of, unless_withheld: true };
-  const reply = useReply('pivot.menu', has('pivot_menu') && !of.internal ? question : null);
+  const reply = useReply('pivot.menu', has('pivot_menu') && !of.internal && !isSender(of) ? question : null);
   const withheld = insists ? undefined : reply.value?.withheld;
   const menu = reply.value?.withheld ? undefined : reply.value;
   return { menu, error: reply.error, withheld, maySend: insists || Boolean(menu), insist: () => insist(true) };
@@ -219,11 +232,28 @@ function Modules({ of, reply, act, more }: ModulesProps) {
   );
 }
 
-type Next = { kind: 'act'; observable: Observable; action: PivotAction } | { kind: 'more'; observable: Observable };
+function OnGateways({ of, list }: { of: Observable; list: (listing: Listing) => void }) {
+  return useGateways().length === 0 ? null : (
+    <>
+      <hr />
+      <h3>{t('gateways')}</h3>
+      {(['list', 'unlist'] as const).map(listing => (
+        <Item icon={listing === 'list' ? 'stop' : 'none'} act={() => list(listing)}>
+          {listingTitle(listing, of.type)} …
+        </Item>
+      ))}
+    </>
+  );
+}
+
+type Next =
+  | { kind: 'list'; observable: Observable; listing: Listing }
+  | { kind: 'act'; observable: Observable; action: PivotAction }
+  | { kind: 'more'; observable: Observable };
 
 function Open({ observable: of, anchor, next }: Pivot & { next: (next: Next) => void }) {
   const { count, requests } = useReply('report.count', { key: keyOf(of.type), value: of.value }).value ?? {};
-  const change = mayCall('case.add');
+  const change = mayCall('case.add') && !isSender(of);
   const reply = useMenu(of);
   return (
     <Popup
@@ -271,7 +301,7 @@ function Open({ observable: of, anchor, next }: Pivot & { next: (next: Next) => 
             [.]
           </button>
         </div>
-        <Says of={of} />
+        {!isSender(of) && <Says of={of} />}
         <Done of={of} />
       </div>
       {change && (
@@ -301,7 +331,8 @@ function Open({ observable: of, anchor, next }: Pivot & { next: (next: Next) => 
           {t('who_affected')}
         </Item>
       )}
-      {exists('pivot.menu') && (
+      {isListable(of) && <OnGateways of={of} list={listing => next({ kind: 'list', observable: of, listing })} />}
+      {exists('pivot.menu') && !isSender(of) && (
         <>
           <hr />
           <Modules
@@ -327,14 +358,8 @@ function Respond({
   onClose: () => void;
 }) {
   const [reason, setReason] = useState(current.value?.title ?? '');
-  const day = { since: new Date(Math.floor(Date.now() / 3_600_000 - 23) * 3_600_000).toISOString() };
-  const [search] = useState({ key: keyOf(of.type), value: of.value, ...day });
   const domains = useOwnDomains();
   const own = domains.find(of);
-  const mail = { key: 'class', value: 'mail' };
-  const named = useReply('report.count', { ...search, also: [mail] }).value;
-  const also = [mail, { key: 'disposition', value: 'delivered' }];
-  const delivered = useReply('report.count', { ...search, also }).value;
   return (
     <Dialog
       title={
@@ -377,20 +402,8 @@ function Respond({
       <Done of={of} />
       {action.about && <p>{plain(action.about, 500)}</p>}
       <p>{t('act_for_all', { module: plain(action.module) })}</p>
-      <p class="dim">
-        {typeof named?.count !== 'number'
-          ? t('act_count_unknown')
-          : t('act_count', { n: named.count, d: delivered?.count ?? 0 })}
-      </p>
-      <Field
-        name={t('why')}
-        more={t('for_the_audit')}
-        value={reason}
-        onValue={setReason}
-        maxLength={512}
-        required
-        autofocus
-      />
+      <RecentMail by={keyOf(of.type)} value={of.value} />
+      <ReasonField value={reason} onValue={setReason} />
     </Dialog>
   );
 }
@@ -452,6 +465,7 @@ export function PivotMenu() {
     <>
       {pivot.value && <Open key={pivot.value.observable.value} {...pivot.value} next={setNext} />}
       {next?.kind === 'act' && <Respond observable={next.observable} action={next.action} onClose={done} />}
+      {next?.kind === 'list' && <ListOnGateways observable={next.observable} listing={next.listing} onClose={done} />}
       {next?.kind === 'more' && <MoreSources observable={next.observable} onClose={done} />}
     </>
   );

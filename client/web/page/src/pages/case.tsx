@@ -9,6 +9,7 @@ import { choosingCase, current, drop, took } from '../casebook/current';
 import { FoundInText } from '../casebook/found';
 import { drag, Obs, VerdictMark } from '../casebook/observable';
 import { keyOf, messagesOf } from '../casebook/pivot';
+import { actionName } from '../casebook/remedy';
 import { quotaUntil, verdictOf } from '../casebook/verdicts';
 import { Investigate, makeCurrent } from '../casebook/widget';
 import { has, lacks } from '../live/cluster';
@@ -204,7 +205,7 @@ function ObservableRow({ of, done, ticked, tick }: RowProps) {
         <Obs of={of} />
         {done && (
           <div class="done-already">
-            {plain(`${done.module}: ${done.title ?? done.action}`)} – {t('action_done')}
+            {actionName(done)} – {t('action_done')}
           </div>
         )}
         {of.withheld && <span class="dim"> {t('verdict_withheld')}</span>}

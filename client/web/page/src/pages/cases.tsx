@@ -6,15 +6,16 @@
 import { useState } from 'preact/hooks';
 import { newCase } from '../casebook/current';
 import { OwnDomains } from '../casebook/own_domains';
+import { actionName, Outcomes, StateTag } from '../casebook/remedy';
 import { useReply } from '../live/reply';
 import { Button } from '../show/controls';
-import { Foreign, plain } from '../show/foreign';
+import { Foreign } from '../show/foreign';
 import { address, go, refine, route } from '../show/route';
 import { Moment } from '../show/time';
 import { session } from '../wire/session';
 import type { Answer } from '../wire/types';
 import { actorName } from '../words/audit_text';
-import { number, t, word } from '../words/words';
+import { number, t } from '../words/words';
 import { Failed, Freshness } from './freshness';
 
 const CASES_MAX = 1000;
@@ -33,18 +34,14 @@ export function ActionLog({ actions = [] }: { actions: Answer[] | undefined }) {
                 <Moment at={one.at} />
               </td>
               <td>
-                {plain(one.module)}: {plain(one.title ?? one.action)} <Foreign text={one.value} short />
+                {actionName(one)} <Foreign text={one.value} short />
+                <Outcomes of={one} />
               </td>
               <td class="dim">
                 {actorName(one.by)} – <Foreign text={one.reason} />
               </td>
               <td class="num">
-                <span
-                  class={`tag ${one.state === 'done' ? '' : one.state === 'asked' ? 'warn' : 'bad'}`}
-                  title={one.error}
-                >
-                  {word('action', one.state)}
-                </span>
+                <StateTag state={one.state} error={one.error} />
               </td>
             </tr>
           ))}

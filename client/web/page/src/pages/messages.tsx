@@ -5,7 +5,7 @@
  */
 import { useEffect, useState } from 'preact/hooks';
 import { tryAdd } from '../casebook/current';
-import { Obs } from '../casebook/observable';
+import { Obs, PivotButton } from '../casebook/observable';
 import { useOwnDomains } from '../casebook/own_domains';
 import { applianceName } from '../live/cluster';
 import { type Reply, read, useAnswer, useReply } from '../live/reply';
@@ -162,7 +162,13 @@ function Message({
     [t('message_size'), record.size ? t('n_bytes', { n: record.size }) : ''],
   ];
   const rows: Row[] = [
-    [t('from'), <Foreign text={senderOf(record)} max={400} />],
+    [
+      t('from'),
+      <>
+        <Foreign text={senderOf(record)} max={400} />
+        {!isWeb(record) && record.sender?.includes('@') && <PivotButton of={{ type: 'email', value: record.sender }} />}
+      </>,
+    ],
     ...(record.from && !isWeb(record) ? [[t('key_header_from'), <Foreign text={record.from} max={400} />] as Row] : []),
     [
       t('to'),

@@ -13,6 +13,7 @@ import { Moment } from '../show/time';
 import type { HeldPlace, StoredRecord } from '../wire/types';
 import { number, t } from '../words/words';
 import { Failed } from './freshness';
+import { HeldNow } from './held_now';
 import { whyOf } from './result_text';
 import { searchOf } from './search_key';
 import { TimeMenu, useRange } from './time_menu';
@@ -175,6 +176,7 @@ export function QuarantinesPage() {
           {t('held_incomplete')}
         </div>
       )}
+      <HeldNow />
       {reply.value && [<Places places={places} />, <Places places={places} waiting />]}
       {records.length > 0 && <Newest records={records} />}
       <p class="help gap">{t('held_help')}</p>

@@ -76,6 +76,7 @@ export interface Registration {
 }
 
 export interface Entry {
+  rest?: string;
   name: string;
   serial: string;
   ssh: string;
@@ -596,6 +597,40 @@ export interface Answer {
   value: string;
   reason: string;
   error?: string;
+  /* Of an action at the gateways. */
+  outcomes?: ActionOutcome[];
+}
+
+interface ActionOutcome {
+  appliance: string;
+  state: 'asked' | 'done' | 'failed' | 'unknown';
+  error?: string;
+}
+
+export interface HeldSearch {
+  quarantine: string;
+  appliance?: string;
+  sender?: string;
+  recipient?: string;
+  since?: Time;
+  until?: Time;
+}
+
+export interface HeldMessage {
+  appliance: string;
+  id: number;
+  at?: Time;
+  sender?: string;
+  recipients?: string[];
+  recipient_count?: number;
+  subject?: string;
+  quarantines?: string;
+}
+
+export interface HeldMessages {
+  messages?: HeldMessage[];
+  more?: boolean;
+  faults?: { module: string; what: string }[];
 }
 
 export interface OwnDomain {
@@ -716,6 +751,11 @@ export interface Methods {
   'pivot.menu': [{ observable: Observable; unless_withheld?: boolean }, PivotMenu];
   'pivot.observe': [{ observable: Observable }, PivotReport];
   'pivot.act': [{ observable: Observable; module: string; action: string; reason: string }, Answer];
+  'dictionary.add': [{ observable: Observable; reason: string }, Answer];
+  'dictionary.remove': [{ observable: Observable; reason: string }, Answer];
+  'quarantine.search': [HeldSearch, HeldMessages];
+  'quarantine.release': [{ search: HeldSearch; id: number; reason: string }, Answer];
+  'quarantine.delete': [{ search: HeldSearch; id: number; reason: string }, Answer];
   'pivot.actions': [{ after?: number; limit?: number }, { actions: Answer[] }];
 }
 
@@ -774,6 +814,11 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'case.mirror': 'operator',
   'case.remove': 'operator',
   'pivot.act': 'operator',
+  'dictionary.add': 'operator',
+  'dictionary.remove': 'operator',
+  'quarantine.search': 'operator',
+  'quarantine.release': 'operator',
+  'quarantine.delete': 'operator',
 };
 
 /* Those that carry a request_id: the same id again gives the first answer, so a lost answer can be asked for. */
@@ -787,6 +832,10 @@ export const repeatable: ReadonlySet<Method> = new Set<Method>([
   'case.mirror',
   'case.remove',
   'pivot.act',
+  'dictionary.add',
+  'dictionary.remove',
+  'quarantine.release',
+  'quarantine.delete',
 ]);
 
 /* Answers that wait for others' products: how long they may take, beyond the usual 10 s. */
@@ -797,6 +846,11 @@ export const patience: Partial<Record<Method, number>> = {
   'pivot.menu': 65_000,
   'pivot.observe': 95_000,
   'pivot.act': 65_000,
+  'dictionary.add': 65_000,
+  'dictionary.remove': 65_000,
+  'quarantine.search': 65_000,
+  'quarantine.release': 65_000,
+  'quarantine.delete': 65_000,
 };
 
 /* Codes of errors, as in docs/rpc.md; from 1000 on the state says no. */

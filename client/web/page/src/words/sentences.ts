@@ -936,9 +936,69 @@ export const sentences = {
     '多すぎて数えきれません。期間を短くしてください。',
   ],
   held_help: [
-    'A message counts as held until a log says otherwise. Release or delete it on the appliance.',
-    'ログに解放や削除が記録されるまでは隔離中として数えます。解放と削除はアプライアンスで行います。',
+    'A message counts as held until a log says otherwise. Release or delete it on the appliance, or here if muster has REST access.',
+    'ログに解放や削除が記録されるまでは隔離中として数えます。解放と削除はアプライアンスで行います。REST アクセスがあれば、このページでも行えます。',
   ],
+
+  /* Actions at the gateways */
+  gateways: ['Gateways', 'ゲートウェイ'],
+  remedy_list_email: ['List this sender', 'この送信者をリストに追加'],
+  remedy_list_domain: ['List this sender domain', 'この送信者ドメインをリストに追加'],
+  remedy_list_url: ['List this URL', 'この URL をリストに追加'],
+  remedy_unlist_email: ['Unlist this sender', 'この送信者をリストから削除'],
+  remedy_unlist_domain: ['Unlist this sender domain', 'この送信者ドメインをリストから削除'],
+  remedy_unlist_url: ['Unlist this URL', 'この URL をリストから削除'],
+  remedy_matches_email: [
+    'This concerns mail with exactly this envelope sender.',
+    'エンベロープ送信者がこのアドレスと完全に一致するメールが対象です。',
+  ],
+  remedy_matches_domain: [
+    'This concerns envelope senders at this domain, not its subdomains or links to it.',
+    'このドメインのエンベロープ送信者が対象です。サブドメインやこのドメインへのリンクは対象外です。',
+  ],
+  remedy_matches_url: [
+    'This concerns mail that contains exactly this URL.',
+    'この URL と完全に一致するものを含むメールが対象です。',
+  ],
+  remedy_where: [
+    'muster changes its dictionary on {gateways}. Your filters decide what happens to the mail.',
+    '{gateways} の muster 用ディクショナリを変更します。メールの処理はフィルタの設定によって決まります。',
+  ],
+  remedy_own: [
+    '{domain} is your own domain, and cannot be listed.',
+    '{domain} は自組織のドメインのため、リストに追加できません。',
+  ],
+  remedy_list_done: ['Listed on these gateways:', '次のゲートウェイでリストに追加しました。'],
+  remedy_unlist_done: ['Unlisted on these gateways:', '次のゲートウェイでリストから削除しました。'],
+  remedy_list_open: [
+    'Not known to be listed on all gateways. It is safe to ask again.',
+    '追加を確認できていないゲートウェイがあります。再実行しても問題ありません。',
+  ],
+  remedy_unlist_open: [
+    'It may still be listed on a gateway. It is safe to ask again.',
+    '削除を確認できていないゲートウェイがあります。再実行しても問題ありません。',
+  ],
+  remedy_release: ['Release from quarantine', '隔離から解放'],
+  remedy_delete: ['Delete from quarantine', '隔離から削除'],
+  held_now: ['On the gateways now', '現在ゲートウェイで隔離中'],
+  held_which: ['Quarantine (Policy, Virus, spam …)', '隔離名（Policy、Virus、spam など）'],
+  held_sender: ['Sender contains', '送信者（部分一致）'],
+  held_recipient: ['Recipient contains', '受信者（部分一致）'],
+  held_ask: ['Ask the gateways', 'ゲートウェイに問い合わせ'],
+  held_release: ['Release', '解放'],
+  held_delete: ['Delete', '削除'],
+  held_warn_release: [
+    'It is delivered unless another quarantine holds it. muster cannot undo this.',
+    'ほかの隔離に残っていなければ配信されます。muster からは取り消せません。',
+  ],
+  held_warn_delete: [
+    'Nobody will receive it. muster cannot undo this.',
+    'このメッセージは配信されません。muster からは取り消せません。',
+  ],
+  held_unread: ['{appliance} was not read: {what}', '{appliance} を読み取れませんでした: {what}'],
+  held_nothing_found: ['No message was found in this quarantine.', 'この隔離に該当するメッセージはありません。'],
+  held_more: ['There may be more. Narrow the search.', 'ほかにもある可能性があります。条件を絞り込んでください。'],
+  held_30_days: ['The last 30 days were searched.', '直近 30 日間を検索しました。'],
 
   /* Verdicts */
   verdict: ['Verdict', '判定'],

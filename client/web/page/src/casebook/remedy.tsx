@@ -1,0 +1,141 @@
+/*
+ * Response actions at the gateways: listing an observable, and the outcome at each gateway.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { useState } from 'preact/hooks';
+import { useReply } from '../live/reply';
+import { Dialog, Field } from '../show/controls';
+import { Foreign, plain } from '../show/foreign';
+import { call } from '../wire/call';
+import { mayCall } from '../wire/session';
+import type { Answer, Observable } from '../wire/types';
+import { t, word } from '../words/words';
+import { current } from './current';
+import { useOwnDomains } from './own_domains';
+
+export type Listing = 'list' | 'unlist';
+
+export const isListable = (of: Observable) => ['email', 'domain', 'url'].includes(of.type) && !of.internal;
+
+/* The names of the gateways that this user can act on. */
+export function useGateways(): string[] {
+  const entries = useReply('appliance.access', mayCall('dictionary.add') ? {} : null).value?.entries ?? [];
+  return entries.filter(entry => entry.rest).map(entry => entry.name);
+}
+
+export const listingTitle = (listing: string, type: string) => word('remedy', `${listing}_${type}`);
+
+/* "Umbrella: Block this domain". The cloud's modules have their own words; muster's are translated. */
+export function actionName({ module, action, title, type, outcomes }: Answer): string {
+  if (!outcomes?.length) {
+    return plain(`${module}: ${title ?? action}`);
+  }
+  return action === 'list' || action === 'unlist'
+    ? `${t('gateways')}: ${listingTitle(action, type)}`
+    : `${plain(module)}: ${word('remedy', action)}`;
+}
+
+export function StateTag({ state, error }: Pick<Answer, 'state' | 'error'>) {
+  return (
+    <span class={`tag ${state === 'done' ? '' : state === 'asked' ? 'warn' : 'bad'}`} title={error}>
+      {word('action', state)}
+    </span>
+  );
+}
+
+/* Without `all`, only the gateways at which it is not done. */
+export function Outcomes({ of, all }: { of: Answer; all?: boolean }) {
+  const outcomes = of.outcomes?.filter(one => all || one.state !== 'done') ?? [];
+  return (
+    <>
+      {outcomes.map(one => (
+        <div class="row wrap">
+          <b>{plain(one.appliance)}</b>
+          <StateTag state={one.state} />
+          <Foreign text={one.error} max={256} />
+        </div>
+      ))}
+    </>
+  );
+}
+
+export function ReasonField({ value, onValue }: { value: string; onValue: (value: string) => void }) {
+  return (
+    <Field
+      name={t('why')}
+      more={t('for_the_audit')}
+      value={value}
+      onValue={onValue}
+      maxLength={512}
+      required
+      autofocus
+    />
+  );
+}
+
+/* How much mail an action would have met. `by` is a search key. */
+export function RecentMail({ by, value }: { by: string; value: string }) {
+  const [since] = useState(new Date(Math.floor(Date.now() / 3_600_000 - 23) * 3_600_000).toISOString());
+  const search = { key: by, value, since };
+  const mail = { key: 'class', value: 'mail' };
+  const named = useReply('report.count', { ...search, also: [mail] }).value;
+  const also = [mail, { key: 'disposition', value: 'delivered' }];
+  const delivered = useReply('report.count', { ...search, also }).value;
+  return (
+    <p class="dim">
+      {typeof named?.count !== 'number'
+        ? t('act_count_unknown')
+        : t('act_count', { n: named.count, d: delivered?.count ?? 0 })}
+    </p>
+  );
+}
+
+const searchKeys: Record<string, string> = { email: 'sender', domain: 'sender_domain' };
+
+interface ListProps {
+  observable: Observable;
+  listing: Listing;
+  onClose: () => void;
+}
+
+/* It stays open to show the outcomes. */
+export function ListOnGateways({ observable: { type, value }, listing, onClose }: ListProps) {
+  const [reason, setReason] = useState(current.value?.title ?? '');
+  const [answer, setAnswer] = useState<Answer | null>(null);
+  const gateways = useGateways();
+  const site = type === 'email' ? { type: 'domain', value: value.replace(/.*@/, '') } : { type, value };
+  const own = useOwnDomains().find(site);
+  const refusal = listing === 'list' && own && t('remedy_own', { domain: plain(own) });
+  const method = listing === 'list' ? 'dictionary.add' : 'dictionary.remove';
+  const title = (
+    <>
+      {listingTitle(listing, type)}: <Foreign text={value} max={200} short />
+    </>
+  );
+  return (
+    <Dialog
+      title={title}
+      ok={answer ? t('close') : listingTitle(listing, type)}
+      only={Boolean(answer)}
+      stays={!answer}
+      off={refusal || false}
+      onOk={async () => answer ?? setAnswer(await call(method, { observable: { type, value }, reason }))}
+      onClose={onClose}
+    >
+      <div class="grid tighter" role="status">
+        {answer && <p>{word(`remedy_${listing}`, answer.state === 'done' ? 'done' : 'open')}</p>}
+        {answer && <Outcomes of={answer} all />}
+      </div>
+      {!answer && (
+        <>
+          {refusal && <p class="danger">{refusal}</p>}
+          <p>{word('remedy_matches', type)}</p>
+          <p class="dim">{t('remedy_where', { gateways: plain(gateways.join(', '), 400) })}</p>
+          <RecentMail by={searchKeys[type] ?? type} value={value} />
+          <ReasonField value={reason} onValue={setReason} />
+        </>
+      )}
+    </Dialog>
+  );
+}

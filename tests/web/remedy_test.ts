@@ -1,0 +1,49 @@
+/*
+ * Response actions at the gateways: listing from the pivot menu, and releasing from a live search.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { hands, stage } from './harness';
+
+for (const { name: by, press, write } of hands) {
+  test(`a held message is released, and its sender is listed with each gateway's outcome, by ${by}`, async () => {
+    await stage.visit({ at: 'quarantines', who: 'analyst', state: 'gateways' }, async page => {
+      const now = page.getByRole('region', { name: 'On the gateways now' });
+      const dialog = page.locator('dialog');
+      assert.deepEqual(stage.calls('quarantine.search'), []);
+      await press(now.getByRole('button', { name: 'Ask the gateways' }));
+      await now.getByText('down was not read: it does not answer').waitFor();
+
+      await press(now.getByRole('row', { name: /<b>Invoice<\/b> 8/ }).getByRole('button', { name: 'Release' }));
+      await write(dialog.getByLabel('Reason'), 'asked for by Ann');
+      await press(dialog.getByRole('button', { name: 'Release' }));
+      await page.getByText('esa1: Release from quarantine – completed').waitFor();
+      await now.getByText('<b>Invoice</b> 7').waitFor();
+      assert.equal(await now.getByText('<b>Invoice</b> 8').count(), 0);
+      const released = stage.calls('quarantine.release').map(({ search, id, reason }) => [search, id, reason]);
+      const search = { quarantine: 'Policy', sender: '', recipient: '', appliance: 'esa1' };
+      assert.deepEqual(released, [[search, 8, 'asked for by Ann']]);
+
+      await press(now.getByRole('button', { name: 'Pivot menu for billing@evil.example' }));
+      await press(page.getByRole('button', { name: 'List this sender …', exact: true }));
+      await write(dialog.getByLabel('Reason'), 'phishing');
+      await press(dialog.getByRole('button', { name: 'List this sender' }));
+      await dialog.getByText('Not known to be listed on all gateways').waitFor();
+      assert.match(await dialog.innerText(), /esa1\s+completed\s+down\s+failed\s+it does not answer/);
+      const listed = stage.calls('dictionary.add').map(({ observable }) => observable);
+      assert.deepEqual(listed, [{ type: 'email', value: 'billing@evil.example' }]);
+      assert.deepEqual(stage.calls('pivot.menu'), []);
+    });
+  });
+}
+
+test('nothing is offered without REST access, or to a viewer', async () => {
+  for (const where of [{ who: 'analyst' }, { who: 'helpdesk', state: 'gateways' }]) {
+    await stage.visit({ at: 'quarantines', ...where }, async page => {
+      await page.locator('table').first().waitFor();
+      assert.equal(await page.getByRole('button', { name: 'Ask the gateways' }).count(), 0);
+    });
+  }
+});
