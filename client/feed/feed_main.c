@@ -346,6 +346,9 @@ static struct status judge(struct feed *feed, struct slice chunk)
     if (feed->kind == LOG_KIND_COMPRESSED) {
         return refuse_log(feed, "; unpack it and pipe it in, as in: xzcat FILE | muster-feed -");
     }
+    if (feed->kind == LOG_KIND_ARCHIVE) {
+        return refuse_log(feed, "; unpack it into a folder, and give that");
+    }
     if (feed->kind == LOG_KIND_CR) {
         return refuse_log(feed, "; pipe it in, as in: tr '\\r' '\\n' < FILE | muster-feed -");
     }

@@ -6,6 +6,7 @@
 #include "try_read.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "try_programs.h"
 
@@ -56,6 +57,29 @@ static struct status start_feed(const struct cli *cli, const struct try_source *
     return try_start(out, argv, NULL);
 }
 
+static bool has_format(const struct try_sources *sources, enum input_format format)
+{
+    bool found = false;
+    for (size_t i = 0; i < sources->count; i++) {
+        const char *name = sources->all[i].format;
+        found = found || (name != NULL && strcmp(name, input_format_name(format)) == 0);
+    }
+    return found;
+}
+
+/* A mail log states its zone, and CEF does not. Two parts of a message that are hours apart do not
+ * come together. */
+static void warn_of_zone(const struct cli *cli, const struct try_sources *sources)
+{
+    if (cli->values[CLI_TIMEZONE] == NULL && has_format(sources, INPUT_MAIL_LOGS) &&
+        has_format(sources, INPUT_CEF)) {
+        (void)fprintf(stderr,
+                      "\nIf an appliance wrote both a mail log and a CEF log, and is in another "
+                      "time zone than\nthis machine, its messages may count twice. Give its "
+                      "zone with --timezone.\n");
+    }
+}
+
 struct status try_read(const struct cli *cli, const struct try_sources *sources,
                        bool makes_up_serials, int *exit_code)
 {
@@ -72,5 +96,6 @@ struct status try_read(const struct cli *cli, const struct try_sources *sources,
         try_stop(&feed);
         *exit_code = *exit_code != 0 ? *exit_code : feed.exit_code;
     }
+    warn_of_zone(cli, sources);
     return status;
 }

@@ -51,7 +51,23 @@ static bool lacks_serial(enum input_format format, struct slice head)
     return lacks;
 }
 
-static void survey_file(const char *path, struct survey *survey)
+/* False if the head is not in UTF-16. */
+static bool convert_utf16(struct buffer *head)
+{
+    const enum log_kind kind = log_kind_of(buffer_slice(head));
+    struct utf16_reader reader = {.is_big = kind == LOG_KIND_UTF16_BE};
+    struct buffer text = {0};
+    if (kind != LOG_KIND_UTF16_LE && kind != LOG_KIND_UTF16_BE) {
+        return false;
+    }
+    (void)utf16_read(&reader, buffer_slice(head), &text); /* A part of it serves, too. */
+    buffer_release(head);
+    *head = text;
+    return true;
+}
+
+/* A file in UTF-16 goes into `alone`: muster-feed reads it only by itself. */
+static void survey_file(const char *path, struct survey *usual, struct survey *alone)
 {
     struct buffer head = {0};
     enum input_format format = INPUT_MAIL_LOGS;
@@ -59,8 +75,9 @@ static void survey_file(const char *path, struct survey *survey)
     if (file < 0) {
         return;
     }
-    if (!failed(log_ends_head(file, &head)) &&
-        input_format_of(log_kind_of(buffer_slice(&head)), &format)) {
+    const bool is_read = !failed(log_ends_head(file, &head));
+    struct survey *survey = is_read && convert_utf16(&head) ? alone : usual;
+    if (is_read && input_format_of(log_kind_of(buffer_slice(&head)), &format)) {
         survey->has_format[format] = true;
         survey->has_serial[format] |= !lacks_serial(format, buffer_slice(&head));
     }
@@ -114,15 +131,21 @@ static struct status add_surveyed(struct try_sources *sources, const char *path,
 static struct status add_folder(struct try_sources *sources, FTS *walk, const FTSENT *folder,
                                 struct arena *arena)
 {
-    char path[PATH_MAX];
+    char name[PATH_MAX];
+    char path[PATH_MAX + NAME_MAX + 1];
     struct survey survey = {0};
-    for (const FTSENT *entry = fts_children(walk, 0); entry != NULL; entry = entry->fts_link) {
+    struct status status = OK;
+    (void)snprintf(name, sizeof name, "%s", folder->fts_path); /* fts_children() changes it. */
+    for (const FTSENT *entry = fts_children(walk, 0); entry != NULL && !failed(status);
+         entry = entry->fts_link) {
         if (entry->fts_info == FTS_F && entry->fts_name[0] != '.') {
-            (void)snprintf(path, sizeof path, "%s/%s", folder->fts_path, entry->fts_name);
-            survey_file(path, &survey);
+            struct survey alone = {0};
+            (void)snprintf(path, sizeof path, "%s/%.255s", name, entry->fts_name);
+            survey_file(path, &survey, &alone);
+            status = add_surveyed(sources, path, false, &alone, arena);
         }
     }
-    return add_surveyed(sources, folder->fts_path, true, &survey, arena);
+    return failed(status) ? status : add_surveyed(sources, name, true, &survey, arena);
 }
 
 static int by_name(const FTSENT **left, const FTSENT **right)
@@ -170,7 +193,7 @@ struct status try_sources_add(struct try_sources *sources, const char *path, str
         return add_tree(sources, path, arena);
     }
     if (S_ISREG(info.st_mode)) {
-        survey_file(path, &survey);
+        survey_file(path, &survey, &survey);
     }
     struct status status = add_surveyed(sources, path, false, &survey, arena);
     return failed(status) || sources->count > before ? status : add(sources, path, NULL, arena);

@@ -12,6 +12,8 @@
 #include "text_scan.h"
 
 #define UTF16_SAMPLE_SIZE 16
+#define TAR_HEADER_SIZE 512
+#define TAR_MARK_AT 257
 #define FOOTER_LINES 2 /* "End Logfile" and "Logfile rolled over" stand in any log. */
 #define LINES_MAX 200  /* Looked at: a log may begin with lines of something else. */
 
@@ -22,7 +24,7 @@ static const struct {
 } marks[] = {
     {"\x1f\x8b", 2, LOG_KIND_COMPRESSED},    {"BZh", 3, LOG_KIND_COMPRESSED},
     {"\xfd\x37zXZ", 5, LOG_KIND_COMPRESSED}, {"\x28\xb5\x2f\xfd", 4, LOG_KIND_COMPRESSED},
-    {"PK\x03\x04", 4, LOG_KIND_COMPRESSED},  {"\xff\xfe", 2, LOG_KIND_UTF16_LE},
+    {"PK\x03\x04", 4, LOG_KIND_ARCHIVE},     {"\xff\xfe", 2, LOG_KIND_UTF16_LE},
     {"\xfe\xff", 2, LOG_KIND_UTF16_BE},
 };
 
@@ -90,8 +92,21 @@ static enum log_kind kind_of_text(struct slice head)
     return kind == LOG_KIND_UNKNOWN && has_nul ? LOG_KIND_BINARY : kind;
 }
 
+/* Most of a tar file is the text of its members, so it would pass for a log. POSIX has the first
+ * mark, GNU the second. */
+static bool is_tar(struct slice head)
+{
+    const char *bytes = head.data;
+    return head.size >= TAR_HEADER_SIZE &&
+           (memcmp(bytes + TAR_MARK_AT, "ustar", sizeof "ustar") == 0 ||
+            memcmp(bytes + TAR_MARK_AT, "ustar  ", sizeof "ustar  ") == 0);
+}
+
 enum log_kind log_kind_of(struct slice head)
 {
+    if (is_tar(head)) {
+        return LOG_KIND_ARCHIVE;
+    }
     for (size_t i = 0; i < sizeof(marks) / sizeof(marks[0]); i++) {
         if (head.size >= marks[i].size && memcmp(head.data, marks[i].begins, marks[i].size) == 0) {
             return marks[i].kind;
@@ -112,6 +127,7 @@ const char *log_kind_name(enum log_kind kind)
     case LOG_KIND_ACCESS: return "an access log of a web proxy";
     case LOG_KIND_SCANNER: return "an AMP or anti-virus log";
     case LOG_KIND_COMPRESSED: return "compressed";
+    case LOG_KIND_ARCHIVE: return "a zip or tar archive";
     case LOG_KIND_BINARY: return "no text";
     case LOG_KIND_CR: return "text with carriage returns for line ends";
     case LOG_KIND_UTF16_LE:

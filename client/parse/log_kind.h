@@ -15,6 +15,7 @@ enum log_kind {
     LOG_KIND_ACCESS,  /* Access logs of a web proxy. */
     LOG_KIND_SCANNER, /* Of the AMP or the anti-virus engine. */
     LOG_KIND_COMPRESSED,
+    LOG_KIND_ARCHIVE, /* zip or tar. */
     LOG_KIND_BINARY,
     LOG_KIND_CR, /* Its lines end with a carriage return only. */
     LOG_KIND_UTF16_LE,
