@@ -9,7 +9,9 @@
  * value stand for one; a backslash is an ordinary character, as in CORP\ann.
  *
  * People paste subjects, too. So plain words that follow each other are one term, and "not", "or",
- * "-" and a key are plain words wherever they cannot be anything else.
+ * "-" and a key are plain words wherever they cannot be anything else. They paste
+ * what a colleague has forwarded, so "FW:" before such words is left out, and so is the name in
+ * "Ann Lee <ann@example.com>".
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -253,16 +255,86 @@ static struct status add_values(struct search_term *term, const struct token *to
     return status;
 }
 
+/* What mail programs put before the subject of a reply or a forward. */
+static bool is_reply_mark(const struct token *token)
+{
+    static const char *const marks[] = {
+        "re:", "fw:", "fwd:", "aw:", "wg:", "tr:", "転送:", "返信:"};
+    bool found = false;
+    for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
+        found = found || is_word(token, marks[i]);
+    }
+    return found;
+}
+
+static struct status read_subject(const struct token *tokens, size_t words, struct arena *arena,
+                                  struct search_term *term)
+{
+    size_t first = 0;
+    while (first + 1 < words && is_reply_mark(&tokens[first])) {
+        first++;
+    }
+    struct token all = {.key = "subject", .value = span_of(&tokens[first], &tokens[words - 1])};
+    *term = (struct search_term){.typed = span_of(tokens, &tokens[words - 1]), .is_guess = true};
+    if (failed(
+            search_choice_check((struct search_choice){RECORD_KEY_WORD, all.value}, all.value))) {
+        all.value = term->typed;
+    }
+    return add_values(term, &all, 1, arena);
+}
+
+static bool has_at(const struct token *token)
+{
+    return token->value.size > 0 && memchr(token->value.data, '@', token->value.size) != NULL;
+}
+
+static bool is_person_key(const char *key)
+{
+    return strcmp(key, "from") == 0 || strcmp(key, "to") == 0 ||
+           strcmp(key, SEARCH_KEY_ADDRESS) == 0;
+}
+
+/* The number of tokens in a name with its <address>; 0 if they begin with none. */
+static size_t count_mailbox(const struct token *tokens, size_t count, struct arena *arena)
+{
+    const bool has_key = tokens[0].key != NULL;
+    if (has_key ? !is_person_key(tokens[0].key) || has_at(tokens) : tokens[0].excludes) {
+        return 0;
+    }
+    const size_t first = has_key || tokens[0].is_quoted;
+    const size_t at = first + count_words(&tokens[first], count - first, arena);
+    if (at == 0 || at == count || tokens[at].key != NULL || has_or(&tokens[at], count - at)) {
+        return 0;
+    }
+    const char *typed = tokens[at].typed.data;
+    return typed[0] == '<' && typed[tokens[at].typed.size - 1] == '>' && has_at(&tokens[at])
+               ? at + 1
+               : 0;
+}
+
+static struct status read_mailbox(const struct token *tokens, size_t count, struct arena *arena,
+                                  struct search_term *term)
+{
+    const struct slice last = tokens[count - 1].value;
+    const struct token address = {.key = tokens[0].key != NULL ? tokens[0].key : SEARCH_KEY_ADDRESS,
+                                  .value = {(const char *)last.data + 1, last.size - 2}};
+    *term = (struct search_term){.excludes = tokens[0].excludes,
+                                 .typed = span_of(tokens, &tokens[count - 1]),
+                                 .is_guess = true};
+    return add_values(term, &address, 1, arena);
+}
+
 /* Read the term that the tokens begin with. `*used` gets the number of its tokens. */
 static struct status read_term(const struct token *tokens, size_t count, struct arena *arena,
                                struct search_term *term, size_t *used)
 {
-    const size_t words = count_words(tokens, count, arena);
-    if (words > 1) {
-        const struct token all = {.key = "subject", .value = span_of(tokens, &tokens[words - 1])};
-        *term = (struct search_term){.typed = all.value, .is_guess = true};
-        *used = words;
-        return add_values(term, &all, 1, arena);
+    *used = count_mailbox(tokens, count, arena);
+    if (*used > 0) {
+        return read_mailbox(tokens, *used, arena, term);
+    }
+    *used = count_words(tokens, count, arena);
+    if (*used > 1) {
+        return read_subject(tokens, *used, arena, term);
     }
     const size_t first = is_not(tokens, count);
     size_t last = first;

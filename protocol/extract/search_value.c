@@ -11,6 +11,7 @@
 #include <strings.h>
 
 #include "protocol/pivot.h"
+#include "protocol/record_result.h"
 #include "protocol/record_verdict.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -274,6 +275,10 @@ static bool offer_kind(struct search_term *term, enum record_key_kind kind, stru
     bool is_person =
         kind == RECORD_KEY_SENDER || kind == RECORD_KEY_RECIPIENT || kind == RECORD_KEY_FROM;
     if (is_person && is_domain(value) && !offer(term, kind, "@", value, arena)) {
+        return false;
+    }
+    if (kind == RECORD_KEY_CATEGORY && web_category_code(value).size > 0 &&
+        !offer(term, kind, "", web_category_code(value), arena)) {
         return false;
     }
     if (kind == RECORD_KEY_URL && !is_key_of(kind, value) && is_domain(before(value, '/'))) {

@@ -9,7 +9,6 @@
 #include <strings.h>
 
 #include "protocol/record_names.h"
-#include "web_category.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define HTTP_PROXY_LOGIN 407
@@ -77,7 +76,9 @@ static struct record_result result_of_request(const struct message_record *recor
         .at_ms = record->start_ms,
         .cause = find_cause(request->action, decisions, COUNT(decisions)),
         .response = request->action,
-        .category = web_category_name(request->category),
+        .category = web_category_name(request->category).size > 0
+                        ? web_category_name(request->category)
+                        : request->category,
     };
     if (is(record->disposition, "rejected") &&
         (request->status == HTTP_PROXY_LOGIN || request->status == HTTP_LOGIN)) {

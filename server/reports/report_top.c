@@ -6,6 +6,7 @@
 #include "report.h"
 
 #include "protocol/record_names.h"
+#include "protocol/record_result.h"
 #include "report_archive.h"
 
 #define LIMIT_DEFAULT 10
@@ -51,12 +52,15 @@ static struct slice find_threat_name(const struct message_record *record, struct
 
 bool report_top_has_labels(enum record_key_kind kind)
 {
-    return kind == RECORD_KEY_SHA256 || kind == RECORD_KEY_THREAT;
+    return kind == RECORD_KEY_SHA256 || kind == RECORD_KEY_THREAT || kind == RECORD_KEY_CATEGORY;
 }
 
 struct slice report_top_label(const struct message_record *record, enum record_key_kind kind,
                               struct slice value)
 {
+    if (kind == RECORD_KEY_CATEGORY) {
+        return web_category_name(value);
+    }
     return kind == RECORD_KEY_SHA256 ? find_file_name(record, value)
                                      : find_threat_name(record, value);
 }

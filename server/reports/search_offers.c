@@ -15,6 +15,8 @@ struct offering {
     const struct rpc_search *asked;
     struct search_terms terms;
     struct codec_list *offers;
+    /* The search itself finds nothing. */
+    bool is_empty;
 };
 
 /* A text that is no search finds nothing. */
@@ -62,7 +64,10 @@ static void try_offer(struct offering *offering, const char *change, struct rpc_
         return;
     }
     const struct search_count found = count(offering->report, &search);
-    if (found.count > 0) {
+    /* The words of a web request are those of its URL, which nobody takes for a subject. */
+    const bool misleads = slice_equal(about.key, slice_of("subject")) &&
+                          found.requests == found.count && !offering->is_empty;
+    if (found.count > 0 && !misleads) {
         ((struct rpc_offer *)offering->offers->items)[offering->offers->count++] =
             (struct rpc_offer){.change = slice_of(change),
                                .key = about.key,
@@ -82,13 +87,23 @@ static void try_reading(struct offering *offering, size_t first, size_t end,
     try_offer(offering, "reading", reading, search);
 }
 
+/* Of a link, also without its scheme; else empty. */
+static struct slice host_of(struct slice value)
+{
+    const struct slice host = record_url_host(value);
+    const char *slash = value.size == 0 ? NULL : memchr(value.data, '/', value.size);
+    return host.size > 0 || slash == NULL
+               ? host
+               : slice_cut(value, (size_t)(slash - (const char *)value.data));
+}
+
 static void try_readings(struct offering *offering, size_t index)
 {
     const struct rpc_search_key *typed = &offering->terms.items[index].values[0];
     const char *keys[SEARCH_READINGS_MAX];
     const size_t key_count = search_readings(typed->value, keys);
     for (size_t i = 0; i < key_count; i++) {
-        const struct slice host = record_url_host(typed->value);
+        const struct slice host = host_of(typed->value);
         const bool takes_host = host.size > 0 && strcmp(keys[i], "domain") == 0;
         if (!slice_equal(slice_of(keys[i]), typed->key)) {
             try_reading(
@@ -118,6 +133,7 @@ static void make_offers(struct offering *offering, const struct rpc_term *terms)
     const size_t term_count = offering->terms.count;
     const struct search_count own = count(offering->report, offering->asked);
     const bool is_empty = own.count == 0;
+    offering->is_empty = is_empty;
     /* A pasted subject may have what looks like a key, a domain or an exclusion. */
     if (is_empty && term_count > 1) {
         try_reading(offering, 0, term_count,

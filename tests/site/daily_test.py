@@ -97,6 +97,8 @@ def check_plain_values(site: Installation, truth: sqlite3.Connection) -> None:
                          ("tin-works.example", ("parent_domain", "tin-works.example")),
                          (SUPPLIER, ("sender", SUPPLIER), ("recipient", SUPPLIER), ("from", SUPPLIER)),
                          ("from:payroll@larkfield.example", ("from", "payroll@larkfield.example")),
+                         ('From: "Larkfield Payroll" <payroll@larkfield.example>', ("from", "payroll@larkfield.example")),
+                         ("FW: Action required: confirm", ("subject", "action required confirm")),
                          (TERMS.name, ("file", TERMS.name)), (user, ("user", user)),
                          ("203.0.113.0/24", ("network", "203.0.113.0/24")),
                          ("Action required: confirm your payroll details", ("subject", "confirm payroll details"))):
@@ -108,6 +110,8 @@ def check_offers(site: Installation, truth: sqlite3.Connection) -> None:
             ("8841", {}, "subject:8841", ("subject", "8841")),
             ("orders", {}, "address:orders", ("mailbox", "orders"), ("from", "orders")),
             (f"{PAYROLL_LINK}2", {}, "domain:login.pay-roll.example", ("parent_domain", "login.pay-roll.example")),
+            ("pay-roll.example/a", {}, "domain:pay-roll.example", ("parent_domain", "pay-roll.example")),
+            ("Finance", {}, "category:Finance", ("category", "iw_fnnc")),
             (f"{TERMS.name} to:nobody", {}, TERMS.name, ("file", TERMS.name)),
             (TERMS.name, {"until_ms": 1}, TERMS.name, ("file", TERMS.name))):
         count = true_parts(truth, where_of(*pairs))

@@ -166,6 +166,12 @@ def values_of(kind: str) -> str:
         return "SELECT DISTINCT record, sha256, name FROM files"
     if kind == "threat":
         return "SELECT DISTINCT record, fold(value), value FROM facts WHERE kind = 'threat'"
+    if kind == "category":
+        known = {"busi": "business", "comp": "computers", "edu": "education", "fnnc": "finance", "game": "games",
+                 "news": "news", "shop": "shopping", "snet": "social networks", "srch": "search engines",
+                 "trvl": "travel", "vid": "video streaming"}
+        names = " ".join(f"WHEN 'iw_{code}' THEN '{name}'" for code, name in known.items())
+        return f"SELECT DISTINCT record, value, CASE value {names} END FROM facts WHERE kind = 'category'"
     kinds = DOMAINS if kind == "domain" else (kind,)
     return f"SELECT DISTINCT record, value, '' FROM facts WHERE kind IN ({', '.join(map(quote, kinds))})"
 

@@ -47,4 +47,8 @@ bool record_results(const struct message_record *record, struct arena *arena,
 bool record_findings(const struct message_record *record, struct arena *arena,
                      struct codec_list *out);
 
+/* The proxy's URL categories, in any case: "business" for "IW_busi", and back. Empty if not known. */
+struct slice web_category_name(struct slice code);
+struct slice web_category_code(struct slice name);
+
 #endif

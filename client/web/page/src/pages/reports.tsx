@@ -6,7 +6,7 @@
 import { useState } from 'preact/hooks';
 import { Obs, VerdictMark } from '../casebook/observable';
 import { quotaUntil } from '../casebook/verdicts';
-import { applianceName, byName, cluster, has } from '../live/cluster';
+import { applianceName, appliances, byName, cluster, has } from '../live/cluster';
 import { type Reply, read, useAnswer, useReply } from '../live/reply';
 import { Menu } from '../show/controls';
 import { Foreign } from '../show/foreign';
@@ -206,9 +206,13 @@ function FlowTable({ steps, view, daily }: { steps: FlowStep[]; view: View; dail
   );
 }
 
+/* A node beside the appliances has no mail of its own. */
+const sendsLogs = (serial: string) => appliances.value.some(one => one.serial === serial);
+
 function Sums({ flow, view }: { flow: Flow; view: View }) {
   const sums = sumsOf(flow.steps);
   const total = classes.reduce((sum, name) => sum + sums[name], 0);
+  const shares = flow.appliances.filter(one => one.messages > 0 || sendsLogs(one.serial));
   const share = (count: number) => t('percent', { n: ((100 * count) / Math.max(total, 1)).toFixed(1) });
   return (
     <section class="panel sums" aria-label={t('n_messages', { n: total })}>
@@ -230,8 +234,8 @@ function Sums({ flow, view }: { flow: Flow; view: View }) {
             </tr>
           ))}
           {!view.serial &&
-            flow.appliances.length > 1 &&
-            byName(flow.appliances).map(one => (
+            shares.length > 1 &&
+            byName(shares).map(one => (
               <tr>
                 <td class="dim">{t('on_machine', { name: applianceName(one.serial) })}</td>
                 <td class="num">
@@ -418,8 +422,8 @@ function Choices({ range, view, flow }: { range: Range; view: View; flow: Flow |
   const { serial, direction = 'both', ...period } = view;
   /* The flow of one appliance does not list the others. */
   const ofAll = useFlow(serial ? { ...period, ...(direction === 'web' ? { direction } : {}) } : null).value;
-  const appliances = [...byName(cluster.value?.members), ...((serial ? ofAll : flow)?.appliances ?? [])];
-  const serials = [...new Set(appliances.map(one => one.serial))];
+  const all = [...byName(cluster.value?.members), ...((serial ? ofAll : flow)?.appliances ?? [])];
+  const serials = [...new Set(all.map(one => one.serial))];
   return (
     <>
       <Menu
