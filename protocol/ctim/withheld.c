@@ -6,11 +6,15 @@
 #include "protocol/withheld.h"
 
 #include <ctype.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
+#include "base/hex.h"
+
 #define UTF8_SIZE_MAX 4
+#define ENCODED_SIZE_MIN 8 /* "a@b.cd" in base64. */
 #define MASK "..."
 /* A shorter subject, such as "spam", stands in texts by chance, and masking it there would reveal it. */
 #define QUOTED_SUBJECT_SIZE_MIN 8
@@ -165,39 +169,75 @@ static size_t internal_at(const struct withheld *withheld, struct slice text, si
     return 0;
 }
 
-/* Return addresses of lists write "@" as "=", and links as "%40". */
-static const char *const signs[] = {"=", "@", "%40", "%2540"};
-
-/* Not with "=", which stands in every query of a link. */
-static size_t any_address_at(struct slice text, size_t at)
+/* The size of this byte, in either case: as it is, or as a link escapes it once or twice. */
+static size_t byte_at(struct slice text, size_t at, char wanted)
 {
-    size_t sign = at + run_at(text, at, is_name_byte).size;
-    for (size_t i = 1; i < sizeof signs / sizeof signs[0] && sign > at; i++) {
-        if (has_at(text, sign, slice_of(signs[i]))) {
-            size_t domain = sign + strlen(signs[i]);
-            return domain + word_at(text, domain, is_name_byte).size - at;
+    const char *bytes = text.data;
+    uint8_t byte = 0;
+    if (at < text.size && bytes[at] == '%') {
+        const size_t size = wanted != '%' && has_at(text, at, slice_of("%25")) ? 5 : 3;
+        if (size <= text.size - at &&
+            hex_decode((struct slice){bytes + at + size - 2, 2}, &byte, 1) &&
+            tolower(byte) == tolower((unsigned char)wanted)) {
+            return size;
         }
     }
-    return 0;
+    return at < text.size && tolower((unsigned char)bytes[at]) == tolower((unsigned char)wanted);
 }
 
+/* Return addresses of lists, and their links, write "@" as "=". */
 static size_t address_at(struct slice text, size_t at, struct slice address)
 {
-    bool may_be = address.size > 0 && tolower(*(const unsigned char *)address.data) ==
-                                          tolower(((const unsigned char *)text.data)[at]);
-    const char *sign = may_be ? memrchr(address.data, '@', address.size) : NULL;
-    if (sign == NULL) {
-        return 0;
+    const char *wanted = address.data;
+    size_t end = at;
+    bool has_sign = false;
+    for (size_t i = 0; i < address.size; i++) {
+        size_t size = byte_at(text, end, wanted[i]);
+        size = size == 0 && wanted[i] == '@' ? byte_at(text, end, '=') : size;
+        if (size == 0) {
+            return 0;
+        }
+        has_sign = has_sign || wanted[i] == '@';
+        end += size;
     }
-    const struct slice name = {address.data, (size_t)(sign - (const char *)address.data)};
-    const struct slice domain = {sign + 1, address.size - name.size - 1};
-    for (size_t i = 0; i < sizeof signs / sizeof signs[0] && has_at(text, at, name); i++) {
-        size_t size = name.size + strlen(signs[i]);
-        if (has_at(text, at + name.size, slice_of(signs[i])) && has_at(text, at + size, domain)) {
-            return size + domain.size;
+    return has_sign ? end - at : 0;
+}
+
+/* Whether it ends in a dot and at least two letters, and has something before them. */
+static bool looks_like_domain(struct slice name)
+{
+    const char *bytes = name.data;
+    size_t from = name.size;
+    while (from > 0 && isalpha((unsigned char)bytes[from - 1])) {
+        from--;
+    }
+    return name.size - from >= 2 && from > 2 && bytes[from - 1] == '.';
+}
+
+/* Whether a link has a value here, and not the name of a parameter. */
+static bool begins_value(struct slice text, size_t at)
+{
+    static const size_t sizes[] = {1, 3};
+    bool found = false;
+    for (size_t i = 0; i < sizeof sizes / sizeof sizes[0] && at >= sizes[i]; i++) {
+        for (const char *mark = "=/#"; *mark != '\0'; mark++) {
+            found = found || byte_at(text, at - sizes[i], *mark) == sizes[i];
         }
     }
-    return 0;
+    return found;
+}
+
+/* "=" stands in every query, so it counts only in a value: "?u=ann=example.org". */
+static size_t any_address_at(struct slice text, size_t at)
+{
+    const size_t sign = at + run_at(text, at, is_name_byte).size;
+    const size_t at_size = sign > at ? byte_at(text, sign, '@') : 0;
+    const size_t size = sign > at && at_size == 0 ? byte_at(text, sign, '=') : at_size;
+    if (size == 0 || (at_size == 0 && !begins_value(text, at))) {
+        return 0;
+    }
+    const struct slice domain = word_at(text, sign + size, is_name_byte);
+    return at_size > 0 || looks_like_domain(domain) ? sign + size + domain.size - at : 0;
 }
 
 /* A web request names nobody, a later part of a message may not, and a long list is cut. */
@@ -221,19 +261,122 @@ static size_t listed_recipient_at(const struct message_record *record, struct sl
     return size;
 }
 
-static size_t recipient_at(const struct withheld *withheld, struct slice text, size_t at)
+/* ---- Addresses in base64 and in hexadecimal, as phishing links and newsletters have them ---- */
+
+/* Of the standard alphabet, and of that for URLs (RFC 4648). -1: it is no digit. */
+static int base64_value(char byte)
+{
+    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    const char *found = memchr(digits, byte, sizeof digits - 1);
+    const int for_urls = byte == '-' ? 62 : byte == '_' ? 63 : -1;
+    return found != NULL ? (int)(found - digits) : for_urls;
+}
+
+static int hex_value(char byte)
+{
+    static const char digits[] = "0123456789abcdef";
+    const char *found = memchr(digits, tolower((unsigned char)byte), sizeof digits - 1);
+    return found != NULL ? (int)(found - digits) : -1;
+}
+
+static bool is_base64_byte(char byte)
+{
+    return base64_value(byte) >= 0;
+}
+
+static const struct encoding {
+    int (*value)(char byte);
+    unsigned bit_count; /* Of a digit. */
+    size_t group_size;  /* Digits that make whole bytes. */
+} encodings[] = {{base64_value, 6, 4}, {hex_value, 4, 2}};
+
+/* Bytes that are not printable ASCII become blanks, and so do those with a foreign digit. */
+static struct slice decode(const struct encoding *encoding, struct slice digits, char *out)
+{
+    uint32_t bits = 0;
+    unsigned bit_count = 0;
+    size_t size = 0;
+    for (size_t i = 0; i < digits.size; i++) {
+        const int value = encoding->value(((const char *)digits.data)[i]);
+        bits = value < 0 ? UINT32_MAX : bits << encoding->bit_count | (unsigned)value;
+        bit_count += encoding->bit_count;
+        if (bit_count >= CHAR_BIT) {
+            bit_count -= CHAR_BIT;
+            const unsigned byte = bits >> bit_count & UCHAR_MAX;
+            out[size++] = (char)(value >= 0 && byte > ' ' && byte <= '~' ? byte : ' ');
+        }
+    }
+    return (struct slice){out, size};
+}
+
+/* Strict, because random tokens are decoded, too. */
+static bool has_any_address(struct slice text)
+{
+    for (size_t at = 1; at < text.size; at++) {
+        const size_t size = byte_at(text, at, '@');
+        if (size > 0 && is_name_byte(((const char *)text.data)[at - 1]) &&
+            looks_like_domain(word_at(text, at + size, is_name_byte))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A decoded text has noise around its words, so a recipient may begin anywhere. */
+static bool has_decoded_recipient(const struct message_record *record, bool takes_any,
+                                  struct slice text)
+{
+    bool found = takes_any && has_any_address(text);
+    const bool may_have = record != NULL && (memchr(text.data, '@', text.size) != NULL ||
+                                             memmem(text.data, text.size, "%40", 3) != NULL);
+    for (size_t at = 0; may_have && at < text.size && !found; at++) {
+        found = ((const char *)text.data)[at] != ' ' && listed_recipient_at(record, text, at) > 0;
+    }
+    return found;
+}
+
+/* The whole run of digits. A path or a prefix may stand before the address, so each offset is tried. */
+static size_t encoded_recipient_at(const struct message_record *record, bool takes_any,
+                                   struct slice text, size_t at)
+{
+    char decoded[RECORD_KEY_SIZE_MAX];
+    const struct slice run = run_at(text, at, is_base64_byte);
+    bool found = run.size > sizeof decoded;
+    for (size_t i = 0; i < sizeof encodings / sizeof encodings[0]; i++) {
+        for (size_t offset = 0;
+             offset < encodings[i].group_size && offset + ENCODED_SIZE_MIN <= run.size && !found;
+             offset++) {
+            const struct slice digits = {(const char *)run.data + offset, run.size - offset};
+            found =
+                has_decoded_recipient(record, takes_any, decode(&encodings[i], digits, decoded));
+        }
+    }
+    return found ? run.size : 0;
+}
+
+/* ---- The finders ---- */
+
+/* With `takes_any`, every address counts as a recipient. */
+static size_t some_recipient_at(const struct message_record *record, bool takes_any,
+                                struct slice text, size_t at)
 {
     if (!begins_word(text, at)) {
         return 0;
     }
-    size_t size = withheld->record != NULL ? listed_recipient_at(withheld->record, text, at) : 0;
-    return size > 0 || lists_all_recipients(withheld->record) ? size : any_address_at(text, at);
+    size_t size = record != NULL ? listed_recipient_at(record, text, at) : 0;
+    size = size == 0 && takes_any ? any_address_at(text, at) : size;
+    return size > 0 ? size : encoded_recipient_at(record, takes_any, text, at);
+}
+
+static size_t recipient_at(const struct withheld *withheld, struct slice text, size_t at)
+{
+    return some_recipient_at(withheld->record, !lists_all_recipients(withheld->record), text, at);
 }
 
 static bool has_listed_recipient(const struct message_record *record, struct slice value)
 {
     for (size_t at = 0; at < value.size && record != NULL; at++) {
-        if (begins_word(value, at) && listed_recipient_at(record, value, at) > 0) {
+        if (some_recipient_at(record, false, value, at) > 0) {
             return true;
         }
     }
