@@ -469,16 +469,31 @@ static bool begins_with_one_of(struct slice text, const char *bytes)
     return text.size > 0 && strchr(bytes, *(const char *)text.data) != NULL;
 }
 
-/* As RFC 3986, 6.2.3: without the default port, and with "/" for an empty path. */
+/* The digits of a port without their leading zeros; empty for a colon alone and for `usual`. */
+static struct slice unify_port(struct slice port, const char *usual)
+{
+    const char *bytes = port.data;
+    size_t from = port.size > 0 ? 1 : 0;
+    if (all_digits(bytes + from, port.size - from)) {
+        while (from + 1 < port.size && bytes[from] == '0') {
+            from++;
+        }
+    }
+    const struct slice digits = part(port, from, port.size);
+    return slice_equal(digits, slice_of(usual + 1)) ? (struct slice){0} : digits;
+}
+
+/* As RFC 3986, 6.2.3: without an empty or default port, and with "/" for an empty path. */
 static size_t unify_url(char *url, size_t size)
 {
     char host[DOMAIN_SIZE_MAX + 1];
     const struct url_parts old = split_url((struct slice){.data = url, .size = size});
-    bool is_default = slice_equal(old.port, slice_of(default_port(url, size)));
+    const struct slice port = unify_port(old.port, default_port(url, size));
     const struct slice parts[] = {
         old.before_host,
         unify_host(old.host, host),
-        is_default ? (struct slice){0} : old.port,
+        slice_of(port.size > 0 ? ":" : ""),
+        port,
         slice_of(old.rest.size == 0 || begins_with_one_of(old.rest, "?#") ? "/" : ""),
         old.rest,
     };
