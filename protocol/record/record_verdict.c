@@ -51,6 +51,8 @@ static const struct {
     {"Threat Level=0", NULL},
     {"Threat Level=* Category=Phish", "phishing"},
     {"Threat Level=", "outbreak"},
+    {"Virus Threat Level=0", NULL},
+    {"Virus Threat Level=", "outbreak"},
     {"Forged Email Detection", "forged"},
     {"SDR: Consolidated Sender Threat Level: * Threat Category: Phishing", "phishing"},
     {"SDR: Consolidated Sender Reputation: * Threat Category: Phishing", "phishing"},
@@ -86,6 +88,8 @@ static const struct {
     {"CASE social", "marketing"},
     {"* VIRAL", "virus"},
     {"* REPAIRED", "virus"},
+    {"* UNSCANNABLE", "unscanned"},
+    {"* ENCRYPTED", "unscanned"},
 };
 
 /* Blanks in quotes do not end a word. */
