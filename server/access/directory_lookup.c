@@ -52,9 +52,10 @@ static bool print_user_filter(struct directory_link *link, const struct director
            buffer_append(out, "", 1);
 }
 
-/* At most two entries below the base, with their names. The caller frees `*out` in any case. */
+/* At most two entries below the base, with their names; `*has_more` says that the server left some
+ * out, as it may under a limit of its own (RFC 4511, 4.5.1.4). The caller frees `*out` in any case. */
 static struct status search_users(struct directory_link *link, const struct directory_place *place,
-                                  const char *name, LDAPMessage **out)
+                                  const char *name, LDAPMessage **out, bool *has_more)
 {
     struct buffer filter = {0};
     char attribute[RPC_NAME_SIZE_MAX + 1];
@@ -66,8 +67,8 @@ static struct status search_users(struct directory_link *link, const struct dire
                                        filter.data, attributes, 0, NULL, NULL, NULL, 2, out)
             : LDAP_NO_MEMORY;
     buffer_release(&filter);
-    const struct status status =
-        directory_link_status(link, code == LDAP_SIZELIMIT_EXCEEDED ? LDAP_SUCCESS : code);
+    *has_more = code == LDAP_SIZELIMIT_EXCEEDED;
+    const struct status status = directory_link_status(link, *has_more ? LDAP_SUCCESS : code);
     return failed(status) ? wrap(status, "search %s", (const char *)place->base.data) : OK;
 }
 
@@ -131,12 +132,12 @@ static bool take_name(struct berval **values, struct directory_user *user)
 }
 
 static void take_entry(struct directory_link *link, const struct directory_place *place,
-                       LDAPMessage *found, struct directory_user *user)
+                       LDAPMessage *found, bool has_more, struct directory_user *user)
 {
     const int count = link->ldap->count_entries(link->handle, found);
-    if (count != 1) {
-        user->reason = count > 1 ? "several entries have this name"
-                                 : "no entry has this name and passes the filter";
+    if (count != 1 || has_more) {
+        user->reason = count > 1 || has_more ? "several entries have this name"
+                                             : "no entry has this name and passes the filter";
         return;
     }
     LDAPMessage *entry = link->ldap->first_entry(link->handle, found);
@@ -154,12 +155,13 @@ struct status directory_look_up(struct directory_link *link, const struct direct
                                 struct directory_user *user)
 {
     LDAPMessage *found = NULL;
+    bool has_more = false;
     user->dn[0] = '\0';
     user->role = RPC_ROLE_ANYONE;
     user->reason = "the entry is in none of the groups";
-    struct status status = search_users(link, place, user->name, &found);
+    struct status status = search_users(link, place, user->name, &found, &has_more);
     if (!failed(status)) {
-        take_entry(link, place, found, user);
+        take_entry(link, place, found, has_more, user);
     }
     (void)link->ldap->msgfree(found);
     bool is_member = false;
@@ -177,7 +179,8 @@ struct status directory_check_place(struct directory_link *link,
                                     const struct directory_place *place)
 {
     LDAPMessage *found = NULL;
-    struct status status = search_users(link, place, NULL, &found);
+    bool has_more = false;
+    struct status status = search_users(link, place, NULL, &found, &has_more);
     if (!failed(status) && link->ldap->count_entries(link->handle, found) < 1) {
         status = fail(STATUS_UNREACHABLE, "no entry below the base has %s and passes the filter",
                       (const char *)place->attribute.data);

@@ -13,7 +13,8 @@ BASE = "dc=example,dc=test"
 READER = f"cn=muster,{BASE}"
 READER_PASSWORD = "what muster reads with, 91c4"
 
-# Like Active Directory, it accepts a DN with an empty password, as an anonymous bind.
+# Like Active Directory, it accepts a DN with an empty password, as an anonymous bind. Like a hardened server, it gives
+# one entry for a search, even if two match.
 CONFIG = """include /etc/ldap/schema/core.schema
 include /etc/ldap/schema/cosine.schema
 include /etc/ldap/schema/nis.schema
@@ -26,6 +27,7 @@ database mdb
 suffix "{base}"
 directory {folder}/data
 dbnosync
+sizelimit 1
 access to attrs=userPassword by anonymous auth
 access to * by dn.exact="{reader}" read
 """
