@@ -67,15 +67,48 @@ static json_t *keys_of(const struct search_choice *choice, bool is_loose)
     return archive_query_all(all);
 }
 
-/* A choice that its keys do not decide cannot exclude anything here. */
+/* Add the choice to the values of its field, if it is a single key. */
+static bool add_value(json_t *fields, const struct search_choice *choice, bool is_loose)
+{
+    char field[ARCHIVE_FIELD_SIZE];
+    struct arena arena = {0};
+    struct record_key_list keys = {0};
+    bool is_added =
+        !failed(record_question(choice->kind, choice->text, &arena, &keys)) && keys.count == 1;
+    if (is_added) {
+        const struct record_key *key = keys.items;
+        archive_document_key_field(key->kind, field);
+        if (json_object_get(fields, field) == NULL) {
+            const bool takes_overflow = is_loose && record_key_may_be_missing(key->kind);
+            (void)json_object_set_new(
+                fields, field, json_pack("[s*]", takes_overflow ? RECORD_KEY_OVERFLOW : NULL));
+        }
+        is_added = json_array_append_new(json_object_get(fields, field),
+                                         json_stringn(key->value.data, key->value.size)) == 0;
+    }
+    arena_release(&arena);
+    return is_added;
+}
+
+/* A choice that its keys do not decide cannot exclude anything here. OpenSearch takes 1,024 clauses
+ * in a query, fewer than a full case has choices, so the values of one field share a clause. */
 static json_t *clause_of(const struct search_term *term)
 {
     json_t *choices = json_array();
+    json_t *fields = json_object();
     for (size_t i = 0; i < term->count; i++) {
-        if (!term->excludes || search_choice_is_key(&term->choices[i])) {
-            choices = archive_query_add(choices, keys_of(&term->choices[i], !term->excludes));
+        const struct search_choice *choice = &term->choices[i];
+        if ((!term->excludes || search_choice_is_key(choice)) &&
+            !add_value(fields, choice, !term->excludes)) {
+            choices = archive_query_add(choices, keys_of(choice, !term->excludes));
         }
     }
+    for (void *at = json_object_iter(fields); at != NULL; at = json_object_iter_next(fields, at)) {
+        choices =
+            archive_query_add(choices, json_pack("{s:{s:O}}", "terms", json_object_iter_key(at),
+                                                 json_object_iter_value(at)));
+    }
+    json_decref(fields);
     return term->excludes ? json_pack("{s:{s:o}}", "bool", "must_not", choices)
                           : archive_query_any(choices);
 }

@@ -79,6 +79,16 @@ def check_text(cluster: Cluster, _archive: Archive) -> None:
             check(mids(search(cluster, key="file", value=name)) == [300 + i], f"{name} is compared as it is")
 
 
+def check_large_case(cluster: Cluster, _archive: Archive) -> None:
+    """OpenSearch takes 1,024 clauses in a query, and each address counts as sender and as From header."""
+    addresses = [f"nobody{number}@example.org" for number in range(499)] + ["list@example.org"]
+    case = cluster.call("case.new", {})["case"]
+    for first in range(0, len(addresses), 100):
+        observables = [{"type": "email", "value": one} for one in addresses[first:first + 100]]
+        cluster.call("case.add", {"case": case["id"], "observables": observables})
+    check(ask_whole(cluster, "report.affected", {"case_id": case["id"]})["messages"] == 130, "all its mail is found")
+
+
 def check_late_part(cluster: Cluster, archive: Archive) -> None:
     """The release comes after the cluster has deleted the start of its message."""
     submit(cluster, [tail(200, NOW)])
@@ -131,5 +141,5 @@ def test(ports: list[int]) -> None:
         cluster = Cluster(world, 1, log_level="info", **STEADY)
         cluster.form()
         archive = Archive(cluster, ports[:1])
-        for step in (fill, check_pages, check_text, check_late_part, check_failures):
+        for step in (fill, check_pages, check_text, check_large_case, check_late_part, check_failures):
             step(cluster, archive)
