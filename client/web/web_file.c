@@ -250,13 +250,22 @@ static struct status write_report(struct web_node *node, struct slice session, s
     return good ? status : fail(STATUS_NO_MEMORY, "write a file");
 }
 
-/* One page of `query->list`. `query->after` moves on, and is empty at the end. */
+struct affected_file {
+    struct rpc_affected_query query;
+    struct arena arena;
+    /* What any page has lacked: each is a search of its own. */
+    bool is_cut;
+    uint64_t missing_until_ms;
+};
+
+/* One page of the query's list. Its `after` moves on, and is empty at the end. */
 static struct status add_affected(struct web_node *node, const struct connection_request *ask,
-                                  struct rpc_affected_query *query, struct arena *arena,
-                                  struct buffer *out, struct connection_error *error)
+                                  struct affected_file *file, struct buffer *out,
+                                  struct connection_error *error)
 {
+    struct rpc_affected_query *query = &file->query;
     struct rpc_affected page = {0};
-    struct status status = web_node_call(node, ask, arena, &page, error);
+    struct status status = web_node_call(node, ask, &file->arena, &page, error);
     const struct rpc_affected_list *lists = page.lists.items;
     bool done = true;
     query->after = (struct slice){0};
@@ -264,12 +273,16 @@ static struct status add_affected(struct web_node *node, const struct connection
         done = done && affected_csv_rows(out, &lists[i]);
         query->after = lists[i].next.size > 0 ? lists[i].next : query->after;
     }
-    if (!failed(status) && !page.complete && query->after.size == 0) {
+    file->is_cut = file->is_cut || !page.complete;
+    if (page.freshness.missing.until_ms > file->missing_until_ms) {
+        file->missing_until_ms = page.freshness.missing.until_ms;
+    }
+    if (!failed(status) && file->is_cut && query->after.size == 0) {
         done =
             done && csv_text(out, slice_of(CSV_INCOMPLETE ": the search finds too much"), "\r\n");
     }
     if (!failed(status) && query->after.size == 0) {
-        done = done && print_missing(out, page.freshness.missing.until_ms);
+        done = done && print_missing(out, file->missing_until_ms);
     }
     return done ? status : fail(STATUS_NO_MEMORY, "write a file");
 }
@@ -278,23 +291,23 @@ static struct status write_affected(struct web_node *node, const struct web_requ
                                     struct buffer *out, struct connection_error *error)
 {
     static const char titles[] = CSV_MARK AFFECTED_CSV_TITLES;
-    struct arena arena = {0};
-    struct rpc_affected_query query = {0};
+    struct affected_file file = {0};
     const struct connection_request ask = {
         .method = RPC_REPORT_AFFECTED,
-        .params = &query,
+        .params = &file.query,
         .options = {.session = request->session, .download = true}};
-    struct status status = json_params(&rpc_affected_query_codec, request->params, &arena, &query);
-    if (!failed(status) && query.list.size == 0) {
+    struct status status =
+        json_params(&rpc_affected_query_codec, request->params, &file.arena, &file.query);
+    if (!failed(status) && file.query.list.size == 0) {
         status = fail(STATUS_INVALID, "name a `list`");
     }
     if (!failed(status) && !buffer_append(out, titles, sizeof titles - 1)) {
         status = fail(STATUS_NO_MEMORY, "write a file");
     }
-    for (bool more = !failed(status); more; more = !failed(status) && query.after.size > 0) {
-        status = add_affected(node, &ask, &query, &arena, out, error);
+    for (bool more = !failed(status); more; more = !failed(status) && file.query.after.size > 0) {
+        status = add_affected(node, &ask, &file, out, error);
     }
-    arena_release(&arena);
+    arena_release(&file.arena);
     return status;
 }
 

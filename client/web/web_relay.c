@@ -25,6 +25,7 @@
 #define ANSWER_SIZE_MAX ((size_t)4 << 20U) /* Beyond it, no further observable is looked up. */
 #define TOO_MANY "too-many-messages-warning"
 #define INCOMPLETE "archive-warning"
+#define INCOMPLETE_TILE "archive error"
 #define SCHEMA_VERSION "1.1.3"
 
 /* One request. */
@@ -123,6 +124,13 @@ static struct status add_warning(struct inquiry *inquiry, const char *code, json
 {
     json_t *warning = json_pack("{ss ss so}", "type", "warning", "code", code, "message", message);
     return unless_out_of_memory(json_array_append_new(inquiry->warnings, warning) == 0);
+}
+
+static bool print_error(const char *code, const char *message, struct buffer *out)
+{
+    return buffer_print(out,
+                        "{\"errors\":[{\"type\":\"fatal\",\"code\":\"%s\",\"message\":\"%s\"}]}",
+                        code, message);
 }
 
 static struct rpc_relay_question question_of(const json_t *observable)
@@ -267,7 +275,12 @@ static struct status ask_for_tile(const struct inquiry *inquiry, struct rpc_rela
     struct rpc_relay_data answer = {0};
     question.authorization = inquiry->authorization;
     struct status status = call_node(inquiry, RPC_RELAY_TILE, &question, &arena, &answer);
-    if (!failed(status)) {
+    if (!failed(status) && answer.missing.until_ms != 0) {
+        /* A chart has no place for a warning, and the cloud would keep its low numbers. */
+        status = unless_out_of_memory(print_error(
+            INCOMPLETE_TILE,
+            "muster's archive did not answer; choose a shorter period or try again", out));
+    } else if (!failed(status)) {
         status = unless_out_of_memory(buffer_print(out, "{\"data\":%.*s}", SLICE_ARG(answer.data)));
     }
     arena_release(&arena);
@@ -397,9 +410,7 @@ static bool write_error(enum status_code code, struct buffer *out)
         i++;
     }
     buffer_clear(out);
-    return buffer_print(out,
-                        "{\"errors\":[{\"type\":\"fatal\",\"code\":\"%s\",\"message\":\"%s\"}]}",
-                        rows[i].code, rows[i].message);
+    return print_error(rows[i].code, rows[i].message, out);
 }
 
 static const struct route *find_route(const char *path)

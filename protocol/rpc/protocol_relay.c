@@ -16,6 +16,7 @@ const struct codec rpc_relay_tile_codec =
 
 static const struct codec_field relay_data_fields[] = {
     CODEC_FIELD(struct rpc_relay_data, 1, data, CODEC_TEXT, RELAY_ANSWER_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct rpc_relay_data, 2, missing, CODEC_MESSAGE, 0, &rpc_missing_codec),
 };
 const struct codec rpc_relay_data_codec =
     CODEC(struct rpc_relay_data, "relay_data", relay_data_fields);

@@ -18,16 +18,21 @@
 #include "search/reads.h"
 
 /* Takes `data` over; NULL: memory ran out. */
-static void reply_data(struct call *call, json_t *data)
+static void reply_part(struct call *call, json_t *data, struct rpc_missing missing)
 {
     char *text = json_dumps(data, JSON_COMPACT);
     if (text == NULL) {
         call_fail(call, fail(STATUS_NO_MEMORY, "answer the cloud"));
     } else {
-        call_reply(call, &(struct rpc_relay_data){.data = slice_of(text)});
+        call_reply(call, &(struct rpc_relay_data){.data = slice_of(text), .missing = missing});
     }
     free(text);
     json_decref(data);
+}
+
+static void reply_data(struct call *call, json_t *data)
+{
+    reply_part(call, data, (struct rpc_missing){0});
 }
 
 /* ---- relay.tile ---- */
@@ -42,6 +47,8 @@ struct tile_job {
 static void run_tile(struct read_job *read)
 {
     struct tile_job *job = (struct tile_job *)read;
+    json_decref(job->content);
+    job->report.status = OK;
     job->content = tile_fill(&job->report, &job->query);
     read->status = job->report.status;
 }
@@ -52,7 +59,7 @@ static void on_tile(struct read_job *read)
     if (!read->call->answered && failed(read->status)) {
         call_fail(read->call, read->status);
     } else if (!read->call->answered) {
-        reply_data(read->call, json_incref(job->content));
+        reply_part(read->call, json_incref(job->content), read->reach.missing);
     }
     json_decref(job->content);
     arena_release(&job->report.arena);
@@ -69,8 +76,10 @@ static void begin_tile(struct call *call, const struct tile_query *query)
         call_fail(call, fail(STATUS_NO_MEMORY, "make a tile"));
         return;
     }
-    job->read = (struct read_job){.call = call, .run = run_tile, .done = on_tile};
+    job->read =
+        (struct read_job){.call = call, .run = run_tile, .may_reach = true, .done = on_tile};
     job->report.store = call->daemon->store;
+    job->report.reach = &job->read.reach;
     job->report.end_at_ms = now_ms + (span_ms < REPORT_MS_MAX ? span_ms : REPORT_MS_MAX);
     job->query = *query;
     reads_begin(&job->read);

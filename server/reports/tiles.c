@@ -104,19 +104,28 @@ static json_t *make_bar(const struct filling *filling, const struct rpc_flow_ste
                      "values", values);
 }
 
-static json_t *fill_flow(const struct filling *filling)
+/* False if memory ran out. Unlike report_step(), it continues in the archive. */
+static bool count_flow(const struct filling *filling, struct rpc_flow *out)
 {
     const struct rpc_flow_query asked = {.from_ms = filling->from_ms,
                                          .until_ms = filling->until_ms,
                                          .step =
                                              slice_of(filling->query->days == 1 ? "hour" : "day")};
-    struct rpc_flow flow = {.appliances.items =
-                                arena_alloc(&filling->report->arena, RPC_MEMBERS_MAX,
-                                            sizeof(struct rpc_flow_appliance))};
-    if (flow.appliances.items == NULL) {
+    *out =
+        (struct rpc_flow){.appliances.items = arena_alloc(&filling->report->arena, RPC_MEMBERS_MAX,
+                                                          sizeof(struct rpc_flow_appliance))};
+    if (out->appliances.items != NULL) {
+        report_flow(filling->report, &asked, out);
+    }
+    return out->appliances.items != NULL;
+}
+
+static json_t *fill_flow(const struct filling *filling)
+{
+    struct rpc_flow flow;
+    if (!count_flow(filling, &flow)) {
         return NULL;
     }
-    report_flow(filling->report, &asked, &flow);
     const struct rpc_flow_step *steps = flow.steps.items;
     json_t *keys = json_array();
     json_t *bars = json_array();
@@ -139,13 +148,23 @@ static json_t *make_metric(const char *icon, const char *label, uint64_t value)
 /* KNOWN: the icon "warning". INFERRED: "email". */
 static json_t *fill_threats(const struct filling *filling)
 {
-    const struct report_scope scope = {.from_ms = filling->from_ms, .until_ms = filling->until_ms};
-    struct rpc_flow_step sums;
-    report_step(filling->report, &scope, &sums);
-    return json_pack(
-        "{s[oooo]}", "data", make_metric("email", "Messages", (uint64_t)count_all(&sums)),
-        make_metric("email", "Spam", sums.spam), make_metric("warning", "Threats", sums.threat),
-        make_metric("warning", "Threats delivered", sums.threat_delivered));
+    struct rpc_flow flow;
+    struct rpc_flow_step sums = {0};
+    uint64_t messages = 0;
+    if (!count_flow(filling, &flow)) {
+        return NULL;
+    }
+    const struct rpc_flow_step *steps = flow.steps.items;
+    for (size_t i = 0; i < flow.steps.count; i++) {
+        messages += (uint64_t)count_all(&steps[i]);
+        sums.spam += steps[i].spam;
+        sums.threat += steps[i].threat;
+        sums.threat_delivered += steps[i].threat_delivered;
+    }
+    return json_pack("{s[oooo]}", "data", make_metric("email", "Messages", messages),
+                     make_metric("email", "Spam", sums.spam),
+                     make_metric("warning", "Threats", sums.threat),
+                     make_metric("warning", "Threats delivered", sums.threat_delivered));
 }
 
 /* ---- Top lists ---- */

@@ -11,11 +11,12 @@ import sys
 from collections.abc import Callable
 
 from opensearch import OpenSearch
+import daily
 import invented
 import reading
 import writing
 
-PARTS = ("writing", "reading", "site")
+PARTS = ("writing", "reading", "site", "daily")
 
 
 def run_together(tests: dict[str, Callable[[], None]]) -> None:
@@ -50,6 +51,7 @@ def main() -> None:
             return
         ports = [options.port] if options.port else stack.enter_context(OpenSearch(options.home, 1)).ports
         tests = {"writing": lambda: writing.test(ports), "reading": lambda: reading.test(ports),
+                 "daily": lambda: daily.test(ports),
                  "site": lambda: invented.test(ports, options.seed, options.mails, options.every)}
         run_together({name: tests[name] for name in ([options.only] if options.only else PARTS)})
 

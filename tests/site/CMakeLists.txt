@@ -14,6 +14,7 @@ set_tests_properties(site.compare PROPERTIES COST 45)
 add_library(shifted_clock MODULE shifted_clock.c)
 target_compile_definitions(shifted_clock PRIVATE _GNU_SOURCE)
 add_test(NAME site.outages COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/outages.py)
-set_tests_properties(site.outages PROPERTIES
+add_test(NAME site.tiles COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/tiles_test.py)
+set_tests_properties(site.outages site.tiles PROPERTIES
     TIMEOUT 1200 LABELS "long;released" COST 30
     ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};MUSTER_TIMEOUT_S=1160")

@@ -6,8 +6,10 @@ import os
 import pathlib
 import random
 import socket
+import struct
 import subprocess
 import sys
+import time
 
 import syslog_relay
 from company import GATEWAYS, PROXIES
@@ -23,6 +25,22 @@ from web_test import Browser, begin, password_of  # noqa: E402
 __all__ = ["Failure", "Installation", "RpcError", "World", "check", "wait_for"]
 OPERATOR = "anna"
 RESTARTS = 3
+
+
+class Clock:
+    """That of every program that is started from now on; see shifted_clock.c."""
+
+    def __init__(self, world: World, at: float) -> None:
+        self.file = os.open(f"{world.directory}/clock", os.O_CREAT | os.O_WRONLY, 0o644)
+        self.set(at)
+        library = pathlib.Path(world.directory, "shifted_clock.so")
+        library.write_bytes(pathlib.Path(world.build, "tests/site/libshifted_clock.so").read_bytes())
+        os.environ.update(SHIFTED_CLOCK=f"{world.directory}/clock",
+                          LD_PRELOAD=f"{library} {os.environ.get('LD_PRELOAD', '')}",
+                          ASAN_OPTIONS=f"{os.environ.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0")
+
+    def set(self, at: float) -> None:
+        os.pwrite(self.file, struct.pack("q", int(at - time.time()) + 1), 0)
 
 
 class Installation:

@@ -10,11 +10,9 @@ SPDX-License-Identifier: Apache-2.0
 import argparse
 import collections
 import json
-import os
 import pathlib
 import random
 import re
-import struct
 import time
 
 import revisions
@@ -22,7 +20,7 @@ from answers import Answers
 from company import GATEWAYS, PROXIES
 from compare import Comparison, numbered
 from expected import open_truth
-from installation import OPERATOR, Failure, Installation, World, check, wait_for
+from installation import OPERATOR, Clock, Failure, Installation, World, check, wait_for
 from make_site import add_plan_options, plan_of, write_site
 from questions import Export
 from receivers import Log, Machine, stop_feeds
@@ -38,22 +36,6 @@ from web_test import Browser, begin, password_of
 SILENT_STEPS = 6
 # With the export, these see every record.
 SHORT_TOPICS = ("everything", "stories", "hours", "appliances")
-
-
-class Clock:
-    """That of every program that is started from now on; see shifted_clock.c."""
-
-    def __init__(self, world: World, at: float) -> None:
-        self.file = os.open(f"{world.directory}/clock", os.O_CREAT | os.O_WRONLY, 0o644)
-        self.set(at)
-        library = pathlib.Path(world.directory, "shifted_clock.so")
-        library.write_bytes(pathlib.Path(world.build, "tests/site/libshifted_clock.so").read_bytes())
-        os.environ.update(SHIFTED_CLOCK=f"{world.directory}/clock",
-                          LD_PRELOAD=f"{library} {os.environ.get('LD_PRELOAD', '')}",
-                          ASAN_OPTIONS=f"{os.environ.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0")
-
-    def set(self, at: float) -> None:
-        os.pwrite(self.file, struct.pack("q", int(at - time.time()) + 1), 0)
 
 
 class ThreeNodes(Installation):

@@ -39,6 +39,7 @@ extern const struct codec rpc_relay_tile_codec;
 
 struct rpc_relay_data {
     struct slice data; /* JSON, in the cloud's shape: a tile, or a list of tiles or links. */
+    struct rpc_missing missing; /* From the numbers of a tile. */
 };
 extern const struct codec rpc_relay_data_codec;
 
