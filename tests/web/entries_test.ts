@@ -13,7 +13,7 @@ test('an appliance is added only after its host key was shown, and is then check
     await page.getByLabel('Name', { exact: true }).fill('esa2');
     await page.getByLabel('Serial number').fill('S2');
     await page.getByLabel('SSH address').fill('esa2.corp.test');
-    await page.getByRole('button', { name: 'Show its host key' }).click();
+    await page.getByRole('button', { name: 'Show its keys' }).click();
     await page.getByText('SHA256:shown').waitFor();
     assert.deepEqual(stage.calls('appliance.add'), []);
     await page.getByRole('button', { name: 'Trust and save' }).click();
@@ -26,6 +26,27 @@ test('an appliance is added only after its host key was shown, and is then check
     await page.getByRole('dialog').getByText('seen, unproven').waitFor();
     await page.getByText('Transcript').click();
     await page.getByText('DEREGISTER - <b>End</b> it.').waitFor();
+  });
+});
+
+test('the password of a REST API is sent only after its certificate was shown', async () => {
+  await stage.visit({ at: 'cloud' }, async page => {
+    await page.getByRole('button', { name: 'Add an appliance' }).click();
+    await page.getByLabel('Name', { exact: true }).fill('esa3');
+    await page.getByLabel('Serial number').fill('S3');
+    await page.getByLabel('URL of the REST API').fill('https://esa3.corp.test');
+    await page.getByLabel('Password on the appliance').fill('a passphrase');
+    await page.getByRole('button', { name: 'Show its keys' }).click();
+    await page.getByText('sha256//shown').waitFor();
+    assert.equal(stage.calls('appliance.identify').at(-1)?.password, undefined);
+    await page.getByRole('button', { name: 'Trust and save' }).click();
+    await page.getByText('Not seen: no SSH').waitFor();
+    const added = stage.calls('appliance.add').at(-1);
+    assert.deepEqual([added?.certificate, added?.password], ['sha256//shown', 'a passphrase']);
+
+    await page.getByRole('button', { name: 'Actions for esa3' }).click();
+    await page.getByRole('menuitem', { name: 'Check' }).click();
+    await page.getByRole('dialog').getByText('it refused the password').waitFor();
   });
 });
 

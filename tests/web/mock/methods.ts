@@ -437,16 +437,27 @@ function cloudMethods(world: World, confirmed: Set<string>) {
     },
     'appliance.list': () => ({ appliances: world.appliances }),
     'appliance.access': () => ({ entries: world.entries, public_key: 'ssh-rsa AAAA muster' }),
-    'appliance.identify': () => ({ host_key: 'SHA256:shown' }),
-    'appliance.add': ({ name, serial, ssh, ssh_user, host_key }) => {
+    'appliance.identify': ({ ssh, rest_url, rest_ca }) => ({
+      ...(ssh && { host_key: 'SHA256:shown' }),
+      ...(rest_url && !rest_ca && { certificate: 'sha256//shown' }),
+    }),
+    'appliance.add': ({ name, serial, ssh, ssh_user, rest_url }) => {
       world.entries = world.entries.filter(entry => entry.name !== name);
-      world.entries.push({ name, serial, ssh: `${ssh_user}@${ssh}`, host_key, registration: 'unchecked' });
+      world.entries.push({
+        name,
+        serial,
+        ...(ssh && { ssh: `${ssh_user}@${ssh}`, registration: 'unchecked' as const }),
+        ...(rest_url && { rest_url, rest: 'unchecked' as const }),
+      });
       return { entries: world.entries };
     },
     'appliance.check': ({ name }) => {
       const entry = world.entries.find(one => one.name === name);
       if (!entry) {
         throw refused('appliance_changed', 'An appliance was added, changed or removed meanwhile.', '');
+      }
+      if (!entry.ssh) {
+        return { entry: Object.assign(entry, { rest: 'stopped', rest_error: 'it refused the password' }) };
       }
       Object.assign(entry, { registration: 'registered', detail: 'the menu offers DEREGISTER' });
       return { entry, transcript: '< - DEREGISTER - <b>End</b> it.\n' };

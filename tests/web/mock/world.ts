@@ -450,7 +450,8 @@ export const states: Record<string, (world: World) => void> = {
     world.entries = ['esa1', 'down'].map(name => ({
       ...(world.entries[0] as Entry),
       name,
-      rest: `muster@https://${name}.corp.test:6443`,
+      rest: 'ok',
+      rest_url: `https://${name}.corp.test:6443/esa/api/v2.0`,
     }));
   },
   'silent appliances': world => {

@@ -1,5 +1,5 @@
 /*
- * The appliances that muster logs in to, to see whether they are registered: adding, checking, accepting, removing.
+ * The appliances that muster logs in to, by SSH or through their REST API: adding, checking, accepting, removing.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -10,7 +10,7 @@ import { Foreign, plain } from '../show/foreign';
 import { attempt, tell } from '../show/notice';
 import { call } from '../wire/call';
 import { mayCall } from '../wire/session';
-import type { Entry } from '../wire/types';
+import type { Entry, EntryPins } from '../wire/types';
 import { t, word } from '../words/words';
 import { Failed } from './freshness';
 
@@ -19,7 +19,24 @@ const DETAIL_MAX = 240;
 const isUnregistered = ({ registration }: Entry) => registration === 'not_registered' || registration === 'off';
 const isClear = (entry: Entry) => isUnregistered(entry) || entry.registration === 'registered';
 
+function Rest({ entry }: { entry: Entry }) {
+  if (!entry.rest) {
+    return <span class="dim">{t('rest_none')}</span>;
+  }
+  return (
+    <>
+      <b>{word('rest', entry.rest)}</b>
+      <div class="dim" lang="en">
+        <Foreign text={entry.rest_error} max={DETAIL_MAX} />
+      </div>
+    </>
+  );
+}
+
 function Sight({ entry }: { entry: Entry }) {
+  if (!entry.registration) {
+    return <span class="dim">{t('ssh_none')}</span>;
+  }
   return (
     <>
       <b>{word('sight', entry.registration)}</b>{' '}
@@ -46,26 +63,41 @@ function Tick({ name, value, onValue }: { name: string; value: boolean; onValue:
   );
 }
 
-/* First the address, then the host key that it shows: that is pinned only after the person has seen it. */
+function Pin({ name, pin }: { name: string; pin: string | undefined }) {
+  return pin ? (
+    <div>
+      <b>{name}</b>
+      <p class="mono said">{pin}</p>
+    </div>
+  ) : null;
+}
+
+/* First the addresses, then the keys that they show: these are pinned only after the person has seen them. */
 function Add({ old, onClose }: { old: Entry | undefined; onClose: () => void }) {
-  const [user = 'muster', address = ''] = old?.ssh.split('@') ?? [];
+  const [user = 'muster', address = ''] = old?.ssh?.split('@') ?? [];
   const [texts, setTexts] = useState({
     name: old?.name ?? '',
     serial: old?.serial ?? '',
     ssh: address,
     ssh_user: user,
     machine: old?.machine ?? '',
+    cluster: old?.cluster ?? '',
+    rest_url: old?.rest_url ?? '',
+    rest_user: old?.rest_user ?? '',
   });
+  const [password, setPassword] = useState('');
+  const [ca, setCa] = useState(old?.rest_ca ?? '');
   const [sha1, setSha1] = useState(old?.sha1 ?? false);
   const [newKey, setNewKey] = useState(false);
-  const [hostKey, setHostKey] = useState('');
-  const params = { ...texts, sha1, new_key: newKey, replace: old !== undefined };
+  const [pins, setPins] = useState<EntryPins | null>(null);
+  const hasRest = texts.rest_url !== '';
+  const params = { ...texts, rest_ca: hasRest ? ca.trim() : '', sha1, new_key: newKey, replace: old !== undefined };
   const field = (key: keyof typeof texts) => ({
     value: texts[key],
     onValue: (value: string) => setTexts(before => ({ ...before, [key]: value.trim() })),
-    maxLength: key === 'ssh' || key === 'machine' ? 256 : 64,
+    maxLength: key === 'ssh' || key === 'machine' || key === 'rest_url' ? 256 : 64,
   });
-  if (hostKey) {
+  if (pins) {
     return (
       <Dialog
         key="pin"
@@ -73,10 +105,12 @@ function Add({ old, onClose }: { old: Entry | undefined; onClose: () => void }) 
         about={t('pin_about')}
         ok={t('pin_ok')}
         does="appliance.add"
-        onOk={() => call('appliance.add', { ...params, host_key: hostKey })}
+        onOk={() => call('appliance.add', { ...params, ...pins, password: hasRest ? password : '' })}
         onClose={onClose}
       >
-        <p class="mono said">{hostKey}</p>
+        <Pin name={t('pin_host_key')} pin={pins.host_key} />
+        <Pin name={t('pin_certificate')} pin={pins.certificate} />
+        {params.rest_ca && <p>{t('pin_ca')}</p>}
       </Dialog>
     );
   }
@@ -88,16 +122,36 @@ function Add({ old, onClose }: { old: Entry | undefined; onClose: () => void }) 
       ok={t('show_host_key')}
       stays
       does="appliance.identify"
-      onOk={async () => setHostKey((await call('appliance.identify', params, { reads: true })).host_key)}
+      onOk={async () => setPins(await call('appliance.identify', params, { reads: true }))}
       onClose={onClose}
     >
       {!old && <Field name={t('name')} {...field('name')} required />}
       <Field name={t('serial_number')} {...field('serial')} class="mono" required />
-      <Field name={t('ssh_address')} {...field('ssh')} class="mono" required />
+      <Field name={t('ssh_address')} {...field('ssh')} class="mono" required={!hasRest} />
       <Field name={t('ssh_user')} {...field('ssh_user')} required />
+      <Field name={t('rest_url')} {...field('rest_url')} class="mono" help={t('rest_url_about')} />
+      {hasRest && (
+        <>
+          <Field name={t('rest_user')} {...field('rest_user')} />
+          <Field
+            name={t('rest_password')}
+            type="password"
+            autocomplete="new-password"
+            value={password}
+            onValue={setPassword}
+            maxLength={512}
+            required
+          />
+          <label>
+            {t('rest_ca')}
+            <textarea rows={2} class="mono" value={ca} onInput={event => setCa(event.currentTarget.value)} />
+          </label>
+          <Field name={t('entry_cluster')} {...field('cluster')} help={t('entry_cluster_about')} />
+        </>
+      )}
       <Field name={t('entry_machine')} {...field('machine')} help={t('entry_machine_about')} />
       <Tick name={t('allow_sha1')} value={sha1} onValue={setSha1} />
-      {old && <Tick name={t('new_ssh_key')} value={newKey} onValue={setNewKey} />}
+      {old?.ssh && <Tick name={t('new_ssh_key')} value={newKey} onValue={setNewKey} />}
     </Dialog>
   );
 }
@@ -121,7 +175,7 @@ function Accept({ entry, onClose }: { entry: Entry; onClose: () => void }) {
 type Asked =
   | { what: 'add'; entry?: Entry }
   | { what: 'accept' | 'remove'; entry: Entry }
-  | { what: 'checked'; entry: Entry; transcript?: string };
+  | { what: 'checked'; entry: Entry; transcript?: string; rest_serial_seen?: boolean };
 
 function Question({ asked, onClose }: { asked: Asked; onClose: () => void }) {
   switch (asked.what) {
@@ -147,6 +201,12 @@ function Question({ asked, onClose }: { asked: Asked; onClose: () => void }) {
           <div>
             <Sight entry={asked.entry} />
           </div>
+          {asked.entry.rest && (
+            <div>
+              {t('rest_api')}: <Rest entry={asked.entry} />
+              {asked.entry.rest === 'ok' && t(asked.rest_serial_seen ? 'rest_serial_seen' : 'rest_serial_unseen')}
+            </div>
+          )}
           {asked.transcript && (
             <details>
               <summary>{t('transcript')}</summary>
@@ -166,7 +226,7 @@ function Actions({ entry, ask }: { entry: Entry; ask: (asked: Asked) => void }) 
       tell({ text: t('looking_at', { name: plain(entry.name) }) });
       ask({ what: 'checked', ...(await call('appliance.check', { name: entry.name })) });
     });
-  const acceptable = !isUnregistered(entry) && entry.registration !== 'unchecked';
+  const acceptable = entry.registration && !isUnregistered(entry) && entry.registration !== 'unchecked';
   return (
     <Menu
       kind="quiet"
@@ -197,6 +257,7 @@ export function Entries() {
               <tr>
                 <th>{t('appliance')}</th>
                 <th>{t('registration')}</th>
+                <th>{t('rest_api')}</th>
                 <th>
                   <span class="unseen">{t('actions')}</span>
                 </th>
@@ -208,11 +269,14 @@ export function Entries() {
                   <td>
                     <Foreign text={entry.name} />
                     <div class="dim mono">
-                      <Foreign text={entry.ssh} />
+                      <Foreign text={entry.ssh ?? entry.rest_url} />
                     </div>
                   </td>
                   <td>
                     <Sight entry={entry} />
+                  </td>
+                  <td>
+                    <Rest entry={entry} />
                   </td>
                   <td class="num">{mayCall('appliance.check') && <Actions entry={entry} ask={ask} />}</td>
                 </tr>

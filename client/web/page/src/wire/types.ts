@@ -75,15 +75,24 @@ export interface Registration {
   verified?: 'proven' | 'unproven' | 'gone' | 'recorded';
 }
 
-export interface Entry {
-  rest?: string;
+export interface EntryPins {
+  host_key?: string;
+  certificate?: string;
+}
+
+export interface Entry extends EntryPins {
   name: string;
   serial: string;
-  ssh: string;
-  host_key: string;
+  ssh?: string;
   machine?: string;
   sha1?: boolean;
-  registration: 'unchecked' | 'registered' | 'not_registered' | 'off' | 'unknown' | 'unreachable';
+  cluster?: string;
+  rest_url?: string;
+  rest_user?: string;
+  rest_ca?: string;
+  rest?: 'unchecked' | 'ok' | 'failed' | 'stopped';
+  rest_error?: string;
+  registration?: 'unchecked' | 'registered' | 'not_registered' | 'off' | 'unknown' | 'unreachable';
   detail?: string;
   proven?: boolean;
   accepted?: string;
@@ -102,6 +111,10 @@ interface EntryForm {
   ssh_user: string;
   machine: string;
   sha1: boolean;
+  cluster: string;
+  rest_url: string;
+  rest_user: string;
+  rest_ca: string;
   new_key: boolean;
   replace: boolean;
 }
@@ -679,9 +692,9 @@ export interface Methods {
   'records.explain': [Search, { terms?: Term[]; offers?: Offer[] }];
   'appliance.list': [None, { appliances: Appliance[] }];
   'appliance.access': [None, Entries];
-  'appliance.identify': [EntryForm, { host_key: string }];
-  'appliance.add': [EntryForm & { host_key: string }, Entries];
-  'appliance.check': [{ name: string }, { entry: Entry; transcript?: string }];
+  'appliance.identify': [EntryForm, EntryPins];
+  'appliance.add': [EntryForm & EntryPins & { password: string }, Entries];
+  'appliance.check': [{ name: string }, { entry: Entry; transcript?: string; rest_serial_seen?: boolean }];
   'appliance.accept': [{ name: string; reason: string }, Done];
   'appliance.remove': [{ name: string }, Done];
   'appliance.forget': [{ serial: string }, Done];
