@@ -79,7 +79,7 @@ static void count_records(struct walk *walk)
                                  "look at a table"));
     if (!failed(txn->status) && stat_of_table.ms_entries + in_blocks != retained) {
         txn_fail(txn, fail(STATUS_CORRUPT, "%llu records are there, %llu are counted",
-                           (unsigned long long)(stat_of_table.ms_entries + in_blocks),
+                           (unsigned long long)stat_of_table.ms_entries + in_blocks,
                            (unsigned long long)retained));
     }
 }

@@ -112,7 +112,8 @@ static bool judge_join(struct cli *cli, const struct rpc_cluster_status *status,
     }
     *exit_code = cli_explain_status(
         cli, fail(STATUS_REFUSED,
-                  "the node stopped before it had joined, and is standalone\n" JOIN_AGAIN));
+                  "the join was interrupted, and the node is standalone; check the musterd "
+                  "log\n" JOIN_AGAIN));
     return true;
 }
 

@@ -24,7 +24,8 @@ struct status web_node_call(struct web_node *node, const struct connection_reque
     struct buffer encoded = {0};
     (void)arena;
     (void)error;
-    fuzz_ok(codec_encode(rpc_methods[request->method].params, CODEC_NAMES, request->params, &encoded));
+    fuzz_ok(
+        codec_encode(rpc_methods[request->method].params, CODEC_NAMES, request->params, &encoded));
     buffer_release(&encoded);
     if (node->answers_left == 0) {
         return fail(node->then, "no");
@@ -43,7 +44,8 @@ struct status web_node_call(struct web_node *node, const struct connection_reque
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static const char list[] = "[{\"type\":\"ip\",\"value\":\"1\"},{\"type\":\"url\",\"value\":\"";
-    static const char *const paths[] = {"/observe/observables", "/refer/observables", "/tiles/tile-data"};
+    static const char *const paths[] = {"/observe/observables", "/refer/observables",
+                                        "/tiles/tile-data"};
     struct fuzz_input input = {.at = data, .left = size};
     unsigned answers = fuzz_u8(&input) % 5U;
     struct web_node node = {answers,
@@ -55,7 +57,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct slice rest = fuzz_rest(&input);
     struct buffer body = {0};
     fuzz_must(buffer_append(&body, head, strlen(head)) &&
-                  buffer_append(&body, rest.data, rest.size) && buffer_print(&body, "\"}%s", head == list ? "]" : ""),
+                  buffer_append(&body, rest.data, rest.size) &&
+                  buffer_print(&body, "\"}%s", head == list ? "]" : ""),
               "there is memory");
     const struct web_request request = {
         .verb = "POST",

@@ -498,6 +498,10 @@ static void live_records(struct life *life)
     STEP(life, PENDING_TRIM, .pending_trim = {.sequence = 3});
     STEP(life, CLOUD_PAUSE, .cloud_pause = {8000, slice_of("429")});
     STEP(life, CLOUD_CALLS, .cloud_calls = {3, 8000});
+}
+
+static void live_actions(struct life *life)
+{
     STEP(life, ACTION_ASK,
          .action_ask = {slice_of("0123456789abcdef"), slice_of("domain"), slice_of("a.example"),
                         slice_of("Umbrella"), slice_of("i/block"), slice_of("Block"),
@@ -519,6 +523,10 @@ static void live_records(struct life *life)
     STEP(life, RETENTION_SET, .retention_set = {0, 90});
     STEP(life, RECORDS_EXPIRE, .records_expire = {0});
     STEP(life, INDEX_PURGE, .index_purge = {1000});
+}
+
+static void live_outside(struct life *life)
+{
     STEP(life, ARCHIVE_ENABLE,
          .archive_enable = {{.urls = slice_of("https://archive.example"),
                              .prefix = slice_of("muster"),
@@ -649,6 +657,8 @@ static void live(struct life *life, FILE *entries)
     live_credentials(life);
     live_registration(life);
     live_records(life);
+    live_actions(life);
+    live_outside(life);
     live_rotation(life);
     live_cases(life);
     live_recovery(life);

@@ -56,8 +56,12 @@
 #define ADMIT(token, id, letter)                                                                   \
     {                                                                                              \
         .type = COMMAND_MEMBER_ADMIT,                                                              \
-        .body.member_admit = {TEXT(token), MEMBER(id, letter, STANDING_JOINING),                   \
-                              REGISTRATION_ENABLED, TEXT("signed"), CLOUD_CHECK_UNREACHABLE},      \
+        .body.member_admit = {TEXT(token),                                                         \
+                              MEMBER(id, letter, STANDING_JOINING),                                \
+                              REGISTRATION_ENABLED,                                                \
+                              TEXT("signed"),                                                      \
+                              CLOUD_CHECK_UNREACHABLE,                                             \
+                              {0}},                                                                \
     }
 #define CREDENTIAL(name)                                                                           \
     {                                                                                              \
