@@ -61,7 +61,7 @@
                               REGISTRATION_ENABLED,                                                \
                               TEXT("signed"),                                                      \
                               CLOUD_CHECK_UNREACHABLE,                                             \
-                              {0}},                                                                \
+                              false},                                                              \
     }
 #define CREDENTIAL(name)                                                                           \
     {                                                                                              \
