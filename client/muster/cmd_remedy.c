@@ -11,6 +11,7 @@
 #include "base/random.h"
 #include "cli_output.h"
 #include "cmd.h"
+#include "cmd_domain.h"
 #include "cmd_pivot.h"
 #include "protocol/remedy.h"
 
@@ -62,23 +63,26 @@ static int change_dictionary(struct cli *cli, enum rpc_method method)
 {
     const struct slice value = pivot_refang(cli_argument(cli, 0), &cli->arena);
     const char *type = "domain";
-    const char *what = "mail from senders at";
+    const char *what = "the sender domain";
     int exit_code = 0;
     if (value.size > 0 && memmem(value.data, value.size, "://", 3) != NULL) {
         type = "url";
-        what = "mail with the link";
+        what = "the URL";
     } else if (value.size > 0 && memchr(value.data, '@', value.size) != NULL) {
         type = "email";
-        what = "mail from";
+        what = "the sender";
     }
     struct rpc_dictionary_change change = {.observable = {.type = slice_of(type), .value = value},
                                            .reason = cli_value(cli, CLI_REASON)};
     if (change.reason.size == 0) {
         return cli_usage(cli, "a response action needs --reason, for the audit log");
     }
-    if (!cli_confirm(cli, &exit_code, "On all gateways, your filter will %s %s %s.",
-                     method == RPC_DICTIONARY_ADD ? "apply to" : "no longer apply to", what,
-                     safe(cli, value))) {
+    if (method == RPC_DICTIONARY_ADD && cmd_own_domains(cli).domains.count == 0) {
+        (void)fprintf(stderr, "muster knows none of your own domains, so it cannot refuse them: "
+                              "`muster domain set`.\n");
+    }
+    if (!cli_confirm(cli, &exit_code, "%s %s %s on all gateways with REST access.",
+                     method == RPC_DICTIONARY_ADD ? "List" : "Unlist", what, safe(cli, value))) {
         return exit_code;
     }
     return ask_for_remedy(cli, method, &change, &change.request_id);

@@ -147,6 +147,13 @@ static void describe_job(struct remedy_job *job, const struct action_view *actio
     arena_release(&arena);
 }
 
+static void abandon_jobs(struct remedy_job *first)
+{
+    for (struct remedy_job *job = first; job != NULL; job = job->next) {
+        job->phase = JOB_OVER;
+    }
+}
+
 /* All or none. False when memory runs out. */
 static bool add_jobs(struct daemon *daemon, const struct action_view *action,
                      const struct entries_view *entries)
@@ -163,9 +170,7 @@ static bool add_jobs(struct daemon *daemon, const struct action_view *action,
         }
         struct remedy_job *job = alloc_zeroed(1, sizeof *job);
         if (job == NULL) {
-            for (job = *end; job != NULL; job = job->next) {
-                job->phase = JOB_OVER;
-            }
+            abandon_jobs(*end);
             return false;
         }
         const struct appliance_entry *entry = entry_find(entries, outcomes[i].appliance);
