@@ -160,6 +160,32 @@ static void explain_delivery(const struct message_record *record, struct record_
     }
 }
 
+/*
+ * Whatever the other side answers, the appliance logs it as an unknown address:
+ *
+ *     4.1.0 - Unknown address error ('451', ['4.7.1 Greylisted']) []
+ *
+ * This gives the answer's text, or all from the bracket on if it is not one plain line.
+ */
+static struct slice remote_answer(struct slice response)
+{
+    static const char mark[] = " - Unknown address error (";
+    const char *at =
+        response.size == 0 ? NULL : memmem(response.data, response.size, mark, sizeof mark - 1);
+    if (at == NULL) {
+        return response;
+    }
+    const char *end = (const char *)response.data + response.size;
+    at += sizeof mark - 2;
+    const char *first = memmem(at, (size_t)(end - at), "', ['", 5);
+    const char *quote = first == NULL ? NULL : memchr(first + 5, '\'', (size_t)(end - first - 5));
+    if (quote == NULL || quote == first + 5 ||
+        !begins((struct slice){quote, (size_t)(end - quote)}, "'])")) {
+        return (struct slice){at, (size_t)(end - at)};
+    }
+    return (struct slice){first + 5, (size_t)(quote - first - 5)};
+}
+
 static struct record_result result_of(const struct message_record *record,
                                       const struct message_outcome *outcome)
 {
@@ -171,6 +197,7 @@ static struct record_result result_of(const struct message_record *record,
     } else if (!is(result.disposition, "pending") && !is(result.disposition, "finished")) {
         explain_stop(record, &result);
     }
+    result.response = remote_answer(result.response);
     return result;
 }
 

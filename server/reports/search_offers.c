@@ -66,7 +66,8 @@ static void try_offer(struct offering *offering, const char *change, struct rpc_
     const struct search_count found = count(offering->report, &search);
     /* The words of a web request are those of its URL, which nobody takes for a subject. */
     const bool misleads = slice_equal(about.key, slice_of("subject")) &&
-                          found.requests == found.count && !offering->is_empty;
+                          found.requests == found.count &&
+                          (!offering->is_empty || offering->offers->count > 0);
     if (found.count > 0 && !misleads) {
         ((struct rpc_offer *)offering->offers->items)[offering->offers->count++] =
             (struct rpc_offer){.change = slice_of(change),

@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hands, stage } from './harness';
+import { atRest, hands, stage } from './harness';
 import { addRequests, payUrl, wave } from './mock/mail';
 
 const CASE = 'cases/b7a4f6d9-1f0c-4c1e-9d5e-8e0b7a529031';
@@ -14,7 +14,6 @@ for (const { name: by, press, write } of hands) {
   test(`who is affected takes one paste and one press, by ${by}`, async () => {
     await stage.visit({ who: 'helpdesk' }, async page => {
       await write(page.getByLabel('Search messages'), payUrl);
-      await page.keyboard.press('Enter');
       await press(page.getByRole('button', { name: 'Who is affected?' }));
       const held = page.getByRole('region', { name: 'Held for' });
       await held
@@ -56,6 +55,23 @@ for (const { name: by, press, write } of hands) {
     });
   });
 }
+
+test('what is pasted right after the casebook is opened goes into it', async () => {
+  await stage.visit({ who: 'analyst', at: 'messages' }, async page => {
+    await page.evaluate(() => navigator.clipboard.writeText('see evil.example'));
+    await page.getByRole('button', { name: /^Casebook/ }).click();
+    await atRest(page);
+    await page.keyboard.press('Control+V');
+    await page.getByRole('checkbox', { name: /evil\.example/, checked: true }).waitFor();
+  });
+});
+
+test('the results of a search lead to who is affected', async () => {
+  await stage.visit({ who: 'helpdesk', at: `messages?q=${wave.domain}` }, async page => {
+    await page.getByRole('button', { name: 'Who is affected?' }).click();
+    await page.getByRole('region', { name: 'Held for' }).waitFor();
+  });
+});
 
 test('an own domain is not ticked in a pasted mail', async () => {
   await stage.visit({ who: 'analyst', at: CASE }, async page => {

@@ -45,6 +45,16 @@ static void test_mail(void **state)
         /* The other side chooses these words. */
         {"delivered", "Dropped by CASE", "delivered|1||||;"},
         {"pending", "Dropped by CASE", "pending|1||||Dropped by CASE;"},
+        {"pending", "4.1.0 - Unknown address error ('451', ['4.7.1 Greylisted']) []",
+         "pending|1||||4.7.1 Greylisted;"},
+        {"bounced", "5.1.0 - Unknown address error ('550', ['Dropped by CASE'])",
+         "bounced|1||||Dropped by CASE;"},
+        {"bounced", "5.1.0 - Unknown address error ('552', ['Too', 'big'])",
+         "bounced|1||||('552', ['Too', 'big']);"},
+        {"bounced", "5.1.0 - Unknown address error ('552', [''])", "bounced|1||||('552', ['']);"},
+        {"bounced", "5.1.0 - Unknown address error ('552', ['", "bounced|1||||('552', [';"},
+        {"bounced", "5.1.2 - Bad destination host ('000', ['DNS'])",
+         "bounced|1||||5.1.2 - Bad destination host ('000', ['DNS']);"},
     };
     struct slice virus = slice_of("antivirus positive 'Troj/A'");
     (void)state;

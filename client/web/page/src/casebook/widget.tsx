@@ -3,7 +3,8 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import { useEffect, useState } from 'preact/hooks';
+import type { RefObject } from 'preact';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { apiClients, has } from '../live/cluster';
 import { useReply } from '../live/reply';
 import { Button, Dialog, Field, Menu } from '../show/controls';
@@ -148,8 +149,25 @@ function CaseMenu() {
   );
 }
 
+/* What is pasted while no field has the focus is meant for the open casebook. */
+function useStrayPaste(field: RefObject<HTMLTextAreaElement>, take: (text: string) => void): void {
+  useLayoutEffect(() => {
+    const redirect = (event: ClipboardEvent) => {
+      if (field.current && !(event.target instanceof Element && event.target.closest('input, textarea, dialog'))) {
+        event.preventDefault();
+        take(event.clipboardData?.getData('text/plain') ?? '');
+        field.current.focus();
+      }
+    };
+    addEventListener('paste', redirect);
+    return () => removeEventListener('paste', redirect);
+  }, []);
+}
+
 function Widget() {
   const [text, setText] = useState('');
+  const field = useRef<HTMLTextAreaElement>(null);
+  useStrayPaste(field, setText);
   const [over, setOver] = useState(false);
   const one = current.value;
   const all = one?.observables ?? [];
@@ -201,6 +219,7 @@ function Widget() {
       {mayCall('case.add') && exists('pivot.find') && (
         <div class="paste">
           <textarea
+            ref={field}
             rows={1}
             placeholder={t('drop_here')}
             aria-label={t('drop_here')}

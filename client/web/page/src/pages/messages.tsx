@@ -307,6 +307,17 @@ function observablesOf(records: StoredRecord[]): Observable[] {
   return [...new Map(all.map(one => [`${one.type} ${one.value}`, one])).values()];
 }
 
+/* Serial numbers differ at their end, and host names at their start. */
+function ApplianceCell({ serial }: { serial: string }) {
+  const name = applianceName(serial);
+  const whole = plain(serial, 64);
+  return (
+    <td class={`cut dim ${name === whole ? 'cut-start' : ''}`} title={name === whole ? name : `${name} (${whole})`}>
+      <bdi>{name}</bdi>
+    </td>
+  );
+}
+
 function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord | undefined }) {
   const link = (one: StoredRecord) => address('messages', '', { ...route.value.query, open: String(one.sequence) });
   const show = (one: StoredRecord) => go(link(one), { replace: Boolean(open), state: route.value.state });
@@ -357,9 +368,7 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
             <td class="cut">
               {isWeb(one.record) && <span class="tag">{t('tab_web')}</span>} <Foreign text={one.record.subject} />
             </td>
-            <td class="cut cut-start dim" title={plain(one.record.serial, 64)}>
-              <bdi>{applianceName(one.record.serial)}</bdi>
-            </td>
+            <ApplianceCell serial={one.record.serial} />
             <td class="cut">
               <Findings of={one} />
             </td>

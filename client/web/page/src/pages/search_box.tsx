@@ -10,6 +10,7 @@ import { Foreign, plain } from '../show/foreign';
 import { Icon } from '../show/icon';
 import { address, go, refine, route } from '../show/route';
 import { call } from '../wire/call';
+import { exists } from '../wire/session';
 import type { Offer, Term } from '../wire/types';
 import { mailAndWeb } from '../words/counts';
 import { parts, t, word } from '../words/words';
@@ -19,31 +20,41 @@ export function SearchBox() {
   const shown = route.value.query.q ?? '';
   const [text, setText] = useState(shown);
   useEffect(() => setText(shown), [shown]);
+  const q = text.trim();
   return (
-    <search class="find">
-      <form
-        onSubmit={event => {
-          event.preventDefault();
-          if (text.trim()) {
-            go(address('messages', '', { q: text.trim() }));
-          }
-        }}
-      >
-        <Icon name="search" />
-        <input
-          id="find"
-          placeholder={t('search_hint')}
-          aria-label={t('search')}
-          aria-keyshortcuts="/"
-          value={text}
-          onInput={event => setText(event.currentTarget.value)}
-          onFocus={event => event.currentTarget.select()}
-          spellcheck={false}
-          autocomplete="off"
-        />
-        <kbd>/</kbd>
-      </form>
-    </search>
+    <>
+      <search class="find">
+        <form
+          onSubmit={event => {
+            event.preventDefault();
+            if (q) {
+              go(address('messages', '', { q }));
+            }
+          }}
+        >
+          <Icon name="search" />
+          <input
+            id="find"
+            placeholder={t('search_hint')}
+            aria-label={t('search')}
+            aria-keyshortcuts="/"
+            value={text}
+            onInput={event => setText(event.currentTarget.value)}
+            onFocus={event => event.currentTarget.select()}
+            spellcheck={false}
+            autocomplete="off"
+          />
+          <kbd>/</kbd>
+        </form>
+      </search>
+      {q && q !== shown && exists('report.affected') && (
+        <span class="wide">
+          <Button icon="user" onPress={() => go(address('messages', '', { q, view: 'affected' }))}>
+            {t('who_affected')}
+          </Button>
+        </span>
+      )}
+    </>
   );
 }
 
