@@ -42,6 +42,9 @@ struct trial {
     unsigned page_port;
     struct try_program node;
     struct try_program web;
+    struct try_program cleaner;
+    /* Why the node cannot write, if it has said so. */
+    struct status disk;
     int feed_exit_code;
     uint64_t from_ms;
     uint64_t until_ms;
@@ -73,6 +76,18 @@ static int remove_entry(const char *path, const struct stat *info, int kind, str
     return remove(path);
 }
 
+static bool remove_folder(const struct trial *trial)
+{
+    return trial->folder[0] == '\0' ||
+           nftw(trial->folder, remove_entry, 8, FTW_DEPTH | FTW_PHYS) == 0;
+}
+
+/* The folder has people's mail, and must not outlast a `kill -9`. */
+static void clean_after_kill(void *trial)
+{
+    (void)remove_folder(trial);
+}
+
 static void show_log(const struct trial *trial)
 {
     char line[1024];
@@ -91,6 +106,10 @@ static struct status start_and_wait(struct trial *trial, struct try_program *pro
     uint64_t deadline_ms = clock_monotonic_ms() + START_PATIENCE_MS;
     struct status status = try_start(program, argv, trial->log);
     while (!failed(status) && !try_is_interrupted() && !is_ready(trial)) {
+        if (failed(trial->disk)) {
+            show_log(trial);
+            return trial->disk;
+        }
         if (!try_is_running(program) || clock_monotonic_ms() > deadline_ms) {
             show_log(trial);
             return fail(STATUS_IO, "%s did not start", argv[0]);
@@ -116,6 +135,10 @@ static bool has_added_user(struct trial *trial)
     bool is_added = !failed(cli_try(trial->cli, RPC_OPERATOR_ADD, &add, &added, &error)) ||
                     (error.code == RPC_REFUSED && /* In a folder that was kept. */
                      !failed(cli_try(trial->cli, RPC_OPERATOR_PASSWORD, &renew, &done, &error)));
+    if (!is_added && (error.code == RPC_FULL || error.code == RPC_SUSPENDED)) {
+        trial->disk = fail(STATUS_IO, "the trial cannot write its data; it needs at least 128 MiB\n"
+                                      "free space, or name another folder by TMPDIR or --keep");
+    }
     secret_wipe(bytes, sizeof bytes);
     secret_wipe(password, sizeof password);
     return is_added;
@@ -289,13 +312,17 @@ static int run_try(struct cli *cli)
     try_catch_signals();
     status = make_folder(&trial);
     if (!failed(status)) {
+        status = try_start_cleaner(&trial.cleaner, &trial, clean_after_kill);
+    }
+    if (!failed(status)) {
         status = run_trial(&trial);
     }
     try_stop(&trial.web);
     try_stop(&trial.node);
-    if (trial.folder[0] != '\0' && nftw(trial.folder, remove_entry, 8, FTW_DEPTH | FTW_PHYS) != 0) {
+    if (!remove_folder(&trial)) {
         status = fail_errno(errno, "remove %s", trial.folder);
     }
+    try_stop(&trial.cleaner);
     int exit_code = failed(status) ? cli_explain_status(cli, status) : 0;
     return exit_code != 0 && trial.feed_exit_code != 0 ? trial.feed_exit_code : exit_code;
 }

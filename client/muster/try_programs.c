@@ -121,6 +121,31 @@ struct status try_start(struct try_program *program, const char *const argv[], c
     return pid < 0 ? fail_errno(errno, "start %s", argv[0]) : OK;
 }
 
+/* The pipe's other end stays open here, and every program inherits it. */
+struct status try_start_cleaner(struct try_program *program, void *context,
+                                void (*clean)(void *context))
+{
+    int ends[2];
+    if (pipe(ends) != 0) {
+        return fail_errno(errno, "make a pipe");
+    }
+    pid_t pid = fork();
+    if (pid == 0) {
+        (void)setsid();
+        (void)close(ends[1]);
+        while (!try_is_interrupted() && !try_pause(60000, ends[0])) {
+        }
+        if (!try_is_interrupted()) {
+            clean(context);
+        }
+        _exit(0);
+    }
+    struct status status = pid < 0 ? fail_errno(errno, "start a process") : OK;
+    (void)close(ends[0]);
+    *program = (struct try_program){.pid = pid < 0 ? 0 : pid};
+    return status;
+}
+
 bool try_is_running(struct try_program *program)
 {
     int how = 0;

@@ -29,6 +29,11 @@ bool try_pause(int timeout_ms, int fd);
 MUST_USE struct status try_start(struct try_program *program, const char *const argv[],
                                  const char *log);
 
+/* A process that calls `clean` once this one and all programs that it starts from now on have ended,
+ * however they end. try_stop() ends it without that call. */
+MUST_USE struct status try_start_cleaner(struct try_program *program, void *context,
+                                         void (*clean)(void *context));
+
 bool try_is_running(struct try_program *program);
 
 /* End it in good order, and wait for that. */

@@ -116,7 +116,7 @@ def test_killed(world: World, logs: pathlib.Path) -> None:
         trial.link()
         pid = trial.process.pid
         children = pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
-        check_equal("programs that it runs", len(children), 2)
+        check_equal("its two programs and the cleaner", len(children), 3)
 
     def is_gone(child: str) -> bool:
         try:
@@ -124,13 +124,27 @@ def test_killed(world: World, logs: pathlib.Path) -> None:
         except OSError:
             return True
     wait_for("its programs have ended", lambda: all(map(is_gone, children)))
+    check_equal("what is left", list(trial.scratch.iterdir()), [])
+
+
+def test_small_disk(world: World, logs: pathlib.Path) -> None:
+    """Too small for the node's log, and for its reserve."""
+    if os.geteuid() != 0:
+        return
+    scratch = pathlib.Path(world.directory) / "t"
+    for mib in 1, 70:
+        script = f'mount -t tmpfs -o size={mib}m tmpfs "$TMPDIR" && "$@"; echo "exit $?, left: $(ls -A "$TMPDIR")."'
+        done = subprocess.run(["unshare", "--mount", "sh", "-c", script, "sh", world.program("muster"), "try", logs],
+                              env={**world.environment(), "TMPDIR": str(scratch)}, stdin=subprocess.DEVNULL,
+                              capture_output=True, text=True, check=False)
+        check("exit 1, left: ." in done.stdout and "at least 128 MiB" in done.stderr, done.stdout + done.stderr)
 
 
 def main() -> None:
     with World("try") as world:
         logs = pathlib.Path(world.directory) / "logs"
         write_logs(logs)
-        for test in test_folder, test_keep, test_no_log, test_killed:
+        for test in test_folder, test_keep, test_no_log, test_killed, test_small_disk:
             test(world, logs)
 
 
