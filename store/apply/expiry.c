@@ -66,6 +66,16 @@ struct revision {
     bool may_go;
 };
 
+/* A record that seemed to be of the future may have been stored by a leader whose clock was behind.
+ * So it also stays while its own time lies within the days that are kept. */
+static bool is_too_old(const struct expiry *expiry, const struct record_row *row)
+{
+    const uint64_t before_ms = expiry->before_ms[record_retention_class(row)];
+    return record_retention_time(row) < before_ms &&
+           (row->observed_at_ms < before_ms ||
+            row->observed_at_ms > expiry->now_ms + RECORD_AHEAD_MS_MAX);
+}
+
 static struct revision read_revision(struct expiry *expiry, uint64_t sequence)
 {
     struct revision revision = {.sequence = sequence};
@@ -77,7 +87,7 @@ static struct revision read_revision(struct expiry *expiry, uint64_t sequence)
         revision.observed_at_ms = row.observed_at_ms;
         revision.may_go =
             sequence <= expiry->sequence_max && sequence <= expiry->txn->head->export.counted &&
-            record_retention_time(&row) < expiry->before_ms[record_retention_class(&row)] &&
+            is_too_old(expiry, &row) &&
             !txn_get(expiry->txn, TABLE_DEAD_LETTER, u64_key(sequence, &key), &letter);
     }
     return revision;

@@ -577,6 +577,22 @@ static void test_revisions_go_together(void **state)
     (void)end();
 }
 
+static void test_leader_clock_was_behind(void **state)
+{
+    (void)state;
+    begin(1000, true);
+    set_days(RETENTION_MAIL, 30);
+    add_many(RETENTION_MAIL, 300, START_MS + 400 * DAY_MS);
+    add_many(RETENTION_MAIL, 200, START_MS + 4000 * DAY_MS);
+    world.fixture.at_ms = START_MS + 400 * DAY_MS;
+    for (unsigned day = 0; day <= 32; day += 2) {
+        run_expire((struct records_expire){0});
+        CHECK_U64(count_of(RETENTION_MAIL), day == 0 ? 500 : day <= 30 ? 300 : 0);
+        pass_hours(48);
+    }
+    (void)end();
+}
+
 static void test_clock_jumps(void **state)
 {
     (void)state;
@@ -684,6 +700,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_settings),
         cmocka_unit_test(test_revisions_go_together),
+        cmocka_unit_test(test_leader_clock_was_behind),
         cmocka_unit_test(test_clock_jumps),
         cmocka_unit_test(test_archive_comes_first),
         cmocka_unit_test(test_gaps_among_pending),
