@@ -36,6 +36,10 @@ static struct status write_all(int fd, struct slice bytes)
         if (count < 0 && errno == EINTR) {
             continue;
         }
+        if (count < 0 && (errno == ENOSPC || errno == EDQUOT)) {
+            return fail(STATUS_FULL,
+                        "the file's disk is full\nfree space there, or choose another folder");
+        }
         if (count < 0) {
             return fail_errno(errno, "write it");
         }

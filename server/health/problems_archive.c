@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/clock.h"
+#include "cluster/retention.h"
 #include "problem_list.h"
 #include "store/archive.h"
 
@@ -16,15 +17,18 @@
 /* A long weekend. */
 #define WARNING_HOURS 96U
 
+/* From this share on, a store of waiting records takes no new ones. */
+#define FULL_SHARE (RETENTION_FULL_PERCENT / 100.0)
+
 /* At the rate since the mark last moved; UINT64_MAX if that tells nothing. */
 static uint64_t hours_left(const struct archive_view *view, double waiting_share, uint64_t now_ms)
 {
     if (view->advanced_at_ms == 0 || view->advanced_at_ms + QUIET_MS > now_ms ||
-        waiting_share <= 0 || waiting_share > 1) {
+        waiting_share <= 0 || waiting_share >= FULL_SHARE) {
         return UINT64_MAX;
     }
     const double hours = (double)(now_ms - view->advanced_at_ms) / (double)HOUR_MS;
-    const double left = hours * (1 - waiting_share) / waiting_share;
+    const double left = hours * (FULL_SHARE - waiting_share) / waiting_share;
     return left < UINT32_MAX ? (uint64_t)left : UINT64_MAX;
 }
 

@@ -267,12 +267,36 @@ static void test_problems(void **state)
     }
 }
 
+/* New records are refused from 90 % on, so that is when the store is full. */
+static void test_hours_until_full(void **state)
+{
+    struct fixture fixture;
+    struct arena arena = {0};
+    struct rpc_problem problems[RPC_PROBLEMS_MAX];
+    struct problem_list list = {.arena = &arena, .items = problems};
+    struct store_size size;
+    (void)state;
+    open_with_records(&fixture, &arena, 1000);
+    store_size(fixture.store, &size);
+    /* The archive has failed for so long that 50.5 hours are left. */
+    const double percent = 100.0 * (double)size.used_by_records / (double)size.max;
+    const double hours = percent * 50.5 / (90 - percent);
+    const uint64_t at_ms = clock_now_ms() - (uint64_t)(hours * (double)HOUR_MS);
+    CHECK_U64(apply_at(&fixture, at_ms, enabling("one")), REFUSAL_NONE);
+    CHECK_U64(apply_at(&fixture, at_ms, advancing(1, 0, 1, "not reachable")), REFUSAL_NONE);
+    problems_archive(&(struct daemon){.store = fixture.store}, &list);
+    CHECK_U64(list.count, 2);
+    CHECK(memmem(problems[1].what.data, problems[1].what.size, "about 50 h", 10) != NULL);
+    fixture_close(&fixture);
+    arena_release(&arena);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_bulk_answers), cmocka_unit_test(test_document),
         cmocka_unit_test(test_places),       cmocka_unit_test(test_mark),
-        cmocka_unit_test(test_problems),
+        cmocka_unit_test(test_problems),     cmocka_unit_test(test_hours_until_full),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
