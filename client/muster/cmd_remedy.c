@@ -171,7 +171,7 @@ static int show_messages(struct cli *cli, const struct codec_list *messages)
         rows[i] = (struct shown_message){all[i], recipients_of(cli, &all[i])};
     }
     return output_list(cli, &codec, &(struct codec_list){rows, messages->count}, COLUMNS(columns),
-                       "No message was found in this quarantine.");
+                       "No message was found. Is the quarantine spelt as on the gateways?");
 }
 
 static int run_quarantine_search(struct cli *cli)

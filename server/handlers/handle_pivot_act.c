@@ -6,6 +6,8 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <string.h>
+
 #include "action_request.h"
 #include "case_view.h"
 #include "cloud/cloud_pivot.h"
@@ -98,6 +100,17 @@ static bool is_listed(const struct codec_list *values, struct slice value)
     return found;
 }
 
+/* A case cannot hold a sender, so it also has the actions on senders at its domains. */
+static bool is_at_listed_domain(const struct codec_list *values, const struct action_view *action)
+{
+    const char *bytes = action->value.data;
+    const char *at = slice_equal(action->type, slice_of("email")) && action->value.size > 0
+                         ? memrchr(bytes, '@', action->value.size)
+                         : NULL;
+    return at != NULL &&
+           is_listed(values, (struct slice){at + 1, action->value.size - (size_t)(at + 1 - bytes)});
+}
+
 void handle_pivot_history(struct call *call)
 {
     struct rpc_pivot_history params;
@@ -116,7 +129,8 @@ void handle_pivot_history(struct call *call)
     }
     for (size_t i = 0; i < actions.count && !view.more && !failed(status); i++) {
         const struct action_view *action = (const struct action_view *)actions.items + i;
-        const bool is_asked = is_listed(&values, action->value);
+        const bool is_asked = is_listed(&values, action->value) ||
+                              (params.value.size == 0 && is_at_listed_domain(&values, action));
         view.more = is_asked && view.actions.count == PIVOT_ROWS_MAX;
         if (is_asked && !view.more) {
             status = action_show(&call->arena, action, &rows[view.actions.count++]);

@@ -35,6 +35,8 @@ def main() -> None:
             check(f" 1 POST /iroh/iroh-{route}/observables" in done.stdout, done.stdout)
         found = cluster.call("case.show", {"case": "1"})["observables"]
         check([one["type"] for one in found] == ["ip", "domain", "url"], f"found in the mail: {found}")
+        acted = [one["title"] for one in cluster.call("pivot.history", {"case": "1"})["actions"]]
+        check(acted == ["List this sender", "Block this domain"], f"the actions of the case: {acted}")
 
 
 if __name__ == "__main__":

@@ -13,6 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from muster_cluster import PASSING, Cluster, World
 from muster_fault import Mortal
+from muster_ledger import record
 from muster_rpc import RpcError
 from muster_wait import Failure, check, check_equal, wait_for
 from simulated_appliance import Appliance
@@ -38,6 +39,7 @@ REFUSED = [
     *(("url", f"http://evil.example/a{sign}b") for sign in "*^|[]{}\\\"'` é\n"),
     ("email", "@evil.example"), ("email", "a@example"), ("email", "a@b@evil.example"), ("email", "a@evil.example."),
     ("domain", "*.example"), ("domain", "example"), ("domain", ".*"), ("domain", ""), ("ip", "192.0.2.1"),
+    ("url", "http://10.0.0.1/"),
     ("url", "http://evil.example/" + "a" * 1000), ("url", "http://evil.example/" + "." * 400),
 ]
 
@@ -112,19 +114,22 @@ class Test:
                 check(all(pattern.search(form.format(texts[0])) for form in ('<a href="{}">', "see {} now", "<{}>")),
                       f"{term} is not found in a text")
             (shown,) = self.told("dictionary", "show", "one")["terms"]
-            check_equal("unlisting what is shown", self.change("remove", shown["type"], shown["value"])["state"], "done")
+            check_equal("unlisting it", self.change("remove", shown["type"], shown["value"])["state"], "done")
             check_equal(f"after unlisting {value}", self.terms(name), [])
 
     def refusals(self) -> None:
         self.node.muster("domain", "set", "corp.example")
+        delivered = {**record("ALONE", 1), "outcomes": [{"recipient": "r0@example.org", "disposition": "delivered"}]}
+        self.node.call("records.submit", {"feed": "test", "records": [delivered]})
+        wait_for("example.org is learnt", lambda: len(self.node.call("domain.list")["domains"]) == 2, 5)
         self.forget_requests()
         own = [("email", "boss@corp.example"), ("domain", "CORP.example."), ("domain", "mail.corp.example"),
-               ("url", "https://www.corp.example/login"), ("url", "http://10.0.0.1/")]
+               ("url", "https://www.corp.example/login"), ("email", "ceo@example.org")]
         for kind, value in REFUSED + own:
             try:
                 raise Failure(f"{value!r} is taken: {self.change('add', kind, value)}")
             except RpcError as problem:
-                check(("corp" in value.lower()) == ("own domain" in problem.message), f"{value!r}: {problem}")
+                check(((kind, value) in own) == ("own domain" in problem.message), f"{value!r}: {problem}")
         self.node.muster("dictionary", "add", "evil.example", "--yes", expect=EXIT_USAGE)
         check_equal("calls for refused values", [one.state()["requests"] for one in self.gateways], [[], [], []])
 
@@ -226,6 +231,27 @@ class Test:
             return action if action["reason"] == step and action["state"] != "asked" else None
         return wait_for(f"the next leader has settled the action of {step}", settled, 60)
 
+    def leader_stops(self) -> None:
+        """In order, while a gateway has a release and a listing waits for its turn."""
+        leader, mid = self.cluster.leader(), self.quarantine_one()
+        self.alone.state(hold_at="after POST", held=0)
+        with ThreadPoolExecutor(2) as pool:
+            pool.submit(leader.call_once, "quarantine.release",
+                        {"search": {"quarantine": "Policy", "appliance": "alone"}, "id": mid, "reason": "first"}, 60)
+            wait_for("the gateway has the release", lambda: self.alone.state()["held"])
+            pool.submit(leader.call_once, "dictionary.add",
+                        {"observable": {"type": "domain", "value": "late.example"}, "reason": "second"}, 60)
+            wait_for("the listing is stored", lambda: self.newest(1) == [("second", "asked")])
+            leader.terminate()
+            leader.reap()
+        self.alone.state(hold_at="")
+        self.cluster.restart_dead()
+        wait_for("both are settled", lambda: self.newest(2) == [("second", "done"), ("first", "unknown")], 60)
+        check_equal("releases", self.held()[2].count(RELEASE), 1)
+
+    def newest(self, count: int) -> list[tuple[str, str]]:
+        return [(one["reason"], one["state"]) for one in self.cluster.call("pivot.actions")["actions"][:count]]
+
     def leader_dies(self) -> None:
         steps = ["call.applied", "action.send", "before POST", "after POST", "action.answered"]
         for i, step in enumerate(steps):
@@ -252,7 +278,7 @@ def main() -> None:
     with World("remedy") as world:
         test = Test(world)
         for step in (test.add_gateways, test.terms_match_only_their_value, test.refusals, test.listing,
-                     test.quarantines, test.leader_dies):
+                     test.quarantines, test.leader_stops, test.leader_dies):
             print(step.__name__, flush=True)
             step()
 

@@ -24,6 +24,7 @@ const openPivot = (page: Page) =>
 const pictures: Record<string, Picture> = {
   'sign-in': { at: '', who: '' },
   overview: { at: 'overview' },
+  'held-now': { at: 'quarantines', state: 'gateways', act: page => page.locator('main form button').click() },
   'silent-appliances': { at: 'overview', state: 'silent appliances' },
   'overview-dark': { at: 'overview', theme: 'dark' },
   'overview-fresh': { at: 'overview', state: 'fresh cluster' },

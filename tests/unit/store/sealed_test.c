@@ -511,7 +511,9 @@ static void live_actions(struct life *life)
          .remedy_ask = {{slice_of("fedcba9876543210"), slice_of("domain"), slice_of("a.example"),
                          slice_of("Gateways"), slice_of("list"), slice_of("List"), slice_of("why")},
                         REMEDY_LIST,
-                        {(struct slice[]){slice_of("esa1")}, 1}});
+                        {(struct slice[]){slice_of("esa1")}, 1},
+                        {0},
+                        0});
     STEP(life, REMEDY_SETTLE, .remedy_settle = {2, {slice_of("esa1"), ACTION_DONE, {0}}});
     STEP(life, APPLIANCES_NOTE,
          .appliances_note = {

@@ -331,7 +331,6 @@ function Open({ observable: of, anchor, next }: Pivot & { next: (next: Next) => 
           {t('who_affected')}
         </Item>
       )}
-      {isListable(of) && <OnGateways of={of} list={listing => next({ kind: 'list', observable: of, listing })} />}
       {exists('pivot.menu') && !isSender(of) && (
         <>
           <hr />
@@ -343,6 +342,7 @@ function Open({ observable: of, anchor, next }: Pivot & { next: (next: Next) => 
           />
         </>
       )}
+      {isListable(of) && <OnGateways of={of} list={listing => next({ kind: 'list', observable: of, listing })} />}
     </Popup>
   );
 }
@@ -461,6 +461,7 @@ function MoreSources({ observable: of, onClose }: { observable: Observable; onCl
 export function PivotMenu() {
   const [next, setNext] = useState<Next | null>(null);
   const done = () => setNext(null);
+  useGateways(); /* So that a menu has its height when it is placed. */
   return (
     <>
       {pivot.value && <Open key={pivot.value.observable.value} {...pivot.value} next={setNext} />}

@@ -167,7 +167,7 @@ export function HeldNow() {
         <h2>{t('held_now')}</h2>
       </header>
       <form
-        class="row end wrap foot"
+        class="body row end wrap"
         onSubmit={event => {
           event.preventDefault();
           const range = rangeOf();

@@ -164,10 +164,10 @@ function Message({
   const rows: Row[] = [
     [
       t('from'),
-      <>
+      <div class="obs">
         <Foreign text={senderOf(record)} max={400} />
         {!isWeb(record) && record.sender?.includes('@') && <PivotButton of={{ type: 'email', value: record.sender }} />}
-      </>,
+      </div>,
     ],
     ...(record.from && !isWeb(record) ? [[t('key_header_from'), <Foreign text={record.from} max={400} />] as Row] : []),
     [
