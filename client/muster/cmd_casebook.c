@@ -126,10 +126,10 @@ static int show_observables(struct cli *cli, const struct rpc_case *casebook)
         {"TYPE", "type", COLUMN_TEXT},
         {"VALUE", "value", COLUMN_TEXT},
         {"MESSAGES", "messages", COLUMN_COUNT},
+        {"WEB REQUESTS", "requests", COLUMN_COUNT},
         {"LAST SEEN", "last_seen_ms", COLUMN_TIME},
         {"ADDED BY", "by", COLUMN_TEXT},
         {"WITHHELD", "withheld", COLUMN_TEXT},
-        {"WEB REQUESTS", "requests", COLUMN_COUNT},
     };
     const struct rpc_case_observable *items = casebook->observables.items;
     struct rpc_case shown = *casebook;

@@ -130,7 +130,7 @@ def check_mail_and_web(site: Installation, truth: sqlite3.Connection) -> None:
     case = site.node.call("case.new", {"observables": [{"type": "url", "value": PAYROLL_LINK}]})["case"]["id"]
     shown = site.run("muster", "case", "show", case)
     cells = next(line.split() for line in shown.splitlines() if line.startswith("url "))
-    check((cells[2], cells[-1]) == (str(mail), "3"), shown)
+    check(cells[2:4] == [str(mail), "3"], shown)
     (row,) = csv.DictReader(io.StringIO(site.run("muster", "case", "export", case, "--csv")))
     check((row["messages"], row["requests"]) == (str(mail), "3"), f"{row}")
 

@@ -73,11 +73,13 @@ test('the results of a search lead to who is affected', async () => {
   });
 });
 
-test('an own domain is not ticked in a pasted mail', async () => {
+test('an own domain and a file name are not ticked in a pasted mail', async () => {
   await stage.visit({ who: 'analyst', at: CASE }, async page => {
-    await page.getByRole('main').locator('textarea').fill('see mail.example.com and evil.example');
+    await page.getByRole('main').locator('textarea').fill('mail.example.com evil.example report.zip https://bad.zip/a');
     await page.getByRole('checkbox', { name: /evil\.example/, checked: true }).waitFor();
     await page.getByRole('checkbox', { name: /your own domain/, checked: false }).waitFor();
+    await page.getByRole('checkbox', { name: /report\.zip may be a file name/, checked: false }).waitFor();
+    await page.getByRole('checkbox', { name: /bad\.zip domain/, checked: true }).waitFor();
   });
 });
 
@@ -124,6 +126,8 @@ test('a case and the pivot menu count mail and web requests apart, and the list 
     await row.getByRole('img', { name: 'web requests per 24 hours, last 7 days: 0, 0, 0, 0, 0, 0, 3' }).waitFor();
     await row.getByRole('button', { name: 'Pivot menu for games.example' }).click();
     await page.getByRole('button', { name: 'Show 1 message and 3 web requests' }).waitFor();
+    await page.getByRole('button', { name: /Umbrella: Block this domain/ }).click();
+    await page.getByText(/^Seen in 1 message in the last 24 hours.* Also seen in 3 web requests\.$/).waitFor();
     await page.keyboard.press('Escape');
     await row.getByRole('link', { name: 'Web 3' }).click();
     await page.getByText('3 found, newest first').waitFor();

@@ -266,7 +266,7 @@ export function findObservables(text: string): Found[] {
     ['url', /https?:\/\/[^\s"<>]+/g],
     ['sha256', /\b[0-9a-f]{64}\b/gi],
     ['ip', /\b\d{1,3}(?:\.\d{1,3}){3}\b/g],
-    ['domain', /\b(?:[a-z0-9-]+\.)+(?:example|com|org|net|edu)\b/gi],
+    ['domain', /\b(?:[a-z0-9-]+\.)+(?:example|com|org|net|edu|zip)\b/gi],
   ];
   const all = patterns.flatMap(([type, pattern]) =>
     (plain.match(pattern) ?? []).map(value => ({ type, value, stood: value })),

@@ -1,6 +1,6 @@
 /*
- * Observables found in pasted text, on the node itself: shown with ticks, what is clean, common or the site's own
- * not ticked.
+ * Observables found in pasted text, on the node itself: shown with ticks, what is clean, common, the site's own or
+ * rather a file not ticked.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -17,6 +17,12 @@ import { useOwnDomains } from './own_domains';
 import { verdictOf } from './verdicts';
 
 const TYPED_MS = 300;
+
+/* These endings are domains, too. In a link, it is one. */
+function mayBeFile({ type, value }: Found, all: Found[] = []): boolean {
+  const isLinked = all.some(one => one.type === 'url' && one.value.split('/')[2]?.split(/[:@]/).includes(value));
+  return type === 'domain' && /\.(zip|mov|sh|py)$/.test(value) && !isLinked;
+}
 
 export function FoundInText({ text, to, onDone }: { text: string; to: Case | null; onDone: () => void }) {
   const [found, setFound] = useState<Found[]>();
@@ -38,11 +44,11 @@ export function FoundInText({ text, to, onDone }: { text: string; to: Case | nul
     return () => clearTimeout(timer);
   }, [text]);
 
+  const doubtOf = (one: Found) => (own.find(one) ? t('own_domain') : mayBeFile(one, found) && t('may_be_file'));
   const ticked = (one: Found) => {
     const disposition = verdictOf(one).value?.disposition ?? '';
-    return (
-      chosen[one.value] ?? !(own.waiting || own.find(one) || one.internal || ['clean', 'common'].includes(disposition))
-    );
+    const isHarmless = one.internal || ['clean', 'common'].includes(disposition);
+    return chosen[one.value] ?? !(own.waiting || doubtOf(one) || isHarmless);
   };
   const wanted = (found ?? []).filter(one => !isIn(to, one) && ticked(one));
   return (
@@ -63,8 +69,9 @@ export function FoundInText({ text, to, onDone }: { text: string; to: Case | nul
               <span title={one.stood === one.value ? undefined : one.stood}>
                 <Foreign text={one.value} short />
               </span>
-              <span class="dim">{isIn(to, one) ? t('in_the_case') : word('type', one.type)}</span>
-              {own.find(one) && <span class="tag">{t('own_domain')}</span>}
+              <span class={doubtOf(one) ? 'tag' : 'dim'}>
+                {isIn(to, one) ? t('in_the_case') : doubtOf(one) || word('type', one.type)}
+              </span>
             </label>
           ))}
         </div>

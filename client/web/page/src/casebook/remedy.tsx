@@ -78,15 +78,18 @@ export function ReasonField({ value, onValue }: { value: string; onValue: (value
 export function RecentMail({ by, value }: { by: string; value: string }) {
   const [since] = useState(new Date(Math.floor(Date.now() / 3_600_000 - 23) * 3_600_000).toISOString());
   const search = { key: by, value, since };
-  const mail = { key: 'class', value: 'mail' };
-  const named = useReply('report.count', { ...search, also: [mail] }).value;
-  const also = [mail, { key: 'disposition', value: 'delivered' }];
+  const { count, requests = 0 } = useReply('report.count', search).value ?? {};
+  const also = [
+    { key: 'class', value: 'mail' },
+    { key: 'disposition', value: 'delivered' },
+  ];
   const delivered = useReply('report.count', { ...search, also }).value;
   return (
     <p class="dim">
-      {typeof named?.count !== 'number'
+      {typeof count !== 'number'
         ? t('act_count_unknown')
-        : t('act_count', { n: named.count, d: delivered?.count ?? 0 })}
+        : t('act_count', { n: count - requests, d: delivered?.count ?? 0 })}
+      {requests > 0 && ` ${t('act_requests', { n: requests })}`}
     </p>
   );
 }

@@ -150,7 +150,7 @@ function CaseMenu() {
 }
 
 /* What is pasted while no field has the focus is meant for the open casebook. */
-function useStrayPaste(field: RefObject<HTMLTextAreaElement>, take: (text: string) => void): void {
+function useStrayPaste(field: RefObject<HTMLTextAreaElement | null>, take: (text: string) => void): void {
   useLayoutEffect(() => {
     const redirect = (event: ClipboardEvent) => {
       if (field.current && !(event.target instanceof Element && event.target.closest('input, textarea, dialog'))) {

@@ -1063,6 +1063,7 @@ export const sentences = {
     'Seen in {n} {n:message|messages} in the last 24 hours; {d} {d:was|were} delivered.',
     '直近 24 時間に該当するメッセージは {n} 件で、うち {d} 件が配信されました。',
   ],
+  act_requests: ['Also seen in {n} web {n:request|requests}.', 'Web リクエストも {n} 件あります。'],
   act_count_unknown: ['Counting matching messages …', '該当するメッセージを数えています…'],
   answer_asked: ['{module}: “{action}” requested.', '{module} に依頼しました: {action}'],
   answer_done: ['{module}: “{action}” completed.', '{module}: {action}。完了しました。'],
@@ -1213,6 +1214,7 @@ export const sentences = {
   owner_me: ['Assign to me', '自分に割り当てる'],
   owner_other: ['Assign to …', '割り当てる…'],
   done_already: ['Already done: “{action}”, {time}, by {by}', '実行済み:「{action}」{time}、{by}'],
+  may_be_file: ['may be a file name', 'ファイル名の可能性'],
   own_domain: ['your own domain', '自組織のドメイン'],
   own_domains: ['Your own domains', '自組織のドメイン'],
   own_about: [
