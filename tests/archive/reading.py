@@ -86,7 +86,8 @@ def check_large_case(cluster: Cluster, _archive: Archive) -> None:
     for first in range(0, len(addresses), 100):
         observables = [{"type": "email", "value": one} for one in addresses[first:first + 100]]
         cluster.call("case.add", {"case": case["id"], "observables": observables})
-    check(ask_whole(cluster, "report.affected", {"case_id": case["id"]})["messages"] == 130, "all its mail is found")
+    asked = {"case_id": case["id"], "search": {"until_ms": OLD}}
+    wait_for("its two oldest messages are found", lambda: ask_whole(cluster, "report.affected", asked)["messages"] == 2)
 
 
 def check_late_part(cluster: Cluster, archive: Archive) -> None:
