@@ -24,7 +24,6 @@
 #include "try_read.h"
 
 #define USER "guest"
-#define PAGE_PORT 8443U
 #define START_PATIENCE_MS 60000U
 #define LOOK_MS 20
 #define HOUR_MS UINT64_C(3600000)
@@ -154,8 +153,8 @@ static struct status start_node(struct trial *trial)
     if (kept != NULL && mkdir(kept, 0700) != 0 && errno != EEXIST) {
         return fail_errno(errno, "make %s", kept);
     }
-    (void)snprintf(rpc, sizeof rpc, "127.0.0.1:%u", try_free_port(0));
-    (void)snprintf(peer, sizeof peer, "127.0.0.1:%u", try_free_port(0));
+    (void)snprintf(rpc, sizeof rpc, "127.0.0.1:%u", try_free_port());
+    (void)snprintf(peer, sizeof peer, "127.0.0.1:%u", try_free_port());
     /* clang-format off */
     const char *const argv[] = {
         "musterd", "--config", "/dev/null", "--name", "try", "--serial", "TRY",
@@ -182,7 +181,7 @@ static bool page_listens(struct trial *trial)
 static struct status start_page(struct trial *trial)
 {
     char address[ADDRESS_TEXT_SIZE];
-    trial->page_port = try_free_port(PAGE_PORT);
+    trial->page_port = try_free_port();
     (void)snprintf(address, sizeof address, "127.0.0.1:%u", trial->page_port);
     const char *const argv[] = {"muster-web", "--socket", trial->socket, "--listen", address, NULL};
     return start_and_wait(trial, &trial->web, argv, page_listens);

@@ -170,11 +170,9 @@ void try_stop(struct try_program *program)
     }
 }
 
-static unsigned bind_port(unsigned port)
+unsigned try_free_port(void)
 {
-    struct sockaddr_in address = {.sin_family = AF_INET,
-                                  .sin_port = htons((uint16_t)port),
-                                  .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
     socklen_t size = sizeof address;
     int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
     bool is_free = fd >= 0 && bind(fd, (struct sockaddr *)&address, size) == 0 &&
@@ -183,10 +181,4 @@ static unsigned bind_port(unsigned port)
         (void)close(fd);
     }
     return is_free ? ntohs(address.sin_port) : 0;
-}
-
-unsigned try_free_port(unsigned wish)
-{
-    unsigned port = bind_port(wish);
-    return port != 0 ? port : bind_port(0);
 }

@@ -39,7 +39,7 @@ bool try_is_running(struct try_program *program);
 /* End it in good order, and wait for that. */
 void try_stop(struct try_program *program);
 
-/* A TCP port of 127.0.0.1 that is free now: `wish` if that is; 0 if there is none. */
-unsigned try_free_port(unsigned wish);
+/* A TCP port of 127.0.0.1 that is free now; 0 if there is none. */
+unsigned try_free_port(void);
 
 #endif

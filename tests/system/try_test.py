@@ -6,6 +6,7 @@ SPDX-License-Identifier: Apache-2.0
 import gzip
 import os
 import pathlib
+import shutil
 import signal
 import subprocess
 import urllib.parse
@@ -102,10 +103,26 @@ def test_keep(world: World, logs: pathlib.Path) -> None:
             trial.check_end(0)
 
 
+def test_utf16(world: World, _logs: pathlib.Path) -> None:
+    """As Windows PowerShell saves them."""
+    saved = pathlib.Path(world.directory) / "saved"
+    saved.mkdir()
+    (saved / "mail.txt").write_text(MAIL.format(mid=3), encoding="utf-16", newline="\r\n")
+    (saved / "proxy.txt").write_text(ACCESS, encoding="utf-16", newline="\r\n")
+    with Trial(world, saved) as trial:
+        check_equal("what is found", found(sign_in(*trial.link())), [("564D0A1B2C3D-MX1", 3), ("UNKNOWN-saved", 0)])
+        trial.process.terminate()
+        trial.check_end(0)
+
+
 def test_no_log(world: World, logs: pathlib.Path) -> None:
     (logs / "empty").mkdir()
+    (logs / "packed").write_text(MAIL.format(mid=4))
+    archives = [pathlib.Path(shutil.make_archive(f"{world.directory}/all", form, logs, "packed"))
+                for form in ("zip", "gztar")]
+    (logs / "packed").unlink()
     for path, code, cause in ((logs / "NOTES.txt", 7, "NOTES.txt"), (logs / "empty", 2, "has no log"),
-                              (logs / "missing", 3, "No such file")):
+                              (logs / "missing", 3, "No such file"), *((one, 7, "unpack it") for one in archives)):
         with Trial(world, path) as trial:
             trial.check_end(code)
             check(cause in trial.said.read_text(), f"{path.name}: {trial.said.read_text()}")
@@ -144,7 +161,7 @@ def main() -> None:
     with World("try") as world:
         logs = pathlib.Path(world.directory) / "logs"
         write_logs(logs)
-        for test in test_folder, test_keep, test_no_log, test_killed, test_small_disk:
+        for test in test_folder, test_keep, test_utf16, test_no_log, test_killed, test_small_disk:
             test(world, logs)
 
 

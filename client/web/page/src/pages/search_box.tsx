@@ -21,6 +21,10 @@ export function SearchBox() {
   const [text, setText] = useState(shown);
   useEffect(() => setText(shown), [shown]);
   const q = text.trim();
+  const showPeople = () => {
+    go(address('messages', '', { q, view: 'affected' }));
+    document.getElementById('main')?.focus(); /* The button is about to go. */
+  };
   return (
     <>
       <search class="find">
@@ -49,7 +53,7 @@ export function SearchBox() {
       </search>
       {q && q !== shown && exists('report.affected') && (
         <span class="wide">
-          <Button icon="user" onPress={() => go(address('messages', '', { q, view: 'affected' }))}>
+          <Button icon="user" onPress={showPeople}>
             {t('who_affected')}
           </Button>
         </span>
