@@ -16,10 +16,11 @@ complains() { # File, its text, a part of the complaint.
     fi
 }
 
+complains import.py 'import os\n' F401
+complains script "#!/bin/sh\nrm \$1\n" SC2086
+clang-format --version | grep -q 'version 14\.' || exit 0 # See tests/lint.
 complains format.h 'int  two_blanks;\n' clang-format-violations
 complains name.c 'int CamelCase;\n' readability-identifier-naming
 complains warning.c 'static int unused;\n' unused-variable
-complains import.py 'import os\n' F401
-complains script "#!/bin/sh\nrm \$1\n" SC2086
 printf 'int fine;\n' >"$work/fine.c"
 "$lint" "$work/fine.c"
