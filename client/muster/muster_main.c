@@ -383,6 +383,10 @@ int main(int argc, char **argv)
     if (fflush(stdout) != 0 && exit_code == 0) {
         (void)fprintf(stderr, "muster: write to standard output: %s\n", strerror(errno));
         exit_code = CLI_EXIT_ERROR;
+    } else if (ferror(stdout) != 0 && lseek(STDOUT_FILENO, 0, SEEK_CUR) >= 0) {
+        /* Of a file only: a pipe's reader, such as head, may leave when it likes. */
+        (void)fputs("muster: the output is incomplete: it could not be written\n", stderr);
+        exit_code = exit_code != 0 ? exit_code : CLI_EXIT_ERROR;
     }
     return exit_code;
 }

@@ -111,23 +111,35 @@ static void add_silent_feed(struct problem_list *list, const struct rpc_applianc
         "`muster appliance forget SERIAL`, for each appliance that it served.");
 }
 
-/* Each feed once, with the first appliance that it lacks. */
-static void add_silent_feeds(struct problem_list *list, struct codec_list appliances)
+/* The feeds that have a problem already. */
+struct named_feeds {
+    struct slice items[SILENT_FEEDS_MAX];
+    size_t count;
+};
+
+/* False if the feed is among them, or there is no room. */
+static bool name_feed(struct named_feeds *named, struct slice feed)
 {
-    const struct rpc_appliance *items = appliances.items;
-    struct slice named[SILENT_FEEDS_MAX];
-    size_t count = 0;
-    for (size_t i = 0; i < appliances.count; i++) {
-        const struct rpc_silent_log *logs = items[i].silent_logs.items;
-        for (size_t j = 0; j < items[i].silent_logs.count && count < SILENT_FEEDS_MAX; j++) {
-            size_t at = 0;
-            while (at < count && !slice_equal(named[at], logs[j].feed)) {
-                at++;
-            }
-            if (at == count && logs[j].feed.size > 0) {
-                named[count++] = logs[j].feed;
-                add_silent_feed(list, &items[i], &logs[j]);
-            }
+    for (size_t i = 0; i < named->count; i++) {
+        if (slice_equal(named->items[i], feed)) {
+            return false;
+        }
+    }
+    if (named->count == SILENT_FEEDS_MAX) {
+        return false;
+    }
+    named->items[named->count++] = feed;
+    return true;
+}
+
+/* Each feed once, with the first appliance that it lacks. */
+static void add_silent_feeds(struct problem_list *list, const struct rpc_appliance *appliance,
+                             struct named_feeds *named)
+{
+    const struct rpc_silent_log *logs = appliance->silent_logs.items;
+    for (size_t i = 0; i < appliance->silent_logs.count; i++) {
+        if (logs[i].feed.size > 0 && name_feed(named, logs[i].feed)) {
+            add_silent_feed(list, appliance, &logs[i]);
         }
     }
 }
@@ -137,6 +149,7 @@ void problems_appliances(struct problem_list *list, struct codec_list appliances
     const struct rpc_appliance *items = appliances.items;
     size_t silent_count = 0;
     size_t not_understood_count = 0;
+    struct named_feeds named = {0};
     for (size_t i = 0; i < appliances.count; i++) {
         if (appliance_is_silent(&items[i]) && ++silent_count <= PROBLEMS_SILENT_MAX) {
             add_silent(list, &items[i], now_ms);
@@ -144,6 +157,7 @@ void problems_appliances(struct problem_list *list, struct codec_list appliances
         if (is_not_understood(&items[i]) && ++not_understood_count <= NOT_UNDERSTOOD_PROBLEMS_MAX) {
             add_not_understood(list, &items[i]);
         }
+        add_silent_feeds(list, &items[i], &named);
     }
     if (silent_count > PROBLEMS_SILENT_MAX) {
         topic(list, "appliances-silent");
@@ -151,7 +165,6 @@ void problems_appliances(struct problem_list *list, struct codec_list appliances
             "`muster appliance list` shows them. Check the feeds that they share.");
         severe(list);
     }
-    add_silent_feeds(list, appliances);
     if (appliances.count == RPC_APPLIANCES_MAX) {
         topic(list, "appliances-full");
         add(list,

@@ -110,8 +110,9 @@ static const struct refusal_row {
                                   "Remove one first: muster credentials remove NAME."},
     [REFUSAL_OUTBOX_FULL] =
         {"outbox_full", "The export queue is full; no record was accepted.",
-         "Keep the records and try again later. To see what stops the export: muster export "
-         "status. If the pending records need not be exported: muster export discard-pending."},
+         "Keep the records and try again later. To see what holds them up: muster status. If the "
+         "pending records need not be exported: muster export "
+         "discard-pending."},
     [REFUSAL_MARK_MOVED] = {"mark_moved", "The export has already continued from another position.",
                             "Nothing needs to be done. To check: muster export status."},
     [REFUSAL_DEAD_LETTER_UNKNOWN] = {"dead_letter_unknown",

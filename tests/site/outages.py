@@ -211,7 +211,9 @@ class Run(Comparison):
             self.pass_time(steps)
             self.settle()
         self.notices.expect(f"FAILURE: the appliance {self.gateway.name} .* is silent")
-        check(not any(self.proxy.serial in line for line in self.notices.lines), f"{self.proxy.name} was not silent")
+        # A feed reports every 5 s, and here hours pass in less, so one of the two may seem to lag.
+        check(not any(self.proxy.serial in line and "although another feed has" not in line
+                      for line in self.notices.lines), f"{self.proxy.name} was not silent")
         self.is_silent = False
         for feed in feeds:
             feed.start()

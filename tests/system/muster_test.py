@@ -250,6 +250,11 @@ def check_errors(c):
     error = json.loads(ran.stderr)
     c.equal("its fields", (error["code"], error["name"], error["message"], error["remedy"]),
             (1005, "registered", "node b is registered", "Deregister it first"))
+    c.node.answers = {"registration.status": REGISTRATION}
+    with open("/dev/full", "w") as full:
+        ran = subprocess.run([c.muster, "--socket", c.node.path, "registration", "status", "-o", "json"], stdout=full,
+                             stderr=subprocess.PIPE, text=True, check=False)
+    c.equal("a full disk under the output", (ran.returncode, "the output is incomplete" in ran.stderr), (1, True))
     c.run("no node", ["status", "--socket", "/nonexistent/s"], code=4, err=["systemctl"])
     c.run("answer lost", ["export", "resume"], code=6, answers={"export.resume": Node.CLOSE},
           err=["before you repeat"])
