@@ -34,10 +34,30 @@ static int show_archive(struct cli *cli, const void *result, bool compact)
                         sizeof(columns) / sizeof(columns[0]));
 }
 
+/* The status knows only how the leader's sending fares, and each node searches the archive itself. */
+static int show_and_check(struct cli *cli, const void *result, bool compact)
+{
+    const struct rpc_archive *archive = result;
+    struct rpc_done done = {0};
+    struct connection_error error;
+    const int exit_code = show_archive(cli, archive, compact);
+    if (!archive->enabled || compact || cli->csv) {
+        return exit_code;
+    }
+    (void)fflush(stdout);
+    if (failed(cli_try(cli, RPC_ARCHIVE_CHECK, &(struct rpc_empty){0}, &done, &error))) {
+        (void)printf("\nThis node cannot use the archive now: %s\n",
+                     output_safe(&cli->arena, slice_of(error.message)));
+    } else {
+        (void)printf("\nThe archive answers this node.\n");
+    }
+    return exit_code;
+}
+
 static int run_status(struct cli *cli)
 {
     struct rpc_archive archive = {0};
-    return cmd_read(cli, RPC_ARCHIVE_STATUS, &archive, show_archive);
+    return cmd_read(cli, RPC_ARCHIVE_STATUS, &archive, show_and_check);
 }
 
 static int run_enable(struct cli *cli)
@@ -92,7 +112,7 @@ const struct cli_command archive_commands[] = {
      NULL, "Send all records to OpenSearch, into indices named PREFIX-... (default muster)",
      run_enable},
     {"archive status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
-     "Show the archive, and how many records it still lacks", run_status},
+     "Show the archive, whether it answers, and how many records it lacks", run_status},
     {"archive disable", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
      "Stop using the archive; its indices stay", run_disable},
     {0},

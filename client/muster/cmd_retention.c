@@ -98,6 +98,9 @@ void cmd_print_retention_line(struct cli *cli, const struct rpc_retention *reten
                          output_span(now_ms > from_ms ? now_ms - from_ms : 0, span));
         }
     }
+    if (retention->has_archive) {
+        (void)printf("searches continue in the archive; ");
+    }
     print_outlook(retention);
 }
 
@@ -139,6 +142,9 @@ static int show_retention(struct cli *cli, const void *result, bool compact)
     }
     (void)printf("\noutlook  ");
     print_outlook(retention);
+    if (retention->has_archive) {
+        (void)printf("archive  records stay until it has them, and searches continue in it\n");
+    }
     if (retention->waits_until_ms != 0) {
         (void)printf("The clock has jumped: nothing is deleted for its age until %s.\n",
                      output_time(retention->waits_until_ms, text));
@@ -187,9 +193,10 @@ static bool confirm(struct cli *cli, const struct rpc_retention *present,
         }
     }
     const bool proceeds =
-        !loses ||
-        cli_confirm(cli, exit_code, "This deletes stored records: %.*s. It cannot be undone.",
-                    SLICE_ARG(buffer_slice(&losses)));
+        !loses || cli_confirm(cli, exit_code, "This deletes stored records: %.*s. %s",
+                              SLICE_ARG(buffer_slice(&losses)),
+                              wanted->has_archive ? "The archive gets them first, and keeps them."
+                                                  : "It cannot be undone.");
     buffer_release(&losses);
     return proceeds;
 }

@@ -38,5 +38,6 @@ static const struct codec_field retention_fields[] = {
     CODEC_OPTIONAL(struct rpc_retention, 7, records_max, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct rpc_retention, 8, waits_until_ms, CODEC_U64, UINT64_MAX),
     CODEC_NESTED(struct rpc_retention, 9, freshness, CODEC_MESSAGE, 0, &rpc_freshness_codec),
+    CODEC_OPTIONAL(struct rpc_retention, 10, has_archive, CODEC_BOOL, 1),
 };
 const struct codec rpc_retention_codec = CODEC(struct rpc_retention, "retention", retention_fields);

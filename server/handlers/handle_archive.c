@@ -30,6 +30,8 @@ void handle_archive_status(struct call *call)
         call_fail(call, status);
         return;
     }
+    /* Records may have been deleted before the archive was enabled. */
+    const uint64_t above = export.last_sequence - view.mark;
     const struct rpc_archive answer = {
         .enabled = is_enabled,
         .url = view.place.urls,
@@ -37,7 +39,7 @@ void handle_archive_status(struct call *call)
         .user = view.place.user,
         .enabled_at_ms = view.enabled_at_ms,
         .mark = view.mark,
-        .waiting = export.last_sequence - view.mark,
+        .waiting = above < export.retained ? above : export.retained,
         .archived_at_ms = view.advanced_at_ms,
         .error = view.error,
         .failing_since_ms = view.failing_since_ms,
@@ -67,13 +69,60 @@ void handle_archive_disable(struct call *call)
     }
 }
 
-/* ---- Enabling ---- */
+/* ---- Checking ---- */
+
+/* As long as a search waits for an archive that hangs. */
+#define CHECK_MS 4000U
 
 struct trial {
     struct read_job job; /* First. */
     struct archive_link *link;
     char instance[STORE_ID_SIZE_MAX + 1];
 };
+
+static void identify_archive(struct read_job *job)
+{
+    struct trial *trial = (struct trial *)job;
+    job->status = archive_link_identify(trial->link, trial->instance);
+}
+
+static void on_checked(struct read_job *job)
+{
+    struct trial *trial = (struct trial *)job;
+    if (job->call->answered) {
+        /* Its deadline passed meanwhile. */
+    } else if (failed(job->status)) {
+        call_fail(job->call, fail(STATUS_REFUSED, "%.200s", job->status.message));
+    } else {
+        call_done(job->call, "the archive answers");
+    }
+    archive_link_destroy(trial->link);
+    free(trial);
+}
+
+void handle_archive_check(struct call *call)
+{
+    struct daemon *daemon = call->daemon;
+    struct archive_view view;
+    struct trial *trial = alloc_zeroed(1, sizeof *trial);
+    struct status status = trial == NULL ? fail(STATUS_NO_MEMORY, "check the archive")
+                                         : store_archive(daemon->store, &call->arena, &view);
+    if (!failed(status)) {
+        status = archive_link_unseal(&daemon->archiver->shared, &view.place, &daemon->identity.keys,
+                                     &trial->link);
+    }
+    if (failed(status)) {
+        free(trial);
+        call_fail(call, status);
+        return;
+    }
+    archive_link_set_deadline(trial->link, clock_monotonic_ms() + CHECK_MS);
+    trial->job = (struct read_job){
+        .call = call, .run = identify_archive, .done = on_checked, .reach.may_wait = true};
+    reads_begin(&trial->job);
+}
+
+/* ---- Enabling ---- */
 
 static struct archive_place place_of(const struct rpc_archive_enable *params)
 {
@@ -88,7 +137,7 @@ static struct archive_place place_of(const struct rpc_archive_enable *params)
 static void try_archive(struct read_job *job)
 {
     struct trial *trial = (struct trial *)job;
-    job->status = archive_link_identify(trial->link, trial->instance);
+    identify_archive(job);
     if (!failed(job->status)) {
         job->status = archive_template_install(trial->link);
     }

@@ -8,6 +8,7 @@
 #include "health/forecast.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "store/archive.h"
 
 _Static_assert(RPC_RETENTION_DAYS_MAX == RETENTION_DAYS_MAX, "what is accepted can be stored");
 
@@ -17,6 +18,7 @@ static void reply_with_forecast(struct call *call, const struct retention_set *t
     struct retention_view view;
     struct rpc_retention_kind kinds[RETENTION_CLASS_COUNT];
     struct rpc_retention result;
+    struct archive_view archive;
     struct status status = store_retention(call->daemon->store, clock_now_ms(), &view);
     if (failed(status)) {
         call_fail(call, status);
@@ -26,6 +28,7 @@ static void reply_with_forecast(struct call *call, const struct retention_set *t
         retention_view_set(&view, trial);
     }
     forecast_make(&view, forecast_limits_of(call->daemon, &view), kinds, &result);
+    result.has_archive = !failed(store_archive(call->daemon->store, &call->arena, &archive));
     result.freshness = daemon_freshness(call->daemon, call->options.stale);
     call_reply(call, &result);
 }

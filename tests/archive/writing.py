@@ -195,10 +195,23 @@ def check_password(cluster: Cluster, archive: Archive) -> None:
     check(len(states(archive, 9)) == 1, "the record that waited has come")
 
 
+def check_status(cluster: Cluster, archive: Archive) -> None:
+    """Nothing waits, so only a call shows that the archive is away."""
+    node = cluster.followers()[0]
+    check("The archive answers this node" in node.muster("archive", "status"), "it answers")
+    archive.front.fault = lambda _: None
+    check("This node cannot use the archive now" in node.muster("archive", "status"), "it is away")
+    archive.front.fault = archive.front.forward
+    for command in (["status"], ["retention", "status"]):
+        check("searches continue in" in node.muster(*command), f"{command} names the archive")
+    check("The archive gets them first" in node.muster("retention", "set", "mail", "1", expect=2), "nothing is lost")
+
+
 def check_disabled(cluster: Cluster, archive: Archive) -> None:
     count = len(archive.search())
     cluster.leader().muster("archive", "disable", "--yes")
     check("No archive is enabled" in cluster.leader().muster("archive", "status"), "it is disabled")
+    check("archive" not in cluster.leader().muster("retention", "status"), "retention no longer names it")
     submit(cluster, [message(10, MARCH)])
     archive.enable(cluster.leader())
     archive.wait_complete()
@@ -212,7 +225,7 @@ def test(ports: list[int]) -> None:
         cluster.form()
         archive = Archive(cluster, ports[:1])
         for step in (check_refusals, check_fields, check_parts, check_faults, check_blocked_index, check_late_request,
-                     check_password, check_disabled):
+                     check_password, check_status, check_disabled):
             step(cluster, archive)
 
 

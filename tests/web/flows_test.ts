@@ -359,6 +359,17 @@ test('a shorter retention says what it deletes before it is saved', async () => 
   await stage.visit({ at: 'messages' }, page => page.getByText(/In the cluster: Mail since .* 94 days/).waitFor());
 });
 
+test('with an archive, a shorter retention loses nothing', async () => {
+  await stage.visit({ at: 'overview' }, async page => {
+    stage.mock.world.hasArchive = true;
+    await page.reload();
+    await page.getByText('Searches continue in the archive.').waitFor();
+    await page.getByRole('button', { name: 'Change Retention: Mail' }).click();
+    await page.getByLabel('Days').fill('30');
+    await page.getByText('Mail: records older than 30 days will be kept in the archive only.').waitFor();
+  });
+});
+
 test('anybody changes their own password', async () => {
   await stage.visit({ who: 'helpdesk' }, async page => {
     await page.getByRole('button', { name: /account and settings for helpdesk/ }).click();

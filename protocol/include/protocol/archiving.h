@@ -32,7 +32,7 @@ struct rpc_archive {
     uint64_t enabled_at_ms;
     /* The archive has every record up to this sequence. */
     uint64_t mark;
-    /* Sequences above the mark. Their records cannot be deleted yet. */
+    /* Records above the mark, at most. They cannot be deleted yet. */
     uint64_t waiting;
     uint64_t archived_at_ms;
     /* Why the last attempt failed, and since when attempts do. */

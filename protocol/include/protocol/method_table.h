@@ -445,6 +445,9 @@
     ROW(RPC_ARCHIVE_STATUS, archive_status, "archive.status",                                      \
         rpc_empty_codec, rpc_archive_codec, VIEWER, READ, WEB, NONE, STALE,                        \
         "The archive, how many records it still lacks, and why.")                                  \
+    ROW(RPC_ARCHIVE_CHECK, archive_check, "archive.check",                                         \
+        rpc_empty_codec, rpc_done_codec, VIEWER, HERE, NO, NONE, NEVER,                            \
+        "Try whether the archive answers this node. If not, the error says why.")                  \
     ROW(RPC_ARCHIVE_DISABLE, archive_disable, "archive.disable",                                   \
         rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
         "Stop using the archive. Its indices stay.")                                               \

@@ -68,6 +68,8 @@ struct rpc_retention {
     uint64_t records_max;
     /* Not 0: the clock has jumped, and nothing is deleted for its age until then. */
     uint64_t waits_until_ms;
+    /* An archive is enabled: records are deleted only when it has them. */
+    bool has_archive;
     struct rpc_freshness freshness;
 };
 extern const struct codec rpc_retention_codec;

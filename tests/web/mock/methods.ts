@@ -242,7 +242,7 @@ function addTo(one: Case, observables: Observable[], who: Person): number {
   return fresh.length;
 }
 
-function retentionOf(settings: Record<string, number>): Result<'retention.status'> {
+function retentionOf(settings: Record<string, number>, hasArchive = false): Result<'retention.status'> {
   const stored = [
     ['mail', 61, 2_440_000, 1.1e9],
     ['blocked', 61, 183_000, 5.2e7],
@@ -256,7 +256,7 @@ function retentionOf(settings: Record<string, number>): Result<'retention.status
     size,
     oldest: new Date(Date.now() - reach * 86_400_000 + 3_600_000).toISOString(),
   }));
-  return { kinds, outlook: 'fits', limit: 'store', days_held: 94 };
+  return { kinds, outlook: 'fits', limit: 'store', days_held: 94, has_archive: hasArchive };
 }
 
 /* The four kinds, defanged or not. */
@@ -474,11 +474,11 @@ function cloudMethods(world: World, confirmed: Set<string>) {
       world.appliances = world.appliances.filter(appliance => appliance.serial !== serial);
       return done();
     },
-    'retention.status': () => retentionOf(world.retention),
+    'retention.status': () => retentionOf(world.retention, world.hasArchive),
     'retention.set': ({ kind, days = 0, trial }) => {
       const settings = { ...world.retention, [kind]: days };
       world.retention = trial ? world.retention : settings;
-      return retentionOf(settings);
+      return retentionOf(settings, world.hasArchive);
     },
     'export.enable': () => {
       Object.assign(world.status.export, { enabled: 'yes', only: '' });

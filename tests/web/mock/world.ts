@@ -57,6 +57,7 @@ export interface World {
   entries: Entry[];
   /* Days by kind; 0 is forever. */
   retention: Record<string, number>;
+  hasArchive?: boolean;
   operators: Operator[];
   audit: AuditLine[];
   mail: StoredRecord[];

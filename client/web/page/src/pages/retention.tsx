@@ -34,6 +34,10 @@ function outlookOf({ outlook, limit, days_held, full_in_days }: Retention): stri
   return holds + (outlook === 'fills' ? t('outlook_fills', { n: full_in_days ?? 0 }) : t(`outlook_${outlook}`));
 }
 
+function archiveOf({ has_archive }: Retention): string {
+  return has_archive ? `${t('archive_continues')} ` : '';
+}
+
 function keptOf({ days, is_set }: RetentionKind): string {
   return days > 0 ? t('kept_days', { n: days }) : t(is_set ? 'kept_forever' : 'kept_unset');
 }
@@ -50,6 +54,7 @@ function SetRetention({ of, present, onClose }: { of: RetentionKind; present: Re
   const setting = forever ? { kind: of.kind, forever } : { kind: of.kind, days: isValid ? days : 0 };
   const trial = useReply('retention.set', isValid ? { ...setting, trial: true } : null).value;
   const losses = (isValid && trial?.kinds.filter(one => losesRecords(one, present))) || [];
+  const loss = present.has_archive ? 'retention_archives' : 'retention_deletes';
   return (
     <Dialog
       title={t('retention_of', { kind: t(`retained_${of.kind}`) })}
@@ -64,7 +69,7 @@ function SetRetention({ of, present, onClose }: { of: RetentionKind; present: Re
       <div role="status">
         {losses.map(one => (
           <p key={one.kind}>
-            <b>{t('retention_deletes', { kind: t(`retained_${one.kind}`), n: one.days })}</b>
+            <b>{t(loss, { kind: t(`retained_${one.kind}`), n: one.days })}</b>
           </p>
         ))}
         {isValid && trial && <p class="dim">{outlookOf(trial)}</p>}
@@ -88,7 +93,7 @@ export function RetentionPanel() {
     <div class="panel retention">
       <header>
         <h2>{t('retention')}</h2>
-        <span class="dim">{outlookOf(reply.value)}</span>
+        <span class="dim">{archiveOf(reply.value) + outlookOf(reply.value)}</span>
       </header>
       <Failed reply={reply} />
       <table>
@@ -139,7 +144,7 @@ export function Reach() {
   const reaches = kinds.map(one => t('reach_of', { kind: t(`retained_${one.kind}`), time: moment(reachOf(one)) }));
   return (
     <p class="dim gap reach">
-      {t('cluster_reaches', { kinds: reaches.join(' · ') })} {outlookOf(retention)}{' '}
+      {t('cluster_reaches', { kinds: reaches.join(' · ') })} {archiveOf(retention) + outlookOf(retention)}{' '}
       <a href={address('overview')}>{t('retention')}</a>
     </p>
   );

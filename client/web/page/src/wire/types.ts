@@ -188,6 +188,7 @@ export interface Retention {
   limit: 'store' | 'disk' | 'records_max';
   full_in_days?: number;
   days_held?: number;
+  has_archive?: boolean;
 }
 
 export interface NodeStatus {

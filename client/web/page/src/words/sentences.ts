@@ -1263,6 +1263,11 @@ export const sentences = {
   days_to_keep: ['Days', '日数'],
   days_to_keep_help: ['1 to 36,500. Empty: forever.', '1 から 36,500。空欄の場合は無期限です。'],
   save_and_delete: ['Save and delete', '保存して削除'],
+  retention_archives: [
+    '{kind}: records older than {n} {n:day|days} will be kept in the archive only.',
+    '{kind}: {n} 日より古いレコードはアーカイブにのみ保存されます。',
+  ],
+  archive_continues: ['Searches continue in the archive.', '検索はアーカイブにも及びます。'],
   retention_deletes: [
     '{kind}: records older than {n} {n:day|days} will be deleted. This cannot be undone.',
     '{kind}: {n} 日より古いレコードは削除されます。元に戻すことはできません。',
