@@ -76,7 +76,7 @@ static int show_header(struct cli *cli, const struct snapshot_header *header)
         {"on", "node", COLUMN_TEXT},
         {"by muster", "version", COLUMN_TEXT},
         {"members", "members", COLUMN_COUNT},
-        {"records", "produced", COLUMN_COUNT},
+        {"records produced", "produced", COLUMN_COUNT},
         {"not exported", "pending", COLUMN_COUNT},
         {"size of the state", "image_size", COLUMN_COUNT},
         {"digest", "digest", COLUMN_TEXT},
