@@ -13,8 +13,7 @@ const variants: [string, RegExp, string][] = [
   ['action_settle', /^action (\d+): done$/, 'action_settle'],
   ['action_settle', /^action (\d+): failed$/, 'action_failed'],
   ['action_settle', /^action (\d+): .*$/, 'action_unknown'],
-  ['remedy_ask', /^(.*)$/s, 'action_ask'],
-  ['remedy_settle', /^action (.+): done$/, 'action_settle'],
+  ['remedy_settle', /^action (.+): done$/, 'remedy_settle'],
   ['remedy_settle', /^action (.+): failed$/, 'action_failed'],
   ['remedy_settle', /^action (.+): .*$/, 'action_unknown'],
 ];

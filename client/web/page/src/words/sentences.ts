@@ -490,6 +490,8 @@ export const sentences = {
   did_case_mirror: ['mirrored the case “{target}” from the cloud', 'クラウドのケース「{target}」を取り込み'],
   did_action_ask: ['requested the response action “{target}”', '対応操作「{target}」を依頼'],
   did_action_settle: ['Response action {target} completed', '対応操作 {target} が完了'],
+  did_remedy_ask: ['requested the response action “{target}”', '対応操作「{target}」を依頼'],
+  did_remedy_settle: ['Response action {target} completed', '対応操作 {target} が完了'],
   did_action_failed: ['Response action {target} failed', '対応操作 {target} が失敗'],
   did_action_unknown: ['Response action {target} has an unknown outcome', '対応操作 {target} の結果は不明'],
 
