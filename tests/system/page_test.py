@@ -59,6 +59,9 @@ def main():
                        "MUSTER_CLUSTER": json.dumps({**known, "at": f"https://{browser.address}"})}
         done = subprocess.run(["node", "--test", program], env=environment, capture_output=True, text=True, check=False)
         check(done.returncode == 0, done.stdout + done.stderr)
+        opened = wait_for("the access log has the opened message",
+                          lambda: cluster.call("access.list", {"action": "open"}).get("entries"))
+        check("from:eve@example.com to:ann@example.org" in opened[0]["target"], f"{opened}")
         export = cluster.call("export.status")
         check(export["enabled"] == "no", f"nobody has allowed the export: {export}")
 

@@ -588,6 +588,11 @@ function mailMethods(world: World) {
         freshness: world.status.freshness,
       };
     },
+    'records.show': ({ serial, mid }) => ({
+      records: world.mail.filter(({ record }) => record.serial === serial && record.mid === mid),
+      more: false,
+      freshness: world.status.freshness,
+    }),
     'records.explain': params => {
       const terms = termsOf(params.value ?? '');
       const offers = terms.flatMap(({ values: [first], without }) => {

@@ -14,6 +14,7 @@ import { Foreign, plain } from '../show/foreign';
 import { type Range, rangeOf } from '../show/range';
 import { address, go, type Query, refine, route } from '../show/route';
 import { Moment } from '../show/time';
+import { call } from '../wire/call';
 import { messagesFile } from '../wire/files';
 import { exists, mayCall } from '../wire/session';
 import type { MessageRecord, Observable, Records, Search, StoredRecord, Term } from '../wire/types';
@@ -44,19 +45,22 @@ async function readOn(search: Search): Promise<Records> {
 }
 
 /* null if the node cannot tell; undefined until it has answered. */
-type Counted = number | null | undefined;
+type Counted = { mail: number; web: number } | null | undefined;
 
-/* Without a search, 0. */
 function useCount(search: Search | null): Counted {
   const { value, error } = useReply('report.count', search);
-  return search ? (error ? null : value && (value.count ?? null)) : 0;
+  if (!search || !value || error) {
+    return error && null;
+  }
+  const web = value.requests ?? 0;
+  return typeof value.count === 'number' ? { mail: value.count - web, web } : null;
 }
 
 function useSearch(search: Search): Reply<Records> {
   return useAnswer(`messages ${JSON.stringify(search)}`, () => readOn(search));
 }
 
-export const useHasWeb = () => Boolean(useCount({ key: 'class', value: 'web' }));
+export const useHasWeb = () => Boolean(useCount({ key: 'class', value: 'web' })?.web);
 
 const isWeb = (of: { direction?: string | undefined }) => of.direction === 'web';
 
@@ -140,6 +144,17 @@ function titleOf(record: MessageRecord): string {
   return t(isWeb(record) ? 'request_on' : record.direction === 'file' ? 'file_verdict_on' : 'connection_on', { on });
 }
 
+/* The list has brought all that is shown. Asking again is what puts the message into the access log. */
+function useNoteOpened({ serial, mid, icid = 0 }: MessageRecord): void {
+  useEffect(() => {
+    if (exists('records.show')) {
+      call('records.show', mid ? { serial, mid } : { serial, mid, icid }, { reads: true, stale: true }).catch(
+        () => null,
+      );
+    }
+  }, [serial, mid, icid]);
+}
+
 type Row = [string, preact.ComponentChildren];
 
 function Message({
@@ -152,6 +167,7 @@ function Message({
   onClose: () => void;
 }) {
   const { record } = of;
+  useNoteOpened(record);
   const more = to(record);
   const title = titleOf(record);
   const web = isWeb(record) ? of.results?.[0] : undefined;
@@ -382,36 +398,30 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
   );
 }
 
-/* A link to the results with one outcome, if there are any. */
-function OutcomeCount({ query, says }: { query: Query; says: 'n_delivered' | 'n_web_allowed' | 'n_web_blocked' }) {
-  const count = useCount(searchOf(query, rangeOf()));
-  return count ? <a href={address('messages', '', { ...query, open: undefined })}>{t(says, { n: count })}</a> : null;
-}
-
-/* Mail is delivered, and web requests are allowed or blocked: they are never added up. */
-function OutcomeCounts({ query }: { query: Query }) {
-  const web = useHasWeb() && (isWeb(query) || (!query.direction && !query.class));
-  const mail = { ...query, direction: query.direction || 'mail', disposition: 'delivered' };
+/* Links to the results with one outcome. Mail is delivered, and web requests are allowed or blocked. */
+function OutcomeCounts({ query, hasWeb }: { query: Query; hasWeb: boolean }) {
+  const passed = useCount(searchOf({ ...query, disposition: 'delivered' }, rangeOf()));
+  const blocked = useCount(hasWeb ? searchOf({ ...query, disposition: 'dropped' }, rangeOf()) : null);
+  const link = (says: 'n_delivered' | 'n_web_allowed' | 'n_web_blocked', n: number | undefined, more: Query) =>
+    n ? <a href={address('messages', '', { ...query, ...more, open: undefined })}>{t(says, { n })}</a> : null;
   return (
     <>
-      {!isWeb(query) && <OutcomeCount query={mail} says="n_delivered" />}
-      {web && <OutcomeCount query={{ ...query, direction: 'web', disposition: 'delivered' }} says="n_web_allowed" />}
-      {web && <OutcomeCount query={{ ...query, direction: 'web', disposition: 'dropped' }} says="n_web_blocked" />}
+      {link('n_delivered', passed?.mail, { direction: query.direction || 'mail', disposition: 'delivered' })}
+      {link('n_web_allowed', passed?.web, { direction: 'web', disposition: 'delivered' })}
+      {link('n_web_blocked', blocked?.web, { direction: 'web', disposition: 'dropped' })}
     </>
   );
 }
 
 /* If the list is whole, its length is the total. Mail and web requests are never added up. */
-function totalOf({ records = [], more }: Records, count: Counted, webCount: Counted): string {
-  const total = more ? count : records.length;
-  const web = more ? webCount : records.filter(one => isWeb(one.record)).length;
-  if (total === null || web === null) {
-    return t('n_of_unknown', { n: records.length });
+function totalOf({ records = [], more }: Records, count: Counted): string {
+  const listed = records.filter(one => isWeb(one.record)).length;
+  const total = more ? count : { mail: records.length - listed, web: listed };
+  if (!total) {
+    return total === null ? t('n_of_unknown', { n: records.length }) : t('newest_first');
   }
-  if (total === undefined || web === undefined) {
-    return t('newest_first');
-  }
-  return web > 0 && web < total ? t('n_found_both', { n: total - web, web }) : t('n_found', { n: total });
+  const { mail, web } = total;
+  return mail > 0 && web > 0 ? t('n_found_both', { n: mail, web }) : t('n_found', { n: mail + web });
 }
 
 export function MessagesPage() {
@@ -433,15 +443,13 @@ export function MessagesPage() {
   const observables = own.waiting ? [] : foreign(observablesOf(records));
   const people = query.view === 'affected';
   const hasWeb = useHasWeb();
-  const isMixed = hasWeb && !query.direction && !query.class;
-  const webCount = useCount(isMixed ? searchOf({ ...query, direction: 'web' }, rangeOf()) : null);
   return (
     <>
       <div class="head">
         <h1>{t('page_messages')}</h1>
         {reply.value && (
           <span class="dim" role="status">
-            {totalOf(reply.value, count, webCount)}
+            {totalOf(reply.value, count)}
           </span>
         )}
         <Button kind="quiet" icon="refresh" label={t('look_again')} onPress={() => reply.again()} />
@@ -468,7 +476,9 @@ export function MessagesPage() {
         range={range}
         count={
           <>
-            {narrowed && !query.disposition && <OutcomeCounts query={query} />}
+            {narrowed && !query.disposition && (
+              <OutcomeCounts query={query} hasWeb={count === null ? hasWeb : Boolean(count?.web)} />
+            )}
             <span class="sp" />
             {narrowed && observables.length > 0 && mayCall('case.add') && (
               <Button does="case.add" icon="book" onPress={() => tryAdd(observables)}>

@@ -247,6 +247,8 @@ export interface Observable {
 export interface MessageRecord {
   serial: string;
   mid: number;
+  /* Also the number of a record that has no MID. */
+  icid?: number;
   revision: number;
   start: Time;
   last: Time;
@@ -690,6 +692,7 @@ export interface Methods {
   'credentials.select': [Named, Done];
   'credentials.remove': [Named, Done];
   'records.search': [Search, Records];
+  'records.show': [{ serial: string; mid: number; icid?: number }, Records];
   'records.explain': [Search, { terms?: Term[]; offers?: Offer[] }];
   'appliance.list': [None, { appliances: Appliance[] }];
   'appliance.access': [None, Entries];
