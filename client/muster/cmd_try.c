@@ -118,6 +118,18 @@ static struct status start_and_wait(struct trial *trial, struct try_program *pro
     return status;
 }
 
+static bool cannot_write(struct cli *cli)
+{
+    struct rpc_cluster_status status = {0};
+    struct connection_error error;
+    cli->stale = true;
+    bool is_known =
+        !failed(cli_try(cli, RPC_CLUSTER_STATUS, &(struct rpc_empty){0}, &status, &error));
+    cli->stale = false;
+    return is_known &&
+           (slice_equal(status.not_storing, slice_of("disk")) || cmd_is_suspended(&status));
+}
+
 /* Nobody knows the password: the links sign in. */
 static bool has_added_user(struct trial *trial)
 {
@@ -134,7 +146,7 @@ static bool has_added_user(struct trial *trial)
     bool is_added = !failed(cli_try(trial->cli, RPC_OPERATOR_ADD, &add, &added, &error)) ||
                     (error.code == RPC_REFUSED && /* In a folder that was kept. */
                      !failed(cli_try(trial->cli, RPC_OPERATOR_PASSWORD, &renew, &done, &error)));
-    if (!is_added && (error.code == RPC_FULL || error.code == RPC_SUSPENDED)) {
+    if (!is_added && cannot_write(trial->cli)) {
         trial->disk = fail(STATUS_IO, "the trial cannot write its data; it needs at least 128 MiB\n"
                                       "free space, or name another folder by TMPDIR or --keep");
     }
