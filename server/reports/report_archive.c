@@ -121,6 +121,17 @@ static json_t *histogram(uint64_t from_ms, uint64_t step_ms)
 
 /* ---- Searches ---- */
 
+static struct status count_hit(const struct search_plan *plan, const struct archive_hit *hit,
+                               struct arena *arena, struct search_count *count)
+{
+    struct message_story story;
+    const struct status status = archive_hit_story(hit, arena, &story);
+    if (!failed(status) && search_terms_match(&plan->terms, &story.whole)) {
+        search_count_add(count, &story.whole);
+    }
+    return status;
+}
+
 /* Add the doubtful messages that match, those of one request at least. False if the time runs out. */
 static bool count_doubtful(struct report *report, const struct search_plan *plan,
                            uint64_t end_at_ms, struct search_count *count)
@@ -135,11 +146,7 @@ static bool count_doubtful(struct report *report, const struct search_plan *plan
         status = archive_query_find(report->reach->link, query, after, READ_COUNT, &arena, &found);
         const struct archive_hit *hits = found.items;
         for (size_t i = 0; i < found.count && !failed(status); i++) {
-            struct message_story story;
-            status = archive_hit_story(&hits[i], &arena, &story);
-            if (!failed(status) && search_terms_match(&plan->terms, &story.whole)) {
-                search_count_add(count, &story.whole);
-            }
+            status = count_hit(plan, &hits[i], &arena, count);
             after = hits[i].position;
         }
         arena_release(&arena);

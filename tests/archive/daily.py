@@ -16,7 +16,7 @@ from muster_wait import check, wait_for
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "site"))
 from compare import Comparison  # noqa: E402
-from daily_test import check_held, check_people, true_people, where_of  # noqa: E402
+from daily_test import check_held, check_people, parts, true_parts, true_people, where_of  # noqa: E402
 from fates import DAY  # noqa: E402
 from installation import Clock, Installation  # noqa: E402
 from stories import PAYROLL_LINK, TERMS  # noqa: E402
@@ -42,6 +42,20 @@ def check_affected(comparison: Comparison) -> None:
         told = {one["list"]: {row["person"] for row in one["rows"]} for one in lists if one["people"]}
         check(told, f"{value} affects nobody")
         check_people(value, told, true_people(comparison.truth, where_of((key, value)), key != "subject"))
+
+
+def check_counts(comparison: Comparison) -> None:
+    """Mail and web requests apart. A search for several words has to read the documents."""
+    cluster = comparison.answers.installation.cluster
+    link = true_parts(comparison.truth, where_of(("url", PAYROLL_LINK)))
+    for text, expected in ((PAYROLL_LINK, link), (f'{PAYROLL_LINK} subject:"roll sso"', (0, link[1]))):
+        wait_for(f"{text} counts {expected}", lambda: parts(
+            ask_whole(cluster, "report.count", {"key": "query", "value": text}), "count") == expected, 120, poll_s=0.2)
+    case = cluster.call("case.new", {"observables": [{"type": "url", "value": PAYROLL_LINK}]})["case"]["id"]
+    (told,) = wait_for("the case is counted", lambda: [
+        one for one in cluster.call("case.show", {"case": case})["observables"] if "days" in one], 120, poll_s=0.2)
+    days = [parts(day, "messages") for day in told["days"] if day["messages"]]
+    check([parts(told, "messages"), *days] == [link, link], f"{told}")
 
 
 def check_away(site: Installation, archive: Archive) -> None:
@@ -84,6 +98,7 @@ def test(ports: list[int]) -> None:
             clock.set(now)
             keep(site.cluster, kinds, days, now)
             check_affected(comparison)
+            check_counts(comparison)
             check_held(site, comparison.truth)
             check_tiles(comparison, now, ("last_7_days", "last_90_days"))
         check_away(site, archive)

@@ -97,7 +97,7 @@ def check_plain_values(site: Installation, truth: sqlite3.Connection) -> None:
                          ("tin-works.example", ("parent_domain", "tin-works.example")),
                          (SUPPLIER, ("sender", SUPPLIER), ("recipient", SUPPLIER), ("from", SUPPLIER)),
                          ("from:payroll@larkfield.example", ("from", "payroll@larkfield.example")),
-                         ('From: "Larkfield Payroll" <payroll@larkfield.example>', ("from", "payroll@larkfield.example")),
+                         ('From: "The Payroll" <payroll@larkfield.example>', ("from", "payroll@larkfield.example")),
                          ("FW: Action required: confirm", ("subject", "action required confirm")),
                          (TERMS.name, ("file", TERMS.name)), (user, ("user", user)),
                          ("203.0.113.0/24", ("network", "203.0.113.0/24")),
