@@ -7,7 +7,6 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
 
 #define CAPITALS "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 #define DIGITS "0123456789"
@@ -207,8 +206,7 @@ static struct slice compare_serial(struct dialogue *dialogue)
     const char *shown = dialogue->serial_shown;
     if (shown[0] == '\0' || dialogue->version[0] == '\0') {
         conclude(dialogue, SIGHT_UNKNOWN, "`version` shows no serial number or no version", "");
-    } else if (strlen(shown) != dialogue->serial.size ||
-               strncasecmp(shown, dialogue->serial.data, dialogue->serial.size) != 0) {
+    } else if (!entry_serials_equal(dialogue->serial, slice_of(shown))) {
         conclude(dialogue, SIGHT_UNREACHABLE, "another appliance answers, with the serial number ",
                  shown);
     } else {

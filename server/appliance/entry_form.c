@@ -178,7 +178,7 @@ struct status entry_form_check(const struct rpc_entry_add *params, const struct 
             return fail(STATUS_REFUSED, "%.*s was already added\nTo change it, use --replace.",
                         SLICE_ARG(params->name));
         }
-        if (!is_same && slice_equal(all[i].access.serial, params->serial)) {
+        if (!is_same && entry_serials_equal(all[i].access.serial, params->serial)) {
             return fail(STATUS_REFUSED, "this serial number was already added as %.*s",
                         SLICE_ARG(all[i].access.name));
         }

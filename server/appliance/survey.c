@@ -150,7 +150,8 @@ void survey_before(struct call *call, struct slice serial, void (*next)(struct c
     const struct appliance_entry *all = view.entries.items;
     for (size_t i = 0; i < view.entries.count; i++) {
         const struct entry_access *access = &all[i].access;
-        if (entry_has_ssh(&all[i]) && (serial.size == 0 || slice_equal(serial, access->serial))) {
+        if (entry_has_ssh(&all[i]) &&
+            (serial.size == 0 || entry_serials_equal(serial, access->serial))) {
             visits[i] = (struct survey_visit){
                 {.deadline_ms = survey_deadline_ms(call), .run = run_look, .done = on_looked},
                 survey};

@@ -5,9 +5,17 @@
  */
 #include "problem_list.h"
 
+/* The entry's name takes the place of NAME in `remedy`. */
 static void add_about(struct problem_list *list, const struct appliance_entry *entry,
                       const char *word, struct slice what, const char *remedy)
 {
+    const char *place = strstr(remedy, "NAME");
+    if (place != NULL) {
+        const struct slice named =
+            view_text(list->arena, "%.*s%.*s%s", (int)(place - remedy), remedy,
+                      SLICE_ARG(entry->access.name), place + strlen("NAME"));
+        remedy = named.size > 0 ? named.data : remedy;
+    }
     topic_of(list, word, entry->access.name);
     add(list,
         view_text(list->arena, "the appliance %.*s %.*s", SLICE_ARG(entry->access.name),
@@ -22,12 +30,14 @@ static void look_at_sight(struct problem_list *list, const struct appliance_entr
     const bool has_one = registration->state == REGISTRATION_REGISTERED;
     const bool is_ours = has_one &&
                          registration_is_through(registration, REGISTRATION_THROUGH_APPLIANCE) &&
-                         slice_equal(registration->serial, entry->access.serial);
+                         entry_serials_equal(registration->serial, entry->access.serial);
     if (entry_is_accepted(entry) && !(is_ours && sight == SIGHT_REGISTERED)) {
-        add_about(list, entry, "appliance_accepted",
-                  view_text(list->arena, "is %s, which was accepted: %.*s", sight_name(sight),
-                            SLICE_ARG(entry->accepted)),
-                  "Nothing needs to be done. The warning ends when muster sees something else.");
+        add_about(
+            list, entry, "appliance_accepted",
+            view_text(list->arena, "%s, which was accepted: %.*s",
+                      sight == SIGHT_REGISTERED ? "is registered" : "may or may not be registered",
+                      SLICE_ARG(entry->accepted)),
+            "Nothing needs to be done. The warning ends when muster sees something else.");
     } else if (sight == SIGHT_REGISTERED && !is_ours && has_one) {
         add_about(list, entry, "second_registration",
                   slice_of("is registered with the cloud: that is a second registration"),

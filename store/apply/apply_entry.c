@@ -69,8 +69,8 @@ enum refusal apply_entry_put(struct apply *apply, const struct entry_put *put)
     }
     entry = entry == NULL ? insert(apply->txn, &view, put->access.name) : entry;
     if (entry != NULL) {
-        const bool is_same =
-            slice_equal(entry->access.serial, put->access.serial) && put->access.ssh_host.size > 0;
+        const bool is_same = entry_serials_equal(entry->access.serial, put->access.serial) &&
+                             put->access.ssh_host.size > 0;
         const struct appliance_entry same = is_same ? *entry : (struct appliance_entry){0};
         *entry = (struct appliance_entry){
             .access = put->access,

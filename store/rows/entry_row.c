@@ -6,6 +6,7 @@
 #include "entry_row.h"
 
 #include <stdio.h>
+#include <strings.h>
 
 #include "store/command.h"
 
@@ -113,11 +114,17 @@ struct appliance_entry *entry_find(const struct entries_view *view, struct slice
     return NULL;
 }
 
+bool entry_serials_equal(struct slice left, struct slice right)
+{
+    return left.size == right.size &&
+           (left.size == 0 || strncasecmp(left.data, right.data, left.size) == 0);
+}
+
 struct appliance_entry *entry_find_serial(const struct entries_view *view, struct slice serial)
 {
     struct appliance_entry *all = view->entries.items;
     for (size_t i = 0; i < view->entries.count; i++) {
-        if (slice_equal(all[i].access.serial, serial)) {
+        if (entry_serials_equal(all[i].access.serial, serial)) {
             return &all[i];
         }
     }

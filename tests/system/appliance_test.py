@@ -48,9 +48,11 @@ class Appliance(simulated_appliance.Appliance):
 
     def __init__(self, world: World, node: Node) -> None:
         super().__init__(world, "esa-" + node.name, node.serial)
+        # The appliance and the node's setting spell it otherwise.
+        self.typed_serial = node.serial.swapcase()
 
     def add(self, node: Node, *options: str, expect: int = 0) -> str:
-        return node.muster("appliance", "add", self.name, "--host", self.endpoint("ssh"), "--serial", self.serial,
+        return node.muster("appliance", "add", self.name, "--host", self.endpoint("ssh"), "--serial", self.typed_serial,
                            "--machine", "esa.example", *options, expect=expect)
 
     def check(self, node: Node, expected: str, *options: str) -> dict:
@@ -172,6 +174,7 @@ class Test:
             check(wait_for(topic, lambda: self.problems().get(topic))["severe"], f"{topic} is a failure")
         notices = self.a.muster("notify", "once", "--delay=0", f"--state-file={self.world.directory}/notices")
         contains(notices, "a second registration", "no longer shows the cluster's registration")
+        contains(str(self.problems()["second_registration:esa-d"]), "appliance accept esa-d --reason")
 
         self.second.state(user_key="")
         wait_for("the login is refused", lambda: "appliance_unseen:esa-d" in self.problems())

@@ -166,6 +166,9 @@ struct entry_accept {
 MUST_USE struct status store_entries(struct store *store, struct arena *arena,
                                      struct entries_view *out);
 
+/* Whatever their case: people type them, into an entry and into a node's settings. */
+bool entry_serials_equal(struct slice left, struct slice right);
+
 /* NULL if there is none. */
 struct appliance_entry *entry_find(const struct entries_view *view, struct slice name);
 struct appliance_entry *entry_find_serial(const struct entries_view *view, struct slice serial);
