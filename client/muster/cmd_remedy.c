@@ -59,9 +59,20 @@ static int ask_for_remedy(struct cli *cli, enum rpc_method method, const void *p
 
 /* ---- Dictionaries ---- */
 
+/* A valid URL stays as it is, even with "&amp;" or "(at)" in it. */
+static struct slice read_value(struct cli *cli)
+{
+    const struct slice typed = cli_argument(cli, 0);
+    struct record_observable url;
+    return strpbrk(cli->arguments[0], "[{\\") == NULL &&
+                   !failed(pivot_normalise(slice_of("url"), typed, &cli->arena, &url))
+               ? typed
+               : pivot_refang(typed, &cli->arena);
+}
+
 static int change_dictionary(struct cli *cli, enum rpc_method method)
 {
-    const struct slice value = pivot_refang(cli_argument(cli, 0), &cli->arena);
+    const struct slice value = read_value(cli);
     const char *type = "domain";
     const char *what = "the sender domain";
     int exit_code = 0;
@@ -228,11 +239,12 @@ static int act_on_message(struct cli *cli, enum rpc_method method)
                        : exit_code;
         }
     }
-    return exit_code != 0
-               ? exit_code
-               : cli_explain_status(cli, fail(STATUS_REFUSED,
-                                              "the search finds no message with this ID\nGive the "
-                                              "options with which `quarantine search` showed it."));
+    const char *words = found.more
+                            ? "the message is not among the newest of this search, but may still "
+                              "be there\nNarrow the search with --sender, --recipient or --until."
+                            : "the search finds no message with this ID\nGive the options with "
+                              "which `quarantine search` showed it.";
+    return exit_code != 0 ? exit_code : cli_explain_status(cli, fail(STATUS_REFUSED, "%s", words));
 }
 
 static int run_quarantine_release(struct cli *cli)

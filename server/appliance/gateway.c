@@ -6,7 +6,6 @@
 #include "gateway.h"
 
 #include <stdlib.h>
-#include <strings.h>
 #include <time.h>
 
 #include "base/clock.h"
@@ -19,6 +18,7 @@
 #define DAY_MS (MINUTE_MS * 60 * 24)
 #define LAST_MINUTE_MS UINT64_C(253402300740000) /* Of the year 9999. */
 #define HTTP_NOT_FOUND 404
+#define ANOTHER_SERIAL "another appliance answers, with the serial number "
 
 /* ---- Calling ---- */
 
@@ -248,7 +248,6 @@ struct status quarantine_act(struct visit *visit, enum quarantine_action action,
  * be off, empty or forbidden, which is no fault. */
 static bool compare_serial(struct visit *visit)
 {
-    const struct slice expected = visit->entry.access.serial;
     const uint64_t now_ms = clock_now_ms();
     char shown[STORE_SERIAL_SIZE_MAX + 1];
     struct path path = {0};
@@ -259,13 +258,15 @@ static bool compare_serial(struct visit *visit)
     const struct status status = get(visit, &path, &answer);
     gateway_reply_serial(answer.body, shown);
     const bool is_shown = !failed(status) && shown[0] != '\0';
-    const bool is_same =
-        strlen(shown) == expected.size && strncasecmp(shown, expected.data, expected.size) == 0;
-    rest_note(visit, is_shown && !is_same
-                         ? fail(STATUS_UNAUTHORIZED,
-                                "another appliance answers, with the serial number %s", shown)
-                         : OK);
+    const bool is_same = entry_serials_equal(visit->entry.access.serial, slice_of(shown));
+    rest_note(visit,
+              is_shown && !is_same ? fail(STATUS_UNAUTHORIZED, ANOTHER_SERIAL "%s", shown) : OK);
     return is_shown && is_same;
+}
+
+static bool was_another_appliance(const struct entry_reply *stored)
+{
+    return slice_equal(slice_cut(stored->error, strlen(ANOTHER_SERIAL)), slice_of(ANOTHER_SERIAL));
 }
 
 bool gateway_check(struct visit *visit)
@@ -288,6 +289,9 @@ bool gateway_check(struct visit *visit)
     /* A failed retry proves nothing, so what stopped the logins stands. */
     visit->reply.is_stopped |= failed(status) && visit->entry.reply.is_stopped;
     const bool is_compared = !failed(status) && visit->is_retry && compare_serial(visit);
+    if (!is_compared && was_another_appliance(&visit->entry.reply)) {
+        visit->reply = visit->entry.reply;
+    }
     visit->deadline_ms = deadline_ms;
     return is_compared;
 }

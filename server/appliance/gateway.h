@@ -40,8 +40,9 @@ struct dictionary_place {
 struct dictionary {
     const struct slice *terms;
     size_t term_count;
-    /* False also if the answer does not say. */
+    /* Each is false if the answer does not say. */
     bool ignores_case;
+    bool is_case_sensitive;
     bool matches_whole_words;
 };
 
@@ -86,9 +87,10 @@ struct quarantine_row {
     struct slice esa_host;
     /* All that hold the message, as the appliance words it. Empty in the spam quarantine. */
     struct slice quarantines;
+    /* Without the name that the spam quarantine puts before it. */
     struct slice sender;
     /* The first `recipient_count` of `recipient_total`. */
-    const struct slice *recipients;
+    struct slice *recipients;
     size_t recipient_count;
     size_t recipient_total;
     struct slice subject;
@@ -119,8 +121,8 @@ MUST_USE struct status quarantine_act(struct visit *visit, enum quarantine_actio
 /* ---- Checking ---- */
 
 /* Try the login; the result is in `visit->reply`. Two thirds of the time stay for a look over SSH. A
- * retry also compares the serial number if the appliance shows one; another one stops the logins.
- * True if it showed the entry's. */
+ * retry also compares the serial number if the appliance shows one; another one stops the logins
+ * until it shows the entry's. True if it showed the entry's. */
 bool gateway_check(struct visit *visit);
 
 #endif

@@ -94,9 +94,10 @@ static const json_t *find_dictionary(const json_t *data, const char *name)
     return own.size == 0 || slice_equal(own, slice_of(name)) ? data : NULL;
 }
 
-static bool is_on(const json_t *object, const char *key)
+static bool is_set(const json_t *object, const char *key, bool is_on)
 {
-    return json_number(object, key, 0) == 1 || json_is_true(json_object_get(object, key));
+    return json_number(object, key, UINT64_MAX) == (is_on ? 1U : 0U) ||
+           json_equal(json_object_get(object, key), json_boolean(is_on)) != 0;
 }
 
 static struct status read_dictionary(const json_t *data, struct arena *arena,
@@ -118,7 +119,13 @@ static struct status read_dictionary(const json_t *data, struct arena *arena,
             return not_understood();
         }
     }
-    *out = (struct dictionary){terms, count, is_on(data, "ignorecase"), is_on(data, "wholewords")};
+    *out = (struct dictionary){
+        .terms = terms,
+        .term_count = count,
+        .ignores_case = is_set(data, "ignorecase", true),
+        .is_case_sensitive = is_set(data, "ignorecase", false),
+        .matches_whole_words = is_set(data, "wholewords", true),
+    };
     return has_memory ? OK : fail(STATUS_NO_MEMORY, "read a dictionary");
 }
 
@@ -164,12 +171,26 @@ struct copier {
     bool has_failed;
 };
 
-static struct slice copy_text(struct copier *copier, const json_t *value)
+static struct slice copy_slice(struct copier *copier, struct slice text)
 {
-    const struct slice copy =
-        arena_copy(copier->arena, slice_cut(first_text(value), GATEWAY_TEXT_SIZE_MAX));
+    const struct slice copy = arena_copy(copier->arena, slice_cut(text, GATEWAY_TEXT_SIZE_MAX));
     copier->has_failed |= copy.data == NULL;
     return copy;
+}
+
+static struct slice copy_text(struct copier *copier, const json_t *value)
+{
+    return copy_slice(copier, first_text(value));
+}
+
+/* Of "Name <address>". The name may look like another address, and fill all that is shown. */
+static struct slice address_of(const json_t *value)
+{
+    const char *text = first_text(value).data;
+    const char *open = strrchr(text, '<');
+    return open != NULL && open[strlen(open) - 1] == '>'
+               ? (struct slice){open + 1, strlen(open) - strlen("<>")}
+               : slice_of(text);
 }
 
 /* The spam quarantine and the others have different names for the same. */
@@ -195,7 +216,7 @@ static struct quarantine_row read_row(struct copier *copier, const json_t *item)
         .esa_mid = json_number(attributes, "esaMid", 0),
         .esa_host = copy_text(copier, json_object_get(attributes, "esaHostName")),
         .quarantines = copy_text(copier, json_object_get(attributes, "inQuarantines")),
-        .sender = copy_text(copier, either(attributes, "sender", "fromAddress")),
+        .sender = copy_slice(copier, address_of(either(attributes, "sender", "fromAddress"))),
         .recipients = recipients,
         .recipient_count = count,
         .recipient_total = total,

@@ -19,15 +19,21 @@ struct change {
     bool is_wanted;
 };
 
+/* STATUS_INVALID. */
 static struct status check_settings(const struct change *change, const struct dictionary *found)
 {
+    const bool is_of_urls = strcmp(change->place.name, TERM_URLS) == 0;
     if (found->matches_whole_words) {
-        return fail(STATUS_REFUSED, "turn off \"Match whole words\" in its dictionary %s",
+        return fail(STATUS_INVALID, "turn off \"Match whole words\" in its dictionary %s",
                     change->place.name);
     }
     /* Paths that differ in case are different URLs: think of a link shortener. */
-    if (found->ignores_case && strcmp(change->place.name, TERM_URLS) == 0) {
-        return fail(STATUS_REFUSED, "turn on \"Case sensitive\" in its dictionary " TERM_URLS);
+    if (found->ignores_case && is_of_urls) {
+        return fail(STATUS_INVALID, "turn on \"Case sensitive\" in its dictionary " TERM_URLS);
+    }
+    /* A sender's term is in lower case, however the mail spelt it. */
+    if (found->is_case_sensitive && !is_of_urls) {
+        return fail(STATUS_INVALID, "turn off \"Case sensitive\" in its dictionary " TERM_SENDERS);
     }
     return OK;
 }
@@ -67,9 +73,9 @@ static struct status check_machine(struct change change)
     if (is_right || status.code == STATUS_NOT_FOUND) {
         return OK;
     }
-    if (failed(status) && status.code != STATUS_REFUSED) {
-        return fail(STATUS_UNKNOWN, "done in the cluster, but not read at the machine: %s",
-                    status.message);
+    if (failed(status) && status.code != STATUS_INVALID) {
+        return fail(STATUS_UNKNOWN, "done in the cluster, but not read at the machine %.*s: %s",
+                    SLICE_ARG(change.visit->entry.access.machine), status.message);
     }
     return fail(STATUS_REFUSED, "a dictionary %s of the machine hides that of the cluster",
                 change.place.name);

@@ -49,10 +49,12 @@ static bool set_up(struct visit *visit, struct http_call *call)
            curl_easy_setopt(call->easy, CURLOPT_NOPROGRESS, 0L) == CURLE_OK;
 }
 
-/* Only for a call that pins a key, or that sends nothing. */
+/* Only for a call that pins a key, or that sends nothing. libcurl then skips the pin of a server without
+ * a certificate (CVE-2026-80230), so no anonymous cipher is offered, whatever this machine allows. */
 static bool ignore_issuer(CURL *easy)
 {
-    return curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L) == CURLE_OK &&
+    return curl_easy_setopt(easy, CURLOPT_SSL_CIPHER_LIST, "DEFAULT:!aNULL") == CURLE_OK &&
+           curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_CAINFO, NULL) == CURLE_OK;
 }
@@ -122,6 +124,11 @@ static struct status perform(struct visit *visit, struct http_call *call, struct
     return out->body.data == NULL ? fail(STATUS_UNKNOWN, "there is no memory for its answer") : OK;
 }
 
+static bool quotes(struct slice body, struct slice secret)
+{
+    return body.size > 0 && memmem(body.data, body.size, secret.data, secret.size) != NULL;
+}
+
 void rest_note(struct visit *visit, struct status status)
 {
     (void)snprintf(visit->reply_error, sizeof visit->reply_error, "%s", status.message);
@@ -171,6 +178,12 @@ struct status rest_call(struct visit *visit, struct rest_request request, struct
         .ca_pem = access->rest_ca,
     };
     status = perform(visit, &call, out);
+    /* The words of an error are logged, stored and shown to viewers. */
+    if (out->code / 100 != 2 &&
+        (quotes(out->body, secret_slice(&visit->password)) ||
+         quotes(out->body, slice_of(authorization + strlen(AUTHORIZATION))))) {
+        out->body.size = 0;
+    }
     curl_easy_cleanup(call.easy);
     buffer_release(&call.received);
     buffer_release(&url);

@@ -45,12 +45,34 @@ struct record_observable term_site(const struct term *term)
                : term->observable;
 }
 
+static bool has_ascii_mailbox(struct slice address)
+{
+    const unsigned char *bytes = address.data;
+    for (size_t i = 0; i < address.size && bytes[i] != '@'; i++) {
+        if (bytes[i] > '~') {
+            return false;
+        }
+    }
+    return true;
+}
+
+static struct status refuse_character(char c)
+{
+    return c > ' ' && c <= '~'
+               ? fail(STATUS_INVALID, "a value with the character %c cannot be listed safely", c)
+               : fail(STATUS_INVALID, "a value with letters outside ASCII cannot be listed safely");
+}
+
 static struct status normalise_sender(struct slice value, struct arena *arena,
                                       struct record_observable *out)
 {
     char address[RECORD_KEY_SIZE_MAX + 1];
     char buffer[RECORD_KEY_SIZE_MAX + 1];
     struct slice domain;
+    /* The lower case of the Kelvin sign is "k", which would list another mailbox. */
+    if (!has_ascii_mailbox(value)) {
+        return refuse_character('\x80');
+    }
     if (!record_key_normalise(RECORD_KEY_SENDER, value, address, &value) ||
         !record_key_normalise(RECORD_KEY_DOMAIN, domain_of(value), buffer, &domain) ||
         !slice_equal(domain, domain_of(value))) {
@@ -70,34 +92,31 @@ static bool is_letter_or_digit(char c)
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
 }
 
-static struct status refuse_character(char c)
-{
-    return c > ' ' && c <= '~'
-               ? fail(STATUS_INVALID, "a value with the character %c cannot be listed safely", c)
-               : fail(STATUS_INVALID, "a value with letters outside ASCII cannot be listed safely");
-}
-
-/* "http://evil.example/" is the one form of "http://evil.example", too. */
-static bool is_root_url(struct slice url)
+/* The slash that the one form adds to "http://evil.example" or "http://evil.example?a"; or NULL. */
+static const char *find_root_slash(struct slice url)
 {
     const struct slice host = record_url_host(url);
     const char *end = (const char *)url.data + url.size;
-    return host.size > 0 &&
-           memchr(host.data, '/', (size_t)(end - (const char *)host.data)) == end - 1;
+    const char *slash =
+        host.size == 0 ? NULL : memchr(host.data, '/', (size_t)(end - (const char *)host.data));
+    return slash != NULL && (slash + 1 == end || is_one_of(slash[1], "?#")) ? slash : NULL;
 }
 
 static struct status write_text(const struct term_form *form, struct term *term)
 {
     const struct slice value = term->observable.value;
     const char *bytes = value.data;
-    /* The longest character, the "?" of a root and the suffix must still fit. */
-    const char *last = term->text + TERM_SIZE_MAX - strlen("[.]?") - strlen(form->suffix);
+    const char *root_slash = find_root_slash(value);
+    /* The longest character and the suffix must still fit. */
+    const char *last = term->text + TERM_SIZE_MAX - strlen("[.]") - strlen(form->suffix);
     char *at = stpcpy(term->text, form->prefix);
     for (size_t i = 0; i < value.size; i++) {
         if (at > last) {
             return fail(STATUS_INVALID, "the value is too long to be listed");
         }
-        if (is_letter_or_digit(bytes[i]) || is_one_of(bytes[i], form->plain)) {
+        if (&bytes[i] == root_slash) {
+            at = stpcpy(at, "/?");
+        } else if (is_letter_or_digit(bytes[i]) || is_one_of(bytes[i], form->plain)) {
             *at++ = bytes[i];
         } else if (is_one_of(bytes[i], form->special)) {
             at = stpcpy(at, (const char[]){'[', bytes[i], ']', '\0'});
@@ -105,7 +124,7 @@ static struct status write_text(const struct term_form *form, struct term *term)
             return refuse_character(bytes[i]);
         }
     }
-    (void)stpcpy(stpcpy(at, is_root_url(value) ? "?" : ""), form->suffix);
+    (void)stpcpy(at, form->suffix);
     return OK;
 }
 

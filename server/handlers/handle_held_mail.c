@@ -8,6 +8,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <stdlib.h>
+#include <strings.h>
 
 #include "action_request.h"
 #include "appliance/gateway.h"
@@ -74,7 +75,9 @@ static void on_searched(struct visit *visit)
 static struct status read_query(const struct rpc_quarantine_search *params,
                                 struct quarantine_query *out)
 {
-    const bool is_spam = slice_equal(params->quarantine, slice_of(REMEDY_SPAM));
+    const bool is_spam =
+        params->quarantine.size == strlen(REMEDY_SPAM) &&
+        strncasecmp(params->quarantine.data, REMEDY_SPAM, strlen(REMEDY_SPAM)) == 0;
     const uint64_t to_ms = params->until_ms != 0 ? params->until_ms : clock_now_ms();
     const uint64_t default_ms = to_ms > SPAN_DEFAULT_MS ? to_ms - SPAN_DEFAULT_MS : 0;
     *out = (struct quarantine_query){
@@ -125,11 +128,6 @@ static void begin_search(struct call *call, const struct rpc_quarantine_search *
 
 /* ---- quarantine.search ---- */
 
-/* The recipients are copied, because a list's items are not const. */
-struct shown_message {
-    struct slice recipients[QUARANTINE_RECIPIENTS_MAX];
-};
-
 struct found_row {
     const struct quarantine_row *row;
     const char *appliance;
@@ -147,20 +145,16 @@ static int compare_newest_first(const void *left, const void *right)
                       : (one->row->mid < other->row->mid) - (one->row->mid > other->row->mid);
 }
 
-static struct rpc_quarantine_message show_message(struct found_row found,
-                                                  struct shown_message *storage)
+static struct rpc_quarantine_message show_message(struct found_row found)
 {
     const struct quarantine_row *row = found.row;
-    for (size_t i = 0; i < row->recipient_count; i++) {
-        storage->recipients[i] = row->recipients[i];
-    }
     return (struct rpc_quarantine_message){
         .appliance = slice_of(found.appliance),
         .id = row->mid,
         .mid = row->esa_mid,
         .at_ms = row->received_ms,
         .sender = row->sender,
-        .recipients = {storage->recipients, row->recipient_count},
+        .recipients = {row->recipients, row->recipient_count},
         .recipient_count = row->recipient_total,
         .subject = row->subject,
         .size = row->size,
@@ -174,11 +168,10 @@ static void reply_search(struct held_search *search)
     struct rpc_quarantine_message messages[REMEDY_MESSAGES_MAX];
     struct rpc_pivot_fault faults[STORE_ENTRIES_MAX];
     struct rpc_quarantine_messages view = {.messages.items = messages, .faults.items = faults};
-    struct shown_message *storage = arena_alloc(arena, REMEDY_MESSAGES_MAX, sizeof *storage);
     struct found_row *all =
         arena_alloc(arena, search->visit_count * QUARANTINE_ROWS_MAX, sizeof *all);
     size_t count = 0;
-    if (storage == NULL || all == NULL) {
+    if (all == NULL) {
         call_fail(search->call, fail(STATUS_NO_MEMORY, "search a quarantine"));
         return;
     }
@@ -195,7 +188,7 @@ static void reply_search(struct held_search *search)
     }
     qsort(all, count, sizeof *all, compare_newest_first);
     for (size_t i = 0; i < count && i < REMEDY_MESSAGES_MAX; i++) {
-        messages[view.messages.count++] = show_message(all[i], &storage[i]);
+        messages[view.messages.count++] = show_message(all[i]);
     }
     view.more |= count > REMEDY_MESSAGES_MAX;
     call_reply(search->call, &view);
@@ -254,11 +247,14 @@ static void pick_message(struct held_search *search)
             return;
         }
     }
+    const char *words = own->found.is_cut
+                            ? "the message is not among the newest of this search, but may still "
+                              "be there\nNarrow the search by sender, recipient or time."
+                            : "the search no longer finds this message\nSearch again.";
     call_fail_unchanged(
-        search->call,
-        failed(own->status)
-            ? fail(STATUS_UNREACHABLE, "%s: %s", own->visit.name, own->status.message)
-            : fail(STATUS_NOT_FOUND, "the search no longer finds this message\nSearch again."));
+        search->call, failed(own->status)
+                          ? fail(STATUS_UNREACHABLE, "%s: %s", own->visit.name, own->status.message)
+                          : fail(STATUS_NOT_FOUND, "%s", words));
 }
 
 static void act(struct call *call, enum remedy_kind kind)

@@ -7,9 +7,9 @@ Banner, prompts, pager, `version` and the form of menus follow published transcr
 
     appliancesim.py --directory FOLDER --serial SERIAL [--host NAME]
 
-FOLDER/endpoints.json then has `ssh`, `host_key`, `rest`, `certificate` (its pin), `ca` (a file), `plain_rest` and
-`admin`. At the URL `admin`, GET returns the fields of `State`, and POST sets those that its JSON names. That is how
-an appliance registers or joins a cluster unannounced.
+FOLDER/endpoints.json then has `ssh`, `host_key`, `rest`, `certificate` (its pin), `ca` (a file), `plain_rest`,
+`anonymous_rest` and `admin`. At the URL `admin`, GET returns the fields of `State`, and POST sets those that its JSON
+names. That is how an appliance registers or joins a cluster unannounced.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -19,6 +19,7 @@ import dataclasses
 import http
 import json
 import os
+import ssl
 import warnings
 
 from certificates import Certificates
@@ -198,8 +199,10 @@ class RestServer:
 
     def __init__(self, state: State, certificates: Certificates) -> None:
         self.state = state
-        self.certificates = certificates
         self.api = RestApi(state)
+        contexts = certificates.contexts
+        # OpenSSL calls this even for a client that names no server.
+        contexts["first"].sni_callback = lambda tls, *_: setattr(tls, "context", contexts[state.rest_certificate])
 
     async def respond(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         state = self.state
@@ -238,12 +241,9 @@ class RestServer:
             pass
         writer.close()
 
-    async def listen(self, is_secure: bool) -> str:
-        contexts = self.certificates.contexts
-        # OpenSSL calls this even for a client that names no server.
-        contexts["first"].sni_callback = lambda tls, *_: setattr(tls, "context", contexts[self.state.rest_certificate])
-        server = await asyncio.start_server(self.serve, "127.0.0.1", 0, ssl=contexts["first"] if is_secure else None)
-        return f"{'https' if is_secure else 'http'}://127.0.0.1:{server.sockets[0].getsockname()[1]}"
+    async def listen(self, tls: ssl.SSLContext | None) -> str:
+        server = await asyncio.start_server(self.serve, "127.0.0.1", 0, ssl=tls)
+        return f"{'https' if tls else 'http'}://127.0.0.1:{server.sockets[0].getsockname()[1]}"
 
 
 class Appliance:
@@ -308,7 +308,8 @@ async def main() -> None:
     path = os.path.join(options.directory, "endpoints.json")
     with open(path + ".new", "w", encoding="utf-8") as file:
         json.dump({"ssh": f"127.0.0.1:{appliance.port}", "host_key": appliance.keys["first"].get_fingerprint(),
-                   "rest": await rest.listen(True), "plain_rest": await rest.listen(False),
+                   "rest": await rest.listen(certificates.contexts["first"]), "plain_rest": await rest.listen(None),
+                   "anonymous_rest": await rest.listen(certificates.anonymous),
                    "certificate": certificates.pins["first"], "ca": certificates.ca_path,
                    "admin": f"http://127.0.0.1:{admin.sockets[0].getsockname()[1]}"}, file)
     os.rename(path + ".new", path)

@@ -26,12 +26,15 @@ def sign(name: str, key: ec.EllipticCurvePrivateKey, issuer: str, issuer_key: ec
 
 class Certificates:
     """"first" and "renewed" are issued by the CA in `ca_path`, and "misnamed" too, but for another address.
-    "second" is a stranger's own."""
+    "second" is a stranger's own. `anonymous` has no certificate at all."""
 
     def __init__(self, directory: str) -> None:
         self.ca_path = os.path.join(directory, "ca.pem")
         self.contexts: dict[str, ssl.SSLContext] = {}
         self.pins: dict[str, str] = {}
+        self.anonymous = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        self.anonymous.maximum_version = ssl.TLSVersion.TLSv1_2
+        self.anonymous.set_ciphers("AECDH:@SECLEVEL=0")
         ca_key = ec.generate_private_key(ec.SECP256R1())
         with open(self.ca_path, "wb") as file:
             file.write(sign("Simulated CA", ca_key, "Simulated CA", ca_key, x509.BasicConstraints(True, 0)))

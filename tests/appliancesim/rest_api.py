@@ -39,6 +39,7 @@ class RestState:
     duplicates: str = "accept"  # Or refuse, which also refuses to delete a missing term.
     added_code: int = 201  # Or 200.
     # Each has quarantine ("" for spam), mid, esa_mid, sender, recipients, subject and received (epoch seconds).
+    # Spam may have the sender's name, too.
     quarantined: list[dict[str, Any]] = dataclasses.field(default_factory=list)
     tracks: bool = True  # Message tracking has a message, and so shows the serial number.
 
@@ -164,8 +165,9 @@ class RestApi:
                    "received": self.local_time(message["received"]),
                    "scheduledExit": self.local_time(message["received"] + 10 * 86400)}
         else:
-            own = {"fromAddress": [message["sender"]], "envelopeRecipient": message["recipients"],
-                   "toAddress": message["recipients"], "date": self.local_time(message["received"])}
+            own = {"fromAddress": [f"{message.get('name', 'Some Body')} <{message['sender']}>"],
+                   "envelopeRecipient": message["recipients"], "toAddress": message["recipients"],
+                   "date": self.local_time(message["received"])}
         return {"mid": message["mid"], "attributes": {**own, "subject": message["subject"], "size": "1.50K"}}
 
     def search(self, query: dict[str, str]) -> Reply:

@@ -4,6 +4,7 @@ then adding, checking, the regular calls and the password in a cluster.
 
 SPDX-License-Identifier: Apache-2.0
 """
+import base64
 import json
 import os
 import subprocess
@@ -17,6 +18,8 @@ from simulated_appliance import PASSWORD, Appliance
 EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE = 2, 3, 4
 NOON = 1714737600  # 2024-05-03T12:00:00Z
 ODD = 'a+b&c="d"\\ü%41@example.org'
+# As on a machine that was made to speak with old equipment.
+LAX_OPENSSL = "openssl_conf = a\n[a]\nssl_conf = b\n[b]\nsystem_default = c\n[c]\nCipherString = ALL:@SECLEVEL=0\n"
 CHANGES = ("add", "remove", "release", "delete")
 
 # A fault, whether a change has its effect, and the statuses of a change and of a read.
@@ -114,13 +117,15 @@ class Calls:
                 quarantine=quarantine, from_ms=(NOON + 150) * 1000, to_ms=(NOON + 151) * 1000), [3, 2])
         check(not self.ask("search", quarantine="Virus")["cut"], "one row is all")
 
-        hostile = message(101, subject="\0\ud83d \U0001f600\\u0000" + "é" * 200, recipients=["a"] * 17)
+        hostile = message(101, subject="\0\ud83d \U0001f600\\u0000" + "é" * 200, recipients=["a"] * 17,
+                          name='"<boss@example.com>' + " " * 300 + '"')
         self.state(quarantined=[*map(message, range(1, 101)), hostile])
         found = self.ask("search")
         check_equal("a cut list", (len(found["rows"]), found["cut"]), (100, True))
         row = found["rows"][0]
         check_equal("a hostile row", (row["subject"], len(row["recipients"]), row["recipient_total"]),
                     ("\ufffd\ufffd \U0001f600\\u0000" + "é" * 119, 16, 17))
+        check_equal("the address behind a name", row["sender"], hostile["sender"])
         self.state(rest_body='{"data": [{"mid": 5, "attributes": {"subject": "\xff", "date": "noon"}}]}')
         check_equal("bytes", [(row["subject"], row["received"]) for row in self.ask("search")["rows"]], [("?", 0)])
         self.state(rest_body='{"data": [{"attributes": {}}]}')
@@ -153,7 +158,11 @@ class Calls:
                         (["add"], [1], [2]) if has_effect else (["remove"], [], []))
         self.state(rest_fault="silence")
         contains(self.ask("release", "unknown", mid=1, timeout_ms=3000)["message"], "no answer in time")
-        self.state(rest_fault="")
+        for echo in (PASSWORD, base64.b64encode(f"muster:{PASSWORD}".encode()).decode()):
+            self.state(rest_fault="403", rest_body=json.dumps({"error": {"message": f"Not for {echo}"}}))
+            check_equal("an error that quotes the login", self.ask("read", "refused")["message"],
+                        "it answered HTTP 403")
+        self.state(rest_fault="", rest_body="")
         self.ask("add", "unauthorized", term="a", password="wrong")
 
     def trust(self) -> None:
@@ -168,7 +177,8 @@ class Calls:
             contains(self.ask("add", "unreachable", term="a", **by_ca)["message"], "not from the given CA")
         self.state(rest_certificate="first")
         self.ask("add", "unreachable", term="a", pin="")
-        self.ask("add", "unreachable", term="a", url=self.appliance.endpoint("plain_rest") + "/esa/api/v2.0")
+        for name in ("anonymous_rest", "plain_rest"):
+            self.ask("add", "unreachable", term="a", url=self.appliance.endpoint(name) + "/esa/api/v2.0")
         self.ask("add", "timeout", term="a", timeout_ms=0)
         check_equal("requests to strangers", self.state()["requests"], [])
 
@@ -212,7 +222,9 @@ class Access:
         contains(self.check("stopped")["entry"]["rest_error"], "ANOTHER")
         self.state(serial=appliance.serial, rest_fault="html")
         self.check("stopped")
-        self.state(rest_fault="")
+        self.state(rest_fault="", tracks=False)
+        contains(self.check("stopped")["entry"]["rest_error"], "ANOTHER")
+        self.state(tracks=True)
         self.check("ok")
 
         contains(a.muster("appliance", "check", appliance.name, expect=EXIT_REFUSED), "no SSH")
@@ -258,7 +270,11 @@ class Access:
 def main() -> None:
     with World("appliance_rest") as world:
         appliance = Appliance(world, "esa", "S1")
+        settings = os.path.join(world.directory, "openssl.cnf")
+        with open(settings, "w", encoding="utf-8") as file:
+            file.write(LAX_OPENSSL)
         with subprocess.Popen([os.path.join(world.build, "tests", "system", "gateway_call")],
+                              env={**os.environ, "OPENSSL_CONF": settings},
                               stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as program:
             calls = Calls(program, appliance)
             calls.dictionaries()

@@ -30,6 +30,7 @@ LISTED = [
     ("domain", "evil.example", ["a@evil.example", '"a@b"@evil.example']),
     ("domain", "bücher.example", ["a@xn--bcher-kva.example"]),
     ("url", "http://evil.example", ["http://evil.example", "http://evil.example/"]),
+    ("url", "http://evil.example?a=/", ["http://evil.example?a=/", "http://evil.example/?a=/"]),
     ("url", "https://evil.example:8/a.b/(C)+$?d=1,2&e=%2F#f~!;@",
      ["https://evil.example:8/a.b/(C)+$?d=1,2&e=%2F#f~!;@"]),
 ]
@@ -39,7 +40,7 @@ REFUSED = [
     *(("url", f"http://evil.example/a{sign}b") for sign in "*^|[]{}\\\"'` é\n"),
     ("email", "@evil.example"), ("email", "a@example"), ("email", "a@b@evil.example"), ("email", "a@evil.example."),
     ("domain", "*.example"), ("domain", "example"), ("domain", ".*"), ("domain", ""), ("ip", "192.0.2.1"),
-    ("url", "http://10.0.0.1/"),
+    ("url", "http://10.0.0.1/"), ("email", "\N{KELVIN SIGN}im@partner.example"),
     ("url", "http://evil.example/" + "a" * 1000), ("url", "http://evil.example/" + "." * 400),
 ]
 
@@ -116,6 +117,10 @@ class Test:
             (shown,) = self.told("dictionary", "show", "one")["terms"]
             check_equal("unlisting it", self.change("remove", shown["type"], shown["value"])["state"], "done")
             check_equal(f"after unlisting {value}", self.terms(name), [])
+        looks_defanged = "http://evil.example/(at)?a&amp;b"
+        self.change("add", "url", looks_defanged)
+        self.node.muster("dictionary", "remove", looks_defanged, *ACT)
+        check_equal("after unlisting it in the terminal", self.terms(URLS), [])
 
     def refusals(self) -> None:
         self.node.muster("domain", "set", "corp.example")
@@ -154,7 +159,8 @@ class Test:
         for changes, words in [({"rest_fault": "ignored", "rest_fault_on": "POST"}, "does not show it"),
                                ({"rest_fault": "403"}, "403"), ({"rest_fault": "html", "rest_fault_on": "GET"}, ""),
                                ({"rest_fault": "", "whole_words": [SENDERS]}, "whole words"),
-                               ({"whole_words": [], "dictionaries": {"machine": {}}}, "no dictionary")]:
+                               ({"whole_words": [], "case_sensitive": [SENDERS]}, 'off "Case sensitive"'),
+                               ({"dictionaries": {"machine": {}}}, "no dictionary")]:
             self.alone.state(**changes)
             outcomes = self.outcomes("add", EXIT_FAILED)
             contains(outcomes.pop("alone"), "failed", words)
@@ -165,7 +171,9 @@ class Test:
         self.alone.state(case_sensitive=[URLS])
         self.two.state(dictionaries={"cluster": EMPTY, "machine": EMPTY})
         contains(self.outcomes("add", EXIT_FAILED)["two"], "hides")
-        self.two.state(dictionaries={"cluster": EMPTY, "machine": {}})
+        self.two.state(dictionaries={"cluster": EMPTY, "machine": {}}, host="renamed")
+        contains(self.outcomes("add", EXIT_UNKNOWN)["two"], "not read at the machine two", "host_name")
+        self.two.state(host="two")
         self.outcomes("remove", 0)
 
     def quarantine_one(self, quarantine: str = "Policy") -> int:
@@ -201,9 +209,18 @@ class Test:
             self.alone.state(rest_fault=fault, rest_fault_on="DELETE")
             self.node.muster("quarantine", "delete", "spam", "alone", str(mid), *ACT, expect=exit_code)
             check_equal(f"a deletion with the fault {fault}", self.held(), ([], [mid] * deleted, [DELETE]))
-        self.alone.state(rest_fault="")
+        (first,) = self.alone.state(rest_fault="")["quarantined"]
+        newer = [{**first, "mid": 500 + i, "received": first["received"] + 60} for i in range(100)]
+        self.alone.state(quarantined=[first, *newer])
+        contains(self.node.muster("quarantine", "delete", "spam", "alone", str(mid), *ACT, expect=EXIT_REFUSED),
+                 "may still be there")
+        try:
+            raise Failure(self.node.call("quarantine.delete", {
+                "search": {"quarantine": "spam", "appliance": "alone"}, "id": mid, "reason": "why"}))
+        except RpcError as problem:
+            contains(problem.message, "may still be there")
         self.one.state(rest_fault="500")
-        contains(self.node.muster("quarantine", "search", "spam", expect=EXIT_UNREACHABLE), "one was not read", "ann@")
+        contains(self.node.muster("quarantine", "search", "Spam", expect=EXIT_UNREACHABLE), "one was not read", "ann@")
         self.one.state(rest_fault="")
 
     def kill_leader_at(self, step: str, method: str, params: dict) -> dict:
