@@ -310,27 +310,27 @@ static struct status look_through(struct look *look, DIR *folder)
 
 /* -------------------------------------------------------------------------------------- one file */
 
-static bool read_header(struct log_folder *folder, struct slice head)
+static void read_header(struct log_folder *folder, struct slice head, struct log_head *out)
 {
     struct slice line;
     struct mail_frame frame;
-    bool has_host = false;
+    out->has_header = scan_begins(head, "#");
     for (size_t i = 0; i < HEADER_LINES_MAX && scan_until(&head, "\n", &line); i++) {
         (void)scan_literal(&line, "\xEF\xBB\xBF");
         line.size -= line.size > 0 && ((const char *)line.data)[line.size - 1] == '\r';
         if (!mail_frame_parse(line, &frame)) {
             continue;
         }
-        has_host = has_host || frame.host.size > 0;
+        out->names_appliance = out->names_appliance || frame.host.size > 0;
         struct mail_event event = mail_event_parse(frame.text);
         if (event.kind == MAIL_VERSION) {
             uint64_t hash = scan_hash(event.text);
             folder->serial_hash = folder->serial_hash == 0 ? hash : folder->serial_hash;
             folder->has_several_serials |= hash != folder->serial_hash;
-            return true;
+            out->names_appliance = out->has_header = true;
+            return;
         }
     }
-    return has_host;
 }
 
 struct status log_folder_read_head(struct log_folder *folder, int file, struct log_head *out)
@@ -338,7 +338,8 @@ struct status log_folder_read_head(struct log_folder *folder, int file, struct l
     struct buffer head = {0};
     struct status status = log_ends_head(file, &head);
     struct slice text = buffer_slice(&head);
-    *out = (struct log_head){log_kind_of(text), read_header(folder, text)};
+    *out = (struct log_head){.kind = log_kind_of(text)};
+    read_header(folder, text, out);
     buffer_release(&head);
     return status;
 }
@@ -420,10 +421,10 @@ static struct status judge(const struct look *look, int file, const struct stat 
     }
     *offset = known == NULL || known->size == 0 ? 0 : known->offset;
     *is_next = known == NULL || (uint64_t)info->st_size > known->size;
-    struct status status = *offset == 0 && folder->options.kind != LOG_KIND_UNKNOWN
-                               ? log_folder_read_head(folder, file, &head)
-                               : OK;
-    unsigned reason = reason_to_skip(look, file, &head);
+    struct status status =
+        folder->options.kind != LOG_KIND_UNKNOWN ? log_folder_read_head(folder, file, &head) : OK;
+    unsigned reason = *offset == 0 ? reason_to_skip(look, file, &head) : 0;
+    *offset = head.has_header ? 0 : *offset;
     if (failed(status) || (*is_next && reason == 0)) {
         return status;
     }

@@ -3,7 +3,8 @@
  *
  * The next file is the oldest one, by the time in its name ("mail.@20200302T100000.s") or else by its
  * last change. It is whole when it did not change for LOG_FOLDER_QUIET_MS; those after it wait for it. If
- * it grows all the same, what came is read later. Files of another kind of log are left out.
+ * it grows all the same, what came is read later; if it has a header, the whole file is, because the lines
+ * would otherwise be taken for those of the file that was read last. Files of another kind of log are left out.
  *
  * A file is removed only if it was read to its end, lies before the checkpoint, and has no reason
  * to be kept (enum log_keep). Each kept file is reported once a run for each reason. Kept files
@@ -94,6 +95,7 @@ void log_folder_reset(struct log_folder *folder, const struct log_file_identity 
 struct log_head {
     enum log_kind kind;
     bool names_appliance; /* By a serial number, or by a host in front of its lines. */
+    bool has_header;      /* With a serial number, or that of a W3C log. */
 };
 
 /* Also notes the serial number in `folder`. */

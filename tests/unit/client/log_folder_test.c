@@ -160,6 +160,22 @@ static void test_files_being_written(void **state)
     scratch_remove(place.folder);
 }
 
+/* Without its header, the rest would be taken for the other appliance's. */
+static void test_grown_file_brings_its_header(void **state)
+{
+    (void)state;
+    struct place place;
+    place_make(&place);
+    write_file(&place, FIRST, slice_of(LINE("Version: 14.2.0-620 SN: A")), 100);
+    write_file(&place, SECOND, slice_of(LINE("Version: 14.2.0-620 SN: B")), 100);
+    struct log_follow *follow = open_folder(&place, false);
+    check_reads(follow, LINE("Version: 14.2.0-620 SN: A") LINE("Version: 14.2.0-620 SN: B"));
+    write_file(&place, FIRST, slice_of(LINE("Start MID 2 ICID 2")), 110);
+    check_reads(follow, LINE("Version: 14.2.0-620 SN: A") LINE("Start MID 2 ICID 2"));
+    log_follow_close(follow);
+    scratch_remove(place.folder);
+}
+
 static void test_compressed(void **state)
 {
     (void)state;
@@ -451,6 +467,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_order_and_restart),
         cmocka_unit_test(test_files_being_written),
+        cmocka_unit_test(test_grown_file_brings_its_header),
         cmocka_unit_test(test_compressed),
         cmocka_unit_test(test_bomb),
         cmocka_unit_test(test_restart_in_large_packed_file),
