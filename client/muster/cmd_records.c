@@ -527,6 +527,19 @@ static uint64_t lowest_sequence(const struct codec_list *found)
     return lowest;
 }
 
+static void note_deleted(struct cli *cli, uint64_t since_ms, const struct rpc_records *found)
+{
+    const bool is_empty = found->records.count == 0;
+    /* Without a period, whoever has found something did not ask about the distant past. */
+    if (cli->json || found->more || (since_ms == 0 && !is_empty)) {
+        return;
+    }
+    cmd_note_deleted(cli, "mail", since_ms);
+    if (is_empty || are_requests(&found->records)) {
+        cmd_note_deleted(cli, "web", since_ms);
+    }
+}
+
 static int run_records_search(struct cli *cli)
 {
     struct rpc_search search;
@@ -551,6 +564,9 @@ static int run_records_search(struct cli *cli)
     exit_code = exit_code != 0 ? exit_code : show_records(cli, &records);
     if (exit_code == 0 && !cli_has(cli, CLI_BEFORE)) {
         print_offers(cli, &search, records.records.count == 0);
+    }
+    if (exit_code == 0) {
+        note_deleted(cli, search.since_ms, &records);
     }
     return exit_code;
 }

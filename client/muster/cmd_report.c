@@ -209,6 +209,7 @@ static int run_report_flow(struct cli *cli)
     if (exit_code == 0 && !cli->csv) {
         print_shares(cli, &flow);
     }
+    cmd_note_deleted(cli, "mail", query.from_ms);
     return exit_code;
 }
 
@@ -259,7 +260,9 @@ static int show_top(struct cli *cli, struct rpc_top_query query, const struct co
     if (exit_code != 0 || output_json(cli, &rpc_top_codec, &top, &exit_code)) {
         return exit_code;
     }
-    return list_top(cli, &top, columns, count);
+    exit_code = list_top(cli, &top, columns, count);
+    cmd_note_deleted(cli, query.direction.size > 0 ? "web" : "mail", query.from_ms);
+    return exit_code;
 }
 
 static int run_report_top(struct cli *cli)

@@ -4,6 +4,7 @@ SPDX-License-Identifier: Apache-2.0
 """
 import json
 import pathlib
+import re
 import subprocess
 import time
 
@@ -49,6 +50,16 @@ def counted(cluster: Cluster, value: str) -> int:
     return cluster.call("report.count", {"key": "class", "value": value})["count"]
 
 
+def check_notes(node: Node) -> None:
+    """Mail of 100 days ago and requests of 40 days ago were deleted."""
+    for command, expected in [("report flow --since 120d", ["mail"]), ("report flow --since 50d", []),
+                              ("report top sender --since 120d", ["mail"]), ("report web domain --since 50d", ["web"]),
+                              ("records search mid 1", ["mail", "web"]), ("records search mid 301", []),
+                              ("records search mid 301 --since 120d", ["mail"])]:
+        code, _, err = node.world.muster(node, *command.split())
+        check_equal(f"{command}: {err}", (code, re.findall(r"note: (\w+) records from before", err)), (0, expected))
+
+
 def by_age(cluster: Cluster) -> None:
     for first, days_ago in [(1, 100), (301, 40), (601, 2)]:
         submit_mail(cluster, first, 300, days_ago)
@@ -74,6 +85,7 @@ def by_age(cluster: Cluster) -> None:
     check_equal("the outlook, and no default limit", (status["outlook"], status.get("records_max", 0)), ("fits", 0))
     check("mail 40 d" in node.muster("status"), "status says how far mail reaches")
     check("set the retention: web 3d" in node.muster("audit", "list"), "the audit names the change")
+    check_notes(node)
 
     cluster.add_credentials()
     cluster.call("export.enable")
