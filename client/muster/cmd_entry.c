@@ -96,6 +96,31 @@ static bool confirm_pins(struct cli *cli, struct rpc_entry_add *params, int *exi
                         SLICE_ARG(params->certificate)));
 }
 
+/* `--replace` forgets what is not given again. Whoever adds one way in does not expect to lose the
+ * other. False with `*exit_code` set. */
+static bool confirm_loss(struct cli *cli, const struct rpc_entry_add *params, int *exit_code)
+{
+    struct rpc_entries entries = {0};
+    const char *loss = NULL;
+    if (params->replace) {
+        *exit_code = cli_call(cli, RPC_ENTRY_LIST, &(struct rpc_empty){0}, &entries);
+    }
+    const struct rpc_entry *all = entries.entries.items;
+    for (size_t i = 0; *exit_code == 0 && i < entries.entries.count; i++) {
+        const bool is_replaced = slice_equal(all[i].name, params->name);
+        if (is_replaced && all[i].ssh.size > 0 && params->ssh.size == 0) {
+            loss = "Without --host, muster no longer sees whether it is registered.";
+        } else if (is_replaced && all[i].rest_url.size > 0 && params->rest_url.size == 0) {
+            loss = "Without --rest-url, muster no longer reaches its dictionaries and quarantines.";
+        }
+    }
+    if (loss == NULL) {
+        return *exit_code == 0;
+    }
+    (void)fprintf(stderr, "%s\n", loss);
+    return cli_confirm(cli, exit_code, "This ends that access to %.64s.", cli->arguments[0]);
+}
+
 static void print_added(struct cli *cli, const struct rpc_entry_add *params,
                         struct slice public_key)
 {
@@ -119,7 +144,7 @@ static int add(struct cli *cli, struct rpc_entry_add *params)
     struct secret password = {0};
     int exit_code = 0;
     cli->timeout_ms = cli->timeout_ms == 0 ? VISIT_PATIENCE_MS : cli->timeout_ms;
-    if (!confirm_pins(cli, params, &exit_code) ||
+    if (!confirm_loss(cli, params, &exit_code) || !confirm_pins(cli, params, &exit_code) ||
         (params->rest_url.size > 0 &&
          !cli_secret(cli, CLI_PASSWORD_FILE, "Password on the appliance", &password, &exit_code))) {
         return exit_code;
@@ -175,6 +200,15 @@ static void print_transcript(struct cli *cli, struct slice transcript)
     }
 }
 
+static void explain_stop(const struct rpc_entry *entry)
+{
+    if (entry->stopped) {
+        (void)fflush(stdout);
+        (void)fprintf(stderr, "  how to fix: give the user the key that `muster appliance access` "
+                              "shows, then check again.\n");
+    }
+}
+
 static int run_check(struct cli *cli)
 {
     static const struct column columns[] = {
@@ -206,6 +240,7 @@ static int run_check(struct cli *cli)
         print_transcript(cli, checked.transcript);
         exit_code = output_facts(cli, &rpc_entry_codec, &shown, columns,
                                  sizeof(columns) / sizeof(columns[0]));
+        explain_stop(&checked.entry);
     }
     if (cli_has(cli, CLI_REST)) {
         return is_rest_ok ? exit_code : CLI_EXIT_UNREACHABLE;

@@ -176,18 +176,18 @@ struct status admission_of_appliance(struct store *store, const struct rpc_admit
     const char *proof = entry_is_proven(&view, entry) ? "proven" : "seen, unproven";
     out->is_waived = !sight_is_clear(sight) && admit->unchecked.size > 0;
     const struct slice note = sight_is_clear(sight) ? slice_of(proof) : entry->look.detail;
-    out->words =
-        out->is_waived
-            ? view_text(arena, "the appliance %.*s is %s; unchecked: %.*s",
-                        SLICE_ARG(entry->access.name), sight_name(sight),
-                        SLICE_ARG(admit->unchecked))
-            : view_text(arena, "the appliance %.*s is %s (%.*s)", SLICE_ARG(entry->access.name),
-                        sight == SIGHT_NOT_REGISTERED ? "not registered" : sight_name(sight),
-                        SLICE_ARG(note));
+    const char *seen = sight == SIGHT_NOT_REGISTERED ? "not registered" : sight_name(sight);
+    const char *subject = sight == SIGHT_UNKNOWN ? "the registration of" : "the appliance";
+    out->words = out->is_waived
+                     ? view_text(arena, "%s %.*s is %s; unchecked: %.*s", subject,
+                                 SLICE_ARG(entry->access.name), seen, SLICE_ARG(admit->unchecked))
+                     : view_text(arena, "%s %.*s is %s (%.*s)", subject,
+                                 SLICE_ARG(entry->access.name), seen, SLICE_ARG(note));
     const enum refusal reason =
         (enum refusal)entry_refuses_join(&view, admit->serial, out->is_waived);
     if (reason != REFUSAL_NONE) {
         admission_add(admission, reason);
+        admission->look = out->words;
     }
     return OK;
 }
@@ -256,19 +256,21 @@ bool admission_merge(const struct admission *own, const struct codec_list *their
 
 void admission_message(const struct admission *admission, char *out, size_t out_size)
 {
-    size_t used = 0;
-    out[0] = '\0';
-    for (size_t i = 0; i < admission->count && used < out_size; i++) {
-        int size =
-            snprintf(out + used, out_size - used, "%s[%s] %s", i == 0 ? "" : " ",
-                     refusal_name(admission->reasons[i]), refusal_reason(admission->reasons[i]));
-        used += size < 0 ? 0 : (size_t)size;
+    struct buffer text = {0};
+    for (size_t i = 0; i < admission->count; i++) {
+        (void)buffer_print(&text, "%s[%s] %s", i == 0 ? "" : " ",
+                           refusal_name(admission->reasons[i]),
+                           refusal_reason(admission->reasons[i]));
     }
-    for (size_t i = 0; i < admission->count && used < out_size; i++) {
-        int size = snprintf(out + used, out_size - used, "%s%s", i == 0 ? "\n" : " ",
-                            refusal_remedy(admission->reasons[i]));
-        used += size < 0 ? 0 : (size_t)size;
+    if (admission->look.size > 0) {
+        (void)buffer_print(&text, " Last look: %.*s.", SLICE_ARG(admission->look));
     }
+    for (size_t i = 0; i < admission->count; i++) {
+        (void)buffer_print(&text, "%s%s", i == 0 ? "\n" : " ",
+                           refusal_remedy(admission->reasons[i]));
+    }
+    (void)snprintf(out, out_size, "%.*s", SLICE_ARG(buffer_slice(&text)));
+    buffer_release(&text);
 }
 
 void admission_refuse(const struct admission *admission, struct call *call)

@@ -38,6 +38,8 @@ struct call;
 struct admission {
     enum refusal reasons[ADMISSION_REASONS_MAX];
     size_t count;
+    /* What was seen at the joiner's appliance, if that is a reason. Borrowed. */
+    struct slice look;
 };
 
 void admission_add(struct admission *admission, enum refusal reason);

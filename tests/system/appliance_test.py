@@ -102,6 +102,8 @@ class Test:
         contains(first.add(a, "--yes", expect=EXIT_REFUSED), "--replace")
         check_equal("logins while adding", first.state()["keys_offered"], 0)
         check(first.check(a, "unreachable")["entry"]["stopped"], "a refused key stops the logins")
+        contains(a.muster("appliance", "check", first.name, expect=EXITS["unreachable"]), "give the user the key")
+        contains(first.add_rest(a, "--replace", expect=EXIT_USAGE), "Without --host", "--yes")
 
         first.state(hangs_up=True)
         first.add(a, "--replace", "--yes")
@@ -220,11 +222,11 @@ class Test:
         contains(self.join(), "[appliance_unseen]")
         self.second.state(serial=self.second.serial, fault="numbered")
         contains(self.join("--check"), "it asked a question")
-        contains(self.join(), "[appliance_unseen]")
+        contains(self.join(), "[appliance_unseen]", "esa-d", "it asked a question")
         self.join("--unchecked", "seen in its page", expect=0)
         self.cluster.wait_member(self.d)
         contains(self.a.muster("audit", "list", "--method", "member_admit"),
-                 "esa-d is unknown; unchecked: seen in its page", "on the administrator's word")
+                 "the registration of esa-d is unknown; unchecked: seen in its page", "on the administrator's word")
 
     def keys(self) -> None:
         epoch = self.cluster.call("cluster.key")["key_epoch"]
