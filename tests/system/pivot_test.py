@@ -51,7 +51,9 @@ def questions(cluster, node):
     menu = told(node, "pivot", "menu", "sender.example")
     check([link["module"] for link in menu["links"]] == ["Talos Intelligence"] and menu["faults"], f"{menu}")
     check(menu["investigate_url"] == "https://xdr.us.security.cisco.com/investigate?q=sender.example", f"{menu}")
-    check("\x1b" not in node.muster("pivot", "menu", "sender.example"), "a module moves the cursor")
+    shown = node.muster("pivot", "menu", "sender.example")
+    check("\x1b" not in shown, "a module moves the cursor")
+    check("muster dictionary add" in shown, "the menu names the gateways' dictionaries")
     check("phishing" in node.muster("pivot", "observe", "sender.example"), "what sources say")
     node.muster("pivot", "verdicts", "nonsense", expect=2)
     return menu["actions"][0]["action"]

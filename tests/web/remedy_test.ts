@@ -29,6 +29,7 @@ for (const { name: by, press, write } of hands) {
       await press(now.getByRole('button', { name: 'Pivot menu for billing@evil.example' }));
       await press(page.getByRole('button', { name: 'List this sender …', exact: true }));
       await write(dialog.getByLabel('Reason'), 'phishing');
+      assert.doesNotMatch(await dialog.innerText(), /none of your own domains/);
       await press(dialog.getByRole('button', { name: 'List this sender' }));
       await dialog.getByText('Not known to be listed on all gateways').waitFor();
       assert.match(await dialog.innerText(), /esa1\s+completed\s+down\s+failed\s+it does not answer/);
@@ -38,6 +39,17 @@ for (const { name: by, press, write } of hands) {
     });
   });
 }
+
+test('listing warns if no own domain is known', async () => {
+  await stage.visit({ at: 'quarantines', who: 'analyst', state: 'gateways' }, async page => {
+    stage.mock.world.knowsNoDomain = true;
+    await page.reload();
+    await page.getByRole('button', { name: 'Ask the gateways' }).click();
+    await page.getByRole('button', { name: 'Pivot menu for billing@evil.example' }).first().click();
+    await page.getByRole('button', { name: 'List this sender …', exact: true }).click();
+    await page.getByText('muster knows none of your own domains').waitFor();
+  });
+});
 
 test('nothing is offered without REST access, or to a viewer', async () => {
   for (const where of [{ who: 'analyst' }, { who: 'helpdesk', state: 'gateways' }]) {

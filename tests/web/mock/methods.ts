@@ -610,7 +610,9 @@ function mailMethods(world: World) {
     },
     'report.held': params => ({ places: heldPlaces(search(world, params)), complete: true }),
     'domain.list': () => ({
-      domains: [...setDomains.map(domain => ({ domain, set: true })), { domain: 'example.com', set: false }],
+      domains: world.knowsNoDomain
+        ? []
+        : [...setDomains.map(domain => ({ domain, set: true })), { domain: 'example.com', set: false }],
     }),
     'domain.set': ({ domains }) => {
       setDomains = domains;

@@ -58,6 +58,7 @@ export interface World {
   /* Days by kind; 0 is forever. */
   retention: Record<string, number>;
   hasArchive?: boolean;
+  knowsNoDomain?: boolean;
   operators: Operator[];
   audit: AuditLine[];
   mail: StoredRecord[];

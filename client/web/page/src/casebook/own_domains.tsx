@@ -25,6 +25,7 @@ export function useOwnDomains() {
   return {
     waiting: exists('domain.list') && !value && !error,
     failed: Boolean(error) && !value,
+    areNone: Boolean(value) && !value?.domains?.length,
     /* The own domain that an observable is, or lies below or above. */
     find: (observable: Observable) => {
       const host = hostOf(observable);

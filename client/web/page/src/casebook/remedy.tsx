@@ -108,7 +108,8 @@ export function ListOnGateways({ observable: { type, value }, listing, onClose }
   const [answer, setAnswer] = useState<Answer | null>(null);
   const gateways = useGateways();
   const site = type === 'email' ? { type: 'domain', value: value.replace(/.*@/, '') } : { type, value };
-  const own = useOwnDomains().find(site);
+  const domains = useOwnDomains();
+  const own = domains.find(site);
   const refusal = listing === 'list' && own && t('remedy_own', { domain: plain(own) });
   const method = listing === 'list' ? 'dictionary.add' : 'dictionary.remove';
   const title = (
@@ -133,6 +134,7 @@ export function ListOnGateways({ observable: { type, value }, listing, onClose }
       {!answer && (
         <>
           {refusal && <p class="danger">{refusal}</p>}
+          {listing === 'list' && domains.areNone && <p class="danger">{t('remedy_no_own')}</p>}
           <p>{word('remedy_matches', type)}</p>
           <p class="dim">{t('remedy_where', { gateways: plain(gateways.join(', '), 400) })}</p>
           <RecentMail by={searchKeys[type] ?? type} value={value} />

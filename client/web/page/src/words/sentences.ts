@@ -1233,6 +1233,10 @@ export const sentences = {
     '{domain} は自組織のドメインです。自組織のメールやサイトが使えなくなるおそれがあります。',
   ],
   own_confirm: ['Act on my own domain', '自組織のドメインに対して実行する'],
+  remedy_no_own: [
+    'muster knows none of your own domains, so it cannot refuse them. An administrator can set them under Cases.',
+    '自組織のドメインが不明なため、その登録を拒否できません。管理者が「ケース」で設定できます。',
+  ],
   own_unknown: [
     'It could not be checked whether this is one of your own domains.',
     '自組織のドメインかどうかを確認できませんでした。',
