@@ -250,6 +250,7 @@ class Exits:
 
     def reserve_without_the_header(self) -> None:
         self.node.stop()  # It forgets what the cloud said was left.
+        self.cloud.post("/quota", {"remaining": False})  # And its first calls must not hear it again.
         self.node.start()
         calls = self.cluster.export()["calls_last_hour"]
         self.cloud.post("/quota", {"limit": (calls + 12) * 4 // 3, "remaining": False})
