@@ -41,6 +41,8 @@ struct remedy_job {
     struct term term;
     char quarantine[STORE_NAME_SIZE_MAX + 1];
     uint64_t mid;
+    /* Of the entry when the action was asked for: at another gateway, `mid` is another message. */
+    uint64_t generation;
     /* Of the job, once it is decided. */
     struct status outcome;
 };
@@ -65,6 +67,8 @@ static void run_job(struct visit *visit)
         job->outcome = fail(STATUS_NOT_FOUND, "it no longer has REST access");
     } else if (remedy_is_listing(job->kind)) {
         job->outcome = listing_change(visit, &job->term, job->kind == REMEDY_LIST);
+    } else if (visit->entry.generation != job->generation) {
+        job->outcome = fail(STATUS_REFUSED, "its entry has changed, so nothing was sent");
     } else {
         job->outcome = act_on_message(job);
     }
@@ -175,6 +179,7 @@ static bool add_jobs(struct daemon *daemon, const struct action_view *action,
         }
         const struct appliance_entry *entry = entry_find(entries, outcomes[i].appliance);
         job->daemon = daemon;
+        job->generation = entry != NULL ? entry->generation : 0;
         job->visit.run = run_job;
         job->visit.done = on_visited;
         (void)slice_to_text(outcomes[i].appliance, job->visit.name, sizeof job->visit.name);

@@ -8,6 +8,7 @@
 #include "shell.h"
 
 #include <libssh/libssh.h>
+#include <netdb.h>
 #include <poll.h>
 #include <stdio.h>
 
@@ -67,9 +68,8 @@ static struct status failure(const struct shell *shell, const char *step)
     return fail(STATUS_UNREACHABLE, "%s: %s", step, safe);
 }
 
-static bool configure(ssh_session session, const struct entry_access *access)
+static bool configure(ssh_session session, const struct entry_access *access, const char *host)
 {
-    char host[STORE_URL_SIZE_MAX + 1];
     char user[STORE_NAME_SIZE_MAX + 1];
     const bool sha1 = access->allows_sha1;
     const bool no = false;
@@ -92,8 +92,7 @@ static bool configure(ssh_session session, const struct entry_access *access)
         {SSH_OPTIONS_HMAC_C_S, sha1 ? MACS ",hmac-sha1" : MACS},
         {SSH_OPTIONS_HMAC_S_C, sha1 ? MACS ",hmac-sha1" : MACS},
     };
-    bool is_good = slice_to_text(access->ssh_host, host, sizeof host) &&
-                   slice_to_text(access->ssh_user, user, sizeof user);
+    bool is_good = slice_to_text(access->ssh_user, user, sizeof user);
     for (size_t i = 0; is_good && i < sizeof options / sizeof options[0]; i++) {
         is_good = ssh_options_set(session, options[i].name, options[i].value) == SSH_OK;
     }
@@ -118,15 +117,19 @@ static bool read_pin(ssh_session session, char out[SHELL_PIN_SIZE])
     return is_good;
 }
 
-static struct status connect_to(struct shell *shell, const struct entry_access *access,
-                                char pin[SHELL_PIN_SIZE])
+static struct status connect_at(struct shell *shell, const struct entry_access *access,
+                                const struct addrinfo *address, char pin[SHELL_PIN_SIZE])
 {
+    char host[STORE_URL_SIZE_MAX + 1];
     int code;
+    ssh_free(shell->session); /* Of the address before. */
     shell->session = ssh_new();
     if (shell->session == NULL) {
         return fail(STATUS_NO_MEMORY, "connect by SSH");
     }
-    if (!configure(shell->session, access)) {
+    code = getnameinfo(address->ai_addr, address->ai_addrlen, host, sizeof host, NULL, 0,
+                       NI_NUMERICHOST);
+    if (code != 0 || !configure(shell->session, access, host)) {
         return failure(shell, "set up SSH");
     }
     do {
@@ -138,6 +141,29 @@ static struct status connect_to(struct shell *shell, const struct entry_access *
                     "the SSH key exchange failed; an old release may need --sha1");
     }
     return code == SSH_OK && read_pin(shell->session, pin) ? OK : failure(shell, "connect by SSH");
+}
+
+/* libssh alone would try only the first address of a name, because it does not block. */
+static struct status connect_to(struct shell *shell, const struct entry_access *access,
+                                char pin[SHELL_PIN_SIZE])
+{
+    char host[STORE_URL_SIZE_MAX + 1] = "";
+    struct addrinfo *addresses = NULL;
+    (void)slice_to_text(access->ssh_host, host, sizeof host);
+    const int code =
+        getaddrinfo(host, NULL, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &addresses);
+    if (code != 0) {
+        return fail(STATUS_UNREACHABLE, "look up its name: %s", gai_strerror(code));
+    }
+    const struct addrinfo *address = addresses;
+    struct status status;
+    do {
+        status = connect_at(shell, access, address, pin);
+        address = address->ai_next;
+    } while (status.code == STATUS_UNREACHABLE && address != NULL &&
+             ssh_get_serverbanner(shell->session) == NULL && !visit_is_over(shell->visit));
+    freeaddrinfo(addresses);
+    return status;
 }
 
 struct status shell_identify(const struct visit *visit, const struct entry_access *access,
@@ -250,7 +276,8 @@ static void converse(const struct shell *shell, struct dialogue *dialogue)
 void shell_look(struct visit *visit, struct buffer *transcript)
 {
     const struct entry_access *access = &visit->entry.access;
-    if (!entry_has_ssh(&visit->entry) || (visit->entry.look.is_login_refused && !visit->is_retry)) {
+    const bool is_stopped = visit->look.is_login_refused || visit->entry.look.is_login_refused;
+    if (!entry_has_ssh(&visit->entry) || (is_stopped && !visit->is_retry)) {
         return;
     }
     struct shell shell = {.visit = visit};

@@ -6,6 +6,7 @@
 #include "visit.h"
 
 #include <assert.h>
+#include <stdio.h>
 
 #include "base/clock.h"
 #include "base/log.h"
@@ -19,10 +20,75 @@ bool visit_is_over(const struct visit *visit)
     return *visit->is_stopping || clock_monotonic_ms() >= visit->deadline_ms;
 }
 
+/* That of the visit's entry; else an unused one, which is cleared; else NULL. */
+static struct unstored_stop *find_stop(const struct visit *visit)
+{
+    struct unstored_stop *unused = NULL;
+    for (size_t i = 0; i < STORE_ENTRIES_MAX; i++) {
+        struct unstored_stop *stop = &visit->daemon->visits->stops[i];
+        const bool is_named = strcmp(stop->name, visit->name) == 0;
+        if (is_named && stop->term == visit->term && stop->generation == visit->entry.generation) {
+            return stop;
+        }
+        if (is_named || stop->term < visit->term) {
+            *stop = (struct unstored_stop){0};
+            unused = stop;
+        }
+    }
+    return unused;
+}
+
+static void remember_stop(const struct visit *visit)
+{
+    struct unstored_stop *stop = find_stop(visit);
+    if (stop == NULL) {
+        return;
+    }
+    *stop = (struct unstored_stop){0};
+    if (!failed(visit->status) || !(visit->look.is_login_refused || visit->reply.is_stopped)) {
+        return;
+    }
+    stop->term = visit->term;
+    stop->generation = visit->entry.generation;
+    memcpy(stop->name, visit->name, sizeof stop->name);
+    if (visit->look.is_login_refused) {
+        (void)snprintf(stop->of_ssh, sizeof stop->of_ssh, "%.*s", SLICE_ARG(visit->look.detail));
+    }
+    if (visit->reply.is_stopped) {
+        (void)snprintf(stop->of_rest, sizeof stop->of_rest, "%.*s", SLICE_ARG(visit->reply.error));
+    }
+}
+
+/* As if this visit had been refused: it does not log in, and tries again to store that. */
+static struct status recall_stop(struct visit *visit)
+{
+    const struct unstored_stop *found = visit->is_retry ? NULL : find_stop(visit);
+    if (found == NULL || found->term == 0) {
+        return OK;
+    }
+    struct unstored_stop *stop = arena_alloc(&visit->arena, 1, sizeof *stop);
+    if (stop == NULL) {
+        return fail(STATUS_NO_MEMORY, "visit an appliance");
+    }
+    *stop = *found;
+    if (stop->of_ssh[0] != '\0') {
+        visit->look = (struct entry_look){
+            .sight = SIGHT_UNREACHABLE, .detail = slice_of(stop->of_ssh), .is_login_refused = true};
+    }
+    if (stop->of_rest[0] != '\0') {
+        visit->reply = (struct entry_reply){
+            .is_tried = true, .error = slice_of(stop->of_rest), .is_stopped = true};
+    }
+    return OK;
+}
+
 static void finish(struct visit *visit)
 {
     struct daemon *daemon = visit->daemon;
     struct visit **link = &daemon->visits->first;
+    if (visit->has_run && visit->name[0] != '\0') {
+        remember_stop(visit);
+    }
     while (*link != visit) {
         link = &(*link)->next;
     }
@@ -134,7 +200,7 @@ static struct status load_entry(struct visit *visit)
     if (!failed(status) && entry_has_rest(entry)) {
         status = keyring_open(keys, &of_password, entry->access.sealed_password, &visit->password);
     }
-    return status;
+    return failed(status) ? status : recall_stop(visit);
 }
 
 static bool is_late(const struct visit *visit, uint64_t now_ms)
@@ -145,6 +211,7 @@ static bool is_late(const struct visit *visit, uint64_t now_ms)
 static void start(struct visit *visit, uint64_t now_ms)
 {
     visit->has_begun = true;
+    visit->term = visit->daemon->event.term;
     visit->status =
         is_late(visit, now_ms)
             ? fail(STATUS_BUSY, "there was no time left for the appliance %s\nAsk again.",

@@ -4,7 +4,8 @@
  *   waiting --its turn--> running --back on the loop--> storing what changed --> done
  *
  * A visit reads its entry when its turn comes, and the next one's turn comes only when the result is
- * in the state. So a refused login is known before another could be tried.
+ * in the state. So a refused login is known before another could be tried. If the state takes nothing,
+ * as on a full disk, the leader remembers the refusal for the rest of its term.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -22,9 +23,20 @@ struct visit;
 #define VISITS_RUNNING_MAX 8
 #define VISIT_MS_MAX 25000U
 
+/* Why the logins at one entry are stopped, while that could not be stored. Empty: they are not. */
+struct unstored_stop {
+    /* 0: unused. */
+    uint64_t term;
+    char name[STORE_NAME_SIZE_MAX + 1];
+    uint64_t generation;
+    char of_ssh[STATUS_MESSAGE_SIZE];
+    char of_rest[STATUS_MESSAGE_SIZE];
+};
+
 /* Of one daemon. Begins as zero. */
 struct visits {
     struct visit *first;
+    struct unstored_stop stops[STORE_ENTRIES_MAX];
     atomic_bool is_stopping;
 };
 
@@ -44,7 +56,7 @@ struct visit {
     /* Failed if it did not run (`has_run`), or if what it found could not be stored. */
     struct status status;
     bool has_run;
-    /* These four are valid in `run`. */
+    /* These four are valid in `run`; `entry.generation` also in `done`. */
     struct arena arena;
     struct appliance_entry entry;
     struct secret key;
@@ -59,6 +71,7 @@ struct visit {
     const atomic_bool *is_stopping;
     struct visit *next;
     bool has_begun;
+    uint64_t term;
     uv_work_t work;
 };
 

@@ -237,10 +237,29 @@ static void ask_for_act(struct held_search *search, const struct quarantine_row 
     action_request_remedy(call, &remedy);
 }
 
+/* The name may stand for another gateway by now, where the same number is another message. */
+static struct status check_entry(struct call *call, const struct visit *visit)
+{
+    struct entries_view view;
+    const struct status status = store_entries(call->daemon->store, &call->arena, &view);
+    if (failed(status)) {
+        return status;
+    }
+    const struct appliance_entry *entry = entry_find(&view, slice_of(visit->name));
+    return entry != NULL && entry->generation == visit->entry.generation
+               ? OK
+               : fail(STATUS_REFUSED, "the entry of %s has changed\nSearch again.", visit->name);
+}
+
 static void pick_message(struct held_search *search)
 {
     const struct act_state *state = search->call->state;
     const struct held_visit *own = &search->visits[0];
+    const struct status status = failed(own->status) ? OK : check_entry(search->call, &own->visit);
+    if (failed(status)) {
+        call_fail_unchanged(search->call, status);
+        return;
+    }
     for (size_t i = 0; i < own->found.count; i++) {
         if (own->found.rows[i].mid == state->params.id) {
             ask_for_act(search, &own->found.rows[i]);

@@ -1,0 +1,130 @@
+#!/usr/bin/env python3
+"""What must not reach a gateway: a deletion that was meant for the one that had its name before, and a second login
+after a refusal that a full disk keeps out of the state. And what must: SSH, at the second address of its name.
+
+Needs root: it mounts, in a mount namespace of its own.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import os
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+from disk_test import RESERVE_MIB, Disk, own_mounts, run
+from muster_cluster import PASSING, Cluster, Node, World
+from muster_rpc import RpcError
+from muster_wait import check, check_equal, wait_for
+from simulated_appliance import Appliance
+
+MID = 7
+DELETION = {"search": {"quarantine": "spam", "appliance": "esa"}, "id": MID, "reason": "why"}
+
+
+def add(node: Node, appliance: Appliance, name: str, *options: str) -> None:
+    appliance.name = name
+    appliance.add_rest(node, "--host", appliance.endpoint("ssh"), "--host-key", appliance.endpoint("host_key"),
+                       *options)
+    appliance.state(user_key=node.call("appliance.access")["public_key"])
+    node.muster("appliance", "check", name)
+
+
+def quarantine_at(*gateways: Appliance) -> None:
+    """The same number at each."""
+    for gateway in gateways:
+        gateway.state(quarantined=[{"quarantine": "", "mid": MID, "esa_mid": 0, "sender": "a@example.org",
+                                    "recipients": ["b@example.com"], "subject": "",
+                                    "received": int(time.time()) - 600}])
+
+
+def replaced_entry(node: Node, meant: Appliance, other: Appliance) -> None:
+    add(node, meant, "esa")
+    meant.state(hold_at="after GET", held=0)
+    with ThreadPoolExecutor(1) as pool:
+        asked = pool.submit(node.call_once, "quarantine.delete", DELETION, 60)
+        wait_for("the search has found the message", lambda: meant.state()["held"])
+        other.name = "esa"
+        other.add_rest(node, "--replace")
+        meant.state(hold_at="")
+        problem = asked.exception()
+    check_equal("deleted at the other gateway", other.state()["deleted"], [])
+    check(isinstance(problem, RpcError) and "has changed" in problem.message, f"the answer: {problem}")
+
+
+def replaced_while_waiting(node: Node, meant: Appliance, other: Appliance) -> None:
+    """The deletion is stored, and waits for a listing at another gateway of the same cluster."""
+    for gateway, name in ((meant, "esa"), (other, "peer")):
+        gateway.name = name
+        gateway.add_rest(node, "--replace", "--cluster", "pair")
+    other.state(hold_at="before GET", held=0)
+    with ThreadPoolExecutor(2) as pool:
+        pool.submit(node.call_once, "dictionary.add",
+                    {"observable": {"type": "domain", "value": "evil.example"}, "reason": "why"}, 60)
+        wait_for("the listing is under way", lambda: other.state()["held"])
+        asked = pool.submit(node.call_once, "quarantine.delete", DELETION, 60)
+        wait_for("the deletion is stored", lambda: len(node.call("pivot.actions")["actions"]) == 2)
+        meant.add_rest(node, "--replace", "--rest-url", other.endpoint("rest"), "--rest-pin",
+                       other.endpoint("certificate"))
+        other.state(hold_at="")
+        answer = asked.result()
+    check_equal("deleted at the other gateway", other.state()["deleted"], [])
+    check(answer["state"] == "failed" and "nothing was sent" in answer["error"], f"the answer: {answer}")
+
+
+def refused_on_a_full_disk(node: Node, disk: Disk, refusing: Appliance, clock: Appliance) -> None:
+    add(node, refusing, "esa", "--replace")
+    add(node, clock, "peer", "--replace")
+    node.stop()
+    node.settings["appliance_look_s"] = 1
+    node.start()
+
+    def rounds(count: int) -> tuple[int, int]:
+        """Gives how often the refusing appliance was called."""
+        before = clock.state()["connections"]
+        wait_for(f"{count} more rounds", lambda: clock.state()["connections"] >= before + count, 60)
+        state = refusing.state()
+        return state["connections"], len(state["requests"])
+
+    rounds(1)
+    disk.fill()
+    wait_for("the disk is full", lambda: node.call("node.status")["disk"] == "full", 60)
+    refusing.state(user_key="", password="another")
+    refused = rounds(3)
+    check_equal("logins on a full disk", rounds(2), refused)
+    disk.empty()
+
+    def is_stored() -> bool:
+        entry = node.call("appliance.access")["entries"][0]
+        return entry.get("stopped", False) and entry["rest"] == "stopped"
+    wait_for("the refusals are stored", is_stored, 60, PASSING)
+    check_equal("logins until then", rounds(1), refused)
+
+
+def second_address(world: World, node: Node, appliance: Appliance) -> None:
+    """The resolver puts ::1 first, where the appliance does not listen."""
+    hosts = os.path.join(world.directory, "hosts")
+    with open(hosts, "w", encoding="utf-8") as file:
+        file.write("::1 localhost\n127.0.0.1 localhost\n")
+    run("mount", "--bind", hosts, "/etc/hosts")
+    world.cleanups.append(lambda: run("umount", "/etc/hosts"))
+    node.muster("appliance", "add", appliance.name, "--serial", appliance.serial, "--replace", "--yes",
+                "--host", appliance.endpoint("ssh").replace("127.0.0.1", "localhost"))
+    node.muster("appliance", "check", appliance.name)
+
+
+def main() -> None:
+    own_mounts()
+    with World("appliance_guards") as world:
+        first, second = Appliance(world, "first", "S1"), Appliance(world, "second", "S2")
+        cluster = Cluster(world, 1, disk_reserve_mib=RESERVE_MIB)
+        (node,) = cluster.nodes
+        disk = Disk(world, node)
+        cluster.form()
+        quarantine_at(first, second)
+        replaced_entry(node, first, second)
+        replaced_while_waiting(node, first, second)
+        refused_on_a_full_disk(node, disk, first, second)
+        second_address(world, node, second)
+
+
+if __name__ == "__main__":
+    main()
