@@ -117,8 +117,8 @@ void cmd_note_deleted(struct cli *cli, const char *kind, uint64_t since_ms)
     for (size_t i = 0; i < retention.kinds.count; i++) {
         if (is(kinds[i].kind, kind) && since_ms < kinds[i].complete_from_ms) {
             (void)fflush(stdout);
-            (void)fprintf(stderr, "note: %s records from before %s have been deleted\n", kind,
-                          output_time(kinds[i].complete_from_ms, time));
+            (void)fprintf(stderr, "note: %.*s records from before %s have been deleted\n",
+                          SLICE_ARG(kinds[i].kind), output_time(kinds[i].complete_from_ms, time));
         }
     }
 }
