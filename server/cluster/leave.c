@@ -156,10 +156,11 @@ static void on_asked(void *context, struct status status, uint64_t error, struct
     if (!failed(status)) {
         go(leaver);
     } else if (error == RPC_NOT_FOUND || error == RPC_UNAUTHORIZED ||
-               error == RPC_REFUSED + REFUSAL_MEMBER_UNKNOWN) {
+               error == RPC_REFUSED + (uint64_t)REFUSAL_MEMBER_UNKNOWN) {
         leaver->unknown = true;
         become(leaver, LEAVER_WAITING);
-    } else if ((error == RPC_REFUSED + REFUSAL_QUORUM_AT_RISK || error == RPC_NO_QUORUM) &&
+    } else if ((error == RPC_REFUSED + (uint64_t)REFUSAL_QUORUM_AT_RISK ||
+                error == RPC_NO_QUORUM) &&
                clock_monotonic_ms() + GIVE_UP_MS < leaver->call->deadline_at_ms) {
         leaver->not_before_ms = clock_monotonic_ms() + ASK_AGAIN_MS;
         become(leaver,

@@ -283,7 +283,7 @@ static bool refuse_machine(struct call *call, const struct member *machine)
     struct slice words =
         view_text(&call->arena, "[%s] %.*s is the registered machine; nothing was changed\n%s",
                   refusal_name(REFUSAL_REGISTERED_MACHINE), SLICE_ARG(machine->name), way);
-    call_error(call, RPC_REFUSED + REFUSAL_REGISTERED_MACHINE, words);
+    call_error(call, RPC_REFUSED + (uint64_t)REFUSAL_REGISTERED_MACHINE, words);
     return true;
 }
 

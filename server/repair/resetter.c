@@ -103,7 +103,7 @@ static void on_standing(void *context, struct status status, uint64_t error, str
     } else if (found == STANDING_GONE) {
         reset(resetter, answer.reason);
     } else {
-        call_error(resetter->call, RPC_REFUSED + REFUSAL_STILL_MEMBER,
+        call_error(resetter->call, RPC_REFUSED + (uint64_t)REFUSAL_STILL_MEMBER,
                    view_text(&resetter->call->arena,
                              "[still_member] This node is a member of its cluster.\n"
                              "`muster cluster rebuild` fetches its data again. Or remove it, with "
