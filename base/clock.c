@@ -124,7 +124,10 @@ static int64_t read_offset_s(struct reader *reader)
 
 bool clock_parse(struct slice text, uint64_t *out_ms)
 {
-    struct reader reader = {.at = text.data, .good = text.size > 0};
+    if (text.size == 0) {
+        return false;
+    }
+    struct reader reader = {.at = text.data, .good = true};
     reader.end = reader.at + text.size;
     unsigned year = read_number(&reader, 4, 1970, 9999);
     read_char(&reader, "-");
