@@ -5,6 +5,7 @@
  */
 #include "http_setup.h"
 
+#include <openssl/ssl.h>
 #include <string.h>
 
 #define CONNECTION_AGE_S_MAX 600L /* Then a new one: names and certificates change. */
@@ -43,6 +44,15 @@ static void set_blob(struct setup *setup, CURLoption option, struct slice bytes)
     }
 }
 
+/* A kept connection would hold its last answer, perhaps a token, in OpenSSL's buffer. */
+static CURLcode wipe_answers(CURL *easy, void *context, void *argument)
+{
+    (void)easy;
+    (void)argument;
+    (void)SSL_CTX_set_options(context, SSL_OP_CLEANSE_PLAINTEXT);
+    return CURLE_OK;
+}
+
 static void set_rules(struct setup *setup, const char *user_agent, const char *proxy_url)
 {
     set_long(setup, CURLOPT_NOSIGNAL, 1);
@@ -53,6 +63,9 @@ static void set_rules(struct setup *setup, const char *user_agent, const char *p
     set_long(setup, CURLOPT_SSL_VERIFYPEER, 1);
     set_long(setup, CURLOPT_SSL_VERIFYHOST, 2);
     set_long(setup, CURLOPT_SSLVERSION, CURL_SSLVERSION_TLSv1_2);
+    if (setup->code == CURLE_OK) {
+        setup->code = curl_easy_setopt(setup->easy, CURLOPT_SSL_CTX_FUNCTION, wipe_answers);
+    }
     /* Connections are kept, so sessions save little; and short of memory, libcurl 7.88.1 keeps a session
      * whose name it has freed, and frees it again for the next one (Curl_ssl_addsessionid). */
     set_long(setup, CURLOPT_SSL_SESSIONID_CACHE, 0);
