@@ -43,7 +43,7 @@ def replaced_entry(node: Node, meant: Appliance, other: Appliance) -> None:
         asked = pool.submit(node.call_once, "quarantine.delete", DELETION, 60)
         wait_for("the search has found the message", lambda: meant.state()["held"])
         other.name = "esa"
-        other.add_rest(node, "--replace")
+        other.add_rest(node, "--replace", "--yes")
         meant.state(hold_at="")
         problem = asked.exception()
     check_equal("deleted at the other gateway", other.state()["deleted"], [])
@@ -54,7 +54,7 @@ def replaced_while_waiting(node: Node, meant: Appliance, other: Appliance) -> No
     """The deletion is stored, and waits for a listing at another gateway of the same cluster."""
     for gateway, name in ((meant, "esa"), (other, "peer")):
         gateway.name = name
-        gateway.add_rest(node, "--replace", "--cluster", "pair")
+        gateway.add_rest(node, "--replace", "--yes", "--cluster", "pair")
     other.state(hold_at="before GET", held=0)
     with ThreadPoolExecutor(2) as pool:
         pool.submit(node.call_once, "dictionary.add",
@@ -62,7 +62,7 @@ def replaced_while_waiting(node: Node, meant: Appliance, other: Appliance) -> No
         wait_for("the listing is under way", lambda: other.state()["held"])
         asked = pool.submit(node.call_once, "quarantine.delete", DELETION, 60)
         wait_for("the deletion is stored", lambda: len(node.call("pivot.actions")["actions"]) == 2)
-        meant.add_rest(node, "--replace", "--rest-url", other.endpoint("rest"), "--rest-pin",
+        meant.add_rest(node, "--replace", "--yes", "--rest-url", other.endpoint("rest"), "--rest-pin",
                        other.endpoint("certificate"))
         other.state(hold_at="")
         answer = asked.result()
