@@ -45,6 +45,7 @@ struct trial {
     /* Why the node cannot write, if it has said so. */
     struct status disk;
     int feed_exit_code;
+    bool has_mail;
     uint64_t from_ms;
     uint64_t until_ms;
 };
@@ -220,6 +221,7 @@ static struct status find_period(struct trial *trial)
                                              .direction = slice_of(directions[i])};
         struct rpc_flow flow = {0};
         status = cli_try(trial->cli, RPC_REPORT_FLOW, &query, &flow, &error);
+        trial->has_mail = trial->has_mail || (i == 0 && flow.oldest_ms != 0);
         if (flow.oldest_ms != 0 && flow.oldest_ms < trial->from_ms) {
             trial->from_ms = flow.oldest_ms / HOUR_MS * HOUR_MS;
         }
@@ -241,10 +243,10 @@ static struct status print_link(struct trial *trial)
     struct connection_error error;
     struct status status = cli_try(trial->cli, RPC_SESSION_INVITE, &user, &invitation, &error);
     if (!failed(status)) {
-        (void)printf("https://localhost:%u/#/reports?from=%s&until=%s&user=" USER
-                     "&invitation=%.*s\n",
-                     trial->page_port, clock_format(trial->from_ms, from),
-                     clock_format(trial->until_ms, until), SLICE_ARG(invitation.code));
+        (void)printf(
+            "https://localhost:%u/#/reports%s?from=%s&until=%s&user=" USER "&invitation=%.*s\n",
+            trial->page_port, trial->has_mail ? "" : "/web", clock_format(trial->from_ms, from),
+            clock_format(trial->until_ms, until), SLICE_ARG(invitation.code));
         (void)fflush(stdout);
     }
     return status;

@@ -322,14 +322,16 @@ static uint64_t begins_at(struct report *report)
 }
 
 /* Records of release 0.1.0 have no class until they have been indexed again. */
-static uint64_t find_oldest(struct report *report)
+static uint64_t find_oldest(struct report *report, const struct report_scope *scope)
 {
-    const struct index_key mail = {.kind = RECORD_KEY_CLASS, .value = slice_of(RECORD_CLASS_MAIL)};
+    const struct index_key kind = {.kind = RECORD_KEY_CLASS,
+                                   .value = is_web(scope) ? scope->direction
+                                                          : slice_of(RECORD_CLASS_MAIL)};
     struct arena arena = {0};
     struct selection selection = {
         .store = report->store, .arena = &arena, .status = report->status};
     selection_begin(&selection);
-    uint64_t oldest_ms = selection_oldest_ms(&selection, &mail);
+    uint64_t oldest_ms = selection_oldest_ms(&selection, &kind);
     report_selection_end(report, &selection);
     return oldest_ms;
 }
@@ -363,5 +365,5 @@ void report_flow(struct report *report, const struct rpc_flow_query *asked, stru
     }
     report_selection_end(report, &selection);
     out->begins_ms = begins_at(report);
-    out->oldest_ms = find_oldest(report);
+    out->oldest_ms = find_oldest(report, &scope);
 }

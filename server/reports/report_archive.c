@@ -295,14 +295,13 @@ bool report_archive_flow(struct report *report, const struct rpc_flow_query *ask
     if (!begin_scope(report, &scope, &link) || link == NULL) {
         return failed(report->status);
     }
+    const char *kind = is_web(&scope) ? RECORD_DIRECTION_WEB : RECORD_CLASS_MAIL;
     json_t *oldest =
-        aggregate(report, class_key(RECORD_CLASS_MAIL),
+        aggregate(report, class_key(kind),
                   json_pack("{s:o,s:{s:o,s:{s:o}}}", "first", extreme_time("min"), "clean",
                             "filter", class_key("clean"), "aggs", "first", extreme_time("min")));
-    json_t *answer = aggregate(
-        report,
-        within(&scope, class_key(is_web(&scope) ? RECORD_DIRECTION_WEB : RECORD_CLASS_MAIL)),
-        flow_aggregations(&scope, step_ms));
+    json_t *answer =
+        aggregate(report, within(&scope, class_key(kind)), flow_aggregations(&scope, step_ms));
     const json_t *found = json_object_get(results_of(answer), "scope");
     if (answer != NULL) {
         read_steps(buckets_in(found, "steps"), step_ms, out);

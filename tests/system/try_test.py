@@ -94,6 +94,16 @@ def test_folder(world: World, logs: pathlib.Path) -> None:
         trial.check_end(0)
 
 
+def test_only_web(world: World, _logs: pathlib.Path) -> None:
+    log = pathlib.Path(world.directory) / "two-days"
+    log.write_text(ACCESS + ACCESS.replace("1788352200", "1788438600"))
+    with Trial(world, log) as trial:
+        link = trial.process.stdout.readline()
+        check("#/reports/web?from=2026-09-02T12:00:00.000Z&until=2026-09-03T13:00:00.000Z&" in link, link)
+        trial.process.terminate()
+        trial.check_end(0)
+
+
 def test_keep(world: World, logs: pathlib.Path) -> None:
     kept = pathlib.Path(world.directory) / "kept"
     for count, log in enumerate([logs / "mail.current", logs / "old" / "first"], 1):
@@ -161,7 +171,7 @@ def main() -> None:
     with World("try") as world:
         logs = pathlib.Path(world.directory) / "logs"
         write_logs(logs)
-        for test in test_folder, test_keep, test_utf16, test_no_log, test_killed, test_small_disk:
+        for test in test_folder, test_only_web, test_keep, test_utf16, test_no_log, test_killed, test_small_disk:
             test(world, logs)
 
 

@@ -60,7 +60,7 @@ struct rpc_flow {
     uint64_t other_appliances;
     /* Mail that is neither incoming nor outgoing. The steps have it unless a direction was asked for. */
     uint64_t unknown_direction;
-    /* Of the oldest message that reports count, in any period; 0: there is none. */
+    /* Of the oldest message, or web request if they are asked for, in any period; 0: there is none. */
     uint64_t oldest_ms;
 };
 extern const struct codec rpc_flow_codec;
