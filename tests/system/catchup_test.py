@@ -111,6 +111,9 @@ def test_image(cluster, filler, size):
     late.stop()
     filler.until(leader, lambda: leader.status()["store_used"] > size)
     writer = SteadyWriter(leader.socket, "STEADY")
+    # For 30 s after it last heard the member, the leader would send its backlog instead of an image.
+    wait_for("the leader has given up the backlog",
+             lambda: not any("backlog" in names for _, _, names in os.walk(leader.data)), 60)
     begun = time.monotonic()
     memory = MemoryWatch({leader.name: leader.process.pid})
     late.spawn()
