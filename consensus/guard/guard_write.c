@@ -146,6 +146,7 @@ static void put_on_done(struct raft_io_snapshot_put *request, int status)
     raft_io_snapshot_put_cb callback = put->callback;
     bool installing = put->installing;
     raft_index index = put->index;
+    struct raft_buffer *buffers = put->snapshot.bufs;
     if (put->owns_configuration) {
         raft_configuration_close(&put->snapshot.configuration);
     }
@@ -158,6 +159,9 @@ static void put_on_done(struct raft_io_snapshot_put *request, int status)
         refuse_install(guard, status);
     }
     callback(original, status);
+    if (installing && guard->raft->last_applied < index) {
+        raft_free(buffers); /* libraft has discarded the snapshot, and freed all of it but this. */
+    }
     if (installing) {
         guard->installing = false;
         if (status == 0 && guard_has(guard, GUARD_INSTALL)) {

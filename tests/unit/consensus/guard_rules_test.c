@@ -475,6 +475,38 @@ static void test_refused_install(void **state)
     }
 }
 
+static unsigned freed_count;
+
+static void count_free(void *data, void *memory)
+{
+    (void)data;
+    freed_count += memory != NULL;
+}
+
+/* libraft frees the list of a snapshot's buffers only if it restores the snapshot. It does not while the
+ * node is closed, for example. */
+static void test_discarded_install(void **state)
+{
+    static struct raft_buffer buffer;
+    static struct raft_snapshot installed = {
+        .index = 60, .term = TERM, .bufs = &buffer, .n_bufs = 1};
+    struct raft_heap heap = {.free = count_free};
+    (void)state;
+    for (unsigned i = 0; i < 2; i++) {
+        bool is_restored = i == 0;
+        bench_make(GUARD_INSTALL);
+        struct raft_io *io = guard_io(bench.guard);
+        CHECK(io->snapshot_put(io, 0, &put_request, &installed, libraft_put) == 0);
+        bench.raft.last_applied = is_restored ? installed.index : 44;
+        freed_count = 0;
+        raft_heap_set(&heap);
+        end_put();
+        raft_heap_set_default();
+        CHECK_U64(freed_count, is_restored ? 0 : 1);
+        guard_destroy(bench.guard);
+    }
+}
+
 /* ---- Who is in no configuration ---- */
 
 static const struct intruder_row {
@@ -631,6 +663,7 @@ int main(void)
         cmocka_unit_test(test_flow),
         cmocka_unit_test(test_election),
         cmocka_unit_test(test_refused_install),
+        cmocka_unit_test(test_discarded_install),
         cmocka_unit_test(test_intruder),
         cmocka_unit_test(test_entries_of_a_dead_leader),
         cmocka_unit_test(test_patience_returns),
