@@ -36,6 +36,7 @@ IDLE_SHARE = 0.02  # Of a processor.
 SERIALS_BEGIN = b"564D0A1B2C"  # Those of the invented site.
 JVM_OPTIONS = "-Xms4g\n-Xmx4g\n-XX:+UseParallelGC\n"
 REPORT_TRIES = 30
+CHUNK = 1 << 22
 Figures = dict[str, str]
 
 
@@ -83,6 +84,8 @@ def wait_idle(pid: int) -> None:
 class DuckDB:
     def __init__(self, folder: pathlib.Path) -> None:
         self.file = folder / "records.duckdb"
+        self.lines = folder / "records.ndjson"
+        self.loading_s = 0.0
 
     def run(self, *options: str, **streams: object) -> str:
         setup = "SET autoinstall_known_extensions = false; SET threads = 1"
@@ -97,21 +100,27 @@ class DuckDB:
         times = [1000 * (float(user) + float(system)) for user, system in found]
         return f"{statistics.median(times[1:]):,.1f} ({times[0]:,.0f})"
 
-    def load(self, node: Node, count: int) -> Figures:
-        """Every record with all its fields, as `records follow` prints it."""
+    def fetch(self, node: Node) -> None:
+        """Every record of the first copy with all its fields, as `records follow` prints it."""
+        with self.lines.open("wb") as out:
+            subprocess.run([node.world.program("muster"), "--socket", node.socket, "records", "follow", "--no-wait"],
+                           stdout=out, check=True)
+
+    def load(self, copy: int) -> None:
         def observed(kind: str) -> str:
             return f"list_distinct([one.value FOR one IN record.observables IF one.type = '{kind}']) AS {kind}s"
-        follow = [node.world.program("muster"), "--socket", node.socket, "records", "follow", "--no-wait"]
-        with subprocess.Popen(follow, stdout=subprocess.PIPE) as lines:
-            before = resource.getrusage(resource.RUSAGE_CHILDREN)
-            self.run("-c",
-                     f"CREATE TABLE records AS SELECT record.*, class, {observed('url')}, {observed('domain')} "
-                     "FROM read_json('/dev/stdin', format = 'newline_delimited', sample_size = 100000, "
-                     "ignore_errors = true)", stdin=lines.stdout)
-            after = resource.getrusage(resource.RUSAGE_CHILDREN)
-        check(self.value("SELECT count(*) FROM records") == count, "DuckDB has every record")
-        took_s = after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
-        return stored(self.file.stat().st_size, took_s, count)
+        copied = self.lines.with_suffix(".copy")
+        with self.lines.open("rb") as lines, copied.open("wb") as out:
+            while chunk := lines.read(CHUNK) + lines.readline():
+                out.write(chunk.replace(serials_of(0), serials_of(copy)))
+        before = resource.getrusage(resource.RUSAGE_CHILDREN)
+        with copied.open("rb") as lines:
+            self.run("-c", ("INSERT INTO records" if copy else "CREATE TABLE records AS") +
+                     f" SELECT record.*, class, {observed('url')}, {observed('domain')} FROM read_json('/dev/stdin', "
+                     "format = 'newline_delimited', sample_size = 100000, ignore_errors = true)", stdin=lines)
+        after = resource.getrusage(resource.RUSAGE_CHILDREN)
+        self.loading_s += after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+        copied.unlink()
 
     @staticmethod
     def ranking(field: Field) -> str:
@@ -119,8 +128,9 @@ class DuckDB:
         return (f"SELECT value, count(*) AS n FROM (SELECT {value} AS value FROM records WHERE direction <> 'web') "
                 "WHERE value <> '' GROUP BY value ORDER BY n DESC, value")
 
-    def answer(self, values: dict[str, str]) -> Figures:
-        figures = {}
+    def answer(self, count: int, values: dict[str, str]) -> Figures:
+        check(self.value("SELECT count(*) FROM records") == count, "DuckDB has every record")
+        figures = stored(self.file.stat().st_size, self.loading_s, count)
         for name, field in LOOKED_UP.items():
             text = "'" + values[name].replace("'", "''") + "'"
             fits = f"list_contains({field.column}, {text})" if field.is_list else f"{field.column} = {text}"
@@ -137,6 +147,10 @@ def stored(size: int, took_s: float, count: int) -> Figures:
     return {"bytes a record": f"{size / count:,.0f}", "store a record, µs": f"{1e6 * took_s / count:,.0f}"}
 
 
+def serials_of(copy: int) -> bytes:
+    return SERIALS_BEGIN[:-2] + b"%02X" % copy
+
+
 def copy_logs(source: pathlib.Path, target: pathlib.Path, serials_begin: bytes) -> None:
     target.mkdir()
     for file in source.iterdir():
@@ -144,19 +158,14 @@ def copy_logs(source: pathlib.Path, target: pathlib.Path, serials_begin: bytes) 
         (target / file.name.removesuffix(".gz")).write_bytes(text.replace(SERIALS_BEGIN, serials_begin))
 
 
-def load_muster(cluster: Cluster, site: pathlib.Path, copies: int) -> Figures:
-    node = cluster.nodes[0]
-    for copy in range(copies):
-        serials_begin = SERIALS_BEGIN[:-2] + b"%02X" % copy
-        feeds = (site / "feeds").read_bytes().replace(SERIALS_BEGIN, serials_begin).decode()
-        for logs, *options in map(str.split, feeds.splitlines()):
-            folder = pathlib.Path(node.world.directory) / f"{logs}-{copy}"
-            copy_logs(site / logs, folder, serials_begin)
-            subprocess.run([node.world.program("muster-feed"), "--quiet", "--socket", node.socket, *options, folder],
-                           check=True)
-            shutil.rmtree(folder)
-    wait_idle(node.process.pid)
-    return stored(node.status()["store_used"], processor_s(node.process.pid), cluster.export()["produced"])
+def load_muster(node: Node, site: pathlib.Path, copy: int) -> None:
+    feeds = (site / "feeds").read_bytes().replace(SERIALS_BEGIN, serials_of(copy)).decode()
+    for logs, *options in map(str.split, feeds.splitlines()):
+        folder = pathlib.Path(node.world.directory) / f"{logs}-{copy}"
+        copy_logs(site / logs, folder, serials_of(copy))
+        subprocess.run([node.world.program("muster-feed"), "--quiet", "--socket", node.socket, *options, folder],
+                       check=True)
+        shutil.rmtree(folder)
 
 
 def ask_muster(node: Node, values: dict[str, str]) -> Figures:
@@ -176,36 +185,102 @@ def ask_muster(node: Node, values: dict[str, str]) -> Figures:
                for name, field in RANKED.items()}}
 
 
-def measure_opensearch(cluster: Cluster, engine: OpenSearch, values: dict[str, str]) -> Figures:
-    """As muster's archive, so it also has muster's keys and the whole record."""
-    pid, archive = engine.processes[0].pid, Archive(cluster, engine.ports)
-    before = processor_s(pid)
-    archive.enable(cluster.nodes[0])
-    wait_for("the archive has every record", lambda: archive.status()["waiting"] == 0, HOURS_S, poll_s=1)
-    ask(archive.port, "POST", "/_flush")
-    wait_idle(pid)
-    size = ask(archive.port, "GET", "/_stats/store")["_all"]["primaries"]["store"]["size_in_bytes"]
-    figures = stored(size, processor_s(pid) - before, cluster.export()["produced"])
+class ArchiveSide:
+    """OpenSearch as muster's archive, so it also has muster's keys and the whole record."""
 
-    def measure(**body: object) -> str:
-        path = f"/{archive.prefix}-mail-*/_search?request_cache=false"
-        return timed(pid, lambda: check(ask(archive.port, "POST", path, body)["hits"]["total"]["value"], body))
-    for name, field in LOOKED_UP.items():
-        figures[f"find {name}, ms"] = measure(size=100, query={"term": {field.field: values[name].strip("<>")}},
-                                              sort={"@timestamp": "desc"})
-    days = {"date_histogram": {"field": "@timestamp", "calendar_interval": "day"},
-            "aggs": {"classes": {"terms": {"field": "muster.class"}}}}
-    figures["flow by day, ms"] = measure(size=0, aggs={"days": days})
-    for name, field in RANKED.items():
-        figures[f"top 20 {name}, ms"] = measure(size=0, aggs={"top": {"terms": {"field": field.field, "size": 20}}})
-    return figures
+    def __init__(self, cluster: Cluster, engine: OpenSearch) -> None:
+        self.archive, self.pid = Archive(cluster, engine.ports), engine.processes[0].pid
+        self.loading_s = 0.0
+
+    def load(self) -> None:
+        """Afterwards it is out of reach, so that muster sends nothing while its own ingest is measured."""
+        archive, before = self.archive, processor_s(self.pid)
+        archive.front.fault = archive.front.forward
+        archive.enable(archive.cluster.nodes[0])
+        wait_for("the archive has every record", lambda: archive.status()["waiting"] == 0, HOURS_S, poll_s=1)
+        archive.front.fault = lambda _request: None
+        ask(archive.port, "POST", "/_flush")
+        wait_idle(self.pid)
+        self.loading_s += processor_s(self.pid) - before
+
+    def answer(self, count: int, values: dict[str, str]) -> Figures:
+        port, path = self.archive.port, f"/{self.archive.prefix}-mail-*/_search?request_cache=false"
+        size = ask(port, "GET", "/_stats/store")["_all"]["primaries"]["store"]["size_in_bytes"]
+        figures = stored(size, self.loading_s, count)
+
+        def measure(**body: object) -> str:
+            return timed(self.pid, lambda: check(ask(port, "POST", path, body)["hits"]["total"]["value"], body))
+        for name, field in LOOKED_UP.items():
+            figures[f"find {name}, ms"] = measure(size=100, query={"term": {field.field: values[name].strip("<>")}},
+                                                  sort={"@timestamp": "desc"})
+        days = {"date_histogram": {"field": "@timestamp", "calendar_interval": "day"},
+                "aggs": {"classes": {"terms": {"field": "muster.class"}}}}
+        figures["flow by day, ms"] = measure(size=0, aggs={"days": days})
+        for name, field in RANKED.items():
+            top = {"terms": {"field": field.field, "size": 20}}
+            figures[f"top 20 {name}, ms"] = measure(size=0, aggs={"top": top})
+        return figures
+
+
+@dataclasses.dataclass
+class Size:
+    """What is known of one number of records."""
+    count: int
+    values: dict[str, str]  # Those that are looked up.
+    data: pathlib.Path  # Of muster's node.
+    sides: dict[str, Figures]
+
+
+def fill(cluster: Cluster, site: pathlib.Path, engine: OpenSearch | None, arguments: argparse.Namespace) -> list[Size]:
+    """Store one copy and then all, and ask the peers each time."""
+    node, folder = cluster.nodes[0], pathlib.Path(cluster.world.directory)
+    duckdb, archive = DuckDB(folder), engine and ArchiveSide(cluster, engine)
+    sizes, loading_s = [], 0.0
+    for copies in filter(None, (range(1), range(1, arguments.copies))):
+        before = processor_s(node.process.pid)
+        for copy in copies:
+            load_muster(node, site, copy)
+        wait_idle(node.process.pid)
+        loading_s += processor_s(node.process.pid) - before
+        count = cluster.export()["produced"]
+        sides = {"muster": stored(node.status()["store_used"], loading_s, count)}
+        if not sizes:
+            duckdb.fetch(node)
+        for copy in copies:
+            duckdb.load(copy)
+        values = {name: duckdb.value(f"{duckdb.ranking(field)} LIMIT 1 OFFSET {arguments.messages // 1000}")
+                  for name, field in LOOKED_UP.items()}
+        sides["DuckDB"] = duckdb.answer(count, values)
+        say(f"{count:,} records: {sides}")
+        if archive:
+            archive.load()
+            sides["OpenSearch"] = archive.answer(count, values)
+            say(f"{count:,} records in OpenSearch: {sides['OpenSearch']}")
+        sizes.append(Size(count, values, folder / f"data-{count}", sides))
+        node.stop()
+        subprocess.run(["cp", "--archive", node.data, sizes[-1].data], check=True)
+        node.start()
+        cluster.leader()
+    return sizes
+
+
+def ask_after_start(cluster: Cluster, size: Size) -> Figures:
+    node = cluster.nodes[0]
+    node.stop()
+    shutil.rmtree(node.data)
+    size.data.rename(node.data)
+    node.start()
+    if cluster.call("archive.status").get("enabled"):
+        node.muster("archive", "disable", "--yes")
+    wait_idle(node.process.pid)
+    return ask_muster(node, size.values)
 
 
 def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__.split("SPDX")[0])
     parser.add_argument("messages", type=int, help="with a fifth as many web requests")
     parser.add_argument("--copies", type=int, default=1, metavar="N",
-                        help="store the site N times, each with serial numbers of its own")
+                        help="also measure with the site stored N times, each with serial numbers of its own")
     parser.add_argument("--site", type=pathlib.Path, help="a folder of tests/site/make_site.py, instead of a new one")
     parser.add_argument("--opensearch", type=pathlib.Path, metavar="FOLDER",
                         help="the conda environment that tests/archive/run has installed")
@@ -226,20 +301,12 @@ def main() -> None:
         cluster = Cluster(world, 1, log_level="notice", scrub_mib_per_s=0, records_max=100_000_000,
                           store_size_max_mib=262_144)
         cluster.form()
-        node, duckdb = cluster.nodes[0], DuckDB(folder)
-        sides = {"muster": load_muster(cluster, site, arguments.copies)}
-        count = cluster.export()["produced"]
-        say(f"{count:,} records: {sides}")
-        sides["DuckDB"] = duckdb.load(node, count)
-        values = {name: duckdb.value(f"{duckdb.ranking(field)} LIMIT 1 OFFSET {arguments.messages // 1000}")
-                  for name, field in LOOKED_UP.items()}
-        sides["muster"] |= ask_muster(node, values)
-        sides["DuckDB"] |= duckdb.answer(values)
-        if engine:
-            say(f"so far: {sides}")
-            sides["OpenSearch"] = measure_opensearch(cluster, engine, values)
-        print(table([f"{count:,} records", *sides],
-                    [[name, *(figures[name] for figures in sides.values())] for name in sides["muster"]]))
+        for size in fill(cluster, site, engine, arguments):
+            sides = size.sides
+            sides["muster"] |= ask_after_start(cluster, size)
+            print(table([f"{size.count:,} records", *sides],
+                        [[name, *(figures[name] for figures in sides.values())] for name in sides["muster"]]),
+                  flush=True)
 
 
 if __name__ == "__main__":
