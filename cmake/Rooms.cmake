@@ -85,6 +85,9 @@ if(SANITIZE)
     target_compile_options(room_flags INTERFACE
         -fsanitize=${SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
     target_link_options(room_flags INTERFACE -fsanitize=${SANITIZE})
+    # As clang does by default. Programs start sooner, and reach their threads' variables faster.
+    target_link_options(room_flags INTERFACE
+        $<$<C_COMPILER_ID:GNU>:-static-libasan$<SEMICOLON>-static-libubsan$<SEMICOLON>-static-libtsan>)
 else()
     target_compile_options(room_flags INTERFACE
         $<$<NOT:$<CONFIG:Debug>>:-U_FORTIFY_SOURCE$<SEMICOLON>-D_FORTIFY_SOURCE=2>)

@@ -93,7 +93,7 @@ add_test(NAME sim.cases COMMAND muster-sim --cases --seeds 1..10 --nodes 3)
 list(APPEND sim_tests sim.whole sim.whole_five sim.whole_threats sim.whole_roles sim.cases)
 
 # The checkers must be able to fail: bare libraft loses agreement within these seeds, and what the
-# soak itself does wrong with the store is noticed.
+# soak itself does wrong with the store is noticed. To save time, some begin at a seed that is known to show it.
 function(add_control name finding)
     add_test(NAME sim.${name}
         COMMAND muster-sim --seeds 1..300 --nodes 3 --data-only --stop-at-first ${ARGN})
@@ -107,7 +107,7 @@ add_control(sees_other_replica "diverged: node . (at [0-9]+: another state|answe
     --sabotage replica)
 add_control(sees_lost_record "lost: record [0-9]+ was acknowledged" --sabotage record)
 add_control(sees_early_act "rule: early act" --whole --sabotage barrier)
-add_control(sees_second_exporter "rule: two exporters" --whole --sabotage exporters)
+add_control(sees_second_exporter "rule: two exporters" --whole --sabotage exporters --seeds 3..300)
 add_control(sees_registered_joiner "rule: registered joiner" --whole --sabotage admit)
 add_control(sees_secret "rule: secret told" --whole --sabotage secret)
 add_control(sees_wrong_answer "(rule: register-.*cannot be explained|lost: record)" --whole --sabotage answer)
@@ -115,7 +115,7 @@ add_control(sees_other_body "rule: two bodies" --whole --sabotage body --seeds 2
 add_control(sees_lost_part "lost: message [0-9]+ lacks" --whole --sabotage duplicate)
 add_control(sees_unmerged_part "rule: not merged" --whole --sabotage in-flight)
 add_control(sees_missing_verdict "lost: message [0-9]+ lacks a verdict" --whole --sabotage watch)
-add_control(sees_second_registration "rule: two devices" --whole --sabotage register)
+add_control(sees_second_registration "rule: two devices" --whole --sabotage register --seeds 6..300)
 add_control(sees_too_many_voters "rule: wrong voters: [0-9]+ voters, and" --machine digest --roles --nodes 9
     --sabotage voters --seeds 2..300)
 add_control(sees_too_many_voters_of_state "rule: wrong voters: [0-9]+ voters, and" --whole --roles --nodes 5
@@ -128,14 +128,16 @@ add_control(sees_haste_of_whole_nodes "rule: no write is accepted, though 4 of 5
     --sabotage haste --seeds 40..300)
 add_control(sees_unkept_key "rule: wrong key: all is sealed by a key that a member does not keep" --whole
     --sabotage keep)
-add_control(sees_stale_key "rule: wrong key: a secret is sealed by another key" --whole --mutant stale-key)
-add_control(sees_exposed_key "rule: wrong key: who was removed can open" --whole --mutant exposed-key)
+add_control(sees_stale_key "rule: wrong key: a secret is sealed by another key" --whole --mutant stale-key
+    --seeds 9..300)
+add_control(sees_exposed_key "rule: wrong key: who was removed can open" --whole --mutant exposed-key
+    --seeds 8..300)
 add_control(sees_stale_read "rule: register-.: .*cannot be explained" --whole --sabotage read
     --seeds 34..300)
 add_control(sees_second_casebook "rule: two casebooks" --cases --sabotage lookup)
 add_control(sees_overwritten_case "lost: case [0-9]+ is wrong here" --cases --sabotage overwrite)
 add_control(sees_late_write "(rule: written twice|lost: case)" --cases --sabotage doubt)
-add_control(sees_casebook_left "lost: case [0-9]+ is wrong in the cloud" --cases --sabotage delete)
+add_control(sees_casebook_left "lost: case [0-9]+ is wrong in the cloud" --cases --sabotage delete --seeds 3..300)
 add_control(sees_repeated_action "rule: action [0-9]+ is carried out twice" --cases --sabotage repeat)
 add_control(sees_misreported_action "rule: action [0-9]+ is misreported" --cases --sabotage outcome)
 
@@ -153,8 +155,8 @@ endforeach()
 add_mutant(close --machine digest --seeds 551..2000)
 add_mutant(index)
 add_mutant(store-sync)
-add_mutant(image-sync)
-add_mutant(verify --rot)
+add_mutant(image-sync --seeds 21..400)
+add_mutant(verify --rot --seeds 21..400)
 
 # A batch of each setting; the same seeds each time.
 add_test(NAME sim.soak
@@ -166,3 +168,4 @@ add_test(NAME sim.soak_can_fail
 set_tests_properties(sim.soak_can_fail PROPERTIES
     PASS_REGULAR_EXPRESSION "--guard off --trace [0-9]+.*[1-9][0-9]* seeds came out wrong")
 set_tests_properties(${sim_tests} sim.soak sim.soak_can_fail PROPERTIES TIMEOUT 600 LABELS released)
+set_tests_properties(sim.whole sim.whole_five sim.soak PROPERTIES COST 20)

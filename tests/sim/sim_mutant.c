@@ -59,7 +59,7 @@ void mutant_open(struct world *world)
 
 /* ---- What the linker puts before the product's own ---- */
 
-/* The linker's names. NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming) */
+/* The linker's names. NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming) */
 
 uint32_t __real_crc32c(uint32_t sum, struct slice bytes);
 uint32_t __wrap_crc32c(uint32_t sum, struct slice bytes);
@@ -156,4 +156,4 @@ bool __wrap_log_io_has_room(struct wal *wal, const struct raft_append_entries *m
     return present == MUTANT_ROOM || __real_log_io_has_room(wal, message);
 }
 
-/* NOLINTEND(bugprone-reserved-identifier,readability-identifier-naming) */
+/* NOLINTEND(*-reserved-identifier,readability-identifier-naming) */

@@ -52,7 +52,7 @@ struct slice whole_certificate(struct world *world, struct arena *arena, uint64_
     return arena_copy(arena, slice_of(text));
 }
 
-/* The linker's names. NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming) */
+/* The linker's names. NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming) */
 
 void __real_random_bytes(void *out, size_t size);
 void __wrap_random_bytes(void *out, size_t size);
@@ -103,7 +103,7 @@ struct status __wrap_key_unwrap(struct slice private_key, const struct key_wrap_
     return seal_open((struct slice){wrapping, sizeof wrapping}, &bound, wrapped, out);
 }
 
-/* NOLINTEND(bugprone-reserved-identifier,readability-identifier-naming) */
+/* NOLINTEND(*-reserved-identifier,readability-identifier-naming) */
 
 /* ---- What the worker asks ---- */
 

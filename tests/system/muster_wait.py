@@ -5,6 +5,7 @@ SPDX-License-Identifier: Apache-2.0
 import time
 
 POLL_S = 0.02
+POLL_S_MAX = 0.1  # A long wait asks less often, and leaves the processor to what it waits for.
 PATIENCE = 6  # Deadlines are told for a quiet machine; a busy one may take so many times as long.
 
 
@@ -22,10 +23,10 @@ def check_equal(what, left, right):
         raise Failure(f"{what}: {left!r} is not {right!r}")
 
 
-def wait_for(what, condition, deadline_s=30, ignore=(), poll_s=POLL_S):
+def wait_for(what, condition, deadline_s=30, ignore=(), poll_s=None):
     """The first true value of condition(). Exceptions of the kinds in `ignore` count as not yet."""
     deadline_s *= PATIENCE
-    end = time.monotonic() + deadline_s
+    begun = time.monotonic()
     last = None
     while True:
         try:
@@ -34,6 +35,7 @@ def wait_for(what, condition, deadline_s=30, ignore=(), poll_s=POLL_S):
                 return last
         except ignore as problem:
             last = problem
-        if time.monotonic() > end:
+        waited_s = time.monotonic() - begun
+        if waited_s > deadline_s:
             raise Failure(f"waited {deadline_s} s in vain until {what}; last seen: {str(last)[:2000]}")
-        time.sleep(poll_s)
+        time.sleep(poll_s or min(POLL_S + waited_s / 20, POLL_S_MAX))

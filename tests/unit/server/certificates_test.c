@@ -25,7 +25,7 @@
 
 static _Atomic uint64_t *ahead_ms; /* Of this process and of the daemon, which is its child. */
 
-/* The linker's names. NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming) */
+/* The linker's names. NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming) */
 
 uint64_t __real_clock_now_ms(void);
 uint64_t __wrap_clock_now_ms(void);
@@ -35,7 +35,7 @@ uint64_t __wrap_clock_now_ms(void)
     return __real_clock_now_ms() + (ahead_ms == NULL ? 0 : atomic_load(ahead_ms));
 }
 
-/* NOLINTEND(bugprone-reserved-identifier,readability-identifier-naming) */
+/* NOLINTEND(*-reserved-identifier,readability-identifier-naming) */
 
 static void share_clock(void)
 {

@@ -43,7 +43,7 @@ static const struct daemon_ops ops = {.fail = on_fail};
 static bool child_stalls;
 
 /* The child lowers its priority when the store may be opened: a slow one is held there. */
-/* NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming): the linker's name. */
+/* NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming): the linker's name. */
 __typeof__(setpriority) __wrap_setpriority;
 
 int __wrap_setpriority(__priority_which_t which, id_t who, int priority)
@@ -53,7 +53,7 @@ int __wrap_setpriority(__priority_which_t which, id_t who, int priority)
     (void)priority;
     return child_stalls ? pause() : 0;
 }
-/* NOLINTEND(bugprone-reserved-identifier,readability-identifier-naming) */
+/* NOLINTEND(*-reserved-identifier,readability-identifier-naming) */
 
 static void close_store(struct scene *scene)
 {

@@ -10,7 +10,7 @@
 
 #define RECORD_COUNT 300 /* More than one run of the index. */
 
-/* The linker's names. NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming) */
+/* The linker's names. NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming) */
 
 __typeof__(store_find) __real_store_find, __wrap_store_find;
 __typeof__(store_find_newest) __real_store_find_newest, __wrap_store_find_newest;
@@ -49,7 +49,7 @@ struct status __wrap_store_find_newest(struct store *store, struct arena *arena,
     return OK;
 }
 
-/* NOLINTEND(bugprone-reserved-identifier,readability-identifier-naming) */
+/* NOLINTEND(*-reserved-identifier,readability-identifier-naming) */
 
 static struct daemon_harness node;
 static struct arena answers;

@@ -22,7 +22,7 @@
 static struct fixture fixture;
 static unsigned proposed;
 
-/* NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming): the linker's name. */
+/* NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming): the linker's name. */
 __typeof__(daemon_propose) __wrap_daemon_propose;
 
 struct status __wrap_daemon_propose(struct daemon *daemon, const struct command *command,
@@ -35,7 +35,7 @@ struct status __wrap_daemon_propose(struct daemon *daemon, const struct command 
     proposed++;
     return OK;
 }
-/* NOLINTEND(bugprone-reserved-identifier,readability-identifier-naming) */
+/* NOLINTEND(*-reserved-identifier,readability-identifier-naming) */
 
 static void put(const struct message_record *record)
 {

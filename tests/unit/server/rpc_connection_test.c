@@ -22,7 +22,7 @@ static struct rpc_server server;
 static struct stream feeds[FEEDS_MAX];
 static struct stream *next_to_read; /* Streams are read in the order in which they were resumed. */
 
-/* The linker's names. NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming) */
+/* The linker's names. NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming) */
 uint64_t __wrap_uv_hrtime(void);
 uint64_t __wrap_uv_hrtime(void)
 {
@@ -47,7 +47,7 @@ size_t __wrap_stream_unsent_size(const struct stream *stream)
     (void)stream;
     return 0;
 }
-/* NOLINTEND(bugprone-reserved-identifier,readability-identifier-naming) */
+/* NOLINTEND(*-reserved-identifier,readability-identifier-naming) */
 
 /* Each feed has begun a long message. */
 static void open_feeds(size_t count)

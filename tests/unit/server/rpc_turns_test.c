@@ -15,13 +15,13 @@ static struct turn_work works[COUNT];
 static size_t ran[COUNT];
 static size_t ran_count;
 
-/* The linker's names. NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming) */
+/* The linker's names. NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming) */
 uint64_t __wrap_uv_hrtime(void);
 uint64_t __wrap_uv_hrtime(void)
 {
     return (uv_now(&loop) + late_ms) * 1000000;
 }
-/* NOLINTEND(bugprone-reserved-identifier,readability-identifier-naming) */
+/* NOLINTEND(*-reserved-identifier,readability-identifier-naming) */
 
 static void note(void *context)
 {

@@ -16,7 +16,7 @@
 static struct fixture fixture;
 static unsigned proposed;
 
-/* NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming): the linker's name. */
+/* NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming): the linker's name. */
 __typeof__(daemon_propose) __wrap_daemon_propose;
 
 struct status __wrap_daemon_propose(struct daemon *daemon, const struct command *command,
@@ -29,7 +29,7 @@ struct status __wrap_daemon_propose(struct daemon *daemon, const struct command 
     proposed++;
     return OK;
 }
-/* NOLINTEND(bugprone-reserved-identifier,readability-identifier-naming) */
+/* NOLINTEND(*-reserved-identifier,readability-identifier-naming) */
 
 /* Each step is that of a new leader, which does not rest first. */
 static void keep_up(uint64_t records_max, uint64_t outbox_max)

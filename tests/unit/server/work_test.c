@@ -41,7 +41,7 @@ static struct work {
 
 /* ---- What counts ---- */
 
-/* The linker's names. NOLINTBEGIN(bugprone-reserved-identifier,readability-identifier-naming) */
+/* The linker's names. NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming) */
 
 enum skim_result __real_skim_continue(struct skim *skim, struct slice bytes,
                                       const struct skim_limits *limits, size_t *size);
@@ -124,7 +124,7 @@ int __wrap_X509_REQ_verify(X509_REQ *request, EVP_PKEY *key)
     return __real_X509_REQ_verify(request, key);
 }
 
-/* NOLINTEND(bugprone-reserved-identifier,readability-identifier-naming) */
+/* NOLINTEND(*-reserved-identifier,readability-identifier-naming) */
 
 /* ---- A stranger ---- */
 

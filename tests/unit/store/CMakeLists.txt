@@ -34,3 +34,6 @@ add_unit_test(store store_golden_test NEEDS store_fixture PkgConfig::LMDB)
 target_compile_definitions(store_golden_test PRIVATE
     GOLDEN_FOLDER="${CMAKE_CURRENT_SOURCE_DIR}/golden" SEALED_TEST="$<TARGET_FILE:sealed_test>")
 add_dependencies(store_golden_test sealed_test)
+
+# The longest are begun first.
+set_tests_properties(unit.store.search_test unit.store.selection_test unit.store.expiry_test PROPERTIES COST 30)
