@@ -16,9 +16,7 @@ struct survey_rounds {
     uint64_t term;
     /* Monotonic. */
     uint64_t next_at_ms;
-    /* Of the round under way: the name of the last entry that it came to. */
-    char name[STORE_NAME_SIZE_MAX + 1];
-    bool is_under_way;
+    /* Of the round under way, which visits all appliances at once. */
     unsigned visit_count;
 };
 

@@ -164,20 +164,42 @@ static void store_next(void *argument, struct status status, struct apply_outcom
     finish(visit);
 }
 
-static void on_work(uv_work_t *work)
+static void run_thread(void *argument)
 {
-    struct visit *visit = work->data;
-    if (!failed(visit->status)) {
-        visit->has_run = true;
-        visit->run(visit);
-    }
+    struct visit *visit = argument;
+    visit->has_run = true;
+    visit->run(visit);
+    (void)uv_async_send(&visit->ended);
 }
 
-static void on_worked(uv_work_t *work, int code)
+static void on_closed(uv_handle_t *handle)
 {
-    struct visit *visit = work->data;
-    (void)code; /* The work is never cancelled. */
+    struct visit *visit = handle->data;
     store_next(visit, visit->status, (struct apply_outcome){0});
+}
+
+static void on_ended(uv_async_t *ended)
+{
+    struct visit *visit = ended->data;
+    if (visit->has_thread) {
+        (void)uv_thread_join(&visit->thread); /* It has only to return. */
+    }
+    uv_close((uv_handle_t *)ended, on_closed);
+}
+
+static void launch(struct visit *visit)
+{
+    const int code = uv_async_init(visit->daemon->loop, &visit->ended, on_ended);
+    assert(code == 0); /* It needs only what the loop has had since its start. */
+    visit->ended.data = visit;
+    if (!failed(visit->status)) {
+        visit->has_thread = uv_thread_create(&visit->thread, run_thread, visit) == 0;
+        if (visit->has_thread) {
+            return;
+        }
+        visit->status = fail(STATUS_BUSY, "no thread could be started for the call\nAsk again.");
+    }
+    (void)uv_async_send(&visit->ended);
 }
 
 static struct status load_entry(struct visit *visit)
@@ -223,21 +245,20 @@ static void start(struct visit *visit, uint64_t now_ms)
     if (visit->deadline_ms == 0 || visit->deadline_ms > now_ms + VISIT_MS_MAX) {
         visit->deadline_ms = now_ms + VISIT_MS_MAX;
     }
-    visit->work.data = visit;
-    const int code = uv_queue_work(visit->daemon->loop, &visit->work, on_work, on_worked);
-    assert(code == 0); /* It fails only without a callback. */
+    launch(visit);
 }
 
 static bool has_turn(const struct visits *visits, const struct visit *visit)
 {
+    const bool is_named = visit->name[0] != '\0';
     size_t running = 0;
     for (const struct visit *other = visits->first; other != NULL; other = other->next) {
-        if (other->has_begun && visit->name[0] != '\0' && strcmp(other->name, visit->name) == 0) {
+        if (other->has_begun && is_named && strcmp(other->name, visit->name) == 0) {
             return false;
         }
-        running += other->has_begun;
+        running += other->has_begun && (other->name[0] != '\0') == is_named;
     }
-    return running < VISITS_RUNNING_MAX;
+    return running < (is_named ? STORE_ENTRIES_MAX : VISITS_UNNAMED_MAX);
 }
 
 void visits_step(struct daemon *daemon)

@@ -1,7 +1,10 @@
 /*
- * Visits: all that the leader does at an appliance. One at a time for each, on a worker thread.
+ * Visits: all that the leader does at an appliance. One at a time for each.
  *
  *   waiting --its turn--> running --back on the loop--> storing what changed --> done
+ *
+ * A running visit has a thread of its own, not one of libuv's pool, and there can be one for every
+ * entry. So a silent appliance delays neither another appliance nor other work.
  *
  * A visit reads its entry when its turn comes, and the next one's turn comes only when the result is
  * in the state. So a refused login is known before another could be tried. If the state takes nothing,
@@ -20,7 +23,8 @@
 struct daemon;
 struct visit;
 
-#define VISITS_RUNNING_MAX 8
+/* Running visits without an entry; of those with one there are STORE_ENTRIES_MAX. */
+#define VISITS_UNNAMED_MAX 8
 #define VISIT_MS_MAX 25000U
 
 /* Why the logins at one entry are stopped, while that could not be stored. Empty: they are not. */
@@ -48,7 +52,7 @@ struct visit {
     uint64_t deadline_ms;
     /* An administrator asks: a login that was refused is tried again. */
     bool is_retry;
-    /* On a worker thread, unless `status` has failed. It may touch nothing but the visit. */
+    /* On its thread, unless `status` has failed. It may touch nothing but the visit. */
     void (*run)(struct visit *visit);
     /* On the loop, exactly once, and never from within visit_begin(). */
     void (*done)(struct visit *visit);
@@ -72,7 +76,9 @@ struct visit {
     struct visit *next;
     bool has_begun;
     uint64_t term;
-    uv_work_t work;
+    bool has_thread;
+    uv_thread_t thread;
+    uv_async_t ended;
 };
 
 void visit_begin(struct daemon *daemon, struct visit *visit);

@@ -5,6 +5,9 @@
  */
 #include "problem_list.h"
 
+/* Of the problems that are not urgent. The list must keep room for those of other subjects. */
+#define NAMED_MAX 10
+
 /* The entry's name takes the place of NAME in `remedy`. */
 static void add_about(struct problem_list *list, const struct appliance_entry *entry,
                       const char *word, struct slice what, const char *remedy)
@@ -71,14 +74,31 @@ static void look_at_sight(struct problem_list *list, const struct appliance_entr
     }
 }
 
-static void look_at_entry(struct problem_list *list, const struct appliance_entry *entry)
+static bool is_sight_urgent(const struct appliance_entry *entry)
 {
+    return sight_is_clear(entry->look.sight) && !entry_is_accepted(entry);
+}
+
+static void look_at_urgent(struct problem_list *list, const struct appliance_entry *entry,
+                           const struct registration_view *registration)
+{
+    if (is_sight_urgent(entry)) {
+        look_at_sight(list, entry, registration);
+    }
     if (entry->joined_while_registered) {
         add_about(list, entry, "joined_registered",
                   slice_of("joined a cluster of appliances while it was registered"),
                   "Deregister it in its own interface, or run `muster appliance accept NAME "
                   "--reason TEXT`.");
         severe(list);
+    }
+}
+
+static void look_at_warnings(struct problem_list *list, const struct appliance_entry *entry,
+                             const struct registration_view *registration)
+{
+    if (entry_has_ssh(entry) && !is_sight_urgent(entry)) {
+        look_at_sight(list, entry, registration);
     }
     if (entry->reply.error.size > 0) {
         add_about(
@@ -107,17 +127,25 @@ void problems_entries(struct daemon *daemon, struct problem_list *list)
         return;
     }
     const struct appliance_entry *all = view.entries.items;
-    /* What is clear comes first, so that many unreachable appliances do not crowd it out. */
     for (size_t i = 0; i < view.entries.count; i++) {
-        if (sight_is_clear(all[i].look.sight)) {
-            look_at_sight(list, &all[i], &registration);
+        look_at_urgent(list, &all[i], &registration);
+    }
+    const size_t count_max = list->count + NAMED_MAX;
+    size_t unnamed_count = 0;
+    for (size_t i = 0; i < view.entries.count; i++) {
+        const size_t count = list->count;
+        look_at_warnings(list, &all[i], &registration);
+        if (count >= count_max && list->count > count) {
+            list->count = count;
+            unnamed_count++;
         }
     }
-    for (size_t i = 0; i < view.entries.count; i++) {
-        if (entry_has_ssh(&all[i]) && !sight_is_clear(all[i].look.sight)) {
-            look_at_sight(list, &all[i], &registration);
-        }
-        look_at_entry(list, &all[i]);
+    if (unnamed_count > 0) {
+        topic(list, "appliance_others");
+        add(list,
+            view_text(list->arena, "there are warnings about %zu more appliance%s", unnamed_count,
+                      unnamed_count == 1 ? "" : "s"),
+            "`muster appliance access` lists them.");
     }
     if (view.key_exposed_to.size > 0) {
         topic(list, "appliance_key");

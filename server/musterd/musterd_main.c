@@ -27,10 +27,9 @@
 #define EXIT_CONFIG 78
 #define DEFAULT_FILE "/etc/muster/musterd.conf"
 
-/* Of libuv: 7 at most do what callers ask for, 4 wait for the archive, 8 for appliances, 2 for the
- * directory, 1 has the access log, 1 prepares reports, 5 are left for what the cluster itself
- * needs. */
-#define WORKER_THREADS "28"
+/* Of libuv: 7 at most do what callers ask for, 4 wait for the archive, 2 for the directory, 1 has
+ * the access log, 1 prepares reports, 5 are left for what the cluster itself needs. */
+#define WORKER_THREADS "20"
 
 enum option_key {
     OPTION_FILE = 'c',
