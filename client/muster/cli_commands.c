@@ -118,6 +118,8 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
                      "How often signed-in users are looked up again (default 60s)"},
     [CLI_HELD_SENDER] = {"sender", "TEXT", "Only mail whose sender contains TEXT"},
     [CLI_HELD_RECIPIENT] = {"recipient", "TEXT", "Only mail whose recipient contains TEXT"},
+    [CLI_HELD_GENERATION] = {"generation", "N",
+                             "Refuse unless the entry is still that of `search -o json`"},
     [CLI_ACCESS_ACTOR] = {"actor", "TEXT", "Only users whose name contains TEXT"},
     [CLI_ACCESS_ACTION] =
         {"action", "ACTION",

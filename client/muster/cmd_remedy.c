@@ -229,11 +229,16 @@ static int act_on_message(struct cli *cli, enum rpc_method method)
     if (!read_id(cli->arguments[2], &act.id)) {
         return cli_usage(cli, "ID must be a number that `muster quarantine search` shows");
     }
+    if (!cli_number(cli, CLI_HELD_GENERATION, 0, &act.generation)) {
+        return CLI_EXIT_USAGE;
+    }
     int exit_code = search_quarantine(cli, &act.search, &found);
     exit_code = explain_faults(cli, &found.faults, exit_code);
     const struct rpc_quarantine_message *messages = found.messages.items;
     for (size_t i = 0; exit_code == 0 && i < found.messages.count; i++) {
         if (messages[i].id == act.id) {
+            act.generation =
+                cli_has(cli, CLI_HELD_GENERATION) ? act.generation : messages[i].generation;
             return confirm_message(cli, method, &messages[i], &exit_code)
                        ? ask_for_remedy(cli, method, &act, &act.request_id)
                        : exit_code;
@@ -261,6 +266,7 @@ static int run_quarantine_delete(struct cli *cli)
 #define SEARCHES                                                                                   \
     (CLI_TAKES(CLI_HELD_SENDER) | CLI_TAKES(CLI_HELD_RECIPIENT) | CLI_TAKES(CLI_SINCE) |           \
      CLI_TAKES(CLI_UNTIL))
+#define PICKS (SEARCHES | ACTS | CLI_TAKES(CLI_HELD_GENERATION))
 
 const struct cli_command remedy_commands[] = {
     {"dictionary add", "VALUE", 1, 1, ACTS, NULL,
@@ -271,9 +277,9 @@ const struct cli_command remedy_commands[] = {
      run_dictionary_show},
     {"quarantine search", "QUARANTINE [APPLIANCE]", 1, 2, SEARCHES, NULL,
      "Ask the gateways what a quarantine holds: spam, Policy, Virus ...", run_quarantine_search},
-    {"quarantine release", "QUARANTINE APPLIANCE ID", 3, 3, SEARCHES | ACTS, NULL,
+    {"quarantine release", "QUARANTINE APPLIANCE ID", 3, 3, PICKS, NULL,
      "Release a message that `quarantine search` shows", run_quarantine_release},
-    {"quarantine delete", "QUARANTINE APPLIANCE ID", 3, 3, SEARCHES | ACTS, NULL,
+    {"quarantine delete", "QUARANTINE APPLIANCE ID", 3, 3, PICKS, NULL,
      "Delete a message that `quarantine search` shows", run_quarantine_delete},
     {0},
 };

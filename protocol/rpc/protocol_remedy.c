@@ -57,6 +57,7 @@ static const struct codec_field message_fields[] = {
     CODEC_OPTIONAL(struct rpc_quarantine_message, 8, subject, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_quarantine_message, 9, size, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_quarantine_message, 10, quarantines, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_FIELD(struct rpc_quarantine_message, 11, generation, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_quarantine_message_codec =
     CODEC(struct rpc_quarantine_message, "quarantine_message", message_fields);
@@ -77,6 +78,7 @@ static const struct codec_field act_fields[] = {
     CODEC_FIELD(struct rpc_quarantine_act, 2, id, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_quarantine_act, 3, reason, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_quarantine_act, 4, request_id, CODEC_BYTES, PIVOT_REQUEST_SIZE),
+    CODEC_FIELD(struct rpc_quarantine_act, 5, generation, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_quarantine_act_codec =
     CODEC(struct rpc_quarantine_act, "quarantine_act", act_fields);

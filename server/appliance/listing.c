@@ -81,17 +81,34 @@ static struct status check_machine(struct change change)
                 change.place.name);
 }
 
+static struct change change_of(struct visit *visit, const struct term *term, bool is_wanted)
+{
+    return (struct change){
+        visit, {term->dictionary, DICTIONARY_OF_CLUSTER}, slice_of(term->text), is_wanted};
+}
+
+static struct status look_first(const struct change *change, bool *is_right)
+{
+    const struct status status = look(change, is_right);
+    return status.code != STATUS_NOT_FOUND
+               ? status
+               : fail(STATUS_NOT_FOUND,
+                      "it has no dictionary %s: create it and its filter (needs AsyncOS 15.0)",
+                      change->place.name);
+}
+
+struct status listing_check(struct visit *visit, const struct term *term, bool is_wanted)
+{
+    const struct change change = change_of(visit, term, is_wanted);
+    bool is_right = false;
+    return look_first(&change, &is_right);
+}
+
 struct status listing_change(struct visit *visit, const struct term *term, bool is_wanted)
 {
-    const struct change change = {
-        visit, {term->dictionary, DICTIONARY_OF_CLUSTER}, slice_of(term->text), is_wanted};
+    const struct change change = change_of(visit, term, is_wanted);
     bool is_right = false;
-    struct status status = look(&change, &is_right);
-    if (status.code == STATUS_NOT_FOUND) {
-        return fail(STATUS_NOT_FOUND,
-                    "it has no dictionary %s: create it and its filter (needs AsyncOS 15.0)",
-                    term->dictionary);
-    }
+    struct status status = look_first(&change, &is_right);
     for (int left = is_wanted ? 1 : DELETES_MAX; !failed(status) && !is_right && left > 0; left--) {
         status = change_once(&change, &is_right);
     }

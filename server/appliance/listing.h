@@ -15,4 +15,7 @@
  * no read followed. Otherwise the gateway is not as it should be, and the message says why. */
 MUST_USE struct status listing_change(struct visit *visit, const struct term *term, bool is_wanted);
 
+/* Only the first read of listing_change(): it fails as that would. */
+MUST_USE struct status listing_check(struct visit *visit, const struct term *term, bool is_wanted);
+
 #endif

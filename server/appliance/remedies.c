@@ -5,6 +5,7 @@
  *      |                                ^   ^                    |
  *      +----- inherited release --------+   +---- not applied ---+
  *
+ * A listing at a clustered gateway has two visits: after the first, which only reads, it waits again.
  * A job of an earlier term is freed as soon as nothing of it is under way.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -36,12 +37,15 @@ struct remedy_job {
     atomic_bool is_void;
     uint64_t number;
     enum remedy_kind kind;
+    /* Empty unless it is a listing at a clustered gateway. */
     char cluster[STORE_NAME_SIZE_MAX + 1];
+    /* Of such a listing: its first visit is still to come, or under way. */
+    bool is_checking;
     /* Only its dictionary and text. */
     struct term term;
     char quarantine[STORE_NAME_SIZE_MAX + 1];
     uint64_t mid;
-    /* Of the entry when the action was asked for: at another gateway, `mid` is another message. */
+    /* Of the entry that held the message: at another gateway, `mid` is another message. */
     uint64_t generation;
     /* Of the job, once it is decided. */
     struct status outcome;
@@ -65,6 +69,8 @@ static void run_job(struct visit *visit)
     fault_step(FAULT_ACTION_SEND);
     if (!entry_has_rest(&visit->entry)) {
         job->outcome = fail(STATUS_NOT_FOUND, "it no longer has REST access");
+    } else if (job->is_checking) {
+        job->outcome = listing_check(visit, &job->term, job->kind == REMEDY_LIST);
     } else if (remedy_is_listing(job->kind)) {
         job->outcome = listing_change(visit, &job->term, job->kind == REMEDY_LIST);
     } else if (visit->entry.generation != job->generation) {
@@ -82,15 +88,34 @@ static void on_visited(struct visit *visit)
     if (!visit->has_run) {
         job->outcome = fail(STATUS_UNREACHABLE, "%s", visit->status.message);
     }
+    if (job->is_checking && !failed(job->outcome)) {
+        struct visit next = {.run = run_job, .done = on_visited};
+        memcpy(next.name, visit->name, sizeof next.name);
+        job->visit = next;
+        job->is_checking = false;
+        job->phase = JOB_WAITING;
+    }
     remedies_step(job->daemon);
+}
+
+/* Must `job` wait for `other` before it changes the configuration that their gateways may share? */
+static bool waits_in_cluster(const struct remedy_job *job, const struct remedy_job *other)
+{
+    if (job->cluster[0] == '\0' || job->is_checking || strcmp(other->cluster, job->cluster) != 0) {
+        return false;
+    }
+    return (other->phase == JOB_VISITING && !other->is_checking) ||
+           (other->number < job->number && other->kind != job->kind &&
+            strcmp(other->term.text, job->term.text) == 0);
 }
 
 static bool has_turn(const struct remedies *remedies, const struct remedy_job *job)
 {
-    for (const struct remedy_job *other = remedies->jobs; other != job; other = other->next) {
-        const bool shares = strcmp(other->visit.name, job->visit.name) == 0 ||
-                            (job->cluster[0] != '\0' && strcmp(other->cluster, job->cluster) == 0);
-        if (shares && other->phase <= JOB_VISITING) {
+    bool is_earlier = true;
+    for (const struct remedy_job *other = remedies->jobs; other != NULL; other = other->next) {
+        is_earlier = is_earlier && other != job;
+        const bool is_ahead = is_earlier && strcmp(other->visit.name, job->visit.name) == 0;
+        if (other->phase <= JOB_VISITING && (is_ahead || waits_in_cluster(job, other))) {
             return false;
         }
     }
@@ -139,6 +164,7 @@ static void describe_job(struct remedy_job *job, const struct action_view *actio
     job->number = action->number;
     job->kind = (enum remedy_kind)action->remedy;
     job->mid = action->mid;
+    job->generation = action->generation;
     (void)slice_to_text(action->quarantine, job->quarantine, sizeof job->quarantine);
     if (remedy_is_listing(job->kind)) {
         job->outcome = term_make(action->type, action->value, &arena, &job->term);
@@ -179,12 +205,13 @@ static bool add_jobs(struct daemon *daemon, const struct action_view *action,
         }
         const struct appliance_entry *entry = entry_find(entries, outcomes[i].appliance);
         job->daemon = daemon;
-        job->generation = entry != NULL ? entry->generation : 0;
         job->visit.run = run_job;
         job->visit.done = on_visited;
         (void)slice_to_text(outcomes[i].appliance, job->visit.name, sizeof job->visit.name);
-        (void)slice_to_text(entry != NULL ? entry->access.cluster : slice_of(""), job->cluster,
-                            sizeof job->cluster);
+        if (entry != NULL && remedy_is_listing(action->remedy)) {
+            (void)slice_to_text(entry->access.cluster, job->cluster, sizeof job->cluster);
+            job->is_checking = entry->access.cluster.size > 0;
+        }
         describe_job(job, action, action->number <= daemon->remedies->inherited);
         *link = job;
         link = &job->next;

@@ -7,7 +7,10 @@
  * those that it inherits, it carries out a listing again, which reads before it writes. It never sends
  * an inherited release or deletion: the leader before may have sent it, so it becomes unknown.
  *
- * Jobs at one gateway, or at gateways that share their configuration, run in the order of the actions.
+ * Jobs at one gateway run in the order of the actions. Gateways that share their configuration change
+ * it one at a time, so that a term is added once. Each first reads the dictionary, and takes its turn
+ * only if it has answered. So a silent one delays the others only when they are to undo a change of a
+ * term that it has still to make: it might answer late, and make it after them.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

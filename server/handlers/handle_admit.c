@@ -387,6 +387,33 @@ static void certify_and_propose(struct call *call, struct admit_state *state)
     buffer_release(&certificate);
 }
 
+static void on_refusal_recorded(void *argument, struct status status, struct apply_outcome outcome)
+{
+    struct call *call = argument;
+    const struct admit_state *state = call->state;
+    (void)status; /* The join is refused, even if the audit could not be written. */
+    (void)outcome;
+    if (!call->answered) {
+        admission_refuse(&state->admission, call);
+    }
+    call_release(call);
+}
+
+static void refuse_join(struct call *call, const struct admit_state *state)
+{
+    const struct command command = {
+        .type = COMMAND_JOIN_REFUSE,
+        .stamp.comment = state->admission.look,
+        .body.join_refuse = {state->admit.token_id, state->admit.name},
+    };
+    if (state->admission.look.size > 0 &&
+        !failed(daemon_propose(call->daemon, &command, on_refusal_recorded, call))) {
+        call_hold(call);
+    } else {
+        admission_refuse(&state->admission, call);
+    }
+}
+
 static void on_looked_up(void *argument, enum cloud_check answer, const char *reason)
 {
     struct call *call = argument;
@@ -413,7 +440,7 @@ static void on_looked_up(void *argument, enum cloud_check answer, const char *re
     if (state->admit.check) {
         reply_admitted(call, false);
     } else if (state->admission.count > 0) {
-        admission_refuse(&state->admission, call);
+        refuse_join(call, state);
     } else {
         certify_and_propose(call, state);
     }

@@ -5,6 +5,10 @@
  *
  * So only a number that the quarantine has just given is sent back, and the audit names the sender.
  *
+ * At another gateway the same number is another message, and a name may come to stand for another
+ * gateway. So a message has the generation of its entry, and the request gives it back. It is compared
+ * after the search, when the remedy is applied, and before it is sent.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <stdlib.h>
@@ -130,7 +134,7 @@ static void begin_search(struct call *call, const struct rpc_quarantine_search *
 
 struct found_row {
     const struct quarantine_row *row;
-    const char *appliance;
+    const struct visit *visit;
 };
 
 static int compare_newest_first(const void *left, const void *right)
@@ -140,7 +144,7 @@ static int compare_newest_first(const void *left, const void *right)
     if (one->row->received_ms != other->row->received_ms) {
         return one->row->received_ms > other->row->received_ms ? -1 : 1;
     }
-    const int order = strcmp(one->appliance, other->appliance);
+    const int order = strcmp(one->visit->name, other->visit->name);
     return order != 0 ? order
                       : (one->row->mid < other->row->mid) - (one->row->mid > other->row->mid);
 }
@@ -149,7 +153,7 @@ static struct rpc_quarantine_message show_message(struct found_row found)
 {
     const struct quarantine_row *row = found.row;
     return (struct rpc_quarantine_message){
-        .appliance = slice_of(found.appliance),
+        .appliance = slice_of(found.visit->name),
         .id = row->mid,
         .mid = row->esa_mid,
         .at_ms = row->received_ms,
@@ -159,6 +163,7 @@ static struct rpc_quarantine_message show_message(struct found_row found)
         .subject = row->subject,
         .size = row->size,
         .quarantines = row->quarantines,
+        .generation = found.visit->entry.generation,
     };
 }
 
@@ -182,7 +187,7 @@ static void reply_search(struct held_search *search)
                 (struct rpc_pivot_fault){slice_of(own->visit.name), slice_of(own->status.message)};
         }
         for (size_t j = 0; j < own->found.count; j++) {
-            all[count++] = (struct found_row){&own->found.rows[j], own->visit.name};
+            all[count++] = (struct found_row){&own->found.rows[j], &own->visit};
         }
         view.more |= own->found.is_cut;
     }
@@ -233,31 +238,17 @@ static void ask_for_act(struct held_search *search, const struct quarantine_row 
         .appliances = {&appliance, 1},
         .quarantine = search->query.quarantine,
         .mid = row->mid,
+        .generation = state->params.generation,
     };
     action_request_remedy(call, &remedy);
-}
-
-/* The name may stand for another gateway by now, where the same number is another message. */
-static struct status check_entry(struct call *call, const struct visit *visit)
-{
-    struct entries_view view;
-    const struct status status = store_entries(call->daemon->store, &call->arena, &view);
-    if (failed(status)) {
-        return status;
-    }
-    const struct appliance_entry *entry = entry_find(&view, slice_of(visit->name));
-    return entry != NULL && entry->generation == visit->entry.generation
-               ? OK
-               : fail(STATUS_REFUSED, "the entry of %s has changed\nSearch again.", visit->name);
 }
 
 static void pick_message(struct held_search *search)
 {
     const struct act_state *state = search->call->state;
     const struct held_visit *own = &search->visits[0];
-    const struct status status = failed(own->status) ? OK : check_entry(search->call, &own->visit);
-    if (failed(status)) {
-        call_fail_unchanged(search->call, status);
+    if (own->visit.has_run && own->visit.entry.generation != state->params.generation) {
+        call_refuse(search->call, REFUSAL_APPLIANCE_CHANGED);
         return;
     }
     for (size_t i = 0; i < own->found.count; i++) {

@@ -69,6 +69,7 @@ struct status daemon_propose(struct daemon *daemon, const struct command *comman
         .at_ms = clock_now_ms(),
         .actor = slice_of("muster"),
         .origin = slice_of("local"),
+        .comment = command->stamp.comment,
     };
     own->proposal.context = own;
     own->done = done;

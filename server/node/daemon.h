@@ -210,8 +210,8 @@ static inline bool daemon_leads(const struct daemon *daemon)
 /* This node begins a cluster of its own, and its state does not say so yet. */
 bool daemon_is_new(struct daemon *daemon);
 
-/* Propose a command of the node's own workers: actor "muster". OK: `done` is called exactly once,
- * later. A failure: never. */
+/* Propose a command of the node's own workers: actor "muster", and the command's own comment. OK:
+ * `done` is called exactly once, later. A failure: never. */
 MUST_USE struct status daemon_propose(struct daemon *daemon, const struct command *command,
                                       cloud_proposed done, void *argument);
 

@@ -61,7 +61,7 @@ void apply_command(struct txn *txn, uint64_t index, uint64_t outbox_max,
     record_store_settle(txn);
     assert(refusal == REFUSAL_NONE ||
            txn->written == written_before); /* A refusal changes nothing. */
-    if (audited && (initialised(txn) || refusal == REFUSAL_NONE)) {
+    if (audited && !apply.is_repetition && (initialised(txn) || refusal == REFUSAL_NONE)) {
         audit_write(txn, index, command, target, refusal);
     }
     mix_u64(&txn->head->mix, (uint64_t)command->type << 32U | (uint64_t)refusal);

@@ -20,7 +20,8 @@ struct apply {
     struct txn *txn;
     const struct stamp *stamp;
     uint64_t outbox_max;
-    uint32_t value; /* For the outcome. */
+    uint32_t value;     /* For the outcome. */
+    bool is_repetition; /* The command changed nothing, and gets no line in the audit. */
 };
 
 /* Apply one command; a failure is latched in the transaction. */

@@ -7,6 +7,7 @@
 
 #include "apply.h"
 #include "rows/action_row.h"
+#include "rows/entry_row.h"
 
 static const struct codec_field action_ask_fields[] = {
     CODEC_FIELD(struct action_ask, 1, request_id, CODEC_BYTES, STORE_REQUEST_SIZE),
@@ -83,6 +84,7 @@ static const struct codec_field remedy_ask_fields[] = {
     CODEC_FIELD(struct remedy_ask, 3, appliances, CODEC_TEXTS, STORE_ENTRIES_MAX),
     CODEC_OPTIONAL(struct remedy_ask, 4, quarantine, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct remedy_ask, 5, mid, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct remedy_ask, 6, generation, CODEC_U64, UINT64_MAX),
 };
 COMMAND_CODEC(remedy_ask);
 
@@ -96,6 +98,15 @@ static bool has_valid_appliances(const struct remedy_ask *remedy)
                    (i == 0 || slice_compare(names[i - 1], names[i]) < 0);
     }
     return is_valid;
+}
+
+static bool is_entry_replaced(struct txn *txn, const struct remedy_ask *remedy)
+{
+    const struct slice *appliance = remedy->appliances.items;
+    struct entries_view view;
+    (void)entry_row_get(txn, &view);
+    const struct appliance_entry *entry = entry_find(&view, *appliance);
+    return entry == NULL || entry->generation != remedy->generation;
 }
 
 /* Two people have picked the same message. */
@@ -126,6 +137,9 @@ enum refusal apply_remedy_ask(struct apply *apply, const struct remedy_ask *reme
     if (action_row_find(apply->txn, remedy->ask.request_id) != 0) {
         return REFUSAL_NONE;
     }
+    if (!remedy_is_listing(remedy->remedy) && is_entry_replaced(apply->txn, remedy)) {
+        return REFUSAL_APPLIANCE_CHANGED;
+    }
     if (!remedy_is_listing(remedy->remedy) && is_message_taken(apply->txn, remedy)) {
         return REFUSAL_MESSAGE_TAKEN;
     }
@@ -136,7 +150,8 @@ enum refusal apply_remedy_ask(struct apply *apply, const struct remedy_ask *reme
                (struct action_view){.remedy = remedy->remedy,
                                     .outcomes = {outcomes, remedy->appliances.count},
                                     .quarantine = remedy->quarantine,
-                                    .mid = remedy->mid});
+                                    .mid = remedy->mid,
+                                    .generation = remedy->generation});
     return REFUSAL_NONE;
 }
 

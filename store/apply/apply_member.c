@@ -171,6 +171,26 @@ enum refusal apply_member_admit(struct apply *apply, const struct member_admit *
     return REFUSAL_NONE;
 }
 
+static const struct codec_field join_refuse_fields[] = {
+    CODEC_FIELD(struct join_refuse, 1, token_id, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_FIELD(struct join_refuse, 2, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+};
+COMMAND_CODEC(join_refuse);
+
+enum refusal apply_join_refuse(struct apply *apply, const struct join_refuse *refuse)
+{
+    struct join_token_view token;
+    if (!row_get(apply->txn, TABLE_JOIN_TOKEN, refuse->token_id, &join_token_row_codec, &token)) {
+        return REFUSAL_TOKEN_UNKNOWN;
+    }
+    apply->is_repetition = token.refusal_count >= STORE_JOIN_REFUSALS_MAX;
+    if (!apply->is_repetition) {
+        token.refusal_count++;
+        row_put(apply->txn, TABLE_JOIN_TOKEN, token.token_id, &join_token_row_codec, &token);
+    }
+    return REFUSAL_NONE;
+}
+
 static size_t count_present(struct apply *apply)
 {
     struct codec_list members = rows_all(apply->txn, TABLE_MEMBER, &member_codec);

@@ -35,6 +35,7 @@ static const struct codec_field action_fields[] = {
                           &remedy_outcome_codec),
     CODEC_OPTIONAL(struct action_view, 15, quarantine, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct action_view, 16, mid, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct action_view, 17, generation, CODEC_U64, UINT64_MAX),
 };
 static const struct codec action_codec = CODEC(struct action_view, "action", action_fields);
 

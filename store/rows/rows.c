@@ -117,6 +117,7 @@ static const struct codec_field join_token_fields[] = {
     CODEC_OPTIONAL(struct join_token_view, 7, revoked_at_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct join_token_view, 8, for_name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
     CODEC_OPTIONAL(struct join_token_view, 9, created_by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
+    CODEC_OPTIONAL(struct join_token_view, 10, refusal_count, CODEC_U64, UINT32_MAX),
 };
 const struct codec join_token_row_codec =
     CODEC(struct join_token_view, "join_token", join_token_fields);

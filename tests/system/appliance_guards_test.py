@@ -7,17 +7,21 @@ Needs root: it mounts, in a mount namespace of its own.
 SPDX-License-Identifier: Apache-2.0
 """
 import os
+import pty
+import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 
 from disk_test import RESERVE_MIB, Disk, own_mounts, run
-from muster_cluster import PASSING, Cluster, Node, World
+from muster_cluster import PASSING, PATIENTLY, Cluster, Node, World
 from muster_rpc import RpcError
 from muster_wait import check, check_equal, wait_for
 from simulated_appliance import Appliance
 
 MID = 7
-DELETION = {"search": {"quarantine": "spam", "appliance": "esa"}, "id": MID, "reason": "why"}
+SEARCH = {"quarantine": "spam", "appliance": "esa"}
+DELETE = ("quarantine", "delete", "spam", "esa", str(MID), "--reason", "why")
+EXIT_REFUSED = 3
 
 
 def add(node: Node, appliance: Appliance, name: str, *options: str) -> None:
@@ -36,35 +40,72 @@ def quarantine_at(*gateways: Appliance) -> None:
                                     "received": int(time.time()) - 600}])
 
 
-def replaced_entry(node: Node, meant: Appliance, other: Appliance) -> None:
-    add(node, meant, "esa")
+def find_deletion(node: Node) -> dict:
+    (message,) = node.call("quarantine.search", SEARCH, 60)["messages"]
+    return {"search": SEARCH, "id": message["id"], "generation": message["generation"], "reason": "why"}
+
+
+def replaced_while_asking(world: World, node: Node, meant: Appliance, other: Appliance) -> None:
+    """The tool has shown the message, and waits for a yes."""
+    meant.name = other.name = "esa"
+    meant.add_rest(node)
+    keyboard, terminal = pty.openpty()
+    with subprocess.Popen([world.program("muster"), "--socket", node.socket, *PATIENTLY, *DELETE], stdin=terminal,
+                          stderr=subprocess.PIPE, env=world.environment()) as tool, open(keyboard, "wb", 0) as keys:
+        os.close(terminal)
+        assert tool.stderr is not None
+        said = b""
+        while b"[yes/no]" not in said:
+            check(bool(more := os.read(tool.stderr.fileno(), 4096)), f"the tool did not ask: {said!r}")
+            said += more
+        node.muster("appliance", "remove", "esa", "--yes")
+        other.add_rest(node)
+        keys.write(b"yes\n")
+        said = tool.communicate()[1]
+    check_equal("deleted at the other gateway", other.state()["deleted"], [])
+    check(tool.returncode == EXIT_REFUSED and b"[appliance_changed]" in said, f"the answer: {said!r}")
+
+
+def replaced_in_a_script(node: Node, meant: Appliance, other: Appliance) -> None:
+    """Between a search and a deletion that asks nothing."""
+    meant.add_rest(node, "--replace")
+    generation = str(find_deletion(node)["generation"])
+    other.add_rest(node, "--replace")
+    said = node.muster(*DELETE, "--yes", "--generation", generation, expect=EXIT_REFUSED)
+    check("[appliance_changed]" in said and not other.state()["deleted"], f"the answer: {said}")
+
+
+def replaced_while_searching(node: Node, meant: Appliance, other: Appliance) -> None:
+    add(node, meant, "esa", "--replace")
+    deletion = find_deletion(node)
     meant.state(hold_at="after GET", held=0)
     with ThreadPoolExecutor(1) as pool:
-        asked = pool.submit(node.call_once, "quarantine.delete", DELETION, 60)
+        asked = pool.submit(node.call_once, "quarantine.delete", deletion, 60)
         wait_for("the search has found the message", lambda: meant.state()["held"])
-        other.name = "esa"
         other.add_rest(node, "--replace", "--yes")
         meant.state(hold_at="")
         problem = asked.exception()
     check_equal("deleted at the other gateway", other.state()["deleted"], [])
-    check(isinstance(problem, RpcError) and "has changed" in problem.message, f"the answer: {problem}")
+    check(isinstance(problem, RpcError) and "[appliance_changed]" in problem.message, f"the answer: {problem}")
 
 
 def replaced_while_waiting(node: Node, meant: Appliance, other: Appliance) -> None:
-    """The deletion is stored, and waits for a listing at another gateway of the same cluster."""
-    for gateway, name in ((meant, "esa"), (other, "peer")):
-        gateway.name = name
-        gateway.add_rest(node, "--replace", "--yes", "--cluster", "pair")
-    other.state(hold_at="before GET", held=0)
+    """The deletion is stored, and waits for a listing that was asked for while it searched."""
+    meant.add_rest(node, "--replace")
+    meant.state(dictionaries={"machine": {"muster_senders": []}})
+    deletion = find_deletion(node)
+    meant.state(hold_at="after GET", held=0)
     with ThreadPoolExecutor(2) as pool:
+        asked = pool.submit(node.call_once, "quarantine.delete", deletion, 60)
+        wait_for("the search has found the message", lambda: meant.state()["held"])
         pool.submit(node.call_once, "dictionary.add",
                     {"observable": {"type": "domain", "value": "evil.example"}, "reason": "why"}, 60)
-        wait_for("the listing is under way", lambda: other.state()["held"])
-        asked = pool.submit(node.call_once, "quarantine.delete", DELETION, 60)
+        wait_for("the listing is stored", lambda: node.call("pivot.actions").get("actions"))
+        meant.state(hold_at="before POST", held=0)
+        wait_for("the listing is under way", lambda: meant.state()["held"])
         wait_for("the deletion is stored", lambda: len(node.call("pivot.actions")["actions"]) == 2)
-        meant.add_rest(node, "--replace", "--yes", "--rest-url", other.endpoint("rest"), "--rest-pin",
-                       other.endpoint("certificate"))
-        other.state(hold_at="")
+        other.add_rest(node, "--replace")
+        meant.state(hold_at="")
         answer = asked.result()
     check_equal("deleted at the other gateway", other.state()["deleted"], [])
     check(answer["state"] == "failed" and "nothing was sent" in answer["error"], f"the answer: {answer}")
@@ -72,7 +113,7 @@ def replaced_while_waiting(node: Node, meant: Appliance, other: Appliance) -> No
 
 def refused_on_a_full_disk(node: Node, disk: Disk, refusing: Appliance, clock: Appliance) -> None:
     add(node, refusing, "esa", "--replace")
-    add(node, clock, "peer", "--replace")
+    add(node, clock, "peer")
     node.stop()
     node.settings["appliance_look_s"] = 1
     node.start()
@@ -120,7 +161,9 @@ def main() -> None:
         disk = Disk(world, node)
         cluster.form()
         quarantine_at(first, second)
-        replaced_entry(node, first, second)
+        replaced_while_asking(world, node, first, second)
+        replaced_in_a_script(node, first, second)
+        replaced_while_searching(node, first, second)
         replaced_while_waiting(node, first, second)
         refused_on_a_full_disk(node, disk, first, second)
         second_address(world, node, second)

@@ -214,6 +214,19 @@ class Test:
             self.cluster.leader()
             contains(self.join(), "[seen_registered]")
 
+    def refusals_are_audited(self) -> None:
+        """A token is of no use for flooding the audit log. A trial is no attempt."""
+        token = self.cluster.call("cluster.token.create")["token"]
+        before = self.cluster.call("audit.list", {"limit": 1000})["lines"][-1]["sequence"]
+        for options in [("--check",), *[()] * 5]:
+            self.d.muster("cluster", "join", "--yes", "--token-file", "-", *options, secret=token, expect=EXIT_REFUSED)
+        lines = self.cluster.call("audit.list", {"after": before}).get("lines", [])
+        lines = [one for one in lines if one["command"] == "join_refuse"]
+        check_equal("the audit of five attempts", [one["target"] for one in lines],
+                    ["d", "d", "d (further refusals with this token are not recorded)"])
+        check_equal("its reason", lines[0]["comment"], "the appliance esa-d is registered (seen, unproven)")
+        contains(self.a.muster("audit", "list", "--method", "join_refuse"), "refused the join of d")
+
     def joining(self) -> None:
         contains(self.join("--unchecked", "I am sure"), "[seen_registered]")
         self.second.state(registration="not_registered")
@@ -258,6 +271,7 @@ def main() -> None:
         test.registering()
         test.watching()
         test.killed_leaders()
+        test.refusals_are_audited()
         test.joining()
         test.keys()
 

@@ -68,6 +68,7 @@ class Test:
         self.node = self.cluster.followers()[0]
         self.shared = os.path.join(world.directory, "shared.json")
         self.last_mid = 0
+        self.generation = 0  # Of the entry of `alone`, once a search has told it.
 
     def add_gateways(self) -> None:
         contains(self.node.muster("dictionary", "add", "evil.example", *ACT, expect=EXIT_REFUSED), "no appliance has")
@@ -176,6 +177,22 @@ class Test:
         self.two.state(host="two")
         self.outcomes("remove", 0)
 
+    def late_member(self) -> None:
+        """A term must not come back when a member of the pair answers late: its unlisting waits for that member."""
+        def states() -> list[str]:
+            return [one["state"] for one in self.node.call("pivot.actions")["actions"][0]["outcomes"]]
+
+        self.one.state(hold_at="before GET")
+        with ThreadPoolExecutor(2) as pool:
+            pool.submit(self.change, "add", "domain", "slow.example")
+            wait_for("two has not waited for one", lambda: states() == ["done", "asked", "done"], 60)
+            self.two.state(requests=[])
+            unlisting = pool.submit(self.change, "remove", "domain", "slow.example")
+            wait_for("two has read", lambda: self.two.state()["requests"] and states()[0] == "done", 60)
+            check_equal("the unlisting meanwhile", states(), ["done", "asked", "asked"])
+            self.one.state(hold_at="")
+            check_equal("the unlisting", (unlisting.result()["state"], self.terms(SENDERS)), ("done", []))
+
     def quarantine_one(self, quarantine: str = "Policy") -> int:
         self.last_mid += 1
         message = {"quarantine": quarantine, "mid": self.last_mid, "esa_mid": 1000 + self.last_mid,
@@ -183,6 +200,9 @@ class Test:
                    "received": int(time.time()) - 600}
         self.alone.state(quarantined=[message], requests=[], released=[], deleted=[])
         return self.last_mid
+
+    def picked(self, mid: int, quarantine: str = "Policy") -> dict:
+        return {"search": {"quarantine": quarantine, "appliance": "alone"}, "id": mid, "generation": self.generation}
 
     def held(self) -> tuple[list[int], list[int], list[str]]:
         state = self.alone.state()
@@ -192,10 +212,10 @@ class Test:
         mid = self.quarantine_one()
         text = self.node.muster("quarantine", "search", "Policy", "--sender", "evil")
         check("\x1b" not in text and "ann@corp.example" in text, text)
+        self.generation = self.told("quarantine", "search", "Policy")["messages"][0]["generation"]
         check(not self.told("quarantine", "search", "spam").get("messages"), "spam is another quarantine")
         self.node.muster("quarantine", "release", "Policy", "alone", str(1000 + mid), *ACT, expect=EXIT_REFUSED)
-        params = {"search": {"quarantine": "Policy", "appliance": "alone"}, "id": mid, "reason": "why",
-                  "request_id": os.urandom(16)}
+        params = {**self.picked(mid), "reason": "why", "request_id": os.urandom(16)}
         answers = [self.node.call("quarantine.release", params, 60) for _ in range(2)]
         check(answers[0] == answers[1] and answers[0]["state"] == "done", f"the same request twice: {answers}")
         try:
@@ -215,8 +235,7 @@ class Test:
         contains(self.node.muster("quarantine", "delete", "spam", "alone", str(mid), *ACT, expect=EXIT_REFUSED),
                  "may still be there")
         try:
-            raise Failure(self.node.call("quarantine.delete", {
-                "search": {"quarantine": "spam", "appliance": "alone"}, "id": mid, "reason": "why"}))
+            raise Failure(self.node.call("quarantine.delete", {**self.picked(mid, "spam"), "reason": "why"}))
         except RpcError as problem:
             contains(problem.message, "may still be there")
         self.one.state(rest_fault="500")
@@ -253,8 +272,7 @@ class Test:
         leader, mid = self.cluster.leader(), self.quarantine_one()
         self.alone.state(hold_at="after POST", held=0)
         with ThreadPoolExecutor(2) as pool:
-            pool.submit(leader.call_once, "quarantine.release",
-                        {"search": {"quarantine": "Policy", "appliance": "alone"}, "id": mid, "reason": "first"}, 60)
+            pool.submit(leader.call_once, "quarantine.release", {**self.picked(mid), "reason": "first"}, 60)
             wait_for("the gateway has the release", lambda: self.alone.state()["held"])
             pool.submit(leader.call_once, "dictionary.add",
                         {"observable": {"type": "domain", "value": "late.example"}, "reason": "second"}, 60)
@@ -280,8 +298,7 @@ class Test:
                     check(any(re.search(term, observable["value"]) for term in terms), f"{step}: {terms}")
         for step in steps:
             mid = self.quarantine_one()
-            action = self.kill_leader_at(step, "quarantine.release",
-                                         {"search": {"quarantine": "Policy", "appliance": "alone"}, "id": mid})
+            action = self.kill_leader_at(step, "quarantine.release", self.picked(mid))
             check_equal(f"a release, killed at {step}", action["state"], "unknown")
             # Work at a gateway is done in order: a repeated release would come before this.
             self.cluster.call("dictionary.remove", {"observable": {"type": "domain", "value": "x.example"},
@@ -295,7 +312,7 @@ def main() -> None:
     with World("remedy") as world:
         test = Test(world)
         for step in (test.add_gateways, test.terms_match_only_their_value, test.refusals, test.listing,
-                     test.quarantines, test.leader_stops, test.leader_dies):
+                     test.late_member, test.quarantines, test.leader_stops, test.leader_dies):
             print(step.__name__, flush=True)
             step()
 

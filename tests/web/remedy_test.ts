@@ -22,9 +22,9 @@ for (const { name: by, press, write } of hands) {
       await page.getByText('esa1: Release from quarantine – completed').waitFor();
       await now.getByText('<b>Invoice</b> 7').waitFor();
       assert.equal(await now.getByText('<b>Invoice</b> 8').count(), 0);
-      const released = stage.calls('quarantine.release').map(({ search, id, reason }) => [search, id, reason]);
+      const released = stage.calls('quarantine.release').map(one => [one.search, one.id, one.generation, one.reason]);
       const search = { quarantine: 'Policy', sender: '', recipient: '', appliance: 'esa1' };
-      assert.deepEqual(released, [[search, 8, 'asked for by Ann']]);
+      assert.deepEqual(released, [[search, 8, 3, 'asked for by Ann']]);
 
       await press(now.getByRole('button', { name: 'Pivot menu for billing@evil.example' }));
       await press(page.getByRole('button', { name: 'List this sender …', exact: true }));

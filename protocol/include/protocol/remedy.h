@@ -74,6 +74,8 @@ struct rpc_quarantine_message {
     struct slice size;
     /* All that hold the message, in the gateway's words. */
     struct slice quarantines;
+    /* Of the appliance's entry. It changes when the entry is replaced. */
+    uint64_t generation;
 };
 extern const struct codec rpc_quarantine_message_codec;
 
@@ -87,7 +89,9 @@ extern const struct codec rpc_quarantine_messages_codec;
 struct rpc_quarantine_act {
     /* It names an appliance. It is run again, and must find the message. */
     struct rpc_quarantine_search search;
+    /* Both of the message, as a search gave them. */
     uint64_t id;
+    uint64_t generation;
     /* Both as in struct rpc_pivot_act. */
     struct slice reason;
     struct slice request_id;

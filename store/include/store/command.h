@@ -180,6 +180,15 @@ struct member_admit {
     bool unchecked;              /* Even if its appliance cannot be read. From level 3 on. */
 };
 
+#define STORE_JOIN_REFUSALS_MAX 3
+
+/* For the audit: a join was refused because of the look at its appliance. Only the first
+ * STORE_JOIN_REFUSALS_MAX of a token get a line, so that its holder cannot flood the audit. */
+struct join_refuse {
+    struct slice token_id;
+    struct slice name; /* Of the node. */
+};
+
 /* Change what is known of a member: standing, addresses, version, certificate. Empty fields stay. A
  * level below the cluster's is refused. */
 struct member_set {
@@ -710,13 +719,15 @@ struct remedy_outcome {
     struct slice error;
 };
 
-/* As action_ask. Refused while another action on the same message is not settled. */
+/* As action_ask. For a message, refused while another action on it is not settled, and if its entry
+ * was replaced. */
 struct remedy_ask {
     struct action_ask ask;
     uint64_t remedy;              /* enum remedy_kind */
     struct codec_list appliances; /* Texts: names of entries, in order. One for a message. */
     struct slice quarantine;      /* Of a message; empty for the spam quarantine. */
     uint64_t mid;                 /* The quarantine's number for the message. */
+    uint64_t generation;          /* Of the entry at which the message was found. */
 };
 
 /* What became of it at one gateway. Refused unless that was asked and not settled yet. */

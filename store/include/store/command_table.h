@@ -135,6 +135,7 @@
     /* 140 to 149: remedies. */                                                                    \
     ROW(COMMAND_REMEDY_ASK,               140, remedy_ask,              3, OWN,    -)              \
     ROW(COMMAND_REMEDY_SETTLE,            141, remedy_settle,           3, OWN,    -)              \
+    ROW(COMMAND_JOIN_REFUSE,              150, join_refuse,             3, OWN,    -)              \
     COMMANDS_NEXT(ROW)
 /* clang-format on */
 

@@ -261,6 +261,7 @@ struct join_token_view {
     uint64_t revoked_at_ms; /* 0 if not. */
     struct slice for_name;
     struct slice created_by;
+    uint64_t refusal_count; /* See struct join_refuse. */
 };
 
 MUST_USE struct status store_join_tokens(struct store *store, struct arena *arena,
@@ -560,6 +561,7 @@ struct action_view {
     struct codec_list outcomes; /* struct remedy_outcome */
     struct slice quarantine;
     uint64_t mid;
+    uint64_t generation;
 };
 
 /* Newest first, those below `before` (0: all), at most `count_max`. */

@@ -104,7 +104,7 @@ static struct command remedy_command(const char *request_id, enum remedy_kind ki
     struct command command = ask_command(request_id);
     const struct action_ask ask = command.body.action_ask;
     command.type = COMMAND_REMEDY_ASK;
-    command.body.remedy_ask = (struct remedy_ask){ask, kind, {appliances, count}, {0}, 7};
+    command.body.remedy_ask = (struct remedy_ask){ask, kind, {appliances, count}, {0}, 7, 0};
     return command;
 }
 
@@ -144,21 +144,60 @@ static void test_a_listing_is_settled_by_its_gateways(void **state)
     fixture_close(&fixture);
 }
 
+/* Gives the generation of the entry. */
+static uint64_t put_entry(struct fixture *fixture, struct slice name)
+{
+    struct arena arena = {0};
+    struct entries_view view;
+    struct command command = settle_command(0, 0);
+    CHECK_OK(store_entries(fixture->store, &arena, &view));
+    command.type = COMMAND_ENTRY_PUT;
+    command.body.entry_put = (struct entry_put){
+        .access = {.name = name, .serial = name}, .key_epoch = 1, .generation = view.generation};
+    CHECK_U64(fixture_apply(fixture, command), REFUSAL_NONE);
+    arena_release(&arena);
+    return view.generation + 1;
+}
+
+static void test_a_message_is_of_one_entry(void **state)
+{
+    struct fixture fixture;
+    struct arena arena = {0};
+    struct action_view action;
+    struct slice name = slice_of("a");
+    struct command release = remedy_command("request 00000001", REMEDY_RELEASE, &name, 1);
+    (void)state;
+    begin(&fixture);
+    CHECK_U64(fixture_apply(&fixture, release), REFUSAL_APPLIANCE_CHANGED);
+    release.body.remedy_ask.generation = put_entry(&fixture, name);
+    const uint64_t replaced = put_entry(&fixture, name);
+    CHECK_U64(fixture_apply(&fixture, release), REFUSAL_APPLIANCE_CHANGED);
+    release.body.remedy_ask.generation = replaced;
+    (void)put_entry(&fixture, slice_of("another"));
+    CHECK_U64(fixture_apply(&fixture, release), REFUSAL_NONE);
+    CHECK_OK(store_action(fixture.store, &arena, 1, &action));
+    CHECK_U64(action.generation, replaced);
+    arena_release(&arena);
+    fixture_close(&fixture);
+}
+
 static void test_a_message_has_one_action_at_a_time(void **state)
 {
     struct fixture fixture;
     struct slice names[] = {slice_of("a"), slice_of("b")};
-    const struct command release = remedy_command("request 00000001", REMEDY_RELEASE, names, 1);
-    const struct command rival = remedy_command("request 00000002", REMEDY_DELETE, names, 1);
+    struct command release = remedy_command("request 00000001", REMEDY_RELEASE, names, 1);
+    struct command rival = remedy_command("request 00000002", REMEDY_DELETE, names, 1);
+    struct command elsewhere = remedy_command("request 00000003", REMEDY_DELETE, names + 1, 1);
     (void)state;
     begin(&fixture);
+    release.body.remedy_ask.generation = put_entry(&fixture, names[0]);
+    rival.body.remedy_ask.generation = release.body.remedy_ask.generation;
+    elsewhere.body.remedy_ask.generation = put_entry(&fixture, names[1]);
     CHECK_U64(fixture_apply(&fixture, remedy_command("request 00000003", REMEDY_DELETE, names, 2)),
               REFUSAL_FIELD);
     CHECK_U64(fixture_apply(&fixture, release), REFUSAL_NONE);
     CHECK_U64(fixture_apply(&fixture, release), REFUSAL_NONE);
-    CHECK_U64(
-        fixture_apply(&fixture, remedy_command("request 00000003", REMEDY_DELETE, names + 1, 1)),
-        REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, elsewhere), REFUSAL_NONE);
     CHECK_U64(fixture_apply(&fixture, rival), REFUSAL_MESSAGE_TAKEN);
     CHECK_U64(fixture_apply(&fixture, outcome_command(1, "a", ACTION_FAILED)), REFUSAL_NONE);
     CHECK_U64(fixture_apply(&fixture, rival), REFUSAL_NONE);
@@ -171,6 +210,7 @@ int main(void)
         cmocka_unit_test(test_life),
         cmocka_unit_test(test_the_newest_are_kept),
         cmocka_unit_test(test_a_listing_is_settled_by_its_gateways),
+        cmocka_unit_test(test_a_message_is_of_one_entry),
         cmocka_unit_test(test_a_message_has_one_action_at_a_time),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

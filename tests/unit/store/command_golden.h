@@ -297,11 +297,13 @@
     "016a84010102a26d6503a56c6f63616c04a37768798301a16e0203038301c302a16503c3"},
 {{.type = COMMAND_REMEDY_ASK,
   .body.remedy_ask = {{TEXT("i"), TEXT("t"), TEXT("v"), TEXT("m"), TEXT("a"), TEXT("l"), TEXT("r")},
-                      REMEDY_RELEASE, {(struct slice[]){TEXT("n")}, 1}, TEXT("q"), 7}},
-    "018c84010102a26d6503a56c6f63616c04a377687985018701c4016902a17403a17604a16d05a16106a16c07a172"
-    "02030391a16e04a1710507"},
+                      REMEDY_RELEASE, {(struct slice[]){TEXT("n")}, 1}, TEXT("q"), 7, 3}},
+    "018c84010102a26d6503a56c6f63616c04a377687986018701c4016902a17403a17604a16d05a16106a16c07a172"
+    "02030391a16e04a17105070603"},
 {{.type = COMMAND_REMEDY_SETTLE, .body.remedy_settle = {7, {TEXT("n"), ACTION_UNKNOWN, TEXT("e")}}},
     "018d84010102a26d6503a56c6f63616c04a3776879820107028301a16e020403a165"},
+{{.type = COMMAND_JOIN_REFUSE, .body.join_refuse = {TEXT("t"), TEXT("n")}},
+    "019684010102a26d6503a56c6f63616c04a37768798201a17402a16e"},
 {{.type = COMMAND_DIRECTORY_ENABLE,
   .body.directory_enable = {{TEXT("u"), TEXT("c"), TEXT("n"), TEXT("s"), TEXT("b"), TEXT("t"), TEXT("f"),
                              true, TEXT("a"), TEXT("o"), TEXT("v"), 60}, 2}},

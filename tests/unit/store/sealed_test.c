@@ -393,6 +393,7 @@ static void live_cluster(struct life *life)
     STEP(life, MEMBER_SET, .member_set = {.node_id = NODE_B, .standing = STANDING_MEMBER});
     admit(life, "00000000000000c0", NODE_C, "C");
     step(life, token_command("00000000000000d0"));
+    STEP(life, JOIN_REFUSE, .join_refuse = {slice_of("00000000000000d0"), slice_of("D")});
     STEP(life, JOIN_TOKEN_REVOKE, .join_token_revoke = {slice_of("00000000000000d0")});
     STEP(life, SETTINGS_SET, .settings_set = {.voters = 3});
     STEP(life, MEMBER_QUARANTINE,
@@ -513,6 +514,7 @@ static void live_actions(struct life *life)
                         REMEDY_LIST,
                         {(struct slice[]){slice_of("esa1")}, 1},
                         {0},
+                        0,
                         0});
     STEP(life, REMEDY_SETTLE, .remedy_settle = {2, {slice_of("esa1"), ACTION_DONE, {0}}});
     STEP(life, APPLIANCES_NOTE,

@@ -13,6 +13,7 @@ export function remedyMethods(world: World) {
   let held: HeldMessage[] = [7, 8].map(id => ({
     appliance: 'esa1',
     id,
+    generation: 3,
     at: ago(id * 60_000),
     sender: 'billing@evil.example',
     recipients: ['ann@corp.test'],

@@ -36,8 +36,8 @@ function Confirm(props: Picked & { search: HeldSearch; done: () => void; onClose
   const { act, message, search } = props;
   const [reason, setReason] = useState('');
   const send = async () => {
-    const { appliance, id } = message;
-    const answer = await call(`quarantine.${act}`, { search: { ...search, appliance }, id, reason });
+    const { appliance, id, generation } = message;
+    const answer = await call(`quarantine.${act}`, { search: { ...search, appliance }, id, generation, reason });
     const bad = answer.state !== 'done';
     tell({ text: `${actionName(answer)} – ${word('action', answer.state)}`, helps: answer.error ?? '', bad });
     props.done();

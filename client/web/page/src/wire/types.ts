@@ -635,6 +635,7 @@ export interface HeldSearch {
 export interface HeldMessage {
   appliance: string;
   id: number;
+  generation: number;
   at?: Time;
   sender?: string;
   recipients?: string[];
@@ -771,8 +772,8 @@ export interface Methods {
   'dictionary.add': [{ observable: Observable; reason: string }, Answer];
   'dictionary.remove': [{ observable: Observable; reason: string }, Answer];
   'quarantine.search': [HeldSearch, HeldMessages];
-  'quarantine.release': [{ search: HeldSearch; id: number; reason: string }, Answer];
-  'quarantine.delete': [{ search: HeldSearch; id: number; reason: string }, Answer];
+  'quarantine.release': [{ search: HeldSearch; id: number; generation: number; reason: string }, Answer];
+  'quarantine.delete': [{ search: HeldSearch; id: number; generation: number; reason: string }, Answer];
   'pivot.actions': [{ after?: number; limit?: number }, { actions: Answer[] }];
 }
 

@@ -65,6 +65,7 @@ const verbs = Object.entries({
   're-encrypted': 're-encrypt',
   recorded: 'record',
   recovered: 'recover',
+  refused: 'refuse',
   registered: 'register',
   removed: 'remove',
   renewed: 'renew',

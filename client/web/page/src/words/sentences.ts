@@ -416,6 +416,7 @@ export const sentences = {
   did_join_token_create: ['created the join token {target}', '参加トークンを作成 {target}'],
   did_join_token_revoke: ['revoked the join token {target}', '参加トークンを取り消し {target}'],
   did_member_admit: ['added the member {target}', 'メンバー {target} を追加'],
+  did_join_refuse: ['refused the join of {target}', '{target} の参加を拒否'],
   did_member_set: ['updated the member {target}', 'メンバー {target} を更新'],
   did_member_remove: ['removed the member {target}', 'メンバー {target} を削除'],
   did_member_quarantine: ['took a member out of service: {target}', 'メンバーを停止: {target}'],
