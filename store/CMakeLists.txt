@@ -26,6 +26,7 @@ add_room(store
         rows/retention_row.c
         rows/rows.c
         rows/sealed_rows.c
+        search/index_excerpt.c
         search/inventory.c
         search/key_filter.c
         search/run_filter.c
@@ -91,6 +92,7 @@ add_room(store
         scrub.c
         selection.c
         selection_current.c
+        selection_time.c
         selection_top.c
         store.c
         unflushed.c

@@ -2,7 +2,7 @@
  * Leaving one record of each message in a set: the current one (see STORE_KEY_LATE).
  *
  * For each key the index lists the successors: records that replaced one with that key. Most
- * successors replace one earlier record for good, and these pairs are cached. The others are
+ * successors replace one earlier record for good, and these records are cached. The others are
  * examined anew each time, with all records of their serial and id: a revision that came too late
  * to replace anything, an id that the appliance used again, a dead letter that was retried.
  *
@@ -28,11 +28,15 @@
 /* Records that one transaction examines. */
 #define EXAMINE_MAX 4096U
 
-/* What a summary of revisions consists of. */
-struct replacement {
-    uint64_t successor;
-    uint64_t replaced;
+/* A summary of revisions covers successors, and consists of the records that they replaced. */
+struct replaced_word {
+    /* One more than a multiple of 64: the sequence of the lowest bit. */
+    uint64_t first;
+    uint64_t bits;
 };
+
+/* Successors that follow each other mostly replace records of the same few words. */
+#define RECENT_WORDS 8U
 
 struct pruning {
     struct selection *selection;
@@ -56,19 +60,30 @@ static int compare_segment(const void *sequence, const void *segment)
     return has_sequence(at, wanted) ? 0 : wanted < at->first ? -1 : 1;
 }
 
-static void drop(struct pruning *pruning, uint64_t sequence)
+static struct replaced_word word_of(uint64_t sequence)
+{
+    return (struct replaced_word){.first = (sequence - 1) / 64 * 64 + 1,
+                                  .bits = UINT64_C(1) << (sequence - 1) % 64};
+}
+
+static void drop_word(struct pruning *pruning, struct replaced_word word)
 {
     const struct selection *selection = pruning->selection;
     const struct segment *segment = &selection->segments[pruning->segment];
-    if (!has_sequence(segment, sequence)) {
-        segment = bsearch(&sequence, selection->segments, selection->segment_count, sizeof *segment,
-                          compare_segment);
+    if (!has_sequence(segment, word.first)) {
+        segment = bsearch(&word.first, selection->segments, selection->segment_count,
+                          sizeof *segment, compare_segment);
     }
     if (segment != NULL) {
-        uint64_t bit = sequence - segment->first;
         pruning->segment = (size_t)(segment - selection->segments);
-        pruning->set[pruning->segment * SEGMENT_WORDS + bit / 64] &= ~(UINT64_C(1) << bit % 64);
+        pruning->set[pruning->segment * SEGMENT_WORDS + (word.first - segment->first) / 64] &=
+            ~word.bits;
     }
+}
+
+static void drop(struct pruning *pruning, uint64_t sequence)
+{
+    drop_word(pruning, word_of(sequence));
 }
 
 static void check_time(const struct selection *selection, struct txn *txn)
@@ -173,6 +188,20 @@ static void examine_gap(struct pruning *pruning, struct txn *txn, uint64_t seque
     }
 }
 
+static bool add_replaced(struct buffer *content, uint64_t sequence)
+{
+    const struct replaced_word word = word_of(sequence);
+    struct replaced_word *words = (struct replaced_word *)(void *)content->data;
+    const size_t count = content->size / sizeof word;
+    for (size_t i = count; i-- > 0 && count - i <= RECENT_WORDS;) {
+        if (words[i].first == word.first) {
+            words[i].bits |= word.bits;
+            return true;
+        }
+    }
+    return buffer_append(content, &word, sizeof word);
+}
+
 /* Add the successor to the summary if what it replaced cannot change any more. An unindexed record
  * may still be retried without leaving a trace. */
 static void examine_successor(struct pruning *pruning, struct txn *txn, uint64_t sequence,
@@ -184,18 +213,16 @@ static void examine_successor(struct pruning *pruning, struct txn *txn, uint64_t
         examine_gap(pruning, txn, sequence);
         return;
     }
-    const struct replacement pair = {.successor = sequence,
-                                     .replaced = search_replaced(txn, sequence, &row, &replaced)};
+    const uint64_t before = search_replaced(txn, sequence, &row, &replaced);
     const bool is_indexed = sequence < pruning->selection->unindexed;
-    bool is_final = pair.replaced == 0;
+    bool is_final = before == 0;
     if ((row.flags & RECORD_FLAG_MOVED) != 0) {
         note_retried(pruning, txn, row.observed_at_ms);
         (void)examine_id(pruning, txn, &row);
-    } else if (pair.replaced != 0 && pair.replaced != sequence &&
-               replaced.observed_at_ms == row.observed_at_ms) {
-        is_final = is_indexed && buffer_append(&summary->content, &pair, sizeof pair);
-        drop(pruning, pair.replaced);
-    } else if (pair.replaced != 0) {
+    } else if (before != 0 && before != sequence && replaced.observed_at_ms == row.observed_at_ms) {
+        is_final = is_indexed && add_replaced(&summary->content, before);
+        drop(pruning, before);
+    } else if (before != 0) {
         is_final = !examine_id(pruning, txn, &row);
     }
     if (is_final && is_indexed) {
@@ -203,14 +230,27 @@ static void examine_successor(struct pruning *pruning, struct txn *txn, uint64_t
     }
 }
 
+/* Whether a selection that began later has added successors that this one does not have. */
+static bool is_ahead(const struct selection *selection, const struct summary *summary)
+{
+    const uint64_t bit = selection->last + 1 - summary->first;
+    const size_t word = (size_t)(bit / 64);
+    return bit < SEGMENT_SIZE &&
+           (summary->cover[word] >> bit % 64 != 0 ||
+            !bits_are_empty(&summary->cover[word + 1], SEGMENT_WORDS - word - 1));
+}
+
+/* Dead letters below the trimmed are examined one by one instead. */
 static void apply_summary(struct pruning *pruning, const struct summary *summary)
 {
-    const struct selection *selection = pruning->selection;
-    for (size_t at = 0; at < summary->content.size; at += sizeof(struct replacement)) {
-        struct replacement pair;
-        memcpy(&pair, summary->content.data + at, sizeof pair);
-        if (pair.successor <= selection->last && pair.replaced > selection->trimmed) {
-            drop(pruning, pair.replaced);
+    const uint64_t trimmed = pruning->selection->trimmed;
+    for (size_t at = 0; at < summary->content.size; at += sizeof(struct replaced_word)) {
+        struct replaced_word word;
+        memcpy(&word, summary->content.data + at, sizeof word);
+        if (word.first + 63 > trimmed) {
+            word.bits &=
+                word.first > trimmed ? UINT64_MAX : UINT64_MAX << (trimmed + 1 - word.first);
+            drop_word(pruning, word);
         }
     }
 }
@@ -223,16 +263,19 @@ static void examine_segment(struct pruning *pruning, uint64_t successors[SEGMENT
     struct selection *selection = pruning->selection;
     struct summary_cache *cache = &selection->store->summaries;
     struct selection_read read;
-    if (bits_count(successors, SEGMENT_WORDS) == 0 || !selection_read_begin(selection, &read)) {
+    if (bits_are_empty(successors, SEGMENT_WORDS) || !selection_read_begin(selection, &read)) {
         return;
     }
-    (void)summary_cache_find(cache, successors, UINT64_MAX, summary);
+    if (!summary_cache_get(cache, summary) || is_ahead(selection, summary)) {
+        memset(summary->cover, 0, sizeof summary->cover);
+        buffer_clear(&summary->content);
+    }
     apply_summary(pruning, summary);
     for (size_t word = 0; word < SEGMENT_WORDS; word++) {
         successors[word] &= ~summary->cover[word];
     }
     const uint64_t covered = bits_count(summary->cover, SEGMENT_WORDS);
-    if (bits_count(successors, SEGMENT_WORDS) > 0) {
+    if (!bits_are_empty(successors, SEGMENT_WORDS)) {
         check_time(selection, &read.txn);
     }
     for (size_t word = 0; word < SEGMENT_WORDS && !failed(read.txn.status); word++) {

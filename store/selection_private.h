@@ -30,9 +30,26 @@ bool selection_has_time(const struct selection *selection);
 uint64_t selection_sequence(const struct selection *selection, size_t word, unsigned bit);
 
 /* Set the bits of the records that have the key. With `replacing`, of those that may have replaced
- * a record with the key (search_index.h). NULL stands for any key, and also sets the bits of gaps. */
+ * a record with the key (search_index.h). NULL stands for any key, and also sets the bits of gaps.
+ * The range is empty, and begins with a segment. */
 void selection_mark(struct selection *selection, struct txn *txn, const struct index_key *key,
                     bool replacing, struct bit_range range);
+
+/* Mark the records with the key in `count` segments from `index` on, which follow each other. Expired records
+ * are marked, too, until the index is purged, unless `only_stored`. */
+void selection_mark_segments(struct selection *selection, const struct index_key *key,
+                             bool only_stored, size_t index, size_t count, uint64_t *words);
+
+/* Called with the index of a word that is not 0, and the time of each of its set bits. It runs
+ * inside a transaction, and must not call the store. */
+typedef void (*selection_times_visit)(void *context, size_t word, const uint64_t times_ms[64]);
+
+/* In selection_time.c. */
+void selection_times(struct selection *selection, const uint64_t *set, void *context,
+                     selection_times_visit visit);
+
+/* In selection_time.c. Take the records outside the window out of the set. */
+void selection_keep_window(struct selection *selection, uint64_t *set);
 
 /* In selection_current.c. Take the records that are not current, or gone, out of a set whose
  * records all have these keys. */

@@ -324,7 +324,7 @@ static size_t prepare_segment(struct selection *selection, const uint64_t *wante
  * cache is left to other summaries; more would push out those that were made first. */
 void selection_prepare_top(struct selection *selection, const struct top_list *lists, size_t count)
 {
-    const size_t room = selection->store->summaries.size_max / 2;
+    const size_t room = selection->store->summaries.of_records.size_max / 2;
     struct summary summary = {0};
     size_t used = 0;
     for (size_t segment = selection->segment_count; segment-- > 0 && used < room;) {

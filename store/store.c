@@ -247,7 +247,8 @@ struct status store_open(const struct store_options *options, struct store **out
     store->env_flags = options->read_only ? MDB_RDONLY | MDB_NOTLS : MDB_NOMETASYNC | MDB_NOTLS;
     store->map_size_max = options->map_size_max;
     store->outbox_max = options->outbox_max != 0 ? options->outbox_max : OUTBOX_MAX_LEVEL_2;
-    store->summaries.size_max = SUMMARY_CACHE_SIZE_MAX;
+    store->summaries.of_records.size_max = SUMMARY_CACHE_SIZE_MAX;
+    store->summaries.excerpts.size_max = SUMMARY_EXCERPTS_SIZE_MAX;
     store->blocks.size_max = BLOCK_CACHE_SIZE_MAX;
     if (!init_locks(store)) {
         free(store);

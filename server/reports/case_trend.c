@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "base/alloc.h"
+#include "base/bits.h"
 #include "base/clock.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -28,22 +29,16 @@ struct trend {
 };
 
 struct day_count {
-    const uint64_t *messages;
     const uint64_t *requests;
-    uint64_t since_ms;
     struct rpc_case_day *days;
 };
 
-static void add_to_days(void *context, size_t word, const uint64_t times_ms[64])
+static void add_to_day(void *context, size_t word, uint64_t bits, uint64_t day)
 {
     const struct day_count *count = context;
-    for (uint64_t left = count->messages[word]; left != 0; left &= left - 1) {
-        const int bit = __builtin_ctzll(left);
-        uint64_t day = (times_ms[bit] - count->since_ms) / DAY_MS;
-        if (day < RPC_CASE_DAYS) {
-            count->days[day].messages++;
-            count->days[day].requests += count->requests[word] >> bit & 1;
-        }
+    if (day < RPC_CASE_DAYS) {
+        count->days[day].messages += word_count_bits(bits);
+        count->days[day].requests += word_count_bits(bits & count->requests[word]);
     }
 }
 
@@ -51,12 +46,11 @@ static void add_to_days(void *context, size_t word, const uint64_t times_ms[64])
 static void count_days(struct trend *trend, const struct index_key *key, struct rpc_case_day *days)
 {
     struct arena arena = {0};
-    struct day_count count = {.since_ms = trend->now_ms - RPC_CASE_DAYS * DAY_MS + 1, .days = days};
-    struct selection selection =
-        report_selection_begin(&trend->report, &arena, count.since_ms, trend->now_ms);
-    count.messages = selection_messages(&selection, key, 1);
-    count.requests = report_requests(&selection, count.messages);
-    selection_times(&selection, count.messages, &count, add_to_days);
+    struct selection selection = report_selection_begin(
+        &trend->report, &arena, trend->now_ms - RPC_CASE_DAYS * DAY_MS + 1, trend->now_ms);
+    const uint64_t *messages = selection_messages(&selection, key, 1);
+    struct day_count count = {.requests = report_requests(&selection, messages), .days = days};
+    selection_steps(&selection, messages, DAY_MS, &count, add_to_day);
     report_selection_end(&trend->report, &selection);
 }
 

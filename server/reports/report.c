@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 
+#include "base/bits.h"
 #include "base/clock.h"
 #include "merge/message_merge.h"
 #include "report_archive.h"
@@ -150,46 +151,24 @@ struct stepping {
     const uint64_t *threat_delivered;
 };
 
-static uint64_t count_bits(uint64_t word)
-{
-    return word == 0 ? 0 : (uint64_t)__builtin_popcountll(word);
-}
-
 /* Each message has one class. */
-static void add_to_step(const struct stepping *stepping, size_t word, uint64_t bits,
-                        struct rpc_flow_step *step)
-{
-    step->clean += count_bits(bits & ~(stepping->graymail[word] | stepping->spam[word] |
-                                       stepping->refused[word] | stepping->threat[word]));
-    step->graymail += count_bits(bits & stepping->graymail[word]);
-    step->spam += count_bits(bits & stepping->spam[word]);
-    step->refused += count_bits(bits & stepping->refused[word]);
-    step->threat += count_bits(bits & stepping->threat[word]);
-    step->threat_delivered += count_bits(bits & stepping->threat_delivered[word]);
-}
-
-/* Most often the 64 messages of a word belong to one step. A message that was deleted meanwhile
- * has the time 0, and belongs to none. */
-static void add_to_steps(void *context, size_t word, const uint64_t times_ms[64])
+static void add_to_step(void *context, size_t word, uint64_t bits, uint64_t index)
 {
     const struct stepping *stepping = context;
-    const uint64_t from_ms = stepping->steps[0].at_ms;
-    uint64_t left = stepping->messages[word];
-    while (left != 0) {
-        const uint64_t index = (times_ms[__builtin_ctzll(left)] - from_ms) / stepping->step_ms;
-        const uint64_t at_ms = from_ms + index * stepping->step_ms;
-        uint64_t bits = 0;
-        for (unsigned bit = 0; bit < 64; bit++) {
-            bits |= (uint64_t)(times_ms[bit] - at_ms < stepping->step_ms) << bit;
-        }
-        if (index < stepping->count) {
-            add_to_step(stepping, word, bits & left, &stepping->steps[index]);
-        }
-        left &= ~bits;
+    if (index >= stepping->count) {
+        return;
     }
+    struct rpc_flow_step *step = &stepping->steps[index];
+    step->clean += word_count_bits(bits & ~(stepping->graymail[word] | stepping->spam[word] |
+                                            stepping->refused[word] | stepping->threat[word]));
+    step->graymail += word_count_bits(bits & stepping->graymail[word]);
+    step->spam += word_count_bits(bits & stepping->spam[word]);
+    step->refused += word_count_bits(bits & stepping->refused[word]);
+    step->threat += word_count_bits(bits & stepping->threat[word]);
+    step->threat_delivered += word_count_bits(bits & stepping->threat_delivered[word]);
 }
 
-/* The caller has set the steps and the messages. */
+/* The caller has set the messages, and steps that begin with the selection's window. */
 static void count_steps(struct selection *selection, const struct report_scope *scope,
                         struct stepping *stepping)
 {
@@ -198,7 +177,7 @@ static void count_steps(struct selection *selection, const struct report_scope *
     stepping->refused = report_class(selection, scope, stepping->messages, "refused");
     stepping->threat = report_class(selection, scope, stepping->messages, "threat");
     stepping->threat_delivered = report_disposition(selection, stepping->threat, MESSAGE_DELIVERED);
-    selection_times(selection, stepping->messages, stepping, add_to_steps);
+    selection_steps(selection, stepping->messages, stepping->step_ms, stepping, add_to_step);
 }
 
 void report_step(struct report *report, const struct report_scope *scope,

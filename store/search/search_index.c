@@ -10,6 +10,7 @@
 #include "rows/identity_pages.h"
 #include "search_block.h"
 #include "search_time.h"
+#include "summary_cache.h"
 
 #define ROUND ((uint64_t)4096) /* Sequences within which each level does one step. */
 
@@ -411,6 +412,7 @@ void search_index_trim(struct txn *txn, uint64_t sequence)
     if (sequence % ROUND != 0) {
         return;
     }
+    summary_cache_trim(txn->summaries, sequence);
     search_block_release(txn, sequence);
     delete_below(txn, times, trimmed, &left);
     delete_below(txn, spans, trimmed, &left);

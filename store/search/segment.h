@@ -6,8 +6,11 @@
 #ifndef STORE_SEGMENT_H
 #define STORE_SEGMENT_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+
+#include "base/bits.h"
 
 /* Sequences. Reading them all takes some 15 ms. */
 #define SEGMENT_SIZE ((uint64_t)16384)
@@ -31,6 +34,13 @@ struct bit_range {
     uint64_t last;
 };
 
+/* The sequences of the range from `first` to `last`, without words. */
+static inline struct bit_range range_clip(struct bit_range range, uint64_t first, uint64_t last)
+{
+    return (struct bit_range){.first = first > range.first ? first : range.first,
+                              .last = last < range.last ? last : range.last};
+}
+
 static inline void bit_set(uint64_t *words, uint64_t bit)
 {
     words[bit / 64] |= UINT64_C(1) << bit % 64;
@@ -48,9 +58,18 @@ static inline uint64_t bits_count(const uint64_t *words, size_t count)
 {
     uint64_t sum = 0;
     for (size_t i = 0; i < count; i++) {
-        sum += words[i] == 0 ? 0 : (uint64_t)__builtin_popcountll(words[i]);
+        sum += word_count_bits(words[i]);
     }
     return sum;
+}
+
+static inline bool bits_are_empty(const uint64_t *words, size_t count)
+{
+    uint64_t any = 0;
+    for (size_t i = 0; i < count; i++) {
+        any |= words[i];
+    }
+    return any == 0;
 }
 
 #endif

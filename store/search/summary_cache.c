@@ -1,5 +1,5 @@
 /*
- * A hash table of summaries, and a list of them in the order of their last use.
+ * A hash table of summaries, and lists of them in the order of their last use.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -22,39 +22,72 @@ struct cached_summary {
     char content[];
 };
 
-static struct cached_summary **bucket_of(struct summary_cache *cache, uint64_t first)
+/* The kinds of one segment are spread over so many buckets, which follow each other. */
+#define SEGMENT_BUCKETS 16U
+
+static struct cached_summary **bucket_of(struct summary_cache *cache, uint64_t first, uint64_t kind)
 {
-    return &cache->buckets[first / SEGMENT_SIZE % SUMMARY_BUCKETS];
+    const uint64_t number = first / SEGMENT_SIZE * SEGMENT_BUCKETS + kind % SEGMENT_BUCKETS;
+    return &cache->buckets[number % SUMMARY_BUCKETS];
+}
+
+static struct summary_list *list_of(struct summary_cache *cache, uint64_t kind)
+{
+    return (kind & SUMMARY_KIND_EXCERPT) != 0 ? &cache->excerpts : &cache->of_records;
 }
 
 static void link_entry(struct summary_cache *cache, struct cached_summary *entry)
 {
-    struct cached_summary **bucket = bucket_of(cache, entry->first);
+    struct cached_summary **bucket = bucket_of(cache, entry->first, entry->kind);
+    struct summary_list *list = list_of(cache, entry->kind);
     entry->next = *bucket;
     *bucket = entry;
     entry->newer = NULL;
-    entry->older = cache->newest;
-    *(cache->newest != NULL ? &cache->newest->newer : &cache->oldest) = entry;
-    cache->newest = entry;
-    cache->size += sizeof *entry + entry->content_size;
+    entry->older = list->newest;
+    *(list->newest != NULL ? &list->newest->newer : &list->oldest) = entry;
+    list->newest = entry;
+    list->size += sizeof *entry + entry->content_size;
 }
 
 static void unlink_entry(struct summary_cache *cache, const struct cached_summary *entry)
 {
-    struct cached_summary **at = bucket_of(cache, entry->first);
+    struct cached_summary **at = bucket_of(cache, entry->first, entry->kind);
+    struct summary_list *list = list_of(cache, entry->kind);
     while (*at != entry) {
         at = &(*at)->next;
     }
     *at = entry->next;
-    *(entry == cache->newest ? &cache->newest : &entry->newer->older) = entry->older;
-    *(entry == cache->oldest ? &cache->oldest : &entry->older->newer) = entry->newer;
-    cache->size -= sizeof *entry + entry->content_size;
+    *(entry == list->newest ? &list->newest : &entry->newer->older) = entry->older;
+    *(entry == list->oldest ? &list->oldest : &entry->older->newer) = entry->newer;
+    list->size -= sizeof *entry + entry->content_size;
 }
 
 static void drop_entry(struct summary_cache *cache, struct cached_summary *entry)
 {
     unlink_entry(cache, entry);
     free(entry);
+}
+
+static void shrink(struct summary_cache *cache, const struct summary_list *list, size_t size_max)
+{
+    for (struct cached_summary *at = list->oldest, *newer; list->size > size_max; at = newer) {
+        newer = at->newer;
+        drop_entry(cache, at);
+    }
+}
+
+/* `entry` may be NULL. */
+static bool copy_entry(struct summary_cache *cache, struct cached_summary *entry,
+                       struct summary *out)
+{
+    buffer_clear(&out->content);
+    if (entry == NULL || !buffer_append(&out->content, entry->content, entry->content_size)) {
+        return false;
+    }
+    memcpy(out->cover, entry->cover, sizeof out->cover);
+    unlink_entry(cache, entry);
+    link_entry(cache, entry);
+    return true;
 }
 
 static bool is_variant(const struct cached_summary *entry, const struct summary *summary)
@@ -69,8 +102,8 @@ static uint64_t distance_of(const uint64_t *cover, const uint64_t *wanted, uint6
     uint64_t distance = 0;
     for (size_t i = 0; i < SEGMENT_WORDS && surplus <= surplus_max; i++) {
         if (cover[i] != wanted[i]) {
-            surplus += (uint64_t)__builtin_popcountll(cover[i] & ~wanted[i]);
-            distance += (uint64_t)__builtin_popcountll(cover[i] ^ wanted[i]);
+            surplus += word_count_bits(cover[i] & ~wanted[i]);
+            distance += word_count_bits(cover[i] ^ wanted[i]);
         }
     }
     return surplus <= surplus_max ? distance : UINT64_MAX;
@@ -82,9 +115,9 @@ bool summary_cache_find(struct summary_cache *cache, const uint64_t wanted[SEGME
     struct cached_summary *best = NULL;
     uint64_t best_distance = UINT64_MAX;
     memset(out->cover, 0, sizeof out->cover);
-    buffer_clear(&out->content);
     (void)pthread_mutex_lock(&cache->lock);
-    for (struct cached_summary *at = *bucket_of(cache, out->first); at != NULL; at = at->next) {
+    for (struct cached_summary *at = *bucket_of(cache, out->first, out->kind); at != NULL;
+         at = at->next) {
         uint64_t distance =
             is_variant(at, out) ? distance_of(at->cover, wanted, surplus_max) : UINT64_MAX;
         if (distance < best_distance) {
@@ -92,12 +125,19 @@ bool summary_cache_find(struct summary_cache *cache, const uint64_t wanted[SEGME
             best_distance = distance;
         }
     }
-    bool found = best != NULL && buffer_append(&out->content, best->content, best->content_size);
-    if (found) {
-        memcpy(out->cover, best->cover, sizeof out->cover);
-        unlink_entry(cache, best);
-        link_entry(cache, best);
+    const bool found = copy_entry(cache, best, out);
+    (void)pthread_mutex_unlock(&cache->lock);
+    return found;
+}
+
+bool summary_cache_get(struct summary_cache *cache, struct summary *out)
+{
+    (void)pthread_mutex_lock(&cache->lock);
+    struct cached_summary *at = *bucket_of(cache, out->first, out->kind);
+    while (at != NULL && !is_variant(at, out)) {
+        at = at->next;
     }
+    const bool found = copy_entry(cache, at, out);
     (void)pthread_mutex_unlock(&cache->lock);
     return found;
 }
@@ -107,7 +147,8 @@ static void drop_variants(struct summary_cache *cache, const struct summary *sum
 {
     struct cached_summary *last = NULL;
     size_t count = 0;
-    for (struct cached_summary *at = *bucket_of(cache, summary->first); at != NULL; at = at->next) {
+    for (struct cached_summary *at = *bucket_of(cache, summary->first, summary->kind); at != NULL;
+         at = at->next) {
         if (is_variant(at, summary)) {
             last = at;
             count++;
@@ -121,6 +162,7 @@ static void drop_variants(struct summary_cache *cache, const struct summary *sum
 void summary_cache_put(struct summary_cache *cache, const struct summary *summary,
                        size_t variants_max)
 {
+    const struct summary_list *list = list_of(cache, summary->kind);
     struct cached_summary *entry = alloc_bytes(sizeof *entry + summary->content.size);
     if (entry == NULL) {
         return;
@@ -133,29 +175,47 @@ void summary_cache_put(struct summary_cache *cache, const struct summary *summar
         memcpy(entry->content, summary->content.data, summary->content.size);
     }
     (void)pthread_mutex_lock(&cache->lock);
-    if (summary->expired < cache->expired) {
+    if (summary->expired < cache->expired || summary->first + SEGMENT_SIZE - 1 <= cache->trimmed) {
         free(entry);
     } else {
         drop_variants(cache, summary, variants_max);
         link_entry(cache, entry);
     }
-    while (cache->size > cache->size_max) {
-        drop_entry(cache, cache->oldest);
-    }
+    shrink(cache, list, list->size_max);
     (void)pthread_mutex_unlock(&cache->lock);
 }
 
-void summary_cache_expire(struct summary_cache *cache, uint64_t sequence, uint64_t expired)
+/* Drop the segment's summaries that share a bucket with this kind. */
+static void drop_kinds(struct summary_cache *cache, uint64_t first, uint64_t kind)
 {
-    const uint64_t first = (sequence - 1) / SEGMENT_SIZE * SEGMENT_SIZE + 1;
-    (void)pthread_mutex_lock(&cache->lock);
-    cache->expired = expired;
-    for (struct cached_summary *at = *bucket_of(cache, first), *next; at != NULL; at = next) {
+    for (struct cached_summary *at = *bucket_of(cache, first, kind), *next; at != NULL; at = next) {
         next = at->next;
         if (at->first == first) {
             drop_entry(cache, at);
         }
     }
+}
+
+static void drop_segment(struct summary_cache *cache, uint64_t sequence)
+{
+    for (uint64_t kind = 0; kind < SEGMENT_BUCKETS; kind++) {
+        drop_kinds(cache, (sequence - 1) / SEGMENT_SIZE * SEGMENT_SIZE + 1, kind);
+    }
+}
+
+void summary_cache_expire(struct summary_cache *cache, uint64_t sequence, uint64_t expired)
+{
+    (void)pthread_mutex_lock(&cache->lock);
+    cache->expired = expired;
+    drop_segment(cache, sequence);
+    (void)pthread_mutex_unlock(&cache->lock);
+}
+
+void summary_cache_trim(struct summary_cache *cache, uint64_t sequence)
+{
+    (void)pthread_mutex_lock(&cache->lock);
+    cache->trimmed = sequence;
+    drop_segment(cache, sequence);
     (void)pthread_mutex_unlock(&cache->lock);
 }
 
@@ -163,8 +223,8 @@ void summary_cache_forget(struct summary_cache *cache)
 {
     (void)pthread_mutex_lock(&cache->lock);
     cache->expired = 0;
-    while (cache->oldest != NULL) {
-        drop_entry(cache, cache->oldest);
-    }
+    cache->trimmed = 0;
+    shrink(cache, &cache->of_records, 0);
+    shrink(cache, &cache->excerpts, 0);
     (void)pthread_mutex_unlock(&cache->lock);
 }

@@ -5,6 +5,9 @@
  * summary never becomes wrong: its reader compares the cover with the records that it wants, and
  * reads the rest. No answer depends on what is cached. Any thread may call.
  *
+ * An excerpt (index_excerpt.h) is a summary of the index instead. Making one takes a hundredth of
+ * the time, so excerpts have their own room, and never push other summaries out.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef STORE_SUMMARY_CACHE_H
@@ -17,10 +20,13 @@
 
 /* Bytes. Beyond it the summaries that were used least recently are dropped. */
 #define SUMMARY_CACHE_SIZE_MAX ((size_t)128 << 20U)
-#define SUMMARY_BUCKETS 4096U
+#define SUMMARY_EXCERPTS_SIZE_MAX ((size_t)64 << 20U)
+#define SUMMARY_BUCKETS 16384U
 
 /* Summaries of values have the kind of their keys. No key has kind 0. */
 #define SUMMARY_KIND_REVISIONS 0U
+/* Set in the kind of each excerpt. */
+#define SUMMARY_KIND_EXCERPT (UINT64_C(1) << 63U)
 
 struct summary {
     /* The segment's first sequence. */
@@ -33,17 +39,23 @@ struct summary {
     struct buffer content;
 };
 
-/* Begins as zero, with `lock` initialised and `size_max` set. */
-struct summary_cache {
-    pthread_mutex_t lock;
+struct summary_list {
     size_t size_max;
     size_t size;
-    /* A summary of an earlier state may have values of deleted records, and is not kept. */
-    uint64_t expired;
-    struct cached_summary *buckets[SUMMARY_BUCKETS];
     /* In the order of their last use. */
     struct cached_summary *newest;
     struct cached_summary *oldest;
+};
+
+/* Begins as zero, with `lock` initialised and each `size_max` set. */
+struct summary_cache {
+    pthread_mutex_t lock;
+    struct summary_list of_records;
+    struct summary_list excerpts;
+    /* A summary of an earlier state may have values of deleted records, and is not kept. */
+    uint64_t expired;
+    uint64_t trimmed;
+    struct cached_summary *buckets[SUMMARY_BUCKETS];
 };
 
 /* Among the summaries of `out`'s segment and kind that cover at most `surplus_max` records beyond
@@ -52,12 +64,19 @@ struct summary_cache {
 bool summary_cache_find(struct summary_cache *cache, const uint64_t wanted[SEGMENT_WORDS],
                         uint64_t surplus_max, struct summary *out);
 
+/* Copy the summary of `out`'s segment and kind, of which there is at most one. False if there is
+ * none or memory runs out; the cover is then untouched. */
+bool summary_cache_get(struct summary_cache *cache, struct summary *out);
+
 /* Keep a copy, if there is memory. At most `variants_max` of one segment and kind are kept. */
 void summary_cache_put(struct summary_cache *cache, const struct summary *summary,
                        size_t variants_max);
 
 /* Drop the summaries of this sequence's segment, because records of it were deleted: `expired` in all so far. */
 void summary_cache_expire(struct summary_cache *cache, uint64_t sequence, uint64_t expired);
+
+/* The same, because all up to this sequence was trimmed. */
+void summary_cache_trim(struct summary_cache *cache, uint64_t sequence);
 
 /* When the store gets another state. */
 void summary_cache_forget(struct summary_cache *cache);

@@ -61,12 +61,14 @@ uint64_t selection_count(const struct selection *selection, const uint64_t *set)
 uint64_t selection_count_both(const struct selection *selection, const uint64_t *one,
                               const uint64_t *other);
 
-/* Called with the index of a word that is not 0, and the time of each of its set bits. It runs
- * inside a transaction, and must not call the store. */
-typedef void (*selection_times_visit)(void *context, size_t word, const uint64_t times_ms[64]);
+/* Called with some members of one word of the set that all lie in one step. It may run inside a
+ * transaction, and must not call the store. */
+typedef void (*selection_step_visit)(void *context, size_t word, uint64_t bits, uint64_t step);
 
-void selection_times(struct selection *selection, const uint64_t *set, void *context,
-                     selection_times_visit visit);
+/* Visit each member once, unless it is deleted meanwhile. Step 0 begins at the window's `since_ms`;
+ * `step_ms` is not 0. */
+void selection_steps(struct selection *selection, const uint64_t *set, uint64_t step_ms,
+                     void *context, selection_step_visit visit);
 
 /* The newest message of a set, by time and then by sequence. Zero if the set is empty. */
 struct record_position selection_newest(struct selection *selection, const uint64_t *set);

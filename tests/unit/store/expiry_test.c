@@ -513,10 +513,12 @@ static uint64_t size_of_mail(size_t requests)
     }
     CHECK_OK(store_flush(world.fixture.store));
     compare_counts(0);
-    CHECK(world.fixture.store->summaries.size > 0);
+    CHECK(world.fixture.store->summaries.of_records.size > 0);
+    CHECK(requests == 0 || world.fixture.store->summaries.excerpts.size > 0);
     pass_hours(48);
     expire();
-    CHECK(requests == 0 || world.fixture.store->summaries.size == 0);
+    CHECK(requests == 0 || world.fixture.store->summaries.of_records.size == 0);
+    CHECK_U64(world.fixture.store->summaries.excerpts.size, 0);
     purge_all();
     CHECK_U64(count_of(RETENTION_MAIL), 2000);
     compare();

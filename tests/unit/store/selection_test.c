@@ -19,6 +19,8 @@
 /* Logs are fed in pieces of so many messages. */
 #define PIECE 10000U
 
+#define STEPS_MAX 200U
+
 enum kind {
     /* A long tail, and campaigns. */
     KIND_SKEWED = 1,
@@ -193,8 +195,16 @@ struct question {
     size_t limit;
 };
 
+/* Of the window's steps: a fraction of it, or longer than an hour. */
+static uint64_t step_ms_of(const struct question *question)
+{
+    return question->until_ms != 0 ? (question->until_ms - question->since_ms) / 7 + 1 : 5432100;
+}
+
 struct truth {
     uint64_t messages;
+    uint64_t threats;
+    uint64_t steps[STEPS_MAX];
     struct record_position newest;
     uint32_t counts[VALUES];
 };
@@ -211,6 +221,8 @@ static struct truth *count_plainly(const struct question *question)
             continue;
         }
         truth.messages++;
+        truth.threats += entry->values[KIND_CLASS];
+        truth.steps[(entry->time_ms - question->since_ms) / step_ms_of(question)]++;
         truth.counts[entry->values[question->kind]]++;
         if (entry->time_ms >= truth.newest.time_ms) {
             truth.newest = (struct record_position){entry->time_ms, sequence};
@@ -251,6 +263,28 @@ static uint64_t *select_messages(const struct question *question, struct arena *
     return selection_messages(selection, &threat, question->threats_only);
 }
 
+static void add_to_step(void *context, size_t word, uint64_t bits, uint64_t step)
+{
+    uint64_t *steps = context;
+    (void)word;
+    CHECK(step < STEPS_MAX);
+    steps[step] += (uint64_t)__builtin_popcountll(bits);
+}
+
+static void check_flow(struct selection *selection, const uint64_t *set,
+                       const struct question *question, const struct truth *truth)
+{
+    const struct index_key others = {.kind = KIND_CLASS, .value = slice_of("000000")};
+    uint64_t steps[STEPS_MAX] = {0};
+    CHECK_U64(selection_narrow(selection, set, &others, selection_new_set(selection)),
+              truth->messages - truth->threats);
+    selection_steps(selection, set, step_ms_of(question), steps, add_to_step);
+    CHECK_OK(selection->status);
+    for (size_t i = 0; i < STEPS_MAX; i++) {
+        CHECK_U64(steps[i], truth->steps[i]);
+    }
+}
+
 static void check_top(struct question question)
 {
     struct arena arena = {0};
@@ -261,6 +295,7 @@ static void check_top(struct question question)
     CHECK_OK(selection.status);
     CHECK_U64(selection_count(&selection, set), truth->messages);
     CHECK_U64(selection_newest(&selection, set).sequence, truth->newest.sequence);
+    check_flow(&selection, set, &question, truth);
     CHECK(top.is_exact);
     for (size_t i = 0; i < question.limit; i++) {
         char text[16];
@@ -288,7 +323,8 @@ static void test_any_window(void **state)
 {
     (void)state;
     check_some(12);
-    CHECK(world.fixture.store->summaries.size > 0);
+    CHECK(world.fixture.store->summaries.of_records.size > 0);
+    CHECK(world.fixture.store->summaries.excerpts.size > 0);
 }
 
 static void test_flat_values(void **state)
@@ -357,10 +393,13 @@ static void test_small_cache(void **state)
 {
     struct summary_cache *cache = &world.fixture.store->summaries;
     (void)state;
-    cache->size_max = 40000;
+    summary_cache_forget(cache);
+    cache->of_records.size_max = cache->excerpts.size_max = 40000;
     check_top((struct question){.kind = KIND_SKEWED, .threats_only = true, .limit = 20});
-    CHECK(cache->size > 0 && cache->size <= cache->size_max);
-    cache->size_max = SUMMARY_CACHE_SIZE_MAX;
+    CHECK(cache->of_records.size > 0 && cache->of_records.size <= cache->of_records.size_max);
+    CHECK(cache->excerpts.size > 0 && cache->excerpts.size <= cache->excerpts.size_max);
+    cache->of_records.size_max = SUMMARY_CACHE_SIZE_MAX;
+    cache->excerpts.size_max = SUMMARY_EXCERPTS_SIZE_MAX;
 }
 
 static void test_serials_and_oldest(void **state)
@@ -430,9 +469,131 @@ static void test_pages_by_time(void **state)
     CHECK(check_pages(&rare, 100, rare_count) > 0);
 }
 
-/* What is cached from before stays in use. */
+/* ---- What is cached, and a state that changes ---- */
+
+/* A later selection caches revisions that the earlier one must not know. */
+static void test_earlier_selection(void **state)
+{
+    const struct question all = {.kind = KIND_SKEWED, .limit = 1};
+    const uint64_t messages = count_plainly(&all)->messages;
+    struct arena arena = {0};
+    struct selection earlier;
+    (void)state;
+    (void)select_messages(&all, &arena, &earlier);
+    add_revisions(600);
+    store_added();
+    check_top(all);
+    CHECK_U64(selection_count(&earlier, selection_messages(&earlier, NULL, 0)), messages);
+    arena_release(&arena);
+}
+
+static bool has_revisions_cached(uint64_t first)
+{
+    struct summary summary = {.first = first, .kind = SUMMARY_KIND_REVISIONS};
+    const bool found = summary_cache_get(&world.fixture.store->summaries, &summary);
+    buffer_release(&summary.content);
+    return found;
+}
+
+static void test_trimmed_segment_is_not_kept(void **state)
+{
+    struct summary_cache *cache = &world.fixture.store->summaries;
+    const uint64_t first = (world.trimmed / SEGMENT_SIZE + 1) * SEGMENT_SIZE + 1;
+    const struct summary late = {.first = first, .kind = SUMMARY_KIND_REVISIONS};
+    (void)state;
+    summary_cache_forget(cache);
+    summary_cache_put(cache, &late, 1);
+    CHECK(has_revisions_cached(first));
+    trim(first + SEGMENT_SIZE - 1);
+    CHECK(!has_revisions_cached(first));
+    summary_cache_put(cache, &late, 1);
+    CHECK(!has_revisions_cached(first));
+}
+
+/* One segment of records with one key, which index_rekey has not seen. */
+static void open_segment(struct fixture *fixture, const struct index_key *key, uint64_t time_ms)
+{
+    static struct record_put records[SEGMENT_SIZE / 64];
+    static char ids[SEGMENT_SIZE / 64][16];
+    const size_t count = sizeof records / sizeof records[0];
+    struct index_key keys[] = {*key};
+    struct command init = cluster_init_command();
+    const struct command convert = {.type = COMMAND_INDEX_CONVERT,
+                                    .body.index_convert = {.seed = 77, .steps = 1}};
+    const struct command put = {.type = COMMAND_RECORDS_PUT,
+                                .body.records_put.records = {.items = records, .count = count}};
+    fixture_open(fixture);
+    init.body.cluster_init.member.level = STORE_LEVEL_REKEY;
+    CHECK_U64(fixture_apply(fixture, init), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(fixture, convert), REFUSAL_NONE);
+    for (uint32_t number = 0; number < SEGMENT_SIZE;) {
+        for (size_t i = 0; i < count; i++, number++) {
+            records[i] = (struct record_put){.kind = 1,
+                                             .serial = slice_of("usual"),
+                                             .id = value_text(number, ids[i]),
+                                             .observed_at_ms = time_ms + number,
+                                             .body = slice_of("body"),
+                                             .keys = {.items = keys, .count = 1}};
+        }
+        CHECK_U64(fixture_apply(fixture, put), REFUSAL_NONE);
+    }
+    CHECK_OK(store_flush(fixture->store));
+}
+
+/* The first record loses its key. */
+static void rekey_segment(struct fixture *fixture)
+{
+    struct record_rekey first = {.sequence = 1};
+    struct command rekey = {.type = COMMAND_INDEX_REKEY,
+                            .body.index_rekey = {.through = SEGMENT_SIZE,
+                                                 .records = {.items = &first, .count = 1},
+                                                 .steps = STORE_CONVERT_MAX}};
+    do {
+        CHECK_U64(fixture_apply(fixture, rekey), REFUSAL_NONE);
+        rekey.body.index_rekey.after = SEGMENT_SIZE;
+        rekey.body.index_rekey.records.count = 0;
+    } while (fixture->outcome.value == 0);
+    CHECK_OK(store_flush(fixture->store));
+}
+
+static uint64_t count_since(struct fixture *fixture, const struct index_key *key, uint64_t since_ms)
+{
+    const struct record_query query = {.keys = {*key}, .key_count = 1, .since_ms = since_ms};
+    uint64_t count = 0;
+    CHECK_OK(count_messages(fixture->store, &query, &count));
+    return count;
+}
+
+static void test_new_keys_and_images(void **state)
+{
+    const struct index_key ours = {.kind = KIND_CLASS, .value = slice_of("ours")};
+    const struct index_key theirs = {.kind = KIND_CLASS, .value = slice_of("theirs")};
+    struct fixture fixture;
+    struct fixture other;
+    char path[SCRATCH_PATH_SIZE + 16];
+    (void)state;
+    open_segment(&fixture, &ours, 1000);
+    CHECK_U64(count_since(&fixture, &ours, 0), SEGMENT_SIZE);
+    rekey_segment(&fixture);
+    CHECK_U64(count_since(&fixture, &ours, 0), SEGMENT_SIZE - 1);
+    CHECK_U64(count_since(&fixture, &ours, 9000), SEGMENT_SIZE - 8000);
+    CHECK(fixture.store->summaries.excerpts.size > 0);
+
+    open_segment(&other, &theirs, 5000);
+    rekey_segment(&other);
+    (void)snprintf(path, sizeof path, "%s/image", fixture.directory);
+    fixture_write_image(&other, path);
+    CHECK_OK(store_image_install(fixture.store, path, 0));
+    CHECK_U64(count_since(&fixture, &ours, 0), 0);
+    CHECK_U64(count_since(&fixture, &theirs, 9000), SEGMENT_SIZE - 4000);
+    fixture_close(&other);
+    fixture_close(&fixture);
+}
+
+/* What is cached from before stays in use. The second round fills a segment. */
 static void test_revisions_and_trims(void **state)
 {
+    const uint64_t before = world.last;
     (void)state;
     check_some(0);
     for (int round = 0; round < 3; round++) {
@@ -441,15 +602,23 @@ static void test_revisions_and_trims(void **state)
         trim(world.trimmed + (round == 0 ? 300 : 12345));
         check_some(3);
     }
+    CHECK(world.last / SEGMENT_SIZE > before / SEGMENT_SIZE);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_any_window),    cmocka_unit_test(test_flat_values),
-        cmocka_unit_test(test_without_time),  cmocka_unit_test(test_prepared_list_needs_no_reading),
-        cmocka_unit_test(test_small_cache),   cmocka_unit_test(test_serials_and_oldest),
-        cmocka_unit_test(test_pages_by_time), cmocka_unit_test(test_revisions_and_trims),
+        cmocka_unit_test(test_any_window),
+        cmocka_unit_test(test_flat_values),
+        cmocka_unit_test(test_without_time),
+        cmocka_unit_test(test_prepared_list_needs_no_reading),
+        cmocka_unit_test(test_small_cache),
+        cmocka_unit_test(test_serials_and_oldest),
+        cmocka_unit_test(test_pages_by_time),
+        cmocka_unit_test(test_earlier_selection),
+        cmocka_unit_test(test_revisions_and_trims),
+        cmocka_unit_test(test_trimmed_segment_is_not_kept),
+        cmocka_unit_test(test_new_keys_and_images),
     };
     return cmocka_run_group_tests(tests, open_world, close_world);
 }

@@ -1,0 +1,23 @@
+/*
+ * Counting the bits of a word.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef BASE_BITS_H
+#define BASE_BITS_H
+
+#include <stdint.h>
+
+/* Not every x86-64 processor has an instruction for this, so __builtin_popcountll() is a call. This
+ * is inlined, and loops over it are vectorised. */
+static inline uint64_t word_count_bits(uint64_t word)
+{
+    word -= word >> 1U & UINT64_C(0x5555555555555555);
+    word = (word & UINT64_C(0x3333333333333333)) + (word >> 2U & UINT64_C(0x3333333333333333));
+    word = (word + (word >> 4U)) & UINT64_C(0x0F0F0F0F0F0F0F0F);
+    word += word >> 8U;
+    word += word >> 16U;
+    return (word + (word >> 32U)) & 0x7FU;
+}
+
+#endif

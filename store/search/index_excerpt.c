@@ -1,0 +1,219 @@
+/*
+ * Making excerpts from the runs and the rows of times.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "index_excerpt.h"
+
+#include <string.h>
+
+#include "search_stretch.h"
+#include "search_time.h"
+
+/* The kind of a key's excerpt has the key's hash instead. */
+#define KIND_TIMES (SUMMARY_KIND_EXCERPT | UINT64_C(1) << RUN_HASH_BITS)
+
+/* Entries of a segment, on average. Fewer are read from the runs as fast as a set is copied. */
+#define FREQUENT_MIN 256U
+
+#define HOUR_MS UINT64_C(3600000)
+
+/* The last piece of a word takes all that is left. */
+#define WORD_PIECES_MAX 8U
+
+static bool is_settled(const struct txn *txn, const struct search_state *state, uint64_t first)
+{
+    return state->phase >= REKEY_CLEARING && first > txn->head->export.trimmed &&
+           first + SEGMENT_SIZE <= state->unindexed;
+}
+
+static void keep_excerpt(struct summary_cache *cache, const struct txn *txn,
+                         struct summary *excerpt)
+{
+    if (!failed(txn->status)) {
+        excerpt->expired = txn->head->export.expired;
+        summary_cache_put(cache, excerpt, 1);
+    }
+}
+
+/* ---- Keys ---- */
+
+/* Set the bit `entry - origin` for each entry from `low` to `high`, and add them to `*count`. True if
+ * the page ends with them. A word is collected in a register: setting its bits in memory one by one
+ * takes twice as long. */
+static bool mark_page(struct numbers entries, uint64_t low, uint64_t high, uint64_t origin,
+                      uint64_t *words, uint64_t *count)
+{
+    const size_t begin = numbers_below(&entries, low);
+    const size_t end = numbers_below(&entries, high + 1);
+    const uint64_t word_last = (high - origin) / 64;
+    uint64_t word = word_last;
+    uint64_t bits = 0;
+    for (size_t i = begin; i < end; i++) {
+        const uint64_t bit = numbers_get(&entries, i) - origin;
+        if (bit / 64 != word) {
+            words[word] |= bits;
+            bits = 0;
+            /* Entries that do not ascend must not lead outside the set. */
+            word = bit / 64 < word_last ? bit / 64 : word_last;
+        }
+        bits |= UINT64_C(1) << bit % 64;
+    }
+    words[word] |= bits;
+    *count += end - begin;
+    return end == entries.count;
+}
+
+/* `part` lies within the stretch. Returns how many entries there were. */
+static uint64_t mark_stretch(struct scan *scan, const struct stretch *stretch, uint64_t hash,
+                             struct bit_range range, struct bit_range part)
+{
+    const uint64_t first = run_entry(hash, part.first);
+    const uint64_t origin = first - (part.first - range.first);
+    const uint64_t low = first > stretch->from ? first : stretch->from;
+    const uint64_t high = run_entry(hash, part.last);
+    uint64_t count = 0;
+    struct run_page page;
+    bool more = low <= high && low < stretch->end && run_seek(scan, stretch->run, low, &page);
+    while (more) {
+        more = mark_page(page.entries, low, high, origin, range.words, &count) &&
+               run_next(scan, stretch->run, &page);
+    }
+    return count;
+}
+
+struct marking {
+    struct summary_cache *cache;
+    struct txn *txn;
+    const struct search_state *state;
+    uint64_t hash;
+    struct stretches stretches;
+    struct summary excerpt;
+};
+
+/* Returns how many entries there were. */
+static uint64_t mark_runs(const struct marking *marking, struct bit_range range)
+{
+    uint64_t count = 0;
+    struct scan scan;
+    scan_open(&scan, marking->txn, TABLE_SEARCH);
+    for (size_t i = 0; i < marking->stretches.count; i++) {
+        const struct stretch *stretch = &marking->stretches.items[i];
+        struct bit_range part = range_clip(range, stretch->first_sequence, stretch->last_sequence);
+        if (part.first <= part.last) {
+            count += mark_stretch(&scan, stretch, marking->hash, range, part);
+        }
+    }
+    scan_close(&scan);
+    return count;
+}
+
+/* Whether the segment that begins at `first` is settled, and wholly in the range. */
+static bool may_have_excerpt(const struct marking *marking, struct bit_range range, uint64_t first)
+{
+    return first + SEGMENT_SIZE - 1 <= range.last &&
+           is_settled(marking->txn, marking->state, first);
+}
+
+static uint64_t *words_from(struct bit_range range, uint64_t first)
+{
+    return range.words + (first - range.first) / 64;
+}
+
+/* Read segments without excerpts from the runs, and give them excerpts if the key is frequent. */
+static void mark_and_keep(struct marking *marking, struct bit_range range)
+{
+    if (range.first > range.last) {
+        return;
+    }
+    const uint64_t count = mark_runs(marking, range);
+    const size_t whole = (size_t)((range.last - range.first + 1) / SEGMENT_SIZE);
+    if (count < whole * FREQUENT_MIN) {
+        return;
+    }
+    for (uint64_t first = range.first; first <= range.last; first += SEGMENT_SIZE) {
+        if (may_have_excerpt(marking, range, first)) {
+            marking->excerpt.first = first;
+            memcpy(marking->excerpt.cover, words_from(range, first), sizeof marking->excerpt.cover);
+            keep_excerpt(marking->cache, marking->txn, &marking->excerpt);
+        }
+    }
+}
+
+void index_excerpt_mark(struct summary_cache *cache, struct txn *txn,
+                        const struct search_state *state, uint64_t hash, struct bit_range range)
+{
+    struct marking marking = {.cache = cache,
+                              .txn = txn,
+                              .state = state,
+                              .hash = hash,
+                              .stretches = stretches_find(txn, state),
+                              .excerpt.kind = SUMMARY_KIND_EXCERPT | hash};
+    struct bit_range left = range;
+    for (uint64_t first = range.first; first <= range.last; first += SEGMENT_SIZE) {
+        marking.excerpt.first = first;
+        if (may_have_excerpt(&marking, range, first) &&
+            summary_cache_get(cache, &marking.excerpt)) {
+            memcpy(words_from(range, first), marking.excerpt.cover, sizeof marking.excerpt.cover);
+            mark_and_keep(&marking, (struct bit_range){left.words, left.first, first - 1});
+            left.first = first + SEGMENT_SIZE;
+            left.words = words_from(range, left.first);
+        }
+    }
+    mark_and_keep(&marking, left);
+    buffer_release(&marking.excerpt.content);
+}
+
+/* ---- Times ---- */
+
+/* `times` are those of the word's block. */
+static bool add_pieces(const struct numbers *times, size_t word, struct buffer *out)
+{
+    struct time_piece pieces[WORD_PIECES_MAX];
+    size_t count = 0;
+    for (unsigned bit = 0; bit < 64; bit++) {
+        const uint64_t time_ms = numbers_get(times, (word * 64 + bit) % TIME_BLOCK);
+        size_t at = 0;
+        while (at < count && at + 1 < WORD_PIECES_MAX &&
+               pieces[at].lowest_ms / HOUR_MS != time_ms / HOUR_MS) {
+            at++;
+        }
+        if (at == count) {
+            pieces[count++] = (struct time_piece){.word = word, .lowest_ms = time_ms};
+        }
+        struct time_piece *piece = &pieces[at];
+        piece->bits |= UINT64_C(1) << bit;
+        piece->lowest_ms = time_ms < piece->lowest_ms ? time_ms : piece->lowest_ms;
+        piece->highest_ms = time_ms > piece->highest_ms ? time_ms : piece->highest_ms;
+    }
+    return buffer_append(out, pieces, count * sizeof pieces[0]);
+}
+
+static bool make_pieces(struct txn *txn, uint64_t first, struct buffer *out)
+{
+    struct search_time time = {.txn = txn};
+    bool done = true;
+    for (size_t word = 0; done && word < SEGMENT_WORDS; word++) {
+        const struct time_piece any = {.word = word, .bits = UINT64_MAX, .highest_ms = UINT64_MAX};
+        done = search_time_block(&time, first + word * 64) ? add_pieces(&time.times, word, out)
+                                                           : buffer_append(out, &any, sizeof any);
+    }
+    return done;
+}
+
+bool index_excerpt_times(struct summary_cache *cache, struct txn *txn, struct summary *out)
+{
+    struct search_state state;
+    out->kind = KIND_TIMES;
+    if (!search_state_get(txn, &state) || !is_settled(txn, &state, out->first)) {
+        return false;
+    }
+    if (summary_cache_get(cache, out)) {
+        return true;
+    }
+    if (!make_pieces(txn, out->first, &out->content)) {
+        return false;
+    }
+    keep_excerpt(cache, txn, out);
+    return true;
+}
