@@ -1,5 +1,5 @@
 /*
- * Makes the summaries that the page's reports of the last month need, before anybody asks: after a start, and as
+ * Makes the summaries that the usual reports of the last month need, before anybody asks: after a start, and as
  * records come in. Without them the first report reads every record (docs/adr/0011-search-index.md).
  *
  * SPDX-License-Identifier: Apache-2.0
