@@ -169,6 +169,8 @@ class Run(Comparison):
     def kill_node(self, machine: Machine) -> None:
         self.await_recovery()
         self.lose_node(machine.node)
+        wait_for("a feed says that it has changed to another node",
+                 lambda: any("now submitting to" in feed.journal.read_text() for feed in machine.feeds))
 
     def kill_leader(self, _machine: Machine) -> None:
         self.await_recovery()

@@ -29,7 +29,8 @@ NODES = 20
 VOTERS = 3
 BATCH = 10
 PAUSE_S = 0.25  # Between two batches of one feeder: they are to be there all the time, not to load.
-SETTINGS = {"election_timeout_ms": 600, "heartbeat_ms": 100, "join_timeout_s": 60, "voters": VOTERS,
+# An election that nobody asked for undoes the joins that are under way, and twenty nodes make the machine busy.
+SETTINGS = {"election_timeout_ms": 1000, "heartbeat_ms": 100, "join_timeout_s": 60, "voters": VOTERS,
             "log_level": "info", "snapshot_after_mib": 1}
 REFUSED = 3
 
