@@ -107,13 +107,16 @@ struct status codec_bad_field(const struct codec *codec, const struct codec_fiel
 
 #define REPEAT_SIZE_MIN 5 /* A reference takes up to 3 bytes. */
 #define REPEATS_MAX 64
+#define FIXSTR 0xA0U /* The header of a short text, with its size in the low bits. */
+#define FIXSTR_SIZE_MAX 31U
 
 /* CODEC_SHORT: where the values stand that a later one may refer to. */
 struct repeats {
     size_t places[REPEATS_MAX];
     size_t sizes[REPEATS_MAX];
     size_t count;
-    size_t gain; /* Bytes of the values that were replaced. */
+    uint64_t size_bits; /* A bit for each of the sizes, modulo 64: most values need no search. */
+    size_t gain;        /* Bytes of the values that were replaced. */
 };
 
 struct encoder {
@@ -132,11 +135,13 @@ static int shorten(struct encoder *encoder, size_t place)
     struct repeats *repeats = encoder->repeats;
     const char *bytes = encoder->out->data;
     const size_t size = encoder->out->size - place;
-    if (encoder->dialect != CODEC_SHORT || size < REPEAT_SIZE_MIN ||
-        repeats->gain + size > CODEC_SHORT_GAIN_MAX) {
+    if (size < REPEAT_SIZE_MIN || repeats->gain + size > CODEC_SHORT_GAIN_MAX) {
         return 0;
     }
-    for (size_t i = 0; i < repeats->count; i++) {
+    const uint64_t size_bit = UINT64_C(1) << size % 64;
+    const size_t candidates = (repeats->size_bits & size_bit) != 0 ? repeats->count : 0;
+    repeats->size_bits |= size_bit;
+    for (size_t i = 0; i < candidates; i++) {
         size_t distance = place - repeats->places[i];
         if (repeats->sizes[i] == size && distance <= INT16_MAX &&
             memcmp(bytes + repeats->places[i], bytes + place, size) == 0) {
@@ -155,15 +160,21 @@ static int shorten(struct encoder *encoder, size_t place)
 static int pack_number(struct encoder *encoder, uint64_t number)
 {
     size_t place = encoder->out->size;
-    return msgpack_pack_uint64(&encoder->packer, number) == 0 ? shorten(encoder, place) : -1;
+    int rv = msgpack_pack_uint64(&encoder->packer, number);
+    return rv == 0 && encoder->dialect == CODEC_SHORT ? shorten(encoder, place) : rv;
 }
 
 static int pack_text(struct encoder *encoder, struct slice text)
 {
     size_t place = encoder->out->size;
-    return msgpack_pack_str_with_body(&encoder->packer, text.data, text.size) == 0
-               ? shorten(encoder, place)
-               : -1;
+    int rv = -1;
+    if (text.size > FIXSTR_SIZE_MAX) {
+        rv = msgpack_pack_str_with_body(&encoder->packer, text.data, text.size);
+    } else if (buffer_append(encoder->out, &(uint8_t){(uint8_t)(FIXSTR | text.size)}, 1) &&
+               buffer_append(encoder->out, text.data, text.size)) {
+        rv = 0; /* Most texts and all names: the packer would make two indirect calls. */
+    }
+    return rv == 0 && encoder->dialect == CODEC_SHORT ? shorten(encoder, place) : rv;
 }
 
 static int pack_texts(struct encoder *encoder, const struct codec_list *list)
@@ -261,6 +272,7 @@ struct status codec_encode(const struct codec *codec, enum codec_dialect dialect
 {
     struct repeats repeats; /* Its tables need no zeros. */
     repeats.count = repeats.gain = 0;
+    repeats.size_bits = 0;
     struct encoder encoder = {.out = out, .repeats = &repeats, .dialect = dialect, .status = OK};
     size_t size_before = out->size;
     msgpack_packer_init(&encoder.packer, out, append_to_buffer);

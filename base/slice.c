@@ -49,18 +49,35 @@ static int utf8_tail(uint8_t first, uint8_t *low, uint8_t *high)
     return -1;
 }
 
-/* How many bytes from `at` on are ASCII without NUL, looked at eight at a time: most text is. */
-static size_t plain_size(const uint8_t *at, size_t left)
+/* Whether eight bytes are ASCII without NUL. A zero byte borrows, which sets its high bit. */
+static bool are_plain(uint64_t bytes)
 {
     const uint64_t ones = UINT64_C(0x0101010101010101);
+    return ((bytes | (bytes - ones)) & (ones << 7U)) == 0;
+}
+
+/* At least so many bytes from `at` on are ASCII without NUL, as most texts are throughout. */
+static size_t plain_size(const uint8_t *at, size_t left)
+{
+    uint64_t word;
+    uint32_t halves[2];
     size_t size = 0;
-    for (uint64_t word; left - size >= sizeof word; size += sizeof word) {
+    if (left < sizeof halves[0]) {
+        return 0;
+    }
+    if (left < sizeof word) {
+        memcpy(&halves[0], at, sizeof halves[0]);
+        memcpy(&halves[1], at + left - sizeof halves[1], sizeof halves[1]);
+        return are_plain((uint64_t)halves[0] << 32U | halves[1]) ? left : 0;
+    }
+    for (; left - size > sizeof word; size += sizeof word) {
         memcpy(&word, at + size, sizeof word);
-        if (((word | (word - ones)) & (ones << 7U)) != 0) {
-            break; /* A high bit, or a zero byte that borrowed: see which in single steps. */
+        if (!are_plain(word)) {
+            return size;
         }
     }
-    return size;
+    memcpy(&word, at + left - sizeof word, sizeof word); /* It may overlap the one before. */
+    return are_plain(word) ? left : size;
 }
 
 /* The size of the character at `at`; 0 if it is NUL, malformed or cut off. */

@@ -20,34 +20,6 @@ static void advance(struct slice *rest, size_t size)
     rest->size -= size;
 }
 
-bool scan_number(struct slice *rest, uint64_t max, uint64_t *out)
-{
-    const char *bytes = rest->data;
-    uint64_t number = 0;
-    size_t i = 0;
-    while (i < rest->size && bytes[i] >= '0' && bytes[i] <= '9') {
-        uint64_t digit = (uint64_t)(bytes[i] - '0');
-        if (number > (max - digit) / 10) {
-            return false;
-        }
-        number = number * 10 + digit;
-        i++;
-    }
-    if (i == 0) {
-        return false;
-    }
-    *out = number;
-    advance(rest, i);
-    return true;
-}
-
-void scan_blanks(struct slice *rest)
-{
-    while (rest->size > 0 && *bytes_of(rest) == ' ') {
-        advance(rest, 1);
-    }
-}
-
 bool scan_word(struct slice *rest, struct slice *out)
 {
     const char *bytes = rest->data;

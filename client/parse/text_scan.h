@@ -40,7 +40,25 @@ static inline bool scan_literal(struct slice *rest, const char *literal)
 }
 
 /* Decimal digits up to `max`; more than that is no number. */
-bool scan_number(struct slice *rest, uint64_t max, uint64_t *out);
+static inline bool scan_number(struct slice *rest, uint64_t max, uint64_t *out)
+{
+    const char *bytes = rest->data;
+    uint64_t number = 0;
+    size_t i = 0;
+    for (; i < rest->size && bytes[i] >= '0' && bytes[i] <= '9'; i++) {
+        uint64_t digit = (uint64_t)(bytes[i] - '0');
+        if (number > (max - digit) / 10) {
+            return false;
+        }
+        number = number * 10 + digit;
+    }
+    if (i == 0) {
+        return false;
+    }
+    *out = number;
+    *rest = (struct slice){.data = bytes + i, .size = rest->size - i};
+    return true;
+}
 
 /* Bytes up to the next blank or the end, at least one, and the blanks after them. */
 bool scan_word(struct slice *rest, struct slice *out);
@@ -72,7 +90,11 @@ bool scan_brackets(struct slice *rest, struct slice *out);
 /* A Python string, quoted by ' or ", to the last such quote of the line: what is within. */
 bool scan_quoted(struct slice *rest, struct slice *out);
 
-void scan_blanks(struct slice *rest);
+static inline void scan_blanks(struct slice *rest)
+{
+    while (scan_literal(rest, " ")) {
+    }
+}
 
 struct slice scan_trim(struct slice text); /* Without blanks at either end. */
 

@@ -47,6 +47,7 @@ struct collector {
     /* Of the list: the first key that was added, and a bit for each kind that was. */
     size_t first;
     uint32_t kinds;
+    uint64_t prints;   /* A bit for each key that was added, see print_of(). */
     uint32_t overflow; /* A bit for each kind of which a key was left out. */
     bool
         only_looks; /* Nothing is added; `seen` gets a bit for each key of the list that comes by. */
@@ -54,12 +55,22 @@ struct collector {
     bool no_memory;
 };
 
+/* One of 64 bits, the same for equal keys: most new keys need not be compared with the list. */
+static uint64_t print_of(enum record_key_kind kind, struct slice value)
+{
+    const uint8_t *bytes = value.data;
+    return UINT64_C(1) << (11U * kind + 7U * value.size + 3U * bytes[0] + bytes[value.size - 1]) %
+                              64;
+}
+
 static void collect(struct collector *to, enum record_key_kind kind, struct slice value)
 {
     if (value.size == 0) {
         return;
     }
-    bool may_repeat = to->only_looks || (to->kinds >> (unsigned)kind & 1U) != 0;
+    const uint64_t print = print_of(kind, value);
+    bool may_repeat =
+        to->only_looks || ((to->kinds >> (unsigned)kind & 1U) != 0 && (to->prints & print) != 0);
     for (size_t i = to->first; may_repeat && i < to->list->count; i++) {
         if (to->list->items[i].kind == kind && slice_equal(to->list->items[i].value, value)) {
             to->seen |= to->only_looks ? 1U << i : 0;
@@ -79,6 +90,7 @@ static void collect(struct collector *to, enum record_key_kind kind, struct slic
     to->list->items[to->list->count] = (struct record_key){.kind = kind, .value = kept};
     to->list->count++;
     to->kinds |= 1U << (unsigned)kind;
+    to->prints |= print;
     to->count++;
     to->size += value.size + to->key_cost;
 }

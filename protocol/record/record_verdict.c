@@ -113,10 +113,8 @@ static int lower(char letter)
     return letter >= 'A' && letter <= 'Z' ? letter - 'A' + 'a' : letter;
 }
 
-static bool fits(struct slice verdict, const char *pattern)
+static bool fits(const char *at, const char *end, const char *pattern)
 {
-    const char *at = verdict.data;
-    const char *end = at + verdict.size;
     for (; *pattern != '\0'; pattern++) {
         if (*pattern == '#') {
             return is_malicious_score(at, end);
@@ -134,10 +132,15 @@ const char *record_verdict_class(struct slice verdict)
     if (verdict.size == 0) {
         return NULL;
     }
-    int first = lower(*(const char *)verdict.data);
+    const char *at = verdict.data;
+    const char *end = at + verdict.size;
+    const char *after_word = skip_word(at, end);
+    /* Unrolled, the first letter of each row is a constant. This runs several times for each verdict. */
+#pragma GCC unroll 128
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         const char *begins = rows[i].begins;
-        if ((*begins == '*' || lower(*begins) == first) && fits(verdict, begins)) {
+        if (*begins == '*' ? fits(after_word, end, begins + 1)
+                           : lower(*begins) == lower(*at) && fits(at, end, begins)) {
             return rows[i].class;
         }
     }

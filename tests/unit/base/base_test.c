@@ -61,10 +61,15 @@ static void test_utf8(void **state)
         CHECK_U64(slice_is_text(slice_of(rows[i].text)), rows[i].good);
     }
     CHECK(!slice_is_text((struct slice){.data = "a\0b", .size = 3}));
-    for (size_t at = 0; at < 17; at++) { /* Wherever the zero byte stands. */
-        char text[] = "0123456789abcdef0";
-        text[at] = '\0';
-        CHECK(!slice_is_text((struct slice){.data = text, .size = 17}));
+    for (size_t at = 0; at < 25;
+         at++) { /* Wherever a bad byte is, in or after a text of any size. */
+        for (size_t size = 0; size <= 25; size++) {
+            char text[] = "0123456789abcdef012345678";
+            text[at] = '\0';
+            CHECK_U64(slice_is_text((struct slice){.data = text, .size = size}), at >= size);
+            text[at] = '\x80';
+            CHECK_U64(slice_is_text((struct slice){.data = text, .size = size}), at >= size);
+        }
     }
 }
 
