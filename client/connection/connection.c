@@ -54,6 +54,9 @@ struct connection {
     size_t taken;         /* Bytes of `in` that belong to the last reply. */
     bool taken_is_secret; /* They are wiped. */
     uint32_t next_id;
+    /* The request of the call that has begun, and the time by which its answer is due. */
+    uint32_t call_id;
+    uint64_t call_deadline_ms;
     struct slot slots[CONNECTION_IN_FLIGHT_MAX];
 };
 
@@ -438,27 +441,28 @@ static void fill_error(struct connection_error *error, uint64_t code, struct sli
     }
 }
 
-static struct status exchange(struct connection *connection,
-                              const struct connection_request *request,
-                              struct connection_reply *reply)
+static struct status ask(struct connection *connection, const struct connection_request *request)
 {
     struct status status = may_send(connection, request); /* May ask other nodes first. */
-    uint64_t deadline_ms = deadline_of(&request->options);
-    uint32_t id = 0;
-    status = failed(status) ? status : send_request(connection, request, &id);
-    if (failed(status)) {
-        return status;
-    }
-    status = receive_by(connection, deadline_ms, reply);
+    connection->call_deadline_ms = deadline_of(&request->options);
+    return failed(status) ? status : send_request(connection, request, &connection->call_id);
+}
+
+static struct status await_answer(struct connection *connection, struct connection_reply *reply)
+{
+    struct slot *slot = find_slot(connection, connection->call_id);
+    assert(slot != NULL);
+    const enum rpc_method method = slot->method;
+    struct status status = receive_by(connection, connection->call_deadline_ms, reply);
     if (status.code == STATUS_TIMEOUT) {
-        find_slot(connection, id)->given_up = true;
+        slot->given_up = true;
     }
-    return failed(status) ? explain_lost_answer(request->method, status) : OK;
+    return failed(status) ? explain_lost_answer(method, status) : OK;
 }
 
 /* A node on this machine was installed with this program; one elsewhere may be older. */
 static struct status check_version(struct connection *connection,
-                                   const struct connection_request *request, struct arena *arena)
+                                   const struct connection_request *request)
 {
     if (connection->options.address == NULL || connection->knows_level_2 ||
         request->params == NULL ||
@@ -466,26 +470,34 @@ static struct status check_version(struct connection *connection,
           rpc_needs_new_leader(request->method, request->params))) {
         return OK;
     }
-    const struct connection_request ask = {
+    const struct connection_request question = {
         .method = RPC_NODE_VERSION, .params = &(struct rpc_empty){0}, .options = request->options};
     struct connection_reply reply = {0};
     struct rpc_version node = {0};
-    struct status status = exchange(connection, &ask, &reply);
-    status = failed(status) ? status : connection_decode(&reply, arena, &node);
+    struct arena arena = {0};
+    struct status status = ask(connection, &question);
+    status = failed(status) ? status : await_answer(connection, &reply);
+    status = failed(status) ? status : connection_decode(&reply, &arena, &node);
     status = failed(status) ? status : rpc_check_level_2(&node);
+    arena_release(&arena);
     connection->knows_level_2 = !failed(status);
     return status;
 }
 
-struct status connection_call(struct connection *connection,
-                              const struct connection_request *request, struct arena *arena,
-                              void *result, struct connection_error *error)
+struct status connection_call_begin(struct connection *connection,
+                                    const struct connection_request *request)
 {
     assert(connection->broken || connection_in_flight(connection) == 0);
+    struct status status = check_version(connection, request);
+    return failed(status) ? status : ask(connection, request);
+}
+
+struct status connection_call_end(struct connection *connection, struct arena *arena, void *result,
+                                  struct connection_error *error)
+{
     struct connection_reply reply = {0};
     fill_error(error, RPC_OK, slice_of(""));
-    struct status status = check_version(connection, request, arena);
-    status = failed(status) ? status : exchange(connection, request, &reply);
+    struct status status = await_answer(connection, &reply);
     if (!failed(status)) {
         status = connection_decode(&reply, arena, result);
         if (reply.error != RPC_OK) {
@@ -497,4 +509,16 @@ struct status connection_call(struct connection *connection,
         fill_error(error, rpc_error_of_status(status.code), slice_of(status.message));
     }
     return status;
+}
+
+struct status connection_call(struct connection *connection,
+                              const struct connection_request *request, struct arena *arena,
+                              void *result, struct connection_error *error)
+{
+    struct status status = connection_call_begin(connection, request);
+    if (failed(status)) {
+        fill_error(error, rpc_error_of_status(status.code), slice_of(status.message));
+        return status;
+    }
+    return connection_call_end(connection, arena, result, error);
 }

@@ -20,6 +20,7 @@ struct feed_batch {
     size_t size;       /* Of the records in a request, at most. */
     size_t values;     /* Likewise. */
     uint64_t position; /* The lowest at which one of them begins in the log; UINT64_MAX: none. */
+    uint64_t last;     /* Set by the caller: none of them has a line beyond this position. */
 };
 
 void feed_batch_init(struct feed_batch *batch, size_t count_max);

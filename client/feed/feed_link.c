@@ -5,6 +5,7 @@
  */
 #include "feed_link.h"
 
+#include <assert.h>
 #include <poll.h>
 #include <stdio.h>
 
@@ -65,18 +66,33 @@ static void report_recovery(struct feed_link *link)
     link->stalled = false;
 }
 
+static struct status send_records(struct feed_link *link, const struct feed_batch *batch,
+                                  size_t from, size_t to)
+{
+    struct rpc_submit submit = {.feed = link->feed,
+                                .records = {.items = batch->records + from, .count = to - from},
+                                .inexact_times = link->inexact_times};
+    struct connection_request request = {.method = RPC_RECORDS_SUBMIT, .params = &submit};
+    struct status status = connect_again(link);
+    return failed(status) ? status : connection_call_begin(link->connection, &request);
+}
+
+void feed_link_begin(struct feed_link *link, const struct feed_batch *batch)
+{
+    assert(!link->has_begun && batch->count > 0);
+    link->begun = send_records(link, batch, 0, batch->count);
+    link->has_begun = true;
+}
+
 static struct status try_once(struct feed_link *link, const struct feed_batch *batch, size_t from,
                               size_t to)
 {
     struct arena arena = {0};
-    struct rpc_submit submit = {.feed = link->feed,
-                                .records = {.items = batch->records + from, .count = to - from},
-                                .inexact_times = link->inexact_times};
     struct rpc_submitted submitted = {0};
-    struct connection_request request = {.method = RPC_RECORDS_SUBMIT, .params = &submit};
-    struct status status = connect_again(link);
+    struct status status = link->has_begun ? link->begun : send_records(link, batch, from, to);
+    link->has_begun = false;
     if (!failed(status)) {
-        status = connection_call(link->connection, &request, &arena, &submitted, NULL);
+        status = connection_call_end(link->connection, &arena, &submitted, NULL);
     }
     if (!failed(status)) {
         report_recovery(link);

@@ -34,6 +34,8 @@ struct feed_link {
     struct slice feed;                 /* What the records come from. */
     uint64_t give_up_after_ms;         /* Of fruitless tries, one after the other; 0: never. */
     const volatile sig_atomic_t *stop; /* Non-zero: give up at once. */
+    bool has_begun;                    /* feed_link_begin() awaits its feed_link_submit(), */
+    struct status begun;               /* which learns here whether the batch was sent. */
 
     uint64_t accepted;
     uint64_t duplicates;
@@ -44,6 +46,10 @@ struct feed_link {
 };
 
 void feed_link_close(struct feed_link *link);
+
+/* Send a batch without waiting, so that the caller can read on while the cluster stores it. The link's next call
+ * must be feed_link_submit() with the same batch: it takes the answer, and tries again if need be. */
+void feed_link_begin(struct feed_link *link, const struct feed_batch *batch);
 
 /* All records of the batch are with the cluster, or counted as rejected. Fails with STATUS_TIMEOUT
  * when told to stop, or as the last try did; then part of the batch may be with the cluster. */

@@ -9,6 +9,8 @@
  * reading some lines again. At the end of input, messages that are still open are submitted as
  * incomplete; the checkpoint stays before them, so that a later run finds the rest of their lines.
  *
+ * While the cluster stores one batch of a file's records, the next is read. Only one is in flight, so their order is kept.
+ *
  * With --listen, the log is a folder that a thread writes received syslog into (syslog_server.h).
  *
  * A message of which this receiver has missed the beginning is delayed a little, so that a second
@@ -19,6 +21,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <errno.h>
+#include <malloc.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -55,6 +58,9 @@
 #define AWAITING_SIZE_MAX (UINT64_C(256) << 20) /* Bytes that are kept for a silent appliance. */
 #define EXIT_NO_SUCH_LOG 7                      /* The file is another one than was said. */
 
+/* Freed memory that stays with the process. Otherwise the kernel maps and zeroes it anew for each batch. */
+#define KEPT_MEMORY_SIZE (16 << 20)
+
 static volatile sig_atomic_t stop;
 
 struct feed {
@@ -64,7 +70,7 @@ struct feed {
     struct log_follow *follow;          /* NULL: standard input. */
     struct input *input;
     struct feed_batch batch;
-    uint64_t batch_last;     /* No record of the batch has a line beyond this position. */
+    struct feed_batch sent;  /* The batch before it, whose answer has not been taken yet. */
     struct feed_batch parts; /* Delayed records. */
     uint64_t parts_due_ms;
     struct feed_link link;
@@ -125,22 +131,56 @@ static struct status submit_parts(struct feed *feed)
     return status;
 }
 
-static struct status submit(struct feed *feed)
+/* The cluster has the batch when this succeeds. */
+static struct status settle(struct feed *feed, struct feed_batch *batch)
 {
-    struct status status = clock_monotonic_ms() >= feed->parts_due_ms ? submit_parts(feed) : OK;
     uint64_t rejected = feed->link.rejected;
-    if (!failed(status) && !feed->options.dry_run) {
-        status = feed_link_submit(&feed->link, &feed->batch);
-    }
+    struct status status = feed->options.dry_run ? OK : feed_link_submit(&feed->link, batch);
     if (!failed(status) && feed->link.rejected > rejected && feed->follow != NULL) {
-        status = log_follow_keep(feed->follow, feed->batch.position, feed->batch_last,
-                                 LOG_KEEP_REJECTED);
+        status = log_follow_keep(feed->follow, batch->position, batch->last, LOG_KEEP_REJECTED);
     }
     if (!failed(status)) {
-        feed_batch_clear(&feed->batch);
+        feed_batch_clear(batch);
+    }
+    return status;
+}
+
+/* All that goes before the current batch. */
+static struct status submit_earlier(struct feed *feed)
+{
+    struct status status = settle(feed, &feed->sent);
+    bool are_parts_due = clock_monotonic_ms() >= feed->parts_due_ms;
+    return failed(status) || !are_parts_due ? status : submit_parts(feed);
+}
+
+static struct status submit(struct feed *feed)
+{
+    struct status status = submit_earlier(feed);
+    status = failed(status) ? status : settle(feed, &feed->batch);
+    if (!failed(status)) {
         send_report(feed, false);
     }
     return status;
+}
+
+/* Standard input may block for long, and a batch that failed would not be tried again meanwhile. */
+static struct status send_ahead(struct feed *feed)
+{
+    if (feed->follow == NULL || feed->options.dry_run) {
+        return submit(feed);
+    }
+    bool has_sent = feed->sent.count > 0;
+    struct status status = submit_earlier(feed);
+    if (failed(status)) {
+        return status;
+    }
+    if (has_sent) {
+        send_report(feed, false);
+    }
+    feed->sent = feed->batch;
+    feed_batch_init(&feed->batch, feed->options.batch);
+    feed_link_begin(&feed->link, &feed->sent);
+    return OK;
 }
 
 static struct status print(struct feed *feed, const struct message_record *record)
@@ -183,10 +223,10 @@ static struct status on_record(void *context, const struct message_record *recor
     }
     struct status status = feed_batch_add(&feed->batch, record, position);
     if (status.code == STATUS_FULL) {
-        status = submit(feed);
+        status = send_ahead(feed);
         status = failed(status) ? status : feed_batch_add(&feed->batch, record, position);
     }
-    feed->batch_last = feed->follow == NULL ? 0 : log_follow_position(feed->follow) - 1;
+    feed->batch.last = feed->follow == NULL ? 0 : log_follow_position(feed->follow) - 1;
     return status;
 }
 
@@ -228,6 +268,7 @@ static struct status save(struct feed *feed)
     }
     uint64_t unsafe =
         feed->parts.position < feed->batch.position ? feed->parts.position : feed->batch.position;
+    unsafe = feed->sent.position < unsafe ? feed->sent.position : unsafe;
     struct status status = input_checkpoint(feed->input, unsafe, &position, &bytes);
     position = position < feed->position_min ? feed->position_min : position;
     uint64_t now_ms = clock_monotonic_ms();
@@ -244,6 +285,8 @@ static struct status save(struct feed *feed)
 
 static struct feed_summary summary_of(struct feed *feed, struct status outcome)
 {
+    bool is_zone_guessed =
+        !feed->options.zone_is_given && input_counts(feed->input)->times_guessed > 0;
     return (struct feed_summary){
         .log = input_counts(feed->input),
         .files = feed->follow != NULL ? log_follow_counts(feed->follow) : NULL,
@@ -251,7 +294,7 @@ static struct feed_summary summary_of(struct feed *feed, struct status outcome)
         .syslog = feed->syslog_counts,
         .outcome = outcome,
         .took_ms = clock_monotonic_ms() - feed->start_ms,
-        .zone = input_counts(feed->input)->times_guessed > 0 ? time_zone_name() : NULL,
+        .zone = is_zone_guessed ? time_zone_name() : NULL,
     };
 }
 
@@ -460,6 +503,7 @@ static struct status unblock_spool(struct feed *feed)
         return OK;
     }
     struct status status = input_flush(feed->input);
+    status = failed(status) ? status : settle(feed, &feed->sent);
     status = failed(status) ? status : submit_parts(feed);
     status = failed(status) ? status : submit(feed);
     feed->position_min = failed(status) ? feed->position_min : position;
@@ -555,7 +599,12 @@ static struct status finish(struct feed *feed)
 static struct status run(struct feed *feed)
 {
     struct status status = feed->follow != NULL ? read_file(feed) : read_input(feed);
-    return failed(status) ? status : finish(feed);
+    status = failed(status) ? status : finish(feed);
+    if (feed->link.has_begun) {
+        /* Reading has failed. The summary must still count what was sent. */
+        (void)settle(feed, &feed->sent);
+    }
+    return status;
 }
 
 /* ------------------------------------------------------------------------------------ opening */
@@ -683,11 +732,14 @@ int main(int argc, char **argv)
     sigaction(SIGINT, &action, NULL);
     sigaction(SIGTERM, &action, NULL);
     (void)signal(SIGPIPE, SIG_IGN);
+    (void)mallopt(M_MMAP_THRESHOLD, KEPT_MEMORY_SIZE);
+    (void)mallopt(M_TRIM_THRESHOLD, KEPT_MEMORY_SIZE);
 
     feed.losses.options = &feed.options;
     feed.options.mail_logs.on_line = feed.options.dry_run ? NULL : feed_report_on_line;
     feed.options.mail_logs.line_context = &feed.report;
     feed_batch_init(&feed.batch, feed.options.batch);
+    feed_batch_init(&feed.sent, feed.options.batch);
     feed_batch_init(&feed.parts, feed.options.batch);
     feed.link = (struct feed_link){
         .nodes = feed.options.nodes,
@@ -711,6 +763,7 @@ int main(int argc, char **argv)
     }
     feed_link_close(&feed.link);
     feed_batch_release(&feed.batch);
+    feed_batch_release(&feed.sent);
     feed_batch_release(&feed.parts);
     buffer_release(&feed.text);
     input_destroy(feed.input);

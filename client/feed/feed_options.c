@@ -39,6 +39,7 @@ enum option_key {
     OPTION_DRY_RUN,
     OPTION_PRINT,
     OPTION_TIMEZONE,
+    OPTION_DEFAULT_TIMEZONE,
     OPTION_ENCODING,
     OPTION_FIELDS,
     OPTION_SKIP_REFUSED,
@@ -72,9 +73,9 @@ static const struct argp_option options[] = {
      "the log",
      0},
     {"timezone", OPTION_TIMEZONE, "NAME", 0,
-     "Zone for times that have none: Asia/Tokyo, +09:00 (from the log's header, or else this "
-     "machine's)",
-     0},
+     "Zone for times that have none, whatever the log's header says: Asia/Tokyo, +09:00", 0},
+    {"default-timezone", OPTION_DEFAULT_TIMEZONE, "NAME", 0,
+     "The same, but only for logs whose header states no zone (this machine's)", 0},
     {"encoding", OPTION_ENCODING, "NAME", 0,
      "Code page of lines that are not UTF-8: shift_jis, windows-1251 (" ENCODING_DEFAULT ")", 0},
     {"fields", OPTION_FIELDS, "NAMES", 0,
@@ -167,13 +168,15 @@ static void add_serial(struct argp_state *state, const char *text, struct feed_o
     logs->serial_count++;
 }
 
-static void set_timezone(struct argp_state *state, const char *text, struct feed_options *out)
+static void set_timezone(struct argp_state *state, const char *text, bool overrides_header,
+                         struct feed_options *out)
 {
     struct status status = time_zone_set(text);
     if (failed(status)) {
         argp_error(state, "%s", status.message);
     }
-    out->mail_logs.has_zone = true;
+    out->mail_logs.has_zone = overrides_header;
+    out->zone_is_given = true;
 }
 
 static void set_encoding(struct argp_state *state, const char *text, struct feed_options *out)
@@ -311,7 +314,8 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
     case OPTION_REMOVE_UNKNOWN: out->remove = out->remove_unknown = true; return 0;
     case OPTION_PRINT: out->print = true; return 0;
     case OPTION_SERIAL: add_serial(state, text, out); return 0;
-    case OPTION_TIMEZONE: set_timezone(state, text, out); return 0;
+    case OPTION_TIMEZONE:
+    case OPTION_DEFAULT_TIMEZONE: set_timezone(state, text, key == OPTION_TIMEZONE, out); return 0;
     case OPTION_ENCODING: set_encoding(state, text, out); return 0;
     case OPTION_FIELDS: set_fields(state, text, out); return 0;
     case OPTION_SKIP_ALLOWED: out->mail_logs.skip_allowed = true; return 0;

@@ -31,6 +31,7 @@ struct feed_options {
     bool print;                 /* Each message as a line of JSON; submit nothing. */
     enum input_format format;
     bool format_is_given;
+    bool zone_is_given;
     bool json;
     bool quiet;
     size_t batch;

@@ -97,6 +97,13 @@ MUST_USE struct status connection_call(struct connection *connection,
                                        struct arena *arena, void *result,
                                        struct connection_error *error);
 
+/* connection_call() in two halves, for a caller that has work to do in between. If the first succeeds, the
+ * second must follow before any other call. */
+MUST_USE struct status connection_call_begin(struct connection *connection,
+                                             const struct connection_request *request);
+MUST_USE struct status connection_call_end(struct connection *connection, struct arena *arena,
+                                           void *result, struct connection_error *error);
+
 /* ---- Several requests at once ---- */
 
 /* Send without waiting for the answer; `*id` is the request's. STATUS_BUSY when
