@@ -26,6 +26,7 @@
 #define USER "guest"
 #define START_PATIENCE_MS 60000U
 #define LOOK_MS 20
+#define COMPRESS_AFTER_S "30" /* Most logs are read by then; larger ones must not fill the disk. */
 #define HOUR_MS UINT64_C(3600000)
 #define DAYS_MAX (RPC_FLOW_STEPS_MAX - 2) /* Of a report, whatever the reader's zone is. */
 #define FOLDER_SIZE 80                    /* The path of a socket is short. */
@@ -172,7 +173,7 @@ static struct status start_node(struct trial *trial)
     const char *const argv[] = {
         "musterd", "--config", "/dev/null", "--name", "try", "--serial", "TRY",
         "--data-directory", data, "--socket", trial->socket, "--rpc-listen", rpc, "--peer-listen", peer,
-        "--log-level", "error", "--audit-journal", "0", NULL};
+        "--log-level", "error", "--audit-journal", "0", "--compress-after-s", COMPRESS_AFTER_S, NULL};
     /* clang-format on */
     trial->cli->connect = (struct connection_options){.socket_path = trial->socket};
     return start_and_wait(trial, &trial->node, argv, has_added_user);

@@ -40,7 +40,7 @@ static struct status start_feed(const struct cli *cli, const struct try_source *
         {"--ca", cli->connect.ca_path},
         {"--certificate", cli->connect.certificate_path},
         {"--key", cli->connect.key_path},
-        {"--timezone", cli->values[CLI_TIMEZONE]},
+        {"--default-timezone", cli->values[CLI_TIMEZONE]},
         {"--format", source->format},
         {"--serial", serial},
         {"--batch", "1000"},

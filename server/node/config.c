@@ -127,6 +127,9 @@ const struct config_row config_rows[] = {
     NUMBER(access_log_mib, "256", 0, 16384, "MiB",
            "Maximum size of this node's access log. Beyond it the oldest entries are deleted. 0: "
            "nothing is recorded."),
+    NUMBER(compress_after_s, "0", 0, 86400, "s",
+           "For so long after its start, this node as leader compresses no records. A first import "
+           "is then faster, and takes more disk."),
     NUMBER(store_size_max_mib, "16384", 64, 1048576, "MiB", "Maximum size of the state."),
     NUMBER(disk_reserve_mib, "64", 1, 1048576, "MiB",
            "Free disk space that is reserved for entries that were already accepted. With less, "

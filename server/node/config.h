@@ -61,6 +61,7 @@ struct config {
     uint64_t audit_max;
     uint64_t audit_journal;
     uint64_t access_log_mib;
+    uint64_t compress_after_s;
     uint64_t store_size_max_mib;
     uint64_t disk_reserve_mib;
     uint64_t disk_alarm_percent;

@@ -44,6 +44,9 @@ void compressor_step(struct compressor *compressor, struct daemon *daemon)
         now_ms < compressor->next_at_ms || !store_takes(daemon->store, command.type)) {
         return;
     }
+    if (now_ms - daemon->started_at_ms < daemon->config.compress_after_s * 1000) {
+        return;
+    }
     if (now_ms >= compressor->rewind_at_ms) {
         compressor->position = (struct compress_position){0};
         compressor->rewind_at_ms = now_ms + REWIND_MS;

@@ -15,7 +15,7 @@ import urllib.parse
 from typing import Any
 
 from chromium import new_tab, shown_at
-from company import DOMAINS, MX3
+from company import DOMAINS, MX1, MX2, MX3, PROXY2
 from compare import Comparison
 from expected import condition
 from fates import DAY
@@ -30,6 +30,7 @@ TEXT_KEYS = {"from": "header_from", "domain": "exact_domain", "parent_domain": "
 LISTS = {"delivered": "received", "quarantined": "held", "pending": "waiting", "dropped": "stopped",
          "bounced": "stopped", "rejected": "stopped", "aborted": "stopped"}
 CLOCK_SLACK_MS = 900_000
+HOUR = 3600
 UNKNOWN = 2 ** 64 - 1
 People = dict[str, set[str]]
 
@@ -176,6 +177,23 @@ def check_try(site: Installation, truth: sqlite3.Connection) -> None:
         trial.check_end(0)
 
 
+def check_try_period(site: Installation, truth: sqlite3.Connection) -> None:
+    """The link opens on the whole hours from the first record to the last.
+
+    The log of MX2 states its zone, which --timezone must not override."""
+    folder = pathlib.Path(site.world.directory, "site")
+    for logs, appliances in (["mail"], (MX1, MX2)), (["mx3-cef", "proxy2"], (MX3, PROXY2)):
+        first_ms, last_ms = truth.execute("SELECT min(at_ms), max(at_ms) FROM records WHERE serial IN (?, ?)",
+                                          [one.serial for one in appliances]).fetchone()
+        with Trial(site.world, *(folder / name for name in logs), "--timezone", MX3.zone) as trial:
+            query = trial.link()[1]
+            opened = moment(query["from"]), moment(query["until"])
+            true = first_ms // 1000 // HOUR * HOUR, last_ms // 1000 // HOUR * HOUR + HOUR
+            check(opened == true, f"{logs}: the link opens on {opened}, the logs cover {true}")
+            trial.process.terminate()
+            trial.check_end(0)
+
+
 def true_people(truth: sqlite3.Connection, where: str, takes_requests: bool) -> People:
     people: People = {}
     truth.executescript(f"""
@@ -320,7 +338,8 @@ def main() -> None:
     with World("daily") as world:
         comparison = Comparison(world, plan)
         site, truth = comparison.answers.installation, comparison.truth
-        for step in (check_plain_values, check_offers, check_affected, check_held, check_sentences, check_try):
+        for step in (check_plain_values, check_offers, check_affected, check_held, check_sentences, check_try,
+                     check_try_period):
             step(site, truth)
         sizes = [check_search(site, truth, *random_search(Questioner(truth, plan, number))) for number in range(rounds)]
         check(sum(size > 0 for size in sizes) > rounds / 4, "too few of the random searches find anything")
