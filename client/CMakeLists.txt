@@ -105,6 +105,7 @@ add_program(muster
         muster/muster_main.c
         muster/notice_channel.c
         muster/notices.c
+        muster/outside_server.c
         muster/result_text.c
         muster/snapshot_folder.c
         muster/try_programs.c

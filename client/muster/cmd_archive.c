@@ -7,6 +7,7 @@
 
 #include "cli_output.h"
 #include "cmd.h"
+#include "outside_server.h"
 #include "protocol/archiving.h"
 
 /* The node tries the archive first. */
@@ -45,6 +46,7 @@ static int show_and_check(struct cli *cli, const void *result, bool compact)
         return exit_code;
     }
     (void)fflush(stdout);
+    outside_server_await_settings(cli);
     if (failed(cli_try(cli, RPC_ARCHIVE_CHECK, &(struct rpc_empty){0}, &done, &error))) {
         (void)printf("\nThis node cannot use the archive now: %s\n",
                      output_safe(&cli->arena, slice_of(error.message)));
@@ -62,8 +64,7 @@ static int run_status(struct cli *cli)
 
 static int run_enable(struct cli *cli)
 {
-    char ca[RPC_ARCHIVE_CA_SIZE_MAX + 1];
-    struct secret password = {0};
+    struct outside_server_login login = {0};
     struct rpc_archive archive = {0};
     struct rpc_archive_enable params = {.url = cli_value(cli, CLI_ARCHIVE_URL),
                                         .prefix = cli_argument(cli, 0),
@@ -72,22 +73,15 @@ static int run_enable(struct cli *cli)
     if (params.url.size == 0) {
         return cli_usage(cli, "--url is missing");
     }
-    if (params.user.size == 0 && cli_has(cli, CLI_PASSWORD_FILE)) {
-        return cli_usage(cli, "--user is missing");
-    }
-    const char *path = cli->values[CLI_ARCHIVE_CA];
-    struct status status = path == NULL ? OK : cmd_read_ca(path, ca, sizeof ca, &params.ca);
-    if (failed(status)) {
-        return cli_explain_status(cli, status);
-    }
-    if (params.user.size > 0 &&
-        !cli_secret(cli, CLI_PASSWORD_FILE, "Password in OpenSearch", &password, &exit_code)) {
+    if (!outside_server_read_login(cli, params.user, CLI_ARCHIVE_CA, "Password in OpenSearch",
+                                   &login, &exit_code)) {
         return exit_code;
     }
-    params.password = secret_slice(&password);
+    params.ca = login.ca;
+    params.password = secret_slice(&login.password);
     cli->timeout_ms = cli->timeout_ms == 0 ? ENABLE_PATIENCE_MS : cli->timeout_ms;
     exit_code = cli_call(cli, RPC_ARCHIVE_ENABLE, &params, &archive);
-    secret_release(&password);
+    secret_release(&login.password);
     if (exit_code != 0 || output_json(cli, &rpc_archive_codec, &archive, &exit_code)) {
         return exit_code;
     }

@@ -7,6 +7,7 @@
 
 #include "cli_output.h"
 #include "cmd.h"
+#include "outside_server.h"
 #include "protocol/directory_messages.h"
 
 static int show_directory(struct cli *cli, const void *result, bool compact)
@@ -41,13 +42,13 @@ static int show_directory(struct cli *cli, const void *result, bool compact)
 static int run_status(struct cli *cli)
 {
     struct rpc_directory directory = {0};
+    outside_server_await_settings(cli);
     return cmd_read(cli, RPC_DIRECTORY_STATUS, &directory, show_directory);
 }
 
 static int run_enable(struct cli *cli)
 {
-    char ca[RPC_DIRECTORY_CA_SIZE_MAX + 1];
-    struct secret password = {0};
+    struct outside_server_login login = {0};
     struct rpc_directory_enable params = {
         .settings = {.url = cli_value(cli, CLI_DIRECTORY_URL),
                      .user = cli_value(cli, CLI_DIRECTORY_USER),
@@ -62,32 +63,26 @@ static int run_enable(struct cli *cli)
     if (params.settings.url.size == 0 || params.settings.base.size == 0) {
         return cli_usage(cli, "--url and --base are required");
     }
-    if (params.settings.user.size == 0 && cli_has(cli, CLI_PASSWORD_FILE)) {
-        return cli_usage(cli, "--user is missing");
-    }
     if (!cli_span_s(cli, CLI_RECHECK, RPC_DIRECTORY_RECHECK_S, &params.settings.recheck_s)) {
         return CLI_EXIT_USAGE;
     }
     if (params.settings.recheck_s == 0 || params.settings.recheck_s > RPC_DIRECTORY_RECHECK_MAX_S) {
         return cli_usage(cli, "--recheck must be 1 to %u s", RPC_DIRECTORY_RECHECK_MAX_S);
     }
-    const char *path = cli->values[CLI_DIRECTORY_CA];
-    const struct status status = path == NULL ? OK : cmd_read_ca(path, ca, sizeof ca, &params.ca);
-    if (failed(status)) {
-        return cli_explain_status(cli, status);
-    }
-    if (params.settings.user.size > 0 &&
-        !cli_secret(cli, CLI_PASSWORD_FILE, "Password in the directory", &password, &exit_code)) {
+    if (!outside_server_read_login(cli, params.settings.user, CLI_DIRECTORY_CA,
+                                   "Password in the directory", &login, &exit_code)) {
         return exit_code;
     }
-    params.password = secret_slice(&password);
+    params.ca = login.ca;
+    params.password = secret_slice(&login.password);
     exit_code = cli_call(cli, RPC_DIRECTORY_ENABLE, &params, NULL);
-    secret_release(&password);
+    secret_release(&login.password);
     return exit_code;
 }
 
 static int run_check(struct cli *cli)
 {
+    outside_server_await_settings(cli);
     return cli_call(cli, RPC_DIRECTORY_CHECK, &(struct rpc_name){cli_argument(cli, 0)}, NULL);
 }
 

@@ -96,8 +96,8 @@ static bool confirm_pins(struct cli *cli, struct rpc_entry_add *params, int *exi
                         SLICE_ARG(params->certificate)));
 }
 
-/* `--replace` forgets what is not given again. Whoever adds one way in does not expect to lose the
- * other. False with `*exit_code` set. */
+/* `--replace` forgets what is not given again. Ask first, because a user who adds REST access does
+ * not expect to lose SSH access, or the reverse. False with `*exit_code` set. */
 static bool confirm_loss(struct cli *cli, const struct rpc_entry_add *params, int *exit_code)
 {
     struct rpc_entries entries = {0};

@@ -103,8 +103,8 @@ static int run_export_disable(struct cli *cli)
     return cli_call(cli, RPC_EXPORT_DISABLE, &empty, NULL);
 }
 
-/* The list replaces the one before, which surprises whoever meant to add to it. A person is asked;
- * scripts of earlier releases keep working, so a script is only told. */
+/* The new list replaces the old one, although the user may have meant to add to it. A terminal asks
+ * for confirmation. A script only gets a warning, so that scripts for earlier releases keep working. */
 static bool may_replace_omitted(struct cli *cli, struct slice list, int *exit_code)
 {
     struct rpc_empty empty = {0};

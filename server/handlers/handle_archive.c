@@ -1,6 +1,6 @@
 /*
- * Handlers of archive.*. An archive is tried before it is stored: whoever mistypes a password or
- * names the wrong CA learns it at once, and the archive in use stays.
+ * Handlers of archive.*. An archive is tried before it is stored, so a wrong password or CA
+ * is reported at once, and the archive in use stays.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -10,7 +10,6 @@
 #include "archive/archiver.h"
 #include "base/alloc.h"
 #include "base/clock.h"
-#include "base/random.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -153,18 +152,12 @@ static void on_enabled(struct call *call, struct apply_outcome outcome)
 static void store_place(struct call *call, const char *instance)
 {
     const struct keyring *keys = &call->daemon->identity.keys;
-    const struct seal_purpose purpose = archive_seal_purpose();
     struct rpc_archive_enable params;
     struct buffer sealed = {0};
-    uint8_t nonce[SEAL_NONCE_SIZE];
     if (!call_params(call, &params)) {
         return;
     }
-    random_bytes(nonce, sizeof nonce);
-    struct status status = params.password.size == 0
-                               ? OK
-                               : seal_close(secret_slice(&keys->key), (uint32_t)keys->epoch,
-                                            &purpose, nonce, params.password, &sealed);
+    struct status status = call_seal(call, archive_seal_purpose(), params.password, &sealed);
     struct command command = {.type = COMMAND_ARCHIVE_ENABLE,
                               .body.archive_enable = {place_of(&params), keys->epoch}};
     command.body.archive_enable.place.instance = slice_of(instance);

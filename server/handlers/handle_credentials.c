@@ -4,7 +4,6 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "base/random.h"
 #include "base/secret.h"
 #include "handlers.h"
 #include "health/views.h"
@@ -187,13 +186,9 @@ static struct status find_present(struct call *call, struct addition *addition)
 
 static struct status seal_password(struct call *call, struct addition *addition)
 {
-    const struct keyring *keys = &call->daemon->identity.keys;
     const struct credential_view *next = &addition->next;
-    uint8_t nonce[SEAL_NONCE_SIZE];
-    random_bytes(nonce, sizeof nonce);
-    struct seal_purpose purpose = seal_purpose_of_credential(next->name, next->generation);
-    return seal_close(secret_slice(&keys->key), (uint32_t)keys->epoch, &purpose, nonce,
-                      addition->params.password, &addition->sealed);
+    return call_seal(call, seal_purpose_of_credential(next->name, next->generation),
+                     addition->params.password, &addition->sealed);
 }
 
 /* False if the call was answered. The password, sealed, is to be released in any case. */

@@ -3,7 +3,6 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "base/random.h"
 #include "directory_sessions.h"
 #include "handlers.h"
 #include "node/call.h"
@@ -104,15 +103,9 @@ static void on_enabled(struct call *call, struct apply_outcome outcome)
 static void store_place(struct call *call, const struct directory_job *job)
 {
     const struct keyring *keys = &call->daemon->identity.keys;
-    const struct seal_purpose purpose = directory_seal_purpose();
     struct buffer sealed = {0};
-    uint8_t nonce[SEAL_NONCE_SIZE];
-    random_bytes(nonce, sizeof nonce);
     const struct status status =
-        job->own_password.size == 0
-            ? OK
-            : seal_close(secret_slice(&keys->key), (uint32_t)keys->epoch, &purpose, nonce,
-                         secret_slice(&job->own_password), &sealed);
+        call_seal(call, directory_seal_purpose(), secret_slice(&job->own_password), &sealed);
     struct command command = {.type = COMMAND_DIRECTORY_ENABLE,
                               .body.directory_enable = {job->view.place, keys->epoch}};
     command.body.directory_enable.place.sealed_password = buffer_slice(&sealed);

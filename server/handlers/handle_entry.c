@@ -8,7 +8,6 @@
 #include "appliance/rest.h"
 #include "appliance/shell.h"
 #include "appliance/survey.h"
-#include "base/random.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
@@ -222,27 +221,16 @@ static void on_added(struct call *call, struct apply_outcome outcome)
     handle_entry_list(call);
 }
 
-/* Nothing stays nothing. */
-static struct status seal(const struct keyring *keys, struct seal_purpose purpose,
-                          struct slice plain, struct buffer *out)
-{
-    uint8_t nonce[SEAL_NONCE_SIZE];
-    random_bytes(nonce, sizeof nonce);
-    return plain.size == 0 ? OK
-                           : seal_close(secret_slice(&keys->key), (uint32_t)keys->epoch, &purpose,
-                                        nonce, plain, out);
-}
-
 static void propose_entry(struct errand *errand)
 {
     const struct keyring *keys = &errand->call->daemon->identity.keys;
     struct buffer key = {0};
     struct buffer password = {0};
     struct status status =
-        seal(keys, entry_key_purpose(), secret_slice(&errand->private_key), &key);
+        call_seal(errand->call, entry_key_purpose(), secret_slice(&errand->private_key), &key);
     if (!failed(status)) {
-        status = seal(keys, entry_password_purpose(errand->access.name), errand->params.password,
-                      &password);
+        status = call_seal(errand->call, entry_password_purpose(errand->access.name),
+                           errand->params.password, &password);
     }
     struct command command = {
         .type = COMMAND_ENTRY_PUT,

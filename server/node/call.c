@@ -15,6 +15,7 @@
 #include "base/clock.h"
 #include "base/fault.h"
 #include "base/log.h"
+#include "base/random.h"
 #include "base/secret.h"
 #include "daemon.h"
 #include "protocol/rpc_frame.h"
@@ -250,6 +251,18 @@ static void on_proposed(struct proposal *proposal, struct status status, struct 
         call->not_applied(call);
     }
     call_release(call);
+}
+
+struct status call_seal(const struct call *call, struct seal_purpose purpose, struct slice plain,
+                        struct buffer *out)
+{
+    const struct keyring *keys = &call->daemon->identity.keys;
+    uint8_t nonce[SEAL_NONCE_SIZE];
+    if (plain.size == 0) {
+        return OK;
+    }
+    random_bytes(nonce, sizeof nonce);
+    return seal_close(secret_slice(&keys->key), (uint32_t)keys->epoch, &purpose, nonce, plain, out);
 }
 
 void call_propose(struct call *call, struct command *command,

@@ -13,6 +13,7 @@
 #include "base/arena.h"
 #include "consensus/consensus.h"
 #include "protocol/protocol.h"
+#include "store/seal.h"
 #include "store/store.h"
 
 struct call;
@@ -108,6 +109,10 @@ void call_relay(struct call *call, struct slice result);
  */
 void call_propose(struct call *call, struct command *command,
                   void (*applied)(struct call *call, struct apply_outcome outcome));
+
+/* Encrypt a secret for a command, with the cluster key in use. An empty secret leaves `out` empty. */
+MUST_USE struct status call_seal(const struct call *call, struct seal_purpose purpose,
+                                 struct slice plain, struct buffer *out);
 
 /* How long leadership may be tried to be handed over, so that the call is still answered in time. */
 uint64_t call_patience_ms(const struct call *call);

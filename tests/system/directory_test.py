@@ -11,7 +11,7 @@ import socket
 import ssl
 import warnings
 
-from muster_cluster import Cluster, Node, World
+from muster_cluster import PASSING, Cluster, Node, World
 from muster_rpc import RpcError
 from muster_slapd import BASE, READER, READER_PASSWORD, Slapd
 from muster_wait import Failure, check, check_equal, wait_for
@@ -169,6 +169,19 @@ def outage(node: Node, slapd: Slapd) -> None:
     check("disabled the directory" in node.muster("audit", "list"), "the audit log has it")
 
 
+def on_follower(cluster: Cluster, slapd: Slapd) -> None:
+    """A follower applies a change only after the leader has acknowledged it."""
+    follower = Node(cluster.world, "b", cluster.cloud)
+    follower.start()
+    cluster.join(follower, cluster.nodes[0])
+    wait_for("the follower has the state", lambda: follower.status()["leader"] == "a", ignore=PASSING)
+    for _ in range(3):
+        enable(follower, slapd)
+        check("b can use the directory" in follower.muster("directory", "check"), "the check after enabling")
+        follower.muster("directory", "disable", "--yes")
+        check("No directory" in follower.muster("directory", "status"), "the status after disabling")
+
+
 def no_secrets(world: World, node: Node) -> None:
     secrets = [READER_PASSWORD, *map(secret_of, USERS.values())]
     paths = [os.path.join(folder, name) for folder, _, names in os.walk(node.data) for name in names]
@@ -195,6 +208,7 @@ def main() -> None:
             losing_groups(world, node, slapd)
             key_rotation(node)
             outage(node, slapd)
+            on_follower(cluster, slapd)
             no_secrets(world, node)
         finally:
             slapd.stop()
