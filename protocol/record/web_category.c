@@ -1,6 +1,7 @@
 /*
- * Common categories of the proxy. Logs have their abbreviation after "IW_". A row needs a
- * source that has both code and name; any other category is shown as its code.
+ * Common categories of the proxy. Logs have their abbreviation after "IW_". The names are our own short
+ * forms. Cisco's list ("URL Category Descriptions" in the proxy's user guide) was not available: the pairs come from
+ * third parties' scripts, and IW_saas is known from a log, without its name. Other categories are shown as codes.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
