@@ -59,8 +59,8 @@ struct collector {
 static uint64_t print_of(enum record_key_kind kind, struct slice value)
 {
     const uint8_t *bytes = value.data;
-    return UINT64_C(1) << (11U * kind + 7U * value.size + 3U * bytes[0] + bytes[value.size - 1]) %
-                              64;
+    const unsigned sum = 11U * kind + 7U * (unsigned)value.size + 3U * bytes[0];
+    return UINT64_C(1) << (sum + bytes[value.size - 1]) % 64;
 }
 
 static void collect(struct collector *to, enum record_key_kind kind, struct slice value)

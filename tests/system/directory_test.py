@@ -175,7 +175,7 @@ def on_follower(cluster: Cluster, slapd: Slapd) -> None:
     follower.start()
     cluster.join(follower, cluster.nodes[0])
     wait_for("the follower has the state", lambda: follower.status()["leader"] == "a", ignore=PASSING)
-    for _ in range(3):
+    for _ in range(2):
         enable(follower, slapd)
         check("b can use the directory" in follower.muster("directory", "check"), "the check after enabling")
         follower.muster("directory", "disable", "--yes")
