@@ -19,6 +19,7 @@ try {
   const shown = async (what: string) => {
     steps += 1;
     const path = `${folder}/${steps}.png`;
+    await page.mouse.move(0, 0);
     await page.screenshot({ path });
     process.stdout.write(`${path}  ${what}\n`);
   };
@@ -35,14 +36,20 @@ try {
 
   await add.click();
   await casebook.getByRole('link', { name: 'Investigate this case' }).waitFor();
+  await page.getByRole('button', { name: 'Undo' }).locator('+ button').click();
   await page.keyboard.press('/');
   await page.keyboard.insertText(domain);
   await page.keyboard.press('Enter');
   await page.getByText('12 found, newest first').waitFor();
   await shown('a search shows who else received it');
 
-  await casebook.getByRole('button', { name: `Pivot menu for ${domain}` }).click();
+  const menu = casebook.getByRole('button', { name: `Pivot menu for ${domain}` });
   const block = page.getByRole('button', { name: /Block this domain/ });
+  await menu.click();
+  await block.waitFor();
+  /* A menu does not grow when the cloud's answers come. Opened again, it fits without scrolling. */
+  await page.keyboard.press('Escape');
+  await menu.click();
   await block.waitFor();
   await shown('the pivot menu has verdicts, links and actions');
 
