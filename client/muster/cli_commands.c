@@ -41,7 +41,7 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
     [CLI_POSITION_FILE] = {"position-file", "FILE",
                            "Resume at the position in FILE, and keep it up to date"},
     [CLI_ONLY] = {"only", "threats", "Send only threats (recommended)"},
-    [CLI_REASON] = {"reason", "TEXT", "Reason, shown in the status"},
+    [CLI_REASON] = {"reason", "TEXT", "Reason, shown in the status or the audit log"},
     [CLI_DAYS] = {"days", "COUNT", "Lifetime of the certificate in days (default 365)"},
     [CLI_DIRECTORY] = {"directory", "FOLDER",
                        "Write the files to FOLDER (default: the current one)"},
@@ -119,7 +119,7 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
     [CLI_HELD_SENDER] = {"sender", "TEXT", "Only mail whose sender contains TEXT"},
     [CLI_HELD_RECIPIENT] = {"recipient", "TEXT", "Only mail whose recipient contains TEXT"},
     [CLI_HELD_GENERATION] = {"generation", "N",
-                             "Refuse unless the entry is still that of `search -o json`"},
+                             "From `search -o json`: refuse if the gateway was replaced"},
     [CLI_ACCESS_ACTOR] = {"actor", "TEXT", "Only users whose name contains TEXT"},
     [CLI_ACCESS_ACTION] =
         {"action", "ACTION",

@@ -14,6 +14,8 @@
 #include "node/daemon.h"
 #include "shell.h"
 
+/* Visits of a round that one step begins: many handshakes at once would take the loop's processor. */
+#define STEP_VISITS_MAX 2
 #define ANSWER_MS 1500U
 
 /* ---- Regularly ---- */
@@ -41,22 +43,27 @@ static void on_round_visited(struct visit *visit)
     free(own);
 }
 
-/* False if memory ran out. */
-static bool begin_round(struct survey_rounds *rounds, struct daemon *daemon,
-                        const struct entries_view *view)
+static void continue_round(struct survey_rounds *rounds, struct daemon *daemon,
+                           const struct entries_view *view)
 {
     const struct appliance_entry *all = view->entries.items;
+    unsigned begun_count = 0;
     for (size_t i = 0; i < view->entries.count; i++) {
-        struct round_visit *own = alloc_zeroed(1, sizeof *own);
+        if (slice_compare(all[i].access.name, slice_of(rounds->name)) <= 0) {
+            continue;
+        }
+        struct round_visit *own =
+            begun_count++ < STEP_VISITS_MAX ? alloc_zeroed(1, sizeof *own) : NULL;
         if (own == NULL) {
-            return false;
+            return;
         }
         *own = (struct round_visit){{.run = run_round, .done = on_round_visited}, rounds};
-        (void)slice_to_text(all[i].access.name, own->visit.name, sizeof own->visit.name);
+        (void)slice_to_text(all[i].access.name, rounds->name, sizeof rounds->name);
+        memcpy(own->visit.name, rounds->name, sizeof rounds->name);
         rounds->visit_count++;
         visit_begin(daemon, &own->visit);
     }
-    return true;
+    rounds->is_under_way = false;
 }
 
 void survey_step(struct survey_rounds *rounds, struct daemon *daemon)
@@ -65,13 +72,20 @@ void survey_step(struct survey_rounds *rounds, struct daemon *daemon)
     struct arena arena = {0};
     struct entries_view view;
     visits_step(daemon);
+    if (!daemon_leads(daemon)) {
+        return;
+    }
     /* A new leader does not know when the last one looked. */
-    const bool is_due = now_ms >= rounds->next_at_ms || rounds->term != daemon->event.term;
-    if (is_due && rounds->visit_count == 0 && daemon_leads(daemon) &&
-        !failed(store_entries(daemon->store, &arena, &view)) &&
-        begin_round(rounds, daemon, &view)) {
+    const bool is_due =
+        now_ms >= rounds->next_at_ms && !rounds->is_under_way && rounds->visit_count == 0;
+    if (is_due || rounds->term != daemon->event.term) {
         rounds->term = daemon->event.term;
         rounds->next_at_ms = now_ms + daemon->config.appliance_look_s * 1000;
+        rounds->name[0] = '\0';
+        rounds->is_under_way = true;
+    }
+    if (rounds->is_under_way && !failed(store_entries(daemon->store, &arena, &view))) {
+        continue_round(rounds, daemon, &view);
     }
     arena_release(&arena);
 }

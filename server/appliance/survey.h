@@ -16,7 +16,9 @@ struct survey_rounds {
     uint64_t term;
     /* Monotonic. */
     uint64_t next_at_ms;
-    /* Of the round under way, which visits all appliances at once. */
+    /* Of the round under way, in which no visit waits for another: the last entry that it came to. */
+    char name[STORE_NAME_SIZE_MAX + 1];
+    bool is_under_way;
     unsigned visit_count;
 };
 

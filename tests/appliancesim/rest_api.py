@@ -14,10 +14,13 @@ import os
 import re
 import secrets
 import urllib.parse
-from typing import Any
+from typing import Any, Callable
 
 BASE = "/esa/api/v2.0/"
 Reply = tuple[int, dict[str, Any]]
+OPERATORS: dict[str, Callable[[str, str], bool]] = {
+    "contains": str.__contains__, "is": str.__eq__, "begins_with": str.startswith, "ends_with": str.endswith,
+    "does_not_contain": lambda text, part: part not in text}
 
 
 @dataclasses.dataclass
@@ -32,6 +35,7 @@ class RestState:
     # Level ("cluster" or "machine"), name, terms. A standalone appliance has only "machine".
     dictionaries: dict[str, dict[str, list[str]]] = dataclasses.field(
         default_factory=lambda: {"cluster": {}, "machine": {}})
+    weights: dict[str, int] = dataclasses.field(default_factory=dict)  # Of terms; 1 if none was given.
     cluster_file: str = ""  # Simulators with the same file share the level "cluster".
     inherits: bool = False  # A machine without its own dictionary shows the cluster's, instead of 404.
     case_sensitive: list[str] = dataclasses.field(default_factory=lambda: ["muster_urls"])  # Names of dictionaries.
@@ -85,9 +89,9 @@ def page_of(query: dict[str, str], rows: list[dict[str, Any]]) -> Reply:
 
 
 def passes(query: dict[str, str], operator: str, value: str, texts: list[str]) -> bool:
-    if (operator in query) != (value in query) or query.get(operator, "contains") != "contains":
+    if (operator in query) != (value in query) or query.get(operator, "contains") not in OPERATORS:
         raise Refusal(400, f"Invalid {operator}.")
-    return value not in query or any(query[value].lower() in text.lower() for text in texts)
+    return value not in query or any(OPERATORS[query[operator]](text.lower(), query[value].lower()) for text in texts)
 
 
 class RestApi:
@@ -130,6 +134,7 @@ class RestApi:
             raise Refusal(400, "The word already exists." if is_adding else "The word does not exist.")
         terms[:] = terms + given if is_adding else [term for term in terms if term not in given]
         if is_adding:
+            self.state.weights.update((word[0], word[1] if word[1:] else 1) for word in words)
             return self.state.added_code, {"data": {"message": "Added Successfully"}}
         return 200, {"data": {"message": "Deleted Successfully"}}
 
@@ -142,7 +147,8 @@ class RestApi:
         if terms is None:
             raise Refusal(404, "The dictionary does not exist.")
         if (method, route[1:]) == ("GET", []):
-            return 200, {"data": {"name": route[0], "encoding": "utf-8", "words": [[term, 1] for term in terms],
+            return 200, {"data": {"name": route[0], "encoding": "utf-8",
+                                  "words": [[term, state.weights.get(term, 1)] for term in terms],
                                   "ignorecase": int(route[0] not in state.case_sensitive),
                                   "wholewords": int(route[0] in state.whole_words),
                                   "words_count": {"term_count": len(terms), "smart_identifier_count": 0}}}

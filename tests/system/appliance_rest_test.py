@@ -74,7 +74,7 @@ class Calls:
         return [row["mid"] for row in self.ask("search", **query)["rows"]]
 
     def dictionaries(self) -> None:
-        self.state(dictionaries={"machine": {"d": ["old"]}})
+        self.state(dictionaries={"machine": {"d": ["old"]}}, weights={"old": 3})
         for code in (200, 201):
             self.state(added_code=code)
             self.ask("add", term=ODD)

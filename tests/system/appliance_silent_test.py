@@ -39,7 +39,7 @@ def problems(node: Node) -> dict[str, str]:
 
 
 def looking(node: Node, listener: socket.socket, stack: ExitStack) -> None:
-    """A new leader begins a round of looks. It visits all at once, so a round takes as long as one look."""
+    """A new leader begins a round of looks. No visit waits for another, so it takes little longer than one look."""
     wait_for("the registration is seen", lambda: "unrecorded_registration:healthy" in problems(node), 60, PASSING)
     for _ in SILENT:
         stack.enter_context(listener.accept()[0])

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { stage } from './harness';
 
-test('an appliance is added only after its host key was shown, and is then checked', async () => {
+test('an appliance is added only after its host key was shown, and is then checked, accepted and removed', async () => {
   await stage.visit({ at: 'cloud' }, async page => {
     await page.getByRole('button', { name: 'Add an appliance' }).click();
     await page.getByLabel('Name', { exact: true }).fill('esa2');
@@ -26,6 +26,16 @@ test('an appliance is added only after its host key was shown, and is then check
     await page.getByRole('dialog').getByText('seen, unproven').waitFor();
     await page.getByText('Transcript').click();
     await page.getByText('DEREGISTER - <b>End</b> it.').waitFor();
+    await page.keyboard.press('Escape');
+
+    await page.getByRole('button', { name: 'Actions for esa2' }).click();
+    await page.getByRole('menuitem', { name: 'Accept' }).click();
+    await page.getByRole('dialog').getByLabel('Reason').fill('smart licensing');
+    await page.getByRole('dialog').getByRole('button', { name: 'Accept' }).click();
+    await page.getByRole('row', { name: /smart licensing/ }).getByRole('button', { name: 'Actions for esa2' }).click();
+    await page.getByRole('menuitem', { name: 'Remove' }).click();
+    await page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
+    await page.getByRole('button', { name: 'Actions for esa2' }).waitFor({ state: 'detached' });
   });
 });
 
