@@ -32,7 +32,10 @@ test('an appliance is added only after its host key was shown, and is then check
     await page.getByRole('menuitem', { name: 'Accept' }).click();
     await page.getByRole('dialog').getByLabel('Reason').fill('smart licensing');
     await page.getByRole('dialog').getByRole('button', { name: 'Accept' }).click();
-    await page.getByRole('row', { name: /smart licensing/ }).getByRole('button', { name: 'Actions for esa2' }).click();
+    await page
+      .getByRole('row', { name: /smart licensing/ })
+      .getByRole('button', { name: 'Actions for esa2' })
+      .click();
     await page.getByRole('menuitem', { name: 'Remove' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
     await page.getByRole('button', { name: 'Actions for esa2' }).waitFor({ state: 'detached' });
