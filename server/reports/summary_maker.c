@@ -67,10 +67,15 @@ static void run(uv_work_t *work)
     struct summary_maker *maker = work->data;
     struct report report = {.store = maker->store, .end_at_ms = clock_monotonic_ms() + TURN_MS};
     struct arena arena = {0};
-    struct selection selection =
-        report_selection_begin(&report, &arena, find_month(&report, &arena), 0);
+    const struct report_scope month = {.from_ms = find_month(&report, &arena),
+                                       .until_ms = UINT64_MAX};
+    struct rpc_flow_step unused;
+    struct selection selection = report_selection_begin(&report, &arena, month.from_ms, 0);
     summarise(&report, &selection);
     report_selection_end(&report, &selection);
+    /* Counting leaves the excerpts of classes and times that the flow needs. */
+    report.end_at_ms = clock_monotonic_ms() + TURN_MS;
+    report_step(&report, &month, &unused);
     maker->status = report.status;
 }
 

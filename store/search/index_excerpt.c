@@ -166,25 +166,38 @@ void index_excerpt_mark(struct summary_cache *cache, struct txn *txn,
 
 /* ---- Times ---- */
 
+/* The piece of those in `left` whose times lie from `from_ms` to `from_ms + length_ms`. */
+static struct time_piece cut_piece(const uint64_t times_ms[64], uint64_t left, uint64_t from_ms,
+                                   uint64_t length_ms)
+{
+    struct time_piece piece = {.lowest_ms = UINT64_MAX};
+    while (left != 0) {
+        const unsigned bit = bit_take(&left);
+        const uint64_t time_ms = times_ms[bit];
+        if (time_ms - from_ms <= length_ms) {
+            piece.bits |= UINT64_C(1) << bit;
+            piece.lowest_ms = time_ms < piece.lowest_ms ? time_ms : piece.lowest_ms;
+            piece.highest_ms = time_ms > piece.highest_ms ? time_ms : piece.highest_ms;
+        }
+    }
+    return piece;
+}
+
 /* `times` are those of the word's block. */
 static bool add_pieces(const struct numbers *times, size_t word, struct buffer *out)
 {
     struct time_piece pieces[WORD_PIECES_MAX];
+    uint64_t times_ms[64];
     size_t count = 0;
-    for (unsigned bit = 0; bit < 64; bit++) {
-        const uint64_t time_ms = numbers_get(times, (word * 64 + bit) % TIME_BLOCK);
-        size_t at = 0;
-        while (at < count && at + 1 < WORD_PIECES_MAX &&
-               pieces[at].lowest_ms / HOUR_MS != time_ms / HOUR_MS) {
-            at++;
-        }
-        if (at == count) {
-            pieces[count++] = (struct time_piece){.word = word, .lowest_ms = time_ms};
-        }
-        struct time_piece *piece = &pieces[at];
-        piece->bits |= UINT64_C(1) << bit;
-        piece->lowest_ms = time_ms < piece->lowest_ms ? time_ms : piece->lowest_ms;
-        piece->highest_ms = time_ms > piece->highest_ms ? time_ms : piece->highest_ms;
+    for (size_t bit = 0; bit < 64; bit++) {
+        times_ms[bit] = numbers_get(times, word * 64 % TIME_BLOCK + bit);
+    }
+    for (uint64_t left = UINT64_MAX; left != 0; left &= ~pieces[count++].bits) {
+        const uint64_t hour_ms = times_ms[__builtin_ctzll(left)] / HOUR_MS * HOUR_MS;
+        pieces[count] = count + 1 < WORD_PIECES_MAX
+                            ? cut_piece(times_ms, left, hour_ms, HOUR_MS - 1)
+                            : cut_piece(times_ms, left, 0, UINT64_MAX);
+        pieces[count].word = word;
     }
     return buffer_append(out, pieces, count * sizeof pieces[0]);
 }
