@@ -18,7 +18,6 @@ import shutil
 import statistics
 import subprocess
 import sys
-import time
 from collections.abc import Callable
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
@@ -28,11 +27,10 @@ from bench_common import say, table  # noqa: E402
 from muster_cluster import Cluster, Node, World  # noqa: E402
 from muster_wait import check, wait_for  # noqa: E402
 from opensearch import OpenSearch, ask  # noqa: E402
+from processor_time import HOURS_S, processor_s, wait_idle  # noqa: E402
 
 DAY_MS = 86_400_000
 ROUNDS = 5
-HOURS_S = 4 * 3600
-IDLE_SHARE = 0.02  # Of a processor.
 SERIALS_BEGIN = b"564D0A1B2C"  # Those of the invented site.
 JVM_OPTIONS = "-Xms4g\n-Xmx4g\n-XX:+UseParallelGC\n"
 REPORT_TRIES = 30
@@ -56,10 +54,6 @@ RANKED = {"senders": SENDER, "recipients": Field("recipient", "recipients", "ema
           "URLs": URL, "domains": Field("domain", "domains", "related.hosts", is_list=True)}
 
 
-def processor_s(pid: int) -> float:
-    return time.clock_gettime(~pid << 3 | 2)  # As clock_getcpuclockid(3).
-
-
 def timed(pid: int, action: Callable[[], object]) -> str:
     """The median in ms, and in parentheses the first time."""
     times = []
@@ -68,17 +62,6 @@ def timed(pid: int, action: Callable[[], object]) -> str:
         action()
         times.append(1000 * (processor_s(pid) - before))
     return f"{statistics.median(times[1:]):,.1f} ({times[0]:,.0f})"
-
-
-def wait_idle(pid: int) -> None:
-    """Until the work in the background is done: compression, filters, merges."""
-    used = [(time.monotonic(), processor_s(pid))]
-
-    def is_idle() -> bool:
-        used.append((time.monotonic(), processor_s(pid)))
-        (then, before), (now, after) = used[max(0, len(used) - 10)], used[-1]
-        return len(used) > 10 and after - before < IDLE_SHARE * (now - then)
-    wait_for("it is idle", is_idle, HOURS_S, poll_s=1)
 
 
 class DuckDB:

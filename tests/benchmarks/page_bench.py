@@ -20,6 +20,7 @@ sys.path.insert(0, str(TESTS / "system"))
 from muster_cluster import Cluster, Node, World  # noqa: E402
 from muster_rpc import RpcClient, RpcError, Unpacker, pack  # noqa: E402
 from muster_wait import Failure, check_equal, wait_for  # noqa: E402
+from processor_time import wait_idle  # noqa: E402
 from web_test import begin  # noqa: E402
 
 MONTH_MS = 30 * 86_400_000
@@ -125,6 +126,7 @@ def main() -> None:
             cluster.add_credentials()
             cluster.register()
         fill(cluster, arguments.records)
+        wait_idle(node.process.pid)
         command = [TESTS / "web/run", "--timing", f"https://{begin(world, node).address}"]
         subprocess.run(command + ([arguments.pictures.resolve()] if arguments.pictures else []), check=True)
 
