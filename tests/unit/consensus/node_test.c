@@ -371,7 +371,7 @@ static uint64_t snapshots_taken(int number)
 /* Node 2 gets an image so large that the leader cuts its log several times meanwhile. */
 static void outwrite_an_image(char backlog[SCRATCH_PATH_SIZE + 16])
 {
-    cluster_make(&cluster, 3);
+    make_patient(3);
     cluster.options.snapshot_after_size = 32 << 10;
     cluster.options.snapshot_trailing_count = 4;
     cluster.options.catch_up_log_max = 256 << 10;
@@ -424,6 +424,42 @@ static void test_backlog(void **state)
     cluster_open(&cluster, 2, false);
     CHECK_U64(cluster_propose(&cluster, 0, 10, 128, NULL), 10);
     cluster_wait_agreed(&cluster);
+}
+
+static bool receives_backlog(struct cluster *unused, void *node)
+{
+    (void)unused;
+    return ((const struct cluster_node *)node)->consensus->images.request.is_backlog;
+}
+
+/* A restart forgets the leader's offer. The next one must not wait for an election time-out. */
+static void test_restart_in_image(void **state)
+{
+    char backlog[SCRATCH_PATH_SIZE + 16];
+    (void)state;
+    outwrite_an_image(backlog);
+    cluster_close(&cluster, 2);
+    cluster_open(&cluster, 2, false);
+    cluster_link(&cluster, 0, 2, true);
+    cluster_wait_agreed(&cluster);
+    CHECK_U64(cluster.nodes[2].installs, 1);
+}
+
+static void test_restart_in_backlog(void **state)
+{
+    char backlog[SCRATCH_PATH_SIZE + 16];
+    struct cluster_node *late = &cluster.nodes[2];
+    (void)state;
+    outwrite_an_image(backlog);
+    /* If the log ended with the snapshot, a refused heartbeat would end libraft's wait. */
+    CHECK_U64(cluster_propose(&cluster, 0, 1, 128, NULL), 1);
+    cluster_link(&cluster, 0, 2, true);
+    CHECK(cluster_wait(&cluster, receives_backlog, late));
+    cluster_close(&cluster, 2);
+    cluster_open(&cluster, 2, false);
+    cluster_wait_agreed(&cluster);
+    CHECK_U64(late->installs, 1);
+    CHECK_U64(late->replays, 0);
 }
 
 /* A byte changes on the leader's disk: the member gets a second image, not a wrong entry. */
@@ -743,6 +779,8 @@ int main(void)
         cmocka_unit_test_teardown(test_image, remove_cluster),
         cmocka_unit_test_teardown(test_image_under_load, remove_cluster),
         cmocka_unit_test_teardown(test_backlog, remove_cluster),
+        cmocka_unit_test_teardown(test_restart_in_image, remove_cluster),
+        cmocka_unit_test_teardown(test_restart_in_backlog, remove_cluster),
         cmocka_unit_test_teardown(test_damaged_backlog, remove_cluster),
         cmocka_unit_test_teardown(test_backlog_limit, remove_cluster),
         cmocka_unit_test_teardown(test_store_behind_log, remove_cluster),
