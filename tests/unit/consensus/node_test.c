@@ -369,9 +369,10 @@ static uint64_t snapshots_taken(int number)
 }
 
 /* Node 2 gets an image so large that the leader cuts its log several times meanwhile. */
-static void outwrite_an_image(char backlog[SCRATCH_PATH_SIZE + 16])
+static void outwrite_an_image(char backlog[SCRATCH_PATH_SIZE + 16], unsigned election_timeout_ms)
 {
-    make_patient(3);
+    cluster_make(&cluster, 3);
+    cluster.options.election_timeout_ms = election_timeout_ms;
     cluster.options.snapshot_after_size = 32 << 10;
     cluster.options.snapshot_trailing_count = 4;
     cluster.options.catch_up_log_max = 256 << 10;
@@ -409,7 +410,7 @@ static void test_backlog(void **state)
     struct consensus_status status;
     struct cluster_node *late = &cluster.nodes[2];
     (void)state;
-    outwrite_an_image(backlog);
+    outwrite_an_image(backlog, 0);
     cluster_link(&cluster, 0, 2, true);
     CHECK(cluster_wait(&cluster, has_installed, late));
     write_until_caught_up(late);
@@ -437,7 +438,7 @@ static void test_restart_in_image(void **state)
 {
     char backlog[SCRATCH_PATH_SIZE + 16];
     (void)state;
-    outwrite_an_image(backlog);
+    outwrite_an_image(backlog, PATIENCE_MS);
     cluster_close(&cluster, 2);
     cluster_open(&cluster, 2, false);
     cluster_link(&cluster, 0, 2, true);
@@ -445,15 +446,39 @@ static void test_restart_in_image(void **state)
     CHECK_U64(cluster.nodes[2].installs, 1);
 }
 
+static bool is_idle(struct cluster *unused, void *out)
+{
+    (void)unused;
+    return ((const struct peer_out *)out)->state == OUT_IDLE;
+}
+
+/* The member reaches the leader again before the leader reaches it, and still continues its image. */
+static void mend_link_from_member(struct cluster_node *late)
+{
+    struct consensus_status status;
+    struct peer_out *out = cluster.nodes[0].consensus->peers->outs;
+    while (out->node_id != late->id) {
+        out = out->next;
+    }
+    CHECK(cluster_wait(&cluster, is_idle, out));
+    out->retry_at_ms = UINT64_MAX;
+    cluster_link(&cluster, 0, late->number, true);
+    CHECK(cluster_wait(&cluster, has_installed, late));
+    out->retry_at_ms = 0;
+    consensus_status(late->consensus, &status);
+    CHECK(status.images_resumed > 0);
+    CHECK(late->state.count < cluster.nodes[0].state.count);
+}
+
 static void test_restart_in_backlog(void **state)
 {
     char backlog[SCRATCH_PATH_SIZE + 16];
     struct cluster_node *late = &cluster.nodes[2];
     (void)state;
-    outwrite_an_image(backlog);
+    outwrite_an_image(backlog, PATIENCE_MS);
     /* If the log ended with the snapshot, a refused heartbeat would end libraft's wait. */
     CHECK_U64(cluster_propose(&cluster, 0, 1, 128, NULL), 1);
-    cluster_link(&cluster, 0, 2, true);
+    mend_link_from_member(late);
     CHECK(cluster_wait(&cluster, receives_backlog, late));
     cluster_close(&cluster, 2);
     cluster_open(&cluster, 2, false);
@@ -468,7 +493,7 @@ static void test_damaged_backlog(void **state)
     char backlog[SCRATCH_PATH_SIZE + 16];
     uint8_t byte = 0;
     (void)state;
-    outwrite_an_image(backlog);
+    outwrite_an_image(backlog, 0);
     int fd = open(backlog, O_RDWR | O_CLOEXEC);
     CHECK(pread(fd, &byte, 1, 700 << 10) == 1);
     byte ^= 1U;
@@ -485,7 +510,7 @@ static void test_backlog_limit(void **state)
     char backlog[SCRATCH_PATH_SIZE + 16];
     struct stat file;
     (void)state;
-    outwrite_an_image(backlog);
+    outwrite_an_image(backlog, 0);
     while (stat(backlog, &file) == 0) {
         CHECK(file.st_size < 9 << 20);
         CHECK_U64(cluster_propose(&cluster, 0, 50, 1024, NULL), 50);
