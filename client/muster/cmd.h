@@ -76,9 +76,9 @@ void cmd_await_return(struct cli *cli);
 /* What a reset throws away, on stderr. */
 void cmd_print_discarded(struct cli *cli, const struct rpc_discarded *discarded);
 
-/* Say on stderr if records of this kind (mail or web) since then were deleted, and no archive has
- * them: an answer without them must not pass for "nothing happened". */
-void cmd_note_deleted(struct cli *cli, const char *kind, uint64_t since_ms);
+/* Say on stderr what an answer lacks because it was deleted, which must not pass for "nothing
+ * happened". */
+void cmd_note_deleted(struct rpc_deleted deleted);
 
 /* Parts of `cluster status` that other commands show, too. */
 void cmd_print_registration_line(struct cli *cli, const struct rpc_registration *registration);

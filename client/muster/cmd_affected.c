@@ -132,6 +132,7 @@ static int show_affected(struct cli *cli, struct rpc_affected_query *query)
             "The lists are incomplete: the search finds too much. Narrow it, or add --since.\n",
             stderr);
     }
+    cmd_note_deleted(affected.freshness.deleted);
     return exit_code;
 }
 
@@ -209,6 +210,7 @@ static int run_report_held(struct cli *cli)
         (void)fputs("There is more than could be counted. Narrow the search, or add --since.\n",
                     stderr);
     }
+    cmd_note_deleted(held.freshness.deleted);
     return exit_code;
 }
 

@@ -335,6 +335,9 @@ static int print_all(struct cli *cli, struct rpc_search *search)
     if (exit_code != 0 && continues) {
         (void)fputs("\"" CSV_INCOMPLETE "\"\r\n", stdout);
     }
+    if (exit_code == 0 && search->since_ms != 0) {
+        cmd_note_deleted(page.freshness.deleted);
+    }
     return exit_code;
 }
 
@@ -529,14 +532,9 @@ static uint64_t lowest_sequence(const struct codec_list *found)
 
 static void note_deleted(struct cli *cli, uint64_t since_ms, const struct rpc_records *found)
 {
-    const bool is_empty = found->records.count == 0;
     /* Without a period, whoever has found something did not ask about the distant past. */
-    if (cli->json || found->more || (since_ms == 0 && !is_empty)) {
-        return;
-    }
-    cmd_note_deleted(cli, "mail", since_ms);
-    if (is_empty || are_requests(&found->records)) {
-        cmd_note_deleted(cli, "web", since_ms);
+    if (!cli->json && (since_ms != 0 || found->records.count == 0)) {
+        cmd_note_deleted(found->freshness.deleted);
     }
 }
 

@@ -105,7 +105,9 @@ static void add_to_sums(struct rpc_flow *sums, const struct rpc_flow *part)
     sums->begins_ms = part->begins_ms;
     sums->oldest_ms = part->oldest_ms;
     const struct rpc_missing before = sums->freshness.missing;
+    const struct rpc_deleted deleted = sums->freshness.deleted;
     sums->freshness = part->freshness;
+    rpc_deleted_add(&sums->freshness.deleted, deleted);
     if (before.until_ms != 0) {
         sums->freshness.missing =
             part->freshness.missing.until_ms != 0 ? part->freshness.missing : before;
@@ -209,7 +211,7 @@ static int run_report_flow(struct cli *cli)
     if (exit_code == 0 && !cli->csv) {
         print_shares(cli, &flow);
     }
-    cmd_note_deleted(cli, "mail", query.from_ms);
+    cmd_note_deleted(flow.freshness.deleted);
     return exit_code;
 }
 
@@ -261,7 +263,7 @@ static int show_top(struct cli *cli, struct rpc_top_query query, const struct co
         return exit_code;
     }
     exit_code = list_top(cli, &top, columns, count);
-    cmd_note_deleted(cli, query.direction.size > 0 ? "web" : "mail", query.from_ms);
+    cmd_note_deleted(top.freshness.deleted);
     return exit_code;
 }
 

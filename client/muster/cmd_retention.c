@@ -104,23 +104,20 @@ void cmd_print_retention_line(struct cli *cli, const struct rpc_retention *reten
     print_outlook(retention);
 }
 
-void cmd_note_deleted(struct cli *cli, const char *kind, uint64_t since_ms)
+static void note_kind(const char *kind, uint64_t before_ms)
 {
-    struct rpc_retention retention = {0};
-    struct connection_error error;
     char time[OUTPUT_TEXT_SIZE];
-    if (failed(cli_try(cli, RPC_RETENTION_STATUS, &(struct rpc_empty){0}, &retention, &error)) ||
-        retention.has_archive) {
-        return;
+    if (before_ms != 0) {
+        (void)fflush(stdout);
+        (void)fprintf(stderr, "note: %s records from before %s have been deleted\n", kind,
+                      output_time(before_ms, time));
     }
-    const struct rpc_retention_kind *kinds = retention.kinds.items;
-    for (size_t i = 0; i < retention.kinds.count; i++) {
-        if (is(kinds[i].kind, kind) && since_ms < kinds[i].complete_from_ms) {
-            (void)fflush(stdout);
-            (void)fprintf(stderr, "note: %.*s records from before %s have been deleted\n",
-                          SLICE_ARG(kinds[i].kind), output_time(kinds[i].complete_from_ms, time));
-        }
-    }
+}
+
+void cmd_note_deleted(struct rpc_deleted deleted)
+{
+    note_kind("mail", deleted.mail_before_ms);
+    note_kind("web", deleted.web_before_ms);
 }
 
 static int show_retention(struct cli *cli, const void *result, bool compact)

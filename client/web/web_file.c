@@ -66,6 +66,13 @@ static bool print_missing(struct buffer *out, uint64_t until_ms)
                         clock_format(until_ms, until));
 }
 
+/* The last row of a file whose period reaches past what is kept. False when memory runs out. */
+static bool print_deleted(struct buffer *out, struct rpc_deleted deleted)
+{
+    char text[RPC_DELETED_TEXT_SIZE];
+    return !rpc_deleted_text(deleted, text) || buffer_print(out, "\"NOTE: %s\"\r\n", text);
+}
+
 /* The file is made while it is sent, a page at a time. */
 struct download {
     struct web_stream stream; /* First. */
@@ -106,6 +113,11 @@ static struct status add_rows(struct download *download, struct connection_error
     }
     if (!failed(status) && !download->has_more &&
         !print_missing(&download->text, download->missing_until_ms)) {
+        status = fail(STATUS_NO_MEMORY, "write a file");
+    }
+    /* A search without a period asks for what is kept. */
+    if (!failed(status) && !download->has_more && download->search.since_ms != 0 &&
+        !print_deleted(&download->text, page.freshness.deleted)) {
         status = fail(STATUS_NO_MEMORY, "write a file");
     }
     arena_release(&arena);
@@ -245,7 +257,8 @@ static struct status write_report(struct web_node *node, struct slice session, s
     for (size_t i = 0; i < top.values.count && good; i++) {
         good = print_top(out, &values[i], top.exact);
     }
-    good = good && print_missing(out, top.freshness.missing.until_ms);
+    good = good && print_missing(out, top.freshness.missing.until_ms) &&
+           print_deleted(out, top.freshness.deleted);
     arena_release(&arena);
     return good ? status : fail(STATUS_NO_MEMORY, "write a file");
 }
@@ -282,7 +295,8 @@ static struct status add_affected(struct web_node *node, const struct connection
             done && csv_text(out, slice_of(CSV_INCOMPLETE ": the search finds too much"), "\r\n");
     }
     if (!failed(status) && query->after.size == 0) {
-        done = done && print_missing(out, file->missing_until_ms);
+        done = done && print_missing(out, file->missing_until_ms) &&
+               print_deleted(out, page.freshness.deleted);
     }
     return done ? status : fail(STATUS_NO_MEMORY, "write a file");
 }

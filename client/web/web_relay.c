@@ -25,6 +25,7 @@
 #define ANSWER_SIZE_MAX ((size_t)4 << 20U) /* Beyond it, no further observable is looked up. */
 #define TOO_MANY "too-many-messages-warning"
 #define INCOMPLETE "archive-warning"
+#define DELETED "retention-warning"
 #define INCOMPLETE_TILE "archive error"
 #define SCHEMA_VERSION "1.1.3"
 
@@ -38,6 +39,8 @@ struct inquiry {
     json_t *ids; /* Of the docs, as keys: one message may answer several observables. */
     json_t *warnings;
     size_t size; /* Of what the node gave. */
+    /* Of the observables without a sighting, which would pass for never seen. */
+    struct rpc_deleted deleted;
 };
 
 struct status web_relay_init(struct web_relay *relay, struct web_node *node)
@@ -150,6 +153,9 @@ static struct status look_up(struct inquiry *inquiry, struct rpc_relay_question 
         for (size_t i = 0; i < json_array_size(sightings) && added; i++) {
             added = add_sighting(inquiry, json_array_get(sightings, i));
         }
+        if (json_array_size(sightings) == 0) {
+            rpc_deleted_add(&inquiry->deleted, answer.deleted);
+        }
         json_decref(sightings);
         inquiry->size += answer.sightings.size;
         status = unless_out_of_memory(added);
@@ -250,6 +256,10 @@ static struct status observe(struct inquiry *inquiry, struct slice body, struct 
     struct status status = are_observables(observables)
                                ? look_up_all(inquiry, observables)
                                : fail(STATUS_INVALID, "not a list of observables");
+    char deleted[RPC_DELETED_TEXT_SIZE];
+    if (!failed(status) && rpc_deleted_text(inquiry->deleted, deleted)) {
+        status = add_warning(inquiry, DELETED, json_string(deleted));
+    }
     if (!failed(status)) {
         status = write_docs(inquiry, out);
     }

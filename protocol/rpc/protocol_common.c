@@ -11,6 +11,10 @@
  */
 #include "protocol/protocol.h"
 
+#include <stdio.h>
+
+#include "base/clock.h"
+
 static const struct codec_field options_fields[] = {
     CODEC_OPTIONAL(struct rpc_options, 1, deadline_ms, CODEC_U64, RPC_DEADLINE_MAX_MS),
     CODEC_OPTIONAL(struct rpc_options, 2, stale, CODEC_BOOL, 1),
@@ -37,11 +41,42 @@ static const struct codec_field missing_fields[] = {
 };
 const struct codec rpc_missing_codec = CODEC(struct rpc_missing, "missing", missing_fields);
 
+static const struct codec_field deleted_fields[] = {
+    CODEC_OPTIONAL(struct rpc_deleted, 1, mail_before_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_deleted, 2, web_before_ms, CODEC_U64, UINT64_MAX),
+};
+const struct codec rpc_deleted_codec = CODEC(struct rpc_deleted, "deleted", deleted_fields);
+
+void rpc_deleted_add(struct rpc_deleted *all, struct rpc_deleted one)
+{
+    if (one.mail_before_ms > all->mail_before_ms) {
+        all->mail_before_ms = one.mail_before_ms;
+    }
+    if (one.web_before_ms > all->web_before_ms) {
+        all->web_before_ms = one.web_before_ms;
+    }
+}
+
+bool rpc_deleted_text(struct rpc_deleted deleted, char out[RPC_DELETED_TEXT_SIZE])
+{
+    char mail[CLOCK_TEXT_SIZE];
+    char web[CLOCK_TEXT_SIZE];
+    const bool has_mail = deleted.mail_before_ms != 0;
+    const bool has_web = deleted.web_before_ms != 0;
+    (void)snprintf(out, RPC_DELETED_TEXT_SIZE, "muster has deleted %s%s%s%s%s.",
+                   has_mail ? "mail from before " : "",
+                   has_mail ? clock_format(deleted.mail_before_ms, mail) : "",
+                   has_mail && has_web ? " and " : "", has_web ? "web requests from before " : "",
+                   has_web ? clock_format(deleted.web_before_ms, web) : "");
+    return has_mail || has_web;
+}
+
 static const struct codec_field freshness_fields[] = {
     CODEC_FIELD(struct rpc_freshness, 1, index, CODEC_U64, UINT64_MAX),
     CODEC_FIELD(struct rpc_freshness, 2, stale, CODEC_BOOL, 1),
     CODEC_FIELD(struct rpc_freshness, 3, age_ms, CODEC_U64, UINT64_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_freshness, 4, missing, CODEC_MESSAGE, 0, &rpc_missing_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_freshness, 5, deleted, CODEC_MESSAGE, 0, &rpc_deleted_codec),
 };
 const struct codec rpc_freshness_codec = CODEC(struct rpc_freshness, "freshness", freshness_fields);
 

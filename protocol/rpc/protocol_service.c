@@ -93,6 +93,8 @@ static const struct codec_field relay_answer_fields[] = {
     CODEC_OPTIONAL(struct rpc_relay_answer, 2, more, CODEC_BOOL, 1),
     CODEC_NESTED_OPTIONAL(struct rpc_relay_answer, 3, missing, CODEC_MESSAGE, 0,
                           &rpc_missing_codec),
+    CODEC_NESTED_OPTIONAL(struct rpc_relay_answer, 4, deleted, CODEC_MESSAGE, 0,
+                          &rpc_deleted_codec),
 };
 const struct codec rpc_relay_answer_codec =
     CODEC(struct rpc_relay_answer, "relay_answer", relay_answer_fields);

@@ -44,6 +44,8 @@ void archive_reach_begin(struct archive_reach *reach, struct daemon *daemon, uin
         reach->end_at_ms = end_at_ms;
         reach->is_stalled = view.error.size > 0;
         read_completeness(daemon->store, reach->complete_from_ms);
+    } else {
+        read_completeness(daemon->store, reach->deleted_before_ms);
     }
     if (reach->complete_from_ms[ARCHIVE_ALL] > 0) {
         reach->status =
@@ -85,6 +87,13 @@ void archive_reach_cover(struct archive_reach *reach, enum archive_scope scope, 
 {
     if (reach == NULL) {
         return;
+    }
+    const uint64_t *before_ms = reach->deleted_before_ms;
+    if (scope != ARCHIVE_WEB && since_ms < before_ms[ARCHIVE_MAIL]) {
+        reach->deleted.mail_before_ms = before_ms[ARCHIVE_MAIL];
+    }
+    if (scope != ARCHIVE_MAIL && since_ms < before_ms[ARCHIVE_WEB]) {
+        reach->deleted.web_before_ms = before_ms[ARCHIVE_WEB];
     }
     const bool is_first = reach->until_ms == 0;
     until_ms = until_ms == 0 ? UINT64_MAX : until_ms;

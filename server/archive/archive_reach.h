@@ -7,7 +7,7 @@
  * A read begins on a thread that must not wait for the archive. If it finds that it needs the
  * archive, it ends, and is run again from its beginning on one that may (search/reads.h). If the
  * archive then fails, or lacks records that the cluster has taken, the cluster alone answers, and
- * the answer names the period that is incomplete.
+ * the answer names the period that is incomplete. Without an archive, it names what was deleted.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -38,6 +38,8 @@ struct archive_reach {
     struct archive_link *link;
     /* 0: the cluster has deleted nothing, or there is no archive. */
     uint64_t complete_from_ms[ARCHIVE_SCOPE_COUNT];
+    /* The same if there is no archive, and otherwise 0. */
+    uint64_t deleted_before_ms[ARCHIVE_SCOPE_COUNT];
     /* Monotonic. */
     uint64_t end_at_ms;
     /* The archiver has a failure, so waiting for the mark is in vain. */
@@ -51,6 +53,7 @@ struct archive_reach {
     uint64_t since_ms;
     uint64_t until_ms;
     struct rpc_missing missing;
+    struct rpc_deleted deleted;
 };
 
 /* ---- On the loop ---- */
@@ -65,7 +68,7 @@ void archive_reach_end(struct archive_reach *reach);
 /* 0 if the cluster answers for all times. */
 uint64_t archive_reach_cut_ms(const struct archive_reach *reach, enum archive_scope scope);
 
-/* Note that the answer is about this period; 0 is no bound. */
+/* Note that the answer is about this period; 0 is no bound. It adds to `deleted`. */
 void archive_reach_cover(struct archive_reach *reach, enum archive_scope scope, uint64_t since_ms,
                          uint64_t until_ms);
 

@@ -197,7 +197,8 @@ static void on_read(struct read_job *job)
     struct observation *observation = (struct observation *)job;
     const struct rpc_relay_answer answer = {.sightings = buffer_slice(&observation->sightings),
                                             .more = observation->more,
-                                            .missing = job->reach.missing};
+                                            .missing = job->reach.missing,
+                                            .deleted = job->reach.deleted};
     if (!job->call->answered && failed(job->status)) {
         call_fail(job->call, job->status);
     } else if (!job->call->answered) {

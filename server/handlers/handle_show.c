@@ -180,7 +180,10 @@ static struct status read_messages(struct record_page *page)
                     reach->status.message);
     }
     if (!failed(status) && list->count == 0) {
-        return fail(STATUS_NOT_FOUND, "no such message is stored");
+        char deleted[RPC_DELETED_TEXT_SIZE];
+        return rpc_deleted_text(reach->deleted, deleted)
+                   ? fail(STATUS_NOT_FOUND, "no such message is stored; %s", deleted)
+                   : fail(STATUS_NOT_FOUND, "no such message is stored");
     }
     for (size_t i = 0; i < list->count && !failed(status) && !page->view.more; i++) {
         status = add_relatives(show, &rows[i].record);

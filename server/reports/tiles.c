@@ -7,6 +7,7 @@
 
 #include <stddef.h>
 
+#include "archive/archive_reach.h"
 #include "base/clock.h"
 #include "protocol/markdown.h"
 #include "protocol/withheld.h"
@@ -45,6 +46,16 @@ static const struct {
                {"last_30_days", 30},
                {"last_60_days", 60},
                {"last_90_days", 90}};
+
+/* After the counting: from when on the tile lacks no record. */
+static uint64_t complete_from(const struct filling *filling)
+{
+    const struct rpc_deleted *deleted = &filling->report->reach->deleted;
+    const uint64_t before_ms =
+        filling->query->tile->is_web ? deleted->web_before_ms : deleted->mail_before_ms;
+    const uint64_t from_ms = before_ms > filling->from_ms ? before_ms : filling->from_ms;
+    return from_ms < filling->until_ms ? from_ms : filling->until_ms;
+}
 
 /* ---- Mail flow ---- */
 
@@ -100,8 +111,9 @@ static json_t *make_bar(const struct filling *filling, const struct rpc_flow_ste
     }
     /* "14:00" or "01-02", of "2026-01-02T14:00:00.000Z". */
     const char *label = filling->query->days == 1 ? from + 11 : from + 5;
-    return json_pack("{ss ss# sI so}", "key", from, "label", label, 5, "value", count_all(step),
-                     "values", values);
+    const char *note = step->at_ms < complete_from(filling) ? " (part)" : "";
+    return json_pack("{ss ss#+ sI so}", "key", from, "label", label, 5, note, "value",
+                     count_all(step), "values", values);
 }
 
 /* False if memory ran out. Unlike report_step(), it continues in the archive. */
@@ -134,14 +146,23 @@ static json_t *fill_flow(const struct filling *filling)
     }
     for (size_t i = 0; i < flow.steps.count; i++) {
         uint64_t until_ms = i + 1 < flow.steps.count ? steps[i + 1].at_ms : filling->until_ms;
-        bars = append(bars, make_bar(filling, &steps[i], until_ms));
+        /* An empty bar would say that there was no mail. */
+        if (until_ms > complete_from(filling) || count_all(&steps[i]) > 0) {
+            bars = append(bars, make_bar(filling, &steps[i], until_ms));
+        }
     }
     return json_pack("{ss so so}", "key_type", "string", "keys", keys, "data", bars);
 }
 
-static json_t *make_metric(const char *icon, const char *label, uint64_t value)
+static json_t *make_metric(const struct filling *filling, const char *icon, const char *label,
+                           uint64_t value)
 {
-    return json_pack("{ss ss sI ss}", "icon", icon, "label", label, "value", (json_int_t)value,
+    char from[CLOCK_TEXT_SIZE];
+    (void)clock_format(complete_from(filling), from);
+    json_t *text = complete_from(filling) > filling->from_ms
+                       ? json_sprintf("%s since %.10s %.5s UTC", label, from, from + 11)
+                       : json_string(label);
+    return json_pack("{ss so sI ss}", "icon", icon, "label", text, "value", (json_int_t)value,
                      "value_unit", "integer");
 }
 
@@ -161,10 +182,10 @@ static json_t *fill_threats(const struct filling *filling)
         sums.threat += steps[i].threat;
         sums.threat_delivered += steps[i].threat_delivered;
     }
-    return json_pack("{s[oooo]}", "data", make_metric("email", "Messages", messages),
-                     make_metric("email", "Spam", sums.spam),
-                     make_metric("warning", "Threats", sums.threat),
-                     make_metric("warning", "Threats delivered", sums.threat_delivered));
+    return json_pack("{s[oooo]}", "data", make_metric(filling, "email", "Messages", messages),
+                     make_metric(filling, "email", "Spam", sums.spam),
+                     make_metric(filling, "warning", "Threats", sums.threat),
+                     make_metric(filling, "warning", "Threats delivered", sums.threat_delivered));
 }
 
 /* ---- Top lists ---- */
@@ -213,6 +234,11 @@ static json_t *fill_top(const struct filling *filling)
     struct rpc_top top = {0};
     report_top(filling->report, &asked, &top);
     json_t *lines = json_array();
+    char deleted[RPC_DELETED_TEXT_SIZE];
+    if (rpc_deleted_text(filling->report->reach->deleted, deleted)) {
+        lines = append(lines, json_sprintf("**%s**", deleted));
+        lines = append(lines, json_string(""));
+    }
     if (!top.exact) {
         lines = append(lines, json_string("**This ranking is not proven, and may lack entries.**"));
         lines = append(lines, json_string(""));
@@ -313,7 +339,7 @@ json_t *tile_fill(struct report *report, const struct tile_query *query)
                                     until_ms};
     json_t *content = query->tile->fill(&filling);
     json_t *times = json_pack("{ss so so}", "cache_scope", "org", "observed_time",
-                              make_span(filling.from_ms, until_ms), "valid_time",
+                              make_span(complete_from(&filling), until_ms), "valid_time",
                               make_span(now_ms, now_ms + VALID_MS));
     if (json_object_update_new(content, times) != 0 && !failed(report->status)) {
         report->status = fail(STATUS_NO_MEMORY, "make a tile");

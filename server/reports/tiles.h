@@ -2,6 +2,9 @@
  * Reports as tiles of the cloud's dashboard. A tile keeps no numbers: it is report_flow() or report_top() in the
  * cloud's JSON, with each value passed through the filter of protocol/withheld.h.
  *
+ * If records of its period have been deleted, a tile says so in what the cloud draws, and its `observed_time`
+ * begins where it is complete.
+ *
  * KNOWN, from the vendor's published relays: the keys of a definition and of each type of content. INFERRED: that
  * `valid_time` bounds the cloud's caching.
  *
@@ -34,7 +37,7 @@ struct tile_query {
 /* Of a period in the cloud's words; 0 if it is none. Empty is the default period. */
 uint64_t tile_period_days(struct slice period);
 
-/* On a worker thread. NULL: the report's status says why. */
+/* On a worker thread, with a report that has a reach. NULL: the report's status says why. */
 json_t *tile_fill(struct report *report, const struct tile_query *query);
 
 #endif

@@ -173,5 +173,6 @@ struct rpc_freshness reads_freshness(const struct read_job *job)
 {
     struct rpc_freshness freshness = daemon_freshness(job->call->daemon, job->call->options.stale);
     freshness.missing = job->reach.missing;
+    freshness.deleted = job->reach.deleted;
     return freshness;
 }

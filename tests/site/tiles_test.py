@@ -1,8 +1,12 @@
-"""The numbers of the relay's tiles, in each of their periods, against the truth of a small site.
+"""The numbers of the relay's tiles, in each of their periods, against the truth of a small site. Then what the
+relay and the page's files say once retention has shortened a period.
 
 SPDX-License-Identifier: Apache-2.0
 """
+import json
 import sqlite3
+import urllib.parse
+from datetime import datetime, timezone
 from typing import Any
 
 from answers import parse_ms
@@ -12,6 +16,7 @@ from fates import DAY, HOUR
 from installation import Clock, Installation, World, check, wait_for
 from make_site import UNTIL, moment
 from questions import Top
+from stories import PAYROLL_LINK
 from traffic import Plan
 
 PLAN = Plan(seed=1, start=moment(UNTIL) - 35 * DAY, days=35, mails=300, requests=300)
@@ -80,6 +85,57 @@ def check_tiles(comparison: Comparison, now: int, periods: tuple[str, ...] = tup
     check(not lines, "\n".join(lines))
 
 
+def text_of(at_ms: int) -> str:
+    return datetime.fromtimestamp(at_ms // 1000, timezone.utc).strftime("%Y-%m-%dT%H:%M:%S") + f".{at_ms % 1000:03}Z"
+
+
+def shorten(comparison: Comparison, days: int) -> list[str]:
+    """Keep so many days. From when on mail and web requests are then complete."""
+    cluster, cutoff_ms = comparison.answers.installation.cluster, (NOW - days * DAY) // HOUR * HOUR * 1000
+    for kind in ("mail", "web"):
+        cluster.call("retention.set", {"kind": kind, "days": days})
+    wait_for("the older records are deleted", lambda: all(
+        kind["oldest_ms"] >= cutoff_ms for kind in cluster.call("retention.status")["kinds"] if kind["records"]), 120)
+    return [text_of(comparison.truth.execute(
+        f"SELECT max(at_ms) + 1 FROM records WHERE kind {test} 'request' AND at_ms < {cutoff_ms}").fetchone()[0])
+        for test in ("!=", "=")]
+
+
+def check_shortened(comparison: Comparison) -> None:
+    site = comparison.answers.installation
+    mail, web = shorten(comparison, 20)
+    of_mail, of_web = f"mail from before {mail}", f"web requests from before {web}"
+    check_tiles(comparison, NOW, ("last_7_days",))
+    tiles = {tile: wait_for(f"the relay serves {tile}", lambda tile=tile: ask(
+        site, "/tiles/tile-data", {"tile_id": tile, "period": "last_30_days"}).get("data"), 120) for tile in TILES}
+    for tile, content in tiles.items():
+        begin, what = (web, of_web) if tile.startswith("web") else (mail, of_mail)
+        check(content["observed_time"]["start_time"] == begin, f"{tile} begins at {begin}: {content}")
+        check(tile not in LISTS or content["data"][0] == f"**muster has deleted {what}.**", f"{tile}: {content}")
+    bars, metrics = tiles["mail-flow"]["data"], tiles["mail-threats"]["data"]
+    labels = [one["label"] for one in (bars[0], bars[-1], metrics[0])]
+    true = [f"{mail[5:10]} (part)", text_of(NOW * 1000)[5:10], f"Messages since {mail[:10]} {mail[11:16]} UTC"]
+    check(labels == true, f"{labels} are not {true}")
+
+    both = f"muster has deleted {of_mail} and {of_web}."
+    for urls, expected in (([PAYROLL_LINK], []), (["https://a.example/", "https://b.example/"], [both])):
+        answer = wait_for("the relay answers", lambda urls=urls: "data" in (found := ask(
+            site, "/observe/observables", [{"type": "url", "value": url} for url in urls])) and found, 120)
+        told = [one["message"] for one in answer.get("errors", []) if one["code"] == "retention-warning"]
+        check(told == expected, f"{urls}: {told}")
+
+    for days, expected in ((30, True), (7, False)):
+        since = text_of((NOW - days * DAY) * 1000)
+        search = {"key": "url", "value": PAYROLL_LINK, "since": since}
+        for path, params, note in (
+                ("messages/messages", search, both), ("report/affected", {"list": "clicked", "search": search}, both),
+                ("report/top", {"kind": "sender", "from": since, "until": text_of(NOW * 1000)},
+                 f"muster has deleted {of_mail}.")):
+            query = urllib.parse.urlencode({"params": json.dumps(params)})
+            last = site.page.ask("GET", f"/api/v1/file/{path}.csv?{query}")[2].splitlines()[-1]
+            check(last == f'"NOTE: {note}"' if expected else "NOTE" not in last, f"{path}, {days} days: {last}")
+
+
 def main() -> None:
     with World("tiles") as world:
         Clock(world, NOW)
@@ -87,9 +143,10 @@ def main() -> None:
         listed = {one["id"]: one["periods"] for one in ask(comparison.answers.installation, "/tiles", {})["data"]}
         check(listed == dict.fromkeys(TILES, list(PERIODS)), f"not every tile is compared: {listed}")
         check_tiles(comparison, NOW)
+        check_shortened(comparison)
         comparison.truth.execute("DELETE FROM records WHERE id % 2 = 0")
         for tile in TILES:
-            check(differs(comparison, tile, "last_30_days", NOW), f"{tile} does not notice a false truth")
+            check(differs(comparison, tile, "last_7_days", NOW), f"{tile} does not notice a false truth")
 
 
 if __name__ == "__main__":

@@ -54,10 +54,15 @@ def check_notes(node: Node) -> None:
     """Mail of 100 days ago and requests of 40 days ago were deleted."""
     for command, expected in [("report flow --since 120d", ["mail"]), ("report flow --since 50d", []),
                               ("report top sender --since 120d", ["mail"]), ("report web domain --since 50d", ["web"]),
-                              ("records search mid 1", ["mail", "web"]), ("records search mid 301", []),
+                              ("records search mid 1", ["mail"]), ("records search ip 192.0.2.1", ["mail", "web"]),
+                              ("report held", ["mail"]), ("report held --since 50d", []),
+                              ("report affected site.example --since 50d", ["web"]),
+                              ("records search mid 301 --since 120d -o csv --limit all", ["mail"]),
+                              ("records search mid 301", []),
                               ("records search mid 301 --since 120d", ["mail"])]:
         code, _, err = node.world.muster(node, *command.split())
         check_equal(f"{command}: {err}", (code, re.findall(r"note: (\w+) records from before", err)), (0, expected))
+    check("has deleted mail from before" in node.muster("records", "show", "1", expect=3), "MID 1 may have existed")
 
 
 def by_age(cluster: Cluster) -> None:

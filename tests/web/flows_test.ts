@@ -359,6 +359,17 @@ test('a shorter retention says what it deletes before it is saved', async () => 
   await stage.visit({ at: 'messages' }, page => page.getByText(/In the cluster: Mail since .* 94 days/).waitFor());
 });
 
+test('who is affected says that older clicks have been deleted', async () => {
+  await stage.visit({ at: 'messages?q=invoice-portal.example&view=affected' }, async page => {
+    const { status } = stage.mock.world;
+    status.freshness = { ...status.freshness, deleted: { mail_before: null, web_before: '2026-01-02T03:04:05.000Z' } };
+    await page.reload();
+    await page.getByText(/^Web requests from before .* have been deleted\.$/).waitFor();
+    await page.getByRole('link', { name: 'Cases' }).click();
+    await page.getByText(/have been deleted/).waitFor({ state: 'detached' });
+  });
+});
+
 test('with an archive, a shorter retention loses nothing', async () => {
   await stage.visit({ at: 'overview' }, async page => {
     stage.mock.world.hasArchive = true;

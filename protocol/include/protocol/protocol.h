@@ -129,12 +129,29 @@ struct rpc_missing {
 };
 extern const struct codec rpc_missing_codec;
 
+/* Records from before these times have been deleted, and no archive is enabled. A time is 0 unless the answer is
+ * about that kind of record, and its period begins earlier. */
+struct rpc_deleted {
+    uint64_t mail_before_ms;
+    uint64_t web_before_ms;
+};
+extern const struct codec rpc_deleted_codec;
+
+#define RPC_DELETED_TEXT_SIZE 160
+
+/* Add what another answer says. */
+void rpc_deleted_add(struct rpc_deleted *all, struct rpc_deleted one);
+
+/* One sentence with times in UTC. False if nothing was deleted. */
+bool rpc_deleted_text(struct rpc_deleted deleted, char out[RPC_DELETED_TEXT_SIZE]);
+
 /* Where an answer comes from: stands in the answers of reads. */
 struct rpc_freshness {
     uint64_t index;  /* Log index applied. */
     bool stale;      /* Asked for, or given because there is no leader. */
     uint64_t age_ms; /* Stale: since the leader was last heard; 0 otherwise. */
     struct rpc_missing missing;
+    struct rpc_deleted deleted;
 };
 extern const struct codec rpc_freshness_codec;
 

@@ -26,6 +26,7 @@ struct rpc_relay_answer {
     struct slice sightings; /* A JSON array of them, as the export writes them; the newest first. */
     bool more;              /* There may be older ones. */
     struct rpc_missing missing;
+    struct rpc_deleted deleted;
 };
 extern const struct codec rpc_relay_answer_codec;
 

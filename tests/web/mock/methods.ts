@@ -604,9 +604,10 @@ function mailMethods(world: World) {
     },
     'report.affected': ({ search: asked = {}, case_id }) => {
       const wanted = world.cases.find(one => one.id === case_id)?.observables;
-      return affected(
-        search(world, asked).filter(one => !wanted || wanted.some(({ type, value }) => names(one, type, value))),
+      const found = search(world, asked).filter(
+        one => !wanted || wanted.some(({ type, value }) => names(one, type, value)),
       );
+      return { ...affected(found), freshness: world.status.freshness };
     },
     'report.held': params => ({ places: heldPlaces(search(world, params)), complete: true }),
     'domain.list': () => ({

@@ -1,16 +1,25 @@
 /*
- * The periods that the answers on this page lack, because the archive did not answer.
+ * The periods that the answers on this page lack, because the archive did not answer or the records were deleted.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 import { signal } from '@preact/signals';
-import type { Freshness, Missing } from '../wire/types';
+import type { Deleted, Freshness, Missing } from '../wire/types';
 
 /* By question. Another address asks its own. */
 export const missing = signal<Record<string, Missing>>({});
+export const deleted = signal<Record<string, Deleted>>({});
+
+/* Below a search, the page says anyway how far back the records reach. */
+const REPORTS = /^report\.(flow|top|affected|held) /;
 
 export function noteMissing(question: string, answer: unknown): void {
-  const found = (answer as { freshness?: Freshness } | null)?.freshness?.missing;
+  const freshness = (answer as { freshness?: Freshness } | null)?.freshness;
+  const gone = freshness?.deleted;
+  if (REPORTS.test(question) && (gone?.mail_before || gone?.web_before)) {
+    deleted.value = { ...deleted.value, [question]: gone };
+  }
+  const found = freshness?.missing;
   const { [question]: before, ...others } = missing.value;
   if (found || before) {
     missing.value = found ? { ...others, [question]: found } : others;

@@ -5,7 +5,7 @@
  */
 import { useEffect } from 'preact/hooks';
 import { knownUntil, silent } from '../live/events';
-import { missing } from '../live/missing';
+import { deleted, missing } from '../live/missing';
 import type { Reply } from '../live/reply';
 import { Foreign } from '../show/foreign';
 import { Icon } from '../show/icon';
@@ -49,6 +49,20 @@ export function Failed({ reply }: { reply: Asked }) {
   ) : null;
 }
 
+function DeletedNote() {
+  const sentences = (['mail', 'web'] as const).flatMap(kind => {
+    const times = Object.values(deleted.value).map(one => one[`${kind}_before`] ?? '');
+    const time = times.sort().at(-1);
+    return time ? [t(`deleted_${kind}`, { time: moment(time) })] : [];
+  });
+  return sentences.length > 0 ? (
+    <div class="note" role="status">
+      <Icon name="warn" />
+      <span>{sentences.join(' ')}</span>
+    </div>
+  ) : null;
+}
+
 /* One notice for all answers of a page. */
 export function Incomplete() {
   const { page, id, query } = route.value;
@@ -56,6 +70,7 @@ export function Incomplete() {
   const asked = JSON.stringify([page, id, { ...query, open: undefined }]);
   useEffect(() => {
     missing.value = {};
+    deleted.value = {};
   }, [asked]);
   const periods = Object.values(missing.value);
   const since = periods.map(one => one.since ?? '').sort()[0];
@@ -76,5 +91,7 @@ export function Incomplete() {
         {t('try_again')}
       </button>
     </div>
-  ) : null;
+  ) : (
+    <DeletedNote />
+  );
 }

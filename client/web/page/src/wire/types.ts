@@ -13,6 +13,13 @@ export interface Freshness {
   stale: boolean;
   age_ms: number;
   missing?: Missing;
+  deleted?: Deleted;
+}
+
+/* The period begins before these times, and no archive has the records that were deleted. */
+export interface Deleted {
+  mail_before?: Time;
+  web_before?: Time;
 }
 
 /* The archive did not answer for this period. */
@@ -360,6 +367,7 @@ export interface Affected {
   requests: number;
   unnamed: number;
   complete: boolean;
+  freshness?: Freshness;
 }
 
 /* A quarantine, or a domain that mail is waiting to go to. */

@@ -702,6 +702,11 @@ export const sentences = {
     'Incomplete: the archive’s records until {until} are missing.',
     '不完全な結果です: {until} までのアーカイブの記録が含まれていません。',
   ],
+  deleted_mail: ['Mail from before {time} has been deleted.', '{time} より前のメールは削除されています。'],
+  deleted_web: [
+    'Web requests from before {time} have been deleted.',
+    '{time} より前の Web リクエストは削除されています。',
+  ],
   begins: ['Data available since {time}.', '{time} から集計しています。'],
   n_messages: ['{n} {n:message|messages}', 'メッセージ {n} 件'],
   on_machine: ['On {name}', '{name}'],
