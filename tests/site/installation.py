@@ -42,6 +42,9 @@ class Clock:
     def set(self, at: float) -> None:
         os.pwrite(self.file, struct.pack("q", int(at - time.time()) + 1), 0)
 
+    def shift_monotonic(self, seconds: int) -> None:
+        os.pwrite(self.file, struct.pack("q", seconds), 8)
+
 
 class Installation:
     def __init__(self, world: World) -> None:

@@ -2,7 +2,8 @@
  * A library that outages.py preloads: it shifts the wall clock, so that days pass in seconds.
  *
  * The file that $SHIFTED_CLOCK names holds the shift in seconds, as an int64_t. It is mapped, so all
- * processes see a change at once. The monotonic clock, and with it every time-out, stays true.
+ * processes see a change at once. The monotonic clock, and with it every time-out, stays true
+ * unless a second int64_t follows.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -20,7 +21,7 @@ __attribute__((constructor)) static void map_shift(void)
 {
     const char *path = getenv("SHIFTED_CLOCK");
     int file = path == NULL ? -1 : open(path, O_RDONLY | O_CLOEXEC);
-    void *mapped = mmap(NULL, sizeof *shift_s, PROT_READ, MAP_SHARED, file, 0);
+    void *mapped = mmap(NULL, 2 * sizeof *shift_s, PROT_READ, MAP_SHARED, file, 0);
     if (mapped == MAP_FAILED) {
         abort();
     }
@@ -32,7 +33,9 @@ static int shifted_clock_gettime(clockid_t clock, struct timespec *out)
 {
     int result = (int)syscall(SYS_clock_gettime, clock, out);
     if (result == 0 && clock == CLOCK_REALTIME && shift_s != NULL) {
-        out->tv_sec += *shift_s;
+        out->tv_sec += shift_s[0];
+    } else if (result == 0 && clock == CLOCK_MONOTONIC && shift_s != NULL) {
+        out->tv_sec += shift_s[1];
     }
     return result;
 }
