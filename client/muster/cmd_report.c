@@ -184,6 +184,38 @@ static void print_shares(struct cli *cli, const struct rpc_flow *flow)
     }
 }
 
+/* After an empty report: say where the records of this class (mail or web) are, if not in its period. */
+static void point_to_newest(struct cli *cli, const char *class, uint64_t from_ms, uint64_t until_ms)
+{
+    const struct rpc_search search = {
+        .key = slice_of("class"), .value = slice_of(class), .limit = 1};
+    struct rpc_records found = {0};
+    struct connection_error error;
+    char time[OUTPUT_TEXT_SIZE];
+    if (cli->csv || cli_has(cli, CLI_SERIAL) ||
+        failed(cli_try(cli, RPC_RECORDS_SEARCH, &search, &found, &error)) ||
+        found.records.count == 0) {
+        return;
+    }
+    const uint64_t at_ms = ((const struct rpc_record *)found.records.items)->record.start_ms;
+    if (at_ms < from_ms || at_ms >= until_ms) {
+        (void)fflush(stdout);
+        (void)fprintf(stderr, "note: the newest %s record is from %s; see --since and --until\n",
+                      class, output_time(at_ms, time));
+    }
+}
+
+static bool has_mail(const struct rpc_flow *flow)
+{
+    const struct rpc_flow_step *steps = flow->steps.items;
+    uint64_t sum = 0;
+    for (size_t i = 0; i < flow->steps.count; i++) {
+        sum +=
+            steps[i].clean + steps[i].graymail + steps[i].spam + steps[i].refused + steps[i].threat;
+    }
+    return sum > 0;
+}
+
 static int run_report_flow(struct cli *cli)
 {
     static const struct column columns[] = {
@@ -210,6 +242,9 @@ static int run_report_flow(struct cli *cli)
                             sizeof columns / sizeof columns[0], "No mail in this period.");
     if (exit_code == 0 && !cli->csv) {
         print_shares(cli, &flow);
+    }
+    if (!has_mail(&flow)) {
+        point_to_newest(cli, "mail", query.from_ms, query.until_ms);
     }
     cmd_note_deleted(flow.freshness.deleted);
     return exit_code;
@@ -263,6 +298,10 @@ static int show_top(struct cli *cli, struct rpc_top_query query, const struct co
         return exit_code;
     }
     exit_code = list_top(cli, &top, columns, count);
+    if (top.values.count == 0) {
+        point_to_newest(cli, query.direction.size > 0 ? "web" : "mail", query.from_ms,
+                        query.until_ms);
+    }
     cmd_note_deleted(top.freshness.deleted);
     return exit_code;
 }

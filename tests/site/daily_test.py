@@ -163,6 +163,17 @@ def check_names(site: Installation, truth: sqlite3.Connection) -> None:
     check(f"Appliance gate3 ({MX3.serial}): " in shown, shown)
 
 
+def check_empty_report(site: Installation, truth: sqlite3.Connection) -> None:
+    """The site's logs are old, so the last 24 hours are empty."""
+    for words, name, where in ((("flow",), "mail", "kind != 'request' AND counts"),
+                               (("web", "user"), "web", "kind = 'request'")):
+        (newest_ms,) = truth.execute(f"SELECT max(at_ms) FROM records WHERE {where}").fetchone()
+        site.node.muster("report", *words)
+        said = site.world.cli_outputs[-1][2]
+        newest = time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(newest_ms // 1000))
+        check(f"the newest {name} record is from {newest}" in said, f"{words} does not point to {newest}: {said}")
+
+
 def check_try(site: Installation, truth: sqlite3.Connection) -> None:
     """The link of `muster try` opens the report of all mail in a browser, once."""
     (count,) = truth.execute("SELECT count(*) FROM records WHERE counts AND serial = ?", (MX3.serial,)).fetchone()
@@ -339,7 +350,7 @@ def main() -> None:
         comparison = Comparison(world, plan)
         site, truth = comparison.answers.installation, comparison.truth
         for step in (check_plain_values, check_offers, check_affected, check_held, check_sentences, check_try,
-                     check_try_period):
+                     check_try_period, check_empty_report):
             step(site, truth)
         sizes = [check_search(site, truth, *random_search(Questioner(truth, plan, number))) for number in range(rounds)]
         check(sum(size > 0 for size in sizes) > rounds / 4, "too few of the random searches find anything")
