@@ -127,15 +127,7 @@ uint64_t selection_count(const struct selection *selection, const uint64_t *set)
 uint64_t selection_count_both(const struct selection *selection, const uint64_t *one,
                               const uint64_t *other)
 {
-    const size_t word_count = failed(selection->status) ? 0 : selection->word_count;
-    uint64_t count = 0;
-    for (size_t i = 0; i < word_count; i++) {
-        const uint64_t both = one[i] & other[i];
-        if (both != 0) {
-            count += word_count_bits(both);
-        }
-    }
-    return count;
+    return failed(selection->status) ? 0 : bits_count_both(one, other, selection->word_count);
 }
 
 /* ---- Keys ---- */

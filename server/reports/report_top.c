@@ -18,7 +18,7 @@ struct columns {
     const uint64_t *threats;
     /* Of the threats. */
     const uint64_t *delivered;
-    /* Empty for mail. */
+    /* NULL for mail. */
     const uint64_t *blocked;
     /* Those of `messages` that have the row's value. */
     uint64_t *row;
@@ -97,8 +97,12 @@ static void fill_row(struct report *report, struct selection *selection,
     }
     out->messages = selection_narrow(selection, columns->messages, &key, columns->row);
     out->threats = selection_count_both(selection, columns->row, columns->threats);
-    out->delivered = selection_count_both(selection, columns->row, columns->delivered);
-    out->blocked = selection_count_both(selection, columns->row, columns->blocked);
+    if (out->threats > 0) {
+        out->delivered = selection_count_both(selection, columns->row, columns->delivered);
+    }
+    if (columns->blocked != NULL) {
+        out->blocked = selection_count_both(selection, columns->row, columns->blocked);
+    }
     const struct record_position newest = selection_newest(selection, columns->row);
     out->last_seen_ms = newest.time_ms;
     if (report_top_has_labels(columns->kind)) {
@@ -115,9 +119,9 @@ static struct columns select_columns(struct selection *selection, const struct r
     (void)record_key_kind_parse(asked->kind, &columns.kind);
     columns.threats = report_class(selection, &scope, columns.messages, "threat");
     columns.delivered = report_disposition(selection, columns.threats, MESSAGE_DELIVERED);
-    columns.blocked = slice_equal(asked->direction, slice_of(RECORD_DIRECTION_WEB))
-                          ? report_disposition(selection, columns.messages, MESSAGE_DROPPED)
-                          : selection_new_set(selection);
+    if (slice_equal(asked->direction, slice_of(RECORD_DIRECTION_WEB))) {
+        columns.blocked = report_disposition(selection, columns.messages, MESSAGE_DROPPED);
+    }
     return columns;
 }
 

@@ -359,7 +359,7 @@ uint64_t inventory_count_expired(struct txn *txn, uint64_t after, uint64_t last)
     while (after < last) {
         const uint64_t width = last - after < 64 - after % 64 ? last - after : 64 - after % 64;
         const uint64_t bits = expired_word(&reader, after + 1) >> after % 64 << (64 - width);
-        count += bits_count(&bits, 1);
+        count += word_count_bits(bits);
         after += width;
     }
     return count;

@@ -56,11 +56,7 @@ static inline unsigned bit_take(uint64_t *word)
 
 static inline uint64_t bits_count(const uint64_t *words, size_t count)
 {
-    uint64_t sum = 0;
-    for (size_t i = 0; i < count; i++) {
-        sum += word_count_bits(words[i]);
-    }
-    return sum;
+    return bits_count_both(words, words, count);
 }
 
 static inline bool bits_are_empty(const uint64_t *words, size_t count)

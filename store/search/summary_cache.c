@@ -23,7 +23,7 @@ struct cached_summary {
 };
 
 /* The kinds of one segment are spread over so many buckets, which follow each other. */
-#define SEGMENT_BUCKETS 16U
+#define SEGMENT_BUCKETS 32U
 
 static struct cached_summary **bucket_of(struct summary_cache *cache, uint64_t first, uint64_t kind)
 {

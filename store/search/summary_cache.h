@@ -21,7 +21,7 @@
 /* Bytes. Beyond it the summaries that were used least recently are dropped. */
 #define SUMMARY_CACHE_SIZE_MAX ((size_t)128 << 20U)
 #define SUMMARY_EXCERPTS_SIZE_MAX ((size_t)64 << 20U)
-#define SUMMARY_BUCKETS 16384U
+#define SUMMARY_BUCKETS 32768U
 
 /* Summaries of values have the kind of their keys. No key has kind 0. */
 #define SUMMARY_KIND_REVISIONS 0U

@@ -1,11 +1,12 @@
 /*
- * Counting the bits of a word.
+ * Counting the bits of words.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef BASE_BITS_H
 #define BASE_BITS_H
 
+#include <stddef.h>
 #include <stdint.h>
 
 /* Not every x86-64 processor has an instruction for this, so __builtin_popcountll() is a call. This
@@ -19,5 +20,8 @@ static inline uint64_t word_count_bits(uint64_t word)
     word += word >> 16U;
     return (word + (word >> 32U)) & 0x7FU;
 }
+
+/* The bits that are set in both. */
+uint64_t bits_count_both(const uint64_t *one, const uint64_t *other, size_t word_count);
 
 #endif

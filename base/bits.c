@@ -1,0 +1,32 @@
+/*
+ * Counting the bits of large sets, by the processor's instruction where it has one.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "base/bits.h"
+
+#if defined(__x86_64__)
+__attribute__((target("popcnt"))) static uint64_t
+count_by_instruction(const uint64_t *one, const uint64_t *other, size_t word_count)
+{
+    uint64_t count = 0;
+    for (size_t i = 0; i < word_count; i++) {
+        count += (uint64_t)__builtin_popcountll(one[i] & other[i]);
+    }
+    return count;
+}
+#endif
+
+uint64_t bits_count_both(const uint64_t *one, const uint64_t *other, size_t word_count)
+{
+#if defined(__x86_64__)
+    if (__builtin_cpu_supports("popcnt")) {
+        return count_by_instruction(one, other, word_count);
+    }
+#endif
+    uint64_t count = 0;
+    for (size_t i = 0; i < word_count; i++) {
+        count += word_count_bits(one[i] & other[i]);
+    }
+    return count;
+}
