@@ -156,7 +156,7 @@ def ask_muster(node: Node, values: dict[str, str]) -> Figures:
         def call() -> None:
             """A list that is not proven in time is asked for again, as its answer advises. All tries count."""
             answers = (node.call(method, {**params, "deadline_ms": 60_000}, 60) for _ in range(REPORT_TRIES))
-            answer = next((one for one in answers if one.get("exact", True)), {})
+            answer = next((one for one in answers if method != "report.top" or one.get("exact")), {})
             check(any(map(answer.get, ("records", "steps", "values"))), f"{method} {params} has no exact answer")
         return timed(node.process.pid, call)
     until_ms = node.call("records.search", {"limit": 1})["records"][0]["record"]["start_ms"] + 1
