@@ -11,6 +11,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+/* NOLINTNEXTLINE(clang-diagnostic-reserved-macro-identifier): the C library reads it. */
 #undef _FORTIFY_SOURCE /* Whose headers have these functions inline. */
 #include <errno.h>
 #include <fcntl.h>
