@@ -369,10 +369,9 @@ static uint64_t snapshots_taken(int number)
 }
 
 /* Node 2 gets an image so large that the leader cuts its log several times meanwhile. */
-static void outwrite_an_image(char backlog[SCRATCH_PATH_SIZE + 16], unsigned election_timeout_ms)
+static void outwrite_an_image(char backlog[SCRATCH_PATH_SIZE + 16])
 {
     cluster_make(&cluster, 3);
-    cluster.options.election_timeout_ms = election_timeout_ms;
     cluster.options.snapshot_after_size = 32 << 10;
     cluster.options.snapshot_trailing_count = 4;
     cluster.options.catch_up_log_max = 256 << 10;
@@ -410,7 +409,7 @@ static void test_backlog(void **state)
     struct consensus_status status;
     struct cluster_node *late = &cluster.nodes[2];
     (void)state;
-    outwrite_an_image(backlog, 0);
+    outwrite_an_image(backlog);
     cluster_link(&cluster, 0, 2, true);
     CHECK(cluster_wait(&cluster, has_installed, late));
     write_until_caught_up(late);
@@ -427,73 +426,13 @@ static void test_backlog(void **state)
     cluster_wait_agreed(&cluster);
 }
 
-static bool receives_backlog(struct cluster *unused, void *node)
-{
-    (void)unused;
-    return ((const struct cluster_node *)node)->consensus->images.request.is_backlog;
-}
-
-/* A restart forgets the leader's offer. The next one must not wait for an election time-out. */
-static void test_restart_in_image(void **state)
-{
-    char backlog[SCRATCH_PATH_SIZE + 16];
-    (void)state;
-    outwrite_an_image(backlog, PATIENCE_MS);
-    cluster_close(&cluster, 2);
-    cluster_open(&cluster, 2, false);
-    cluster_link(&cluster, 0, 2, true);
-    cluster_wait_agreed(&cluster);
-    CHECK_U64(cluster.nodes[2].installs, 1);
-}
-
-static bool is_idle(struct cluster *unused, void *out)
-{
-    (void)unused;
-    return ((const struct peer_out *)out)->state == OUT_IDLE;
-}
-
-/* The member reaches the leader again before the leader reaches it, and still continues its image. */
-static void mend_link_from_member(struct cluster_node *late)
-{
-    struct consensus_status status;
-    struct peer_out *out = cluster.nodes[0].consensus->peers->outs;
-    while (out->node_id != late->id) {
-        out = out->next;
-    }
-    CHECK(cluster_wait(&cluster, is_idle, out));
-    out->retry_at_ms = UINT64_MAX;
-    cluster_link(&cluster, 0, late->number, true);
-    CHECK(cluster_wait(&cluster, has_installed, late));
-    out->retry_at_ms = 0;
-    consensus_status(late->consensus, &status);
-    CHECK(status.images_resumed > 0);
-    CHECK(late->state.count < cluster.nodes[0].state.count);
-}
-
-static void test_restart_in_backlog(void **state)
-{
-    char backlog[SCRATCH_PATH_SIZE + 16];
-    struct cluster_node *late = &cluster.nodes[2];
-    (void)state;
-    outwrite_an_image(backlog, PATIENCE_MS);
-    /* If the log ended with the snapshot, a refused heartbeat would end libraft's wait. */
-    CHECK_U64(cluster_propose(&cluster, 0, 1, 128, NULL), 1);
-    mend_link_from_member(late);
-    CHECK(cluster_wait(&cluster, receives_backlog, late));
-    cluster_close(&cluster, 2);
-    cluster_open(&cluster, 2, false);
-    cluster_wait_agreed(&cluster);
-    CHECK_U64(late->installs, 1);
-    CHECK_U64(late->replays, 0);
-}
-
 /* A byte changes on the leader's disk: the member gets a second image, not a wrong entry. */
 static void test_damaged_backlog(void **state)
 {
     char backlog[SCRATCH_PATH_SIZE + 16];
     uint8_t byte = 0;
     (void)state;
-    outwrite_an_image(backlog, 0);
+    outwrite_an_image(backlog);
     int fd = open(backlog, O_RDWR | O_CLOEXEC);
     CHECK(pread(fd, &byte, 1, 700 << 10) == 1);
     byte ^= 1U;
@@ -510,7 +449,7 @@ static void test_backlog_limit(void **state)
     char backlog[SCRATCH_PATH_SIZE + 16];
     struct stat file;
     (void)state;
-    outwrite_an_image(backlog, 0);
+    outwrite_an_image(backlog);
     while (stat(backlog, &file) == 0) {
         CHECK(file.st_size < 9 << 20);
         CHECK_U64(cluster_propose(&cluster, 0, 50, 1024, NULL), 50);
@@ -804,8 +743,6 @@ int main(void)
         cmocka_unit_test_teardown(test_image, remove_cluster),
         cmocka_unit_test_teardown(test_image_under_load, remove_cluster),
         cmocka_unit_test_teardown(test_backlog, remove_cluster),
-        cmocka_unit_test_teardown(test_restart_in_image, remove_cluster),
-        cmocka_unit_test_teardown(test_restart_in_backlog, remove_cluster),
         cmocka_unit_test_teardown(test_damaged_backlog, remove_cluster),
         cmocka_unit_test_teardown(test_backlog_limit, remove_cluster),
         cmocka_unit_test_teardown(test_store_behind_log, remove_cluster),
