@@ -483,11 +483,54 @@ static struct slice unify_port(struct slice port, const char *usual)
     return slice_equal(digits, slice_of(usual + 1)) ? (struct slice){0} : digits;
 }
 
+/* If the text ends with "&amp;" or the likes of "&#43;": its size with the character instead. */
+static size_t decode_last_reference(char *text, size_t size)
+{
+    const size_t longest = strlen("&#126;");
+    const size_t tail = size < longest ? size : longest;
+    char *sign = memrchr(text + size - tail, '&', tail);
+    if (sign == NULL || text[size - 1] != ';') {
+        return size;
+    }
+    const struct slice name = {sign + 1, (size_t)(text + size - sign) - 2};
+    unsigned code = slice_equal(name, slice_of("amp")) ? '&' : 0;
+    if (begins_with_one_of(name, "#") && all_digits(sign + 2, name.size - 1)) {
+        for (size_t i = 1; i < name.size; i++) {
+            code = code * 10 + (unsigned)(sign[i + 1] - '0');
+        }
+    }
+    if (code <= ' ' || code > '~' || code == '<' || code == '>') {
+        return size;
+    }
+    *sign = (char)code;
+    return (size_t)(sign - text) + 1;
+}
+
+/* A gateway logs a link as the mail's HTML has it, a proxy as the browser has decoded it. What is
+ * decoded is looked at again, so that the one form is its own form. Returns the new size. */
+static size_t decode_references(char *text, size_t size)
+{
+    size_t end = 0;
+    for (size_t i = 0; i < size; i++) {
+        text[end++] = text[i];
+        for (size_t before = 0; before != end && text[end - 1] == ';';) {
+            before = end;
+            end = decode_last_reference(text, end);
+        }
+    }
+    return end;
+}
+
 /* As RFC 3986, 6.2.3: without an empty or default port, and with "/" for an empty path. */
 static size_t unify_url(char *url, size_t size)
 {
     char host[DOMAIN_SIZE_MAX + 1];
-    const struct url_parts old = split_url((struct slice){.data = url, .size = size});
+    struct url_parts old = split_url((struct slice){.data = url, .size = size});
+    if (memchr(old.rest.data, ';', old.rest.size) != NULL) {
+        size -= old.rest.size;
+        old.rest.size = decode_references(url + size, old.rest.size);
+        size += old.rest.size;
+    }
     const struct slice port = unify_port(old.port, default_port(url, size));
     const struct slice parts[] = {
         old.before_host,
@@ -576,7 +619,9 @@ static struct slice older_url(struct slice url, char *out)
     const struct url_parts split = split_url(url);
     bool is_root =
         split.rest.size <= 1 || begins_with_one_of(part(split.rest, 1, split.rest.size), "?#");
-    if (is_root || may_be_international(split.host)) {
+    bool may_be_escaped = memchr(url.data, '&', url.size) != NULL || /* As "&amp;" and "&#43;". */
+                          memchr(url.data, '+', url.size) != NULL;
+    if (is_root || may_be_escaped || may_be_international(split.host)) {
         return slice_of(RECORD_KEY_OVERFLOW);
     }
     const struct slice parts[] = {split.before_host, split.host,
