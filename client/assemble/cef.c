@@ -329,6 +329,15 @@ static void add_remediation(struct cef *cef)
     }
 }
 
+static void add_dane_failure(struct cef *cef)
+{
+    if (scan_mentions(cef_value(&cef->line, "ESADaneStatus", NULL), "fail")) {
+        add(cef, (struct mail_event){.kind = MAIL_VERDICT,
+                                     .text = cef_value(&cef->line, "ESADaneHost", NULL),
+                                     .more = slice_of("DANE failed:")});
+    }
+}
+
 /* What became of it: for all alike, that is all that a line says. */
 static void add_outcome(struct cef *cef, size_t recipients)
 {
@@ -463,6 +472,7 @@ static struct status read_line(struct line_log *log, void *state, struct slice l
     add_sender_reputation(cef);
     add_spf(cef);
     add_remediation(cef);
+    add_dane_failure(cef);
     if (log->has_implausible_date) {
         add(cef,
             (struct mail_event){.kind = MAIL_VERDICT, .text = slice_of(MAIL_IMPLAUSIBLE_DATE)});

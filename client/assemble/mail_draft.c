@@ -231,6 +231,8 @@ static bool take_relation(struct mail_draft *draft, const struct mail_fact *fact
         mail_outcome_split(draft, fact);
     } else if (fact->kind == MAIL_REWRITTEN) {
         mail_outcome_rewrite(draft, fact);
+    } else if (scan_is(fact->text, MAIL_CENTRAL_RELEASE)) {
+        mail_origin_return(draft);
     }
     if (!relation_rows[row].is_beginning && fact->flag) {
         pass_findings_on(draft);
@@ -262,8 +264,8 @@ static bool is_repeated(const struct mail_draft *draft, uint64_t rid, struct sli
 static bool take_envelope(struct mail_draft *draft, const struct mail_fact *fact)
 {
     struct message_record *record = &draft->record;
-    record->icid =
-        fact->id != 0 && (!fact->is_inherited || record->icid == 0) ? fact->id : record->icid;
+    bool names_origin = fact->is_inherited ? record->icid == 0 : !draft->has_returned;
+    record->icid = fact->id != 0 && names_origin ? fact->id : record->icid;
     if (fact->kind == MAIL_FROM) {
         mail_fact_fill(&record->sender, fact, fact->text);
     }
@@ -610,7 +612,8 @@ bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
 {
     arena_release(&draft->arena);
     draft->quarantines = 0;
-    draft->left_quarantine = false;
+    draft->lists_events = false;
+    draft->has_returned = false;
     draft->repeated_count = 0;
     draft->named_count = facts->recipient_count;
     draft->is_in_transfer = false;
@@ -644,7 +647,7 @@ bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
     record->recipient_count =
         recipient_count > record->recipients.count ? recipient_count : record->recipients.count;
     record->complete = record->started && record->finished;
-    record->quarantine_events.count = draft->left_quarantine ? record->quarantine_events.count : 0;
+    record->quarantine_events.count = draft->lists_events ? record->quarantine_events.count : 0;
     message_record_settle(record);
     mail_deliveries_join(draft);
     mail_outcomes_limit(draft);

@@ -96,12 +96,13 @@ struct mail_draft {
     struct arena arena; /* TLS, digests, decoded texts, normalised observables. */
     struct text_decoder decoder;
     unsigned quarantines;    /* That hold the message. */
-    bool left_quarantine;    /* At least one of them. */
+    bool lists_events;       /* It has left one of them, or been in several. */
     uint64_t repeated_count; /* Recipients that were told twice. */
     uint64_t named_count;    /* Recipients that the message's own lines name. */
     /* The next deliveries go to a quarantine on another appliance: all, or those of one DCID. */
     bool is_in_transfer;
     uint64_t transfer_dcid;
+    bool has_returned;         /* From a central quarantine. */
     bool subject_is_printable; /* It may be quoted-printable. */
 };
 

@@ -15,6 +15,7 @@
 #include "parse/line_reader.h"
 #include "parse/syslog.h"
 #include "parse/text_scan.h"
+#include "protocol/record_outcome.h"
 
 /* The last "Receiving Failed" of a connection whose earlier lines were not read. */
 struct stray_failure {
@@ -144,8 +145,46 @@ static void name_host(struct mail_logs *logs, struct message *message, struct ma
 
 /* ---------------------------------------------------------------------------------------- events */
 
+/* The policy is the copy's alone. Its table gives the direction of both. */
+static struct status learn_split_policy(struct mail_memory *memory, const struct mail_event *split,
+                                        struct message *original, struct message *copy)
+{
+    struct mail_event policy = {.kind = MAIL_POLICY, .text = split->more, .more = split->third};
+    struct status status = mail_memory_learn(memory, copy, &policy);
+    policy.text = (struct slice){0};
+    return failed(status) ? status : mail_memory_learn(memory, original, &policy);
+}
+
+static struct status fill_copy(struct mail_memory *memory, const struct mail_event *event,
+                               struct message *original, struct message *copy)
+{
+    struct mail_event told = {.kind =
+                                  event->kind == MAIL_SPLIT ? MAIL_SPLIT_FROM : MAIL_REWRITTEN_FROM,
+                              .other_mid = event->mid,
+                              .text = event->text};
+    mail_memory_hold(memory, copy, original->position);
+    struct status status = mail_memory_learn(memory, copy, &told);
+    if (!failed(status) && event->kind == MAIL_SPLIT && event->more.size > 0) {
+        status = learn_split_policy(memory, event, original, copy);
+    }
+    status = failed(status) ? status : mail_memory_inherit(copy, &original->facts);
+    if (!failed(status) && event->kind == MAIL_REWRITTEN &&
+        !message_rewrite_redirects(event->text)) {
+        status = mail_memory_inherit_recipients(memory, copy, original);
+    }
+    return status;
+}
+
+/* "rewritten to" may follow the lines of the new MID, even its last. Any other message that is closed
+ * already has told its own story. */
+static bool may_be_copy(const struct mail_memory *memory, const struct message *other)
+{
+    return other == NULL || message_is_open(other) ||
+           (!other->is_copy && !other->is_bound && other->last_ms == memory->now_ms);
+}
+
 /* One message was made out of another: each is told, and the new one has what is known of the old
- * one, but for letters about it. A message that is closed already has told its own story. */
+ * one, but for letters about it. */
 static struct status relate(struct mail_logs *logs, struct mail_event *event,
                             struct message *message)
 {
@@ -161,25 +200,18 @@ static struct status relate(struct mail_logs *logs, struct mail_event *event,
         mail_memory_hold(memory, message, other->position);
         return mail_memory_inherit(message, &other->facts);
     }
-    if (other != NULL && !message_is_open(other)) {
+    if (!may_be_copy(memory, other)) {
         return OK;
     }
     struct status status = mail_memory_touch(memory, event->other_mid, &other);
     if (failed(status)) {
         return status;
     }
-    struct mail_event told = {.kind =
-                                  event->kind == MAIL_SPLIT ? MAIL_SPLIT_FROM : MAIL_REWRITTEN_FROM,
-                              .other_mid = event->mid,
-                              .text = event->text};
-    mail_memory_hold(memory, other, message->position);
-    status = mail_memory_learn(memory, other, &told);
-    status = failed(status) ? status : mail_memory_inherit(other, &message->facts);
-    if (!failed(status) && event->kind == MAIL_REWRITTEN) {
-        status = mail_memory_inherit_recipients(memory, other, message);
-    }
+    status = fill_copy(memory, event, message, other);
     event->flag = true;
-    return status;
+    other->is_copy = true;
+    bool is_over = !failed(status) && other->is_finished && !memory->options.once;
+    return is_over ? mail_memory_close(memory, other, NULL) : status;
 }
 
 /* An appliance that was reset gives its numbers out anew: what starts now is another message. */
@@ -207,11 +239,22 @@ static bool says_nothing(struct mail_logs *logs, const struct mail_event *event)
     return known == NULL || !message_is_open(known);
 }
 
-/* A release from the spam quarantine comes after "Message finished". */
+/* If a gateway is down, its messages are released through another one. There the MID that they had
+ * means some other message. */
+static bool names_foreign_original(struct mail_logs *logs, const struct mail_event *event)
+{
+    if (event->kind != MAIL_REWRITTEN || !scan_is(event->text, MAIL_CENTRAL_RELEASE)) {
+        return false;
+    }
+    const struct message *known = mail_memory_find(&logs->memory, event->mid);
+    return event->mid >= event->other_mid || (known != NULL && !known->is_held);
+}
+
+/* A release as a new message comes after "Message finished". */
 static bool is_last_line(const struct mail_event *event)
 {
     return event->kind == MAIL_FINISHED ||
-           (event->kind == MAIL_REWRITTEN && slice_equal(event->text, slice_of(MAIL_SPAM_RELEASE)));
+           (event->kind == MAIL_REWRITTEN && mail_rewrite_is_release(event->text));
 }
 
 /* Keep what the line says, and mark the message if the line's date is implausible. */
@@ -434,6 +477,9 @@ static struct status on_file_verdict(struct mail_logs *logs, const struct mail_e
 
 static struct status on_traffic_event(struct mail_logs *logs, struct mail_event *event)
 {
+    if (names_foreign_original(logs, event)) {
+        return OK;
+    }
     if (event->has_mid) {
         struct status status = event->kind == MAIL_ABORTED ? claim_stray_failure(logs, event) : OK;
         return failed(status) ? status : on_message_event(logs, event);

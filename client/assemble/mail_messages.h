@@ -35,6 +35,7 @@ struct message {
     bool is_waiting;       /* It has named a connection that had not begun. */
     bool is_received;      /* The gateway has all of it. */
     bool is_marked;        /* With MAIL_IMPLAUSIBLE_DATE. */
+    bool is_copy;          /* It was split or rewritten from another. */
     bool is_finished;
     bool is_held; /* By a quarantine: it will go on, perhaps in weeks. */
     struct mail_facts facts;

@@ -52,6 +52,16 @@ bool mail_origin_relay(struct mail_draft *draft, const struct mail_fact *fact)
     return true;
 }
 
+void mail_origin_return(struct mail_draft *draft)
+{
+    struct message_record *record = &draft->record;
+    record->sender_ip = record->relay_ip = record->sender_host = record->tls = (struct slice){0};
+    record->sbrs = record->sender_group = record->sender_action = (struct slice){0};
+    record->sender_host_verified = false;
+    record->icid = 0;
+    draft->has_returned = true;
+}
+
 static bool refuses(struct slice action)
 {
     return slice_equal(action, slice_of("REJECT")) || slice_equal(action, slice_of("TCPREFUSE"));

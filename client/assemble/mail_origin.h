@@ -1,6 +1,6 @@
 /*
- * Where a message came from: what lines about its connection say of a draft. Each takes one fact of
- * its kind, and returns true: nothing in them can run out.
+ * Where a message came from: what lines about its connection say of a draft. Those that take a fact
+ * return true: nothing in them can run out.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -14,6 +14,10 @@ bool mail_origin_group(struct mail_draft *draft, const struct mail_fact *fact);
 
 /* Who connected was a relay of ours: who sent it to the relay is the sender. */
 bool mail_origin_relay(struct mail_draft *draft, const struct mail_fact *fact);
+
+/* A management appliance gave the message back. Forget that connection, so that the original's is
+ * inherited. */
+void mail_origin_return(struct mail_draft *draft);
 
 /* A sender that a connection was refused for, or with. */
 bool mail_origin_refuse(struct mail_draft *draft, const struct mail_fact *fact);

@@ -165,7 +165,34 @@ static void add_quarantine_event(struct mail_draft *draft, const struct mail_fac
         list->count--;
     }
     draft->quarantine_events[list->count++] = next;
-    draft->left_quarantine = draft->left_quarantine || fact->kind != MAIL_QUARANTINED;
+    draft->lists_events = draft->lists_events || fact->kind != MAIL_QUARANTINED || list->count > 1;
+}
+
+/* Empty if the text names none. */
+static struct slice quarantine_name(struct slice text)
+{
+    struct slice name = {0};
+    return scan_until(&text, "\"", &name) && scan_until(&text, "\"", &name) ? name
+                                                                            : (struct slice){0};
+}
+
+/* The message has left one of several quarantines: its outcome names the last that still holds it. */
+static void name_remaining_quarantine(struct mail_draft *draft)
+{
+    const struct quarantine_event *events = draft->quarantine_events;
+    const size_t count = draft->record.quarantine_events.count;
+    for (size_t i = count; i > 0 && is(&draft->record.overall, MESSAGE_QUARANTINED); i--) {
+        bool holds = scan_is(events[i - 1].action, "quarantined");
+        for (size_t later = i; holds && later < count; later++) {
+            holds = !slice_equal(quarantine_name(events[later].text),
+                                 quarantine_name(events[i - 1].text));
+        }
+        if (holds) {
+            draft->record.overall.response = events[i - 1].text;
+            draft->record.overall.at_ms = events[count - 1].at_ms;
+            return;
+        }
+    }
 }
 
 /* A message may be in several quarantines, and leaves when the last one lets it go. */
@@ -182,6 +209,7 @@ bool mail_outcome_quarantine(struct mail_draft *draft, const struct mail_fact *f
     }
     if (fact->flag && draft->quarantines > 1) {
         draft->quarantines--;
+        name_remaining_quarantine(draft);
         return true;
     }
     draft->quarantines = 0;
@@ -194,7 +222,7 @@ void mail_outcome_rewrite(struct mail_draft *draft, const struct mail_fact *fact
 {
     draft->record.overall = (struct message_outcome){
         .disposition = mail_outcome_word(MESSAGE_SPLIT), .at_ms = fact->at_ms};
-    if (slice_equal(fact->text, slice_of(MAIL_SPAM_RELEASE))) {
+    if (mail_rewrite_is_release(fact->text)) {
         add_quarantine_event(draft, fact);
     }
 }

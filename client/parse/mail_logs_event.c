@@ -166,6 +166,11 @@ enum mail_event_kind mail_failure_kind(struct slice reason)
     return scan_mentions_any(reason, refusals) ? MAIL_REFUSED : MAIL_ABORTED;
 }
 
+bool mail_rewrite_is_release(struct slice reason)
+{
+    return scan_is(reason, MAIL_SPAM_RELEASE) || scan_is(reason, MAIL_CENTRAL_RELEASE);
+}
+
 static bool parse_begin(struct slice rest, struct mail_event *out)
 {
     (void)rest;
@@ -231,6 +236,7 @@ static bool parse_rpc_done(struct slice rest, struct mail_event *out)
 {
     uint64_t rcid = 0;
     out->kind = MAIL_QUARANTINED;
+    out->text = slice_of("spam quarantine");
     return mail_scan_id(&rest, "", &rcid) && scan_mid(&rest, out);
 }
 

@@ -94,7 +94,8 @@ enum mail_event_kind {
     MAIL_DOMAINS,    /* text: domain of the header's sender; more: of Reply-To. */
     MAIL_SUSPECTED,  /* text: verdict; more: suspected domains, with commas. */
     MAIL_RELAYED,    /* text: address behind the relay; third: its SBRS. */
-    MAIL_SPLIT,      /* other_mid: the new one; text: reason; flag: it has inherited. */
+    MAIL_SPLIT,      /* other_mid: the new one; text: reason; more, third: its policy and that
+                        policy's table; flag: it has inherited. */
     MAIL_SPLIT_FROM, /* Of the new one; made by mail_logs.c, no line says it by itself. */
     MAIL_GENERATED,  /* other_mid: the one it comes from; text: reason; flag: a new letter. */
     MAIL_REWRITTEN,  /* As MAIL_SPLIT. */
@@ -140,6 +141,9 @@ const char *mail_event_kind_name(enum mail_event_kind kind);
 /* The text of a MAIL_RELEASED or MAIL_REWRITTEN that the spam quarantine logged. */
 #define MAIL_SPAM_RELEASE "released from the spam quarantine"
 
+/* The text of a MAIL_REWRITTEN by which a management appliance gave a message back to the gateway. */
+#define MAIL_CENTRAL_RELEASE "released from the central quarantine"
+
 /* How the text of a MAIL_QUARANTINED begins if the message has yet to be sent there. */
 #define MAIL_QUARANTINE_TRANSFER "enqueued for transfer"
 
@@ -148,6 +152,9 @@ const char *mail_event_kind_name(enum mail_event_kind kind);
 
 /* MAIL_REFUSED if the gateway chose not to receive a message for this reason, else MAIL_ABORTED. */
 enum mail_event_kind mail_failure_kind(struct slice reason);
+
+/* Whether this text of a MAIL_REWRITTEN says that the message left a quarantine as a new one. */
+bool mail_rewrite_is_release(struct slice reason);
 
 /* What the text of a frame says. Slices borrow from `text`; those called "unquoted" above still
  * hold the escapes of a Python string, see mail_unescape(). */

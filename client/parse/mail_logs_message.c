@@ -45,6 +45,19 @@ static bool parse_recipient(struct slice rest, struct mail_event *out)
     return !scan_begins(out->more, "<");
 }
 
+/* Behind a "To:" without a RID. The reason may quote a server, with brackets of its own. */
+static bool parse_unnumbered(struct slice rest, struct mail_event *out)
+{
+    struct slice at = scan_trim(rest);
+    if (!scan_literal(&at, "<") || !scan_until(&at, "> Rejected by ", &out->text)) {
+        return parse_recipient(rest, out);
+    }
+    out->kind = MAIL_TO_REJECTED;
+    out->more = (struct slice){(const char *)at.data - strlen("Rejected by "),
+                               at.size + strlen("Rejected by ")};
+    return true;
+}
+
 /* "m From: <a>", "m RID 0 To: <b>", "m To: <b> Rejected by RAT", behind "ICID ". */
 static bool parse_envelope(struct slice rest, struct mail_event *out)
 {
@@ -54,21 +67,21 @@ static bool parse_envelope(struct slice rest, struct mail_event *out)
     if (scan_literal(&rest, "invalid bounce, ")) {
         return parse_invalid_bounce(rest, out);
     }
-    mail_scan_id(&rest, "RID ", &out->number);
+    bool has_rid = mail_scan_id(&rest, "RID ", &out->number);
     if (scan_literal(&rest, "From:") && rest.size > 0) {
         out->kind = MAIL_FROM;
         out->text = mail_scan_address(&rest);
         return !scan_begins(rest, "<");
     }
     if (scan_literal(&rest, "To:")) {
-        return parse_recipient(rest, out);
+        return has_rid ? parse_recipient(rest, out) : parse_unnumbered(rest, out);
     }
     return !scan_begins(rest, "ICID ") && mail_message_parse(rest, out);
 }
 
 static bool parse_rejected(struct slice rest, struct mail_event *out)
 {
-    bool is_whole = parse_recipient(rest, out);
+    bool is_whole = parse_unnumbered(rest, out);
     out->kind = MAIL_TO_REJECTED;
     return is_whole;
 }
@@ -235,6 +248,8 @@ static bool parse_relayed(struct slice rest, struct mail_event *out)
     return true;
 }
 
+/* "6 due to a per-recipient policy Sales in the inbound table", behind "was split creating MID ".
+ * No other line names the policy of such a copy. */
 static bool parse_split(struct slice rest, struct mail_event *out)
 {
     out->kind = MAIL_SPLIT;
@@ -242,15 +257,37 @@ static bool parse_split(struct slice rest, struct mail_event *out)
         return false;
     }
     out->text = rest;
+    if (scan_literal(&rest, "due to a per-recipient policy ")) {
+        out->more = rest;
+        (void)(scan_until(&rest, " in the ", &out->more) && scan_word(&rest, &out->third));
+    }
     return true;
 }
 
-/* "MID 3 by bcc filter 'copy'": a copy; by a notify filter, or "for bounce of": a letter about it. */
+/* "192.0.2.9 (MID originally 5) on release from central quarantine", behind "received from the SMA ".
+ * The event is the original's, as it is when a message is rewritten. */
+static bool parse_returned(struct slice rest, struct mail_event *out)
+{
+    struct slice before;
+    uint64_t original = 0;
+    if (!scan_until(&rest, "(MID originally ", &before) ||
+        !scan_number(&rest, RECORD_NUMBER_MAX, &original) || !scan_begins(rest, ") on release")) {
+        return false;
+    }
+    *out = (struct mail_event){.kind = MAIL_REWRITTEN,
+                               .mid = original,
+                               .has_mid = true,
+                               .other_mid = out->mid,
+                               .text = slice_of(MAIL_CENTRAL_RELEASE)};
+    return true;
+}
+
+/* "MID 3 by bcc filter 'copy'": a copy. By a notify filter, by antivirus or "for bounce of": a letter
+ * about it. */
 static bool parse_generated(struct slice rest, struct mail_event *out)
 {
     out->kind = MAIL_GENERATED;
     scan_literal(&rest, "was ");
-    struct slice reason = rest;
     out->flag = scan_literal(&rest, "generated for bounce of MID ");
     if (!out->flag && !scan_literal(&rest, "generated based on MID ")) {
         return false;
@@ -259,7 +296,7 @@ static bool parse_generated(struct slice rest, struct mail_event *out)
         return false;
     }
     out->text = out->flag ? slice_of("for its bounce") : rest;
-    out->flag = out->flag || scan_contains(reason, "notify");
+    out->flag = out->flag || scan_begins(rest, "by notify") || scan_begins(rest, "by antivirus");
     return true;
 }
 
@@ -400,6 +437,7 @@ static const struct mail_shape shapes[] = {
     MAIL_SHAPE("SHA ", parse_queued_file),
     MAIL_SHAPE("was split creating MID ", parse_split),
     MAIL_SHAPE("rewritten to ", parse_rewritten),
+    MAIL_SHAPE("received from the SMA ", parse_returned),
     MAIL_SHAPE("rewritten URL", mail_link_rewritten_parse),
     MAIL_SHAPE("having URL: ", mail_link_expanded_parse),
     MAIL_SHAPE("was processed with ", parse_remediated),

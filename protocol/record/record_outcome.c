@@ -124,6 +124,17 @@ bool message_was_rewritten(const struct message_record *record)
     return has_relation(record, "rewritten_as") && !has_relation(record, "split_into");
 }
 
+bool message_rewrite_redirects(struct slice reason)
+{
+    static const char action[] = "alt-rcpt-to";
+    if (reason.size == 0) {
+        return false;
+    }
+    const char *name = memchr(reason.data, '\'', reason.size);
+    size_t size = name == NULL ? reason.size : (size_t)(name - (const char *)reason.data);
+    return memmem(reason.data, size, action, sizeof action - 1) != NULL;
+}
+
 /* What the whole message met, each recipient met whose own story had not ended. */
 static void share(const struct message_record *record, struct message_outcome *outcome)
 {
@@ -251,9 +262,18 @@ static bool matches(const struct message_outcome *one, const struct message_outc
     return (disposition_of(one) == MESSAGE_REJECTED) == (disposition_of(other) == MESSAGE_REJECTED);
 }
 
+/* A CEF line says "delivered" of all recipients alike. The mail log knows whom a host has refused. */
+static bool is_disproved(const struct message_outcome *claim, const struct message_outcome *other)
+{
+    return disposition_of(claim) == MESSAGE_DELIVERED && claim->response.size == 0 &&
+           claim->host.size == 0 && disposition_of(other) == MESSAGE_BOUNCED &&
+           other->response.size > 0;
+}
+
 static void join(struct message_outcome *known, const struct message_outcome *other)
 {
-    bool yields = message_outcome_yields(known, other);
+    bool yields = is_disproved(known, other) ||
+                  (!is_disproved(other, known) && message_outcome_yields(known, other));
     struct message_outcome both = yields ? *other : *known;
     const struct message_outcome *rest = yields ? known : other;
     if (both.response.size == 0 && rest->at_ms == 0) { /* An answer, and nothing it was said to. */

@@ -6,10 +6,16 @@
 #include "message_inherit.h"
 
 #include "message_merge.h"
+#include "protocol/record_outcome.h"
 
 static bool is_to_rewritten_original(const struct message_relation *relation)
 {
     return slice_equal(relation->relation, slice_of("rewritten_from"));
+}
+
+static bool keeps_recipients(const struct message_relation *relation)
+{
+    return is_to_rewritten_original(relation) && !message_rewrite_redirects(relation->reason);
 }
 
 static bool is_to_original(const struct message_relation *relation)
@@ -120,7 +126,7 @@ struct status message_inherit(const struct message_record *copy,
     content.attachments = original->attachments;
     content.names_raw = original->names_raw;
     content.observables = original->observables;
-    if (copy->recipient_count == 0 && find_related(copy, is_to_rewritten_original) != 0 &&
+    if (copy->recipient_count == 0 && find_related(copy, keeps_recipients) != 0 &&
         !inherit_recipients(original, arena, &content)) {
         return fail(STATUS_NO_MEMORY, "merge a message");
     }

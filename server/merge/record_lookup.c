@@ -204,10 +204,19 @@ static bool is_related(const struct message_record *record, uint64_t mid)
     return found;
 }
 
-/* MIDs are reused after a reset, so connection and times must fit. */
+static bool differ(struct slice one, struct slice other)
+{
+    return one.size > 0 && other.size > 0 && !slice_equal(one, other);
+}
+
+/* MIDs are reused after a reset, so connection and times must fit. A central quarantine may even
+ * name the MID of another gateway. */
 static bool may_precede(const struct message_record *original, const struct message_record *record)
 {
-    return !original->supplement && (record->icid == 0 || record->icid == original->icid) &&
+    bool is_other = differ(original->sender, record->sender) &&
+                    differ(original->message_id, record->message_id);
+    return !is_other && !original->supplement &&
+           (record->icid == 0 || record->icid == original->icid) &&
            original->start_ms <= record->start_ms &&
            original->last_ms + MESSAGE_SILENCE_MAX_MS >= record->start_ms;
 }

@@ -200,6 +200,9 @@ def copies(node: Node) -> None:
     links = [f"MID {{0}} URL http://a.example/{i:050} has reputation 0" for i in range(80)]
     reinject = ["ISQ: Reinjected MID {0} as MID {1}", "MID {1} ICID 0 From: <{sender}>", *delivery("{1}")]
     held = [spam, "ISQ: Quarantined MID {0}", "Message finished MID {0} done"]
+    central = [virus, 'MID {0} enqueued for transfer to centralized quarantine "Virus"', "MID {0} Message-ID '<a>'"]
+    returns = ["New SMTP ICID 9 interface D address 192.0.2.30", "Start MID {1} ICID 9",
+               "MID {1} received from the SMA 192.0.2.30 (MID originally {0}) on release from central quarantine"]
     rows = {  # The sender's name: lines, lines for the next feeder, the classes that count
         "split": (split[0] + split[1], [], "clean clean"),
         "kept": ([*split[0], "Message done DCID 1 MID {0} to RID [1]"], [], "clean clean"),
@@ -208,11 +211,12 @@ def copies(node: Node) -> None:
         "twice": ([spam, rewrite[0], "MID {1} rewritten to MID {2} by filter", *delivery("{2}")], [], "spam"),
         "late": ([*rewrite, virus], [], "clean threat"),
         "later": (rewrite, [virus], "clean threat"),
-        "closed": ([virus, *reinject[1:], rewrite[0]], [], "clean threat"),
+        "closed": ([virus, *reinject[1:], rewrite[0]], [], "threat"),
         "crowded": ([*links, f"MID {{0}} URL http://b.example/{0:080} has category Phishing", *rewrite], [], "threat"),
         "released": (held + reinject, [], "spam"),
         "forgotten": (held, reinject, "spam"),
-        "unlinked": ([virus], [*reinject[1:], rewrite[0]], "clean threat"),
+        "unlinked": ([virus], [*reinject[1:], rewrite[0]], "threat"),
+        "returned": (central, [*returns, "MID {1} ICID 9 From: <{sender}>", *delivery("{1}")], "threat"),
         "chain": (held, [reinject[0], "MID {1} rewritten to MID {2} by filter", "Message finished MID {1} done",
                          *delivery("{2}")], "spam spam"),
     }
@@ -234,6 +238,12 @@ def copies(node: Node) -> None:
     steps = node.call("report.flow", {"step": "day", **window})["steps"]
     for kind in KINDS:
         check_equal(kind, sum(step[kind] for step in steps), sum(row[2].count(kind) for row in rows.values()))
+    # The MID that a returning message once had, on another gateway, is that of a stranger here.
+    stranger = [*returns, "MID {1} ICID 9 From: <bob@copy.example>", "MID {1} Message-ID '<b>'", *delivery("{1}")]
+    feed(node, 4, [*arrival(5900, "ann@copy.example"), *(line.format(5900) for line in central)])
+    feed(node, 5, [line.format(5900, 5901) for line in stranger])
+    check_equal("a stranger's verdicts", [row["class"] for row in node.call(
+        "records.search", {"key": "sender", "value": "bob@copy.example"})["records"]], ["clean"])
 
 
 def quarantines(node: Node) -> None:

@@ -291,7 +291,8 @@ struct message_record {
     struct slice relay_ip;          /* The machine between sender_ip and us, if there was one. */
     struct codec_list names_raw; /* Texts: names of files and the sender as logged, if decoded. */
     bool supplement; /* Only a scanner's log told of it, which does not know what became of it. */
-    /* struct quarantine_event, oldest first. Empty until it leaves one: the outcomes say where it is. */
+    /* struct quarantine_event, oldest first. Empty until it leaves one or enters a second: the
+     * outcomes say where it is. */
     struct codec_list quarantine_events;
     /* Texts: record_verdict_class() of the verdicts that a split or rewritten copy has inherited. */
     struct codec_list passed_on;

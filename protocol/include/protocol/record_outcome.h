@@ -28,6 +28,9 @@ bool message_outcome_is_schedule(const struct message_outcome *outcome,
 /* Whether the message was rewritten and not split. MESSAGE_SPLIT stands for both. */
 bool message_was_rewritten(const struct message_record *record);
 
+/* Whether a rewrite for this reason, such as "by alt-rcpt-to-filter filter 'f'", replaces the recipients. */
+bool message_rewrite_redirects(struct slice reason);
+
 /* Work out disposition and response of a record from its outcomes, which are put in order. */
 void message_record_settle(struct message_record *record);
 

@@ -160,6 +160,31 @@ static void test_with_mail_logs(void **state)
     harness_destroy(harness);
 }
 
+static void test_a_bounce_outlives_delivered(void **state)
+{
+    (void)state;
+    static const struct mail_logs_options options = {.serial = "0A1B", .has_zone = true};
+    struct harness *harness = harness_create();
+    struct arena arena = {0};
+    read_cef(harness,
+             HEAD("15.0.0-104") "end=Mon Mar  2 10:00:05 2020 act=DELIVERED "
+                                "duser=bob@corp.test;eve@corp.test\n",
+             100);
+    harness_read(harness, &options,
+                 slice_of("Mon Mar  2 10:00:01 2020 Info: MID 5 ICID 7 RID 1 To: <eve@corp.test>\n"
+                          "Mon Mar  2 10:00:04 2020 Info: Bounced: DCID 9 MID 5 to RID 1 - gone\n"),
+                 50);
+    for (size_t first = 0; first < 2; first++) {
+        struct message_record whole;
+        CHECK_OK(message_merge(&harness->records[first].record, &harness->records[1 - first].record,
+                               &arena, &whole));
+        CHECK_SLICE(whole.disposition, slice_of("partial"));
+        CHECK_SLICE(whole.response, slice_of("gone"));
+    }
+    arena_release(&arena);
+    harness_destroy(harness);
+}
+
 static size_t count_attachments(struct slice text)
 {
     static struct cef_line line;
@@ -187,9 +212,8 @@ static void test_cut_lines(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_whole_line),
-        cmocka_unit_test(test_outcomes),
-        cmocka_unit_test(test_with_mail_logs),
+        cmocka_unit_test(test_whole_line),     cmocka_unit_test(test_outcomes),
+        cmocka_unit_test(test_with_mail_logs), cmocka_unit_test(test_a_bounce_outlives_delivered),
         cmocka_unit_test(test_cut_lines),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

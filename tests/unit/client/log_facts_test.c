@@ -25,6 +25,21 @@
 #define BEGINS NEW ENVELOPE
 #define EVE L("MID 5 ICID 7 RID 1 To: <eve@corp.test>")
 #define DONE(mid, rids) L("Message done DCID 9 MID " #mid " to RID " rids)
+#define HELD_CENTRALLY                                                                             \
+    BEGINS L("MID 5 antivirus positive 'Troj/A'")                                                  \
+        L("MID 5 enqueued for transfer to centralized quarantine \"Virus\" (a/v verdict VIRAL)")   \
+            DONE(5, "[0]") L("Message finished MID 5 done")
+#define RETURNS                                                                                    \
+    LATER("New SMTP ICID 8 interface D (192.0.2.1) address 192.0.2.30")                            \
+    LATER("Start MID 6 ICID 8")                                                                    \
+    LATER("MID 6 received from the SMA 192.0.2.30 (MID originally 5) on release from central "     \
+          "quarantine")                                                                            \
+    LATER("MID 6 ICID 8 RID 0 To: <bob@corp.test>") LATER("Message done DCID 10 MID 6 to RID [0]")
+#define SPLINTERS                                                                                  \
+    BEGINS L("MID 5 was split creating MID 6 due to a per-recipient policy Sales Team in the "     \
+             "inbound table")
+#define HELD_TWICE                                                                                 \
+    BEGINS L("MID 5 quarantined to \"Legal\" (a)") L("MID 5 quarantined to \"Outbreak\" (b)")
 #define OUTCOME(rid, name, state)                                                                  \
     "\"rid\":" #rid ",\"recipient\":\"" name "@corp.test\",\"disposition\":\"" state "\""
 #define IS(state) "\"disposition\":\"" state "\",\"response\""
@@ -85,6 +100,44 @@ static const struct row rows[] = {
      BEGINS L("MID 5 enqueued for transfer to centralized quarantine \"Policy\" (f)") DONE(5, "[0]")
      LATER("MID 5 released from all quarantines") LATER("Message done DCID 10 MID 5 to RID [0]"),
      {OUTCOME(0, "bob", "delivered")}, .mid = 5},
+    {"given back by a central quarantine", HELD_CENTRALLY RETURNS,
+     {OUTCOME(0, "bob", "delivered"), HAS_IP, "\"icid\":7", "!192.0.2.30"},
+     .mid = 6, .class = "threat"},
+    {"no longer in a central quarantine", HELD_CENTRALLY RETURNS,
+     {OUTCOME(0, "bob", "split"), "\"action\":\"released\"", "quarantine \\\"Virus"},
+     .mid = 5, .class = "threat"},
+    {"given back to another gateway",
+     BEGINS L("MID 5 antivirus positive") L("Message finished MID 5 done") RETURNS,
+     {"!rewritten"}, .mid = 6, .class = "clean"},
+    {"local spam quarantine",
+     BEGINS L("ISQ: Quarantined MID 5") L("RPC Message done RCID 3 MID 5"),
+     {OUTCOME(0, "bob", "quarantined") ",\"response\":\"spam quarantine"}, .mid = 5},
+    {"in two quarantines", HELD_TWICE, {"Legal", "Outbreak"}, .mid = 5},
+    {"in one of two quarantines",
+     HELD_TWICE LATER("MID 5 released from quarantine \"Outbreak\" (expired) t=420"),
+     {OUTCOME(0, "bob", "quarantined") ",\"response\":\"quarantined to \\\"Legal"}, .mid = 5},
+    {"split by policy", SPLINTERS,
+     {"\"policy\":\"Sales Team\"", "\"direction\":\"incoming\""}, .mid = 6},
+    {"split by policy: the original", SPLINTERS,
+     {"!\"policy\":\"Sales", "\"direction\":\"incoming\""}, .mid = 5},
+    {"split by policy, then rewritten", SPLINTERS L("MID 6 rewritten to MID 8 by antivirus"),
+     {"\"policy\":\"Sales Team\"", "\"direction\":\"incoming\""}, .mid = 8},
+    {"rewritten, said after the new message has ended",
+     BEGINS DONE(6, "[0]") L("Message finished MID 6 done") L("MID 5 rewritten to 6 by antivirus"),
+     {OUTCOME(0, "bob", "delivered"), HAS_IP}, .mid = 6},
+    {"redirected",
+     BEGINS L("MID 5 rewritten to MID 6 by antispam (alt-rcpt-to) filter 'unknown'") DONE(6, "[0]"),
+     {HAS_IP, "!bob@"}, .mid = 6},
+    {"a filter's name redirects nothing",
+     BEGINS L("MID 5 rewritten to MID 6 by add-footer filter 'no alt-rcpt-to'") DONE(6, "[0]"),
+     {OUTCOME(0, "bob", "delivered")}, .mid = 6},
+    {"a notice about a virus",
+     BEGINS L("MID 5 antivirus positive") L("MID 6 was generated based on MID 5 by antivirus"),
+     {"generated_from"}, .mid = 6, .class = "clean"},
+    {"a copy by a filter that is named like a notice",
+     BEGINS L("MID 5 antivirus positive")
+     L("MID 6 was generated based on MID 5 by bcc filter 'notify_soc'"),
+     {"generated_from"}, .mid = 6, .class = "threat"},
     {"a header that mentions a quarantine", BEGINS DONE(5, "[0] [('from', 'quarantine@h.test')]"),
      {OUTCOME(0, "bob", "delivered"), OBSERVES("domain", "h.test")}, .mid = 5},
     {"the last answer outlives the next attempt's time",
@@ -117,6 +170,10 @@ static const struct row rows[] = {
      {HAS_IP, "\"sbrs\":\"-9.0\""}, .mid = 0, .class = "refused"},
     {"invalid recipient", BEGINS L("ICID 7 Invalid recipient address: <o..x@corp.test>"),
      {OUTCOME(0, "o..x", "rejected"), OUTCOME(0, "bob", "pending")}, .mid = 5},
+    {"a rejection that quotes an address",
+     BEGINS L("MID 5 ICID 7 To: <eve@corp.test> Rejected by a server: 550 <eve@corp.test> unknown"),
+     {OUTCOME(0, "eve", "rejected") ",\"response\":\"Rejected by a", OUTCOME(0, "bob", "pending")},
+     .mid = 5},
     {"invalid sender", NEW L("ICID 7 Invalid sender address: <a b@a.test>") L("ICID 7 close"),
      {HAS_IP, "\"sender\":\"a b@a.test\""}, .mid = 0, .class = "refused"},
     {"TLS fails", NEW L("ICID 7 TLS failed: no shared cipher") L("ICID 7 lost"),
@@ -225,6 +282,8 @@ static const struct row rows[] = {
     {"CEF: remediation",
      CEF "ESAMARAction={'action':'Forward';'filename'='a act=DROPPED'} act=DELIVERED",
      {"Mailbox remediation: 'action':'Forward'", "!dropped"}, .mid = 5, .format = INPUT_CEF},
+    {"CEF: DANE", CEF "act=BOUNCED ESADaneStatus=failure ESADaneHost=corp.test",
+     {"DANE failed: corp.test"}, .mid = 5, .format = INPUT_CEF},
     {"CEF: subject in quoted-printable", CEF "msg=K\\=C3\\=A4se\\=20a\\=3D1",
      {"\"subject\":\"K\xC3\xA4se a=1\""}, .mid = 5, .format = INPUT_CEF},
     {"CEF: a quoted subject is plain", CEF "msg='a\\=20b'",

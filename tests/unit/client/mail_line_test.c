@@ -390,7 +390,7 @@ static const struct event_row event_rows[] = {
     {"RPC Delivery start RCID 3 MID 9 to local IronPort Spam Quarantine",
      MESSAGE(MAIL_NOTE),
      {NULL}},
-    {"RPC Message done RCID 3 MID 9", MESSAGE(MAIL_QUARANTINED), {NULL}},
+    {"RPC Message done RCID 3 MID 9", MESSAGE(MAIL_QUARANTINED), {"spam quarantine"}},
     {"MID 9 quarantined to \"Policy\" (content filter:f)",
      {.kind = MAIL_QUARANTINED, .mid = 9, .has_mid = true, .flag = true},
      {"quarantined to \"Policy\" (content filter:f)"}},

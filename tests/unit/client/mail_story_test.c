@@ -88,7 +88,7 @@ static const struct story_row story_rows[] = {
      DAY(2) "MID 5 quarantined to \"Policy\" (x)\n"
      DAY(2) "MID 5 quarantined to \"Virus\" (y)\n"
      DAY(3) "MID 5 released from quarantine \"Virus\" (expired)\n",
-     5, "quarantined", "quarantined quarantined", "quarantined to \"Virus\" (y)"},
+     5, "quarantined", "quarantined quarantined", "quarantined to \"Policy\" (x)"},
     {"deleted from quarantine",
      DAY(2) "MID 5 quarantined to \"Policy\" (x)\n"
      DAY(9) "MID 5 deleted from quarantine \"Policy\" (expired)\n"
@@ -344,7 +344,7 @@ static void test_lines_told_twice(void **state)
     harness_destroy(harness);
 }
 
-/* Only a message that has left a quarantine lists its events, and a full list keeps the latest. */
+/* A full list of quarantine events keeps the latest. */
 static void test_quarantine_events(void **state)
 {
     (void)state;
@@ -360,7 +360,7 @@ static void test_quarantine_events(void **state)
     struct harness *harness = read_log(&defaults, text.data);
     const struct message_record *record = last_of(harness, 5);
     const struct quarantine_event *events = record->quarantine_events.items;
-    CHECK_U64(harness->records[0].record.quarantine_events.count, 0);
+    CHECK_U64(harness->records[0].record.quarantine_events.count, MESSAGE_QUARANTINE_EVENTS_MAX);
     CHECK_U64(record->quarantine_events.count, MESSAGE_QUARANTINE_EVENTS_MAX);
     CHECK_SLICE(events[MESSAGE_QUARANTINE_EVENTS_MAX - 1].action, slice_of("released"));
     CHECK(record->cut);

@@ -274,6 +274,12 @@ static const struct {
         DAY(3) "MID 6 ICID 0 RID 0 To: <eve@corp.test>\n"),
     COPY_ROW("rewritten",
         DAY(3) "MID 5 rewritten to MID 6 by add-footer filter 'f'\n"),
+    COPY_ROW("redirected",
+        DAY(3) "MID 5 rewritten to MID 6 by alt-rcpt-to-filter filter 'f'\n"),
+    COPY_ROW("given back by a central quarantine",
+        DAY(3) "New SMTP ICID 8 interface D (192.0.2.1) address 192.0.2.30\n"
+        DAY(3) "MID 6 ICID 8 RID 0 To: <eve@corp.test>\n"
+        DAY(3) "MID 6 received from the SMA 192.0.2.30 (MID originally 5) on release from central quarantine\n"),
 };
 /* clang-format on */
 
