@@ -68,8 +68,19 @@ static int run_access(struct cli *cli)
     return cmd_read(cli, RPC_ENTRY_LIST, &entries, show_entries);
 }
 
+/* Whoever replaces an entry to change something else does not expect a new pin. */
+static void warn_of_new_pin(struct cli *cli, const char *what, struct slice pinned,
+                            struct slice shown)
+{
+    if (pinned.size > 0 && shown.size > 0 && !slice_equal(pinned, shown)) {
+        (void)fprintf(stderr, "Warning: the %s has changed. Until now %s was pinned.\n", what,
+                      output_safe(&cli->arena, pinned));
+    }
+}
+
 /* Ask for the pins that were not given. False with `*exit_code` set. */
-static bool confirm_pins(struct cli *cli, struct rpc_entry_add *params, int *exit_code)
+static bool confirm_pins(struct cli *cli, const struct rpc_entry *replaced,
+                         struct rpc_entry_add *params, int *exit_code)
 {
     const bool lacks_host_key = params->ssh.size > 0 && params->host_key.size == 0;
     const bool lacks_certificate =
@@ -81,6 +92,8 @@ static bool confirm_pins(struct cli *cli, struct rpc_entry_add *params, int *exi
     if (*exit_code != 0) {
         return false;
     }
+    warn_of_new_pin(cli, "host key", replaced->host_key, shown.host_key);
+    warn_of_new_pin(cli, "certificate", replaced->certificate, shown.certificate);
     if (lacks_host_key) {
         params->host_key = slice_of(output_safe(&cli->arena, shown.host_key));
     }
@@ -96,26 +109,33 @@ static bool confirm_pins(struct cli *cli, struct rpc_entry_add *params, int *exi
                         SLICE_ARG(params->certificate)));
 }
 
-/* `--replace` forgets what is not given again. Ask first, because a user who adds REST access does
- * not expect to lose SSH access, or the reverse. False with `*exit_code` set. */
-static bool confirm_loss(struct cli *cli, const struct rpc_entry_add *params, int *exit_code)
+/* `*out` stays empty if no entry is replaced. Returns the exit code. */
+static int find_replaced(struct cli *cli, const struct rpc_entry_add *params, struct rpc_entry *out)
 {
     struct rpc_entries entries = {0};
-    const char *loss = NULL;
-    if (params->replace) {
-        *exit_code = cli_call(cli, RPC_ENTRY_LIST, &(struct rpc_empty){0}, &entries);
-    }
+    const int exit_code =
+        params->replace ? cli_call(cli, RPC_ENTRY_LIST, &(struct rpc_empty){0}, &entries) : 0;
     const struct rpc_entry *all = entries.entries.items;
-    for (size_t i = 0; *exit_code == 0 && i < entries.entries.count; i++) {
-        const bool is_replaced = slice_equal(all[i].name, params->name);
-        if (is_replaced && all[i].ssh.size > 0 && params->ssh.size == 0) {
-            loss = "Without --host, muster no longer sees whether it is registered.";
-        } else if (is_replaced && all[i].rest_url.size > 0 && params->rest_url.size == 0) {
-            loss = "Without --rest-url, muster no longer reaches its dictionaries and quarantines.";
+    for (size_t i = 0; exit_code == 0 && i < entries.entries.count; i++) {
+        if (slice_equal(all[i].name, params->name)) {
+            *out = all[i];
         }
     }
-    if (loss == NULL) {
-        return *exit_code == 0;
+    return exit_code;
+}
+
+/* `--replace` forgets what is not given again. Ask first, because a user who adds REST access does
+ * not expect to lose SSH access, or the reverse. False with `*exit_code` set. */
+static bool confirm_loss(struct cli *cli, const struct rpc_entry *replaced,
+                         const struct rpc_entry_add *params, int *exit_code)
+{
+    const char *loss = NULL;
+    if (replaced->ssh.size > 0 && params->ssh.size == 0) {
+        loss = "Without --host, muster no longer sees whether it is registered.";
+    } else if (replaced->rest_url.size > 0 && params->rest_url.size == 0) {
+        loss = "Without --rest-url, muster no longer reaches its dictionaries and quarantines.";
+    } else {
+        return true;
     }
     (void)fprintf(stderr, "%s\n", loss);
     return cli_confirm(cli, exit_code, "This ends that access to %.64s.", cli->arguments[0]);
@@ -142,9 +162,11 @@ static int add(struct cli *cli, struct rpc_entry_add *params)
 {
     struct rpc_entries entries = {0};
     struct secret password = {0};
-    int exit_code = 0;
+    struct rpc_entry replaced = {0};
     cli->timeout_ms = cli->timeout_ms == 0 ? VISIT_PATIENCE_MS : cli->timeout_ms;
-    if (!confirm_loss(cli, params, &exit_code) || !confirm_pins(cli, params, &exit_code) ||
+    int exit_code = find_replaced(cli, params, &replaced);
+    if (exit_code != 0 || !confirm_loss(cli, &replaced, params, &exit_code) ||
+        !confirm_pins(cli, &replaced, params, &exit_code) ||
         (params->rest_url.size > 0 &&
          !cli_secret(cli, CLI_PASSWORD_FILE, "Password on the appliance", &password, &exit_code))) {
         return exit_code;

@@ -321,7 +321,8 @@ static void step_waits(struct remedies *remedies)
 void remedies_step(struct daemon *daemon)
 {
     follow_term(daemon);
-    if (daemon->remedies->term != 0) {
+    /* A new leader with a full disk may soon hand over, and the next would repeat its logins. */
+    if (daemon->remedies->term != 0 && (daemon->remedies->followed > 0 || !daemon->disk.refuses)) {
         follow_actions(daemon);
     }
     step_jobs(daemon);

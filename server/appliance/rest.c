@@ -8,9 +8,11 @@
 #include <openssl/evp.h>
 #include <stdio.h>
 
+#include "base/alloc.h"
 #include "base/clock.h"
 #include "base/x509.h"
 #include "https/http_setup.h"
+#include "https/json_read.h"
 #include "protocol/protocol.h"
 
 #define LOGIN_SIZE (STORE_NAME_SIZE_MAX + 1 + RPC_PASSWORD_SIZE_MAX + 1)
@@ -67,8 +69,14 @@ static bool set_pin(CURL *easy, struct slice pin)
                              ignore_issuer(easy));
 }
 
+static const char *why_over(const struct visit *visit, const char *when_late)
+{
+    const char *cancellation = visit->cancellation;
+    return cancellation != NULL ? cancellation : when_late;
+}
+
 /* The words stay the same from call to call, because each change of them is stored. */
-static struct status failure(const struct http_call *call, CURLcode code)
+static struct status failure(const struct visit *visit, const struct http_call *call, CURLcode code)
 {
     long sent = 0;
     if (call->easy != NULL) {
@@ -86,7 +94,7 @@ static struct status failure(const struct http_call *call, CURLcode code)
         return fail(STATUS_UNKNOWN, "its answer is larger than 1 MiB");
     }
     const bool is_late = code == CURLE_OPERATION_TIMEDOUT || code == CURLE_ABORTED_BY_CALLBACK;
-    const char *words = is_late ? "no answer in time" : curl_easy_strerror(code);
+    const char *words = is_late ? why_over(visit, "no answer in time") : curl_easy_strerror(code);
     return sent > 0 || code == CURLE_SEND_ERROR
                ? fail(STATUS_UNKNOWN, "its answer was lost: %s", words)
                : fail(STATUS_UNREACHABLE, "connect to its REST API: %s", words);
@@ -117,16 +125,38 @@ static struct status perform(struct visit *visit, struct http_call *call, struct
                     SLICE_ARG(access->rest_user));
     }
     if (code != CURLE_OK) {
-        return failure(call, code);
+        return failure(visit, call, code);
     }
     out->code = (unsigned)answered;
     out->body = arena_copy(&visit->arena, buffer_slice(&call->received));
     return out->body.data == NULL ? fail(STATUS_UNKNOWN, "there is no memory for its answer") : OK;
 }
 
+static bool contains(struct slice text, struct slice part)
+{
+    return text.size > 0 && memmem(text.data, text.size, part.data, part.size) != NULL;
+}
+
+/* NULL if `value` is. Releases `value`. */
+static char *dump(json_t *value)
+{
+    char *text = value == NULL ? NULL : json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY);
+    json_decref(value);
+    return text;
+}
+
+/* JSON has several spellings of a character, so both are also compared in the same one. */
 static bool quotes(struct slice body, struct slice secret)
 {
-    return body.size > 0 && memmem(body.data, body.size, secret.data, secret.size) != NULL;
+    char *json = dump(json_read(body));
+    char *quoted = dump(json_stringn(secret.data, secret.size));
+    const bool is_found =
+        contains(body, secret) ||
+        (json != NULL && quoted != NULL &&
+         contains(slice_of(json), (struct slice){quoted + 1, strlen(quoted) - 2}));
+    alloc_wiped_free(json);
+    alloc_wiped_free(quoted);
+    return is_found;
 }
 
 void rest_note(struct visit *visit, struct status status)
@@ -150,7 +180,9 @@ static struct status check_allowed(const struct visit *visit)
             STATUS_UNAUTHORIZED, "%.*s; logins are stopped until `muster appliance check %s`",
             SLICE_ARG(visit->reply.is_stopped ? visit->reply.error : stored->error), visit->name);
     }
-    return visit_is_over(visit) ? fail(STATUS_TIMEOUT, "no time was left to call it") : OK;
+    return visit_is_over(visit)
+               ? fail(STATUS_TIMEOUT, "%s", why_over(visit, "no time was left to call it"))
+               : OK;
 }
 
 struct status rest_call(struct visit *visit, struct rest_request request, struct rest_answer *out)
@@ -219,7 +251,8 @@ struct status rest_identify(struct visit *visit, struct slice url, char out[REST
                           curl_easy_setopt(call.easy, CURLOPT_CONNECT_ONLY, 1L) == CURLE_OK &&
                           curl_easy_setopt(call.easy, CURLOPT_CERTINFO, 1L) == CURLE_OK;
     const CURLcode code = is_ready ? curl_easy_perform(call.easy) : CURLE_OUT_OF_MEMORY;
-    struct status status = code == CURLE_OK ? read_pin(call.easy, out) : failure(&call, code);
+    struct status status =
+        code == CURLE_OK ? read_pin(call.easy, out) : failure(visit, &call, code);
     status.code = failed(status) ? STATUS_UNREACHABLE : STATUS_OK;
     curl_easy_cleanup(call.easy);
     return status;

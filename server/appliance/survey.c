@@ -72,7 +72,8 @@ void survey_step(struct survey_rounds *rounds, struct daemon *daemon)
     struct arena arena = {0};
     struct entries_view view;
     visits_step(daemon);
-    if (!daemon_leads(daemon)) {
+    /* Full disks pass the leadership around, and none can store that a login was refused. */
+    if (!daemon_leads(daemon) || (rounds->term != daemon->event.term && daemon->disk.refuses)) {
         return;
     }
     /* A new leader does not know when the last one looked. */

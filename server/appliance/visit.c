@@ -15,9 +15,11 @@
 /* With less time than this, silence would say nothing about the appliance. */
 #define VISIT_MS_MIN 500U
 
+#define NOT_LEADING "this node is no longer the leader"
+
 bool visit_is_over(const struct visit *visit)
 {
-    return *visit->is_stopping || clock_monotonic_ms() >= visit->deadline_ms;
+    return visit->cancellation != NULL || clock_monotonic_ms() >= visit->deadline_ms;
 }
 
 /* That of the visit's entry; else an unused one, which is cleared; else NULL. */
@@ -144,7 +146,7 @@ static struct status check_leading(const struct daemon *daemon)
 {
     return !daemon->visits->is_stopping && daemon_leads(daemon)
                ? OK
-               : fail(STATUS_UNREACHABLE, "this node is no longer the leader\nAsk again.");
+               : fail(STATUS_UNREACHABLE, NOT_LEADING "\nAsk again.");
 }
 
 static void store_next(void *argument, struct status status, struct apply_outcome outcome)
@@ -175,6 +177,11 @@ static void run_thread(void *argument)
 static void on_closed(uv_handle_t *handle)
 {
     struct visit *visit = handle->data;
+    const char *cancellation = visit->cancellation;
+    /* What a cancelled visit has seen is not about the appliance. */
+    if (cancellation != NULL) {
+        visit->status = fail(STATUS_UNREACHABLE, "%s\nAsk again.", cancellation);
+    }
     store_next(visit, visit->status, (struct apply_outcome){0});
 }
 
@@ -265,7 +272,11 @@ void visits_step(struct daemon *daemon)
 {
     const struct visits *visits = daemon->visits;
     const uint64_t now_ms = clock_monotonic_ms();
+    const bool leads = !failed(check_leading(daemon));
     for (struct visit *visit = visits->first; visit != NULL; visit = visit->next) {
+        if (visit->has_begun && (!leads || visit->term != daemon->event.term)) {
+            visit->cancellation = NOT_LEADING;
+        }
         if (!visit->has_begun &&
             (visits->is_stopping || is_late(visit, now_ms) || has_turn(visits, visit))) {
             start(visit, now_ms);
@@ -281,8 +292,16 @@ void visit_begin(struct daemon *daemon, struct visit *visit)
     }
     *link = visit;
     visit->daemon = daemon;
-    visit->is_stopping = &daemon->visits->is_stopping;
     visits_step(daemon);
+}
+
+void visits_cancel(struct daemon *daemon, struct slice name)
+{
+    for (struct visit *visit = daemon->visits->first; visit != NULL; visit = visit->next) {
+        if (visit->has_begun && slice_equal(slice_of(visit->name), name)) {
+            visit->cancellation = "the appliance was removed meanwhile";
+        }
+    }
 }
 
 void visits_stop(struct daemon *daemon)

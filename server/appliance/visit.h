@@ -10,6 +10,9 @@
  * in the state. So a refused login is known before another could be tried. If the state takes nothing,
  * as on a full disk, the leader remembers the refusal for the rest of its term.
  *
+ * A running visit is cancelled when its node stops leading, or its entry is removed. Otherwise a
+ * former leader might list a term that the next one has already unlisted.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_VISIT_H
@@ -41,7 +44,7 @@ struct unstored_stop {
 struct visits {
     struct visit *first;
     struct unstored_stop stops[STORE_ENTRIES_MAX];
-    atomic_bool is_stopping;
+    bool is_stopping;
 };
 
 /* Allocated and zeroed by the caller, who fills in the first group and may free it in `done`. */
@@ -57,7 +60,7 @@ struct visit {
     /* On the loop, exactly once, and never from within visit_begin(). */
     void (*done)(struct visit *visit);
 
-    /* Failed if it did not run (`has_run`), or if what it found could not be stored. */
+    /* Failed if it did not run (`has_run`), was cancelled, or could not store what it found. */
     struct status status;
     bool has_run;
     /* These four are valid in `run`; `entry.generation` also in `done`. */
@@ -70,9 +73,11 @@ struct visit {
     struct entry_reply reply;
     char reply_error[STATUS_MESSAGE_SIZE];
 
+    /* Why it was cancelled; NULL until then. */
+    _Atomic(const char *) cancellation;
+
     /* Private. */
     struct daemon *daemon;
-    const atomic_bool *is_stopping;
     struct visit *next;
     bool has_begun;
     uint64_t term;
@@ -83,11 +88,16 @@ struct visit {
 
 void visit_begin(struct daemon *daemon, struct visit *visit);
 
-/* For `run`: has the deadline passed, or is the daemon stopping? */
+/* For `run`: has the deadline passed, or was the visit cancelled? */
 bool visit_is_over(const struct visit *visit);
 
-/* Regularly: ends the visits that waited beyond their deadline. */
+/* Regularly, and when the leader changes: ends the visits that waited beyond their deadline, and
+ * cancels those of an earlier term. */
 void visits_step(struct daemon *daemon);
+
+/* After the entry of this name was removed. */
+void visits_cancel(struct daemon *daemon, struct slice name);
+
 void visits_stop(struct daemon *daemon);
 
 #endif

@@ -11,6 +11,7 @@
 #include <openssl/sha.h>
 
 #include "base/secret.h"
+#include "node/audit_reason.h"
 #include "node/call.h"
 #include "node/names.h"
 #include "node/view_text.h"
@@ -174,7 +175,7 @@ struct status admission_of_appliance(struct store *store, const struct rpc_admit
     }
     const uint64_t sight = entry->look.sight;
     const char *proof = entry_is_proven(&view, entry) ? "proven" : "seen, unproven";
-    out->is_waived = !sight_is_clear(sight) && admit->unchecked.size > 0;
+    out->is_waived = !sight_is_clear(sight) && audit_reason_is_given(admit->unchecked);
     const struct slice note = sight_is_clear(sight) ? slice_of(proof) : entry->look.detail;
     const char *seen = sight == SIGHT_NOT_REGISTERED ? "not registered" : sight_name(sight);
     const char *subject = sight == SIGHT_UNKNOWN ? "the registration of" : "the appliance";

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/random.h"
+#include "node/audit_reason.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
@@ -100,7 +101,9 @@ static struct status check_request(const struct call *call, struct slice reason,
             STATUS_UNAUTHORIZED,
             "response actions need the role admin here, as set by the option `respond_role`");
     }
-    if (reason.size == 0) {
+    /* Release 0.2.0 took blanks as the reason for an action in the cloud. */
+    if (call->row == &rpc_methods[RPC_PIVOT_ACT] ? reason.size == 0
+                                                 : !audit_reason_is_given(reason)) {
         return fail(STATUS_INVALID, "a response action needs a reason, for the audit log");
     }
     if (id.size != 0 && id.size != PIVOT_REQUEST_SIZE) {

@@ -9,6 +9,7 @@
 #include "appliance/shell.h"
 #include "appliance/survey.h"
 #include "handlers.h"
+#include "node/audit_reason.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "node/view_text.h"
@@ -323,7 +324,7 @@ void handle_entry_accept(struct call *call)
     if (entry == NULL) {
         return;
     }
-    if (params.reason.size == 0) {
+    if (!audit_reason_is_given(params.reason)) {
         call_fail_unchanged(call, fail(STATUS_INVALID, "a reason is needed"));
     } else if (entry->look.sight == SIGHT_NONE || sight_is_unregistered(entry->look.sight)) {
         call_fail_unchanged(call,
@@ -339,7 +340,12 @@ void handle_entry_accept(struct call *call)
 
 static void on_removed(struct call *call, struct apply_outcome outcome)
 {
+    struct rpc_name params;
     (void)outcome;
+    if (!call_params(call, &params)) {
+        return;
+    }
+    visits_cancel(call->daemon, params.name);
     call_done(call, "Removed: muster no longer logs in there. Delete its user on the appliance.");
 }
 

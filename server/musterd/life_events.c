@@ -132,6 +132,7 @@ static void follow_leadership(struct life *life, const struct consensus_event *b
     bool leads = daemon_leads(daemon) && daemon->phase <= DAEMON_RUNNING;
     if (led && (!daemon_leads(daemon) || before->term != daemon->event.term)) {
         cloud_on_follower(daemon->cloud);
+        visits_step(daemon);
         led = false;
     }
     if (leads) {

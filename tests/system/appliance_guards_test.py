@@ -1,11 +1,13 @@
 #!/usr/bin/env python3
-"""What must not reach a gateway: a deletion that was meant for the one that had its name before, and a second login
-after a refusal that a full disk keeps out of the state. And what must: SSH, at the second address of its name.
+"""What must not reach a gateway: a deletion that was meant for the one that had its name before, a call after its
+removal, and a second login after a refusal that a full disk keeps out of the state. And what must: SSH, at the second
+address of its name.
 
 Needs root: it mounts, in a mount namespace of its own.
 
 SPDX-License-Identifier: Apache-2.0
 """
+import json
 import os
 import pty
 import subprocess
@@ -16,12 +18,13 @@ from disk_test import RESERVE_MIB, Disk, own_mounts, run
 from muster_cluster import PASSING, PATIENTLY, Cluster, Node, World
 from muster_rpc import RpcError
 from muster_wait import check, check_equal, wait_for
-from simulated_appliance import Appliance
+from simulated_appliance import PASSWORD, Appliance
 
 MID = 7
 SEARCH = {"quarantine": "spam", "appliance": "esa"}
 DELETE = ("quarantine", "delete", "spam", "esa", str(MID), "--reason", "why")
-EXIT_REFUSED = 3
+LISTING = {"observable": {"type": "domain", "value": "late.example"}, "reason": "why"}
+EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE = 2, 3, 4
 
 
 def add(node: Node, appliance: Appliance, name: str, *options: str) -> None:
@@ -111,6 +114,53 @@ def replaced_while_waiting(node: Node, meant: Appliance, other: Appliance) -> No
     check(answer["state"] == "failed" and "nothing was sent" in answer["error"], f"the answer: {answer}")
 
 
+def removed_while_listing(node: Node, gateway: Appliance) -> None:
+    gateway.add_rest(node, "--replace")
+    gateway.state(hold_at="after GET", held=0, requests=[])
+    with ThreadPoolExecutor(1) as pool:
+        asked = pool.submit(node.call_once, "dictionary.add", LISTING, 60)
+        wait_for("the dictionary is read", lambda: gateway.state()["held"])
+        node.muster("appliance", "remove", gateway.name, "--yes")
+        gateway.state(hold_at="")
+        answer = asked.result()
+    check_equal("calls after the removal", gateway.state()["requests"][1:], [])
+    check(answer["state"] == "failed" and "removed meanwhile" in answer["error"], f"the answer: {answer}")
+
+
+def blank_reasons(node: Node, gateway: Appliance) -> None:
+    add(node, gateway, "esa")
+    gateway.state(registration="registered")
+    node.muster("appliance", "check", "esa", expect=EXIT_REFUSED)
+    gateway.state(registration="not_registered")
+    for command in (("appliance", "accept", "esa"), ("dictionary", "add", "blank.example", "--yes"),
+                    (*DELETE[:-2], "--yes")):
+        said = node.muster(*command, "--reason", " \t", expect=EXIT_USAGE)
+        check("reason" in said, f"{command}: {said}")
+
+
+def echoed_password(node: Node, gateway: Appliance) -> None:
+    """JSON spells it otherwise than it was typed."""
+    password = 'a "long" \N{POUND SIGN} one'
+    gateway.add_rest(node, "--replace", "--yes", password=password)
+    gateway.state(rest_fault="403", rest_body=json.dumps({"error": {"message": f"Not for {password}"}}))
+    node.muster("appliance", "check", gateway.name, "--rest", expect=EXIT_UNREACHABLE)
+    check_equal("the stored error", node.call("appliance.access")["entries"][0]["rest_error"], "it answered HTTP 403")
+    gateway.state(rest_fault="", rest_body="")
+
+
+def changed_pins(node: Node, gateway: Appliance) -> None:
+    """An administrator who replaces an entry is told if that pins another key."""
+    def replace() -> str:
+        return node.world.muster(node, "appliance", "add", gateway.name, "--serial", gateway.serial, "--replace",
+                                 "--host", gateway.endpoint("ssh"), "--rest-url", gateway.endpoint("rest"), "--yes",
+                                 "--password-file", "-", secret=PASSWORD)[2]
+    check_equal("warnings of the same keys", replace(), "")
+    gateway.state(host_key="second", rest_certificate="second")
+    said = replace()
+    check(gateway.endpoint("host_key") in said and gateway.endpoint("certificate") in said, f"the warning: {said}")
+    gateway.state(host_key="first", rest_certificate="first")
+
+
 def refused_on_a_full_disk(node: Node, disk: Disk, refusing: Appliance, clock: Appliance) -> None:
     add(node, refusing, "esa", "--replace")
     add(node, clock, "peer")
@@ -140,6 +190,30 @@ def refused_on_a_full_disk(node: Node, disk: Disk, refusing: Appliance, clock: A
     check_equal("logins until then", rounds(1), refused)
 
 
+def new_leader_on_a_full_disk(node: Node, disk: Disk, gateway: Appliance) -> None:
+    """It could not store a refusal, and the next leader would not know of it. So it leaves its round, and the listing
+    that it inherits, until there is space."""
+    gateway.state(password=PASSWORD)
+    add(node, gateway, "esa", "--replace")
+    gateway.state(hold_at="after GET", held=0)
+    with ThreadPoolExecutor(1) as pool:
+        pool.submit(node.call_once, "dictionary.add", LISTING, 60)
+        wait_for("the listing is stored", lambda: node.call("pivot.actions")["actions"][0]["state"] == "asked")
+        wait_for("a visit is under way", lambda: gateway.state()["held"])
+        node.kill()
+    gateway.state(hold_at="", requests=[])
+    disk.fill(leave_mib=RESERVE_MIB // 2)
+    node.start()
+    wait_for("it leads", lambda: node.call("export.status"), 60, PASSING)
+    for _ in range(2):
+        node.muster("quarantine", "search", "spam", "esa")
+    check_equal("calls on a full disk", gateway.state()["requests"], ["GET quarantine/messages"] * 2)
+    disk.empty()
+    wait_for("the listing is made",
+             lambda: "@late[.]example$" in gateway.state()["dictionaries"]["machine"]["muster_senders"], 60)
+    wait_for("a round", lambda: "GET health" in gateway.state()["requests"], 60)
+
+
 def second_address(world: World, node: Node, appliance: Appliance) -> None:
     """The resolver puts ::1 first, where the appliance does not listen."""
     hosts = os.path.join(world.directory, "hosts")
@@ -165,7 +239,12 @@ def main() -> None:
         replaced_in_a_script(node, first, second)
         replaced_while_searching(node, first, second)
         replaced_while_waiting(node, first, second)
+        removed_while_listing(node, first)
+        blank_reasons(node, first)
+        echoed_password(node, first)
+        changed_pins(node, first)
         refused_on_a_full_disk(node, disk, first, second)
+        new_leader_on_a_full_disk(node, disk, first)
         second_address(world, node, second)
 
 

@@ -84,10 +84,8 @@ static struct status call(struct visit *visit, const json_t *asked, json_t *resu
 
 static void answer(const json_t *asked)
 {
-    static const atomic_bool is_stopping;
     struct visit visit = {
         .deadline_ms = clock_monotonic_ms() + json_number(asked, "timeout_ms", VISIT_MS_MAX),
-        .is_stopping = &is_stopping,
         .entry.access = {.cluster = json_text(asked, "cluster"),
                          .machine = json_text(asked, "machine"),
                          .rest_url = json_text(asked, "url"),
