@@ -123,6 +123,10 @@ static void add_link(struct gathering *gathering, struct links *links, enum reco
     if (!record_key_normalise(kind, link.value, buffer, &link.value)) {
         return;
     }
+    /* A browser does not send the fragment. */
+    const char *text = link.value.data;
+    const char *fragment = memchr(text, '#', link.value.size);
+    link.value.size = fragment != NULL ? (size_t)(fragment - text) : link.value.size;
     for (size_t i = 0; i < links->count; i++) {
         struct link *known = &links->items[i];
         if (slice_equal(known->value, link.value)) {

@@ -268,6 +268,20 @@ def check_affected(site: Installation, truth: sqlite3.Connection) -> None:
                  {"received": everybody["received"]})
 
 
+def check_link_with_fragment(site: Installation, _truth: sqlite3.Connection) -> None:
+    mailed, asked = "https://form.example/s?id=a&#43;b#kim@example.com", "https://form.example/s?id=a+b"
+    now_ms = round(1000 * time.time())
+    common = {"revision": 1, "complete": True, "start_ms": now_ms, "last_ms": now_ms, "disposition": "delivered"}
+    site.node.call("records.submit", {"records": [
+        {**common, "serial": MX1.serial, "mid": 99_000_001, "direction": "incoming", "sender": "a@form.example",
+         "recipients": ["kim@example.com"], "recipient_count": 1, "observables": [{"type": "url", "value": mailed}]},
+        {**common, "serial": PROXY2.serial, "mid": 0, "icid": 99_000_002, "direction": "web",
+         "request": {"user": "kim", "method": "GET", "url": asked, "result": "TCP_MISS", "status": 200},
+         "observables": [{"type": "url", "value": asked}]}]})
+    check_people(mailed, people_in_csv(site.run("muster", "report", "affected", mailed, "-o", "csv")),
+                 {"received": {"kim@example.com"}, "clicked": {"kim"}})
+
+
 def check_held(site: Installation, truth: sqlite3.Connection) -> None:
     expected = {tuple(row) for row in truth.execute("""
         SELECT 'quarantined', lower(value), count(DISTINCT record), count(*), min(at_ms)
@@ -354,7 +368,8 @@ def main() -> None:
             step(site, truth)
         sizes = [check_search(site, truth, *random_search(Questioner(truth, plan, number))) for number in range(rounds)]
         check(sum(size > 0 for size in sizes) > rounds / 4, "too few of the random searches find anything")
-        for step in (check_mail_and_web, check_names, check_trend, check_own_domains, check_case, check_notice):
+        for step in (check_mail_and_web, check_names, check_trend, check_own_domains, check_case, check_notice,
+                     check_link_with_fragment):
             step(site, truth)
 
 
