@@ -8,6 +8,7 @@
  */
 #include <argp.h>
 #include <errno.h>
+#include <malloc.h>
 #include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -30,6 +31,9 @@
 /* Of libuv: 7 at most do what callers ask for, 4 wait for the archive, 2 for the directory, 1 has
  * the access log, 1 prepares reports, 5 are left for what the cluster itself needs. */
 #define WORKER_THREADS "20"
+
+/* Of the C library. Each keeps the space of the largest report that a thread has made in it. */
+#define HEAPS_MAX 4
 
 enum option_key {
     OPTION_FILE = 'c',
@@ -207,6 +211,7 @@ int main(int argc, char **argv)
     process_harden();
     raise_files();
     (void)setenv("UV_THREADPOOL_SIZE", WORKER_THREADS, 0);
+    (void)mallopt(M_ARENA_MAX, HEAPS_MAX);
     int exit_code;
     struct life_next next = {0};
     do {
