@@ -10,6 +10,7 @@ __attribute__((target("popcnt"))) static uint64_t
 count_by_instruction(const uint64_t *one, const uint64_t *other, size_t word_count)
 {
     uint64_t count = 0;
+#pragma GCC unroll 4
     for (size_t i = 0; i < word_count; i++) {
         count += (uint64_t)__builtin_popcountll(one[i] & other[i]);
     }
@@ -29,4 +30,12 @@ uint64_t bits_count_both(const uint64_t *one, const uint64_t *other, size_t word
         count += word_count_bits(one[i] & other[i]);
     }
     return count;
+}
+
+uint64_t bits_keep_both(uint64_t *restrict kept, const uint64_t *restrict other, size_t word_count)
+{
+    for (size_t i = 0; i < word_count; i++) {
+        kept[i] &= other[i];
+    }
+    return bits_count_both(kept, kept, word_count);
 }

@@ -213,32 +213,40 @@ void selection_mark_segments(struct selection *selection, const struct index_key
     }
 }
 
-static void mark_set(struct selection *selection, const struct index_key *key, bool only_stored,
-                     uint64_t *out)
+/* How many segments from `index` on follow each other, and are read in one transaction. */
+static size_t count_adjacent(const struct selection *selection, size_t index)
 {
     const struct segment *segments = selection->segments;
-    size_t index = 0;
-    while (index < selection->segment_count && !failed(selection->status)) {
-        size_t count = 1;
-        while (count < SEGMENTS_AT_ONCE && index + count < selection->segment_count &&
-               segments[index + count].first == segments[index].first + count * SEGMENT_SIZE) {
-            count++;
-        }
-        selection_mark_segments(selection, key, only_stored, index, count,
-                                out + index * SEGMENT_WORDS);
+    size_t count = 1;
+    while (count < SEGMENTS_AT_ONCE && index + count < selection->segment_count &&
+           segments[index + count].first == segments[index].first + count * SEGMENT_SIZE) {
+        count++;
+    }
+    return count;
+}
+
+static void mark_stored(struct selection *selection, const struct index_key *key, uint64_t *out)
+{
+    for (size_t index = 0; index < selection->segment_count && !failed(selection->status);) {
+        const size_t count = count_adjacent(selection, index);
+        selection_mark_segments(selection, key, true, index, count, out + index * SEGMENT_WORDS);
         index += count;
     }
 }
 
+/* Piece by piece, while each is in the processor's cache. */
 uint64_t selection_narrow(struct selection *selection, const uint64_t *set,
                           const struct index_key *key, uint64_t *out)
 {
-    mark_set(selection, key, false, out);
-    const size_t word_count = failed(selection->status) ? 0 : selection->word_count;
-    for (size_t i = 0; i < word_count; i++) {
-        out[i] &= set[i];
+    uint64_t members = 0;
+    for (size_t index = 0; index < selection->segment_count && !failed(selection->status);) {
+        const size_t count = count_adjacent(selection, index);
+        const size_t first = index * SEGMENT_WORDS;
+        selection_mark_segments(selection, key, false, index, count, out + first);
+        members += bits_keep_both(out + first, set + first, count * SEGMENT_WORDS);
+        index += count;
     }
-    return selection_count(selection, out);
+    return failed(selection->status) ? 0 : members;
 }
 
 /* A message that expired while the set was made may be in it with all its revisions. */
@@ -266,7 +274,7 @@ uint64_t *selection_messages(struct selection *selection, const struct index_key
 {
     uint64_t *set = selection_new_set(selection);
     uint64_t *other = key_count > 1 ? selection_new_set(selection) : NULL;
-    mark_set(selection, key_count > 0 ? keys : NULL, true, set);
+    mark_stored(selection, key_count > 0 ? keys : NULL, set);
     for (size_t i = 1; i < key_count; i++) {
         uint64_t *narrowed = other;
         (void)selection_narrow(selection, set, &keys[i], narrowed);

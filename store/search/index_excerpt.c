@@ -152,13 +152,17 @@ void index_excerpt_mark(struct summary_cache *cache, struct txn *txn,
     struct bit_range left = range;
     for (uint64_t first = range.first; first <= range.last; first += SEGMENT_SIZE) {
         marking.excerpt.first = first;
-        if (may_have_excerpt(&marking, range, first) &&
-            summary_cache_get(cache, &marking.excerpt)) {
-            memcpy(words_from(range, first), marking.excerpt.cover, sizeof marking.excerpt.cover);
-            mark_and_keep(&marking, (struct bit_range){left.words, left.first, first - 1});
-            left.first = first + SEGMENT_SIZE;
-            left.words = words_from(range, left.first);
+        if (!may_have_excerpt(&marking, range, first)) {
+            continue;
         }
+        /* Most keys have no excerpt at all, and the others have them for whole ranges. */
+        if (!summary_cache_get(cache, &marking.excerpt)) {
+            break;
+        }
+        memcpy(words_from(range, first), marking.excerpt.cover, sizeof marking.excerpt.cover);
+        mark_and_keep(&marking, (struct bit_range){left.words, left.first, first - 1});
+        left.first = first + SEGMENT_SIZE;
+        left.words = words_from(range, left.first);
     }
     mark_and_keep(&marking, left);
     buffer_release(&marking.excerpt.content);

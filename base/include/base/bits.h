@@ -24,4 +24,7 @@ static inline uint64_t word_count_bits(uint64_t word)
 /* The bits that are set in both. */
 uint64_t bits_count_both(const uint64_t *one, const uint64_t *other, size_t word_count);
 
+/* Clear the bits of `kept` that `other` lacks. Returns how many are left. */
+uint64_t bits_keep_both(uint64_t *restrict kept, const uint64_t *restrict other, size_t word_count);
+
 #endif
