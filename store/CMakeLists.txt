@@ -40,6 +40,7 @@ add_room(store
         search/search_time.c
         search/search_walk.c
         search/summary_cache.c
+        search/value_summary.c
         search/value_table.c
         apply/apply.c
         apply/apply_action.c

@@ -1,15 +1,14 @@
 /*
  * The most frequent values of a set, with a proof that no other value belongs among them.
  *
- * 1. Each segment has a summary: a floor, and the values that occur more often than that, each
- *    with its excess over the floor. The summary may cover a few records more than the set has;
- *    those that it lacks are read. So no value occurs more often than the sum of all floors plus
- *    the sum of its excesses: its bound.
+ * 1. Each segment has a summary (value_summary.h). It may cover more records than the set has; those
+ *    that it lacks are read. So no value occurs more often than the sum of all floors plus the sum
+ *    of its excesses: its bound.
  * 2. Values are counted by the index, the highest bound first, until the next bound could not
  *    reach the list.
  * 3. The list is exact if its last count is above the sum of the floors, or that sum is 0.
- * 4. Otherwise the values are spread too evenly. All is done again without summaries: every record
- *    is read, and the floors are 0.
+ * 4. Otherwise the bounds were too loose, and closer ones are sought (enum basis). The rows that
+ *    were counted stay in the list.
  *
  * The list stays unproven if the time or the table's memory does not suffice for that.
  *
@@ -17,15 +16,10 @@
  */
 #include <string.h>
 
-#include "rows/record_store.h"
 #include "search/search_index.h"
-#include "search/value_table.h"
+#include "search/value_summary.h"
 #include "selection_private.h"
 #include "store_state.h"
-
-/* What one summary holds: a sixteenth of the records, and 64 bytes for each. */
-#define SUMMARY_VALUES_MAX 1024U
-#define SUMMARY_SIZE_MAX ((size_t)64 << 10U)
 
 /* Of one segment and kind: for several directions, appliances and edges of windows. */
 #define SUMMARY_VARIANTS_MAX 32U
@@ -33,16 +27,21 @@
 /* So many records are read rather than summarised anew. */
 #define UNCOVERED_MAX 1024U
 
+/* A wider summary covers at most so many times the records that are wanted. */
+#define WIDER_TIMES_MAX 16U
+
 /* Counts by the index beyond those that fill the list. More cost as much as reading the records. */
 #define EXTRA_COUNTS_MAX 2000U
 
-/* In a summary: the floor as uint32_t, then for each value this header and its bytes. */
-struct value_header {
-    uint16_t excess;
-    uint16_t size;
+/* What the bounds rest on, from the cheapest to the closest. */
+enum basis {
+    /* Any summary that has the set's records: that of all mail serves one appliance or direction. */
+    BASIS_WIDER_SUMMARIES,
+    /* Summaries of nearly the set's records alone. */
+    BASIS_CLOSE_SUMMARIES,
+    /* Every record is read, and the floors are 0. */
+    BASIS_RECORDS,
 };
-
-_Static_assert(SEGMENT_SIZE <= UINT16_MAX && STORE_KEY_SIZE_MAX <= UINT16_MAX, "both fit");
 
 struct ranking {
     struct selection *selection;
@@ -51,7 +50,8 @@ struct ranking {
     size_t limit;
     /* For counting one value. */
     uint64_t *scratch;
-    bool uses_summaries;
+    enum basis basis;
+    bool has_wider_summary;
     /* The counts are excesses. */
     struct value_table bounds;
     uint64_t floor_sum;
@@ -61,126 +61,78 @@ struct ranking {
 
 /* ---- Bounds ---- */
 
-static void tally_record(const struct record_row *row, uint64_t kind, struct value_table *table)
-{
-    struct packed_keys keys = row->keys;
-    struct index_key key;
-    while (packed_keys_next(&keys, &key)) {
-        if (key.kind == kind && !slice_equal(key.value, slice_of(STORE_KEY_OVERFLOW))) {
-            value_table_add(table, key.value, 1);
-        }
-    }
-}
-
-/* Count the values of the records in the summary's cover. Records that are gone leave the cover. */
-static void tally_cover(struct txn *txn, struct summary *summary, struct value_table *table)
-{
-    if (bits_count(summary->cover, SEGMENT_WORDS) == 0) {
-        return;
-    }
-    for (uint64_t bit = 0; bit < SEGMENT_SIZE; bit++) {
-        const uint64_t mask = UINT64_C(1) << bit % 64;
-        struct record_row row;
-        if ((summary->cover[bit / 64] & mask) != 0 &&
-            record_row_get(txn, summary->first + bit, &row)) {
-            tally_record(&row, summary->kind, table);
-        } else {
-            summary->cover[bit / 64] &= ~mask;
-        }
-    }
-}
-
-/* The lowest floor above which the sorted values fit into a summary. */
-static uint32_t find_floor(const struct value_table *table)
-{
-    size_t size = 0;
-    for (size_t i = 0; i < table->count; i++) {
-        size += sizeof(struct value_header) + table->entries[i].value.size;
-        if (i == SUMMARY_VALUES_MAX || size > SUMMARY_SIZE_MAX) {
-            return (uint32_t)table->entries[i].count;
-        }
-    }
-    return 0;
-}
-
-/* Make the content for the summary's cover. False if memory did not suffice. */
-static bool summarise(struct txn *txn, uint64_t seed, struct summary *summary)
-{
-    struct value_table table = {.seed = seed};
-    struct buffer *out = &summary->content;
-    tally_cover(txn, summary, &table);
-    value_table_sort(&table);
-    const uint32_t floor = find_floor(&table);
-    buffer_clear(out);
-    bool done = !table.is_full && buffer_append(out, &floor, sizeof floor);
-    for (size_t i = 0; done && i < table.count && table.entries[i].count > floor; i++) {
-        const struct value_entry *entry = &table.entries[i];
-        const struct value_header header = {.excess = (uint16_t)(entry->count - floor),
-                                            .size = (uint16_t)entry->value.size};
-        done = buffer_append(out, &header, sizeof header) &&
-               buffer_append(out, entry->value.data, entry->value.size);
-    }
-    value_table_release(&table);
-    return done && !failed(txn->status);
-}
-
-static void add_summary(struct ranking *ranking, const struct buffer *content)
-{
-    uint32_t floor;
-    memcpy(&floor, content->data, sizeof floor);
-    ranking->floor_sum += floor;
-    for (size_t at = sizeof floor; at < content->size;) {
-        struct value_header header;
-        memcpy(&header, content->data + at, sizeof header);
-        at += sizeof header;
-        value_table_add(&ranking->bounds,
-                        (struct slice){.data = content->data + at, .size = header.size},
-                        header.excess);
-        at += header.size;
-    }
-}
-
-/* Find a cached summary that is close to `wanted`, and make its cover the records that it lacks.
- * A surplus of a sixteenth loosens the bounds little. */
-static bool find_cached(struct store *store, const uint64_t *wanted, struct summary *summary)
+/* Find a cached summary for `wanted`, and make its cover the records that it lacks. A surplus of a
+ * sixteenth loosens the bounds little. */
+static bool find_cached(struct store *store, const uint64_t *wanted, enum basis basis,
+                        struct summary *summary)
 {
     const uint64_t count = bits_count(wanted, SEGMENT_WORDS);
-    if (!summary_cache_find(&store->summaries, wanted, count / 16, summary)) {
+    const struct cover_tolerance tolerance = {
+        .surplus_max = basis == BASIS_WIDER_SUMMARIES ? (WIDER_TIMES_MAX - 1) * count : count / 16,
+        .lacking_max = count / 8 < UNCOVERED_MAX ? count / 8 : UNCOVERED_MAX};
+    if (!summary_cache_find(&store->summaries, wanted, tolerance, summary)) {
         return false;
     }
     for (size_t i = 0; i < SEGMENT_WORDS; i++) {
         summary->cover[i] = wanted[i] & ~summary->cover[i];
     }
-    const uint64_t uncovered = bits_count(summary->cover, SEGMENT_WORDS);
-    return uncovered <= UNCOVERED_MAX && uncovered <= count / 8;
+    return true;
 }
 
-/* The cache is filled inside the transaction, while no other state can be installed; and only once
- * index_rekey can no longer change the keys of a record. */
-static void cache_summary(struct store *store, struct txn *txn, struct summary *summary)
+static bool find_summary(struct ranking *ranking, const uint64_t *wanted, struct summary *summary)
 {
-    if (search_rekey_phase(txn) >= REKEY_CLEARING) {
-        summary->expired = txn->head->export.expired;
-        summary_cache_put(&store->summaries, summary, SUMMARY_VARIANTS_MAX);
+    struct store *store = ranking->selection->store;
+    if (ranking->basis == BASIS_RECORDS) {
+        return false;
     }
+    if (find_cached(store, wanted, BASIS_CLOSE_SUMMARIES, summary)) {
+        return true;
+    }
+    const bool is_found = ranking->basis == BASIS_WIDER_SUMMARIES &&
+                          find_cached(store, wanted, BASIS_WIDER_SUMMARIES, summary);
+    ranking->has_wider_summary = ranking->has_wider_summary || is_found;
+    return is_found;
+}
+
+/* Make the content of the tally's summary, and cache it. That is done inside the transaction, while
+ * no other state can be installed; and only once index_rekey can no longer change the keys of a
+ * record. False if memory did not suffice. */
+static bool keep_tally(struct store *store, struct txn *txn, struct value_tally tally)
+{
+    if (!value_summary_write(tally) || failed(txn->status)) {
+        return false;
+    }
+    if (search_rekey_phase(txn) >= REKEY_CLEARING) {
+        tally.summary->expired = txn->head->export.expired;
+        summary_cache_put(&store->summaries, tally.summary, SUMMARY_VARIANTS_MAX);
+    }
+    return true;
+}
+
+static bool summarise(struct selection *selection, struct txn *txn, struct summary *summary)
+{
+    struct value_table table = {.seed = selection->seed};
+    const struct value_tally tally = {summary, &table};
+    value_summary_tally(txn, &tally, 1);
+    return keep_tally(selection->store, txn, tally);
 }
 
 static void add_segment(struct ranking *ranking, struct txn *txn, const uint64_t *wanted,
                         struct summary *summary)
 {
-    if (ranking->uses_summaries && find_cached(ranking->selection->store, wanted, summary)) {
-        add_summary(ranking, &summary->content);
-        tally_cover(txn, summary, &ranking->bounds);
+    const struct value_tally bounds = {summary, &ranking->bounds};
+    if (find_summary(ranking, wanted, summary)) {
+        ranking->floor_sum += value_summary_add(summary, &ranking->bounds);
+        value_summary_tally(txn, &bounds, 1);
         return;
     }
     memcpy(summary->cover, wanted, sizeof summary->cover);
     if (ranking->bounds.is_full || !selection_has_time(ranking->selection)) {
         ranking->is_partial = true;
-    } else if (ranking->uses_summaries && summarise(txn, ranking->bounds.seed, summary)) {
-        cache_summary(ranking->selection->store, txn, summary);
-        add_summary(ranking, &summary->content);
+    } else if (ranking->basis != BASIS_RECORDS && summarise(ranking->selection, txn, summary)) {
+        ranking->floor_sum += value_summary_add(summary, &ranking->bounds);
     } else {
-        tally_cover(txn, summary, &ranking->bounds);
+        value_summary_tally(txn, &bounds, 1);
     }
 }
 
@@ -237,6 +189,16 @@ static uint64_t count_value(struct ranking *ranking, struct slice value)
     return selection_narrow(ranking->selection, ranking->set, &key, ranking->scratch);
 }
 
+static bool is_listed(const struct top_values *list, struct slice value)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        if (slice_equal(list->items[i].value, value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* False if a value that might enter the list was not counted. */
 static bool count_candidates(struct ranking *ranking, struct top_values *list)
 {
@@ -244,14 +206,14 @@ static bool count_candidates(struct ranking *ranking, struct top_values *list)
     for (size_t i = 0; i < ranking->bounds.count && !failed(selection->status); i++) {
         const struct value_entry *entry = &ranking->bounds.entries[i];
         struct top_value row = {.value = entry->value, .count = ranking->floor_sum + entry->count};
-        if (i >= ranking->limit && !enters(list, ranking->limit, row)) {
+        if (!enters(list, ranking->limit, row)) {
             return true;
         }
         if (i >= ranking->limit &&
             (i >= ranking->limit + EXTRA_COUNTS_MAX || !selection_has_time(selection))) {
             return false;
         }
-        row.count = count_value(ranking, row.value);
+        row.count = is_listed(list, row.value) ? 0 : count_value(ranking, row.value);
         if (enters(list, ranking->limit, row)) {
             insert_row(ranking, list, row);
         }
@@ -259,24 +221,19 @@ static bool count_candidates(struct ranking *ranking, struct top_values *list)
     return true;
 }
 
-static struct top_values rank(struct ranking *ranking, bool uses_summaries)
+/* Add to the list what the bounds of this basis point to, and try to prove it. */
+static void rank(struct ranking *ranking, enum basis basis, struct top_values *list)
 {
-    struct top_values list = {
-        .items = selection_alloc(ranking->selection, ranking->limit, sizeof *list.items)};
-    if (list.items == NULL) {
-        return list;
-    }
-    ranking->uses_summaries = uses_summaries;
+    ranking->basis = basis;
     ranking->floor_sum = 0;
     ranking->is_partial = false;
     find_bounds(ranking);
-    bool is_counted = count_candidates(ranking, &list);
+    bool is_counted = count_candidates(ranking, list);
     bool is_above_floors =
-        list.count == ranking->limit && list.items[list.count - 1].count > ranking->floor_sum;
-    list.is_exact =
+        list->count == ranking->limit && list->items[list->count - 1].count > ranking->floor_sum;
+    list->is_exact =
         is_counted && !ranking->is_partial && (ranking->floor_sum == 0 || is_above_floors);
     value_table_release(&ranking->bounds);
-    return list;
 }
 
 struct top_values selection_top(struct selection *selection, const uint64_t *set, uint64_t kind,
@@ -288,10 +245,16 @@ struct top_values selection_top(struct selection *selection, const uint64_t *set
                               .limit = limit,
                               .scratch = selection_new_set(selection),
                               .bounds.seed = selection->seed};
-    struct top_values list = rank(&ranking, true);
+    struct top_values list = {.items = selection_alloc(selection, limit, sizeof *list.items)};
+    if (list.items == NULL) {
+        return list;
+    }
+    rank(&ranking, BASIS_WIDER_SUMMARIES, &list);
+    if (!list.is_exact && ranking.has_wider_summary && selection_has_time(selection)) {
+        rank(&ranking, BASIS_CLOSE_SUMMARIES, &list);
+    }
     if (!list.is_exact && selection_has_time(selection)) {
-        struct top_values by_reading = rank(&ranking, false);
-        list = by_reading.is_exact ? by_reading : list;
+        rank(&ranking, BASIS_RECORDS, &list);
     }
     /* A record with more keys than were stored may have any value. */
     list.is_exact = list.is_exact && count_value(&ranking, slice_of(STORE_KEY_OVERFLOW)) == 0;
@@ -300,39 +263,66 @@ struct top_values selection_top(struct selection *selection, const uint64_t *set
 
 /* ---- Ahead of the question ---- */
 
-/* Returns the room that the summary takes in the cache. */
-static size_t prepare_segment(struct selection *selection, const uint64_t *wanted,
-                              struct summary *summary)
+struct preparation {
+    const uint64_t *set;
+    struct summary summary;
+    struct value_table table;
+};
+
+/* Read the segment's records once, for all lists that lack its summary. */
+static void prepare_segment(struct selection *selection, size_t index, struct preparation *lists,
+                            size_t count)
 {
+    struct value_tally missing[VALUE_TALLIES_MAX];
+    size_t missing_count = 0;
     struct selection_read read;
-    if (bits_count(wanted, SEGMENT_WORDS) == 0 || !selection_read_begin(selection, &read)) {
-        return 0;
+    if (!selection_read_begin(selection, &read)) {
+        return;
     }
-    if (!find_cached(selection->store, wanted, summary)) {
-        memcpy(summary->cover, wanted, sizeof summary->cover);
-        if (!selection_has_time(selection)) {
-            txn_fail(&read.txn, fail(STATUS_BUSY, "counting takes too long"));
-        } else if (summarise(&read.txn, selection->seed, summary)) {
-            cache_summary(selection->store, &read.txn, summary);
+    for (size_t i = 0; i < count; i++) {
+        const uint64_t *wanted = lists[i].set + index * SEGMENT_WORDS;
+        struct summary *summary = &lists[i].summary;
+        summary->first = selection->segments[index].first;
+        buffer_clear(&summary->content);
+        if (!bits_are_empty(wanted, SEGMENT_WORDS) &&
+            !find_cached(selection->store, wanted, BASIS_CLOSE_SUMMARIES, summary)) {
+            memcpy(summary->cover, wanted, sizeof summary->cover);
+            missing[missing_count++] = (struct value_tally){summary, &lists[i].table};
         }
+    }
+    if (missing_count > 0 && !selection_has_time(selection)) {
+        txn_fail(&read.txn, fail(STATUS_BUSY, "counting takes too long"));
+        missing_count = 0;
+    }
+    value_summary_tally(&read.txn, missing, missing_count);
+    for (size_t i = 0; i < missing_count; i++) {
+        (void)keep_tally(selection->store, &read.txn, missing[i]);
     }
     selection_read_end(selection, &read);
-    return sizeof summary->cover + summary->content.size;
 }
 
-/* All lists of one segment follow each other, so that its blocks are decompressed once. Half of the
- * cache is left to other summaries; more would push out those that were made first. */
+/* A quarter of the cache is left to other summaries; more would push out those that were made first. */
 void selection_prepare_top(struct selection *selection, const struct top_list *lists, size_t count)
 {
-    const size_t room = selection->store->summaries.of_records.size_max / 2;
-    struct summary summary = {0};
+    const size_t room = selection->store->summaries.of_records.size_max / 4 * 3;
+    count = count < VALUE_TALLIES_MAX ? count : VALUE_TALLIES_MAX;
+    struct preparation *prepared = selection_alloc(selection, count, sizeof *prepared);
+    if (prepared == NULL) {
+        return;
+    }
+    for (size_t i = 0; i < count; i++) {
+        prepared[i] = (struct preparation){
+            .set = lists[i].set, .summary.kind = lists[i].kind, .table.seed = selection->seed};
+    }
     size_t used = 0;
     for (size_t segment = selection->segment_count; segment-- > 0 && used < room;) {
-        summary.first = selection->segments[segment].first;
-        for (size_t i = 0; i < count && !failed(selection->status); i++) {
-            summary.kind = lists[i].kind;
-            used += prepare_segment(selection, lists[i].set + segment * SEGMENT_WORDS, &summary);
+        prepare_segment(selection, segment, prepared, count);
+        for (size_t i = 0; i < count; i++) {
+            const size_t size = prepared[i].summary.content.size;
+            used += size > 0 ? sizeof prepared[i].summary.cover + size : 0;
         }
     }
-    buffer_release(&summary.content);
+    for (size_t i = 0; i < count; i++) {
+        buffer_release(&prepared[i].summary.content);
+    }
 }

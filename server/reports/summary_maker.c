@@ -20,11 +20,6 @@
 /* So many new records are left to the first report that wants them. */
 #define NEW_RECORDS_MAX 65536U
 
-/* The last lists below are those of `muster report top`. They are large, and among more records they would take
- * the room of the page's lists. */
-#define TERMINAL_LISTS 4U
-#define TERMINAL_RECORDS_MAX 3000000U
-
 static void summarise(struct report *report, struct selection *selection)
 {
     const struct report_scope any_mail = {0};
@@ -34,19 +29,27 @@ static void summarise(struct report *report, struct selection *selection)
     const uint64_t *requests = report_messages(selection, &web);
     const uint64_t *blocked = report_disposition(selection, requests, MESSAGE_DROPPED);
     const struct top_list lists[] = {
-        {threats, RECORD_KEY_SENDER_DOMAIN}, {threats, RECORD_KEY_SENDER},
-        {threats, RECORD_KEY_RECIPIENT},     {threats, RECORD_KEY_URL},
-        {threats, RECORD_KEY_SHA256},        {threats, RECORD_KEY_THREAT},
-        {threats, RECORD_KEY_VERDICT},       {mail, RECORD_KEY_SENDER_DOMAIN},
-        {requests, RECORD_KEY_DOMAIN},       {requests, RECORD_KEY_USER},
-        {blocked, RECORD_KEY_CATEGORY},      {mail, RECORD_KEY_SENDER},
-        {mail, RECORD_KEY_RECIPIENT},        {mail, RECORD_KEY_URL},
+        {threats, RECORD_KEY_SENDER_DOMAIN},
+        {threats, RECORD_KEY_SENDER},
+        {threats, RECORD_KEY_RECIPIENT},
+        {threats, RECORD_KEY_URL},
+        {threats, RECORD_KEY_SHA256},
+        {threats, RECORD_KEY_THREAT},
+        {threats, RECORD_KEY_VERDICT},
+        {mail, RECORD_KEY_SENDER_DOMAIN},
+        {requests, RECORD_KEY_DOMAIN},
+        {requests, RECORD_KEY_USER},
+        {blocked, RECORD_KEY_CATEGORY},
+        {mail, RECORD_KEY_SENDER},
+        {mail, RECORD_KEY_RECIPIENT},
+        {mail, RECORD_KEY_URL},
         {mail, RECORD_KEY_DOMAIN},
+        {threats, RECORD_KEY_IP},
+        {mail, RECORD_KEY_IP},
     };
-    const size_t left_out = selection->word_count * 64 > TERMINAL_RECORDS_MAX ? TERMINAL_LISTS : 0;
     /* Anew, or a store whose sets take a whole turn would never get further. */
     report->end_at_ms = clock_monotonic_ms() + TURN_MS;
-    selection_prepare_top(selection, lists, sizeof lists / sizeof lists[0] - left_out);
+    selection_prepare_top(selection, lists, sizeof lists / sizeof lists[0]);
 }
 
 /* The month ends with the newest record, since old logs may have been fed. */

@@ -95,22 +95,19 @@ static bool is_variant(const struct cached_summary *entry, const struct summary 
     return entry->first == summary->first && entry->kind == summary->kind;
 }
 
-/* In how many records the two differ; UINT64_MAX if the cover has too many of its own. */
-static uint64_t distance_of(const uint64_t *cover, const uint64_t *wanted, uint64_t surplus_max)
+/* In how many records the two differ; UINT64_MAX if that is too many. */
+static uint64_t distance_of(const uint64_t *cover, const uint64_t *wanted,
+                            struct cover_tolerance tolerance)
 {
-    uint64_t surplus = 0;
-    uint64_t distance = 0;
-    for (size_t i = 0; i < SEGMENT_WORDS && surplus <= surplus_max; i++) {
-        if (cover[i] != wanted[i]) {
-            surplus += word_count_bits(cover[i] & ~wanted[i]);
-            distance += word_count_bits(cover[i] ^ wanted[i]);
-        }
-    }
-    return surplus <= surplus_max ? distance : UINT64_MAX;
+    const uint64_t shared = bits_count_both(cover, wanted, SEGMENT_WORDS);
+    const uint64_t surplus = bits_count(cover, SEGMENT_WORDS) - shared;
+    const uint64_t lacking = bits_count(wanted, SEGMENT_WORDS) - shared;
+    return surplus <= tolerance.surplus_max && lacking <= tolerance.lacking_max ? surplus + lacking
+                                                                                : UINT64_MAX;
 }
 
 bool summary_cache_find(struct summary_cache *cache, const uint64_t wanted[SEGMENT_WORDS],
-                        uint64_t surplus_max, struct summary *out)
+                        struct cover_tolerance tolerance, struct summary *out)
 {
     struct cached_summary *best = NULL;
     uint64_t best_distance = UINT64_MAX;
@@ -119,7 +116,7 @@ bool summary_cache_find(struct summary_cache *cache, const uint64_t wanted[SEGME
     for (struct cached_summary *at = *bucket_of(cache, out->first, out->kind); at != NULL;
          at = at->next) {
         uint64_t distance =
-            is_variant(at, out) ? distance_of(at->cover, wanted, surplus_max) : UINT64_MAX;
+            is_variant(at, out) ? distance_of(at->cover, wanted, tolerance) : UINT64_MAX;
         if (distance < best_distance) {
             best = at;
             best_distance = distance;

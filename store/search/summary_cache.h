@@ -19,7 +19,7 @@
 #include "segment.h"
 
 /* Bytes. Beyond it the summaries that were used least recently are dropped. */
-#define SUMMARY_CACHE_SIZE_MAX ((size_t)128 << 20U)
+#define SUMMARY_CACHE_SIZE_MAX ((size_t)256 << 20U)
 #define SUMMARY_EXCERPTS_SIZE_MAX ((size_t)64 << 20U)
 #define SUMMARY_BUCKETS 32768U
 
@@ -58,11 +58,16 @@ struct summary_cache {
     struct cached_summary *buckets[SUMMARY_BUCKETS];
 };
 
-/* Among the summaries of `out`'s segment and kind that cover at most `surplus_max` records beyond
- * `wanted`, copy the closest one to `out`. False, with an empty cover and content, if there is
- * none or memory runs out. */
+/* In how many records a cover may differ from those that are wanted. */
+struct cover_tolerance {
+    uint64_t surplus_max;
+    uint64_t lacking_max;
+};
+
+/* Among the summaries of `out`'s segment and kind within the tolerance, copy the closest one to
+ * `out`. False, with an empty cover and content, if there is none or memory runs out. */
 bool summary_cache_find(struct summary_cache *cache, const uint64_t wanted[SEGMENT_WORDS],
-                        uint64_t surplus_max, struct summary *out);
+                        struct cover_tolerance tolerance, struct summary *out);
 
 /* Copy the summary of `out`'s segment and kind, of which there is at most one. False if there is
  * none or memory runs out; the cover is then untouched. */

@@ -99,8 +99,8 @@ struct top_list {
     uint64_t kind;
 };
 
-/* Read now what selection_top() would read for these lists, the newest records first, as far as the
- * cache has room. STATUS_BUSY if the time ran out; another try gets further. */
+/* Read now what selection_top() would read for up to 32 lists, the newest records first, as far as
+ * the cache has room. STATUS_BUSY if the time ran out; another try gets further. */
 void selection_prepare_top(struct selection *selection, const struct top_list *lists, size_t count);
 
 /* The serial numbers that have records of any time, at most `count_max`: a list of struct slice. */

@@ -389,6 +389,26 @@ static void test_prepared_list_needs_no_reading(void **state)
     arena_release(&arena);
 }
 
+/* A tenth of the mail is proven by the summaries of all mail, as far as its counts stand out there. */
+static void test_wider_summaries(void **state)
+{
+    const struct summary_list *cached = &world.fixture.store->summaries.of_records;
+    struct question threats = {.kind = KIND_SKEWED, .threats_only = true, .limit = 5};
+    struct arena arena = {0};
+    struct selection selection;
+    (void)state;
+    summary_cache_forget(&world.fixture.store->summaries);
+    check_top((struct question){.kind = KIND_SKEWED, .limit = 1});
+    CHECK(select_messages(&threats, &arena, &selection) != NULL);
+    const size_t size = cached->size;
+    check_top(threats);
+    CHECK_U64(cached->size, size);
+    threats.limit = 300;
+    check_top(threats);
+    CHECK(cached->size > size);
+    arena_release(&arena);
+}
+
 static void test_small_cache(void **state)
 {
     struct summary_cache *cache = &world.fixture.store->summaries;
@@ -612,6 +632,7 @@ int main(void)
         cmocka_unit_test(test_flat_values),
         cmocka_unit_test(test_without_time),
         cmocka_unit_test(test_prepared_list_needs_no_reading),
+        cmocka_unit_test(test_wider_summaries),
         cmocka_unit_test(test_small_cache),
         cmocka_unit_test(test_serials_and_oldest),
         cmocka_unit_test(test_pages_by_time),

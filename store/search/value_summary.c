@@ -1,0 +1,117 @@
+/*
+ * A summary's content is the floor as uint32_t, then for each value a header and its bytes.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "value_summary.h"
+
+#include <string.h>
+
+#include "rows/record_store.h"
+
+/* What one summary holds: a sixteenth of the records, and 64 bytes for each. */
+#define SUMMARY_VALUES_MAX 1024U
+#define SUMMARY_SIZE_MAX ((size_t)64 << 10U)
+
+struct value_header {
+    uint16_t excess;
+    uint16_t size;
+};
+
+_Static_assert(SEGMENT_SIZE <= UINT16_MAX && STORE_KEY_SIZE_MAX <= UINT16_MAX, "both fit");
+
+/* ---- Counting ---- */
+
+static void tally_key(const struct index_key *key, const struct value_tally *tallies, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (key->kind == tallies[i].summary->kind &&
+            !slice_equal(key->value, slice_of(STORE_KEY_OVERFLOW))) {
+            value_table_add(tallies[i].table, key->value, 1);
+        }
+    }
+}
+
+static void tally_bit(struct txn *txn, const struct value_tally *tallies, size_t count, size_t word,
+                      unsigned bit)
+{
+    const uint64_t mask = UINT64_C(1) << bit;
+    struct value_tally covering[VALUE_TALLIES_MAX];
+    size_t covering_count = 0;
+    struct record_row row;
+    struct index_key key;
+    const bool exists = record_row_get(txn, tallies[0].summary->first + word * 64 + bit, &row);
+    for (size_t i = 0; i < count; i++) {
+        uint64_t *cover = &tallies[i].summary->cover[word];
+        *cover &= exists ? UINT64_MAX : ~mask;
+        if ((*cover & mask) != 0) {
+            covering[covering_count++] = tallies[i];
+        }
+    }
+    while (exists && packed_keys_next(&row.keys, &key)) {
+        tally_key(&key, covering, covering_count);
+    }
+}
+
+void value_summary_tally(struct txn *txn, const struct value_tally *tallies, size_t count)
+{
+    for (size_t word = 0; word < SEGMENT_WORDS; word++) {
+        uint64_t left = 0;
+        for (size_t i = 0; i < count; i++) {
+            left |= tallies[i].summary->cover[word];
+        }
+        while (left != 0) {
+            tally_bit(txn, tallies, count, word, bit_take(&left));
+        }
+    }
+}
+
+/* ---- The content ---- */
+
+/* The lowest floor above which the sorted values fit into a summary. */
+static uint32_t find_floor(const struct value_table *table)
+{
+    size_t size = 0;
+    for (size_t i = 0; i < table->count; i++) {
+        size += sizeof(struct value_header) + table->entries[i].value.size;
+        if (i == SUMMARY_VALUES_MAX || size > SUMMARY_SIZE_MAX) {
+            return (uint32_t)table->entries[i].count;
+        }
+    }
+    return 0;
+}
+
+bool value_summary_write(struct value_tally tally)
+{
+    struct value_table *table = tally.table;
+    struct buffer *out = &tally.summary->content;
+    value_table_sort(table);
+    const uint32_t floor = find_floor(table);
+    buffer_clear(out);
+    bool done = !table->is_full && buffer_append(out, &floor, sizeof floor);
+    for (size_t i = 0; done && i < table->count && table->entries[i].count > floor; i++) {
+        const struct value_entry *entry = &table->entries[i];
+        const struct value_header header = {.excess = (uint16_t)(entry->count - floor),
+                                            .size = (uint16_t)entry->value.size};
+        done = buffer_append(out, &header, sizeof header) &&
+               buffer_append(out, entry->value.data, entry->value.size);
+    }
+    value_table_release(table);
+    return done;
+}
+
+uint32_t value_summary_add(const struct summary *summary, struct value_table *table)
+{
+    const struct buffer *content = &summary->content;
+    uint32_t floor;
+    memcpy(&floor, content->data, sizeof floor);
+    for (size_t at = sizeof floor; at < content->size;) {
+        struct value_header header;
+        memcpy(&header, content->data + at, sizeof header);
+        at += sizeof header;
+        value_table_add(table, (struct slice){.data = content->data + at, .size = header.size},
+                        header.excess);
+        at += header.size;
+    }
+    return floor;
+}
