@@ -23,13 +23,26 @@ interface Task {
   click?: string;
 }
 
+const report = (tab: string, tables: number, choices = ''): Task => ({
+  at: `reports/${tab}?${month}${choices}`,
+  shows: 'main table',
+  count: tables,
+});
+
 const tasks: Record<string, Task> = {
   'first view': { at: 'overview', shows: '.facts', count: 1 },
   '1,000 messages': { at: 'messages', click: 'Show more', shows: 'a.row-link', count: 1000 },
   'a month: mail flow with top senders and URLs': { at: `reports?${month}`, shows: '.rep table', count: 3 },
-  'a month: senders': { at: `reports/senders?${month}`, shows: 'main table', count: 1 },
-  'a month: recipients': { at: `reports/recipients?${month}`, shows: 'main table', count: 1 },
-  'a month: web': { at: `reports/web?${month}`, shows: 'main table', count: 3 },
+  'a month: senders': report('senders', 1),
+  'a month: senders by IP address': report('senders', 1, '&by=ip'),
+  'a month: senders by address, of all mail': report('senders', 1, '&by=sender&order=messages'),
+  'a month: senders of all outgoing mail': report('senders', 1, '&order=messages&direction=outgoing'),
+  'a month: recipients': report('recipients', 1),
+  'a month: recipients of incoming mail': report('recipients', 1, '&direction=incoming'),
+  'a month: threats': report('threats', 2),
+  'a month: URLs': report('urls', 1),
+  'a month: files': report('files', 1),
+  'a month: web': report('web', 3),
 };
 
 /* Runs in the page; leaves the milliseconds, or the error that the page shows, in an attribute. */
