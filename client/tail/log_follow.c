@@ -479,6 +479,21 @@ static void resume_folder(struct log_folder *folder, const struct log_checkpoint
     }
 }
 
+/* The oldest of the log's files that were written after the checkpoint; -1 if there is none. */
+static int find_unread(const struct log_follow *follow)
+{
+    if (follow->folder != NULL || follow->files.is_series) {
+        return -1;
+    }
+    const int checkpoint = open(follow->checkpoint_path, O_RDONLY | O_CLOEXEC);
+    if (checkpoint < 0) {
+        return -1;
+    }
+    const int file = log_files_next(&follow->files, checkpoint, NULL, 0);
+    close(checkpoint);
+    return file;
+}
+
 /* Go to where the checkpoint says; if its file is gone, to the oldest one of those after it that is
  * there, or to the live one's beginning. */
 static struct status resume(struct log_follow *follow, const struct log_checkpoint *checkpoint)
@@ -501,6 +516,7 @@ static struct status resume(struct log_follow *follow, const struct log_checkpoi
             log_files_find(&follow->files, &follow->successors[follow->successor_next], 0);
         follow->successor_next++;
     }
+    follow->file = follow->file >= 0 ? follow->file : find_unread(follow);
     return follow->file >= 0 ? OK : open_live(follow);
 }
 

@@ -190,6 +190,28 @@ static void test_restart(void **state)
     scratch_remove(place.folder);
 }
 
+/* The log was rotated on while nobody read it, and the checkpoint's file was deleted or compressed. */
+static void test_files_after_a_gap(void **state)
+{
+    (void)state;
+    struct place place;
+    place_make(&place);
+    write_file(place.older, "zero\n", 0, 90);
+    write_file(place.log, "one\n", 0, 100);
+    struct log_follow *follow = open_follow(&place, NULL);
+    check_reads(follow, "one\n");
+    CHECK_OK(log_follow_save(follow, 4, slice_of("context")));
+    log_follow_close(follow);
+    write_file(place.checkpoint, "", 0, 105);
+    write_file(place.old, "two\n", 0, 110);
+    write_file(place.log, "three\n", O_TRUNC, 120);
+    follow = open_follow(&place, "context");
+    check_reads(follow, "two\nthree\n");
+    CHECK_U64(log_follow_counts(follow)->gaps, 1);
+    log_follow_close(follow);
+    scratch_remove(place.folder);
+}
+
 static void test_reused_inode_is_another_file(void **state)
 {
     (void)state;
@@ -275,6 +297,7 @@ int main(void)
         cmocka_unit_test(test_pushed_files),
         cmocka_unit_test(test_truncation),
         cmocka_unit_test(test_restart),
+        cmocka_unit_test(test_files_after_a_gap),
         cmocka_unit_test(test_reused_inode_is_another_file),
         cmocka_unit_test(test_refusals),
         cmocka_unit_test(test_damaged_checkpoint),
