@@ -15,7 +15,9 @@ SPDX-License-Identifier: Apache-2.0
 """
 import argparse
 import asyncio
+import contextlib
 import dataclasses
+import glob
 import http
 import json
 import os
@@ -42,6 +44,18 @@ QUESTIONS = {
 }
 
 
+def owner_of(port: int, own_port: int) -> int:
+    """The process that connects from this port, as the kernel says; 0 if it has gone. Only root sees a musterd."""
+    with open("/proc/net/tcp", encoding="ascii") as file:
+        sockets = {f"socket:[{row[9]}]" for row in map(str.split, file)
+                   if row[1].endswith(f":{port:04X}") and row[2].endswith(f":{own_port:04X}")}
+    for path in glob.iglob("/proc/[0-9]*/fd/*"):
+        with contextlib.suppress(OSError):
+            if os.readlink(path) in sockets:
+                return int(path.split("/")[2])
+    return 0
+
+
 @dataclasses.dataclass
 class State(RestState):
     registration: str = "not_registered"  # A key of VERBS.
@@ -64,6 +78,7 @@ class State(RestState):
     rest_certificate: str = "first"  # See Certificates.
     # Wait at this step until the field changes: "login", "shell", a typed line, "before POST", "after GET", ...
     hold_at: str = ""
+    notes_callers: bool = False
 
     # What happened.
     held: int = 0
@@ -71,6 +86,12 @@ class State(RestState):
     keys_offered: int = 0
     typed: list[str] = dataclasses.field(default_factory=list)  # Lines; "pager:X" for a key at the pager.
     requests: list[str] = dataclasses.field(default_factory=list)  # "GET health"; without the query.
+    callers: list[tuple[str, int]] = dataclasses.field(default_factory=list)  # "ssh" or "rest", and the process.
+
+    def note_caller(self, kind: str, connection: asyncssh.SSHServerConnection | asyncio.StreamWriter) -> None:
+        if self.notes_callers:
+            self.callers.append((kind, owner_of(*(connection.get_extra_info(end)[1]
+                                                  for end in ("peername", "sockname")))))
 
     async def reach(self, step: str) -> None:
         if self.hold_at and self.hold_at == step:
@@ -167,6 +188,7 @@ class Logins(asyncssh.SSHServer):
 
     def connection_made(self, conn: asyncssh.SSHServerConnection) -> None:
         self.state.connections += 1
+        self.state.note_caller("ssh", conn)
         self.connection = conn
 
     def public_key_auth_supported(self) -> bool:
@@ -206,6 +228,7 @@ class RestServer:
 
     async def respond(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         state = self.state
+        state.note_caller("rest", writer)
         method, target, headers, content = await read_request(reader)
         state.requests.append(f"{method} {target.removeprefix(BASE).partition('?')[0]}")
         fault = state.rest_fault if state.requests[-1].startswith(state.rest_fault_on) else ""

@@ -1,7 +1,7 @@
 """The simulated appliance's REST API: login, health, dictionaries, quarantines and tracking.
 
-Routes and replies follow published clients and their recorded outputs. INFERRED are the envelope of a dictionary,
-the words of all errors, and what happens to a duplicate or missing term, or at a level without the dictionary.
+Routes and replies follow published clients and their recorded outputs. INFERRED are the words of all errors, and what
+happens to a duplicate or missing term, or at a level without the dictionary.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -18,9 +18,27 @@ from typing import Any, Callable
 
 BASE = "/esa/api/v2.0/"
 Reply = tuple[int, dict[str, Any]]
-OPERATORS: dict[str, Callable[[str, str], bool]] = {
+Test = Callable[[str, str], bool]
+
+
+def negated(test: Test) -> Test:
+    return lambda text, part: not test(text, part)
+
+
+# The spam quarantine and the others have different words for the same.
+SPAM_OPERATORS: dict[str, Test] = {
     "contains": str.__contains__, "is": str.__eq__, "begins_with": str.startswith, "ends_with": str.endswith,
-    "does_not_contain": lambda text, part: part not in text}
+    "does_not_contain": negated(str.__contains__)}
+PVO_OPERATORS: dict[str, Test] = {
+    "contains": str.__contains__, "matches_exactly": str.__eq__, "starts_with": str.startswith,
+    "ends_with": str.endswith, "does_not_contain": negated(str.__contains__), "does_not_match": negated(str.__eq__),
+    "does_not_start_with": negated(str.startswith), "does_not_end_with": negated(str.endswith)}
+# The values of orderBy and filterBy, and the field of a message that each means. All messages have the same size.
+# Clients disagree on how an address is spelt here.
+SPAM_FIELDS = {"from_address": "sender", "fromAddress": "sender", "to_address": "recipients",
+               "toAddress": "recipients", "subject": "subject", "date": "received", "size": "received"}
+PVO_FIELDS = {"sender": "sender", "subject": "subject", "received": "received", "scheduledExit": "received",
+              "size": "received"}
 
 
 @dataclasses.dataclass
@@ -80,7 +98,7 @@ def read_span(query: dict[str, str]) -> tuple[float, float]:
 
 
 def page_of(query: dict[str, str], rows: list[dict[str, Any]]) -> Reply:
-    """`rows` has the oldest first. Half a pair of parameters gives no data."""
+    """`rows` ascend. Half a pair of parameters gives no data."""
     if ("offset" in query) != ("limit" in query) or ("orderBy" in query) != ("orderDir" in query):
         return 200, {"meta": {"totalCount": 0}, "data": []}
     ordered = rows[::-1] if query.get("orderDir") == "desc" else rows
@@ -88,10 +106,11 @@ def page_of(query: dict[str, str], rows: list[dict[str, Any]]) -> Reply:
     return 200, {"meta": {"totalCount": len(rows)}, "data": page}
 
 
-def passes(query: dict[str, str], operator: str, value: str, texts: list[str]) -> bool:
-    if (operator in query) != (value in query) or query.get(operator, "contains") not in OPERATORS:
+def passes(query: dict[str, str], tests: dict[str, Test], operator: str, value: str, field: Any) -> bool:
+    if (operator in query) != (value in query) or query.get(operator, "contains") not in tests:
         raise Refusal(400, f"Invalid {operator}.")
-    return value not in query or any(OPERATORS[query[operator]](text.lower(), query[value].lower()) for text in texts)
+    texts = field if isinstance(field, list) else [str(field)]
+    return value not in query or any(tests[query[operator]](text.lower(), query[value].lower()) for text in texts)
 
 
 class RestApi:
@@ -138,25 +157,49 @@ class RestApi:
             return self.state.added_code, {"data": {"message": "Added Successfully"}}
         return 200, {"data": {"message": "Deleted Successfully"}}
 
-    def dictionary(self, method: str, route: list[str], query: dict[str, str], body: dict[str, Any]) -> Reply:
-        state, level = self.state, self.level_of(query)
-        state.load_cluster()
-        terms = state.dictionaries.get(level, {}).get(route[0])
-        if terms is None and state.inherits and method == "GET":
-            terms = state.dictionaries.get("cluster", {}).get(route[0])
-        if terms is None:
-            raise Refusal(404, "The dictionary does not exist.")
-        if (method, route[1:]) == ("GET", []):
-            return 200, {"data": {"name": route[0], "encoding": "utf-8",
-                                  "words": [[term, state.weights.get(term, 1)] for term in terms],
-                                  "ignorecase": int(route[0] not in state.case_sensitive),
-                                  "wholewords": int(route[0] in state.whole_words),
-                                  "words_count": {"term_count": len(terms), "smart_identifier_count": 0}}}
-        if method not in ("POST", "DELETE") or route[1:] != ["words"]:
-            raise Refusal(404, "Not found.")
-        reply = self.change_terms(method, terms, body["data"]["words"])
-        if level == "cluster":
-            state.save_cluster()
+    def describe(self, name: str, terms: list[str]) -> dict[str, Any]:
+        state = self.state
+        return {"name": name, "encoding": "utf-8", "words": [[term, state.weights.get(term, 1)] for term in terms],
+                "ignorecase": int(name not in state.case_sensitive), "wholewords": int(name in state.whole_words),
+                "words_count": {"term_count": len(terms), "smart_identifier_count": 0}}
+
+    def define(self, name: str, data: dict[str, Any]) -> list[str]:
+        state = self.state
+        terms: list[str] = []
+        self.change_terms("POST", terms, data["words"])
+        state.case_sensitive = [one for one in state.case_sensitive if one != name] + [name] * (not data["ignorecase"])
+        state.whole_words = [one for one in state.whole_words if one != name] + [name] * bool(data["wholewords"])
+        return terms
+
+    def dictionary(self, method: str, route: list[str], level: str, body: dict[str, Any]) -> Reply:
+        own = self.state.dictionaries.setdefault(level, {})
+        shown = {**self.state.dictionaries.get("cluster", {}), **own} if self.state.inherits else own
+        match method, route:
+            case "GET", []:
+                return 200, {"data": [self.describe(*one) for one in shown.items()]}
+            case "GET", [name] if name in shown:
+                return 200, {"data": self.describe(name, shown[name])}
+            case "POST", [name] if name not in own:
+                own[name] = self.define(name, body["data"])
+                return 201, {"data": {"message": "Added Successfully"}}
+            case "POST", [_]:
+                raise Refusal(400, "The dictionary already exists.")
+            case "PUT", [name] if name in own:
+                own[name] = self.define(name, body["data"])
+                return 200, {"data": {"message": "Updated Successfully"}}
+            case "DELETE", [name] if name in own:
+                del own[name]
+                return 200, {"data": {"message": "Deleted Successfully"}}
+            case ("POST" | "DELETE"), [name, "words"] if name in own:
+                return self.change_terms(method, own[name], body["data"]["words"])
+        raise Refusal(404, "The dictionary does not exist.")
+
+    def configure(self, method: str, path: str, query: dict[str, str], body: dict[str, Any]) -> Reply:
+        level = self.level_of(query)
+        self.state.load_cluster()
+        reply = self.dictionary(method, [urllib.parse.unquote(part) for part in path.split("/")[2:]], level, body)
+        if level == "cluster" and method != "GET":
+            self.state.save_cluster()
         return reply
 
     def local_time(self, seconds: int) -> str:
@@ -168,29 +211,40 @@ class RestApi:
         if message["quarantine"]:
             own = {"esaMid": message["esa_mid"], "esaHostName": self.state.host, "sender": message["sender"],
                    "inQuarantines": message["quarantine"], "recipient": message["recipients"],
+                   "originatingEsaIp": "127.0.0.1", "quarantineForReason": ["A filter"],
+                   "quarantineForReasonDict": [{"quarantineName": message["quarantine"], "reason": ["A filter"]}],
                    "received": self.local_time(message["received"]),
                    "scheduledExit": self.local_time(message["received"] + 10 * 86400)}
         else:
             own = {"fromAddress": [f"{message.get('name', 'Some Body')} <{message['sender']}>"],
-                   "envelopeRecipient": message["recipients"], "toAddress": message["recipients"],
-                   "date": self.local_time(message["received"])}
+                   "envelopeRecipient": message["recipients"], "date": self.local_time(message["received"]),
+                   "toAddress": [", ".join(f"{one} <{one}>" for one in message["recipients"])]}
         return {"mid": message["mid"], "attributes": {**own, "subject": message["subject"], "size": "1.50K"}}
 
     def search(self, query: dict[str, str]) -> Reply:
         start, end = read_span(query)
         if query["quarantineType"] == "spam":
-            names, order = [""], "date"
-            sender, recipient = ("filterOperator", "filterValue"), "envelopeRecipientFilterOperator"
+            names, fields, tests = [""], SPAM_FIELDS, SPAM_OPERATORS
+            filters = [("filterOperator", "filterValue", fields[query.get("filterBy", "from_address")]),
+                       ("envelopeRecipientFilterOperator", "envelopeRecipientFilterValue", "recipients")]
         else:
-            names, order = [name for name in query["quarantines"].split(",") if name], "received"
-            sender, recipient = ("envelopeSenderFilterBy", "envelopeSenderFilterValue"), "envelopeRecipientFilterBy"
-        if query.get("orderBy", order) != order or query.get("filterBy", "from_address") != "from_address":
-            raise Refusal(400, "Invalid orderBy or filterBy.")
+            names, fields, tests = [name for name in query["quarantines"].split(",") if name], PVO_FIELDS, PVO_OPERATORS
+            filters = [(f"{word}FilterBy", f"{word}FilterValue", field) for word, field in
+                       (("envelopeSender", "sender"), ("envelopeRecipient", "recipients"), ("subject", "subject"))]
+        order = fields[query["orderBy"]] if "orderBy" in query else "received"
         return page_of(query, [
-            self.row_of(one) for one in sorted(self.state.quarantined, key=lambda one: one["received"])
+            self.row_of(one) for one in sorted(self.state.quarantined, key=lambda one: one[order])
             if one["quarantine"] in names and start <= one["received"] <= end
-            and passes(query, *sender, [one["sender"]])
-            and passes(query, recipient, "envelopeRecipientFilterValue", one["recipients"])])
+            and all(passes(query, tests, operator, value, one[field]) for operator, value, field in filters)])
+
+    def details(self, mid: int) -> Reply:
+        for one in self.state.quarantined:
+            if (one["quarantine"], one["mid"]) == ("", mid):
+                row = self.row_of(one)
+                del row["attributes"]["size"]
+                row["attributes"].update(attachments=[], messageBody="")
+                return 200, {"data": row}
+        raise Refusal(404, "The message does not exist.")
 
     def act(self, action: str, body: dict[str, Any]) -> Reply:
         state = self.state
@@ -203,8 +257,8 @@ class RestApi:
         return 200, {"data": {"action": action, "totalCount": len(hit)}}
 
     def route(self, method: str, path: str, query: dict[str, str], body: dict[str, Any]) -> Reply:
-        if path.startswith("config/dictionaries/"):
-            return self.dictionary(method, [urllib.parse.unquote(part) for part in path.split("/")[2:]], query, body)
+        if path.split("/")[:2] == ["config", "dictionaries"]:
+            return self.configure(method, path, query, body)
         match method, path:
             case "GET", "health":
                 return 200, {"data": {
@@ -213,11 +267,14 @@ class RestApi:
                     "messages_in_pvo_quarantines": sum(bool(one["quarantine"]) for one in self.state.quarantined)}}
             case "GET", "quarantine/messages":
                 return self.search(query)
+            case "GET", "quarantine/messages/details" if query["quarantineType"] == "spam":
+                return self.details(int(query["mid"]))
             case ("POST" | "DELETE"), "quarantine/messages":
                 return self.act("release" if method == "POST" else "delete", body)
             case "GET", "message-tracking/messages" if query["searchOption"] == "messages":
-                read_span(query)
-                tracked = {"attributes": {"mid": [1], "hostName": self.state.host, "serialNumber": self.state.serial}}
+                end = int(read_span(query)[1])
+                tracked = {"attributes": {"mid": [1], "hostName": "", "serialNumber": self.state.serial,
+                                          "timestamp": self.local_time(end)}}
                 return page_of(query, [tracked] if self.state.tracks else [])
         raise Refusal(404, "Not found.")
 
