@@ -238,6 +238,13 @@ static void on_open(struct stream *stream, void *context)
     }
 }
 
+/* The leader checks this option itself, after this node has checked the role of the method. */
+static bool names_respond_role(struct slice message)
+{
+    static const char option[] = "`respond_role`";
+    return message.size > 0 && memmem(message.data, message.size, option, strlen(option)) != NULL;
+}
+
 /* What the leader says of this node, in words for the caller; OK if it speaks to him. */
 static struct status about_this_node(struct forwarder *forwarder, const struct call *call,
                                      const struct rpc_frame *frame)
@@ -254,7 +261,8 @@ static struct status about_this_node(struct forwarder *forwarder, const struct c
                     call->row->name);
     }
     /* Of an admission it may be said of the joiner's signature. */
-    if (frame->error != RPC_UNAUTHORIZED || call->row == &rpc_methods[RPC_CLUSTER_ADMIT]) {
+    if (frame->error != RPC_UNAUTHORIZED || call->row == &rpc_methods[RPC_CLUSTER_ADMIT] ||
+        names_respond_role(frame->message)) {
         return OK;
     }
     doubt_hurry(daemon->doubt);
