@@ -235,7 +235,9 @@ static struct status read_rows(const json_t *reply, struct arena *arena,
     const size_t count = listed < QUARANTINE_ROWS_MAX ? listed : QUARANTINE_ROWS_MAX;
     struct quarantine_row *rows = arena_alloc(arena, count, sizeof *rows);
     struct copier copier = {arena, rows == NULL};
-    if (!json_is_array(data) && total != 0) {
+    /* The vendor's guide to the first version of the API says that "{}" means no match. */
+    const bool is_empty = total == 0 || (json_is_object(reply) && json_object_size(reply) == 0);
+    if (!json_is_array(data) && !is_empty) {
         return not_understood();
     }
     for (size_t i = 0; !copier.has_failed && i < count; i++) {

@@ -1,7 +1,7 @@
 /*
- * Reading a gateway's replies. Their shapes are those that published clients expect; the envelope of
- * a dictionary is recorded nowhere, so the likely ones are taken. Any other reply is STATUS_CORRUPT,
- * never an empty result.
+ * Reading a gateway's replies. Their shapes are those that published clients expect; they differ
+ * on the envelope of a dictionary, so each is taken. Any other reply is STATUS_CORRUPT, never an empty
+ * result.
  *
  * SPDX-License-Identifier: Apache-2.0
  */

@@ -128,8 +128,11 @@ class Calls:
         check_equal("the address behind a name", row["sender"], hostile["sender"])
         self.state(rest_body='{"data": [{"mid": 5, "attributes": {"subject": "\xff", "date": "noon"}}]}')
         check_equal("bytes", [(row["subject"], row["received"]) for row in self.ask("search")["rows"]], [("?", 0)])
-        self.state(rest_body='{"data": [{"attributes": {}}]}')
-        self.ask("search", "corrupt")
+        for body in ('{"data": [{"attributes": {}}]}', '{"message": "Busy"}', "[]"):
+            self.state(rest_body=body)
+            self.ask("search", "corrupt")
+        self.state(rest_body="{}")
+        check_equal("empty braces", self.mids(), [])
         self.state(rest_body="")
 
     def actions(self) -> None:
