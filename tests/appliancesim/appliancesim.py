@@ -76,7 +76,7 @@ class State(RestState):
     rest_fault_on: str = ""  # The start of the `requests` that it hits.
     rest_body: str = ""  # Instead of the reply's own; in Latin-1, so that it can be any bytes.
     rest_certificate: str = "first"  # See Certificates.
-    # Wait at this step until the field changes: "login", "shell", a typed line, "before POST", "after GET", ...
+    # Wait here until the field changes: "login", "shell", "pager", a typed line, "before POST", "after GET", ...
     hold_at: str = ""
     notes_callers: bool = False
 
@@ -126,6 +126,7 @@ class Terminal:
             if self.state.page_lines and number and number % self.state.page_lines == 0:
                 await self.write(PAGER)
                 self.state.typed.append("pager:" + await self.read_key())
+                await self.state.reach("pager")
                 await self.write("\r" + " " * len(PAGER) + "\r")
             await self.write(line)
 
@@ -190,6 +191,10 @@ class Logins(asyncssh.SSHServer):
         self.state.connections += 1
         self.state.note_caller("ssh", conn)
         self.connection = conn
+
+    def begin_auth(self, username: str) -> bool:
+        self.connection.send_auth_banner("For authorised users only.\nnot-a-prompt> ")
+        return True
 
     def public_key_auth_supported(self) -> bool:
         return True

@@ -1,18 +1,24 @@
 #!/usr/bin/env python3
 """muster looks at simulated appliances over SSH: every menu and fault, the pins, joins, registering, the regular
-looks, and a leader that is killed at each step of a look. The simulator lists all that was typed.
+looks, who connects, and a leader that is killed at each step of a look. The simulator lists all that was typed.
+
+Only as root does it check who connects: nobody else may see the sockets of a musterd.
 
 SPDX-License-Identifier: Apache-2.0
 """
 import json
+import os
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import simulated_appliance
 from canary_test import Search
 from muster_cluster import Cluster, Node, World
-from muster_wait import check, check_equal, wait_for
+from muster_fault import Mortal
+from muster_wait import Failure, check, check_equal, wait_for
+from security_test import operator_files
 
-EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE = 2, 3, 4
+EXIT_USAGE, EXIT_REFUSED, EXIT_UNREACHABLE, EXIT_NOT_AUTHORISED = 2, 3, 4, 5
 LOOK = ["version", "cloudserviceconfig", "", "exit"]
 NO_ANSWER = LOOK[:2]
 PLAIN = {"registration": "not_registered", "command": "cloudserviceconfig", "mode": "standalone", "page_lines": 0,
@@ -39,6 +45,11 @@ MENUS = [
     ({"verbs": ["AUTOREGISTER", "REGISTER"]}, "not_registered", LOOK),
     *(({"fault": fault}, "unknown", NO_ANSWER) for fault in ("yes_no", "numbered", "text", "cut", "endless")),
 ]
+# The longest dialogue, and where a leader dies in it: where the appliance waits, or at its next proposal (that of what
+# it saw) or the one after (that of the refusal).
+LONGEST = {"mode": "Cluster", "command": "threatresponseconfig", "page_lines": 4}
+LONGEST_TYPED = ["clustermode machine esa.example", "version", "cloudserviceconfig", "threatresponseconfig"]
+STEPS: list[str | int] = ["login", "shell", *LONGEST_TYPED, "pager", "empty line", 0, 1]
 EXITS = {"not_registered": 0, "off": 0, "registered": EXIT_REFUSED, "unknown": EXIT_REFUSED,
          "unreachable": EXIT_UNREACHABLE}
 
@@ -69,7 +80,7 @@ def contains(text: str, *parts: str) -> None:
 class Test:
     def __init__(self, world: World) -> None:
         self.world = world
-        self.cluster = Cluster(world, 4, sse_url="")
+        self.cluster = Cluster(world, 4, kind=Mortal, sse_url="")
         self.a, self.b, self.c, self.d = self.cluster.nodes
         self.first, self.second = Appliance(world, self.a), Appliance(world, self.d)
         self.cluster.nodes.remove(self.d)
@@ -186,33 +197,99 @@ class Test:
         self.install_key(self.second)
         self.second.state(mode="standalone")
         self.second.check(self.a, "registered")
-        self.a.stop()
-        del self.a.settings["appliance_look_s"]
-        self.a.start()
 
-    def killed_leaders(self) -> None:
-        """The appliance was last seen unregistered, so a decision without a finished look would admit it."""
+    def three_members(self) -> None:
+        """Each would look every second."""
+        self.a.stop()
+        for node in self.cluster.nodes:
+            node.settings.update(appliance_look_s=1, respond_role="admin")
+        self.cluster.start()
         for node in (self.b, self.c):
-            node.start()
             self.cluster.join(node)
         self.cluster.wait_voters(3)
-        self.d.start()
-        for step in ("login", "shell", "version", "cloudserviceconfig", "empty line"):
-            self.second.state(registration="not_registered")
-            leader = self.cluster.leader()
-            self.second.check(leader, "not_registered")
-            token = self.cluster.call("cluster.token.create")["token"]
-            self.second.state(registration="registered", hold_at=step, held=0)
-            with ThreadPoolExecutor() as pool:
-                joining = pool.submit(self.world.muster, self.d, "cluster", "join", "--yes", "--token-file", "-",
-                                      secret=token)
-                wait_for(f"the leader is at {step}", lambda: self.second.state()["held"])
-                leader.kill()
-                self.second.state(hold_at="")
-                self.cluster.restart_dead()
-                check(joining.result()[0] != 0, f"a registered appliance joined, with a kill at {step}")
+        self.first.state(dictionaries={"machine": {"muster_senders": [], "muster_urls": []}})
+        self.first.add_rest(self.b, "--replace", "--host", self.first.endpoint("ssh"), "--host-key",
+                            self.first.endpoint("host_key"), "--machine", "esa.example")
+
+    def callers(self) -> tuple[int, set[tuple[str, int]]] | None:
+        """The leader's process, and all that connect while the followers are asked. None after an election."""
+        term = self.cluster.leader().status()["term"]
+        leader = self.cluster.leader()
+        self.first.check(leader, "off")
+        self.first.state(callers=[], notes_callers=True)
+        for node, verb in zip(self.cluster.followers(), ("add", "remove")):
+            check_equal("the REST API", self.first.check(node, "off")["entry"]["rest"], "ok")
+            node.muster("dictionary", verb, "evil.example", "--reason", "why", "--yes")
+            node.muster("dictionary", "show", self.first.name)
+            node.muster("quarantine", "search", "spam")
+        connections = self.first.state()["connections"]
+        wait_for("a round of looks", lambda: self.first.state()["connections"] > connections)
+        callers = set(map(tuple, self.first.state(notes_callers=False)["callers"]))
+        return (leader.process.pid, callers) if self.cluster.leader().status()["term"] == term else None
+
+    def leader_alone(self) -> None:
+        """At first, when the leader has handed over and stays a member, and when it has died and come back."""
+        if os.geteuid() != 0:
+            print("not root: who connects is not checked")
+            return
+        for change in (lambda node: None, lambda node: node.muster("cluster", "transfer"), Node.kill):
+            change(self.cluster.leader())
             self.cluster.leader()
+            self.cluster.restart_dead()
+            leader, callers = wait_for("one node leads for a while", self.callers, 120)
+            check_equal("who connects", callers, {("ssh", leader), ("rest", leader)})
+
+    def role_to_respond(self) -> None:
+        """`respond_role` holds for actions at gateways, at whichever node they are asked for."""
+        certificate, key = operator_files(self.cluster, "desk", "operator")
+        node = self.cluster.followers()[0]
+        far = ("--address", node.settings["rpc_listen"], "--certificate", certificate, "--key", key)
+        self.first.state(requests=[], quarantined=[
+            {"quarantine": "", "mid": 7, "sender": "a@evil.example", "recipients": [], "subject": "",
+             "received": int(time.time()) - 600}])
+        for action in (("dictionary", "add", "evil.example"), ("dictionary", "remove", "evil.example"),
+                       *(("quarantine", verb, "spam", self.first.name, "7") for verb in ("release", "delete"))):
+            contains(node.muster(*far, *action, "--reason", "why", "--yes", expect=EXIT_NOT_AUTHORISED), "respond_role")
+        check_equal("changes", [one for one in self.first.state()["requests"] if not one.startswith("GET")], [])
+
+    def kill_leader_at(self, step: str | int, appliance: Appliance, node: Node, *arguments: str) -> None:
+        """The appliance was last seen unregistered, so a decision without a finished look would be a yes."""
+        appliance.state(**LONGEST, registration="off")
+        leader = self.cluster.leader()
+        assert isinstance(leader, Mortal)
+        process = leader.process
+        token = self.cluster.call("cluster.token.create")["token"]
+        appliance.check(leader, "off")
+        appliance.state(registration="registered", hold_at=step if isinstance(step, str) else "shell", held=0, typed=[])
+        with ThreadPoolExecutor() as pool:
+            asked = pool.submit(self.world.muster, node, *arguments, "--yes", secret=token)
+            wait_for(f"the leader is at {step}", lambda: appliance.state()["held"])
+            if isinstance(step, str):
+                leader.kill()
+            else:
+                leader.arm("node.propose", step)
+            appliance.state(hold_at="")
+            wait_for(f"the leader has died at {step}", lambda: process.poll() is not None)
+            self.cluster.check_alive()
+            self.cluster.restart_dead()
+            if asked.result()[0] == 0:
+                raise Failure(f"{arguments} took a registered appliance for unregistered, with a kill at {step}")
+        self.cluster.leader()
+        check_equal("what else was typed", set(appliance.state()["typed"]) - {*LONGEST_TYPED, "pager: ", *LOOK}, set())
+
+    def killed_leaders(self) -> None:
+        Cluster.kill_together(self.cluster.nodes)
+        for node in self.cluster.nodes:
+            del node.settings["appliance_look_s"]
+        self.cluster.start()
+        self.d.start()
+        for step in STEPS:
+            self.kill_leader_at(step, self.second, self.d, "cluster", "join", "--token-file", "-")
             contains(self.join(), "[seen_registered]")
+        self.kill_leader_at("version", self.first, self.cluster.followers()[0], "registration", "deregister")
+        contains(self.a.muster("registration", "deregister", "--yes", expect=EXIT_REFUSED), "[seen_registered]")
+        self.first.state(**{**PLAIN, "registration": "off"})
+        self.second.state(**{**PLAIN, "registration": "registered"})
 
     def refusals_are_audited(self) -> None:
         """A token is of no use for flooding the audit log. A trial is no attempt."""
@@ -270,6 +347,9 @@ def main() -> None:
         test.menus()
         test.registering()
         test.watching()
+        test.three_members()
+        test.leader_alone()
+        test.role_to_respond()
         test.killed_leaders()
         test.refusals_are_audited()
         test.joining()
