@@ -242,11 +242,11 @@ static void on_fetched(struct peer_image *image, struct status status)
 static void fetch(struct consensus *node)
 {
     struct images *images = &node->images;
+    const bool takes_backlog = images->leader_knows_backlogs && !images->distrusts_backlog;
     images->request = (struct peer_image){
         .context = node,
         .applied_index = machine_index(node),
-        .needed_index =
-            images->distrusts_backlog ? 0 : images->message.raft.install_snapshot.last_index};
+        .needed_index = takes_backlog ? images->message.raft.install_snapshot.last_index : 0};
     images->superseded = false;
     struct status status = peer_image_fetch(
         node->peers, &images->request, images->message.raft.server_id, images->path, on_fetched);
@@ -273,6 +273,7 @@ void catch_up_offered(struct consensus *node, struct raft_wire_message *message)
     drop_offer(node);
     images->message = *message;
     images->held = true;
+    images->leader_knows_backlogs = peer_knows_backlogs(node->peers, message->raft.server_id);
     images->pause_ms = 0;
     images->retry_at_ms = 0;
     (void)snprintf(images->address, sizeof images->address, "%s", message->raft.server_address);

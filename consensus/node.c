@@ -21,7 +21,9 @@
 #define SNAPSHOT_AFTER_SIZE ((size_t)64 << 20U)
 #define SNAPSHOT_TRAILING_COUNT 4096U
 #define PENDING_SIZE_MAX ((size_t)64 << 20U)
-#define INSTALL_TIMEOUTS 10U /* Election time-outs until one that restarted is offered an image. */
+/* libraft repeats the offer of an image only after this time, and a member that restarts has forgotten
+ * the last one. An offer is a few hundred bytes, and one that is being fetched already is dropped. */
+#define OFFER_AGAIN_MS 1000U
 
 /* ---- What we are ---- */
 
@@ -425,7 +427,7 @@ static struct status start_raft(struct consensus *node)
     raft->data = node;
     raft_set_election_timeout(raft, node->options.election_timeout_ms);
     raft_set_heartbeat_timeout(raft, node->options.heartbeat_ms);
-    raft_set_install_snapshot_timeout(raft, INSTALL_TIMEOUTS * node->options.election_timeout_ms);
+    raft_set_install_snapshot_timeout(raft, OFFER_AGAIN_MS);
     raft_set_pre_vote(raft, true);
     snapshot_turn(node);
     if (node->options.bootstrap) {

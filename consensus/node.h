@@ -67,6 +67,7 @@ struct images { /* Catching up by an image. */
     bool held;  /* `message` is. */
     bool fetching;
     bool superseded;               /* What is being fetched is not what `message` offers. */
+    bool leader_knows_backlogs;    /* Noted with the offer: its connection may break later. */
     bool distrusts_backlog;        /* The last one was damaged: ask for an image. */
     struct backlog_reader backlog; /* Open while one is applied. */
     bool cleaned;

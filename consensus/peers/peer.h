@@ -197,7 +197,7 @@ struct peer_image {
     void *context; /* The caller's own. */
 
     /* If `needed_index` is not 0, the peer may send the entries after `applied_index` instead of an
-     * image. `is_backlog` then says so. */
+     * image. `is_backlog` then says so. It must be 0 unless the peer knows backlogs. */
     uint64_t applied_index;
     uint64_t needed_index;
     bool is_backlog;
@@ -206,6 +206,10 @@ struct peer_image {
     peer_image_done done;
     struct image_fetch *fetch;
 };
+
+/* By the connection that its messages come on; false while there is none. A request for an image goes
+ * out before the peer has said its version. */
+bool peer_knows_backlogs(const struct peers *peers, uint64_t node_id);
 
 /*
  * Fetch an image of the state of node `node_id` into `path`. If an earlier attempt left a part of

@@ -138,17 +138,6 @@ static const struct image_file_handlers file_handlers = {
 
 /* ---- What the stream says ---- */
 
-/* The request goes out before the peer has said its version, but its messages have told. */
-static bool knows_backlogs(const struct peers *peers, uint64_t node_id)
-{
-    for (const struct link *link = peers->links; link != NULL; link = link->next) {
-        if (link->node_id == node_id && link->state == LINK_MESSAGES) {
-            return link->version >= FRAME_BACKLOG_VERSION;
-        }
-    }
-    return false;
-}
-
 static void on_open(struct stream *stream, void *context)
 {
     struct image_fetch *fetch = context;
@@ -164,10 +153,8 @@ static void on_open(struct stream *stream, void *context)
     }
     fetch->state = FETCH_ASKING;
     fetch->alive_at_ms = now(fetch);
-    if (knows_backlogs(fetch->peers, id)) {
-        fetch->ask.applied_index = fetch->image->applied_index;
-        fetch->ask.needed_index = fetch->image->needed_index;
-    }
+    fetch->ask.applied_index = fetch->image->applied_index;
+    fetch->ask.needed_index = fetch->image->needed_index;
     struct status status = fail(STATUS_NO_MEMORY, "ask for an image");
     if (frame_put_hello(&hello, FRAME_HELLO_VERSION, PURPOSE_IMAGE, fetch->peers->address) &&
         frame_put_ask(&hello, &fetch->ask)) {
@@ -393,6 +380,16 @@ static void connect_to_it(struct image_fetch *fetch)
     if (failed(status)) {
         end(fetch, status);
     }
+}
+
+bool peer_knows_backlogs(const struct peers *peers, uint64_t node_id)
+{
+    for (const struct link *link = peers->links; link != NULL; link = link->next) {
+        if (link->node_id == node_id && link->state == LINK_MESSAGES) {
+            return link->version >= FRAME_BACKLOG_VERSION;
+        }
+    }
+    return false;
 }
 
 struct status peer_image_fetch(struct peers *peers, struct peer_image *image, uint64_t node_id,

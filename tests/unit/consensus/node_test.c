@@ -197,11 +197,15 @@ static bool has_listened_until(struct cluster *whole, void *context)
 }
 
 /* By the first node's own clock, which a busy machine slows down with everything else. */
+static void pass_ms(uint64_t time_ms)
+{
+    uint64_t until_ms = node_listened_ms(cluster.nodes[0].consensus) + time_ms;
+    CHECK(cluster_wait(&cluster, has_listened_until, &until_ms));
+}
+
 static void pass_timeouts(uint64_t count)
 {
-    const struct consensus *node = cluster.nodes[0].consensus;
-    uint64_t until_ms = node_listened_ms(node) + count * node->options.election_timeout_ms;
-    CHECK(cluster_wait(&cluster, has_listened_until, &until_ms));
+    pass_ms(count * cluster.nodes[0].consensus->options.election_timeout_ms);
 }
 
 /* A promotion waits for a standby that lags, but not for one that has died. */
@@ -267,10 +271,25 @@ static void test_pending_limit(void **state)
                STATUS_INVALID);
 }
 
+static bool has_stored_snapshot(struct cluster *whole, void *unused)
+{
+    (void)unused;
+    return whole->nodes[0].consensus->raft.snapshot.put.data == NULL;
+}
+
+/* A snapshot that is due is taken with the next entry, and cuts the log once it is on the disk. A node
+ * that is added before that would get the log, or the offer of an outdated image. */
+static void finish_snapshot(void)
+{
+    CHECK(cluster_wait(&cluster, has_stored_snapshot, NULL));
+    CHECK_U64(cluster_propose(&cluster, 0, 1, 128, NULL), 1);
+    CHECK(cluster_wait(&cluster, has_stored_snapshot, NULL));
+}
+
 static void test_image(void **state)
 {
     (void)state;
-    cluster_make(&cluster, 3);
+    make_patient(3);
     cluster.options.snapshot_after_size = 64 << 10;
     cluster.options.snapshot_trailing_count = 4;
     cluster.options.segment_size = 64 << 10;
@@ -279,6 +298,7 @@ static void test_image(void **state)
     for (int i = 0; i < 10; i++) {
         CHECK_U64(cluster_propose(&cluster, 0, 200, 128, NULL), 200);
     }
+    finish_snapshot();
     struct consensus_status status;
     consensus_status(cluster.nodes[0].consensus, &status);
     CHECK(status.snapshots_taken > 0);
@@ -308,13 +328,15 @@ static bool serves(struct cluster *unused, void *context)
            status.transfers[0].done_size > 1 << 20;
 }
 
-/* Write until a node that was added has what the others have. */
+/* Write until a node that was added has what the others have. At 2 MB a second or less, the leader's
+ * memory holds the log for as long as the test waits. */
 static void write_until_caught_up(struct cluster_node *late)
 {
     uint64_t deadline_ms = clock_monotonic_ms() + PATIENCE_MS;
     while (late->state.count + 100 < cluster.nodes[0].state.count) {
         CHECK(clock_monotonic_ms() < deadline_ms);
         CHECK_U64(cluster_propose(&cluster, 0, 20, 1024, NULL), 20);
+        pass_ms(10);
     }
 }
 
@@ -325,7 +347,7 @@ static void test_image_under_load(void **state)
     struct consensus_status status;
     struct cluster_node *late = &cluster.nodes[2];
     (void)state;
-    cluster_make(&cluster, 3);
+    make_patient(3);
     cluster.options.snapshot_after_size = 64 << 10;
     cluster.options.snapshot_trailing_count = 4;
     cluster.options.segment_size = 64 << 10;
@@ -333,6 +355,7 @@ static void test_image_under_load(void **state)
     cluster_start(&cluster, 2);
     cluster.nodes[0].state.padding = 4 << 20;
     CHECK_U64(cluster_propose(&cluster, 0, 200, 1024, NULL), 200);
+    finish_snapshot();
     cluster_open(&cluster, 2, false);
     CHECK_OK(cluster_add(&cluster, 0, 2));
     CHECK_OK(cluster_assign(&cluster, 0, 2, MEMBER_STANDBY));
@@ -368,10 +391,25 @@ static uint64_t snapshots_taken(int number)
     return status.snapshots_taken;
 }
 
-/* Node 2 gets an image so large that the leader cuts its log several times meanwhile. */
+/* Some 350 KB for each cut. However slow the disk is, node 2 does not count as gone meanwhile. */
+static void write_until_cut(uint64_t count)
+{
+    struct consensus *leader = cluster.nodes[0].consensus;
+    for (uint64_t taken = snapshots_taken(0); snapshots_taken(0) < taken + count;) {
+        CHECK_U64(cluster_propose(&cluster, 0, 50, 1024, NULL), 50);
+        node_peer_of(leader, cluster.nodes[2].id)->heard_ms = node_listened_ms(leader);
+    }
+    /* If the log ended with the snapshot, a refused heartbeat would make libraft repeat its offer,
+     * and the time-out for that would go untested. */
+    CHECK_U64(cluster_propose(&cluster, 0, 1, 128, NULL), 1);
+}
+
+/* Node 2 gets an image so large that the leader cuts its log several times meanwhile. The leader gives
+ * up a backlog that outgrows these 8 MiB, so a test that needs it must limit what it writes: unchecked,
+ * that much is written before the next offer. */
 static void outwrite_an_image(char backlog[SCRATCH_PATH_SIZE + 16])
 {
-    cluster_make(&cluster, 3);
+    make_patient(3);
     cluster.options.snapshot_after_size = 32 << 10;
     cluster.options.snapshot_trailing_count = 4;
     cluster.options.catch_up_log_max = 256 << 10;
@@ -379,14 +417,13 @@ static void outwrite_an_image(char backlog[SCRATCH_PATH_SIZE + 16])
     cluster_start(&cluster, 2);
     cluster.nodes[0].state.padding = 8 << 20;
     CHECK_U64(cluster_propose(&cluster, 0, 100, 1024, NULL), 100);
+    finish_snapshot();
     cluster_open(&cluster, 2, false);
     CHECK_OK(cluster_add(&cluster, 0, 2));
     CHECK_OK(cluster_assign(&cluster, 0, 2, MEMBER_STANDBY));
     CHECK(cluster_wait(&cluster, serves, &cluster.nodes[0]));
     cluster_link(&cluster, 0, 2, false);
-    for (uint64_t taken = snapshots_taken(0); snapshots_taken(0) < taken + 5;) {
-        CHECK_U64(cluster_propose(&cluster, 0, 50, 1024, NULL), 50);
-    }
+    write_until_cut(5);
     (void)snprintf(backlog, SCRATCH_PATH_SIZE + 16, "%s/backlog", cluster.nodes[0].directory);
     CHECK(access(backlog, F_OK) == 0);
 }
@@ -403,6 +440,14 @@ static bool has_installed(struct cluster *unused, void *node)
     return ((const struct cluster_node *)node)->installs > 0;
 }
 
+static bool receives_backlog(struct cluster *unused, void *node)
+{
+    (void)unused;
+    return ((const struct cluster_node *)node)->consensus->images.request.is_backlog;
+}
+
+/* The writes outrun the image, and then the backlog that follows it: the member gets the backlog's
+ * new end, and no second image. */
 static void test_backlog(void **state)
 {
     char backlog[SCRATCH_PATH_SIZE + 16];
@@ -411,8 +456,12 @@ static void test_backlog(void **state)
     (void)state;
     outwrite_an_image(backlog);
     cluster_link(&cluster, 0, 2, true);
-    CHECK(cluster_wait(&cluster, has_installed, late));
-    write_until_caught_up(late);
+    CHECK(cluster_wait(&cluster, receives_backlog, late));
+    uint64_t applied = late->state.applied;
+    late->follower_full = true;
+    write_until_cut(3);
+    CHECK_U64(late->state.applied, applied);
+    late->follower_full = false;
     cluster_wait_agreed(&cluster);
     CHECK_U64(late->installs, 1);
     CHECK_U64(late->replays, 0);
@@ -424,6 +473,59 @@ static void test_backlog(void **state)
     cluster_open(&cluster, 2, false);
     CHECK_U64(cluster_propose(&cluster, 0, 10, 128, NULL), 10);
     cluster_wait_agreed(&cluster);
+    CHECK_U64(late->installs, 1);
+}
+
+/* A restart forgets the leader's offer. The next one must not wait for an election time-out. */
+static void test_restart_in_image(void **state)
+{
+    char backlog[SCRATCH_PATH_SIZE + 16];
+    (void)state;
+    outwrite_an_image(backlog);
+    cluster_close(&cluster, 2);
+    cluster_open(&cluster, 2, false);
+    cluster_link(&cluster, 0, 2, true);
+    cluster_wait_agreed(&cluster);
+    CHECK_U64(cluster.nodes[2].installs, 1);
+}
+
+static bool is_idle(struct cluster *unused, void *out)
+{
+    (void)unused;
+    return ((const struct peer_out *)out)->state == OUT_IDLE;
+}
+
+/* The member reaches the leader again before the leader reaches it, and still continues its image. */
+static void mend_link_from_member(struct cluster_node *late)
+{
+    struct consensus_status status;
+    struct peer_out *out = cluster.nodes[0].consensus->peers->outs;
+    while (out->node_id != late->id) {
+        out = out->next;
+    }
+    CHECK(cluster_wait(&cluster, is_idle, out));
+    out->retry_at_ms = UINT64_MAX;
+    cluster_link(&cluster, 0, late->number, true);
+    CHECK(cluster_wait(&cluster, has_installed, late));
+    out->retry_at_ms = 0;
+    consensus_status(late->consensus, &status);
+    CHECK(status.images_resumed > 0);
+    CHECK(late->state.count < cluster.nodes[0].state.count);
+}
+
+static void test_restart_in_backlog(void **state)
+{
+    char backlog[SCRATCH_PATH_SIZE + 16];
+    struct cluster_node *late = &cluster.nodes[2];
+    (void)state;
+    outwrite_an_image(backlog);
+    mend_link_from_member(late);
+    CHECK(cluster_wait(&cluster, receives_backlog, late));
+    cluster_close(&cluster, 2);
+    cluster_open(&cluster, 2, false);
+    cluster_wait_agreed(&cluster);
+    CHECK_U64(late->installs, 1);
+    CHECK_U64(late->replays, 0);
 }
 
 /* A byte changes on the leader's disk: the member gets a second image, not a wrong entry. */
@@ -743,6 +845,8 @@ int main(void)
         cmocka_unit_test_teardown(test_image, remove_cluster),
         cmocka_unit_test_teardown(test_image_under_load, remove_cluster),
         cmocka_unit_test_teardown(test_backlog, remove_cluster),
+        cmocka_unit_test_teardown(test_restart_in_image, remove_cluster),
+        cmocka_unit_test_teardown(test_restart_in_backlog, remove_cluster),
         cmocka_unit_test_teardown(test_damaged_backlog, remove_cluster),
         cmocka_unit_test_teardown(test_backlog_limit, remove_cluster),
         cmocka_unit_test_teardown(test_store_behind_log, remove_cluster),
