@@ -21,7 +21,8 @@
 #define LOG_MAX_DEFAULT ((size_t)256 << 20U)
 /* A follower that was silent for longer has the log cut before its eyes: it gets another image. */
 #define PATIENCE_MS 30000U
-/* How often a log that is due to be cut is looked at. */
+/* How often a log that is held is looked at. One that the next entry would cut is looked at in every
+ * turn, since a member may return and begin its image before that entry. */
 #define LOOK_EVERY_MS 100U
 /* However small the state is, the backlog may be so many times the log in memory. */
 #define BACKLOG_LOGS_MIN 16U
@@ -142,8 +143,8 @@ static void look_at_followers(struct consensus *node, bool is_due)
         kept->is_needed = false;
         kept->look_at_ms = 0;
     } else if (now_ms >= kept->look_at_ms) {
-        kept->look_at_ms = now_ms + LOOK_EVERY_MS;
         kept->is_needed = somebody_needs_log(node);
+        kept->look_at_ms = kept->is_needed ? now_ms + LOOK_EVERY_MS : 0;
     }
 }
 

@@ -391,6 +391,32 @@ static uint64_t snapshots_taken(int number)
     return status.snapshots_taken;
 }
 
+static bool has_heard(struct cluster *whole, void *node)
+{
+    uint64_t id = ((const struct cluster_node *)node)->id;
+    const struct node_peer *peer = node_peer_find(whole->nodes[0].consensus, id);
+    return peer != NULL && peer->heard;
+}
+
+/* A snapshot that is due waits for the next entry. A member that returns before that may be fetching an
+ * image already, which the cut would make useless. */
+static void test_return_before_cut(void **state)
+{
+    (void)state;
+    make_patient(3);
+    cluster.options.snapshot_after_size = 32 << 10;
+    cluster.options.snapshot_trailing_count = 4;
+    cluster_start(&cluster, 2);
+    CHECK_OK(cluster_add(&cluster, 0, 2));
+    CHECK_OK(cluster_assign(&cluster, 0, 2, MEMBER_STANDBY));
+    CHECK_U64(cluster_propose(&cluster, 0, 50, 1024, NULL), 50);
+    cluster.nodes[2].follower_full = true;
+    cluster_open(&cluster, 2, false);
+    CHECK(cluster_wait(&cluster, has_heard, &cluster.nodes[2]));
+    CHECK_U64(cluster_propose(&cluster, 0, 1, 128, NULL), 1);
+    CHECK_U64(snapshots_taken(0), 0);
+}
+
 /* Some 350 KB for each cut. However slow the disk is, node 2 does not count as gone meanwhile. */
 static void write_until_cut(uint64_t count)
 {
@@ -844,6 +870,7 @@ int main(void)
         cmocka_unit_test_teardown(test_pending_limit, remove_cluster),
         cmocka_unit_test_teardown(test_image, remove_cluster),
         cmocka_unit_test_teardown(test_image_under_load, remove_cluster),
+        cmocka_unit_test_teardown(test_return_before_cut, remove_cluster),
         cmocka_unit_test_teardown(test_backlog, remove_cluster),
         cmocka_unit_test_teardown(test_restart_in_image, remove_cluster),
         cmocka_unit_test_teardown(test_restart_in_backlog, remove_cluster),
