@@ -2,12 +2,12 @@
 """While a member fetches an image, more is written than the leader's log holds. It gets the rest from the
 backlog, and no second image.
 
-The member is stopped during the writes, which stands for an image that takes long.
+During the writes the member cannot open its part of the image, which stands for an image that takes long. Stopping it
+would not do: the leader gives up a member that is silent for 30 s, and the writes may take longer.
 
 SPDX-License-Identifier: Apache-2.0
 """
 import pathlib
-import signal
 
 from catchup_test import MIB, Filler, caught_up, images_in_log, wait_image
 from muster_cluster import PASSING, STEADY, Cluster, World
@@ -15,7 +15,7 @@ from muster_ledger import check_replicas
 from muster_wait import check, check_equal, wait_for
 
 LOG_MAX_MIB = 16
-IMAGE_MIB = 6
+IMAGE_MIB = 12  # And about as many seconds in which the test can interrupt it.
 
 
 def main() -> None:
@@ -32,14 +32,20 @@ def main() -> None:
         filler.until(leader, lambda: True, IMAGE_MIB * MIB)
         late.start()
         wait_image(leader, late, 0)
-        late.process.send_signal(signal.SIGSTOP)
+        late.kill()
+        [part] = pathlib.Path(late.data).rglob("image.part")
+        aside = part.rename(part.with_name("aside"))
+        part.symlink_to(aside)  # musterd follows no link.
+        late.start()
+        wait_for(f"{late.name} is offered the image again", lambda: images_in_log(late, "fetch an image: make"))
         filler.until(leader, lambda: True, (LOG_MAX_MIB + 4) * MIB)
         backlogs = [path.stat().st_size for path in pathlib.Path(leader.data).rglob("backlog")]
         check(backlogs and backlogs[0] > LOG_MAX_MIB * MIB, f"the sizes of backlogs: {backlogs}")
-        late.process.send_signal(signal.SIGCONT)
+        aside.replace(part)
         wait_for(f"{late.name} has caught up", lambda: caught_up(leader, late), 60, PASSING)
         check_replicas(cluster)
         check_equal("images that were installed", images_in_log(late, "an image is installed"), 1)
+        check(images_in_log(late, "receiving a backlog"), "no backlog was received")
         wait_for("the backlog is removed", lambda: not list(pathlib.Path(leader.data).rglob("backlog*")))
 
 
