@@ -261,9 +261,12 @@ static int run_pivot_menu(struct cli *cli)
         exit_code = output_list(cli, &rpc_pivot_action_codec, &menu.actions, COLUMNS(actions),
                                 "No module offers an action for it.");
     }
+    (void)printf("\nTo find its held messages: muster records search VALUE result:quarantined\n"
+                 "To release or delete one: muster quarantine search QUARANTINE, "
+                 "then muster quarantine release or delete\n");
     if (slice_equal(one.observable.type, slice_of("domain")) ||
         slice_equal(one.observable.type, slice_of("url"))) {
-        (void)printf("\nTo list it on your gateways: muster dictionary add VALUE --reason TEXT\n");
+        (void)printf("To list it on your gateways: muster dictionary add VALUE --reason TEXT\n");
     }
     (void)printf("\nInvestigate: %s\n", output_safe(&cli->arena, menu.investigate_url));
     (void)show_faults(cli, &menu.faults);

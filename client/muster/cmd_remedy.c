@@ -160,26 +160,36 @@ static struct slice recipients_of(struct cli *cli, const struct rpc_quarantine_m
 struct shown_message {
     struct rpc_quarantine_message message; /* First. */
     struct slice to;
+    /* Empty if the quarantine does not tell it. */
+    struct slice logged_mid;
 };
+
+static struct slice mid_of(struct cli *cli, const struct rpc_quarantine_message *message)
+{
+    char text[OUTPUT_TEXT_SIZE];
+    (void)snprintf(text, sizeof text, "%llu", (unsigned long long)message->mid);
+    return arena_copy(&cli->arena, slice_of(message->mid == 0 ? "" : text));
+}
 
 static int show_messages(struct cli *cli, const struct codec_list *messages)
 {
     static const struct column columns[] = {
-        {"APPLIANCE", "appliance", COLUMN_TEXT},
-        {"ID", "id", COLUMN_TEXT},
-        {"RECEIVED", "at_ms", COLUMN_TIME},
-        {"FROM", "sender", COLUMN_TEXT},
-        {"TO", "to", COLUMN_TEXT},
+        {"APPLIANCE", "appliance", COLUMN_TEXT}, {"NUMBER", "id", COLUMN_TEXT},
+        {"MID", "logged_mid", COLUMN_TEXT},      {"RECEIVED", "at_ms", COLUMN_TIME},
+        {"FROM", "sender", COLUMN_TEXT},         {"TO", "to", COLUMN_TEXT},
         {"SUBJECT", "subject", COLUMN_TEXT},
     };
-    static const struct codec_field to = CODEC_FIELD(struct shown_message, 48, to, CODEC_TEXT, 0);
+    static const struct codec_field more[] = {
+        CODEC_FIELD(struct shown_message, 47, to, CODEC_TEXT, 0),
+        CODEC_FIELD(struct shown_message, 48, logged_mid, CODEC_TEXT, 0),
+    };
     struct codec_field fields[CODEC_FIELDS_MAX];
     struct shown_message rows[REMEDY_MESSAGES_MAX];
     const struct codec codec =
-        output_extend(&rpc_quarantine_message_codec, &to, 1, sizeof rows[0], fields);
+        output_extend(&rpc_quarantine_message_codec, more, 2, sizeof rows[0], fields);
     const struct rpc_quarantine_message *all = messages->items;
     for (size_t i = 0; i < messages->count; i++) {
-        rows[i] = (struct shown_message){all[i], recipients_of(cli, &all[i])};
+        rows[i] = (struct shown_message){all[i], recipients_of(cli, &all[i]), mid_of(cli, &all[i])};
     }
     return output_list(cli, &codec, &(struct codec_list){rows, messages->count}, COLUMNS(columns),
                        "No message was found. Is the quarantine spelt as on the gateways?");
@@ -227,7 +237,7 @@ static int act_on_message(struct cli *cli, enum rpc_method method)
         return cli_usage(cli, "a response action needs --reason, for the audit log");
     }
     if (!read_id(cli->arguments[2], &act.id)) {
-        return cli_usage(cli, "ID must be a number that `muster quarantine search` shows");
+        return cli_usage(cli, "NUMBER must be one that `muster quarantine search` shows");
     }
     if (!cli_number(cli, CLI_HELD_GENERATION, 0, &act.generation)) {
         return CLI_EXIT_USAGE;
@@ -247,8 +257,8 @@ static int act_on_message(struct cli *cli, enum rpc_method method)
     const char *words = found.more
                             ? "the message is not among the newest of this search, but may still "
                               "be there\nNarrow the search with --sender, --recipient or --until."
-                            : "the search finds no message with this ID\nGive the options with "
-                              "which `quarantine search` showed it.";
+                            : "the search finds no message with this number\nGive the options "
+                              "with which `quarantine search` showed it.";
     return exit_code != 0 ? exit_code : cli_explain_status(cli, fail(STATUS_REFUSED, "%s", words));
 }
 
@@ -277,9 +287,9 @@ const struct cli_command remedy_commands[] = {
      run_dictionary_show},
     {"quarantine search", "QUARANTINE [APPLIANCE]", 1, 2, SEARCHES, NULL,
      "Ask the gateways what a quarantine holds: spam, Policy, Virus ...", run_quarantine_search},
-    {"quarantine release", "QUARANTINE APPLIANCE ID", 3, 3, PICKS, NULL,
+    {"quarantine release", "QUARANTINE APPLIANCE NUMBER", 3, 3, PICKS, NULL,
      "Release a message that `quarantine search` shows", run_quarantine_release},
-    {"quarantine delete", "QUARANTINE APPLIANCE ID", 3, 3, PICKS, NULL,
+    {"quarantine delete", "QUARANTINE APPLIANCE NUMBER", 3, 3, PICKS, NULL,
      "Delete a message that `quarantine search` shows", run_quarantine_delete},
     {0},
 };

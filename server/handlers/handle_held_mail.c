@@ -39,6 +39,8 @@ struct held_visit {
     struct arena arena;
     struct status status;
     struct quarantine_rows found;
+    /* Of the entry that was searched. */
+    char serial[STORE_SERIAL_SIZE_MAX + 1];
 };
 
 /* In the call's arena, like its visits. */
@@ -55,6 +57,7 @@ struct held_search {
 static void run_search(struct visit *visit)
 {
     struct held_visit *own = (struct held_visit *)visit;
+    (void)slice_to_text(visit->entry.access.serial, own->serial, sizeof own->serial);
     own->status = quarantine_search(visit, &own->search->query, &own->arena, &own->found);
 }
 
@@ -134,7 +137,7 @@ static void begin_search(struct call *call, const struct rpc_quarantine_search *
 
 struct found_row {
     const struct quarantine_row *row;
-    const struct visit *visit;
+    const struct held_visit *own;
 };
 
 static int compare_newest_first(const void *left, const void *right)
@@ -144,7 +147,7 @@ static int compare_newest_first(const void *left, const void *right)
     if (one->row->received_ms != other->row->received_ms) {
         return one->row->received_ms > other->row->received_ms ? -1 : 1;
     }
-    const int order = strcmp(one->visit->name, other->visit->name);
+    const int order = strcmp(one->own->visit.name, other->own->visit.name);
     return order != 0 ? order
                       : (one->row->mid < other->row->mid) - (one->row->mid > other->row->mid);
 }
@@ -153,7 +156,7 @@ static struct rpc_quarantine_message show_message(struct found_row found)
 {
     const struct quarantine_row *row = found.row;
     return (struct rpc_quarantine_message){
-        .appliance = slice_of(found.visit->name),
+        .appliance = slice_of(found.own->visit.name),
         .id = row->mid,
         .mid = row->esa_mid,
         .at_ms = row->received_ms,
@@ -163,7 +166,8 @@ static struct rpc_quarantine_message show_message(struct found_row found)
         .subject = row->subject,
         .size = row->size,
         .quarantines = row->quarantines,
-        .generation = found.visit->entry.generation,
+        .generation = found.own->visit.entry.generation,
+        .serial = slice_of(found.own->serial),
     };
 }
 
@@ -187,7 +191,7 @@ static void reply_search(struct held_search *search)
                 (struct rpc_pivot_fault){slice_of(own->visit.name), slice_of(own->status.message)};
         }
         for (size_t j = 0; j < own->found.count; j++) {
-            all[count++] = (struct found_row){&own->found.rows[j], &own->visit};
+            all[count++] = (struct found_row){&own->found.rows[j], own};
         }
         view.more |= own->found.is_cut;
     }
@@ -226,14 +230,17 @@ static void ask_for_act(struct held_search *search, const struct quarantine_row 
     if (!record_key_normalise(RECORD_KEY_SENDER, row->sender, buffer, &sender)) {
         sender = row->sender.size > 0 ? row->sender : slice_of("<>");
     }
+    const struct slice mid = row->esa_mid == 0 ? slice_of("")
+                                               : view_text(&call->arena, " (MID %llu)",
+                                                           (unsigned long long)row->esa_mid);
     const struct remedy_ask remedy = {
         .ask = {.type = slice_of("email"),
                 .value = sender,
                 .module = appliance,
                 .action = slice_of(is_release ? "release" : "delete"),
-                .title = view_text(&call->arena, "%s message %llu in the quarantine %.*s",
+                .title = view_text(&call->arena, "%s message %llu%.*s in the quarantine %.*s",
                                    is_release ? "Release" : "Delete", (unsigned long long)row->mid,
-                                   SLICE_ARG(state->params.search.quarantine))},
+                                   SLICE_ARG(mid), SLICE_ARG(state->params.search.quarantine))},
         .remedy = state->kind,
         .appliances = {&appliance, 1},
         .quarantine = search->query.quarantine,

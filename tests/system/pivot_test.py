@@ -54,6 +54,7 @@ def questions(cluster, node):
     shown = node.muster("pivot", "menu", "sender.example")
     check("\x1b" not in shown, "a module moves the cursor")
     check("muster dictionary add" in shown, "the menu names the gateways' dictionaries")
+    check("muster quarantine release" in shown, "the menu names the way to held messages")
     check("phishing" in node.muster("pivot", "observe", "sender.example"), "what sources say")
     node.muster("pivot", "verdicts", "nonsense", expect=2)
     return menu["actions"][0]["action"]

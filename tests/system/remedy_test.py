@@ -212,12 +212,16 @@ class Test:
         mid = self.quarantine_one()
         text = self.node.muster("quarantine", "search", "Policy", "--sender", "evil")
         check("\x1b" not in text and "ann@corp.example" in text, text)
-        self.generation = self.told("quarantine", "search", "Policy")["messages"][0]["generation"]
+        check(re.search(rf"NUMBER +MID .*\nalone +{mid} +{1000 + mid} ", text) is not None, text)
+        (shown,) = self.told("quarantine", "search", "Policy")["messages"]
+        check_equal("what names its record", (shown["serial"], shown["mid"]), ("ALONE", 1000 + mid))
+        self.generation = shown["generation"]
         check(not self.told("quarantine", "search", "spam").get("messages"), "spam is another quarantine")
         self.node.muster("quarantine", "release", "Policy", "alone", str(1000 + mid), *ACT, expect=EXIT_REFUSED)
         params = {**self.picked(mid), "reason": "why", "request_id": os.urandom(16)}
         answers = [self.node.call("quarantine.release", params, 60) for _ in range(2)]
         check(answers[0] == answers[1] and answers[0]["state"] == "done", f"the same request twice: {answers}")
+        contains(answers[0]["title"], f"message {mid} (MID {1000 + mid}) in")
         try:
             raise Failure(f"released again: {self.node.call('quarantine.release', {**params, 'request_id': b''})}")
         except RpcError as problem:

@@ -76,6 +76,8 @@ struct rpc_quarantine_message {
     struct slice quarantines;
     /* Of the appliance's entry. It changes when the entry is replaced. */
     uint64_t generation;
+    /* Of that entry. With `mid` it names the message's record. */
+    struct slice serial;
 };
 extern const struct codec rpc_quarantine_message_codec;
 
