@@ -1,4 +1,4 @@
-"""The web page in chromium, served by a real node, beside a simulated cloud.
+"""The web page in chromium, served by a real node, beside a simulated cloud and gateway.
 
 What is done there is tests/web/cluster.ts.
 
@@ -9,9 +9,10 @@ import os
 import subprocess
 import time
 
-from muster_cluster import Cluster, World
+from muster_cluster import Cluster, Node, World
 from muster_rpc import RpcError
-from muster_wait import PATIENCE, Failure, check, wait_for
+from muster_wait import PATIENCE, Failure, check, check_equal, wait_for
+from simulated_appliance import Appliance
 from web_test import begin
 
 RUN = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "web", "run")
@@ -46,12 +47,27 @@ def prepare(cluster, now_ms):
             "domain": "example.com", "client": cluster.CLIENT_ID, "client_password": cluster.PASSWORD}
 
 
+def hold_mail(node: Node, gateway: Appliance, now_ms: int) -> None:
+    """Two messages that differ only in their MIDs. The number of one in the quarantine is the MID of the other."""
+    mail = {"sender": "bad@evil.example", "recipients": ["bob@example.org"], "subject": "Held twice"}
+    logged = {**mail, "serial": gateway.serial, "revision": 1, "disposition": "quarantined", "recipient_count": 1,
+              "response": 'quarantined to "Policy" (content filter:Hold)', "message_id": "<same@evil.example>",
+              "start_ms": now_ms, "last_ms": now_ms}
+    node.call("records.submit", {"records": [{**logged, "mid": mid} for mid in (7, 8)]})
+    held = {**mail, "quarantine": "Policy", "received": now_ms // 1000}
+    gateway.state(quarantined=[{**held, "mid": 7, "esa_mid": 8}, {**held, "mid": 8, "esa_mid": 7}])
+    gateway.add_rest(node)
+
+
 def main():
     program = compile_test()
     with World("page") as world:
         cluster = Cluster(world, 1, web_user="nobody")
+        gateway = Appliance(world, "esa1", "ESA1")
         cluster.start()
-        known = prepare(cluster, round(1000 * time.time()))
+        now_ms = round(1000 * time.time())
+        known = prepare(cluster, now_ms)
+        hold_mail(cluster.nodes[0], gateway, now_ms)
         browser = begin(world, cluster.nodes[0])
         text = browser.ask("GET", "/")[2]
         check("<title>" in text, f"muster-web has its page: {text}")
@@ -59,6 +75,7 @@ def main():
                        "MUSTER_CLUSTER": json.dumps({**known, "at": f"https://{browser.address}"})}
         done = subprocess.run(["node", "--test", program], env=environment, capture_output=True, text=True, check=False)
         check(done.returncode == 0, done.stdout + done.stderr)
+        check_equal("the numbers that were released", gateway.state()["released"], [8])
         opened = wait_for("the access log has the opened message",
                           lambda: cluster.call("access.list", {"action": "open"}).get("entries"))
         check("from:eve@example.com to:ann@example.org" in opened[0]["target"], f"{opened}")

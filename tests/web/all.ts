@@ -12,6 +12,7 @@ describe('the page', () => {
   require('./flows_test');
   require('./daily_test');
   require('./remedy_test');
+  require('./held_test');
   require('./entries_test');
   require('./organisation_test');
   require('./states_test');

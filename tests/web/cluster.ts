@@ -90,6 +90,27 @@ test('a report names who sent it, and its number opens the message', async () =>
   await answered();
 });
 
+test('a held message is released from its pivot menu, once', async () => {
+  await page.keyboard.press('/');
+  await page.keyboard.press('ControlOrMeta+a');
+  await page.keyboard.insertText('result:quarantined');
+  await page.keyboard.press('Enter');
+  const release = async () => {
+    await page.getByRole('button', { name: 'Pivot menu for Message 7 ' }).click();
+    await page.getByRole('button', { name: 'Release from quarantine: Policy' }).click();
+  };
+  await release();
+  await page.getByLabel('Reason').fill('asked for by Bob');
+  await page.keyboard.press('Enter');
+  await page.getByText('esa1: Release from quarantine – completed').waitFor();
+  await release();
+  await page.getByText('esa1 does not show this message').waitFor();
+  await page.keyboard.press('Escape');
+  await open('Cases');
+  await page.getByText('Release message 8 (MID 7) in the quarantine Policy').waitFor();
+  await answered();
+});
+
 test('the cluster is registered', async () => {
   await open('Cloud service');
   await page.getByRole('button', { name: 'Enable' }).click();

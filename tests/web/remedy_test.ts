@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hands, stage } from './harness';
+import { atRest, hands, stage } from './harness';
 
 for (const { name: by, press, write } of hands) {
   test(`a held message is released, and its sender is listed with each gateway's outcome, by ${by}`, async () => {
@@ -22,11 +22,14 @@ for (const { name: by, press, write } of hands) {
       await page.getByText('esa1: Release from quarantine – completed').waitFor();
       await now.getByText('<b>Invoice</b> 7').waitFor();
       assert.equal(await now.getByText('<b>Invoice</b> 8').count(), 0);
+      assert.equal(await page.locator(':focus').innerText(), 'On the gateways now');
       const released = stage.calls('quarantine.release').map(one => [one.search, one.id, one.generation, one.reason]);
       const search = { quarantine: 'Policy', sender: '', recipient: '', appliance: 'esa1' };
       assert.deepEqual(released, [[search, 8, 3, 'asked for by Ann']]);
 
       await press(now.getByRole('button', { name: 'Pivot menu for billing@evil.example' }));
+      await atRest(page);
+      assert.equal(await page.getByText('Already done').count(), 0); /* That was done to one message. */
       await press(page.getByRole('button', { name: 'List this sender …', exact: true }));
       await write(dialog.getByLabel('Reason'), 'phishing');
       assert.doesNotMatch(await dialog.innerText(), /none of your own domains/);
@@ -39,6 +42,29 @@ for (const { name: by, press, write } of hands) {
     });
   });
 }
+
+test('the outcome of a listing or a release is told even if its dialog was closed meanwhile', async () => {
+  await stage.visit({ at: 'quarantines', who: 'analyst', state: 'gateways' }, async page => {
+    const confirmAndClose = async () => {
+      const answer = stage.mock.hold(/dictionary.add|quarantine.release/);
+      await page.getByLabel('Reason').fill('why');
+      await page.keyboard.press('Enter');
+      await page.locator('dialog').getByRole('button', { name: 'Close' }).click();
+      await page.locator('dialog').waitFor({ state: 'detached' });
+      answer();
+    };
+    await page.getByRole('button', { name: 'Ask the gateways' }).click();
+    await page.getByRole('button', { name: 'Pivot menu for billing@evil.example' }).first().click();
+    await page.getByRole('button', { name: 'List this sender …', exact: true }).click();
+    await confirmAndClose();
+    await page.getByText('Gateways: List this sender – failed').waitFor();
+
+    await page.getByRole('button', { name: 'Release' }).first().click();
+    stage.mock.world.held = [];
+    await confirmAndClose();
+    await page.getByText('the search no longer finds this message').waitFor();
+  });
+});
 
 test('listing warns if no own domain is known', async () => {
   await stage.visit({ at: 'quarantines', who: 'analyst', state: 'gateways' }, async page => {

@@ -273,7 +273,7 @@ test('what the cluster has no methods for is not shown, nor asked for', async ()
       assert.equal(await page.getByText(name, { exact: true }).count(), 0, name);
     }
     await page
-      .getByRole('button', { name: /^Pivot menu for/ })
+      .getByRole('button', { name: /^Pivot menu for .*@/ })
       .first()
       .click();
     await page.getByRole('button', { name: 'Show matching messages' }).waitFor();

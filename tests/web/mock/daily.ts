@@ -15,7 +15,7 @@ export function explained(one: StoredRecord): StoredRecord {
     rejected: { response },
   };
   const findings = { threat: ['malware'], spam: ['spam'], graymail: ['marketing'] }[one.class as string] ?? [];
-  return { ...one, findings, results: [{ disposition, recipients, ...causes[disposition] }] };
+  return { ...one, findings, results: one.results ?? [{ disposition, recipients, ...causes[disposition] }] };
 }
 
 export function affected(found: StoredRecord[]): Affected {

@@ -1,25 +1,29 @@
 /*
- * The mock's gateways: dictionaries and one quarantine. The gateway "down" never answers.
+ * The mock's gateways: dictionaries and quarantines. The gateway "down" never answers.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import type { Answer, HeldMessage, Observable, Params } from '../../../client/web/page/src/wire/types';
+import type { Answer, HeldSearch, Observable, Params } from '../../../client/web/page/src/wire/types';
+import { Refusal } from './methods';
 import { ago, type Person, type World } from './world';
 
 const DOWN = 'it does not answer';
+const ROWS_MAX = 100;
+
+function heldBy(world: World, { quarantine, appliance, sender = '', recipient = '', since, until }: HeldSearch) {
+  const name = quarantine.toLowerCase() === 'spam' ? 'spam' : quarantine;
+  return (world.held ?? []).filter(
+    ({ at, ...one }) =>
+      one.quarantine === name &&
+      (!appliance || one.appliance === appliance) &&
+      one.sender?.includes(sender) &&
+      one.recipients?.some(address => address.includes(recipient)) &&
+      !(at && ((since && at < since) || (until && at > until))),
+  );
+}
 
 export function remedyMethods(world: World) {
   const gateways = () => world.entries.filter(entry => entry.rest).map(entry => entry.name);
-  let held: HeldMessage[] = [7, 8].map(id => ({
-    appliance: 'esa1',
-    id,
-    generation: 3,
-    at: ago(id * 60_000),
-    sender: 'billing@evil.example',
-    recipients: ['ann@corp.test'],
-    recipient_count: id - 6,
-    subject: `<b>Invoice</b> ${id}`,
-  }));
   const record = (
     action: string,
     module: string,
@@ -50,17 +54,27 @@ export function remedyMethods(world: World) {
       record(action, 'Gateways', gateways(), { ...observable, reason }, who);
   const act =
     (action: string) =>
-    ({ search: { appliance = '' }, id, reason }: Params<'quarantine.release'>, who: Person) => {
-      held = held.filter(one => one.id !== id);
-      return record(action, appliance, [appliance], { type: 'email', value: 'billing@evil.example', reason }, who);
+    ({ search, id, reason }: Params<'quarantine.release'>, who: Person) => {
+      const { appliance = '' } = search;
+      const message = heldBy(world, search).find(one => one.id === id);
+      if (!message) {
+        throw new Refusal(404, 3, 'the search no longer finds this message', 'Search again.');
+      }
+      world.held = world.held?.filter(one => one !== message) ?? [];
+      return record(action, appliance, [appliance], { type: 'email', value: message.sender ?? '', reason }, who);
     };
   return {
     'dictionary.add': change('list'),
     'dictionary.remove': change('unlist'),
-    'quarantine.search': ({ quarantine }: Params<'quarantine.search'>) => ({
-      messages: quarantine === 'Policy' ? held : [],
-      faults: gateways().includes('down') ? [{ module: 'down', what: DOWN }] : [],
-    }),
+    'quarantine.search': (search: HeldSearch) => {
+      const found = heldBy(world, search).map(({ quarantine: _, ...message }) => message);
+      const isDown = gateways().includes('down') && (search.appliance ?? 'down') === 'down';
+      return {
+        messages: found.slice(0, ROWS_MAX),
+        more: found.length >= ROWS_MAX,
+        faults: isDown ? [{ module: 'down', what: DOWN }] : [],
+      };
+    },
     'quarantine.release': act('release'),
     'quarantine.delete': act('delete'),
   };

@@ -21,6 +21,7 @@ import type {
   Role,
   StoredRecord,
 } from '../../../client/web/page/src/wire/types';
+import { addHeldMail, type Held, heldMessage } from './held';
 import { addRequests, clock, makeMail, payUrl, pdf, wave } from './mail';
 
 const GB = 1024 ** 3;
@@ -55,6 +56,7 @@ export interface World {
   tokens: JoinToken[];
   appliances: Appliance[];
   entries: Entry[];
+  held?: Held[];
   /* Days by kind; 0 is forever. */
   retention: Record<string, number>;
   hasArchive?: boolean;
@@ -355,6 +357,18 @@ export function makeWorld(messages = 4000): World {
 const hostile =
   '<img src=x onerror=alert(1)><script>alert(2)</script> \u202egpj.exe\u202c \u0007 \u200b" onmouseover="alert(3)';
 
+function addGateways(world: World): void {
+  const first = world.entries[0] as Entry;
+  world.entries = ['esa1', 'down'].map(name => ({
+    ...first,
+    name,
+    serial: name === 'down' ? 'DOWN' : first.serial,
+    rest: 'ok',
+    rest_url: `https://${name}.corp.test:6443/esa/api/v2.0`,
+  }));
+  world.held = [7, 8].map(id => heldMessage(id, id, { recipient_count: id - 6, subject: `<b>Invoice</b> ${id}` }));
+}
+
 export const states: Record<string, (world: World) => void> = {
   full: () => {},
   'an old case': world => {
@@ -448,13 +462,10 @@ export const states: Record<string, (world: World) => void> = {
       Object.assign(one, { leader: false, connected: one.self, heard_ms_ago: one.self ? 0 : 6 * MINUTE_MS });
     }
   },
-  gateways: world => {
-    world.entries = ['esa1', 'down'].map(name => ({
-      ...(world.entries[0] as Entry),
-      name,
-      rest: 'ok',
-      rest_url: `https://${name}.corp.test:6443/esa/api/v2.0`,
-    }));
+  gateways: addGateways,
+  'held mail': world => {
+    addGateways(world);
+    addHeldMail(world);
   },
   'silent appliances': world => {
     for (const one of world.appliances) {

@@ -11,18 +11,16 @@ import { Foreign, plain } from '../show/foreign';
 import { Icon, ShapeMark } from '../show/icon';
 import { clock } from '../show/time';
 import { exists } from '../wire/session';
-import type { Observable, Verdict } from '../wire/types';
+import type { Observable, StoredRecord, Verdict } from '../wire/types';
 import { t, word } from '../words/words';
 import { verdictOf, watch } from './verdicts';
 
 export const DRAGGED = 'application/x-muster-observables';
 
-export interface Pivot {
-  observable: Observable;
-  anchor: Element;
-}
+type About = { observable: Observable } | { message: StoredRecord };
 
-export const pivot = signal<Pivot | null>(null);
+/* The pivot menu that is open. */
+export const pivot = signal<(About & { anchor: Element }) | null>(null);
 
 function missing(verdict: Verdict | undefined): string {
   switch (verdict?.why) {
@@ -71,7 +69,7 @@ export function VerdictMark({ of, brief }: { of: Observable; brief?: boolean }) 
   );
 }
 
-export function PivotButton({ of }: { of: Observable }) {
+export function MenuButton({ name, about }: { name: string; about: About }) {
   const wasOpen = useRef(false);
   const button = useRef<HTMLButtonElement>(null);
   const open = pivot.value !== null && pivot.value.anchor === button.current;
@@ -80,7 +78,7 @@ export function PivotButton({ of }: { of: Observable }) {
       ref={button}
       type="button"
       class="quiet pivot"
-      aria-label={t('pivot_of', { value: plain(of.value) })}
+      aria-label={t('pivot_of', { value: name })}
       aria-haspopup="dialog"
       aria-expanded={open}
       onPointerDown={() => {
@@ -88,12 +86,26 @@ export function PivotButton({ of }: { of: Observable }) {
       }}
       onClick={event => {
         event.stopPropagation();
-        pivot.value = open || wasOpen.current ? null : { observable: of, anchor: event.currentTarget };
+        pivot.value = open || wasOpen.current ? null : { ...about, anchor: event.currentTarget };
         wasOpen.current = false;
       }}
     >
       <Icon name="pivot" />
     </button>
+  );
+}
+
+export function PivotButton({ of }: { of: Observable }) {
+  return <MenuButton name={plain(of.value)} about={{ observable: of }} />;
+}
+
+/* A sender has the type `email`. */
+export function MailAddress({ type, value = '' }: { type: 'email' | 'recipient'; value: string | undefined }) {
+  return (
+    <div class="obs">
+      <Foreign text={value} max={400} />
+      {value.includes('@') && <PivotButton of={{ type, value }} />}
+    </div>
   );
 }
 

@@ -9,8 +9,8 @@ import { has, lacks } from '../live/cluster';
 import { useReply } from '../live/reply';
 import { closePopup, Dialog, Popup } from '../show/controls';
 import { defanged, Foreign, plain } from '../show/foreign';
-import { Icon, type IconName } from '../show/icon';
-import { attempt, tell } from '../show/notice';
+import { Icon } from '../show/icon';
+import { tell } from '../show/notice';
 import { address, go, type Query } from '../show/route';
 import { ago, Moment, moment } from '../show/time';
 import { call } from '../wire/call';
@@ -20,10 +20,14 @@ import { actorName } from '../words/audit_text';
 import { mailAndWeb } from '../words/counts';
 import { number, t, word } from '../words/words';
 import { add, choosingCase, current, newCase } from './current';
-import { type Pivot, pivot, VerdictMark } from './observable';
+import { ActOnRecord, type RecordAct } from './held_act';
+import { Item } from './menu_item';
+import { MessageMenu } from './message_menu';
+import { pivot, VerdictMark } from './observable';
 import { useOwnDomains } from './own_domains';
 import {
   actionName,
+  isDoneToValue,
   isListable,
   type Listing,
   ListOnGateways,
@@ -44,8 +48,8 @@ const keys: Record<string, string> = {
 };
 export const keyOf = (type: string) => keys[type] ?? type;
 
-/* The cloud and the cases do not know senders; the gateways do. */
-const isSender = (of: Observable) => of.type === 'email';
+/* The cloud and the cases know neither senders nor recipients. */
+const isAddress = (of: Observable) => of.type === 'email' || of.type === 'recipient';
 
 export const messagesOf = ({ type, value }: Observable, more: Query = {}) =>
   address('messages', '', { [keyOf(type)]: value, ...more });
@@ -58,36 +62,6 @@ export function safeLink(url: string): URL | null {
   } catch {
     return null;
   }
-}
-
-function Item(props: {
-  icon?: IconName;
-  end?: string;
-  short?: string;
-  act: () => unknown;
-  children: preact.ComponentChildren;
-}) {
-  return (
-    <button
-      type="button"
-      class="it"
-      data-item
-      data-key={props.short}
-      aria-keyshortcuts={props.short}
-      onClick={event => {
-        closePopup(event.currentTarget);
-        void attempt(async () => props.act());
-      }}
-    >
-      <Icon name={props.icon ?? 'none'} />
-      <span>{props.children}</span>
-      {props.short && (
-        <span class="end" aria-hidden="true">
-          <kbd>{props.short}</kbd>
-        </span>
-      )}
-    </button>
-  );
 }
 
 export function LinkItem({ url, title, about }: { url: string; title: string; about?: string | undefined }) {
@@ -117,9 +91,7 @@ export function LinkItem({ url, title, about }: { url: string; title: string; ab
 
 /* The last action that each module has completed: a later one may have undone an earlier one. */
 function Done({ of }: { of: Observable }) {
-  const done = useReply('pivot.history', { value: of.value }, ['actions']).value?.actions?.filter(
-    one => one.state === 'done',
-  );
+  const done = useReply('pivot.history', { value: of.value }, ['actions']).value?.actions?.filter(isDoneToValue);
   return (
     <>
       {done?.map(
@@ -161,7 +133,7 @@ function copy(text: string): void {
 function useMenu(of: Observable) {
   const [insists, insist] = useState(false);
   const question = insists ? { observable: of } : { observable: of, unless_withheld: true };
-  const reply = useReply('pivot.menu', has('pivot_menu') && !of.internal && !isSender(of) ? question : null);
+  const reply = useReply('pivot.menu', has('pivot_menu') && !of.internal && !isAddress(of) ? question : null);
   const withheld = insists ? undefined : reply.value?.withheld;
   const menu = reply.value?.withheld ? undefined : reply.value;
   return { menu, error: reply.error, withheld, maySend: insists || Boolean(menu), insist: () => insist(true) };
@@ -246,14 +218,26 @@ function OnGateways({ of, list }: { of: Observable; list: (listing: Listing) => 
   );
 }
 
+/* Leads to the messages, never to an action: several may share a sender, a file or a Message-ID. */
+function HeldItem({ of }: { of: Observable }) {
+  const also = [{ key: 'disposition', value: 'quarantined' }];
+  const count = useReply('report.count', { key: keyOf(of.type), value: of.value, also, newest: true }).value?.count;
+  return (
+    <Item act={() => go(messagesOf(of, { disposition: 'quarantined' }))}>
+      {typeof count === 'number' ? t('show_n_held', { n: count }) : t('show_held')}
+    </Item>
+  );
+}
+
 type Next =
+  | { kind: 'held'; of: RecordAct }
   | { kind: 'list'; observable: Observable; listing: Listing }
   | { kind: 'act'; observable: Observable; action: PivotAction }
   | { kind: 'more'; observable: Observable };
 
-function Open({ observable: of, anchor, next }: Pivot & { next: (next: Next) => void }) {
+function Open({ of, anchor, next }: { of: Observable; anchor: Element; next: (next: Next) => void }) {
   const { count, requests } = useReply('report.count', { key: keyOf(of.type), value: of.value }).value ?? {};
-  const change = mayCall('case.add') && !isSender(of);
+  const change = mayCall('case.add') && !isAddress(of);
   const reply = useMenu(of);
   return (
     <Popup
@@ -301,7 +285,7 @@ function Open({ observable: of, anchor, next }: Pivot & { next: (next: Next) => 
             [.]
           </button>
         </div>
-        {!isSender(of) && <Says of={of} />}
+        {!isAddress(of) && <Says of={of} />}
         <Done of={of} />
       </div>
       {change && (
@@ -326,12 +310,13 @@ function Open({ observable: of, anchor, next }: Pivot & { next: (next: Next) => 
       <Item icon="mail" short="M" act={() => go(messagesOf(of))}>
         {typeof count === 'number' ? t('show_counted', { count: mailAndWeb(count, requests) }) : t('show_messages')}
       </Item>
+      <HeldItem of={of} />
       {exists('report.affected') && (
         <Item icon="user" act={() => go(messagesOf(of, { view: 'affected' }))}>
           {t('who_affected')}
         </Item>
       )}
-      {exists('pivot.menu') && !isSender(of) && (
+      {exists('pivot.menu') && !isAddress(of) && (
         <>
           <hr />
           <Modules
@@ -461,10 +446,17 @@ function MoreSources({ observable: of, onClose }: { observable: Observable; onCl
 export function PivotMenu() {
   const [next, setNext] = useState<Next | null>(null);
   const done = () => setNext(null);
+  const open = pivot.value;
   useGateways(); /* So that a menu has its height when it is placed. */
   return (
     <>
-      {pivot.value && <Open key={pivot.value.observable.value} {...pivot.value} next={setNext} />}
+      {open && 'observable' in open && (
+        <Open key={open.observable.value} of={open.observable} anchor={open.anchor} next={setNext} />
+      )}
+      {open && 'message' in open && (
+        <MessageMenu of={open.message} anchor={open.anchor} next={of => setNext({ kind: 'held', of })} />
+      )}
+      {next?.kind === 'held' && <ActOnRecord of={next.of} onClose={done} />}
       {next?.kind === 'act' && <Respond observable={next.observable} action={next.action} onClose={done} />}
       {next?.kind === 'list' && <ListOnGateways observable={next.observable} listing={next.listing} onClose={done} />}
       {next?.kind === 'more' && <MoreSources observable={next.observable} onClose={done} />}

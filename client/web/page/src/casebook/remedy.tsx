@@ -3,10 +3,11 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { useReply } from '../live/reply';
 import { Dialog, Field } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
+import { tell } from '../show/notice';
 import { call } from '../wire/call';
 import { mayCall } from '../wire/session';
 import type { Answer, Observable } from '../wire/types';
@@ -35,6 +36,12 @@ export function actionName({ module, action, title, type, outcomes }: Answer): s
     ? `${t('gateways')}: ${listingTitle(action, type)}`
     : `${plain(module)}: ${word('remedy', action)}`;
 }
+
+/* A release or deletion is kept under the sender, but concerns one message, which its title names. */
+export const isAboutMessage = ({ action, outcomes }: Answer) =>
+  Boolean(outcomes?.length) && (action === 'release' || action === 'delete');
+
+export const isDoneToValue = (one: Answer) => one.state === 'done' && !isAboutMessage(one);
 
 export function StateTag({ state, error }: Pick<Answer, 'state' | 'error'>) {
   return (
@@ -102,7 +109,7 @@ interface ListProps {
   onClose: () => void;
 }
 
-/* It stays open to show the outcomes. */
+/* It stays open to show the outcomes. If it was closed before they came, a notice tells them. */
 export function ListOnGateways({ observable: { type, value }, listing, onClose }: ListProps) {
   const [reason, setReason] = useState(current.value?.title ?? '');
   const [answer, setAnswer] = useState<Answer | null>(null);
@@ -112,6 +119,15 @@ export function ListOnGateways({ observable: { type, value }, listing, onClose }
   const own = domains.find(site);
   const refusal = listing === 'list' && own && t('remedy_own', { domain: plain(own) });
   const method = listing === 'list' ? 'dictionary.add' : 'dictionary.remove';
+  const isClosed = useRef(false);
+  const send = async () => {
+    const given = await call(method, { observable: { type, value }, reason });
+    setAnswer(given);
+    if (isClosed.current) {
+      const text = `${actionName(given)} – ${word('action', given.state)}`;
+      tell({ text, helps: plain(given.error ?? '', 512), bad: given.state !== 'done' });
+    }
+  };
   const title = (
     <>
       {listingTitle(listing, type)}: <Foreign text={value} max={200} short />
@@ -124,8 +140,12 @@ export function ListOnGateways({ observable: { type, value }, listing, onClose }
       only={Boolean(answer)}
       stays={!answer}
       off={refusal || false}
-      onOk={async () => answer ?? setAnswer(await call(method, { observable: { type, value }, reason }))}
-      onClose={onClose}
+      {...(answer ? {} : { does: method })}
+      onOk={async () => answer ?? send()}
+      onClose={() => {
+        isClosed.current = true;
+        onClose();
+      }}
     >
       <div class="grid tighter" role="status">
         {answer && <p>{word(`remedy_${listing}`, answer.state === 'done' ? 'done' : 'open')}</p>}

@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+import { MailAddress } from '../casebook/observable';
 import { useReply } from '../live/reply';
 import { Foreign } from '../show/foreign';
 import { Icon } from '../show/icon';
@@ -41,7 +42,7 @@ function People({ of, query }: { of: AffectedList; query: AffectedQuery }) {
           {of.rows?.map(row => (
             <tr>
               <td>
-                <Foreign text={row.person} />
+                {web ? <Foreign text={row.person} /> : <MailAddress type="recipient" value={row.person} />}
                 <div class="dim">
                   <Foreign text={row.detail} max={160} />
                 </div>

@@ -9,7 +9,7 @@ import { choosingCase, current, drop, took } from '../casebook/current';
 import { FoundInText } from '../casebook/found';
 import { drag, Obs, VerdictMark } from '../casebook/observable';
 import { keyOf, messagesOf } from '../casebook/pivot';
-import { actionName } from '../casebook/remedy';
+import { actionName, isDoneToValue } from '../casebook/remedy';
 import { quotaUntil, verdictOf } from '../casebook/verdicts';
 import { Investigate, makeCurrent } from '../casebook/widget';
 import { has, lacks } from '../live/cluster';
@@ -308,7 +308,7 @@ function Observables({ of, actions, put }: { of: Case; actions: Answer[]; put: (
               <ObservableRow
                 key={`${one.type} ${one.value}`}
                 of={one}
-                done={actions.find(action => action.state === 'done' && action.value === one.value)}
+                done={actions.find(action => isDoneToValue(action) && action.value === one.value)}
                 ticked={ticked.has(one.value)}
                 tick={on => tick(one.value, on)}
               />

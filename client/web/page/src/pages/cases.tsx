@@ -6,7 +6,7 @@
 import { useState } from 'preact/hooks';
 import { newCase } from '../casebook/current';
 import { OwnDomains } from '../casebook/own_domains';
-import { actionName, Outcomes, StateTag } from '../casebook/remedy';
+import { actionName, isAboutMessage, Outcomes, StateTag } from '../casebook/remedy';
 import { useReply } from '../live/reply';
 import { Button } from '../show/controls';
 import { Foreign } from '../show/foreign';
@@ -35,6 +35,11 @@ export function ActionLog({ actions = [] }: { actions: Answer[] | undefined }) {
               </td>
               <td>
                 {actionName(one)} <Foreign text={one.value} short />
+                {isAboutMessage(one) && (
+                  <div class="dim" lang="en">
+                    <Foreign text={one.title} />
+                  </div>
+                )}
                 <Outcomes of={one} />
               </td>
               <td class="dim">

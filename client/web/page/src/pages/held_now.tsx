@@ -3,19 +3,19 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
+import { type Act, acts, ConfirmHeld } from '../casebook/held_act';
 import { PivotButton } from '../casebook/observable';
-import { actionName, ReasonField, useGateways } from '../casebook/remedy';
-import { Button, Dialog, Field } from '../show/controls';
+import { useGateways } from '../casebook/remedy';
+import { Button, Field } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
-import { attempt, tell } from '../show/notice';
+import { attempt } from '../show/notice';
 import { rangeOf } from '../show/range';
+import { route } from '../show/route';
 import { Moment } from '../show/time';
 import { call } from '../wire/call';
 import type { HeldMessage, HeldMessages, HeldSearch } from '../wire/types';
 import { number, t, word } from '../words/words';
-
-type Act = 'release' | 'delete';
 
 interface Picked {
   act: Act;
@@ -32,57 +32,16 @@ function Recipients({ of }: { of: HeldMessage }) {
   );
 }
 
-function Confirm(props: Picked & { search: HeldSearch; done: () => void; onClose: () => void }) {
-  const { act, message, search } = props;
-  const [reason, setReason] = useState('');
-  const send = async () => {
-    const { appliance, id, generation } = message;
-    const answer = await call(`quarantine.${act}`, { search: { ...search, appliance }, id, generation, reason });
-    const bad = answer.state !== 'done';
-    tell({ text: `${actionName(answer)} – ${word('action', answer.state)}`, helps: answer.error ?? '', bad });
-    props.done();
-  };
-  return (
-    <Dialog
-      title={word('remedy', act)}
-      ok={word('held', act)}
-      does={`quarantine.${act}`}
-      danger={act === 'delete'}
-      onOk={send}
-      onClose={props.onClose}
-    >
-      <dl class="kv tight">
-        <dt>{t('from')}</dt>
-        <dd>
-          <Foreign text={message.sender} max={255} />
-        </dd>
-        <dt>{t('to')}</dt>
-        <dd>
-          <Recipients of={message} />
-        </dd>
-        <dt>{t('subject')}</dt>
-        <dd>
-          <Foreign text={message.subject} max={255} />
-        </dd>
-        <dt>{t('appliance')}</dt>
-        <dd>{plain(`${message.appliance}: ${message.quarantines || search.quarantine}`, 255)}</dd>
-      </dl>
-      <p>{word('held_warn', act)}</p>
-      <ReasonField value={reason} onValue={setReason} />
-    </Dialog>
-  );
-}
-
 function Messages({ messages, pick }: { messages: HeldMessage[]; pick: (picked: Picked) => void }) {
   return (
     <table class="fixed slim">
       <thead>
         <tr>
           <th class="w-l">{t('time')}</th>
-          <th class="w-l">{t('appliance')}</th>
+          <th>{t('subject')}</th>
           <th>{t('from')}</th>
           <th>{t('to')}</th>
-          <th>{t('subject')}</th>
+          <th class="w-l">{t('appliance')}</th>
           <th class="w-20">
             <span class="unseen">{t('respond')}</span>
           </th>
@@ -94,7 +53,9 @@ function Messages({ messages, pick }: { messages: HeldMessage[]; pick: (picked: 
             <td>
               <Moment at={message.at} />
             </td>
-            <td class="cut">{plain(message.appliance)}</td>
+            <td class="cut">
+              <Foreign text={message.subject} />
+            </td>
             <td>
               <div class="obs">
                 <span class="val">
@@ -106,11 +67,9 @@ function Messages({ messages, pick }: { messages: HeldMessage[]; pick: (picked: 
             <td class="cut">
               <Recipients of={message} />
             </td>
-            <td class="cut">
-              <Foreign text={message.subject} />
-            </td>
+            <td class="cut">{plain(message.appliance)}</td>
             <td class="num">
-              {(['release', 'delete'] as const).map(act => (
+              {acts.map(act => (
                 <Button kind="quiet" does={`quarantine.${act}`} onPress={() => pick({ act, message })}>
                   {word('held', act)} …
                 </Button>
@@ -140,22 +99,32 @@ function Found({ found, pick }: { found: HeldMessages; pick: (picked: Picked) =>
 }
 
 /* Each search logs in to all gateways, so none is made until somebody asks. */
-export function HeldNow() {
+export function HeldNow({ known }: { known: string[] }) {
   const gateways = useGateways();
-  const [form, setForm] = useState({ quarantine: 'Policy', sender: '', recipient: '' });
+  const { quarantine = 'Policy', recipient = '' } = route.value.query;
+  const [form, setForm] = useState({ quarantine, sender: '', recipient });
   const [shown, setShown] = useState<{ search: HeldSearch; found: HeldMessages } | null>(null);
   const [picked, pick] = useState<Picked | null>(null);
-  const ask = (search: HeldSearch) =>
-    attempt(async () => {
-      setShown(null);
-      setShown({ search, found: await call('quarantine.search', search, { reads: true }) });
+  const [isAsking, setAsking] = useState(false);
+  const heading = useRef<HTMLHeadingElement>(null);
+  const turn = useRef(0); /* Answers can overtake each other. */
+  const ask = async (search: HeldSearch) => {
+    const own = ++turn.current;
+    setShown(null);
+    setAsking(true);
+    await attempt(async () => {
+      const found = await call('quarantine.search', search, { reads: true });
+      setShown(before => (own === turn.current ? { search, found } : before));
     });
+    setAsking(before => before && own !== turn.current);
+  };
+  const names = [...new Set(['Policy', 'Virus', 'Outbreak', 'Spam', ...known])];
   const field = (key: keyof typeof form, name: string) => (
     <Field
       name={name}
       value={form[key]}
       onValue={value => setForm({ ...form, [key]: value })}
-      required={key === 'quarantine'}
+      {...(key === 'quarantine' ? { required: true, offers: names } : {})}
     />
   );
   if (gateways.length === 0) {
@@ -164,7 +133,12 @@ export function HeldNow() {
   return (
     <section class="panel" aria-label={t('held_now')}>
       <header>
-        <h2>{t('held_now')}</h2>
+        <h2 ref={heading} tabIndex={-1}>
+          {t('held_now')}
+        </h2>
+        <span class="dim" role="status">
+          {isAsking && t('held_asking', { appliance: plain(gateways.join(', ')) })}
+        </span>
       </header>
       <form
         class="body row end wrap"
@@ -184,12 +158,15 @@ export function HeldNow() {
       {shown && <Found found={shown.found} pick={pick} />}
       {shown && !shown.search.since && <p class="foot dim">{t('held_30_days')}</p>}
       {shown && picked && (
-        <Confirm
-          {...picked}
+        <ConfirmHeld
+          act={picked.act}
+          messages={[picked.message]}
+          isSure
           search={shown.search}
           done={() => {
             pick(null);
             void ask(shown.search);
+            setTimeout(() => heading.current?.focus()); /* The button that had the focus goes with its row. */
           }}
           onClose={() => pick(null)}
         />

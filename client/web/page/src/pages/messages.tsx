@@ -5,7 +5,10 @@
  */
 import { useEffect, useState } from 'preact/hooks';
 import { tryAdd } from '../casebook/current';
-import { Obs, PivotButton } from '../casebook/observable';
+import { messageName } from '../casebook/held_act';
+import { hasLeftQuarantine, holdsOf } from '../casebook/held_match';
+import { MessageButton } from '../casebook/message_menu';
+import { MailAddress, Obs } from '../casebook/observable';
 import { useOwnDomains } from '../casebook/own_domains';
 import { applianceName } from '../live/cluster';
 import { type Reply, read, useAnswer, useReply } from '../live/reply';
@@ -139,7 +142,7 @@ function Happened({ of }: { of: StoredRecord }) {
 function titleOf(record: MessageRecord): string {
   const on = applianceName(record.serial);
   if (record.mid) {
-    return t('message_on', { mid: String(record.mid), on });
+    return messageName(record);
   }
   return t(isWeb(record) ? 'request_on' : record.direction === 'file' ? 'file_verdict_on' : 'connection_on', { on });
 }
@@ -153,6 +156,17 @@ function useNoteOpened({ serial, mid, icid = 0 }: MessageRecord): void {
       );
     }
   }, [serial, mid, icid]);
+}
+
+/* A proxy's user may look like a mail address. */
+function Party({ of, ...party }: { of: MessageRecord } & Parameters<typeof MailAddress>[0]) {
+  return isWeb(of) ? (
+    <div>
+      <Foreign text={party.value} max={400} />
+    </div>
+  ) : (
+    <MailAddress {...party} />
+  );
 }
 
 type Row = [string, preact.ComponentChildren];
@@ -178,18 +192,16 @@ function Message({
     [t('message_size'), record.size ? t('n_bytes', { n: record.size }) : ''],
   ];
   const rows: Row[] = [
-    [
-      t('from'),
-      <div class="obs">
-        <Foreign text={senderOf(record)} max={400} />
-        {!isWeb(record) && record.sender?.includes('@') && <PivotButton of={{ type: 'email', value: record.sender }} />}
-      </div>,
-    ],
+    [t('from'), <Party of={record} type="email" value={senderOf(record)} />],
     ...(record.from && !isWeb(record) ? [[t('key_header_from'), <Foreign text={record.from} max={400} />] as Row] : []),
     [
       t('to'),
       <>
-        <Foreign text={recipientsOf(record)?.slice(0, 20).join(', ')} max={2000} />{' '}
+        {recipientsOf(record)
+          ?.slice(0, 20)
+          .map(one => (
+            <Party of={record} type="recipient" value={one} />
+          ))}
         {more > 19 && <span class="dim">{t('and_more', { n: more - 19 })}</span>}
       </>,
     ],
@@ -200,7 +212,10 @@ function Message({
   return (
     <section class="panel one" aria-label={title}>
       <header>
-        <h2>{title}</h2>
+        <div class="obs">
+          <h2>{title}</h2>
+          <MessageButton of={of} />
+        </div>
         <span class="sp" />
         <Button kind="quiet" icon="x" label={t('close')} onPress={onClose} />
       </header>
@@ -347,7 +362,7 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
           <th>{t('subject')}</th>
           <th class="w-m">{t('on')}</th>
           <th class="w-l">{t('verdict')}</th>
-          <th class="w-l">{t('outcome')}</th>
+          <th class="w-outcome">{t('outcome')}</th>
         </tr>
       </thead>
       <tbody onKeyDown={event => moveByKeys(event, event.currentTarget, 'a.row-link')}>
@@ -389,7 +404,10 @@ function Rows({ records, open }: { records: StoredRecord[]; open: StoredRecord |
               <Findings of={one} />
             </td>
             <td>
-              <Outcome of={one} />
+              <div class="obs">
+                <Outcome of={one} />
+                {(holdsOf(one).length > 0 || hasLeftQuarantine(one)) && <MessageButton of={one} />}
+              </div>
             </td>
           </tr>
         ))}

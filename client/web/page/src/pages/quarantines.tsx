@@ -3,6 +3,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+import { MessageButton } from '../casebook/message_menu';
 import { useReply } from '../live/reply';
 import { Button } from '../show/controls';
 import { Foreign } from '../show/foreign';
@@ -92,7 +93,8 @@ function Places({ places, waiting }: { places: HeldPlace[]; waiting?: boolean })
   );
 }
 
-function HeldRow({ of: { record, results, sequence } }: { of: StoredRecord }) {
+function HeldRow({ of }: { of: StoredRecord }) {
+  const { record, results, sequence } = of;
   const result = results?.find(one => ['quarantined', 'pending'].includes(one.disposition));
   const [first, ...others] = result?.recipients ?? [];
   return (
@@ -112,11 +114,16 @@ function HeldRow({ of: { record, results, sequence } }: { of: StoredRecord }) {
       <td class="cut">
         <Foreign text={record.subject} />
       </td>
-      <td class="cut">
-        <span class="tag">
-          {result?.disposition === 'pending' ? t('outcome_pending') : <Foreign text={result?.quarantine || '?'} />}
-        </span>{' '}
-        {whyOf(result ?? {})}
+      <td>
+        <div class="obs">
+          <span class="val sp">
+            <span class="tag">
+              {result?.disposition === 'pending' ? t('outcome_pending') : <Foreign text={result?.quarantine || '?'} />}
+            </span>{' '}
+            {whyOf(result ?? {})}
+          </span>
+          <MessageButton of={of} />
+        </div>
       </td>
     </tr>
   );
@@ -151,6 +158,7 @@ function Newest({ records }: { records: StoredRecord[] }) {
 }
 
 export function QuarantinesPage() {
+  const { query } = route.value;
   const range = useRange();
   const reply = useReply('report.held', searchOf({}, rangeOf()));
   const newest = useReply('records.search', { ...searchOf({ q: HELD }, rangeOf()), limit: NEWEST });
@@ -176,7 +184,10 @@ export function QuarantinesPage() {
           {t('held_incomplete')}
         </div>
       )}
-      <HeldNow />
+      <HeldNow
+        key={`${query.quarantine} ${query.recipient}`}
+        known={places.flatMap(one => (one.disposition === 'quarantined' && one.place) || [])}
+      />
       {reply.value && [<Places places={places} />, <Places places={places} waiting />]}
       {records.length > 0 && <Newest records={records} />}
       <p class="help gap">{t('held_help')}</p>

@@ -10,7 +10,7 @@ import { mayCall } from '../wire/session';
 import { type Method, roleNeeded } from '../wire/types';
 import { t } from '../words/words';
 import { Icon, type IconName } from './icon';
-import { attempt, beforeAdvice, failure, type Notice } from './notice';
+import { attempt, beforeAdvice, failure, type Notice, tell } from './notice';
 
 interface ButtonProps {
   does?: Method /* Who may not call it does not see the button; without a quorum it tells why it waits. */;
@@ -242,7 +242,8 @@ interface DialogProps {
   children?: ComponentChildren;
 }
 
-/* A question above the page; what goes wrong is told in it, and what was typed stays. */
+/* A question above the page; what goes wrong is told in it, and what was typed stays. Closing it does not call
+ * back what was confirmed: a failure is then told as a notice. */
 export function Dialog({
   title,
   about,
@@ -266,6 +267,11 @@ export function Dialog({
     box.current?.showModal();
     return () => (from instanceof HTMLElement ? from.focus() : undefined);
   }, []);
+  useEffect(() => {
+    if (problem) {
+      box.current?.scrollTo(0, box.current.scrollHeight); /* The form may be longer than the window. */
+    }
+  }, [problem]);
   return (
     <dialog ref={box} class="dialog" aria-labelledby={id} onClose={onClose}>
       <form
@@ -282,7 +288,11 @@ export function Dialog({
               box.current?.close();
             }
           } catch (error) {
-            setProblem(failure(error));
+            const news = failure(error);
+            setProblem(news);
+            if (news && !box.current?.open) {
+              tell(news);
+            }
           }
           setBusy(false);
         }}
@@ -296,7 +306,7 @@ export function Dialog({
         <footer>
           {foot && <span class="dim">{foot}</span>}
           <span class="sp" />
-          {!only && <Button onPress={() => box.current?.close()}>{t('cancel')}</Button>}
+          {!only && <Button onPress={() => box.current?.close()}>{busy ? t('close') : t('cancel')}</Button>}
           <Button
             submit
             kind={danger ? 'primary bad' : 'primary'}
@@ -326,9 +336,20 @@ interface FieldProps {
   autocomplete?: string;
   spellcheck?: boolean;
   autofocus?: boolean;
+  offers?: string[] /* Values to choose from; others can be typed. */;
 }
 
-export function Field({ name, value, onValue, help, more, type = 'text', autocomplete = 'off', ...rest }: FieldProps) {
+export function Field({
+  name,
+  value,
+  onValue,
+  help,
+  more,
+  offers,
+  type = 'text',
+  autocomplete = 'off',
+  ...rest
+}: FieldProps) {
   const id = useId();
   return (
     <div>
@@ -341,8 +362,16 @@ export function Field({ name, value, onValue, help, more, type = 'text', autocom
         value={value}
         onInput={event => onValue(event.currentTarget.value)}
         autocomplete={autocomplete as 'off'}
+        list={offers && `${id}-offers`}
         {...rest}
       />
+      {offers && (
+        <datalist id={`${id}-offers`}>
+          {offers.map(one => (
+            <option value={one} />
+          ))}
+        </datalist>
+      )}
       {help && <p class="help">{help}</p>}
     </div>
   );

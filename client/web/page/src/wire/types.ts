@@ -642,8 +642,11 @@ export interface HeldSearch {
 
 export interface HeldMessage {
   appliance: string;
-  id: number;
+  serial: string;
+  id: number /* The quarantine's own number. */;
+  mid?: number /* In the logs. The spam quarantine does not tell it. */;
   generation: number;
+  size?: string;
   at?: Time;
   sender?: string;
   recipients?: string[];

@@ -1008,9 +1008,52 @@ export const sentences = {
     'このメッセージは配信されません。muster からは取り消せません。',
   ],
   held_unread: ['{appliance} was not read: {what}', '{appliance} を読み取れませんでした: {what}'],
-  held_nothing_found: ['No message was found in this quarantine.', 'この隔離に該当するメッセージはありません。'],
+  held_nothing_found: [
+    'No message was found. Is the quarantine spelt as on the gateways?',
+    '該当するメッセージはありません。隔離名がゲートウェイ上の表記と同じか確認してください。',
+  ],
   held_more: ['There may be more. Narrow the search.', 'ほかにもある可能性があります。条件を絞り込んでください。'],
   held_30_days: ['The last 30 days were searched.', '直近 30 日間を検索しました。'],
+  show_held: ['Show held messages', '隔離中のメッセージを表示'],
+  show_n_held: ['Show {n} held {n:message|messages}', '隔離中のメッセージ {n} 件を表示'],
+  show_held_of_sender: ['Show this sender’s held messages', 'この送信者の隔離中のメッセージを表示'],
+  show_same_id: ['Show messages with this Message-ID', 'この Message-ID のメッセージを表示'],
+  held_never: ['The logs show no quarantine that holds it.', 'ログ上、このメッセージは隔離されていません。'],
+  held_no_longer: [
+    'It is no longer held: the logs say that it was released or deleted.',
+    'すでに隔離されていません。ログに解放または削除が記録されています。',
+  ],
+  held_needs_role: ['Releasing or deleting it needs the role Operator.', '解放と削除にはオペレータの権限が必要です。'],
+  held_no_rest: [
+    'muster has no REST access to {appliance}. Release or delete it on the appliance, or ask an administrator to add the access.',
+    'muster には {appliance} への REST アクセスがありません。アプライアンスで解放または削除するか、管理者にアクセスの追加を依頼してください。',
+  ],
+  held_where_unknown: ['The logs do not name its quarantine.', 'ログに隔離名が記録されていません。'],
+  held_by_hand: ['Search the gateways’ quarantines', 'ゲートウェイの隔離を検索'],
+  held_asking: ['Asking {appliance} …', '{appliance} に問い合わせています…'],
+  held_not_asked: ['The gateway was not asked.', 'ゲートウェイには問い合わせていません。'],
+  held_gone: [
+    '{appliance} does not show this message in the quarantine {quarantine}.',
+    '{appliance} の隔離 {quarantine} にこのメッセージは見つかりません。',
+  ],
+  held_gone_why: [
+    'It may have been released or deleted, have expired, or be in another quarantine or on a management appliance.',
+    '解放、削除、期限切れのいずれかか、別の隔離または管理アプライアンスにある可能性があります。',
+  ],
+  held_too_many: [
+    'The quarantine {quarantine} of {appliance} has too many similar messages to find this one. It may still be there.',
+    '{appliance} の隔離 {quarantine} には類似のメッセージが多すぎて特定できません。まだ隔離されている可能性があります。',
+  ],
+  held_choose: [
+    'muster cannot tell by the MID which message this is. Compare, and choose one only if it is the right one.',
+    'MID ではメッセージを特定できません。内容を照合し、一致する場合のみ選択してください。',
+  ],
+  held_number: ['number {id}', '番号 {id}'],
+  held_this_one: ['It is number {id}', '番号 {id} を選択'],
+  held_not_repeated: [
+    'muster does not send it again. Ask the gateway whether the message is still there.',
+    'muster は再送しません。メッセージが残っているかどうかをゲートウェイに問い合わせてください。',
+  ],
 
   /* Verdicts */
   verdict: ['Verdict', '判定'],
@@ -1310,8 +1353,8 @@ export const sentences = {
   /* Access to appliances */
   entries: ['Access to appliances', 'アプライアンスへのアクセス'],
   entries_about: [
-    'muster looks at the cloud menu of these appliances over SSH. Tried with a simulator only: the menu’s words are not confirmed, so a result is unproven until a change was seen on that release.',
-    'muster は SSH でこれらのアプライアンスのクラウドメニューを確認します。シミュレーターでのみ検証済みで、メニューの文言は未確認です。そのリリースで登録の変化を確認するまで、結果は未実証です。',
+    'muster looks at the cloud menu of these appliances over SSH, and reaches dictionaries and quarantines through their REST API. Tried with a simulator only: the menu’s words are not confirmed, so a result is unproven until a change was seen on that release.',
+    'muster は SSH でこれらのアプライアンスのクラウドメニューを確認し、REST API で辞書と隔離を操作します。シミュレーターでのみ検証済みで、メニューの文言は未確認です。そのリリースで登録の変化を確認するまで、結果は未実証です。',
   ],
   no_entries: [
     'muster logs in to no appliance, so their registrations are recorded, not verified.',
@@ -1359,6 +1402,21 @@ export const sentences = {
   pin_host_key: ['SSH host key', 'SSH ホスト鍵'],
   pin_certificate: ['Key of its certificate', '証明書の鍵'],
   pin_ca: ['Its certificate is verified with your CA.', '証明書は指定した CA で検証します。'],
+  pin_same: ['unchanged', '変更なし'],
+  pin_differs: [
+    'This is not the key that muster has trusted until now ({pinned}). Go on only if you know why it changed.',
+    'これまで muster が信頼していた鍵 ({pinned}) と異なります。変更の理由が分かっている場合のみ続行してください。',
+  ],
+  pin_back: ['Back', '戻る'],
+  entry_taken: [
+    '{name} was already added, with the serial number {serial}. Choose Change in its menu.',
+    '{name} (シリアル番号 {serial}) は追加済みです。そのメニューから「変更」を選んでください。',
+  ],
+  rest_password_again: ['Each change needs it again.', '変更のたびに再入力が必要です。'],
+  remove_entry_rest: [
+    'muster can then no longer release or delete its mail. What is listed there stays listed.',
+    'このアプライアンスのメールは muster から解放も削除もできなくなります。リストに追加済みの項目はそのまま残ります。',
+  ],
   pin_ok: ['Trust and save', '信頼して保存'],
   ssh_key: ['muster’s key', 'muster の鍵'],
   ssh_key_about: [
@@ -1384,8 +1442,8 @@ export const sentences = {
   ],
   accept_reason: ['Reason', '理由'],
   remove_entry_about: [
-    'muster will no longer see whether it is registered. Delete muster’s user on the appliance.',
-    'muster は登録の有無を確認しなくなります。アプライアンス側で muster のユーザーを削除してください。',
+    'muster will no longer log in there, or see whether it is registered. Delete muster’s user on the appliance.',
+    'muster はログインせず、登録の有無も確認しなくなります。アプライアンス側で muster のユーザーを削除してください。',
   ],
   verified_proven: ['seen on the appliance', 'アプライアンスで確認済み'],
   verified_unproven: ['seen on the appliance, unproven', 'アプライアンスで確認済み・未実証'],

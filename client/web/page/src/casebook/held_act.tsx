@@ -1,0 +1,177 @@
+/*
+ * Releasing or deleting a held message. What is confirmed is always a message as its gateway has just shown it: one
+ * that the user picked from a search, or the one that was found for a record.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { useEffect, useState } from 'preact/hooks';
+import { applianceName } from '../live/cluster';
+import { Dialog, Problem } from '../show/controls';
+import { Foreign, plain } from '../show/foreign';
+import { failure, type Notice, tell } from '../show/notice';
+import { address } from '../show/route';
+import { Moment } from '../show/time';
+import { CallError, call } from '../wire/call';
+import { type Answer, code, type HeldMessage, type HeldSearch, type MessageRecord } from '../wire/types';
+import { t, word } from '../words/words';
+import { type Hold, type Match, matchOf, searchesFor } from './held_match';
+import { ReasonField } from './remedy';
+
+export const acts = ['release', 'delete'] as const;
+export type Act = (typeof acts)[number];
+
+export const messageName = ({ mid, serial }: MessageRecord) =>
+  t('message_on', { mid: String(mid), on: applianceName(serial) });
+
+/* With all recipients that the gateway named: the action concerns each of them. */
+function Facts({ of, search }: { of: HeldMessage; search: HeldSearch }) {
+  const { recipients = [], recipient_count = 0 } = of;
+  const more = recipient_count - recipients.length;
+  const numbers = [t('held_number', { id: String(of.id) }), of.mid && `MID ${of.mid}`, of.size].filter(Boolean);
+  return (
+    <dl class="kv tight">
+      <dt>{t('time')}</dt>
+      <dd>
+        <Moment at={of.at} />
+      </dd>
+      <dt>{t('from')}</dt>
+      <dd>
+        <Foreign text={of.sender} max={255} />
+      </dd>
+      <dt>{t('to')}</dt>
+      <dd>
+        {recipients.map((one, i) => [i > 0 && ', ', <Foreign text={one} max={255} />])}
+        {more > 0 && ` ${t('and_more', { n: more })}`}
+      </dd>
+      <dt>{t('subject')}</dt>
+      <dd>
+        <Foreign text={of.subject} max={255} />
+      </dd>
+      <dt>{t('appliance')}</dt>
+      <dd>
+        {plain(`${of.appliance}: ${of.quarantines || search.quarantine}`, 255)}{' '}
+        <span class="dim">({plain(numbers.join(', '))})</span>
+      </dd>
+    </dl>
+  );
+}
+
+/* A lost answer ends the dialog like any other, so that one more press cannot send it again. */
+async function send(act: Act, search: HeldSearch, message: HeldMessage, reason: string): Promise<void> {
+  const { appliance, id, generation } = message;
+  const params = { search: { ...search, appliance }, id, generation, reason };
+  const { state, error }: Pick<Answer, 'state' | 'error'> = await call(`quarantine.${act}`, params).catch(lost => {
+    if (lost instanceof CallError && lost.code === code.unknown) {
+      return { state: 'unknown' };
+    }
+    throw lost;
+  });
+  const text = `${plain(appliance)}: ${word('remedy', act)} – ${word('action', state)}`;
+  tell({
+    text: error ? `${text}: ${plain(error, 256)}` : text,
+    helps: state === 'unknown' || state === 'asked' ? t('held_not_repeated') : '',
+    bad: state !== 'done',
+  });
+}
+
+interface ConfirmProps extends Match {
+  act: Act;
+  /* The one that showed the messages. */
+  search: HeldSearch;
+  about?: preact.ComponentChildren;
+  done?: () => void;
+  onClose: () => void;
+}
+
+export function ConfirmHeld({ act, search, messages, isSure, about, done, onClose }: ConfirmProps) {
+  const [reason, setReason] = useState('');
+  const [chosen, choose] = useState(isSure ? messages[0] : undefined);
+  return (
+    <Dialog
+      title={word('remedy', act)}
+      about={about}
+      ok={word('held', act)}
+      does={`quarantine.${act}`}
+      danger={act === 'delete'}
+      onOk={() => chosen && send(act, search, chosen, reason).then(done)}
+      onClose={onClose}
+    >
+      {!isSure && <p class="note">{t('held_choose')}</p>}
+      {messages.map(one =>
+        isSure ? (
+          <Facts of={one} search={search} />
+        ) : (
+          <div class="choice">
+            <label class="tick">
+              <input type="radio" name="held" required onChange={() => choose(one)} />
+              {t('held_this_one', { id: String(one.id) })}
+            </label>
+            <Facts of={one} search={search} />
+          </div>
+        ),
+      )}
+      <p>{word('held_warn', act)}</p>
+      <ReasonField value={reason} onValue={setReason} />
+    </Dialog>
+  );
+}
+
+/* An action that was chosen in the pivot menu of a record. */
+export interface RecordAct {
+  act: Act;
+  record: MessageRecord;
+  hold: Hold;
+  /* The entry with the record's serial number. */
+  appliance: string;
+}
+
+type Found = Match & { search: HeldSearch };
+
+/* A notice says why there is nothing to confirm. */
+async function lookUp({ record, hold, appliance }: RecordAct): Promise<Found | Notice> {
+  const names = { appliance: plain(appliance), quarantine: plain(hold.quarantine) };
+  let isCut = false;
+  for (const search of searchesFor(record, hold, appliance)) {
+    const { messages = [], faults = [], more = false } = await call('quarantine.search', search, { reads: true });
+    if (faults[0]) {
+      return { text: t('held_unread', { ...names, what: plain(faults[0].what, 255) }) };
+    }
+    const match = matchOf(record, messages);
+    if (match.messages.length > 0) {
+      return { ...match, search };
+    }
+    isCut ||= more;
+  }
+  return isCut ? { text: t('held_too_many', names) } : { text: t('held_gone', names), helps: t('held_gone_why') };
+}
+
+export function ActOnRecord({ of, onClose }: { of: RecordAct; onClose: () => void }) {
+  const { act, record, hold, appliance } = of;
+  const [found, setFound] = useState<Found | Notice | null>(null);
+  useEffect(() => {
+    lookUp(of).then(setFound, error => setFound(failure(error) ?? { text: t('held_not_asked') }));
+  }, []);
+  const about = (
+    <>
+      {messageName(record)}, <Moment at={record.start} />, <Foreign text={record.from || record.sender || '<>'} />:{' '}
+      <Foreign text={record.subject} max={255} />
+    </>
+  );
+  if (found && 'search' in found) {
+    return <ConfirmHeld act={act} {...found} about={about} onClose={onClose} />;
+  }
+  const byHand = address('quarantines', '', { quarantine: hold.quarantine, recipient: hold.recipient });
+  return (
+    <Dialog title={word('remedy', act)} about={about} ok={t('close')} only onOk={() => undefined} onClose={onClose}>
+      {!found && <p role="status">{t('held_asking', { appliance: plain(appliance) })}</p>}
+      <Problem {...found} />
+      {found && (
+        <p>
+          <a href={byHand} onClick={onClose}>
+            {t('held_by_hand')}
+          </a>
+        </p>
+      )}
+    </Dialog>
+  );
+}

@@ -1,0 +1,75 @@
+/*
+ * Finding the message of a record among those that its gateway holds now.
+ *
+ * A Message-ID is never used: the sender chooses it. A MID is unique only on one appliance, and begins again when that
+ * is reset, so serial number and sender must agree too, and the search is bounded in time. The spam quarantine tells
+ * no MID. Its messages can only resemble a record, and the user must choose.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import type { HeldMessage, HeldSearch, MessageRecord, StoredRecord } from '../wire/types';
+
+const NEAR_MS = 10 * 60_000;
+const FAR_MS = 24 * 3_600_000; /* A log may have been read in the wrong time zone. */
+
+/* CEF logs write these in capitals. */
+const builtIn = ['Policy', 'Virus', 'Outbreak'];
+
+export const isSame = (one = '', other = '') => one.toLowerCase() === other.toLowerCase();
+
+/* What a log says of a message and one quarantine. */
+export interface Hold {
+  quarantine: string /* Empty if the log names none. */;
+  recipient: string /* One for whom it is held. */;
+}
+
+export function holdsOf({ results = [] }: StoredRecord): Hold[] {
+  const holds = results
+    .filter(one => one.disposition === 'quarantined')
+    .map(({ quarantine = '', recipients = [] }) => ({
+      quarantine: builtIn.find(name => name.toUpperCase() === quarantine) ?? quarantine,
+      recipient: recipients[0] ?? '',
+    }));
+  return holds.filter(one => one === holds.find(other => other.quarantine === one.quarantine));
+}
+
+export const hasLeftQuarantine = ({ record, results = [] }: StoredRecord) =>
+  [...results.map(one => one.cause), ...(record.quarantine_events ?? []).map(one => one.action)].some(
+    word => word === 'released' || word === 'deleted',
+  );
+
+/* To be tried in turn. A gateway gives only the newest 100 of each, so the narrow one comes first. */
+export function searchesFor(record: MessageRecord, { quarantine, recipient }: Hold, appliance: string): HeldSearch[] {
+  const around = (ms: number) => ({
+    quarantine,
+    appliance,
+    since: new Date(Date.parse(record.start ?? '') - ms).toISOString(),
+    until: new Date(Date.parse(record.last ?? record.start ?? '') + ms).toISOString(),
+  });
+  const sender = record.sender ?? '';
+  return isSame(quarantine, 'spam')
+    ? [{ ...around(NEAR_MS), recipient }]
+    : [
+        { ...around(NEAR_MS), sender, recipient },
+        { ...around(FAR_MS), sender },
+      ];
+}
+
+export interface Match {
+  messages: HeldMessage[];
+  /* There is one, and it is the record's. */
+  isSure: boolean;
+}
+
+export function matchOf(record: MessageRecord, held: HeldMessage[]): Match {
+  const own = held.filter(one => isSame(one.serial, record.serial));
+  const same = own.filter(one => one.mid === record.mid && (!record.sender || isSame(one.sender, record.sender)));
+  if (same.length > 0) {
+    return { messages: same, isSure: same.length === 1 };
+  }
+  const senders = [record.sender, record.from?.replace(/^.*<(.*)>$/s, '$1')];
+  const resembles = ({ sender, subject }: HeldMessage) =>
+    (subject && subject === record.subject) || (sender && senders.some(one => isSame(one, sender)));
+  const rank = (one: HeldMessage) => Number(one.subject !== record.subject);
+  return { messages: own.filter(one => !one.mid && resembles(one)).sort((a, b) => rank(a) - rank(b)), isSure: false };
+}

@@ -1,0 +1,95 @@
+/*
+ * The pivot menu of a message: releasing or deleting it, or why that cannot be done. Opening it asks no gateway.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { applianceName, blocked } from '../live/cluster';
+import { useReply } from '../live/reply';
+import { Popup } from '../show/controls';
+import { Foreign, plain } from '../show/foreign';
+import { address, go } from '../show/route';
+import { mayCall } from '../wire/session';
+import type { StoredRecord } from '../wire/types';
+import { t, word } from '../words/words';
+import { acts, messageName, type RecordAct } from './held_act';
+import { hasLeftQuarantine, holdsOf, isSame } from './held_match';
+import { Item } from './menu_item';
+import { MenuButton, pivot } from './observable';
+
+export function MessageButton({ of }: { of: StoredRecord }) {
+  return of.record.mid ? <MenuButton name={messageName(of.record)} about={{ message: of }} /> : null;
+}
+
+interface ActionsProps {
+  of: StoredRecord;
+  next: (chosen: RecordAct) => void;
+}
+
+function Actions({ of, next }: ActionsProps) {
+  const { record } = of;
+  const access = useReply('appliance.access', {});
+  const entry = access.value?.entries?.find(one => one.rest && isSame(one.serial, record.serial));
+  const holds = holdsOf(of);
+  const why =
+    (holds.length === 0 && t(hasLeftQuarantine(of) ? 'held_no_longer' : 'held_never')) ||
+    (!mayCall('quarantine.release') && t('held_needs_role')) ||
+    blocked.value ||
+    (!access.value && (access.error?.message ?? '…'));
+  if (why || !entry) {
+    return <p>{why || t('held_no_rest', { appliance: applianceName(record.serial) })}</p>;
+  }
+  const items = holds.map(hold =>
+    hold.quarantine ? (
+      acts.map(act => (
+        <Item
+          icon={act === 'release' ? 'check' : 'stop'}
+          act={() => next({ act, record, hold, appliance: entry.name })}
+        >
+          {word('remedy', act)}: {plain(hold.quarantine, 64)} …
+        </Item>
+      ))
+    ) : (
+      <>
+        <p>{t('held_where_unknown')}</p>
+        <Item icon="search" act={() => go(address('quarantines', '', { recipient: hold.recipient }))}>
+          {t('held_by_hand')}
+        </Item>
+      </>
+    ),
+  );
+  return <>{items}</>;
+}
+
+export function MessageMenu({ of, anchor, next }: ActionsProps & { anchor: Element }) {
+  const { record } = of;
+  const { message_id, sender, serial, mid } = record;
+  const show = (query: Record<string, string>) => () => go(address('messages', '', query));
+  return (
+    <Popup
+      anchor={anchor}
+      role="dialog"
+      label={t('pivot_of', { value: messageName(record) })}
+      onClose={() => {
+        pivot.value = null;
+      }}
+    >
+      <div class="t">
+        <b>{messageName(record)}</b>
+        <div class="dim">
+          <Foreign text={record.subject} max={120} />
+        </div>
+      </div>
+      <Item icon="mail" act={show(message_id ? { message_id } : { mid: String(mid), serial })}>
+        {t(message_id ? 'show_same_id' : 'show_messages')}
+      </Item>
+      {sender?.includes('@') && (
+        <Item act={show({ sender, disposition: 'quarantined' })}>{t('show_held_of_sender')}</Item>
+      )}
+      <hr />
+      <h3>{t('gateways')}</h3>
+      <div class="acts">
+        <Actions of={of} next={next} />
+      </div>
+    </Popup>
+  );
+}
