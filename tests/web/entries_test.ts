@@ -5,7 +5,8 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { stage } from './harness';
+import { until } from './browser';
+import { atRest, stage } from './harness';
 
 test('an appliance is added only after its host key was shown, and is then checked, accepted and removed', async () => {
   await stage.visit({ at: 'cloud' }, async page => {
@@ -71,5 +72,49 @@ test('a registration through the appliance needs a confirmation, and says that i
     await page.getByLabel('The appliance shows that it is registered').check();
     await register.click();
     await page.getByText('recorded, not verified', { exact: true }).waitFor();
+  });
+});
+
+test('changing an appliance warns of another host key, and going back keeps what was typed', async () => {
+  await stage.visit({ at: 'cloud' }, async page => {
+    await page.getByRole('button', { name: 'Actions for esa1' }).click();
+    await page.getByRole('menuitem', { name: 'Change' }).click();
+    await page.getByLabel('User on the appliance').fill('looker');
+    await page.getByRole('button', { name: 'Show its keys' }).click();
+    await page.getByText('not the key that muster has trusted until now (SHA256:first)').waitFor();
+    await page.getByRole('button', { name: 'Back' }).click();
+    assert.equal(await page.getByLabel('User on the appliance').inputValue(), 'looker');
+
+    Object.assign(stage.mock.world.entries[0] ?? {}, { host_key: 'SHA256:shown' });
+    await page.reload();
+    await page.getByRole('button', { name: 'Actions for esa1' }).click();
+    await page.getByRole('menuitem', { name: 'Change' }).click();
+    await page.getByRole('button', { name: 'Show its keys' }).click();
+    await page.getByText('unchanged', { exact: true }).waitFor();
+    assert.equal(await page.getByText('not the key').count(), 0);
+  });
+});
+
+test('a refusal comes into sight below a form that is longer than the window', async () => {
+  await stage.visit({ at: 'cloud', height: 400 }, async page => {
+    await page.getByRole('button', { name: 'Actions for esa1' }).click();
+    await page.getByRole('menuitem', { name: 'Change' }).click();
+    stage.mock.world.faults.lacks = /appliance.identify/;
+    await page.getByLabel('Serial number').press('Enter');
+    const refusal = page.getByText('there is no method');
+    await until('it is in sight', async () => ((await refusal.boundingBox())?.y ?? 400) < 380);
+  });
+});
+
+test('an appliance that was added already is refused before it is contacted', async () => {
+  await stage.visit({ at: 'cloud' }, async page => {
+    await page.getByRole('button', { name: 'Add an appliance' }).click();
+    await page.getByLabel('Name', { exact: true }).fill('other');
+    await page.getByLabel('Serial number').fill('564d0a1b2c3d-0001');
+    await page.getByLabel('SSH address').fill('esa1.corp.test');
+    await page.keyboard.press('Enter');
+    await page.getByText('esa1 was already added').waitFor();
+    await atRest(page);
+    assert.deepEqual(stage.calls('appliance.identify'), []);
   });
 });

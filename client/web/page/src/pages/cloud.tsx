@@ -142,7 +142,7 @@ function EnableStep({ registration, enabled }: { registration: Registration; ena
   return (
     <Step n={1} place="now" title={t('step_enable')}>
       <p class="dim">{t('step_enable_about')}</p>
-      <div class="narrow gap">{fields}</div>
+      <div class="narrow gap grid tighter">{fields}</div>
       <p class="gap">
         <Button kind="primary" does="registration.enable" onPress={save}>
           {t('enable')}

@@ -4,15 +4,18 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { useState } from 'preact/hooks';
+import { isSame } from '../casebook/held_match';
+import { appliances } from '../live/cluster';
 import { useReply } from '../live/reply';
-import { Button, Dialog, Field, Menu } from '../show/controls';
+import { Button, Dialog, Field, Menu, Problem } from '../show/controls';
 import { Foreign, plain } from '../show/foreign';
-import { attempt, tell } from '../show/notice';
+import { attempt, notice, tell } from '../show/notice';
 import { call } from '../wire/call';
 import { mayCall } from '../wire/session';
 import type { Entry, EntryPins } from '../wire/types';
 import { t, word } from '../words/words';
 import { Failed } from './freshness';
+import { Command } from './members';
 
 const DETAIL_MAX = 240;
 
@@ -63,17 +66,23 @@ function Tick({ name, value, onValue }: { name: string; value: boolean; onValue:
   );
 }
 
-function Pin({ name, pin }: { name: string; pin: string | undefined }) {
+/* `pinned` is the key that muster has trusted until now. */
+function Pin({ name, pin, pinned }: { name: string; pin: string | undefined; pinned: string | undefined }) {
   return pin ? (
     <div>
-      <b>{name}</b>
+      <b>{name}</b> {pin === pinned && <span class="tag">{t('pin_same')}</span>}
       <p class="mono said">{pin}</p>
+      {pinned && pin !== pinned && (
+        <p class="danger said" role="alert">
+          {t('pin_differs', { pinned })}
+        </p>
+      )}
     </div>
   ) : null;
 }
 
 /* First the addresses, then the keys that they show: these are pinned only after the person has seen them. */
-function Add({ old, onClose }: { old: Entry | undefined; onClose: () => void }) {
+function Add({ old, all, onClose }: { old: Entry | undefined; all: Entry[]; onClose: () => void }) {
   const [user = 'muster', address = ''] = old?.ssh?.split('@') ?? [];
   const [texts, setTexts] = useState({
     name: old?.name ?? '',
@@ -97,19 +106,22 @@ function Add({ old, onClose }: { old: Entry | undefined; onClose: () => void }) 
     onValue: (value: string) => setTexts(before => ({ ...before, [key]: value.trim() })),
     maxLength: key === 'ssh' || key === 'machine' || key === 'rest_url' ? 256 : 64,
   });
+  const twin = all.find(one => one.name !== old?.name && (one.name === texts.name || isSame(one.serial, texts.serial)));
+  const taken = twin && t('entry_taken', { name: plain(twin.name), serial: plain(twin.serial) });
   if (pins) {
     return (
       <Dialog
         key="pin"
         title={t('pin_title')}
         about={t('pin_about')}
+        foot={<Button onPress={() => setPins(null)}>{t('pin_back')}</Button>}
         ok={t('pin_ok')}
         does="appliance.add"
         onOk={() => call('appliance.add', { ...params, ...pins, password: hasRest ? password : '' })}
         onClose={onClose}
       >
-        <Pin name={t('pin_host_key')} pin={pins.host_key} />
-        <Pin name={t('pin_certificate')} pin={pins.certificate} />
+        <Pin name={t('pin_host_key')} pin={pins.host_key} pinned={old?.host_key} />
+        <Pin name={t('pin_certificate')} pin={pins.certificate} pinned={old?.certificate} />
         {params.rest_ca && <p>{t('pin_ca')}</p>}
       </Dialog>
     );
@@ -122,11 +134,19 @@ function Add({ old, onClose }: { old: Entry | undefined; onClose: () => void }) 
       ok={t('show_host_key')}
       stays
       does="appliance.identify"
+      off={taken ?? false}
       onOk={async () => setPins(await call('appliance.identify', params, { reads: true }))}
       onClose={onClose}
     >
       {!old && <Field name={t('name')} {...field('name')} required />}
-      <Field name={t('serial_number')} {...field('serial')} class="mono" required />
+      <Field
+        name={t('serial_number')}
+        {...field('serial')}
+        class="mono"
+        offers={appliances.value.map(one => one.serial)}
+        required
+      />
+      {taken && <Problem text={taken} />}
       <Field name={t('ssh_address')} {...field('ssh')} class="mono" required={!hasRest} />
       <Field name={t('ssh_user')} {...field('ssh_user')} required />
       <Field name={t('rest_url')} {...field('rest_url')} class="mono" help={t('rest_url_about')} />
@@ -139,6 +159,7 @@ function Add({ old, onClose }: { old: Entry | undefined; onClose: () => void }) 
             autocomplete="new-password"
             value={password}
             onValue={setPassword}
+            help={old?.rest && t('rest_password_again')}
             maxLength={512}
             required
           />
@@ -150,7 +171,7 @@ function Add({ old, onClose }: { old: Entry | undefined; onClose: () => void }) 
         </>
       )}
       <Field name={t('entry_machine')} {...field('machine')} help={t('entry_machine_about')} />
-      <Tick name={t('allow_sha1')} value={sha1} onValue={setSha1} />
+      {texts.ssh && <Tick name={t('allow_sha1')} value={sha1} onValue={setSha1} />}
       {old?.ssh && <Tick name={t('new_ssh_key')} value={newKey} onValue={setNewKey} />}
     </Dialog>
   );
@@ -177,10 +198,10 @@ type Asked =
   | { what: 'accept' | 'remove'; entry: Entry }
   | { what: 'checked'; entry: Entry; transcript?: string; rest_serial_seen?: boolean };
 
-function Question({ asked, onClose }: { asked: Asked; onClose: () => void }) {
+function Question({ asked, all, onClose }: { asked: Asked; all: Entry[]; onClose: () => void }) {
   switch (asked.what) {
     case 'add':
-      return <Add old={asked.entry} onClose={onClose} />;
+      return <Add old={asked.entry} all={all} onClose={onClose} />;
     case 'accept':
       return <Accept entry={asked.entry} onClose={onClose} />;
     case 'remove':
@@ -193,13 +214,15 @@ function Question({ asked, onClose }: { asked: Asked; onClose: () => void }) {
           does="appliance.remove"
           onOk={() => call('appliance.remove', { name: asked.entry.name })}
           onClose={onClose}
-        />
+        >
+          {asked.entry.rest && <p>{t('remove_entry_rest')}</p>}
+        </Dialog>
       );
     case 'checked':
       return (
         <Dialog title={plain(asked.entry.name)} ok={t('close')} only onOk={() => undefined} onClose={onClose}>
           <div>
-            <Sight entry={asked.entry} />
+            {t('registration')}: <Sight entry={asked.entry} />
           </div>
           {asked.entry.rest && (
             <div>
@@ -225,6 +248,7 @@ function Actions({ entry, ask }: { entry: Entry; ask: (asked: Asked) => void }) 
     attempt(async () => {
       tell({ text: t('looking_at', { name: plain(entry.name) }) });
       ask({ what: 'checked', ...(await call('appliance.check', { name: entry.name })) });
+      notice.value = null;
     });
   const acceptable = entry.registration && !isUnregistered(entry) && entry.registration !== 'unchecked';
   return (
@@ -233,8 +257,8 @@ function Actions({ entry, ask }: { entry: Entry; ask: (asked: Asked) => void }) 
       label={t('actions_for', { name: plain(entry.name) })}
       choices={[
         { name: t('check'), act: check },
-        { name: t('change'), act: () => ask({ what: 'add', entry }) },
-        ...(acceptable ? [{ name: t('accept_sight'), act: () => ask({ what: 'accept', entry }) }] : []),
+        { name: `${t('change')} …`, act: () => ask({ what: 'add', entry }) },
+        ...(acceptable ? [{ name: `${t('accept_sight')} …`, act: () => ask({ what: 'accept', entry }) }] : []),
         { name: <span class="danger">{t('remove_menu')}</span>, act: () => ask({ what: 'remove', entry }) },
       ]}
     />
@@ -267,7 +291,10 @@ export function Entries() {
               {entries.map(entry => (
                 <tr key={entry.name}>
                   <td>
-                    <Foreign text={entry.name} />
+                    <Foreign text={entry.name} />{' '}
+                    <span class="dim mono">
+                      <Foreign text={entry.serial} />
+                    </span>
                     <div class="dim mono">
                       <Foreign text={entry.ssh ?? entry.rest_url} />
                     </div>
@@ -289,7 +316,7 @@ export function Entries() {
         <details class="gap" open={entries.some(entry => entry.registration === 'unchecked' || entry.stopped)}>
           <summary>{t('ssh_key')}</summary>
           <p class="dim">{t('ssh_key_about')}</p>
-          <p class="mono said">{reply.value.public_key}</p>
+          <Command text={reply.value.public_key} />
         </details>
       )}
       <p class="gap">
@@ -297,7 +324,7 @@ export function Entries() {
           {t('add_entry')}
         </Button>
       </p>
-      {asked && <Question asked={asked} onClose={() => ask(null)} />}
+      {asked && <Question asked={asked} all={entries} onClose={() => ask(null)} />}
     </div>
   );
 }
