@@ -5,6 +5,7 @@
  */
 #include "term.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "protocol/pivot.h"
@@ -22,9 +23,17 @@ static const struct term_form {
 } forms[] = {
     {"email", TERM_SENDERS, "^", "$", "@-_=", ".+"},
     {"domain", TERM_SENDERS, "@", "$", "-_", "."},
-    {"url", TERM_URLS, "(^|" URL_EDGE ")", "($|" URL_EDGE ")", "@-_=:/%&~!;", ".+?#$(),"},
+    {"url", TERM_URLS, "(^|" URL_EDGE ")", "($|" URL_EDGE ")", "@-_=:/%~!;", ".?#$(),"},
 };
 #define FORM_COUNT (sizeof forms / sizeof forms[0])
+
+/* Of URLs. Their one form has these characters decoded, and the HTML of a mail need not. */
+static const struct spelling {
+    char character;
+    const char *text;
+} spellings[] = {{'&', "&(amp;)?"}, {'+', "([+]|&[#]43;)"}};
+#define SPELLING_COUNT (sizeof spellings / sizeof spellings[0])
+#define PIECE_SIZE 16
 
 static bool is_type(struct slice type, const char *name)
 {
@@ -102,27 +111,36 @@ static const char *find_root_slash(struct slice url)
     return slash != NULL && (slash + 1 == end || is_one_of(slash[1], "?#")) ? slash : NULL;
 }
 
+/* What stands for `c` in a term. False if nothing may. */
+static bool spell(const struct term_form *form, char c, char out[PIECE_SIZE])
+{
+    for (size_t i = 0; i < SPELLING_COUNT; i++) {
+        if (spellings[i].character == c && strcmp(form->dictionary, TERM_URLS) == 0) {
+            (void)snprintf(out, PIECE_SIZE, "%s", spellings[i].text);
+            return true;
+        }
+    }
+    const bool is_plain = is_letter_or_digit(c) || is_one_of(c, form->plain);
+    (void)snprintf(out, PIECE_SIZE, is_plain ? "%c" : "[%c]", c);
+    return is_plain || is_one_of(c, form->special);
+}
+
 static struct status write_text(const struct term_form *form, struct term *term)
 {
     const struct slice value = term->observable.value;
     const char *bytes = value.data;
     const char *root_slash = find_root_slash(value);
-    /* The longest character and the suffix must still fit. */
-    const char *last = term->text + TERM_SIZE_MAX - strlen("[.]") - strlen(form->suffix);
+    const char *end = term->text + TERM_SIZE_MAX - strlen(form->suffix);
     char *at = stpcpy(term->text, form->prefix);
     for (size_t i = 0; i < value.size; i++) {
-        if (at > last) {
-            return fail(STATUS_INVALID, "the value is too long to be listed");
-        }
-        if (&bytes[i] == root_slash) {
-            at = stpcpy(at, "/?");
-        } else if (is_letter_or_digit(bytes[i]) || is_one_of(bytes[i], form->plain)) {
-            *at++ = bytes[i];
-        } else if (is_one_of(bytes[i], form->special)) {
-            at = stpcpy(at, (const char[]){'[', bytes[i], ']', '\0'});
-        } else {
+        char piece[PIECE_SIZE] = "/?";
+        if (&bytes[i] != root_slash && !spell(form, bytes[i], piece)) {
             return refuse_character(bytes[i]);
         }
+        if (strlen(piece) > (size_t)(end - at)) {
+            return fail(STATUS_INVALID, "the value is too long to be listed");
+        }
+        at = stpcpy(at, piece);
     }
     (void)stpcpy(at, form->suffix);
     return OK;
@@ -145,6 +163,18 @@ struct status term_make(struct slice type, struct slice value, struct arena *are
     return failed(status) ? status : write_text(form, out);
 }
 
+/* NULL if `text` begins with none. */
+static const struct spelling *find_spelling(struct slice text)
+{
+    for (size_t i = 0; i < SPELLING_COUNT; i++) {
+        const struct slice own = slice_of(spellings[i].text);
+        if (text.size >= own.size && memcmp(text.data, own.data, own.size) == 0) {
+            return &spellings[i];
+        }
+    }
+    return NULL;
+}
+
 static bool read_form(const struct term_form *form, struct slice text, struct arena *arena,
                       struct term *out)
 {
@@ -156,7 +186,11 @@ static bool read_form(const struct term_form *form, struct slice text, struct ar
     }
     for (size_t i = strlen(form->prefix); i + strlen(form->suffix) < text.size; i++) {
         const bool is_root_mark = bytes[i] == '?' && bytes[i - 1] != '[';
-        if (bytes[i] != '[' && bytes[i] != ']' && !is_root_mark) {
+        const struct spelling *spelling = find_spelling((struct slice){bytes + i, text.size - i});
+        if (spelling != NULL) {
+            value[size++] = spelling->character;
+            i += strlen(spelling->text) - 1;
+        } else if (bytes[i] != '[' && bytes[i] != ']' && !is_root_mark) {
             value[size++] = bytes[i];
         }
     }

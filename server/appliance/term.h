@@ -10,6 +10,8 @@
  * period of an address, and elsewhere that a bare period matches any character: "[.]" is a period
  * for a regular expression, and matches no address for a gateway that reads it literally.
  *
+ * In a URL, "&" and "+" also match "&amp;" and "&#43;": the same link, as a mail's HTML has it.
+ *
  * Unlisting makes the term again, so its form can never change.
  *
  * SPDX-License-Identifier: Apache-2.0
