@@ -4,6 +4,7 @@ at each step. The truth is what the simulators received and hold.
 
 SPDX-License-Identifier: Apache-2.0
 """
+import contextlib
 import json
 import os
 import re
@@ -31,6 +32,8 @@ LISTED = [
     ("domain", "bücher.example", ["a@xn--bcher-kva.example"]),
     ("url", "http://evil.example", ["http://evil.example", "http://evil.example/"]),
     ("url", "http://evil.example?a=/", ["http://evil.example?a=/", "http://evil.example/?a=/"]),
+    ("url", "http://evil.example/a&#43;b?c&amp;d",
+     ["http://evil.example/a+b?c&d", "http://evil.example/a&#43;b?c&amp;d"]),
     ("url", "https://evil.example:8/a.b/(C)+$?d=1,2&e=%2F#f~!;@",
      ["https://evil.example:8/a.b/(C)+$?d=1,2&e=%2F#f~!;@"]),
 ]
@@ -247,18 +250,22 @@ class Test:
         self.one.state(rest_fault="")
 
     def kill_leader_at(self, step: str, method: str, params: dict) -> dict:
-        """`step` is a fault point of the leader, or a place where the standalone gateway waits. Gives the action."""
+        """`step` is a fault point of the leader, or places where the standalone gateway waits, one after the other.
+        Gives the action."""
         leader = self.cluster.leader()
         assert isinstance(leader, Mortal)
         process, is_held = leader.process, " " in step
         if is_held:
-            self.alone.state(hold_at=step, held=0)
+            self.alone.state(hold_at=step.split(", ")[0], held=0)
         else:
             leader.arm(step)
         with ThreadPoolExecutor(1) as pool:
-            asked = pool.submit(leader.call_once, method, {**params, "reason": step}, 60)
+            asked = pool.submit(leader.call_once, method, {**params, "reason": f"{method} {step}"}, 60)
             if is_held:
                 wait_for(f"the gateway is {step}", lambda: self.alone.state()["held"])
+                for place in step.split(", ")[1:]:
+                    self.alone.state(hold_at=place, held=0)
+                    wait_for(f"the gateway is {place}", lambda: self.alone.state()["held"])
                 leader.kill()
                 self.alone.state(hold_at="")
             check(asked.exception() is not None, f"a leader that died {step} has answered")
@@ -268,7 +275,7 @@ class Test:
 
         def settled() -> dict | None:
             action = self.cluster.call("pivot.actions")["actions"][0]
-            return action if action["reason"] == step and action["state"] != "asked" else None
+            return action if action["reason"] == f"{method} {step}" and action["state"] != "asked" else None
         return wait_for(f"the next leader has settled the action of {step}", settled, 60)
 
     def leader_stops(self) -> None:
@@ -291,32 +298,49 @@ class Test:
     def newest(self, count: int) -> list[tuple[str, str]]:
         return [(one["reason"], one["state"]) for one in self.cluster.call("pivot.actions")["actions"][:count]]
 
+    def finish_work(self) -> None:
+        """Work at a gateway is done in order: a repeated release would come before this."""
+        self.cluster.call("dictionary.remove", {"observable": {"type": "domain", "value": "x.example"},
+                                                "reason": "why"})
+
+    def leader_dies_before_the_intent(self) -> None:
+        leader, mid = self.cluster.leader(), self.quarantine_one()
+        assert isinstance(leader, Mortal)
+        leader.arm("call.propose")
+        with contextlib.suppress(*PASSING):
+            leader.call_once("quarantine.release", {**self.picked(mid), "reason": "never stored"}, 60)
+        wait_for("the leader is dead", lambda: not leader.is_running())
+        self.cluster.check_alive()
+        self.finish_work()
+        check("never stored" not in dict(self.newest(2)), "an action that was not proposed is stored")
+        check_equal("what was sent without an intent", self.held(), ([], [], []))
+
     def leader_dies(self) -> None:
         steps = ["call.applied", "action.send", "before POST", "after POST", "action.answered"]
-        for i, step in enumerate(steps):
-            observable = {"type": "email", "value": f"n{i}@evil.example"}
-            action = self.kill_leader_at(step, "dictionary.add", {"observable": observable})
-            check_equal(f"a listing, killed at {step}: {action}", action["state"], "done")
+        listings = [("add", step, f"n{i}@evil.example") for i, step in enumerate([*steps, "after POST, after GET"])]
+        for verb, step, value in [*listings, ("remove", "after DELETE", "n0@evil.example")]:
+            action = self.kill_leader_at(step, f"dictionary.{verb}", {"observable": {"type": "email", "value": value}})
+            check_equal(f"{verb}, killed at {step}: {action}", action["state"], "done")
             with open(self.shared, encoding="utf-8") as file:
                 for terms in (json.load(file)[SENDERS], self.alone.state()["dictionaries"]["machine"][SENDERS]):
-                    check(any(re.search(term, observable["value"]) for term in terms), f"{step}: {terms}")
-        for step in steps:
+                    check(any(re.search(term, value) for term in terms) == (verb == "add"), f"{step}: {terms}")
+        for verb, step in [*(("release", step) for step in steps), ("delete", "after DELETE")]:
             mid = self.quarantine_one()
-            action = self.kill_leader_at(step, "quarantine.release", self.picked(mid))
-            check_equal(f"a release, killed at {step}", action["state"], "unknown")
-            # Work at a gateway is done in order: a repeated release would come before this.
-            self.cluster.call("dictionary.remove", {"observable": {"type": "domain", "value": "x.example"},
-                                                    "reason": "why"})
+            action = self.kill_leader_at(step, f"quarantine.{verb}", self.picked(mid))
+            check_equal(f"{verb}, killed at {step}", action["state"], "unknown")
+            self.finish_work()
             is_sent = step not in steps[:2]
-            wait_for("the gateway has finished", lambda: self.held()[0] == [mid] * is_sent)
-            check_equal(f"what was sent, killed at {step}", self.held()[2], [RELEASE] * is_sent)
+            wait_for("the gateway has finished", lambda: self.held()[verb == "delete"] == [mid] * is_sent)
+            check_equal(f"what was sent, killed at {step}", self.held()[2],
+                        [DELETE if verb == "delete" else RELEASE] * is_sent)
 
 
 def main() -> None:
     with World("remedy") as world:
         test = Test(world)
         for step in (test.add_gateways, test.terms_match_only_their_value, test.refusals, test.listing,
-                     test.late_member, test.quarantines, test.leader_stops, test.leader_dies):
+                     test.late_member, test.quarantines, test.leader_stops, test.leader_dies_before_the_intent,
+                     test.leader_dies):
             print(step.__name__, flush=True)
             step()
 
