@@ -313,6 +313,7 @@ class Test:
         self.second.state(serial=self.second.serial, fault="numbered")
         contains(self.join("--check"), "it asked a question")
         contains(self.join(), "[appliance_unseen]", "esa-d", "it asked a question")
+        contains(self.join("--unchecked", " "), "[appliance_unseen]")
         self.join("--unchecked", "seen in its page", expect=0)
         self.cluster.wait_member(self.d)
         contains(self.a.muster("audit", "list", "--method", "member_admit"),
