@@ -281,10 +281,14 @@ static void act(struct call *call, enum remedy_kind kind)
         !action_request_begin(call, state->params.reason, state->params.request_id)) {
         return;
     }
+    const struct slice quarantine = state->params.search.quarantine;
     state->kind = kind;
     if (state->params.search.appliance.size == 0) {
         call_fail_unchanged(call,
                             fail(STATUS_INVALID, "name the appliance that holds the message"));
+    } else if (quarantine.size > 0 && memchr(quarantine.data, ',', quarantine.size) != NULL) {
+        /* The search may take it as a list, but the action would not. */
+        call_fail_unchanged(call, fail(STATUS_INVALID, "name one quarantine"));
     } else {
         begin_search(call, &state->params.search, pick_message);
     }

@@ -12,7 +12,7 @@ import string
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from muster_cluster import PASSING, Cluster, World
+from muster_cluster import PASSING, Cluster, Node, World
 from muster_fault import Mortal
 from muster_ledger import record
 from muster_rpc import RpcError
@@ -221,6 +221,8 @@ class Test:
         self.generation = shown["generation"]
         check(not self.told("quarantine", "search", "spam").get("messages"), "spam is another quarantine")
         self.node.muster("quarantine", "release", "Policy", "alone", str(1000 + mid), *ACT, expect=EXIT_REFUSED)
+        contains(self.node.muster("quarantine", "release", "Policy,Virus", "alone", str(mid), *ACT, expect=EXIT_USAGE),
+                 "one quarantine")
         params = {**self.picked(mid), "reason": "why", "request_id": os.urandom(16)}
         answers = [self.node.call("quarantine.release", params, 60) for _ in range(2)]
         check(answers[0] == answers[1] and answers[0]["state"] == "done", f"the same request twice: {answers}")
@@ -295,6 +297,29 @@ class Test:
         wait_for("both are settled", lambda: self.newest(2) == [("second", "done"), ("first", "unknown")], 60)
         check_equal("releases", self.held()[2].count(RELEASE), 1)
 
+    def hand_over(self, heir: Node) -> None:
+        def leads() -> bool:
+            self.cluster.leader().muster("cluster", "transfer", heir.name)
+            return self.cluster.leader() is heir
+        wait_for(f"{heir.name} leads", leads, 60, (*PASSING, Failure))
+
+    def leader_hands_over(self) -> None:
+        """It has read the dictionary. If it went on, it could list a term that the next leader has unlisted."""
+        former = self.cluster.leader()
+        self.alone.state(hold_at="after GET", held=0, requests=[])
+        with ThreadPoolExecutor(1) as pool:
+            pool.submit(former.call_once, "dictionary.add",
+                        {"observable": {"type": "domain", "value": "former.example"}, "reason": "former"}, 60)
+            wait_for("the dictionary is read", lambda: self.alone.state()["held"])
+            self.hand_over(self.cluster.followers()[0])
+            wait_for("the next leader has called", lambda: self.alone.state()["held"] > 1)
+            self.alone.state(hold_at="")
+        wait_for("the listing is done", lambda: self.newest(1) == [("former", "done")], 60)
+        # This visit waits for any that the former leader still has under way.
+        self.hand_over(former)
+        former.muster("dictionary", "show", "alone")
+        check_equal("changes at the gateway", len(self.held()[2]), 1)
+
     def newest(self, count: int) -> list[tuple[str, str]]:
         return [(one["reason"], one["state"]) for one in self.cluster.call("pivot.actions")["actions"][:count]]
 
@@ -339,8 +364,8 @@ def main() -> None:
     with World("remedy") as world:
         test = Test(world)
         for step in (test.add_gateways, test.terms_match_only_their_value, test.refusals, test.listing,
-                     test.late_member, test.quarantines, test.leader_stops, test.leader_dies_before_the_intent,
-                     test.leader_dies):
+                     test.late_member, test.quarantines, test.leader_stops, test.leader_hands_over,
+                     test.leader_dies_before_the_intent, test.leader_dies):
             print(step.__name__, flush=True)
             step()
 
