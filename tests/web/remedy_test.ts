@@ -85,3 +85,17 @@ test('nothing is offered without REST access, or to a viewer', async () => {
     });
   }
 });
+
+test('a sender is listed from the report of senders', async () => {
+  await stage.visit({ at: 'reports/senders?by=sender', who: 'analyst', state: 'gateways' }, async page => {
+    const row = page.locator('main tbody tr').first();
+    const value = await row.locator('.val').innerText();
+    await row.getByRole('button', { name: `Pivot menu for ${value}` }).click();
+    await page.getByRole('button', { name: 'List this sender …', exact: true }).click();
+    await page.getByLabel('Reason').fill('the most threats');
+    await page.keyboard.press('Enter');
+    await page.getByText('Not known to be listed on all gateways').waitFor();
+    const listed = stage.calls('dictionary.add').map(({ observable }) => observable);
+    assert.deepEqual(listed, [{ type: 'email', value }]);
+  });
+});

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 import { useState } from 'preact/hooks';
-import { Obs, VerdictMark } from '../casebook/observable';
+import { Obs, PivotButton, VerdictMark } from '../casebook/observable';
 import { quotaUntil } from '../casebook/verdicts';
 import { applianceName, appliances, byName, cluster, has } from '../live/cluster';
 import { type Reply, read, useAnswer, useReply } from '../live/reply';
@@ -66,6 +66,9 @@ function TopRow({ kind, one, view, verdicts }: { kind: TopKind; one: TopValue; v
             <span class="val">
               <Foreign text={one.label || one.value} />
             </span>
+            {(kind === 'sender' || kind === 'recipient') && one.value.includes('@') && (
+              <PivotButton of={{ type: kind === 'sender' ? 'email' : kind, value: one.value }} />
+            )}
           </span>
         )}
       </td>
