@@ -45,11 +45,10 @@ enum basis {
 
 struct ranking {
     struct selection *selection;
-    const uint64_t *set;
-    uint64_t kind;
-    size_t limit;
-    /* For counting one value. */
-    uint64_t *scratch;
+    struct top_question asked;
+    /* Those of `asked.within` that have the value counted last. */
+    uint64_t *members;
+    uint64_t member_count;
     enum basis basis;
     bool has_wider_summary;
     /* The counts are excesses. */
@@ -140,10 +139,10 @@ static void add_segment(struct ranking *ranking, struct txn *txn, const uint64_t
 static void find_bounds(struct ranking *ranking)
 {
     struct selection *selection = ranking->selection;
-    struct summary summary = {.kind = ranking->kind};
+    struct summary summary = {.kind = ranking->asked.kind};
     struct selection_read read;
     for (size_t i = selection->segment_count; i-- > 0;) {
-        const uint64_t *wanted = ranking->set + i * SEGMENT_WORDS;
+        const uint64_t *wanted = ranking->asked.set + i * SEGMENT_WORDS;
         if (bits_count(wanted, SEGMENT_WORDS) > 0 && selection_read_begin(selection, &read)) {
             summary.first = selection->segments[i].first;
             add_segment(ranking, &read.txn, wanted, &summary);
@@ -175,7 +174,11 @@ static void insert_row(struct ranking *ranking, struct top_values *list, struct 
         ranking->selection->status = fail(STATUS_NO_MEMORY, "count messages");
         return;
     }
-    list->count += list->count < ranking->limit;
+    if (ranking->asked.describe != NULL) {
+        row.details = ranking->asked.describe(ranking->asked.context, row, ranking->members,
+                                              ranking->member_count);
+    }
+    list->count += list->count < ranking->asked.limit;
     size_t at = list->count - 1;
     for (; at > 0 && ranks_before(row, list->items[at - 1]); at--) {
         list->items[at] = list->items[at - 1];
@@ -185,8 +188,13 @@ static void insert_row(struct ranking *ranking, struct top_values *list, struct 
 
 static uint64_t count_value(struct ranking *ranking, struct slice value)
 {
-    const struct index_key key = {.kind = ranking->kind, .value = value};
-    return selection_narrow(ranking->selection, ranking->set, &key, ranking->scratch);
+    const struct index_key key = {.kind = ranking->asked.kind, .value = value};
+    const struct top_question *asked = &ranking->asked;
+    ranking->member_count =
+        selection_narrow(ranking->selection, asked->within, &key, ranking->members);
+    return asked->within == asked->set
+               ? ranking->member_count
+               : selection_count_both(ranking->selection, ranking->members, asked->set);
 }
 
 static bool is_listed(const struct top_values *list, struct slice value)
@@ -206,15 +214,15 @@ static bool count_candidates(struct ranking *ranking, struct top_values *list)
     for (size_t i = 0; i < ranking->bounds.count && !failed(selection->status); i++) {
         const struct value_entry *entry = &ranking->bounds.entries[i];
         struct top_value row = {.value = entry->value, .count = ranking->floor_sum + entry->count};
-        if (!enters(list, ranking->limit, row)) {
+        if (!enters(list, ranking->asked.limit, row)) {
             return true;
         }
-        if (i >= ranking->limit &&
-            (i >= ranking->limit + EXTRA_COUNTS_MAX || !selection_has_time(selection))) {
+        if (i >= ranking->asked.limit &&
+            (i >= ranking->asked.limit + EXTRA_COUNTS_MAX || !selection_has_time(selection))) {
             return false;
         }
         row.count = is_listed(list, row.value) ? 0 : count_value(ranking, row.value);
-        if (enters(list, ranking->limit, row)) {
+        if (enters(list, ranking->asked.limit, row)) {
             insert_row(ranking, list, row);
         }
     }
@@ -229,23 +237,22 @@ static void rank(struct ranking *ranking, enum basis basis, struct top_values *l
     ranking->is_partial = false;
     find_bounds(ranking);
     bool is_counted = count_candidates(ranking, list);
-    bool is_above_floors =
-        list->count == ranking->limit && list->items[list->count - 1].count > ranking->floor_sum;
+    bool is_above_floors = list->count == ranking->asked.limit &&
+                           list->items[list->count - 1].count > ranking->floor_sum;
     list->is_exact =
         is_counted && !ranking->is_partial && (ranking->floor_sum == 0 || is_above_floors);
     value_table_release(&ranking->bounds);
 }
 
-struct top_values selection_top(struct selection *selection, const uint64_t *set, uint64_t kind,
-                                size_t limit)
+struct top_values selection_top(struct selection *selection, struct top_question question)
 {
+    question.within = question.within != NULL ? question.within : question.set;
     struct ranking ranking = {.selection = selection,
-                              .set = set,
-                              .kind = kind,
-                              .limit = limit,
-                              .scratch = selection_new_set(selection),
+                              .asked = question,
+                              .members = selection_new_set(selection),
                               .bounds.seed = selection->seed};
-    struct top_values list = {.items = selection_alloc(selection, limit, sizeof *list.items)};
+    struct top_values list = {.items =
+                                  selection_alloc(selection, question.limit, sizeof *list.items)};
     if (list.items == NULL) {
         return list;
     }

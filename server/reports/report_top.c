@@ -13,6 +13,8 @@
 
 /* The sets that a row's numbers are counted in. */
 struct columns {
+    struct report *report;
+    struct selection *selection;
     enum record_key_kind kind;
     const uint64_t *messages;
     const uint64_t *threats;
@@ -20,8 +22,8 @@ struct columns {
     const uint64_t *delivered;
     /* NULL for mail. */
     const uint64_t *blocked;
-    /* Those of `messages` that have the row's value. */
-    uint64_t *row;
+    /* One of the above. */
+    const uint64_t *ranked;
 };
 
 static struct slice find_file_name(const struct message_record *record, struct slice value)
@@ -86,35 +88,47 @@ static struct slice read_label(struct report *report, uint64_t sequence,
     return label;
 }
 
-static void fill_row(struct report *report, struct selection *selection,
-                     const struct columns *columns, struct slice value, struct rpc_top_value *out)
+static uint64_t count_column(const struct columns *columns, const uint64_t *column,
+                             struct top_value row, const uint64_t *members)
 {
-    const struct index_key key = {.kind = columns->kind, .value = value};
-    out->value = arena_copy(&report->arena, value);
-    if (out->value.data == NULL) {
-        report->status = fail(STATUS_NO_MEMORY, "make a report");
-        return;
-    }
-    out->messages = selection_narrow(selection, columns->messages, &key, columns->row);
-    out->threats = selection_count_both(selection, columns->row, columns->threats);
-    if (out->threats > 0) {
-        out->delivered = selection_count_both(selection, columns->row, columns->delivered);
-    }
-    if (columns->blocked != NULL) {
-        out->blocked = selection_count_both(selection, columns->row, columns->blocked);
-    }
-    const struct record_position newest = selection_newest(selection, columns->row);
-    out->last_seen_ms = newest.time_ms;
-    if (report_top_has_labels(columns->kind)) {
-        out->label = read_label(report, newest.sequence, &key);
-    }
+    return column == columns->ranked ? row.count
+                                     : selection_count_both(columns->selection, members, column);
 }
 
-static struct columns select_columns(struct selection *selection, const struct rpc_top_query *asked)
+/* Returns a struct rpc_top_value that lacks its value. */
+static const void *describe_row(void *context, struct top_value row, const uint64_t *members,
+                                uint64_t member_count)
+{
+    const struct columns *columns = context;
+    struct report *report = columns->report;
+    struct rpc_top_value *out = arena_alloc(columns->selection->arena, 1, sizeof *out);
+    if (out == NULL) {
+        report->status = fail(STATUS_NO_MEMORY, "make a report");
+        return NULL;
+    }
+    out->messages = member_count;
+    out->threats = count_column(columns, columns->threats, row, members);
+    if (out->threats > 0) {
+        out->delivered = count_column(columns, columns->delivered, row, members);
+    }
+    if (columns->blocked != NULL) {
+        out->blocked = count_column(columns, columns->blocked, row, members);
+    }
+    const struct record_position newest = selection_newest(columns->selection, members);
+    out->last_seen_ms = newest.time_ms;
+    if (report_top_has_labels(columns->kind) && !failed(report->status)) {
+        out->label = read_label(report, newest.sequence,
+                                &(struct index_key){.kind = columns->kind, .value = row.value});
+    }
+    return out;
+}
+
+static struct columns select_columns(struct report *report, struct selection *selection,
+                                     const struct rpc_top_query *asked)
 {
     const struct report_scope scope = {.serial = asked->serial, .direction = asked->direction};
-    struct columns columns = {.messages = report_messages(selection, &scope),
-                              .row = selection_new_set(selection)};
+    struct columns columns = {
+        .report = report, .selection = selection, .messages = report_messages(selection, &scope)};
     /* The handler has checked the kind. */
     (void)record_key_kind_parse(asked->kind, &columns.kind);
     columns.threats = report_class(selection, &scope, columns.messages, "threat");
@@ -122,6 +136,9 @@ static struct columns select_columns(struct selection *selection, const struct r
     if (slice_equal(asked->direction, slice_of(RECORD_DIRECTION_WEB))) {
         columns.blocked = report_disposition(selection, columns.messages, MESSAGE_DROPPED);
     }
+    columns.ranked = slice_equal(asked->by, slice_of("threats"))   ? columns.threats
+                     : slice_equal(asked->by, slice_of("blocked")) ? columns.blocked
+                                                                   : columns.messages;
     return columns;
 }
 
@@ -137,18 +154,24 @@ void report_top(struct report *report, const struct rpc_top_query *asked, struct
     if (report_archive_top(report, asked, limit, out)) {
         return;
     }
-    memset(rows, 0, limit * sizeof *rows);
     const bool is_outdated = store_keys_outdated(report->store);
     struct arena arena = {0};
     struct selection selection =
         report_selection_begin(report, &arena, asked->from_ms, asked->until_ms - 1);
-    const struct columns columns = select_columns(&selection, asked);
-    const uint64_t *ranked = slice_equal(asked->by, slice_of("threats"))   ? columns.threats
-                             : slice_equal(asked->by, slice_of("blocked")) ? columns.blocked
-                                                                           : columns.messages;
-    const struct top_values top = selection_top(&selection, ranked, columns.kind, limit);
+    struct columns columns = select_columns(report, &selection, asked);
+    const struct top_question question = {.set = columns.ranked,
+                                          .kind = columns.kind,
+                                          .limit = limit,
+                                          .within = columns.messages,
+                                          .describe = describe_row,
+                                          .context = &columns};
+    const struct top_values top = selection_top(&selection, question);
     for (size_t i = 0; i < top.count && !failed(report->status); i++) {
-        fill_row(report, &selection, &columns, top.items[i].value, &rows[i]);
+        rows[i] = *(const struct rpc_top_value *)top.items[i].details;
+        rows[i].value = arena_copy(&report->arena, top.items[i].value);
+        if (rows[i].value.data == NULL) {
+            report->status = fail(STATUS_NO_MEMORY, "make a report");
+        }
     }
     out->values = (struct codec_list){.items = rows, .count = top.count};
     out->exact = top.is_exact && !is_outdated;

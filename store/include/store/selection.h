@@ -79,6 +79,8 @@ uint64_t selection_oldest_ms(struct selection *selection, const struct index_key
 struct top_value {
     struct slice value;
     uint64_t count;
+    /* What `describe` returned. */
+    const void *details;
 };
 
 struct top_values {
@@ -89,10 +91,23 @@ struct top_values {
     bool is_exact;
 };
 
-/* The `limit` values of one kind of key that most messages of the set have; `limit` is not 0.
- * Running out of time is no failure here: the list is then not exact. */
-struct top_values selection_top(struct selection *selection, const uint64_t *set, uint64_t kind,
-                                size_t limit);
+/* For the `limit` values of one kind of key that most messages of the set have; `limit` is not 0. */
+struct top_question {
+    const uint64_t *set;
+    uint64_t kind;
+    size_t limit;
+
+    /* Optional, and spares the caller a second reading of the index. `within` includes the set.
+     * `describe` is called for each value that enters the list, with the members of `within` that
+     * have it and their number. It may call the selection. */
+    const uint64_t *within;
+    const void *(*describe)(void *context, struct top_value row, const uint64_t *members,
+                            uint64_t member_count);
+    void *context;
+};
+
+/* Running out of time is no failure here: the list is then not exact. */
+struct top_values selection_top(struct selection *selection, struct top_question question);
 
 struct top_list {
     const uint64_t *set;

@@ -386,7 +386,8 @@ static void compare_counts(uint64_t since_ms)
     selection_begin(&selection);
     const uint64_t *all = selection_messages(&selection, NULL, 0);
     CHECK_U64(selection_count(&selection, all), counts[VALUES]);
-    const struct top_values top = selection_top(&selection, all, KIND_VALUE, VALUES);
+    const struct top_values top = selection_top(
+        &selection, (struct top_question){.set = all, .kind = KIND_VALUE, .limit = VALUES});
     uint64_t sum = 0;
     for (size_t i = 0; i < top.count; i++) {
         char text[16];

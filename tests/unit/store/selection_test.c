@@ -291,7 +291,9 @@ static void check_top(struct question question)
     struct selection selection;
     struct truth *truth = count_plainly(&question);
     const uint64_t *set = select_messages(&question, &arena, &selection);
-    const struct top_values top = selection_top(&selection, set, question.kind, question.limit);
+    const struct top_values top = selection_top(
+        &selection,
+        (struct top_question){.set = set, .kind = question.kind, .limit = question.limit});
     CHECK_OK(selection.status);
     CHECK_U64(selection_count(&selection, set), truth->messages);
     CHECK_U64(selection_newest(&selection, set).sequence, truth->newest.sequence);
@@ -353,7 +355,8 @@ static void test_without_time(void **state)
     const struct truth *truth = count_plainly(&all);
     const uint64_t *set = select_messages(&all, &arena, &selection);
     selection.has_time = has_no_time;
-    const struct top_values top = selection_top(&selection, set, all.kind, all.limit);
+    const struct top_values top = selection_top(
+        &selection, (struct top_question){.set = set, .kind = all.kind, .limit = all.limit});
     CHECK_OK(selection.status);
     CHECK(!top.is_exact && top.count == all.limit);
     for (size_t i = 0; i < top.count; i++) {
@@ -381,7 +384,8 @@ static void test_prepared_list_needs_no_reading(void **state)
     selection.has_time = NULL;
     selection_prepare_top(&selection, &list, 1);
     selection.has_time = has_no_time;
-    const struct top_values top = selection_top(&selection, list.set, all.kind, all.limit);
+    const struct top_values top = selection_top(
+        &selection, (struct top_question){.set = list.set, .kind = all.kind, .limit = all.limit});
     CHECK_OK(selection.status);
     (void)take_first(count_plainly(&all), &count);
     CHECK(top.is_exact && top.count == 1);
