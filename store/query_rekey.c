@@ -8,13 +8,24 @@
 #include "store/store.h"
 #include "store_state.h"
 
-bool store_keys_outdated(struct store *store)
+static bool is_outdated(struct store *store, uint64_t records_min)
 {
     struct txn txn;
     struct head head;
     flushed_begin(&txn, store, NULL, &head);
-    bool outdated = search_rekey_phase(&txn) < REKEY_CLEARING;
+    bool outdated =
+        search_rekey_phase(&txn) < REKEY_CLEARING && head.export.last_sequence >= records_min;
     return failed(flushed_end(&txn, store)) || outdated;
+}
+
+bool store_keys_outdated(struct store *store)
+{
+    return is_outdated(store, 0);
+}
+
+bool store_records_outdated(struct store *store)
+{
+    return is_outdated(store, 1);
 }
 
 /* The values borrow from a copy of the row in the transaction's arena. */

@@ -255,6 +255,14 @@ static void note_missing(struct cli *cli, const struct rpc_missing *missing)
     all->until_ms = missing->until_ms > all->until_ms ? missing->until_ms : all->until_ms;
 }
 
+static void note_reindexing(struct cli *cli, const struct rpc_freshness *freshness)
+{
+    if (freshness->reindexing && !cli->has_said_reindexing) {
+        (void)fprintf(stderr, "note: " RPC_REINDEXING_TEXT "\n");
+        cli->has_said_reindexing = true;
+    }
+}
+
 int cli_explain_missing(const struct cli *cli, int exit_code)
 {
     char since[OUTPUT_TEXT_SIZE];
@@ -312,6 +320,7 @@ int cli_call(struct cli *cli, enum rpc_method method, const void *params, void *
     }
     if (freshness != NULL) {
         note_missing(cli, &freshness->missing);
+        note_reindexing(cli, freshness);
     }
     int exit_code = 0;
     if (is_done && !output_json(cli, &rpc_done_codec, &done, &exit_code) && done.message.size > 0) {

@@ -265,6 +265,7 @@ static int show_records(struct cli *cli, const struct rpc_records *records)
 static void take_freshness(struct rpc_freshness *all, struct rpc_freshness page)
 {
     page.missing = page.missing.until_ms != 0 ? page.missing : all->missing;
+    page.reindexing = page.reindexing || all->reindexing;
     *all = page;
 }
 

@@ -106,7 +106,9 @@ static void add_to_sums(struct rpc_flow *sums, const struct rpc_flow *part)
     sums->oldest_ms = part->oldest_ms;
     const struct rpc_missing before = sums->freshness.missing;
     const struct rpc_deleted deleted = sums->freshness.deleted;
+    const bool was_reindexing = sums->freshness.reindexing;
     sums->freshness = part->freshness;
+    sums->freshness.reindexing |= was_reindexing;
     rpc_deleted_add(&sums->freshness.deleted, deleted);
     if (before.until_ms != 0) {
         sums->freshness.missing =

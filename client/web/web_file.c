@@ -73,6 +73,12 @@ static bool print_deleted(struct buffer *out, struct rpc_deleted deleted)
     return !rpc_deleted_text(deleted, text) || buffer_print(out, "\"NOTE: %s\"\r\n", text);
 }
 
+/* The last row of a file that was made during an upgrade. False when memory runs out. */
+static bool print_reindexing(struct buffer *out, bool was_reindexing)
+{
+    return !was_reindexing || csv_text(out, slice_of("NOTE: " RPC_REINDEXING_TEXT), "\r\n");
+}
+
 /* The file is made while it is sent, a page at a time. */
 struct download {
     struct web_stream stream; /* First. */
@@ -84,6 +90,7 @@ struct download {
     bool has_more;
     /* Of the first page that lacked something; the later ones are older. */
     uint64_t missing_until_ms;
+    bool was_reindexing;
     struct buffer text;
     size_t sent;
     struct status status;
@@ -111,8 +118,10 @@ static struct status add_rows(struct download *download, struct connection_error
     if (download->missing_until_ms == 0) {
         download->missing_until_ms = page.freshness.missing.until_ms;
     }
+    download->was_reindexing |= page.freshness.reindexing;
     if (!failed(status) && !download->has_more &&
-        !print_missing(&download->text, download->missing_until_ms)) {
+        !(print_missing(&download->text, download->missing_until_ms) &&
+          print_reindexing(&download->text, download->was_reindexing))) {
         status = fail(STATUS_NO_MEMORY, "write a file");
     }
     /* A search without a period asks for what is kept. */
@@ -258,7 +267,8 @@ static struct status write_report(struct web_node *node, struct slice session, s
         good = print_top(out, &values[i], top.exact);
     }
     good = good && print_missing(out, top.freshness.missing.until_ms) &&
-           print_deleted(out, top.freshness.deleted);
+           print_deleted(out, top.freshness.deleted) &&
+           print_reindexing(out, top.freshness.reindexing);
     arena_release(&arena);
     return good ? status : fail(STATUS_NO_MEMORY, "write a file");
 }
@@ -268,6 +278,7 @@ struct affected_file {
     struct arena arena;
     /* What any page has lacked: each is a search of its own. */
     bool is_cut;
+    bool was_reindexing;
     uint64_t missing_until_ms;
 };
 
@@ -287,6 +298,7 @@ static struct status add_affected(struct web_node *node, const struct connection
         query->after = lists[i].next.size > 0 ? lists[i].next : query->after;
     }
     file->is_cut = file->is_cut || !page.complete;
+    file->was_reindexing |= page.freshness.reindexing;
     if (page.freshness.missing.until_ms > file->missing_until_ms) {
         file->missing_until_ms = page.freshness.missing.until_ms;
     }
@@ -296,7 +308,8 @@ static struct status add_affected(struct web_node *node, const struct connection
     }
     if (!failed(status) && query->after.size == 0) {
         done = done && print_missing(out, file->missing_until_ms) &&
-               print_deleted(out, page.freshness.deleted);
+               print_deleted(out, page.freshness.deleted) &&
+               print_reindexing(out, file->was_reindexing);
     }
     return done ? status : fail(STATUS_NO_MEMORY, "write a file");
 }

@@ -155,6 +155,7 @@ void reads_begin(struct read_job *job)
         finish(job);
         return;
     }
+    job->is_reindexing = store_records_outdated(daemon->store);
     if (job->may_reach) {
         archive_reach_begin(&job->reach, daemon, reads_end_at_ms(job->call));
     }
@@ -174,5 +175,6 @@ struct rpc_freshness reads_freshness(const struct read_job *job)
     struct rpc_freshness freshness = daemon_freshness(job->call->daemon, job->call->options.stale);
     freshness.missing = job->reach.missing;
     freshness.deleted = job->reach.deleted;
+    freshness.reindexing = job->is_reindexing;
     return freshness;
 }

@@ -38,6 +38,7 @@ struct read_job {
 
     /* Its own. */
     uv_work_t work;
+    bool is_reindexing;     /* When it began. */
     struct reads *reads;    /* In which it waits or runs. */
     uint64_t number;        /* In the order of arrival. */
     struct read_job *next;  /* Of the same caller. */

@@ -359,6 +359,18 @@ test('a shorter retention says what it deletes before it is saved', async () => 
   await stage.visit({ at: 'messages' }, page => page.getByText(/In the cluster: Mail since .* 94 days/).waitFor());
 });
 
+test('a report says that an upgrade is still indexing, until it has ended', async () => {
+  await stage.visit({ at: 'reports' }, async page => {
+    const { status } = stage.mock.world;
+    status.freshness = { ...status.freshness, reindexing: true };
+    await page.reload();
+    await page.getByText(/has not indexed all older records/).waitFor();
+    status.freshness = { ...status.freshness, reindexing: false };
+    await page.getByRole('link', { name: 'Recipients' }).click();
+    await page.getByText(/has not indexed all older records/).waitFor({ state: 'detached' });
+  });
+});
+
 test('who is affected says that older clicks have been deleted', async () => {
   await stage.visit({ at: 'messages?q=invoice-portal.example&view=affected' }, async page => {
     const { status } = stage.mock.world;

@@ -152,8 +152,13 @@ struct rpc_freshness {
     uint64_t age_ms; /* Stale: since the leader was last heard; 0 otherwise. */
     struct rpc_missing missing;
     struct rpc_deleted deleted;
+    /* Of searches and reports: records of an earlier release did not all have their new keys. */
+    bool reindexing;
 };
 extern const struct codec rpc_freshness_codec;
+
+#define RPC_REINDEXING_TEXT                                                                        \
+    "the upgrade has not indexed all older records yet, so some may be missing"
 
 /* ---- cluster ---- */
 

@@ -411,6 +411,9 @@ bool store_convert_due(struct store *store);
  * has finished, and then never again. Of what was flushed last, from any thread. */
 bool store_keys_outdated(struct store *store);
 
+/* The same, unless there never was a record. */
+bool store_records_outdated(struct store *store);
+
 /* A record that index_rekey has not reached. */
 struct outdated_record {
     struct record_view view;

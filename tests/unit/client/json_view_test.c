@@ -32,7 +32,7 @@ static void test_rows(void **state)
     check_view(&rpc_freshness_codec, &freshness,
                "{\"index\":\"18446744073709551614\",\"stale\":true,\"age_ms\":null,"
                "\"missing\":{\"since\":null,\"until\":null,\"reason\":\"\"},"
-               "\"deleted\":{\"mail_before\":null,\"web_before\":null}}");
+               "\"deleted\":{\"mail_before\":null,\"web_before\":null},\"reindexing\":false}");
     struct slice texts[] = {slice_of("a: number"), slice_of("b")};
     struct rpc_method_view method = {.method = slice_of("m"),
                                      .params = {.items = texts, .count = 2}};

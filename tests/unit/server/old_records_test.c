@@ -4,17 +4,30 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include "base/clock.h"
 #include "daemon_harness.h"
 #include "protocol/mail_report.h"
+#include "search/rekeyer.h"
 #include "store/store.h"
 
 #define RECORD_COUNT 300 /* More than one run of the index. */
+
+/* For the daemons that start from now on. */
+static bool gives_new_keys;
 
 /* The linker's names. NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming) */
 
 __typeof__(store_find) __real_store_find, __wrap_store_find;
 __typeof__(store_find_newest) __real_store_find_newest, __wrap_store_find_newest;
 __typeof__(record_keys) __wrap_record_derived_keys;
+__typeof__(rekeyer_step) __real_rekeyer_step, __wrap_rekeyer_step;
+
+void __wrap_rekeyer_step(struct rekeyer *rekeyer, struct daemon *daemon)
+{
+    if (gives_new_keys) {
+        __real_rekeyer_step(rekeyer, daemon);
+    }
+}
 
 struct status __wrap_record_derived_keys(const struct message_record *record, struct arena *arena,
                                          struct record_key_list *out)
@@ -90,6 +103,31 @@ static void test_search(void **state)
     }
 }
 
+/* What a search and a count say; the same, unless the indexing ends between them. */
+static unsigned count_reindexing_marks(void)
+{
+    const struct rpc_search search = {.key = slice_of("class"), .value = slice_of("threat")};
+    struct rpc_records page;
+    struct rpc_count count;
+    arena_release(&answers);
+    ask(RPC_RECORDS_SEARCH, &search, &page);
+    ask(RPC_REPORT_COUNT, &search, &count);
+    return (unsigned)page.freshness.reindexing + (unsigned)count.freshness.reindexing;
+}
+
+static void test_answers_say_reindexing(void **state)
+{
+    (void)state;
+    CHECK_U64(count_reindexing_marks(), 2);
+    CHECK_U64((uint64_t)daemon_harness_stop(&node), 0);
+    gives_new_keys = true;
+    daemon_harness_start(&node);
+    const uint64_t deadline_ms = clock_monotonic_ms() + PATIENCE_MS;
+    while (count_reindexing_marks() > 0) {
+        CHECK(clock_monotonic_ms() < deadline_ms);
+    }
+}
+
 static int set_up(void **state)
 {
     static struct message_record records[RECORD_COUNT];
@@ -128,6 +166,7 @@ static int tear_down(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_answers_say_reindexing),
         cmocka_unit_test(test_show),
         cmocka_unit_test(test_search),
     };

@@ -9,6 +9,8 @@ import type { Deleted, Freshness, Missing } from '../wire/types';
 /* By question. Another address asks its own. */
 export const missing = signal<Record<string, Missing>>({});
 export const deleted = signal<Record<string, Deleted>>({});
+/* The questions whose last answer came while an upgrade was indexing older records. */
+export const reindexing = signal<string[]>([]);
 
 /* Below a search, the page says anyway how far back the records reach. */
 const REPORTS = /^report\.(flow|top|affected|held) /;
@@ -18,6 +20,11 @@ export function noteMissing(question: string, answer: unknown): void {
   const gone = freshness?.deleted;
   if (REPORTS.test(question) && (gone?.mail_before || gone?.web_before)) {
     deleted.value = { ...deleted.value, [question]: gone };
+  }
+  if (Boolean(freshness?.reindexing) !== reindexing.value.includes(question)) {
+    reindexing.value = freshness?.reindexing
+      ? [...reindexing.value, question]
+      : reindexing.value.filter(one => one !== question);
   }
   const found = freshness?.missing;
   const { [question]: before, ...others } = missing.value;

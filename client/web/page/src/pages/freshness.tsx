@@ -5,7 +5,7 @@
  */
 import { useEffect } from 'preact/hooks';
 import { knownUntil, silent } from '../live/events';
-import { deleted, missing } from '../live/missing';
+import { deleted, missing, reindexing } from '../live/missing';
 import type { Reply } from '../live/reply';
 import { Foreign } from '../show/foreign';
 import { Icon } from '../show/icon';
@@ -49,12 +49,15 @@ export function Failed({ reply }: { reply: Asked }) {
   ) : null;
 }
 
-function DeletedNote() {
+function Notes() {
   const sentences = (['mail', 'web'] as const).flatMap(kind => {
     const times = Object.values(deleted.value).map(one => one[`${kind}_before`] ?? '');
     const time = times.sort().at(-1);
     return time ? [t(`deleted_${kind}`, { time: moment(time) })] : [];
   });
+  if (reindexing.value.length > 0) {
+    sentences.push(t('reindexing'));
+  }
   return sentences.length > 0 ? (
     <div class="note" role="status">
       <Icon name="warn" />
@@ -71,6 +74,7 @@ export function Incomplete() {
   useEffect(() => {
     missing.value = {};
     deleted.value = {};
+    reindexing.value = [];
   }, [asked]);
   const periods = Object.values(missing.value);
   const since = periods.map(one => one.since ?? '').sort()[0];
@@ -92,6 +96,6 @@ export function Incomplete() {
       </button>
     </div>
   ) : (
-    <DeletedNote />
+    <Notes />
   );
 }

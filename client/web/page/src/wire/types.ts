@@ -14,6 +14,7 @@ export interface Freshness {
   age_ms: number;
   missing?: Missing;
   deleted?: Deleted;
+  reindexing?: boolean;
 }
 
 /* The period begins before these times, and no archive has the records that were deleted. */

@@ -702,6 +702,10 @@ export const sentences = {
     'Incomplete: the archive’s records until {until} are missing.',
     '不完全な結果です: {until} までのアーカイブの記録が含まれていません。',
   ],
+  reindexing: [
+    'The upgrade has not indexed all older records yet, so some may be missing.',
+    'アップグレードによる古い記録の索引付けが終わっていないため、一部が表示されないことがあります。',
+  ],
   deleted_mail: ['Mail from before {time} has been deleted.', '{time} より前のメールは削除されています。'],
   deleted_web: [
     'Web requests from before {time} have been deleted.',
