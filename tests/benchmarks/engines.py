@@ -112,7 +112,9 @@ class DuckDB:
                 "WHERE value <> '' GROUP BY value ORDER BY n DESC, value")
 
     def answer(self, count: int, values: dict[str, str]) -> Figures:
-        check(self.value("SELECT count(*) FROM records") == count, "DuckDB has every record")
+        # Its copies are all alike. In muster, a late verdict makes a revision or not, depending on when it is read.
+        lacking = count - self.value("SELECT count(*) FROM records")
+        check(abs(lacking) <= count // 10_000, f"DuckDB lacks {lacking} records")
         figures = stored(self.file.stat().st_size, self.loading_s, count)
         for name, field in LOOKED_UP.items():
             text = "'" + values[name].replace("'", "''") + "'"
