@@ -26,6 +26,9 @@ static void summarise(struct report *report, struct selection *selection)
     const struct report_scope web = {.direction = slice_of(RECORD_DIRECTION_WEB)};
     const uint64_t *mail = report_messages(selection, &any_mail);
     const uint64_t *threats = report_class(selection, &any_mail, mail, "threat");
+    /* Its senders are too few to be proven by the summaries of all mail. */
+    const uint64_t *outgoing =
+        report_messages(selection, &(struct report_scope){.direction = slice_of("outgoing")});
     const uint64_t *requests = report_messages(selection, &web);
     const uint64_t *blocked = report_disposition(selection, requests, MESSAGE_DROPPED);
     const struct top_list lists[] = {
@@ -46,6 +49,9 @@ static void summarise(struct report *report, struct selection *selection)
         {mail, RECORD_KEY_DOMAIN},
         {threats, RECORD_KEY_IP},
         {mail, RECORD_KEY_IP},
+        {outgoing, RECORD_KEY_SENDER_DOMAIN},
+        {outgoing, RECORD_KEY_SENDER},
+        {outgoing, RECORD_KEY_IP},
     };
     /* Anew, or a store whose sets take a whole turn would never get further. */
     report->end_at_ms = clock_monotonic_ms() + TURN_MS;

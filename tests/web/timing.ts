@@ -2,7 +2,8 @@
  * The browser's part of tests/benchmarks/page_bench.py: times of the page on a real node, or pictures of it.
  *
  * A time runs, by the browser's clock, from the start of the navigation (or from the click) to the frame after the one
- * that shows the result. Each round has a new profile with an empty cache, and 10 ms of latency.
+ * that shows the result. Each round has a new profile with an empty cache, and 10 ms of latency. A report is timed twice:
+ * when the browser is started at its address, and when it is chosen in a page that is open.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -46,8 +47,12 @@ const tasks: Record<string, Task> = {
 };
 
 /* Runs in the page; leaves the milliseconds, or the error that the page shows, in an attribute. */
-function watch({ shows, count }: Task): void {
+function watch({ at, shows, count, isOpen }: Task & { isOpen: boolean }): void {
   let begun = 0;
+  if (isOpen) {
+    begun = performance.now();
+    location.hash = `#/${at}`;
+  }
   addEventListener(
     'click',
     event => {
@@ -63,7 +68,7 @@ function watch({ shows, count }: Task): void {
   look();
 }
 
-async function timed(page: Page, task: Task): Promise<[string, number]> {
+async function timed(page: Page, task: Task, isOpen: boolean): Promise<[string, number]> {
   await signIn(page, address, 'admin');
   const session = await page.context().newCDPSession(page);
   await session.send('Network.enable');
@@ -73,8 +78,15 @@ async function timed(page: Page, task: Task): Promise<[string, number]> {
     downloadThroughput: -1,
     uploadThroughput: -1,
   });
-  await page.addInitScript(watch, task);
-  await page.goto(`${address}/#/${task.at}`);
+  if (isOpen) {
+    await page.goto(`${address}/#/cases`);
+    await page.locator('main .none').waitFor();
+    await page.locator('.health').waitFor();
+    await page.evaluate(watch, { ...task, isOpen });
+  } else {
+    await page.addInitScript(watch, { ...task, isOpen });
+    await page.goto(`${address}/#/${task.at}`);
+  }
   if (task.click) {
     await page.getByText(task.click).click();
   }
@@ -84,22 +96,28 @@ async function timed(page: Page, task: Task): Promise<[string, number]> {
   return [took ?? '', rows];
 }
 
+/* The median and the slowest time, and the fewest rows: a top list ends early when its time is up. */
+async function timeRounds(task: Task, isOpen: boolean): Promise<[string, number]> {
+  const said: string[] = [];
+  let fewest = Number.POSITIVE_INFINITY;
+  for (let round = 0; round < ROUNDS; round++) {
+    const [took, rows] = await timed(await openTab(browser), task, isOpen);
+    said.push(took);
+    fewest = Math.min(fewest, rows);
+  }
+  const error = said.find(one => Number.isNaN(Number(one)));
+  const times = said.map(one => Math.round(Number(one))).sort((a, b) => a - b);
+  process.exitCode ||= error ? 1 : 0;
+  return [error ? `failed: ${error}` : `${times[ROUNDS >> 1]} (${times.at(-1)})`, fewest];
+}
+
 async function printTimes(): Promise<void> {
-  console.log(`| in the browser | rows | median of ${ROUNDS}, ms | slowest, ms |\n|---|---:|---:|---:|`);
+  console.log(`| median of ${ROUNDS} (slowest), ms | rows | in an open page | with loading the page |`);
+  console.log('|---|---:|---:|---:|');
   for (const [name, task] of Object.entries(tasks)) {
-    const said: string[] = [];
-    let fewest = Number.POSITIVE_INFINITY; /* A top list ends early when its time is up. */
-    for (let round = 0; round < ROUNDS; round++) {
-      const [took, rows] = await timed(await openTab(browser), task);
-      said.push(took);
-      fewest = Math.min(fewest, rows);
-    }
-    const error = said.find(one => Number.isNaN(Number(one)));
-    const times = said.map(one => Math.round(Number(one))).sort((a, b) => a - b);
-    console.log(
-      `| ${name} | ${fewest} | ${error ? `failed: ${error} |` : `${times[ROUNDS >> 1]} | ${times.at(-1)}`} |`,
-    );
-    process.exitCode ||= error ? 1 : 0;
+    const [inOpenPage] = task.at.startsWith('reports') ? await timeRounds(task, true) : [''];
+    const [withLoading, rows] = await timeRounds(task, false);
+    console.log(`| ${name} | ${rows} | ${inOpenPage} | ${withLoading} |`);
   }
 }
 
