@@ -59,8 +59,10 @@ struct status daemon_no_leader(struct daemon *daemon)
                 append_name(down, sizeof down, used, daemon_name_of(daemon, &arena, node->node_id));
         }
     }
+    /* A quorum has just voted for it, and has yet to answer its first entry. */
+    const bool is_just_elected = leads && !raft->event.ready;
     arena_release(&arena);
-    if (voters > 0 && reached <= voters / 2 && !has_just_lost_leader(daemon)) {
+    if (voters > 0 && reached <= voters / 2 && !is_just_elected && !has_just_lost_leader(daemon)) {
         return fail(STATUS_NO_QUORUM, "no quorum: %u of %u voters reachable (no answer from %s)",
                     reached, voters, down);
     }
