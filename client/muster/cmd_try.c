@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -26,6 +27,7 @@
 #define USER "guest"
 #define START_PATIENCE_MS 60000U
 #define LOOK_MS 20
+#define SPACE_MIB_MIN 128U
 #define COMPRESS_AFTER_S "30" /* Most logs are read by then; larger ones must not fill the disk. */
 #define HOUR_MS UINT64_C(3600000)
 #define DAYS_MAX (RPC_FLOW_STEPS_MAX - 2) /* Of a report, whatever the reader's zone is. */
@@ -132,6 +134,22 @@ static bool cannot_write(struct cli *cli)
            (slice_equal(status.not_storing, slice_of("disk")) || cmd_is_suspended(&status));
 }
 
+static struct status fail_for_space(void)
+{
+    return fail(STATUS_IO,
+                "the trial cannot write its data; it needs at least %u MiB\n"
+                "free space, or name another folder by TMPDIR or --keep",
+                SPACE_MIB_MIN);
+}
+
+/* The node may notice a small disk only after its start, and the feeds would then wait for space. */
+static bool is_too_small(const char *folder)
+{
+    struct statvfs disk;
+    return statvfs(folder, &disk) == 0 && disk.f_blocks > 0 &&
+           (uint64_t)disk.f_bavail * disk.f_frsize < (uint64_t)SPACE_MIB_MIN << 20U;
+}
+
 /* Nobody knows the password: the links sign in. */
 static bool has_added_user(struct trial *trial)
 {
@@ -149,8 +167,7 @@ static bool has_added_user(struct trial *trial)
                     (error.code == RPC_REFUSED && /* In a folder that was kept. */
                      !failed(cli_try(trial->cli, RPC_OPERATOR_PASSWORD, &renew, &done, &error)));
     if (!is_added && cannot_write(trial->cli)) {
-        trial->disk = fail(STATUS_IO, "the trial cannot write its data; it needs at least 128 MiB\n"
-                                      "free space, or name another folder by TMPDIR or --keep");
+        trial->disk = fail_for_space();
     }
     secret_wipe(bytes, sizeof bytes);
     secret_wipe(password, sizeof password);
@@ -166,6 +183,9 @@ static struct status start_node(struct trial *trial)
     (void)snprintf(data, sizeof data, "%s/data", kept != NULL ? kept : trial->folder);
     if (kept != NULL && mkdir(kept, 0700) != 0 && errno != EEXIST) {
         return fail_errno(errno, "make %s", kept);
+    }
+    if (access(data, F_OK) != 0 && is_too_small(kept != NULL ? kept : trial->folder)) {
+        return fail_for_space();
     }
     (void)snprintf(rpc, sizeof rpc, "127.0.0.1:%u", try_free_port());
     (void)snprintf(peer, sizeof peer, "127.0.0.1:%u", try_free_port());
