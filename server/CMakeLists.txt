@@ -97,7 +97,6 @@ add_room(server
         cluster/neighbours.c
         cluster/renewal.c
         cluster/reset_view.c
-        cluster/retention.c
         cluster/saved.c
         cluster/saved_life.c
         cluster/standing.c
@@ -137,6 +136,11 @@ add_room(server
         archive/archive_query.c
         archive/archive_reach.c
         archive/archiver.c
+        retention/deleter.c
+        retention/deletion_choice.c
+        retention/deletion_plan.c
+        retention/deletion_rules.c
+        retention/intake.c
         search/message_finder.c
         search/compressor.c
         search/question.c

@@ -9,6 +9,7 @@ add_room(store
         rows/action_row.c
         rows/appliance_row.c
         rows/archive_row.c
+        rows/deletion_row.c
         rows/directory_row.c
         rows/block_cache.c
         rows/block_table.c
@@ -53,6 +54,7 @@ add_room(store
         apply/apply_cluster.c
         apply/apply_compress.c
         apply/apply_credential.c
+        apply/apply_deletion.c
         apply/apply_deregistration.c
         apply/apply_entry.c
         apply/apply_export.c
@@ -71,11 +73,13 @@ add_room(store
         apply/command_fields_records.c
         apply/expiry.c
         apply/refusal.c
+        apply/removal.c
         digest.c
         image.c
         query_action.c
         query_appliance.c
         query_archive.c
+        query_deletion.c
         query_directory.c
         query_entry.c
         query_audit.c
@@ -99,8 +103,8 @@ add_room(store
         unflushed.c
         verify.c
         verify_child.c
-    DOOR    appliance.h archive.h command.h command_table.h compress.h directory.h
-            domain_list.h entry.h habit.h retention_view.h
+    DOOR    appliance.h archive.h command.h command_table.h compress.h deletion.h
+            deletion_view.h directory.h domain_list.h entry.h habit.h retention_view.h
             retention_class.h seal.h selection.h store.h
     USES    base
     NEEDS   PkgConfig::LMDB PkgConfig::ZSTD OpenSSL::Crypto Threads::Threads)

@@ -143,6 +143,7 @@ void store_size(struct store *store, struct store_size *out)
     int fd = -1;
     *out = (struct store_size){
         .max = store->map_size_max,
+        .map = store->map_size,
         .full = store->writer.map_full,
         .record_count = store->head.export.retained,
     };

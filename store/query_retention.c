@@ -3,7 +3,6 @@
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-#include "apply/expiry.h"
 #include "rows/record_store.h"
 #include "rows/retention_row.h"
 #include "search/inventory.h"
@@ -15,7 +14,8 @@
 #define RATE_DAYS (INVENTORY_DAYS - 2)
 
 /* Add the records that the inventory has not taken in yet. False if they are too many to read. */
-static bool add_tail(struct txn *txn, struct inventory_total *totals, struct retention_view *out)
+static bool add_tail(struct txn *txn, uint64_t now_ms, struct inventory_total *totals,
+                     struct retention_view *out)
 {
     const struct export_counters *export = &txn->head->export;
     uint64_t sequence = export->counted > export->trimmed ? export->counted : export->trimmed;
@@ -29,7 +29,7 @@ static bool add_tail(struct txn *txn, struct inventory_total *totals, struct ret
         }
         const enum retention_class retention_class = record_retention_class(&row);
         struct retention_class_view *view = &out->classes[retention_class];
-        const uint64_t time_ms = record_retention_time(&row);
+        const uint64_t time_ms = record_age_time(&row, now_ms);
         if (totals[retention_class].count == 0 || time_ms < view->oldest_ms) {
             view->oldest_ms = time_ms;
         }
@@ -50,6 +50,9 @@ static void find_rate(const struct inventory_total *total, uint64_t now_ms, doub
             sum.first_ms = day->first_ms < sum.first_ms ? day->first_ms : sum.first_ms;
             sum.count += day->count;
             sum.size += day->size;
+            if (day->count > out->busiest_day_count) {
+                out->busiest_day_count = day->count;
+            }
         }
     }
     const double days = (double)(now_ms - sum.first_ms) / (double)RETENTION_DAY_MS;
@@ -71,8 +74,11 @@ static void count_classes(struct txn *txn, uint64_t now_ms, uint64_t size,
         if (inventory_next_due(txn, (enum retention_class)i, UINT64_MAX, &first)) {
             counted.classes[i].oldest_ms = first.due_ms;
         }
+        struct lot_due ahead = {.due_ms = now_ms + RECORD_AHEAD_MS_MAX};
+        counted.classes[i].has_misdated =
+            inventory_next_due(txn, (enum retention_class)i, UINT64_MAX, &ahead);
     }
-    if (!add_tail(txn, inventory.totals, &counted)) {
+    if (!add_tail(txn, now_ms, inventory.totals, &counted)) {
         return;
     }
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
@@ -99,8 +105,7 @@ struct status store_retention(struct store *store, uint64_t now_ms, struct reten
     store_size(store, &size);
     reader_begin(&txn, store, &arena);
     retention_row_get(&txn, now_ms, &row);
-    (void)retention_row_note_clock(&row, now_ms);
-    *out = (struct retention_view){.waits_until_ms = row.waits_until_ms};
+    *out = (struct retention_view){0};
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
         out->classes[i] = (struct retention_class_view){
             .days_set = row.days_set[i],
@@ -119,23 +124,12 @@ void retention_view_set(struct retention_view *view, const struct retention_set 
 {
     struct retention_row row = {0};
     view->classes[set->retention_class].days_set = set->days;
-    view->waits_until_ms = 0;
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
         row.days_set[i] = view->classes[i].days_set;
     }
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
         view->classes[i].days = retention_row_days(&row, (enum retention_class)i);
     }
-}
-
-bool store_expire_due(struct store *store, uint64_t now_ms, const struct records_expire *expire)
-{
-    struct arena arena = {0};
-    struct txn txn;
-    reader_begin(&txn, store, &arena);
-    const bool due = expiry_is_due(&txn, now_ms, expire);
-    arena_release(&arena);
-    return !failed(reader_end(&txn, store, true, "record")) && due;
 }
 
 bool store_purge_due(struct store *store, uint64_t now_ms)

@@ -55,17 +55,34 @@ char *store_path(const struct store *store, const char *name)
 
 /* ---- Opening ---- */
 
+/* If the largest size was lowered below the file's, LMDB maps just the file. Then even deleting could fail, for it
+ * copies the pages that it changes. */
+static int widen_map(struct store *store)
+{
+    MDB_envinfo info = {0};
+    (void)mdb_env_info(store->env, &info);
+    if (info.me_mapsize <= store->map_size || (store->env_flags & MDB_RDONLY) != 0) {
+        return MDB_SUCCESS;
+    }
+    store->map_size = info.me_mapsize + store->map_reserve;
+    return mdb_env_set_mapsize(store->env, store->map_size);
+}
+
 static struct status open_env(struct store *store)
 {
+    store->map_size = store->map_size_max + store->map_reserve;
     int rv = fault_fires(FAULT_ALLOC) ? ENOMEM : mdb_env_create(&store->env);
     if (rv == MDB_SUCCESS) {
-        rv = mdb_env_set_mapsize(store->env, store->map_size_max);
+        rv = mdb_env_set_mapsize(store->env, store->map_size);
     }
     if (rv == MDB_SUCCESS) {
         rv = mdb_env_set_maxdbs(store->env, TABLE_COUNT);
     }
     if (rv == MDB_SUCCESS) {
         rv = mdb_env_open(store->env, store->directory, store->env_flags, STORE_FILE_MODE);
+    }
+    if (rv == MDB_SUCCESS) {
+        rv = widen_map(store);
     }
     return status_of_lmdb(rv, "open the data file");
 }
@@ -246,6 +263,7 @@ struct status store_open(const struct store_options *options, struct store **out
     }
     store->env_flags = options->read_only ? MDB_RDONLY | MDB_NOTLS : MDB_NOMETASYNC | MDB_NOTLS;
     store->map_size_max = options->map_size_max;
+    store->map_reserve = options->map_reserve;
     store->outbox_max = options->outbox_max != 0 ? options->outbox_max : OUTBOX_MAX_LEVEL_2;
     store->summaries.of_records.size_max = SUMMARY_CACHE_SIZE_MAX;
     store->summaries.excerpts.size_max = SUMMARY_EXCERPTS_SIZE_MAX;

@@ -28,6 +28,8 @@ struct store {
     char *directory; /* Of an image that is looked at: its file. */
     unsigned env_flags;
     size_t map_size_max;
+    size_t map_reserve;
+    size_t map_size; /* As it is open. */
     uint64_t outbox_max;
 
     MDB_env *env;

@@ -99,6 +99,13 @@ static struct status try_once(struct feed_link *link, const struct feed_batch *b
         link->accepted += submitted.accepted;
         link->duplicates += submitted.duplicates;
     }
+    if (submitted.at_limit && !link->has_told_limit) {
+        link->has_told_limit = true;
+        (void)fprintf(stderr,
+                      "muster-feed: note: the cluster is at a limit, and deletes its oldest "
+                      "records to make room, even if they are of this input: see `muster "
+                      "retention log`\n");
+    }
     arena_release(&arena);
     return status;
 }

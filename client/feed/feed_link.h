@@ -42,6 +42,7 @@ struct feed_link {
     uint64_t rejected; /* Refused by the node as invalid. */
     uint64_t retries;
     struct status last_problem; /* Of the last try that failed. */
+    bool has_told_limit;        /* That the cluster deletes to make room. */
     bool stalled;               /* It was told, and nothing has been accepted since. */
 };
 

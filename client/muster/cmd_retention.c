@@ -1,5 +1,5 @@
 /*
- * `muster retention`: how long records are kept, and how far back they reach.
+ * `muster retention`: how long records are kept, how far back they reach, what is due to be deleted, and what was.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -120,6 +120,48 @@ void cmd_note_deleted(struct rpc_deleted deleted)
     note_kind("web", deleted.web_before_ms);
 }
 
+/* "1,200 mail records from ... to ..., older than 90 days" */
+static bool add_plan_text(struct cli *cli, const struct rpc_retention *retention,
+                          const struct rpc_deletion_plan *plan, struct buffer *out)
+{
+    const struct rpc_retention_kind *kinds = retention->kinds.items;
+    char count[OUTPUT_TEXT_SIZE];
+    char from[OUTPUT_TEXT_SIZE];
+    char newest[OUTPUT_TEXT_SIZE];
+    char days[OUTPUT_TEXT_SIZE] = "";
+    for (size_t i = 0; i < retention->kinds.count; i++) {
+        if (is(plan->reason, "age") && slice_equal(kinds[i].kind, plan->kind)) {
+            (void)days_text(kinds[i].days, days);
+        }
+    }
+    const char *limit =
+        is(plan->reason, "space") ? "beyond store_size_max_mib" : "beyond records_max";
+    return buffer_print(out, "%s%s %s record%s from %s to %s, %s%s",
+                        plan->is_estimate ? "about " : "", output_count(plan->records, count),
+                        output_safe(&cli->arena, plan->kind), plan->records == 1 ? "" : "s",
+                        output_time(plan->from_ms, from), output_time(plan->before_ms - 1, newest),
+                        is(plan->reason, "age") ? "older than " : limit, days);
+}
+
+static void print_plans(struct cli *cli, const struct rpc_retention *retention)
+{
+    const struct rpc_deletion_plan *plans = retention->plans.items;
+    bool any_waits = false;
+    for (size_t i = 0; i < retention->plans.count; i++) {
+        struct buffer text = {0};
+        (void)add_plan_text(cli, retention, &plans[i], &text);
+        (void)printf("%s %.*s\n", plans[i].waits ? "waiting " : "due     ",
+                     SLICE_ARG(buffer_slice(&text)));
+        any_waits = any_waits || plans[i].waits;
+        buffer_release(&text);
+    }
+    if (any_waits) {
+        (void)printf(
+            "\nWhat waits is more than muster deletes by itself. If the figures are right: "
+            "muster retention confirm\n");
+    }
+}
+
 static int show_retention(struct cli *cli, const void *result, bool compact)
 {
     static const struct column columns[] = {
@@ -161,6 +203,7 @@ static int show_retention(struct cli *cli, const void *result, bool compact)
     if (retention->has_archive) {
         (void)printf("archive  records stay until it has them, and searches continue in it\n");
     }
+    print_plans(cli, retention);
     if (retention->waits_until_ms != 0) {
         (void)printf("The clock has jumped: nothing is deleted for its age until %s.\n",
                      output_time(retention->waits_until_ms, text));
@@ -187,34 +230,60 @@ static bool read_days(struct slice text, struct rpc_retention_set *out)
     return out->forever || (out->days >= 1 && out->days <= RPC_RETENTION_DAYS_MAX);
 }
 
-/* Ask first if stored records would go that the present setting keeps. */
-static bool confirm(struct cli *cli, const struct rpc_retention *present,
-                    const struct rpc_retention *wanted, int *exit_code)
+static bool ask_to_delete(struct cli *cli, const struct rpc_retention *retention,
+                          const struct buffer *losses, int *exit_code)
+{
+    return cli_confirm(cli, exit_code, "This deletes stored records: %.*s. %s",
+                       SLICE_ARG(buffer_slice(losses)),
+                       retention->has_archive ? "The archive gets them first, and keeps them."
+                                              : "It cannot be undone.");
+}
+
+/* NULL if the kind has none. */
+static const struct rpc_deletion_plan *find_age_plan(const struct rpc_retention *retention,
+                                                     struct slice kind)
+{
+    const struct rpc_deletion_plan *plans = retention->plans.items;
+    for (size_t i = 0; i < retention->plans.count; i++) {
+        if (is(plans[i].reason, "age") && slice_equal(plans[i].kind, kind)) {
+            return &plans[i];
+        }
+    }
+    return NULL;
+}
+
+/* Ask first if the new setting deletes stored records. A node has no plans during an upgrade; the days tell then. */
+static bool confirm_setting(struct cli *cli, const struct rpc_retention *present,
+                            const struct rpc_retention *wanted, int *exit_code)
 {
     const struct rpc_retention_kind *old = present->kinds.items;
     const struct rpc_retention_kind *new = wanted->kinds.items;
     const uint64_t now_ms = clock_now_ms();
     struct buffer losses = {0};
-    bool loses = false;
     for (size_t i = 0; i < present->kinds.count && i < wanted->kinds.count; i++) {
         char days[OUTPUT_TEXT_SIZE];
+        const struct rpc_deletion_plan *plan = find_age_plan(wanted, new[i].kind);
+        const char *joint = losses.size > 0 ? "; and " : "";
         const bool is_shorter = new[i].days != 0 && (old[i].days == 0 || new[i].days < old[i].days);
         const bool has_older =
             is(wanted->outlook, "converting") ||
-            (new[i].records > 0 && new[i].oldest_ms + new[i].days *DAY_MS < now_ms);
-        if (is_shorter && has_older) {
-            (void)buffer_print(&losses, "%s%s older than %s", loses ? ", and " : "",
+            (new[i].records > 0 && new[i].oldest_ms + (new[i].days *DAY_MS) < now_ms);
+        if (plan != NULL && !plan->waits && new[i].days != old[i].days) {
+            (void)buffer_print(&losses, "%s", joint);
+            (void)add_plan_text(cli, wanted, plan, &losses);
+        } else if (plan == NULL && is_shorter && has_older) {
+            (void)buffer_print(&losses, "%s%s older than %s", joint,
                                output_safe(&cli->arena, new[i].kind), days_text(new[i].days, days));
-            loses = true;
         }
     }
-    const bool proceeds =
-        !loses || cli_confirm(cli, exit_code, "This deletes stored records: %.*s. %s",
-                              SLICE_ARG(buffer_slice(&losses)),
-                              wanted->has_archive ? "The archive gets them first, and keeps them."
-                                                  : "It cannot be undone.");
+    const bool proceeds = losses.size == 0 || ask_to_delete(cli, wanted, &losses, exit_code);
     buffer_release(&losses);
     return proceeds;
+}
+
+static bool is_kind(struct slice text)
+{
+    return is(text, "mail") || is(text, "web") || is(text, "blocked");
 }
 
 static int run_set(struct cli *cli)
@@ -222,7 +291,7 @@ static int run_set(struct cli *cli)
     struct rpc_retention_set set = {.kind = cli_argument(cli, 0), .trial = true};
     struct rpc_retention present = {0};
     struct rpc_retention wanted = {0};
-    if (!is(set.kind, "mail") && !is(set.kind, "web") && !is(set.kind, "blocked")) {
+    if (!is_kind(set.kind)) {
         return cli_usage(cli, "the kind must be mail, web or blocked");
     }
     if (!read_days(cli_argument(cli, 1), &set)) {
@@ -233,7 +302,7 @@ static int run_set(struct cli *cli)
     if (exit_code == 0) {
         exit_code = cli_call(cli, RPC_RETENTION_STATUS, &(struct rpc_empty){0}, &present);
     }
-    if (exit_code != 0 || !confirm(cli, &present, &wanted, &exit_code)) {
+    if (exit_code != 0 || !confirm_setting(cli, &present, &wanted, &exit_code)) {
         return exit_code;
     }
     set.trial = false;
@@ -245,10 +314,98 @@ static int run_set(struct cli *cli)
     return show_retention(cli, &wanted, false);
 }
 
+/* A limit is confirmed as a whole, so a kind selects only among the plans by age. */
+static bool is_selected(const struct rpc_deletion_plan *plan, struct slice kind)
+{
+    return kind.size == 0 || (is(plan->reason, "age") && slice_equal(plan->kind, kind));
+}
+
+static int confirm_plans(struct cli *cli, const struct rpc_retention *retention, struct slice kind)
+{
+    const struct rpc_deletion_plan *plans = retention->plans.items;
+    int exit_code = 0;
+    for (size_t i = 0; i < retention->plans.count && exit_code == 0; i++) {
+        struct rpc_done done = {0};
+        if (is_selected(&plans[i], kind) &&
+            (i == 0 || !slice_equal(plans[i].id, plans[i - 1].id))) {
+            exit_code = cli_call(cli, RPC_RETENTION_CONFIRM,
+                                 &(struct rpc_retention_confirm){plans[i].id}, &done);
+        }
+    }
+    return exit_code;
+}
+
+static int run_confirm(struct cli *cli)
+{
+    const struct slice kind = cli_argument(cli, 0);
+    struct rpc_retention retention = {0};
+    struct buffer losses = {0};
+    if (kind.size > 0 && !is_kind(kind)) {
+        return cli_usage(cli, "the kind must be mail, web or blocked");
+    }
+    int exit_code = cli_call(cli, RPC_RETENTION_STATUS, &(struct rpc_empty){0}, &retention);
+    const struct rpc_deletion_plan *plans = retention.plans.items;
+    for (size_t i = 0; exit_code == 0 && i < retention.plans.count; i++) {
+        if (is_selected(&plans[i], kind)) {
+            (void)buffer_print(&losses, "%s", losses.size > 0 ? "; and " : "");
+            (void)add_plan_text(cli, &retention, &plans[i], &losses);
+        }
+    }
+    if (losses.size > 0 && ask_to_delete(cli, &retention, &losses, &exit_code)) {
+        exit_code = confirm_plans(cli, &retention, kind);
+    }
+    if (exit_code == 0 && !output_json(cli, &rpc_retention_codec, &retention, &exit_code)) {
+        (void)printf("%s%.*s\n", losses.size > 0 ? "deleting " : "nothing is due to be deleted",
+                     SLICE_ARG(buffer_slice(&losses)));
+    }
+    buffer_release(&losses);
+    return exit_code;
+}
+
+static int run_log(struct cli *cli)
+{
+    static const struct column columns[] = {
+        {"LINE", "number", COLUMN_TEXT},
+        {"BEGAN", "began_ms", COLUMN_TIME},
+        {"KIND", "kind", COLUMN_TEXT},
+        {"REASON", "reason", COLUMN_TEXT},
+        {"MESSAGES", "messages", COLUMN_COUNT},
+        {"RECORDS", "records", COLUMN_COUNT},
+        {"UNEXPORTED", "unexported", COLUMN_COUNT},
+        {"OLDEST", "oldest_ms", COLUMN_TIME},
+        {"NEWEST", "newest_ms", COLUMN_TIME},
+        {"CONFIRMED BY", "confirmed_by", COLUMN_TEXT},
+    };
+    struct rpc_deletion_query query = {0};
+    struct rpc_deletion_log log = {0};
+    if (!cli_number(cli, CLI_BEFORE, 0, &query.before) ||
+        !cli_number(cli, CLI_LIMIT, 0, &query.limit)) {
+        return CLI_EXIT_USAGE;
+    }
+    if (query.limit > RPC_DELETION_LINES_MAX) {
+        return cli_usage(cli, "--limit is at most %d", RPC_DELETION_LINES_MAX);
+    }
+    int exit_code = cli_call(cli, RPC_RETENTION_LOG, &query, &log);
+    if (exit_code != 0 || output_json(cli, &rpc_deletion_log_codec, &log, &exit_code)) {
+        return exit_code;
+    }
+    exit_code = output_list(cli, &rpc_deletion_line_codec, &log.lines, columns,
+                            sizeof columns / sizeof columns[0], "No deletion is recorded.");
+    if (log.next != 0) {
+        (void)fflush(stdout);
+        (void)fprintf(stderr, "older lines: --before %llu\n", (unsigned long long)log.next);
+    }
+    return exit_code;
+}
+
 const struct cli_command retention_commands[] = {
     {"retention status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
      "Show how long records are kept, how far back they reach, and how many days fit", run_status},
     {"retention set", "mail|web|blocked DAYS|forever", 2, 2, CLI_TAKES(CLI_YES), NULL,
      "Set how long mail, allowed web requests, or blocked and harmful ones are kept", run_set},
+    {"retention confirm", "[mail|web|blocked]", 0, 1, CLI_TAKES(CLI_YES), NULL,
+     "Show the records that are due to be deleted, and let them go", run_confirm},
+    {"retention log", NULL, 0, 0, CLI_TAKES(CLI_BEFORE) | CLI_TAKES(CLI_LIMIT), NULL,
+     "Show what was deleted: when, why, how many records, and of which period", run_log},
     {0},
 };

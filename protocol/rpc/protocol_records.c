@@ -19,6 +19,7 @@ const struct codec rpc_submit_codec = CODEC(struct rpc_submit, "submit", submit_
 static const struct codec_field submitted_fields[] = {
     CODEC_FIELD(struct rpc_submitted, 1, accepted, CODEC_U64, RPC_RECORDS_MAX),
     CODEC_FIELD(struct rpc_submitted, 2, duplicates, CODEC_U64, RPC_RECORDS_MAX),
+    CODEC_OPTIONAL(struct rpc_submitted, 3, at_limit, CODEC_BOOL, 1),
 };
 const struct codec rpc_submitted_codec = CODEC(struct rpc_submitted, "submitted", submitted_fields);
 

@@ -9,7 +9,7 @@
 #include "base/log.h"
 #include "base/random.h"
 #include "node/daemon.h"
-#include "retention.h"
+#include "store/retention_view.h"
 
 #define REST_MS 1000     /* After a chore found nothing to do, or failed. */
 #define CONVERT_STEPS 16 /* 4,096 records: a few ms of apply. */
@@ -129,9 +129,7 @@ void upkeep_step(struct upkeep *upkeep, struct daemon *daemon)
     if (!daemon_leads(daemon)) {
         return;
     }
-    if (take_turn(&upkeep->trim, "trim") &&
-        (surplus_of_audit(upkeep, daemon, &command) ||
-         retention_next(daemon->store, &daemon->config, clock_now_ms(), &arena, &command))) {
+    if (take_turn(&upkeep->trim, "trim") && surplus_of_audit(upkeep, daemon, &command)) {
         upkeep->trim.proposing = !failed(daemon_propose(daemon, &command, on_done, &upkeep->trim));
     }
     if (take_turn(&upkeep->purge, "purge") && store_purge_due(daemon->store, clock_now_ms())) {

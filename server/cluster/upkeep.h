@@ -1,7 +1,7 @@
 /*
  * Upkeep: the chores that the leader does to the state without being asked.
  *
- *   trim      delete the oldest records (retention.h), and audit lines beyond audit_max
+ *   trim      delete audit lines beyond audit_max
  *   purge     take deleted records out of the search index
  *   level     raise the cluster's level as soon as every member's program knows a higher one
  *   convert   bring the search index of release 0.1.0 into the present format

@@ -6,12 +6,12 @@
 #include <stdbool.h>
 
 #include "base/clock.h"
-#include "cluster/retention.h"
 #include "handlers.h"
 #include "health/views.h"
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/sighting.h"
+#include "retention/deletion_rules.h"
 
 #define PAGE_LIMIT_DEFAULT 100
 

@@ -10,8 +10,16 @@
 #include "merge/second_copy.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "retention/intake.h"
 
 _Static_assert(RPC_RECORDS_MAX <= STORE_RECORDS_MAX, "ingest takes a full request");
+
+/* In the call's arena. */
+struct submission {
+    /* First: the call's state is taken as either. */
+    struct ingest ingest;
+    bool is_at_limit;
+};
 
 /* The call has its answer already: why a proposal failed, or that the deadline passed. */
 static struct status answered(void)
@@ -50,9 +58,28 @@ static void on_resumed(struct read_barrier *barrier, struct status status)
     call_release(call);
 }
 
+static struct status admit(struct call *call, const struct records_put *put)
+{
+    struct submission *submission = call->state;
+    struct intake intake = {.store = call->daemon->store,
+                            .deleter = call->daemon->deleter,
+                            .size = submission->ingest.batch.size};
+    for (const struct record_batch *batch = call->daemon->ingests->in_flight; batch != NULL;
+         batch = batch->newer) {
+        intake.in_flight_size += batch->size;
+    }
+    const struct status status = intake_admit(&intake, put);
+    submission->is_at_limit = submission->is_at_limit || intake.is_at_limit;
+    return status;
+}
+
 static struct status propose(void *context, struct command *command)
 {
     struct call *call = context;
+    const struct status status = admit(call, &command->body.records_put);
+    if (failed(status)) {
+        return status;
+    }
     call->not_applied = on_not_applied;
     call_propose(call, command, on_applied);
     return call->answered ? answered() : OK;
@@ -73,7 +100,8 @@ static struct status yield(void *context)
 static void reply(void *context, struct status status, size_t accepted)
 {
     struct call *call = context;
-    const struct ingest *ingest = call->state;
+    const struct submission *submission = call->state;
+    const struct ingest *ingest = &submission->ingest;
     if (failed(status)) {
         call_fail(call, status);
         return;
@@ -81,7 +109,9 @@ static void reply(void *context, struct status status, size_t accepted)
     arrivals_add_records(call->daemon->arrivals, ingest->request.feed, ingest->request.records,
                          accepted, clock_now_ms());
     size_t duplicates = ingest->request.records.count - accepted;
-    call_reply(call, &(struct rpc_submitted){.accepted = accepted, .duplicates = duplicates});
+    call_reply(call, &(struct rpc_submitted){.accepted = accepted,
+                                             .duplicates = duplicates,
+                                             .at_limit = submission->is_at_limit && accepted > 0});
 }
 
 void handle_records_submit(struct call *call)
@@ -108,7 +138,7 @@ void handle_records_submit(struct call *call)
         .ops = &ops,
         .context = call,
     };
-    call->state = arena_alloc(&call->arena, 1, sizeof(struct ingest));
+    call->state = arena_alloc(&call->arena, 1, sizeof(struct submission));
     status = call->state != NULL ? ingest_start(call->state, &request)
                                  : fail(STATUS_NO_MEMORY, "store records");
     if (failed(status)) {

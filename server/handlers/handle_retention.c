@@ -1,47 +1,242 @@
 /*
- * Handlers of retention: how long records are kept.
+ * Handlers of retention: how long records are kept, the plans to delete them, and what was deleted.
+ *
+ * Plans are counted on a worker thread, so each answer here is a read. A setting is first tried; what it newly makes
+ * too old is confirmed, and only then is it set.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
 #include "base/clock.h"
 #include "handlers.h"
 #include "health/forecast.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "node/view_text.h"
+#include "retention/deleter.h"
+#include "search/reads.h"
 #include "store/archive.h"
 
-_Static_assert(RPC_RETENTION_DAYS_MAX == RETENTION_DAYS_MAX, "what is accepted can be stored");
+#define LOG_LINES_DEFAULT 100U
 
-/* `trial`, unless NULL, is taken as if it were set. */
-static void reply_with_forecast(struct call *call, const struct retention_set *trial)
-{
+_Static_assert(RPC_RETENTION_DAYS_MAX == RETENTION_DAYS_MAX, "what is accepted can be stored");
+_Static_assert(PLANS_MAX <= RPC_DELETION_PLANS_MAX, "all plans fit into an answer");
+
+/* In the call's arena. */
+struct retention_job {
+    struct read_job read;
+    struct store *store;
+    /* Called on the loop when the plans are made. */
+    void (*planned)(struct retention_job *job);
+    /* As they are, or as they would be with `set`. */
     struct retention_view view;
+    struct deletion_rules rules;
+    struct deletion_plans plans;
+
+    /* Of retention.set. */
+    bool has_setting;
+    struct retention_set set;
+    struct deletion_rules present_rules;
+    struct deletion_plans present_plans;
+    /* The next class whose plan may need a confirmation. */
+    unsigned next_class;
+
+    /* Of retention.confirm. */
+    struct deletion_confirm confirm;
+};
+
+/* ---- The id of a plan: all that its confirmation says ---- */
+
+static struct slice make_id(struct arena *arena, const struct deletion_confirm *confirm)
+{
+    return view_text(arena, "%" PRIu64 "-%" PRIu64 "-%" PRIu64 "-%" PRIu64 "-%" PRIu64 "-%" PRIu64,
+                     confirm->reason, confirm->retention_class, confirm->before_ms,
+                     confirm->sequence, confirm->days, confirm->limit);
+}
+
+static bool read_id(struct slice id, struct deletion_confirm *out)
+{
+    uint64_t *const numbers[] = {&out->reason,    &out->retention_class,
+                                 &out->before_ms, &out->sequence,
+                                 &out->days,      &out->limit};
+    const size_t count = sizeof numbers / sizeof numbers[0];
+    char text[RPC_ID_SIZE_MAX + 1];
+    char *at = text;
+    bool is_valid = slice_to_text(id, text, sizeof text);
+    for (size_t i = 0; is_valid && i < count; i++) {
+        is_valid = *at >= '0' && *at <= '9';
+        *numbers[i] = strtoull(at, &at, 10);
+        is_valid = is_valid && *at++ == (i + 1 < count ? '-' : '\0');
+    }
+    return is_valid && out->reason < DELETION_REASON_COUNT &&
+           out->retention_class < RETENTION_CLASS_COUNT;
+}
+
+/* ---- Reading the plans ---- */
+
+static void reply_with_plans(struct retention_job *job)
+{
+    struct call *call = job->read.call;
     struct rpc_retention_kind kinds[RETENTION_CLASS_COUNT];
+    struct rpc_deletion_plan plans[PLANS_MAX];
     struct rpc_retention result;
-    struct archive_view archive;
-    struct status status = store_retention(call->daemon->store, clock_now_ms(), &view);
-    if (failed(status)) {
-        call_fail(call, status);
-        return;
+    forecast_make(&job->view, forecast_limits_of(call->daemon, &job->view), kinds, &result);
+    for (size_t i = 0; i < job->plans.count; i++) {
+        const struct deletion_plan *plan = &job->plans.items[i];
+        plans[i] = (struct rpc_deletion_plan){
+            .id = make_id(&call->arena, &plan->confirm),
+            .kind = slice_of(retention_class_name(plan->retention_class)),
+            .reason = slice_of(deletion_reason_name(plan->reason)),
+            .records = plan->count,
+            .from_ms = plan->from_ms,
+            .before_ms = plan->before_ms,
+            .waits = plan->waits,
+            .is_estimate = plan->reason == DELETION_SPACE,
+        };
     }
-    if (trial != NULL) {
-        retention_view_set(&view, trial);
-    }
-    forecast_make(&view, forecast_limits_of(call->daemon, &view), kinds, &result);
-    result.has_archive = !failed(store_archive(call->daemon->store, &call->arena, &archive));
+    result.plans = (struct codec_list){.items = plans, .count = job->plans.count};
+    result.has_archive = job->rules.archive_generation != 0;
     result.freshness = daemon_freshness(call->daemon, call->options.stale);
     call_reply(call, &result);
 }
 
+static void make_plans(struct read_job *read)
+{
+    struct retention_job *job = (struct retention_job *)read;
+    read->status = deletion_plans_make(job->store, &job->rules, &job->plans);
+    if (!failed(read->status) && job->has_setting) {
+        read->status = deletion_plans_make(job->store, &job->present_rules, &job->present_plans);
+    }
+}
+
+static void on_read(struct read_job *read)
+{
+    struct retention_job *job = (struct retention_job *)read;
+    if (read->call->answered) {
+        return;
+    }
+    if (failed(read->status)) {
+        call_fail(read->call, read->status);
+    } else {
+        job->planned(job);
+    }
+}
+
+/* NULL if the call is answered. `set`, unless NULL, is taken as if it were stored. */
+static struct retention_job *make_job(struct call *call, const struct retention_set *set,
+                                      void (*planned)(struct retention_job *))
+{
+    struct daemon *daemon = call->daemon;
+    const uint64_t now_ms = clock_now_ms();
+    struct retention_job *job = arena_alloc(&call->arena, 1, sizeof *job);
+    if (job == NULL) {
+        call_fail(call, fail(STATUS_NO_MEMORY, "read the retention"));
+        return NULL;
+    }
+    job->read = (struct read_job){.call = call, .run = make_plans, .done = on_read};
+    job->store = daemon->store;
+    job->planned = planned;
+    call->state = job;
+    struct status status = store_retention(daemon->store, now_ms, &job->view);
+    if (!failed(status) && set != NULL) {
+        status = deletion_rules_read(daemon->store, &daemon->config, &job->view, now_ms,
+                                     &job->present_rules);
+        job->has_setting = true;
+        job->set = *set;
+        retention_view_set(&job->view, set);
+    }
+    if (!failed(status)) {
+        status =
+            deletion_rules_read(daemon->store, &daemon->config, &job->view, now_ms, &job->rules);
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+        return NULL;
+    }
+    return job;
+}
+
+/* A node with nothing to count answers at once, however many searches are waiting. */
+static void begin_job(struct retention_job *job)
+{
+    if (job == NULL) {
+        return;
+    }
+    if (deletion_rules_may_plan(&job->rules) ||
+        (job->has_setting && deletion_rules_may_plan(&job->present_rules))) {
+        reads_begin(&job->read);
+    } else {
+        job->planned(job);
+    }
+}
+
 void handle_retention_status(struct call *call)
 {
-    reply_with_forecast(call, NULL);
+    begin_job(make_job(call, NULL, reply_with_plans));
+}
+
+/* ---- Setting ---- */
+
+/* Shortening a retention confirms what that makes too old. It does not confirm a plan that was waiting already,
+ * for which a wrong clock may be the reason. NULL if there is nothing to confirm. */
+static struct deletion_plan *find_caused_plan(struct retention_job *job, unsigned retention_class)
+{
+    const struct deletion_plan *present = deletion_plans_find(
+        &job->present_plans, DELETION_AGE, (enum retention_class)retention_class);
+    const struct deletion_plan *plan =
+        deletion_plans_find(&job->plans, DELETION_AGE, (enum retention_class)retention_class);
+    const bool is_shorter =
+        job->rules.classes[retention_class].days < job->present_rules.classes[retention_class].days;
+    if (plan == NULL || !is_shorter || (present != NULL && present->waits)) {
+        return NULL;
+    }
+    return &job->plans.items[plan - job->plans.items];
+}
+
+static void on_tried(struct retention_job *job)
+{
+    for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
+        struct deletion_plan *plan = find_caused_plan(job, i);
+        if (plan != NULL) {
+            plan->waits = false;
+        }
+    }
+    reply_with_plans(job);
 }
 
 static void on_set(struct call *call, struct apply_outcome outcome)
 {
     (void)outcome;
-    reply_with_forecast(call, NULL);
+    deleter_wake(call->daemon->deleter);
+    on_tried(call->state);
+}
+
+/* A confirmation holds only while the retention is the one that it names, so it can come first. */
+static void propose_next(struct call *call, struct apply_outcome outcome)
+{
+    struct retention_job *job = call->state;
+    (void)outcome;
+    while (job->next_class < RETENTION_CLASS_COUNT) {
+        const struct deletion_plan *plan = find_caused_plan(job, job->next_class++);
+        if (plan != NULL) {
+            struct command command = {.type = COMMAND_DELETION_CONFIRM,
+                                      .body.deletion_confirm = plan->confirm};
+            command.body.deletion_confirm.record_count = plan->count;
+            call_propose(call, &command, propose_next);
+            return;
+        }
+    }
+    call_propose(call,
+                 &(struct command){.type = COMMAND_RETENTION_SET, .body.retention_set = job->set},
+                 on_set);
+}
+
+static void on_planned_to_set(struct retention_job *job)
+{
+    propose_next(job->read.call, (struct apply_outcome){0});
 }
 
 static struct status read_setting(const struct rpc_retention_set *params, struct retention_set *out)
@@ -63,16 +258,131 @@ static struct status read_setting(const struct rpc_retention_set *params, struct
 void handle_retention_set(struct call *call)
 {
     struct rpc_retention_set params;
-    struct command command = {.type = COMMAND_RETENTION_SET};
+    struct retention_set set;
     if (!call_params(call, &params)) {
         return;
     }
-    struct status status = read_setting(&params, &command.body.retention_set);
+    const struct status status = read_setting(&params, &set);
     if (failed(status)) {
         call_fail_unchanged(call, status);
-    } else if (params.trial) {
-        reply_with_forecast(call, &command.body.retention_set);
-    } else {
-        call_propose(call, &command, on_set);
+        return;
     }
+    begin_job(make_job(call, &set, params.trial ? on_tried : on_planned_to_set));
+}
+
+/* ---- Confirming ---- */
+
+static void on_confirmed(struct call *call, struct apply_outcome outcome)
+{
+    const struct retention_job *job = call->state;
+    (void)outcome;
+    deleter_wake(call->daemon->deleter);
+    call_done(call, "confirmed; %" PRIu64 " records are being deleted", job->confirm.record_count);
+}
+
+static void on_planned_to_confirm(struct retention_job *job)
+{
+    struct call *call = job->read.call;
+    struct deletion_confirm *confirm = &job->confirm;
+    for (size_t i = 0; confirm->reason != DELETION_AGE && i < job->plans.count; i++) {
+        const struct deletion_plan *plan = &job->plans.items[i];
+        if (plan->reason == confirm->reason && plan->confirm.limit == confirm->limit) {
+            confirm->record_count += plan->count;
+        }
+    }
+    if (confirm->record_count == 0) {
+        call_fail_unchanged(call,
+                            fail(STATUS_NOT_FOUND, "this plan is out of date\nSee the present "
+                                                   "ones: muster retention status."));
+        return;
+    }
+    call_propose(
+        call,
+        &(struct command){.type = COMMAND_DELETION_CONFIRM, .body.deletion_confirm = *confirm},
+        on_confirmed);
+}
+
+/* What was shown is confirmed, not what has become too old since. */
+static void count_confirmed(struct read_job *read)
+{
+    struct retention_job *job = (struct retention_job *)read;
+    const struct due_query query = deletion_plan_query(&job->confirm, job->rules.now_ms);
+    const struct class_rules *rules = &job->rules.classes[query.retention_class];
+    struct due_tally tally = {0};
+    if (job->rules.can_delete && job->confirm.days == rules->days &&
+        job->confirm.before_ms <= rules->cutoff_ms &&
+        job->confirm.sequence <= job->rules.last_sequence) {
+        read->status = store_due_count(job->store, &query, &tally);
+    }
+    job->confirm.record_count = tally.count;
+}
+
+void handle_retention_confirm(struct call *call)
+{
+    struct rpc_retention_confirm params;
+    struct deletion_confirm confirm = {0};
+    if (!call_params(call, &params)) {
+        return;
+    }
+    if (!read_id(params.id, &confirm)) {
+        call_fail_unchanged(call, fail(STATUS_INVALID, "this is not the id of a plan"));
+        return;
+    }
+    struct retention_job *job = make_job(call, NULL, on_planned_to_confirm);
+    if (job == NULL) {
+        return;
+    }
+    job->confirm = confirm;
+    if (confirm.reason == DELETION_AGE) {
+        job->read.run = count_confirmed;
+    }
+    reads_begin(&job->read);
+}
+
+/* ---- The deletion log ---- */
+
+static struct rpc_deletion_line line_of(const struct deletion_line *line)
+{
+    return (struct rpc_deletion_line){
+        .number = line->number,
+        .began_ms = line->began_ms,
+        .ended_ms = line->ended_ms,
+        .kind = slice_of(retention_class_name((enum retention_class)line->retention_class)),
+        .reason = slice_of(deletion_reason_name((enum deletion_reason)line->reason)),
+        .messages = line->message_count,
+        .records = line->record_count,
+        .unexported = line->unexported_count,
+        .oldest_ms = line->oldest_ms,
+        .newest_ms = line->newest_ms,
+        .confirmed_by = line->confirmed_by,
+    };
+}
+
+void handle_retention_log(struct call *call)
+{
+    struct rpc_deletion_query params;
+    struct codec_list stored;
+    if (!call_params(call, &params)) {
+        return;
+    }
+    const size_t count_max = params.limit == 0 ? LOG_LINES_DEFAULT : (size_t)params.limit;
+    struct rpc_deletion_line *lines = arena_alloc(&call->arena, count_max, sizeof *lines);
+    const struct status status = lines == NULL
+                                     ? fail(STATUS_NO_MEMORY, "read the deletion log")
+                                     : store_deletion_log(call->daemon->store, &call->arena,
+                                                          params.before, count_max + 1, &stored);
+    if (failed(status)) {
+        call_fail(call, status);
+        return;
+    }
+    struct rpc_deletion_log log = {
+        .lines.items = lines, .freshness = daemon_freshness(call->daemon, call->options.stale)};
+    for (; log.lines.count < stored.count && log.lines.count < count_max; log.lines.count++) {
+        lines[log.lines.count] =
+            line_of((const struct deletion_line *)stored.items + log.lines.count);
+    }
+    if (stored.count > count_max) {
+        log.next = lines[count_max - 1].number;
+    }
+    call_reply(call, &log);
 }

@@ -5,7 +5,7 @@
  */
 #include "forecast.h"
 
-#include "cluster/retention.h"
+#include "retention/deletion_rules.h"
 
 #define HORIZON_DAYS 3653U
 
@@ -125,6 +125,5 @@ void forecast_make(const struct retention_view *view, struct forecast_limits lim
         .days_held = first.days_held == UINT64_MAX ? 0 : first.days_held,
         .capacity = capacity,
         .records_max = limits.records_max == UINT64_MAX ? 0 : limits.records_max,
-        .waits_until_ms = view->waits_until_ms,
     };
 }

@@ -12,13 +12,13 @@
 #include "base/clock.h"
 #include "cloud/exchange_error.h"
 #include "cluster/neighbours.h"
-#include "cluster/retention.h"
 #include "cluster/saved.h"
 #include "problem_list.h"
 #include "problems_intake.h"
 #include "repair/comparer.h"
 #include "repair/damage.h"
 #include "repair/rebuild.h"
+#include "retention/deletion_rules.h"
 #include "views.h"
 
 #define FILLED_PERCENT 80 /* From here on a limit is spoken of. */
@@ -346,13 +346,6 @@ static void look_at_registration(struct problem_list *list, const struct rpc_reg
     }
 }
 
-static bool is_closed_for_archive(struct daemon *daemon, struct arena *arena)
-{
-    struct export_view export;
-    return daemon->store != NULL && !failed(store_export(daemon->store, arena, &export)) &&
-           export.outbox_limit == OUTBOX_CLOSED;
-}
-
 static void look_at_export(struct daemon *daemon, struct problem_list *list,
                            const struct rpc_export *view)
 {
@@ -377,15 +370,6 @@ static void look_at_export(struct daemon *daemon, struct problem_list *list,
             "pending in the meantime, for as long as the store has space.");
     }
     topic(list, "outbox");
-    if (is_closed_for_archive(daemon, list->arena)) {
-        add(list,
-            slice_of("new mail is not being stored: the store is full of records that the "
-                     "archive lacks"),
-            "`muster archive status` says why. To go on storing, raise store_size_max_mib on every "
-            "node, or run `muster archive disable`.");
-        severe(list);
-        return;
-    }
     /* Records are refused a batch at a time, so the last places may never be taken. */
     if (view->outbox_max > 0 && view->pending > 0 &&
         view->pending + RPC_RECORDS_MAX > view->outbox_max &&

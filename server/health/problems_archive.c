@@ -5,8 +5,8 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "base/clock.h"
-#include "cluster/retention.h"
 #include "problem_list.h"
+#include "retention/deletion_rules.h"
 #include "store/archive.h"
 
 #define HOUR_MS UINT64_C(3600000)

@@ -130,7 +130,8 @@ enum ingest_state {
     INGEST_STATE_COUNT,
 };
 
-/* One submission. The caller allocates it, does not move it, and reads nothing but `request`. */
+/* One submission. The caller allocates it, does not move it, and reads nothing but `request`; and `batch`,
+ * while it proposes that. */
 struct ingest {
     struct ingest_request request;
     enum ingest_state state;

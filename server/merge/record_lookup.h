@@ -22,6 +22,8 @@ struct record_batch {
     const struct message_record *records;
     struct lookup_result *found;
     size_t count;
+    /* Bytes that they take in their command, at most. */
+    size_t size;
     /* In the list of batches in flight. */
     struct record_batch *newer;
 };

@@ -208,6 +208,7 @@ struct status record_puts_make(const struct record_puts_options *options,
     for (size_t i = 0; i < out->count; i++) {
         puts[i].body.data = options->bodies->data + offset;
         offset += puts[i].body.size;
+        batch->size += size_of(&puts[i]);
     }
     return OK;
 }

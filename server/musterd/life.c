@@ -87,6 +87,7 @@ static void on_check(uv_check_t *check)
     membership_step(daemon->membership);
     joiner_on_applied(daemon->joiner);
     compressor_step(&life->compressor, daemon);
+    deleter_step(&life->deleter, daemon, life->compressor.is_proposing);
     review_callers(life);
     dispatch_early(daemon);
 }
@@ -125,6 +126,7 @@ static void on_tick(uv_timer_t *timer)
         upkeep_step(&life->upkeep, daemon);
         rekeyer_step(&life->rekeyer, daemon);
         compressor_step(&life->compressor, daemon);
+        deleter_step(&life->deleter, daemon, life->compressor.is_proposing);
         archiver_step(&life->archiver, daemon);
         remedies_step(daemon);
         survey_step(&life->rounds, daemon);
@@ -485,6 +487,7 @@ int life_run(const struct config *config, struct life_next *next)
     daemon->reads = &life->reads;
     daemon->reads->archive = &life->archive_reads;
     daemon->archiver = &life->archiver;
+    daemon->deleter = &life->deleter;
     daemon->visits = &life->visits;
     daemon->remedies = &life->remedies;
     daemon->ingests = &life->ingests;

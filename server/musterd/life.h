@@ -28,6 +28,7 @@
 #include "repair/succession.h"
 #include "reports/reporter.h"
 #include "reports/summary_maker.h"
+#include "retention/deleter.h"
 #include "search/compressor.h"
 #include "search/reads.h"
 #include "search/rekeyer.h"
@@ -60,6 +61,7 @@ struct life {
     struct arrivals arrivals;     /* this one, */
     struct visits visits;         /* this one, */
     struct archiver archiver;     /* this one, */
+    struct deleter deleter;       /* this one, */
     struct reads reads;           /* and this one. */
     struct reads archive_reads;   /* `reads` points to it. */
 

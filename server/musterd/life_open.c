@@ -38,6 +38,7 @@ static struct status open_store(struct daemon *daemon, bool read_only)
     const struct store_options options = {
         .directory = path,
         .map_size_max = daemon->config.store_size_max_mib * MIB,
+        .map_reserve = config_map_reserve(&daemon->config),
         .outbox_max = daemon->config.outbox_max,
         .read_only = read_only,
     };

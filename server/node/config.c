@@ -130,7 +130,9 @@ const struct config_row config_rows[] = {
     NUMBER(compress_after_s, "0", 0, 86400, "s",
            "For so long after its start, this node as leader compresses no records. A first import "
            "is then faster, and takes more disk."),
-    NUMBER(store_size_max_mib, "16384", 64, 1048576, "MiB", "Maximum size of the state."),
+    NUMBER(store_size_max_mib, "16384", 64, 1048576, "MiB",
+           "Maximum size of the state. From 90 % on, the oldest records are deleted. With its free "
+           "pages, the data file may become a sixteenth and 32 MiB larger."),
     NUMBER(disk_reserve_mib, "64", 1, 1048576, "MiB",
            "Free disk space that is reserved for entries that were already accepted. With less, "
            "the node accepts no "

@@ -121,4 +121,10 @@ MUST_USE struct status config_finish(struct config *config);
 void config_print_example(void);
 void config_print_markdown(void);
 
+/* Of store_options, for a store that is written to. */
+static inline size_t config_map_reserve(const struct config *config)
+{
+    return (size_t)(config->store_size_max_mib / 16 + 32) << 20U;
+}
+
 #endif

@@ -26,6 +26,7 @@
 struct access_log;
 struct announcer;
 struct archiver;
+struct deleter;
 struct arrivals;
 struct call;
 struct caller;
@@ -136,6 +137,7 @@ struct daemon {
     struct ingest_list *ingests;   /* Of submitted records. Never NULL. */
     struct arrivals *arrivals;     /* Of logs, by appliance. Never NULL. */
     struct archiver *archiver;     /* Never NULL. */
+    struct deleter *deleter;       /* Never NULL. */
     struct visits *visits;         /* To appliances. Never NULL. */
     struct remedies *remedies;     /* Never NULL. */
     struct access_log *access_log; /* Never NULL, nor is the next. */

@@ -125,6 +125,7 @@ struct status heir_stage_restored(struct heir *heir)
     const struct store_options options = {
         .directory = path,
         .map_size_max = heir->config->store_size_max_mib << 20U,
+        .map_reserve = config_map_reserve(heir->config),
         .outbox_max = heir->config->outbox_max,
         .read_only = true,
     };

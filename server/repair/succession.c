@@ -69,6 +69,7 @@ struct status heir_open_store(const struct heir *heir, const struct identity *id
     const struct store_options options = {
         .directory = path,
         .map_size_max = heir->config->store_size_max_mib << 20U,
+        .map_reserve = config_map_reserve(heir->config),
         .outbox_max = heir->config->outbox_max,
     };
     return store_open(&options, out);

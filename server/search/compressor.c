@@ -11,7 +11,7 @@
 
 #define REST_MS 1000
 
-/* A block that loses a record is stored plain again. Mostly the others are deleted soon after. */
+/* A block that loses a record to anything but records_delete is stored plain again. */
 #define REWIND_MS 600000
 
 static void rest(struct compressor *compressor, const char *error)

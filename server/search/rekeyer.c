@@ -7,9 +7,9 @@
 
 #include "base/clock.h"
 #include "base/log.h"
-#include "cluster/retention.h"
 #include "merge/message_story.h"
 #include "node/daemon.h"
+#include "retention/deletion_rules.h"
 
 #define REST_MS 1000
 

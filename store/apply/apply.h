@@ -39,6 +39,9 @@ void registration_enter(struct apply *apply, struct registration_view *registrat
                         enum registration_state state);
 void registration_clear_device(struct registration_view *registration);
 
+/* In apply_compress.c. */
+extern const struct codec compressed_block_codec;
+
 /* In apply_own_domains.c: what own_domains_set stored. */
 struct slice own_domains_get(struct txn *txn);
 

@@ -16,7 +16,7 @@
 static const struct codec_field compressed_block_fields[] = {
     CODEC_FIELD(struct compressed_block, 1, frame, CODEC_BYTES, FRAME_SIZE_MAX),
 };
-static const struct codec compressed_block_codec =
+const struct codec compressed_block_codec =
     CODEC(struct compressed_block, "compressed_block", compressed_block_fields);
 
 static const struct codec_field records_compress_fields[] = {

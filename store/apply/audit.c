@@ -93,6 +93,24 @@ static void print_entry_see(struct txn *txn, const struct command *command,
                    sight_name(see->look.sight));
 }
 
+/* "1200 records: mail older than 90d", or "1200 records: records_max 5000". */
+static void print_deletion_confirm(struct txn *txn, const struct command *command,
+                                   char out[AUDIT_TARGET_SIZE])
+{
+    const struct deletion_confirm *confirm = &command->body.deletion_confirm;
+    const unsigned long long count = confirm->record_count;
+    (void)txn;
+    if (confirm->reason == DELETION_AGE) {
+        (void)snprintf(out, AUDIT_TARGET_SIZE, "%llu records: %s older than %llud", count,
+                       retention_class_name((enum retention_class)confirm->retention_class),
+                       (unsigned long long)confirm->days);
+    } else {
+        (void)snprintf(out, AUDIT_TARGET_SIZE, "%llu records: %s %llu", count,
+                       deletion_reason_name((enum deletion_reason)confirm->reason),
+                       (unsigned long long)confirm->limit);
+    }
+}
+
 static void print_retention_set(struct txn *txn, const struct command *command,
                                 char out[AUDIT_TARGET_SIZE])
 {

@@ -6,21 +6,15 @@
 #include "expiry.h"
 
 #include "apply.h"
+#include "removal.h"
 #include "rows/archive_row.h"
 #include "rows/record_store.h"
 #include "rows/retention_row.h"
 #include "rows/rows.h"
-#include "search/inventory.h"
-#include "search/search_index.h"
-#include "search/search_purge.h"
 
 /* Records that one command reads before it begins no further lot, and before it leaves a lot unfinished. */
 #define READS_OF_STEP 2000U
 #define READS_MAX 16384U
-
-/* Sequences that one command takes into the inventory, and expired ones that it trims. */
-#define COUNTED_MAX 8192U
-#define PASSED_MAX 16384U
 
 /* Records with one serial and id are of one message if their times are this close. */
 #define CLOSE_MS RETENTION_DAY_MS
@@ -33,7 +27,7 @@ struct expiry {
     struct txn *txn;
     uint64_t now_ms;
     struct retention_row row;
-    struct inventory inventory;
+    struct removal removal;
 
     /* Records go if they are before the time of their class, and at or below the sequence. */
     uint64_t before_ms[RETENTION_CLASS_COUNT];
@@ -43,14 +37,8 @@ struct expiry {
     uint64_t due_before_ms;
     uint64_t again_ms;
 
-    /* Nothing is written, and the first thing that would be ends the run. */
-    bool is_trial;
-    bool has_work;
     uint64_t reads;
     uint64_t count;
-    /* Deletions that the purge was not told of yet, all in the lot of this sequence. */
-    uint64_t unnoted;
-    uint64_t unnoted_at;
 };
 
 static uint64_t lower(uint64_t one, uint64_t other)
@@ -131,35 +119,14 @@ static size_t find_message(struct expiry *expiry, uint64_t sequence, const struc
     return has_record && may_go ? count : 0;
 }
 
-static void note_for_purge(struct expiry *expiry)
-{
-    if (expiry->unnoted > 0) {
-        search_purge_note(expiry->txn, expiry->unnoted_at, expiry->unnoted, expiry->now_ms);
-    }
-    expiry->unnoted = 0;
-}
-
 static void delete_record(struct expiry *expiry, uint64_t sequence)
 {
-    struct txn *txn = expiry->txn;
-    struct export_counters *export = &txn->head->export;
     struct record_row row;
-    if (!record_row_get(txn, sequence, &row)) {
-        return;
+    if (record_row_get(expiry->txn, sequence, &row)) {
+        retention_row_note_deletion(&expiry->row, &row);
+        removal_take(&expiry->removal, sequence, &row);
+        expiry->count++;
     }
-    retention_row_note_deletion(&expiry->row, &row);
-    inventory_expire(&expiry->inventory, sequence, &row);
-    if (lot_of(sequence) != lot_of(expiry->unnoted_at)) {
-        note_for_purge(expiry);
-    }
-    expiry->unnoted_at = sequence;
-    expiry->unnoted++;
-    (void)record_delete(txn, sequence);
-    if (sequence > export->mark) {
-        export->expired_pending++;
-        export->discarded++;
-    }
-    expiry->count++;
 }
 
 /* False if the message stays. */
@@ -167,19 +134,13 @@ static bool delete_message(struct expiry *expiry, uint64_t sequence, const struc
 {
     uint64_t sequences[RECORD_REVISIONS_MAX];
     const size_t count = find_message(expiry, sequence, row, sequences);
-    expiry->has_work = expiry->has_work || count > 0;
-    for (size_t i = 0; i < count && !expiry->is_trial; i++) {
+    for (size_t i = 0; i < count; i++) {
         delete_record(expiry, sequences[i]);
     }
     return count > 0;
 }
 
 /* ---- One lot ---- */
-
-static bool has_ended(const struct expiry *expiry)
-{
-    return (expiry->is_trial && expiry->has_work) || failed(expiry->txn->status);
-}
 
 /* Returns when the record makes its lot due; UINT64_MAX if it is gone. */
 static uint64_t examine_record(struct expiry *expiry, enum retention_class retention_class,
@@ -204,30 +165,28 @@ static uint64_t examine_record(struct expiry *expiry, enum retention_class reten
 static void examine_lot(struct expiry *expiry, enum retention_class retention_class,
                         uint64_t number)
 {
-    struct inventory *inventory = &expiry->inventory;
+    struct inventory *inventory = &expiry->removal.inventory;
     uint64_t due_ms = UINT64_MAX;
     inventory_load(inventory, number);
     const struct lot lot = inventory->lot;
     for (size_t word = 0; word < LOT_WORDS; word++) {
         uint64_t bits = lot_word(&lot, retention_class, word);
-        while (bits != 0 && !has_ended(expiry)) {
+        while (bits != 0 && !failed(expiry->txn->status)) {
             const uint64_t sequence = number * LOT_SIZE + word * 64 + bit_take(&bits) + 1;
             due_ms = lower(due_ms, examine_record(expiry, retention_class, sequence));
         }
     }
-    expiry->has_work = expiry->has_work || due_ms != lot.due_ms[retention_class];
-    if (!expiry->is_trial) {
-        inventory_load(inventory, number);
-        inventory->lot.due_ms[retention_class] = due_ms;
-        inventory_flush(inventory);
-    }
+    inventory_load(inventory, number);
+    inventory->lot.due_ms[retention_class] = due_ms;
+    inventory_flush(inventory);
 }
 
 static void examine_class(struct expiry *expiry, enum retention_class retention_class)
 {
     struct lot_due at = {0};
     const uint64_t reads_max = expiry->reads + READS_OF_STEP;
-    while (expiry->reads < reads_max && expiry->count < expiry->count_max && !has_ended(expiry) &&
+    while (expiry->reads < reads_max && expiry->count < expiry->count_max &&
+           !failed(expiry->txn->status) &&
            inventory_next_due(expiry->txn, retention_class, expiry->sequence_max, &at) &&
            at.due_ms < expiry->due_before_ms) {
         examine_lot(expiry, retention_class, at.number++);
@@ -246,32 +205,10 @@ static uint64_t highest_to_delete(struct txn *txn, const struct records_expire *
     return lower(takes_pending ? export->last_sequence : export->mark, archive_row_limit(txn));
 }
 
-/* Of the records that the inventory has not taken in yet: would one go? */
-static bool is_tail_due(struct expiry *expiry)
-{
-    const struct export_counters *export = &expiry->txn->head->export;
-    uint64_t sequence = export->counted > export->trimmed ? export->counted : export->trimmed;
-    uint64_t any_ms = 0;
-    if (export->last_sequence - sequence >= INDEX_STEP) {
-        return true;
-    }
-    for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
-        any_ms |= expiry->before_ms[i];
-    }
-    while (any_ms != 0 && ++sequence <= expiry->sequence_max) {
-        struct record_row row;
-        if (record_row_get(expiry->txn, sequence, &row) &&
-            record_retention_time(&row) < expiry->before_ms[record_retention_class(&row)]) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void begin(struct expiry *expiry, const struct records_expire *expire)
 {
     retention_row_get(expiry->txn, expiry->now_ms, &expiry->row);
-    expiry->has_work = retention_row_note_clock(&expiry->row, expiry->now_ms);
+    retention_row_note_clock(&expiry->row, expiry->now_ms);
     expiry->sequence_max = highest_to_delete(expiry->txn, expire);
     expiry->count_max = expire->count == 0 ? UINT64_MAX : expire->count;
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
@@ -280,7 +217,7 @@ static void begin(struct expiry *expiry, const struct records_expire *expire)
         const uint64_t any_ms = i >= expire->retention_class ? UINT64_MAX : 0;
         expiry->before_ms[i] = expire->count == 0 ? cutoff_ms : any_ms;
     }
-    inventory_open(&expiry->inventory, expiry->txn);
+    removal_begin(&expiry->removal, expiry->txn, expiry->now_ms);
 }
 
 static void examine(struct expiry *expiry, const struct records_expire *expire)
@@ -297,50 +234,18 @@ static void examine(struct expiry *expiry, const struct records_expire *expire)
     }
 }
 
-/* The last of the sequences that follow `trimmed` and have no record; `trimmed` if there is none. */
-static uint64_t find_gap_end(struct txn *txn)
-{
-    const struct export_counters *export = &txn->head->export;
-    if (export->expired == 0) {
-        return export->trimmed;
-    }
-    const uint64_t next = record_next(txn, export->trimmed + 1);
-    const uint64_t last =
-        lower(next == 0 ? export->last_sequence : next - 1, archive_row_limit(txn));
-    return last < export->trimmed ? export->trimmed : lower(last, export->trimmed + PASSED_MAX);
-}
-
 uint64_t expiry_run(struct txn *txn, uint64_t now_ms, const struct records_expire *expire)
 {
-    struct export_counters *export = &txn->head->export;
     struct expiry expiry = {.txn = txn, .now_ms = now_ms};
     if (!inventory_is_possible(txn)) {
         return 0;
     }
     begin(&expiry, expire);
-    inventory_extend(&expiry.inventory, COUNTED_MAX);
-    inventory_flush(&expiry.inventory);
+    inventory_extend(&expiry.removal.inventory, REMOVAL_COUNTED_MAX);
+    inventory_flush(&expiry.removal.inventory);
     examine(&expiry, expire);
-    note_for_purge(&expiry);
-    const uint64_t gap_end = find_gap_end(txn);
-    (void)outbox_move_mark(txn, gap_end > export->mark ? gap_end : export->mark);
+    removal_end(&expiry.removal);
     expiry.row.is_noted = true;
-    while (export->trimmed < gap_end) {
-        inventory_trim(&expiry.inventory, ++export->trimmed);
-        search_index_trim(txn, export->trimmed);
-    }
     retention_row_put(txn, &expiry.row);
     return expiry.count;
-}
-
-bool expiry_is_due(struct txn *txn, uint64_t now_ms, const struct records_expire *expire)
-{
-    struct expiry expiry = {.txn = txn, .now_ms = now_ms, .is_trial = true};
-    if (!inventory_is_possible(txn)) {
-        return false;
-    }
-    begin(&expiry, expire);
-    examine(&expiry, expire);
-    return expiry.has_work || is_tail_due(&expiry) ||
-           (expire->count == 0 && find_gap_end(txn) > txn->head->export.trimmed);
 }

@@ -32,7 +32,7 @@ struct export_counters {
     uint64_t delivered_at_ms;
     /* From level 3 on. Up to this sequence the inventory has taken the records in. */
     uint64_t counted;
-    /* Records that records_expire has ever deleted, and of them those that are above the mark. */
+    /* Records that were ever deleted out of the middle, and of them those that are above the mark. */
     uint64_t expired;
     uint64_t expired_pending;
 };

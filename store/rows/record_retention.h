@@ -38,8 +38,17 @@ static inline enum retention_class record_retention_class(const struct record_ro
     return is_harmless && is_unblocked ? RETENTION_WEB : RETENTION_BLOCKED;
 }
 
-/* The time from which its age counts: its own, unless that is more than a day after it was stored, or more than
- * ten years before. Then the appliance's clock was wrong, and the time of storing counts. */
+/* The time from which its age counts: its own. One that is dated in the future would never grow old, so it counts
+ * from its storing; with a `now_ms` of 0, none is. */
+static inline uint64_t record_age_time(const struct record_row *row, uint64_t now_ms)
+{
+    const bool is_ahead = now_ms != 0 && row->observed_at_ms > now_ms + RECORD_AHEAD_MS_MAX &&
+                          row->observed_at_ms > row->stored_at_ms + RECORD_AHEAD_MS_MAX;
+    return is_ahead ? row->stored_at_ms : row->observed_at_ms;
+}
+
+/* The time under which the inventory takes it in, without a clock: its own, unless that is more than a day after it
+ * was stored, or more than ten years before. */
 static inline uint64_t record_retention_time(const struct record_row *row)
 {
     const uint64_t stored_ms = row->stored_at_ms;

@@ -5,6 +5,8 @@
  */
 #include "record_store.h"
 
+#include <stdlib.h>
+
 #include "big_endian.h"
 #include "block_table.h"
 #include "identity_pages.h"
@@ -199,17 +201,23 @@ static bool get_existing(struct txn *txn, uint64_t sequence, uint64_t *block,
     return true;
 }
 
-/* The block is dissolved by record_store_settle(). */
+/* NULL if the block has lost no record. */
+static uint64_t *find_thinned(struct txn *txn, uint64_t block)
+{
+    uint64_t *thinned = (uint64_t *)(void *)txn->thinned.data;
+    for (size_t i = txn->thinned.size / sizeof block; i-- > 0;) {
+        if (thinned[i] == block) {
+            return &thinned[i];
+        }
+    }
+    return NULL;
+}
+
+/* The block is replaced by record_store_shrink(), or dissolved by record_store_settle(). */
 static void take_out_of_block(struct txn *txn, uint64_t sequence, uint64_t block)
 {
     block_table_set(txn, sequence, (struct block_place){0});
-    const uint64_t *thinned = (const uint64_t *)(const void *)txn->thinned.data;
-    for (size_t i = txn->thinned.size / sizeof block; i-- > 0;) {
-        if (thinned[i] == block) {
-            return;
-        }
-    }
-    if (!buffer_append(&txn->thinned, &block, sizeof block)) {
+    if (find_thinned(txn, block) == NULL && !buffer_append(&txn->thinned, &block, sizeof block)) {
         txn_fail(txn, fail(STATUS_NO_MEMORY, "delete a record"));
     }
 }
@@ -338,6 +346,52 @@ static void dissolve(struct txn *txn, const struct record_block *block)
     }
     identity_pages_remove(txn, block);
     block_table_remove(txn, block);
+}
+
+/* Does `smaller` have exactly the records that are left in `block`? Then `flags` are theirs. */
+static bool is_rest_of(struct txn *txn, const struct block_records *smaller,
+                       const struct block_records *block, uint8_t flags[BLOCK_RECORDS_MAX])
+{
+    size_t count = 0;
+    for (size_t i = 0; i < block->count; i++) {
+        const struct block_place place = block_table_place(txn, block->sequences[i]);
+        if (place.block == 0) {
+            continue;
+        }
+        if (count == smaller->count || smaller->sequences[count] != block->sequences[i] ||
+            !slice_equal(smaller->stored[count], block->stored[i])) {
+            return false;
+        }
+        flags[count++] = (uint8_t)place.flags;
+    }
+    return count == smaller->count;
+}
+
+void record_store_shrink(struct txn *txn, struct slice frame)
+{
+    uint8_t flags[BLOCK_RECORDS_MAX];
+    struct record_block *smaller = NULL;
+    const struct status status = record_block_decode(frame, &smaller);
+    if (failed(status)) {
+        if (status.code != STATUS_INVALID) {
+            txn_fail(txn, status);
+        }
+        return;
+    }
+    uint64_t *thinned =
+        find_thinned(txn, block_table_place(txn, smaller->records.sequences[0]).block);
+    const struct record_block *block =
+        thinned == NULL ? NULL : block_table_read(txn, *thinned, false);
+    if (block != NULL && is_rest_of(txn, &smaller->records, &block->records, flags)) {
+        identity_pages_remove(txn, block);
+        block_table_remove(txn, block);
+        block_table_add(txn, frame, &smaller->records, flags);
+        identity_pages_add(txn, &smaller, 1);
+        txn->thinned.size -= sizeof *thinned;
+        memmove(thinned, txn->thinned.data + txn->thinned.size, sizeof *thinned);
+    }
+    block_table_release(txn);
+    free(smaller);
 }
 
 void record_store_settle(struct txn *txn)

@@ -2,8 +2,9 @@
  * The stored records, by sequence and by identity. Nothing else reads or writes their tables.
  *
  * A record is first stored *plain*: a row in TABLE_RECORD, and one in TABLE_IDENTITY. Later it moves
- * into a compressed block (block_table.h, identity_pages.h). A block that loses a record is dissolved
- * at the end of the command, and its other records are plain again: nothing deleted stays in a block.
+ * into a compressed block (block_table.h, identity_pages.h). Nothing deleted stays in a block: one that
+ * loses a record is replaced by a smaller one that the command brings, or else dissolved at the end of
+ * the command, and its other records are plain again.
  *
  * A row that was read is valid until the next write, the end of the transaction, or until
  * RECORD_ROWS_HELD more rows were read. The records that record_current() reads do not count.
@@ -58,6 +59,10 @@ bool record_delete(struct txn *txn, uint64_t sequence);
  * then enters their identities (identity_pages_add()). */
 bool record_replace_by_block(struct txn *txn, struct slice frame,
                              const struct block_records *records);
+
+/* If the frame has exactly what is left of a block that lost records in this command, put it in that block's
+ * place. It lets go of all rows. */
+void record_store_shrink(struct txn *txn, struct slice frame);
 
 /* After each command: dissolve the blocks that lost records, and let go of all rows. */
 void record_store_settle(struct txn *txn);

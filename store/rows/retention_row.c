@@ -74,21 +74,40 @@ uint64_t retention_row_days(const struct retention_row *row, enum retention_clas
     return RETENTION_FOREVER;
 }
 
-uint64_t retention_row_cutoff(const struct retention_row *row, enum retention_class retention_class,
-                              uint64_t now_ms)
+uint64_t retention_cutoff(uint64_t days, uint64_t now_ms)
 {
-    const uint64_t days = retention_row_days(row, retention_class);
-    if (days == RETENTION_FOREVER || row->waits_until_ms != 0 || now_ms / RETENTION_DAY_MS < days) {
+    if (days == RETENTION_FOREVER || now_ms / RETENTION_DAY_MS < days) {
         return 0;
     }
     return (now_ms - days * RETENTION_DAY_MS) / RETENTION_HOUR_MS * RETENTION_HOUR_MS;
 }
 
-bool retention_row_note_clock(struct retention_row *row, uint64_t now_ms)
+void retention_row_note_time(struct retention_row *row, enum retention_class retention_class,
+                             uint64_t time_ms)
+{
+    uint64_t *from_ms = &row->complete_from_ms[retention_class];
+    if (time_ms >= *from_ms) {
+        *from_ms = time_ms + (time_ms < UINT64_MAX);
+    }
+    row->is_noted = true;
+}
+
+/* ---- For the commands of level 3 ---- */
+
+uint64_t retention_row_cutoff(const struct retention_row *row, enum retention_class retention_class,
+                              uint64_t now_ms)
+{
+    if (row->waits_until_ms != 0) {
+        return 0;
+    }
+    return retention_cutoff(retention_row_days(row, retention_class), now_ms);
+}
+
+void retention_row_note_clock(struct retention_row *row, uint64_t now_ms)
 {
     if (retention_row_days(row, RETENTION_MAIL) == RETENTION_FOREVER &&
         retention_row_days(row, RETENTION_WEB) == RETENTION_FOREVER) {
-        return false;
+        return;
     }
     const uint64_t distance_ms =
         now_ms > row->clock_ms ? now_ms - row->clock_ms : row->clock_ms - now_ms;
@@ -99,15 +118,9 @@ bool retention_row_note_clock(struct retention_row *row, uint64_t now_ms)
         row->waits_until_ms = 0;
     }
     row->clock_ms = now_ms;
-    return distance_ms > RETENTION_DAY_MS;
 }
 
 void retention_row_note_deletion(struct retention_row *row, const struct record_row *record)
 {
-    uint64_t *from_ms = &row->complete_from_ms[record_retention_class(record)];
-    const uint64_t time_ms = record_retention_time(record);
-    if (time_ms >= *from_ms) {
-        *from_ms = time_ms + (time_ms < UINT64_MAX);
-    }
-    row->is_noted = true;
+    retention_row_note_time(row, record_retention_class(record), record_retention_time(record));
 }

@@ -9,7 +9,6 @@
 
 #include "rows/record_store.h"
 #include "search_index.h"
-#include "search_time.h"
 #include "summary_cache.h"
 
 #define DAY_MS UINT64_C(86400000)
@@ -284,6 +283,23 @@ void inventory_refresh(struct inventory *inventory, uint64_t sequence)
     }
 }
 
+void inventory_redate(struct inventory *inventory, uint64_t number, uint64_t now_ms)
+{
+    struct dated_record records[LOT_SIZE];
+    struct search_time time = {.txn = inventory->txn};
+    inventory_load(inventory, number);
+    for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
+        const struct lot_records wanted = {&inventory->lot, number, (enum retention_class)i,
+                                           now_ms};
+        const size_t count = inventory_list(&time, &wanted, records);
+        for (size_t at = 0; at < count; at++) {
+            if (at == 0 || records[at].time_ms < inventory->lot.due_ms[i]) {
+                inventory->lot.due_ms[i] = records[at].time_ms;
+            }
+        }
+    }
+}
+
 void inventory_trim(struct inventory *inventory, uint64_t sequence)
 {
     uint64_t key;
@@ -318,11 +334,42 @@ bool inventory_next_due(struct txn *txn, enum retention_class retention_class,
     return found;
 }
 
-static const struct lot *read_lot(struct inventory_reader *reader, uint64_t sequence)
+void inventory_get_lot(struct txn *txn, uint64_t number, struct lot *out)
 {
     uint64_t key;
+    words_get(txn, lot_key(number, &key), out, sizeof *out);
+}
+
+static uint64_t find_time(struct search_time *time, uint64_t sequence, uint64_t now_ms)
+{
+    struct record_row row;
+    if (search_time_block(time, sequence)) {
+        const uint64_t own_ms = numbers_get(&time->times, (size_t)(sequence - time->block));
+        if (now_ms == 0 || own_ms <= now_ms + RECORD_AHEAD_MS_MAX) {
+            return own_ms;
+        }
+    }
+    return record_row_get(time->txn, sequence, &row) ? record_age_time(&row, now_ms) : UINT64_MAX;
+}
+
+size_t inventory_list(struct search_time *time, const struct lot_records *wanted,
+                      struct dated_record out[LOT_SIZE])
+{
+    size_t count = 0;
+    for (size_t word = 0; word < LOT_WORDS; word++) {
+        for (uint64_t bits = lot_word(wanted->lot, wanted->retention_class, word); bits != 0;) {
+            const uint64_t sequence = wanted->number * LOT_SIZE + word * 64 + bit_take(&bits) + 1;
+            out[count++] =
+                (struct dated_record){sequence, find_time(time, sequence, wanted->now_ms)};
+        }
+    }
+    return count;
+}
+
+static const struct lot *read_lot(struct inventory_reader *reader, uint64_t sequence)
+{
     if (reader->number != lot_of(sequence) + 1) {
-        words_get(reader->txn, lot_key(lot_of(sequence), &key), &reader->lot, sizeof reader->lot);
+        inventory_get_lot(reader->txn, lot_of(sequence), &reader->lot);
         reader->number = lot_of(sequence) + 1;
     }
     return &reader->lot;

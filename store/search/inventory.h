@@ -14,6 +14,7 @@
 #define STORE_INVENTORY_H
 
 #include "rows/record_retention.h"
+#include "search_time.h"
 #include "segment.h"
 
 #define LOT_SIZE ((uint64_t)1024)
@@ -30,7 +31,7 @@ struct lot {
     /* For each sequence, the two bits of its class + 1; 0: no record. */
     uint64_t low[LOT_WORDS];
     uint64_t high[LOT_WORDS];
-    /* Deleted by records_expire. The place that a retried dead letter has left is in none of the three. */
+    /* Deleted out of the middle. The place that a retried dead letter has left is in none of the three. */
     uint64_t expired[LOT_WORDS];
 };
 
@@ -85,11 +86,14 @@ void inventory_follow(struct txn *txn, uint64_t sequence);
 /* Before the record is deleted or moved. A sequence that the inventory does not cover is ignored. */
 void inventory_remove(struct inventory *inventory, uint64_t sequence, const struct record_row *row);
 
-/* The same for records_expire, of a sequence that it covers. */
+/* The same for a deletion out of the middle, of a sequence that it covers. */
 void inventory_expire(struct inventory *inventory, uint64_t sequence, const struct record_row *row);
 
 /* Make the lot of this sequence due at the times of its oldest records again. It reads them all. */
 void inventory_refresh(struct inventory *inventory, uint64_t sequence);
+
+/* The same by record_age_time(), for which few records are read. */
+void inventory_redate(struct inventory *inventory, uint64_t number, uint64_t now_ms);
 
 /* After all up to this sequence was trimmed. */
 void inventory_trim(struct inventory *inventory, uint64_t sequence);
@@ -106,6 +110,25 @@ struct lot_due {
 bool inventory_next_due(struct txn *txn, enum retention_class retention_class,
                         uint64_t sequence_max, struct lot_due *at);
 
+void inventory_get_lot(struct txn *txn, uint64_t number, struct lot *out);
+
+struct dated_record {
+    uint64_t sequence;
+    uint64_t time_ms;
+};
+
+/* The records of one class in a lot. `now_ms` is for record_age_time(). */
+struct lot_records {
+    const struct lot *lot;
+    uint64_t number;
+    enum retention_class retention_class;
+    uint64_t now_ms;
+};
+
+/* List them with their times, which `time` reads from the search index where it can. Returns how many. */
+size_t inventory_list(struct search_time *time, const struct lot_records *wanted,
+                      struct dated_record out[LOT_SIZE]);
+
 /* Remembers the lot that it read last. Zero, with `txn` set, to begin. */
 struct inventory_reader {
     struct txn *txn;
@@ -114,7 +137,7 @@ struct inventory_reader {
     struct lot lot;
 };
 
-/* Was this sequence above `trimmed` deleted by records_expire? */
+/* Was this sequence above `trimmed` deleted out of the middle? */
 bool inventory_is_expired(struct inventory_reader *reader, uint64_t sequence);
 
 /* The nearest sequence at or above this one that is not expired. */

@@ -17,7 +17,7 @@ from muster_rpc import RpcError
 from muster_wait import Failure, check, check_equal, wait_for
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-LEVEL = 3  # Of this version: STORE_LEVEL in store/command.h. The next one's is one higher.
+LEVEL = 4  # Of this version: STORE_LEVEL in store/command.h. The next one's is one higher.
 UNKNOWN_METHOD = 2
 EXIT_ERROR = 1
 

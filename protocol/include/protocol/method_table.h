@@ -392,11 +392,19 @@
         "report.")                                                                                 \
     ROW(RPC_RETENTION_STATUS, retention_status, "retention.status",                                \
         rpc_empty_codec, rpc_retention_codec, VIEWER, READ, WEB, NONE, STALE,                      \
-        "How long each kind of record is kept, how far back it reaches, and how many days fit.")   \
+        "How long each kind of record is kept, how far back it reaches, how many days fit, and "   \
+        "the plans to delete records.")                                                            \
     ROW(RPC_RETENTION_SET, retention_set, "retention.set",                                         \
         rpc_retention_set_codec, rpc_retention_codec, ADMIN, LEADER, WEB, NONE, NEVER,             \
         "Keep mail, web (allowed requests) or blocked (and harmful ones) for so many days, or "    \
-        "forever. Older records are deleted. With trial nothing changes.")                         \
+        "forever. What a shorter time makes too old is deleted, unless a plan of that kind was "   \
+        "waiting already. With trial nothing changes.")                                            \
+    ROW(RPC_RETENTION_CONFIRM, retention_confirm, "retention.confirm",                             \
+        rpc_retention_confirm_codec, rpc_done_codec, ADMIN, LEADER, WEB, NONE, NEVER,              \
+        "Delete the records of a plan that retention.status has shown.")                           \
+    ROW(RPC_RETENTION_LOG, retention_log, "retention.log",                                         \
+        rpc_deletion_query_codec, rpc_deletion_log_codec, VIEWER, READ, WEB, NONE, STALE,          \
+        "What was deleted: when, why, how many records, and of which period.")                     \
     ROW(RPC_ENTRY_ADD, entry_add, "appliance.add",                                                 \
         rpc_entry_add_codec, rpc_entries_codec, ADMIN, LEADER, WEB, PARAMS, NEVER,                 \
         "Store how to log in to an appliance, by SSH or REST. The answer has muster's public key.")\

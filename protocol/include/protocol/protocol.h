@@ -606,6 +606,8 @@ extern const struct codec rpc_submit_codec;
 struct rpc_submitted {
     uint64_t accepted;
     uint64_t duplicates;
+    /* The cluster is at records_max or store_size_max_mib: its oldest records make room for these. */
+    bool at_limit;
 };
 extern const struct codec rpc_submitted_codec;
 

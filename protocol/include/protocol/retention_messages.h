@@ -10,6 +10,8 @@
 
 #define RPC_RETENTION_KINDS_MAX 8
 #define RPC_RETENTION_DAYS_MAX 36500
+#define RPC_DELETION_PLANS_MAX 32
+#define RPC_DELETION_LINES_MAX 1000
 
 struct rpc_retention_set {
     /* mail, blocked or web. */
@@ -46,6 +48,24 @@ static inline uint64_t rpc_retention_reach_ms(const struct rpc_retention_kind *k
     return kind->oldest_ms > kind->complete_from_ms ? kind->oldest_ms : kind->complete_from_ms;
 }
 
+/* Records that are due to be deleted. */
+struct rpc_deletion_plan {
+    /* For retention.confirm. The plans of one limit have the same. */
+    struct slice id;
+    struct slice kind;
+    /* age, records_max or space. */
+    struct slice reason;
+    uint64_t records;
+    /* They are dated from the first time on, and before the second. */
+    uint64_t from_ms;
+    uint64_t before_ms;
+    /* Nothing of it is deleted until an administrator confirms it. */
+    bool waits;
+    /* Count and period are. */
+    bool is_estimate;
+};
+extern const struct codec rpc_deletion_plan_codec;
+
 struct rpc_retention {
     /* rpc_retention_kind: mail, blocked, web. */
     struct codec_list kinds;
@@ -66,12 +86,56 @@ struct rpc_retention {
     uint64_t capacity;
     /* In force; 0: none. */
     uint64_t records_max;
-    /* Not 0: the clock has jumped, and nothing is deleted for its age until then. */
+    /* Only from a node of release 0.3.0: the clock has jumped, and nothing is deleted for its age until then. */
     uint64_t waits_until_ms;
     /* An archive is enabled: records are deleted only when it has them. */
     bool has_archive;
+    /* rpc_deletion_plan */
+    struct codec_list plans;
     struct rpc_freshness freshness;
 };
 extern const struct codec rpc_retention_codec;
+
+struct rpc_retention_confirm {
+    struct slice id;
+};
+extern const struct codec rpc_retention_confirm_codec;
+
+struct rpc_deletion_query {
+    /* Only lines with a lower number; 0: all. */
+    uint64_t before;
+    /* 0: 100. */
+    uint64_t limit;
+};
+extern const struct codec rpc_deletion_query_codec;
+
+/* What was deleted of one kind on one day (UTC), for one reason. */
+struct rpc_deletion_line {
+    uint64_t number;
+    uint64_t began_ms;
+    uint64_t ended_ms;
+    struct slice kind;
+    struct slice reason;
+    /* Messages or requests, and their records. */
+    uint64_t messages;
+    uint64_t records;
+    /* Records that an enabled export had not sent. */
+    uint64_t unexported;
+    /* The times of the first and the last of the messages. */
+    uint64_t oldest_ms;
+    uint64_t newest_ms;
+    /* Empty if muster deleted them by itself. */
+    struct slice confirmed_by;
+};
+extern const struct codec rpc_deletion_line_codec;
+
+struct rpc_deletion_log {
+    /* rpc_deletion_line, the newest first. */
+    struct codec_list lines;
+    /* `before` of the next page; 0 after the last. */
+    uint64_t next;
+    struct rpc_freshness freshness;
+};
+extern const struct codec rpc_deletion_log_codec;
 
 #endif

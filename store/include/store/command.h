@@ -27,6 +27,7 @@
 #include "base/codec.h"
 #include "store/command_table.h"
 #include "store/compress.h"
+#include "store/deletion.h"
 #include "store/entry.h"
 
 /* Limits, in bytes unless a name says otherwise. */
@@ -63,9 +64,9 @@
 /* The highest level of commands that this program knows. Raised, by one, in a release that adds a
  * command or a field of one; what it adds is of the new level (command_table.h). */
 #ifdef MUSTER_NEXT /* A program that pretends to be the next one: tests/system/upgrade_test.py. */
-#define STORE_LEVEL 4
+#define STORE_LEVEL 5
 #else
-#define STORE_LEVEL 3
+#define STORE_LEVEL 4
 #endif
 #define STORE_LEVEL_MAX 65535
 
@@ -516,15 +517,15 @@ struct pending_trim {
 #define RETENTION_DAYS_MAX 36500
 #define RETENTION_FOREVER UINT32_MAX
 
-/* How long the records of an enum retention_class are kept. It also confirms the leader's clock. */
+/* How long the records of an enum retention_class are kept. */
 struct retention_set {
     uint64_t retention_class;
     /* 1 to RETENTION_DAYS_MAX, or RETENTION_FOREVER. */
     uint64_t days;
 };
 
-/* Delete some thousand records that are too old at the stamp's time (apply/expiry.h). Those that were pending
- * count as discarded. The outcome's value is how many were deleted. */
+/* Proposed by leaders of 0.3.0 only. Delete some thousand records that are too old at the stamp's time
+ * (apply/expiry.h). Those that were pending count as discarded. The outcome's value is how many were deleted. */
 struct records_expire {
     /* Not 0: instead, about so many of the oldest of the class, whatever their age. */
     uint64_t count;
@@ -544,7 +545,7 @@ struct index_purge {
 /* The highest number that is exact in every JSON reader. */
 #define OUTBOX_UNLIMITED ((UINT64_C(1) << 53U) - 1)
 
-/* Instead of a limit: the store is full and the archive is behind, so no record is taken. */
+/* Instead of a limit, from a leader of 0.3.0: the store is full and the archive is behind, so no record is taken. */
 #define OUTBOX_CLOSED (OUTBOX_UNLIMITED - 1)
 
 /* How many records may be pending while the export is enabled. Not 0. */

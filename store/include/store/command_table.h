@@ -27,7 +27,7 @@
 /* clang-format off */
 #ifdef MUSTER_NEXT /* A program that pretends to be the next one: tests/system/upgrade_test.py. */
 #define COMMANDS_NEXT(ROW) \
-    ROW(COMMAND_NEXT_PROBE,               200, next_probe,              4, TEXT,   text)
+    ROW(COMMAND_NEXT_PROBE,               200, next_probe,              5, TEXT,   text)
 #else
 #define COMMANDS_NEXT(ROW)
 #endif
@@ -132,6 +132,10 @@
     ROW(COMMAND_ARCHIVE_ENABLE,           120, archive_enable,          3, TEXT,   place.urls)     \
     ROW(COMMAND_ARCHIVE_DISABLE,          121, archive_disable,         3, ALONE,  -)              \
     ROW(COMMAND_ARCHIVE_ADVANCE,          122, archive_advance,         3, NONE,   -)              \
+    /* 130 to 139: deleting. */                                                                    \
+    ROW(COMMAND_RECORDS_DELETE,           130, records_delete,          4, NONE,   -)              \
+    ROW(COMMAND_DELETION_CONFIRM,         131, deletion_confirm,        4, OWN,    -)              \
+    ROW(COMMAND_LIMITS_SET,               132, limits_set,              4, NONE,   -)              \
     /* 140 to 149: remedies. */                                                                    \
     ROW(COMMAND_REMEDY_ASK,               140, remedy_ask,              3, OWN,    -)              \
     ROW(COMMAND_REMEDY_SETTLE,            141, remedy_settle,           3, OWN,    -)              \

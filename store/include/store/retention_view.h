@@ -10,6 +10,7 @@
 #include "store/retention_class.h"
 #include "store/store.h"
 
+#define RETENTION_HOUR_MS UINT64_C(3600000)
 #define RETENTION_DAY_MS UINT64_C(86400000)
 
 struct retention_class_view {
@@ -23,11 +24,15 @@ struct retention_class_view {
     /* The rest is 0 unless the view `is_counted`. Dead letters may be left out. */
     uint64_t count;
     uint64_t oldest_ms;
+    /* Some were stored under a clock that was years ahead, and may be older than `oldest_ms`. */
+    bool has_misdated;
     /* Its share of the store, index included: an estimate, in bytes. */
     uint64_t size;
     /* Records and bytes a day, over the last week. 0 until they have come for a day. */
     uint64_t daily_count;
     uint64_t daily_size;
+    /* The most records that are dated on one day (UTC) of the last week, or today. */
+    uint64_t busiest_day_count;
 };
 
 struct retention_view {
@@ -35,8 +40,6 @@ struct retention_view {
     /* False while the records of an earlier release are being converted. Nothing is deleted by class or age
      * meanwhile. */
     bool is_counted;
-    /* Not 0: the clock has jumped, and nothing is deleted for its age until this time. */
-    uint64_t waits_until_ms;
 };
 
 /* It reads up to some hundred records. */
@@ -46,10 +49,10 @@ MUST_USE struct status store_retention(struct store *store, uint64_t now_ms,
 /* Make the view as it would be after this command, which must be valid. */
 void retention_view_set(struct retention_view *view, const struct retention_set *set);
 
-/* Would this command change anything at this time? */
-bool store_expire_due(struct store *store, uint64_t now_ms, const struct records_expire *expire);
+/* Messages before this time are too old to be kept for so many days: a full hour, or 0. */
+uint64_t retention_cutoff(uint64_t days, uint64_t now_ms);
 
-/* The same for index_purge. */
+/* Would index_purge change anything at this time? */
 bool store_purge_due(struct store *store, uint64_t now_ms);
 
 /* "mail", "blocked" or "web". */

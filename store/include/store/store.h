@@ -31,7 +31,10 @@ struct store;
 
 struct store_options {
     const char *directory; /* Must exist; 0700. */
-    size_t map_size_max;   /* Bytes; the largest the data file may become. A multiple of 4096. */
+    size_t map_size_max;   /* Bytes that the state may take. A multiple of 4096. */
+    /* The data file may become so much larger, likewise: LMDB cannot use free pages that a reader still sees,
+     * nor scattered ones for a large record. */
+    size_t map_reserve;
     /* The limit on pending records until the state has one (outbox_limit). The same on all nodes,
      * for it is part of what apply decides. 0: the default of the releases up to level 2. */
     uint64_t outbox_max;
@@ -794,6 +797,7 @@ MUST_USE struct status store_audit_verify_flushed(struct store *store, struct au
 struct store_size {
     uint64_t used;    /* Bytes of pages in use. */
     uint64_t max;     /* map_size_max */
+    uint64_t map;     /* The largest that the data file may become. */
     bool full;        /* A change failed for want of more. */
     uint64_t on_disk; /* Bytes of the data file. */
     /* The part of `used` that holds records, their identities and the search index. */

@@ -527,6 +527,9 @@ static void live_actions(struct life *life)
     STEP(life, RETENTION_SET, .retention_set = {0, 90});
     STEP(life, RECORDS_EXPIRE, .records_expire = {0});
     STEP(life, INDEX_PURGE, .index_purge = {1000});
+    STEP(life, LIMITS_SET, .limits_set = {2000, 1U << 30U, DELETION_HOLD_EXPORT});
+    STEP(life, DELETION_CONFIRM, .deletion_confirm = {DELETION_RECORDS_MAX, 1000, .limit = 1000});
+    STEP(life, RECORDS_DELETE, .records_delete = {0});
 }
 
 static void live_outside(struct life *life)

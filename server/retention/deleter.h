@@ -1,0 +1,92 @@
+/*
+ * The deleter: the one gate through which the leader deletes records (docs/adr/0014-retention.md).
+ *
+ *     rules ──► plans ──► choice ──► records_delete ──► deletion log
+ *                 │
+ *                 └─ beyond the brake: a problem, until an administrator confirms it
+ *
+ * Rules (deletion_rules.h). There are three reasons to delete: age, records_max and space. For each, whole messages
+ *   go, the oldest by their own time first. Dead letters stay, and so does what the export or the archive still needs.
+ *
+ * Plans (deletion_plan.h). By itself muster deletes about as much as arrives. No clock is judged: under a wrong one,
+ *   much seems too old and little seems to have arrived, so the plan waits as a whole, and vanishes when the clock is
+ *   right again. A limit that falls far below what is stored comes into force only down to that amount, so new
+ *   records push out as many old ones while the rest waits.
+ *
+ * Choice (deletion_choice.h). A round reads the records on a worker thread, and lists them in a command, with a smaller
+ *   block for each that is thinned. So deleting needs no space.
+ *
+ * Intake (intake.h). At a limit, feeds wait for room, and a record that would push out a newer one is refused.
+ *
+ * A round that is overtaken:
+ *   1. The round chooses message M, whose only record is 7. The last sequence is 20.
+ *   2. A late verdict on M is stored as 21.
+ *   3. records_delete lists 7, and says that it has seen 20. Apply finds 21, and refuses.
+ *   4. The next round chooses 7 and 21 together, once the export and the archive have both.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_DELETER_H
+#define SERVER_DELETER_H
+
+#include <uv.h>
+
+#include "deletion_plan.h"
+
+struct daemon;
+
+/* What the worker thread reads and writes. */
+struct deletion_round {
+    struct store *store;
+    struct deletion_rules rules;
+    /* Make the plans anew; choose by age; choose for space. */
+    bool surveys;
+    bool ages;
+    bool makes_space;
+    struct deletion_plans plans;
+    /* Monotonic. */
+    uint64_t began_ms;
+
+    struct arena arena;
+    struct records_delete command;
+    struct status status;
+};
+
+/* Zero-initialised is ready. */
+struct deleter {
+    struct daemon *daemon;
+    /* A round is choosing or proposing. */
+    bool is_busy;
+    uv_work_t work;
+    struct deletion_round round;
+
+    /* As of the last survey; empty on a follower. */
+    struct deletion_plans plans;
+    /* The last round deleted by age, so there may be more. */
+    bool is_ageing;
+    /* The store is beyond its limit, and the last round could delete nothing for it. */
+    bool is_stuck;
+    /* The last submission found no room. */
+    bool is_refusing;
+    /* As of the last round, no submission can reach a limit before the next. */
+    bool is_far_from_limits;
+    /* Of the last round; the second is 0 before the first. */
+    uint64_t records_max;
+    uint64_t size_max;
+
+    /* What was deleted since the node's log last said so. */
+    struct records_delete unlogged;
+    uint64_t logged_at_ms;
+
+    /* Monotonic. */
+    uint64_t next_at_ms;
+    uint64_t survey_at_ms;
+};
+
+/* With every tick, on every node. Nothing goes for space while `is_compressing`, which frees some. */
+void deleter_step(struct deleter *deleter, struct daemon *daemon, bool is_compressing);
+
+/* A setting or a confirmation has changed the plans. */
+void deleter_wake(struct deleter *deleter);
+
+#endif

@@ -1,0 +1,191 @@
+/*
+ * Counting what is due, and applying the brake.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "deletion_plan.h"
+
+#include <string.h>
+
+/* Of the records that are too old, those stored last are looked at for their appliances. */
+#define EXPIRED_SAMPLE_COUNT 256U
+
+const struct deletion_plan *deletion_plans_find(const struct deletion_plans *plans,
+                                                enum deletion_reason reason,
+                                                enum retention_class retention_class)
+{
+    for (size_t i = 0; i < plans->count; i++) {
+        if (plans->items[i].reason == reason &&
+            plans->items[i].retention_class == retention_class) {
+            return &plans->items[i];
+        }
+    }
+    return NULL;
+}
+
+struct due_query deletion_plan_query(const struct deletion_confirm *confirm, uint64_t now_ms)
+{
+    return (struct due_query){.retention_class = (enum retention_class)confirm->retention_class,
+                              .before_ms = confirm->before_ms,
+                              .sequence_max = confirm->sequence,
+                              .now_ms = now_ms,
+                              .is_for_age = true};
+}
+
+/* ---- By age ---- */
+
+static void note_expired(struct deletion_plans *plans, enum retention_class retention_class,
+                         const struct record_view *record)
+{
+    for (size_t i = 0; i < plans->expired_count; i++) {
+        if (slice_equal(record->serial, slice_of(plans->expired[i].serial))) {
+            return;
+        }
+    }
+    if (plans->expired_count < EXPIRED_APPLIANCES_MAX) {
+        struct expired_appliance *appliance = &plans->expired[plans->expired_count];
+        *appliance = (struct expired_appliance){.retention_class = retention_class,
+                                                .time_ms = record->observed_at_ms,
+                                                .stored_at_ms = record->stored_at_ms};
+        plans->expired_count +=
+            slice_to_text(record->serial, appliance->serial, sizeof appliance->serial);
+    }
+}
+
+/* A revision is the time of its last line, so news of an old message does not count as expired. */
+static struct status find_expired(struct store *store, const struct due_query *query, uint64_t days,
+                                  struct deletion_plans *plans)
+{
+    struct arena arena = {0};
+    struct codec_list latest = {0};
+    const struct status status =
+        store_due_latest(store, &arena, query, EXPIRED_SAMPLE_COUNT, &latest);
+    const struct due_record *records = latest.items;
+    for (size_t i = 0; i < latest.count; i++) {
+        const struct record_view *record = &records[i].record;
+        const uint64_t cutoff_ms = retention_cutoff(days, record->stored_at_ms);
+        if (record->observed_at_ms < cutoff_ms && record->revision < cutoff_ms) {
+            note_expired(plans, query->retention_class, record);
+        }
+    }
+    arena_release(&arena);
+    return status;
+}
+
+static bool is_beyond_brake(const struct class_rules *rules, const struct due_tally *tally)
+{
+    const bool is_small = tally->count <= BRAKE_SMALL_COUNT &&
+                          tally->oldest_ms + BRAKE_SMALL_OVERDUE_MS >= rules->cutoff_ms;
+    return tally->count > rules->allowance && !is_small;
+}
+
+/* The figures are those of the records that nobody has confirmed; if there are none, of the confirmed ones. */
+static struct status plan_age(struct store *store, const struct deletion_rules *all,
+                              enum retention_class retention_class, struct deletion_plans *plans)
+{
+    const struct class_rules *rules = &all->classes[retention_class];
+    const struct deletion_confirm confirm = {.reason = DELETION_AGE,
+                                             .retention_class = retention_class,
+                                             .before_ms = rules->cutoff_ms,
+                                             .sequence = all->last_sequence,
+                                             .days = rules->days};
+    const struct due_query due = deletion_plan_query(&confirm, all->now_ms);
+    struct due_query unconfirmed = due;
+    struct due_tally tally;
+    unconfirmed.except_before_ms = rules->confirmed_before_ms;
+    unconfirmed.except_sequence = rules->confirmed_sequence;
+    struct status status = store_due_count(store, &unconfirmed, &tally);
+    const bool waits = is_beyond_brake(rules, &tally);
+    if (!failed(status) && tally.count > 0) {
+        status = find_expired(store, &unconfirmed, rules->days, plans);
+    }
+    if (!failed(status) && !waits && rules->confirmed_before_ms > 0) {
+        status = store_due_count(store, &due, &tally);
+    }
+    if (!failed(status) && tally.count > 0) {
+        plans->items[plans->count++] = (struct deletion_plan){.reason = DELETION_AGE,
+                                                              .retention_class = retention_class,
+                                                              .count = tally.count,
+                                                              .from_ms = tally.oldest_ms,
+                                                              .before_ms = tally.newest_ms + 1,
+                                                              .waits = waits,
+                                                              .confirm = confirm};
+    }
+    return status;
+}
+
+/* ---- For a limit that has fallen ---- */
+
+/* Find the period of the plan's oldest records, to a minute. */
+static struct status find_period(struct store *store, uint64_t now_ms, struct deletion_plan *plan)
+{
+    struct due_query query = {.retention_class = plan->retention_class,
+                              .before_ms = UINT64_MAX,
+                              .sequence_max = UINT64_MAX,
+                              .now_ms = now_ms};
+    struct due_tally tally;
+    struct status status = store_due_count(store, &query, &tally);
+    uint64_t too_early_ms = tally.count > plan->count ? tally.oldest_ms : tally.newest_ms;
+    plan->from_ms = tally.oldest_ms;
+    plan->before_ms = tally.newest_ms + 1;
+    while (!failed(status) && plan->before_ms - too_early_ms > RETENTION_HOUR_MS / 60) {
+        query.before_ms = too_early_ms + (plan->before_ms - too_early_ms) / 2;
+        status = store_due_count(store, &query, &tally);
+        if (tally.count >= plan->count) {
+            plan->before_ms = tally.newest_ms + 1;
+        } else {
+            too_early_ms = query.before_ms;
+        }
+        if (plan->before_ms < too_early_ms) {
+            break;
+        }
+    }
+    return status;
+}
+
+static struct status plan_limit(struct store *store, const struct deletion_rules *rules,
+                                enum deletion_reason reason, struct deletion_plans *plans)
+{
+    const struct limit_rules *limit = reason == DELETION_SPACE ? &rules->space : &rules->records;
+    struct status status = OK;
+    if (limit->in_force <= limit->configured || limit->amount <= limit->configured) {
+        return OK;
+    }
+    uint64_t left = limit->amount - limit->configured;
+    for (unsigned i = RETENTION_CLASS_COUNT; i-- > 0 && left > 0 && !failed(status);) {
+        const struct class_rules *kept = &rules->classes[i];
+        const uint64_t amount = reason == DELETION_SPACE ? kept->size : kept->count;
+        const uint64_t taken = left < amount ? left : amount;
+        if (taken == 0) {
+            continue;
+        }
+        struct deletion_plan *plan = &plans->items[plans->count++];
+        *plan = (struct deletion_plan){
+            .reason = reason,
+            .retention_class = (enum retention_class)i,
+            .count = (uint64_t)((double)kept->count * (double)taken / (double)amount + 0.5),
+            .waits = true,
+            .confirm = {.reason = reason, .limit = limit->configured},
+        };
+        status = find_period(store, rules->now_ms, plan);
+        left -= taken;
+    }
+    return status;
+}
+
+struct status deletion_plans_make(struct store *store, const struct deletion_rules *rules,
+                                  struct deletion_plans *out)
+{
+    struct status status = OK;
+    memset(out, 0, sizeof *out);
+    if (!rules->can_delete) {
+        return OK;
+    }
+    for (unsigned i = 0; i < RETENTION_CLASS_COUNT && !failed(status); i++) {
+        status = plan_age(store, rules, (enum retention_class)i, out);
+    }
+    for (unsigned i = DELETION_RECORDS_MAX; i <= DELETION_SPACE && !failed(status); i++) {
+        status = plan_limit(store, rules, (enum deletion_reason)i, out);
+    }
+    return status;
+}

@@ -1,0 +1,59 @@
+/*
+ * Plans: what the rules would delete, as figures that an administrator can judge, and whether it waits for one.
+ * They are made on a worker thread, of what was flushed last. deleter.h has the overview.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_DELETION_PLAN_H
+#define SERVER_DELETION_PLAN_H
+
+#include "deletion_rules.h"
+
+#define PLANS_MAX (RETENTION_CLASS_COUNT * DELETION_REASON_COUNT)
+
+/* Appliances that one survey names. */
+#define EXPIRED_APPLIANCES_MAX 5U
+
+struct deletion_plan {
+    enum deletion_reason reason;
+    enum retention_class retention_class;
+    /* Records. Those that the export or the archive still need are among them, and stay until then. */
+    uint64_t count;
+    /* They are dated from the first time on, and before the second. */
+    uint64_t from_ms;
+    uint64_t before_ms;
+    /* Nothing of it goes until an administrator confirms it. */
+    bool waits;
+    /* What confirms it, but for the count. */
+    struct deletion_confirm confirm;
+};
+
+/* An appliance with records that were too old already when they were stored. */
+struct expired_appliance {
+    char serial[STORE_SERIAL_SIZE_MAX + 1];
+    enum retention_class retention_class;
+    /* Of the one that was stored last. */
+    uint64_t time_ms;
+    uint64_t stored_at_ms;
+};
+
+struct deletion_plans {
+    /* One for each class that has records beyond its retention; and those of a limit, if it waits. */
+    struct deletion_plan items[PLANS_MAX];
+    size_t count;
+    struct expired_appliance expired[EXPIRED_APPLIANCES_MAX];
+    size_t expired_count;
+};
+
+MUST_USE struct status deletion_plans_make(struct store *store, const struct deletion_rules *rules,
+                                           struct deletion_plans *out);
+
+/* NULL if there is none. */
+const struct deletion_plan *deletion_plans_find(const struct deletion_plans *plans,
+                                                enum deletion_reason reason,
+                                                enum retention_class retention_class);
+
+/* The records that a confirmation of a plan by age lets go. */
+struct due_query deletion_plan_query(const struct deletion_confirm *confirm, uint64_t now_ms);
+
+#endif

@@ -1,0 +1,115 @@
+/*
+ * Letting feeds wait for space, and refusing old records at a limit.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "intake.h"
+
+#include "base/clock.h"
+#include "protocol/record.h"
+
+/* Of the store's size. Records are taken up to so far above the limit, while the deleter works; the rest is for
+ * LMDB, which copies the pages that it changes. */
+#define ABOVE_LIMIT_PERCENT 2U
+
+/* Deleting keeps the store up to so far below its limit. */
+#define BELOW_LIMIT_PERCENT 2U
+
+/* Until it is compressed, a record takes at most so many times its bytes: a large one has pages of its own. */
+#define GROWTH_FACTOR 3U
+
+/* One submission at a time always fits below the limit, so a large one does not wait for ever. */
+static bool has_room(const struct intake *intake, const struct store_size *size, uint64_t size_max)
+{
+    const uint64_t wanted = GROWTH_FACTOR * (intake->in_flight_size + intake->size);
+    return size->used + wanted <= size_max + size->max / 100 * ABOVE_LIMIT_PERCENT ||
+           (size->used <= size_max && intake->in_flight_size == 0);
+}
+
+/* The time from which on a record of this kind pushes out nothing newer; 0 if none does. It must be no older than
+ * all that could make room for it, nor much older than what goes first. */
+static uint64_t find_oldest_taken(const struct oldest_lot oldest[RETENTION_CLASS_COUNT],
+                                  uint64_t kind)
+{
+    const unsigned last = kind == RECORD_WEB ? RETENTION_BLOCKED : RETENTION_MAIL;
+    uint64_t first_ms = UINT64_MAX;
+    uint64_t any_ms = UINT64_MAX;
+    for (unsigned i = RETENTION_CLASS_COUNT; i-- > last;) {
+        if (first_ms == UINT64_MAX) {
+            first_ms = oldest[i].time_ms;
+        }
+        if (oldest[i].time_ms < any_ms) {
+            any_ms = oldest[i].time_ms;
+        }
+    }
+    if (any_ms == UINT64_MAX) {
+        return 0;
+    }
+    return first_ms - any_ms > INTAKE_LATE_MS ? first_ms - INTAKE_LATE_MS : any_ms;
+}
+
+/* News of a stored message belongs to it, however old that is; and a duplicate takes no room. */
+static bool is_of_stored_message(struct store *store, const struct record_put *put)
+{
+    const struct story_query query = {.kind = put->kind,
+                                      .serial = put->serial,
+                                      .id = put->id,
+                                      .below = UINT64_MAX,
+                                      .time_ms = put->observed_at_ms};
+    struct arena arena = {0};
+    struct record_view stored;
+    const bool is_stored = !failed(store_earlier(store, &arena, &query, &stored)) &&
+                           (put->kind == RECORD_WEB || stored.revision == put->revision ||
+                            stored.observed_at_ms <= put->revision);
+    arena_release(&arena);
+    return is_stored;
+}
+
+static struct status check_ages(struct store *store, const struct records_put *put,
+                                const char *limit)
+{
+    const struct record_put *records = put->records.items;
+    struct oldest_lot oldest[RETENTION_CLASS_COUNT];
+    char time[CLOCK_TEXT_SIZE];
+    store_oldest(store, oldest);
+    for (size_t i = 0; i < put->records.count; i++) {
+        const uint64_t from_ms = find_oldest_taken(oldest, records[i].kind);
+        if (records[i].observed_at_ms < from_ms && !is_of_stored_message(store, &records[i])) {
+            return fail(STATUS_INVALID,
+                        "it does not fit: the cluster is at %s, and takes none from before %s",
+                        limit, clock_format(from_ms, time));
+        }
+    }
+    return OK;
+}
+
+struct status intake_admit(struct intake *intake, const struct records_put *put)
+{
+    struct deleter *deleter = intake->deleter;
+    struct store_size size;
+    if (deleter->is_far_from_limits) {
+        return OK;
+    }
+    store_size(intake->store, &size);
+    const bool knows_limits = deleter->size_max != 0;
+    const uint64_t size_max =
+        knows_limits ? deleter->size_max : size.max / 100 * RETENTION_FULL_PERCENT;
+    if (size.used > size_max && !deleter->is_stuck) {
+        deleter->next_at_ms = 0;
+    }
+    deleter->is_refusing = !has_room(intake, &size, size_max);
+    if (deleter->is_refusing) {
+        return deleter->is_stuck
+                   ? fail(STATUS_FULL, "the store is full, and nothing can be deleted: see `muster "
+                                       "status`")
+                   : fail(STATUS_BUSY, "the store is full; room is being made");
+    }
+    const bool is_full = size.used + size.max / 100 * BELOW_LIMIT_PERCENT > size_max;
+    const bool has_too_many = knows_limits && size.record_count >= deleter->records_max;
+    intake->is_at_limit =
+        (is_full || has_too_many) && store_takes(intake->store, COMMAND_RECORDS_DELETE);
+    if (!intake->is_at_limit) {
+        return OK;
+    }
+    return check_ages(intake->store, put, is_full ? "store_size_max_mib" : "records_max");
+}

@@ -1,0 +1,32 @@
+/*
+ * Intake: whether the leader may propose submitted records, given its limits. deleter.h has the overview.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_INTAKE_H
+#define SERVER_INTAKE_H
+
+#include "deleter.h"
+
+/* Mail may be so much older than the web request that it pushes out: the backlog of a feed that was down. */
+#define INTAKE_LATE_MS (7 * RETENTION_DAY_MS)
+
+struct intake {
+    struct store *store;
+    struct deleter *deleter;
+    /* Bytes of the records that are proposed and not applied yet, and of these. */
+    uint64_t in_flight_size;
+    uint64_t size;
+    /* Set by intake_admit(): these records push out older ones. */
+    bool is_at_limit;
+};
+
+/*
+ * On the loop.
+ *   STATUS_BUSY     room is being made; submit the records again
+ *   STATUS_FULL     the same, but nothing can be deleted at present
+ *   STATUS_INVALID  one of them would push out a newer record
+ */
+MUST_USE struct status intake_admit(struct intake *intake, const struct records_put *put);
+
+#endif

@@ -1,0 +1,239 @@
+/*
+ * Deleting the records that the leader lists, confirming a plan, and setting the limits (store/deletion.h).
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "apply.h"
+#include "removal.h"
+#include "rows/archive_row.h"
+#include "rows/deletion_row.h"
+#include "rows/record_store.h"
+#include "rows/retention_row.h"
+#include "rows/rows.h"
+
+#define NUMBER(tag, member)                                                                        \
+    CODEC_OPTIONAL(struct records_delete, tag, member, CODEC_U64, UINT64_MAX)
+
+static const struct codec_field deleted_record_fields[] = {
+    CODEC_FIELD(struct deleted_record, 1, sequence, CODEC_U64, UINT64_MAX),
+};
+static const struct codec deleted_record_codec =
+    CODEC(struct deleted_record, "deleted_record", deleted_record_fields);
+
+static const struct codec_field records_delete_fields[] = {
+    CODEC_OPTIONAL(struct records_delete, 1, reason, CODEC_U64, DELETION_REASON_COUNT - 1),
+    CODEC_OPTIONAL(struct records_delete, 2, retention_class, CODEC_U64, RETENTION_CLASS_COUNT - 1),
+    CODEC_NESTED_OPTIONAL(struct records_delete, 3, records, CODEC_LIST, DELETION_RECORDS_MAX_COUNT,
+                          &deleted_record_codec),
+    CODEC_NESTED_OPTIONAL(struct records_delete, 4, blocks, CODEC_LIST, DELETION_BLOCKS_MAX,
+                          &compressed_block_codec),
+    NUMBER(5, message_count),
+    NUMBER(6, oldest_ms),
+    NUMBER(7, newest_ms),
+    NUMBER(8, seen),
+    NUMBER(9, archive_generation),
+    CODEC_OPTIONAL(struct records_delete, 10, is_confirmed, CODEC_BOOL, 1),
+};
+COMMAND_CODEC(records_delete);
+
+/* ---- Checking ---- */
+
+static bool is_sound(const struct records_delete *command)
+{
+    const struct deleted_record *records = command->records.items;
+    uint64_t before = 0;
+    for (size_t i = 0; i < command->records.count; i++) {
+        if (records[i].sequence <= before) {
+            return false;
+        }
+        before = records[i].sequence;
+    }
+    return before <= command->seen && command->oldest_ms <= command->newest_ms &&
+           command->message_count <= command->records.count;
+}
+
+/* The highest sequence that the export and the archive can do without; 0 if the archive was not asked. */
+static uint64_t find_sequence_max(struct txn *txn, const struct records_delete *command)
+{
+    const struct export_counters *export = &txn->head->export;
+    struct archive_view archive;
+    struct export_row row;
+    export_row_get(txn, &row);
+    const bool may_lose = outbox_may_lose(txn, &row, command->reason == DELETION_SPACE);
+    const uint64_t sequence_max = may_lose ? export->last_sequence : export->mark;
+    if (!archive_row_get(txn, &archive)) {
+        return sequence_max;
+    }
+    if (archive.generation != command->archive_generation) {
+        return 0;
+    }
+    return archive.mark < sequence_max ? archive.mark : sequence_max;
+}
+
+static bool has_unseen_revision(struct txn *txn, const struct record_row *row, uint64_t seen)
+{
+    uint64_t sequences[RECORD_REVISIONS_MAX];
+    if (txn->head->export.last_sequence == seen || row->kind == RETENTION_KIND_WEB) {
+        return false;
+    }
+    const size_t count = record_revisions(txn, row, UINT64_MAX, sequences);
+    for (size_t i = 0; i < count; i++) {
+        if (sequences[i] > seen) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool may_delete_records(struct txn *txn, const struct records_delete *command)
+{
+    const struct export_counters *export = &txn->head->export;
+    const struct deleted_record *records = command->records.items;
+    const uint64_t last = records[command->records.count - 1].sequence;
+    if (records[0].sequence <= export->trimmed || last > find_sequence_max(txn, command) ||
+        last > export->counted + REMOVAL_COUNTED_MAX) {
+        return false;
+    }
+    for (size_t i = 0; i < command->records.count; i++) {
+        struct record_row row;
+        struct slice letter;
+        uint64_t key;
+        if (txn_get(txn, TABLE_DEAD_LETTER, u64_key(records[i].sequence, &key), &letter) ||
+            !record_row_get(txn, records[i].sequence, &row) ||
+            has_unseen_revision(txn, &row, command->seen)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool may_delete(struct apply *apply, const struct retention_row *retention,
+                       const struct records_delete *command)
+{
+    const uint64_t days =
+        retention_row_days(retention, (enum retention_class)command->retention_class);
+    if (command->reason == DELETION_AGE &&
+        command->newest_ms >= retention_cutoff(days, apply->stamp->at_ms)) {
+        return false;
+    }
+    return may_delete_records(apply->txn, command);
+}
+
+/* ---- Deleting ---- */
+
+/* Returns how many of the records were pending. */
+static uint64_t remove_records(struct removal *removal, const struct records_delete *command)
+{
+    struct txn *txn = removal->inventory.txn;
+    const struct deleted_record *records = command->records.items;
+    uint64_t pending_count = 0;
+    for (size_t i = 0; i < command->records.count; i++) {
+        const uint64_t sequence = records[i].sequence;
+        struct record_row row;
+        if (record_row_get(txn, sequence, &row)) {
+            removal_take(removal, sequence, &row);
+            pending_count += sequence > txn->head->export.mark;
+        }
+        if (i + 1 == command->records.count ||
+            lot_of(records[i + 1].sequence) != lot_of(sequence)) {
+            inventory_redate(&removal->inventory, lot_of(sequence), removal->now_ms);
+        }
+    }
+    const struct compressed_block *blocks = command->blocks.items;
+    for (size_t i = 0; i < command->blocks.count; i++) {
+        record_store_shrink(txn, blocks[i].frame);
+    }
+    return pending_count;
+}
+
+static void account(struct apply *apply, const struct records_delete *command,
+                    uint64_t pending_count)
+{
+    struct txn *txn = apply->txn;
+    struct deletion_view row;
+    struct export_row export;
+    deletion_row_get(txn, &row);
+    export_row_get(txn, &export);
+    struct deletion_line line = {
+        .began_ms = apply->stamp->at_ms,
+        .ended_ms = apply->stamp->at_ms,
+        .reason = command->reason,
+        .retention_class = command->retention_class,
+        .message_count = command->message_count,
+        .record_count = command->records.count,
+        .unexported_count = outbox_is_exported(txn, &export) ? pending_count : 0,
+        .oldest_ms = command->oldest_ms,
+        .newest_ms = command->newest_ms,
+    };
+    if (command->is_confirmed) {
+        struct confirmation *confirmation =
+            deletion_row_confirmation(&row, command->reason, command->retention_class);
+        uint64_t *left = &confirmation->figures.record_count;
+        *left -= line.record_count < *left ? line.record_count : *left;
+        line.confirmed_by = confirmation->actor;
+    }
+    deletion_line_add(txn, &row, line);
+    deletion_row_put(txn, &row);
+}
+
+enum refusal apply_records_delete(struct apply *apply, const struct records_delete *command)
+{
+    struct txn *txn = apply->txn;
+    struct retention_row retention;
+    struct removal removal;
+    if (!is_sound(command)) {
+        return REFUSAL_FIELD;
+    }
+    if (!inventory_is_possible(txn)) {
+        return REFUSAL_REINDEXING;
+    }
+    retention_row_get(txn, apply->stamp->at_ms, &retention);
+    if (command->records.count > 0 && !may_delete(apply, &retention, command)) {
+        return REFUSAL_MARK_MOVED;
+    }
+    removal_begin(&removal, txn, apply->stamp->at_ms);
+    inventory_extend(&removal.inventory, REMOVAL_COUNTED_MAX);
+    if (command->records.count > 0) {
+        account(apply, command, remove_records(&removal, command));
+        retention_row_note_time(&retention, (enum retention_class)command->retention_class,
+                                command->newest_ms);
+    }
+    inventory_flush(&removal.inventory);
+    removal_end(&removal);
+    retention.is_noted = true;
+    retention_row_put(txn, &retention);
+    apply->value = (uint32_t)command->records.count;
+    return REFUSAL_NONE;
+}
+
+/* ---- Confirmations and limits ---- */
+
+enum refusal apply_deletion_confirm(struct apply *apply, const struct deletion_confirm *confirm)
+{
+    struct deletion_view row;
+    if (confirm->reason == DELETION_AGE ? confirm->days == 0 : confirm->limit == 0) {
+        return REFUSAL_FIELD;
+    }
+    deletion_row_get(apply->txn, &row);
+    *deletion_row_confirmation(&row, confirm->reason, confirm->retention_class) =
+        (struct confirmation){.figures = *confirm, .actor = apply->stamp->actor};
+    if (confirm->reason == DELETION_RECORDS_MAX) {
+        row.limits.records_max = confirm->limit;
+    } else if (confirm->reason == DELETION_SPACE) {
+        row.limits.size_max = confirm->limit;
+    }
+    deletion_row_put(apply->txn, &row);
+    return REFUSAL_NONE;
+}
+
+enum refusal apply_limits_set(struct apply *apply, const struct limits_set *limits)
+{
+    struct deletion_view row;
+    if (limits->records_max == 0 || limits->size_max == 0) {
+        return REFUSAL_FIELD;
+    }
+    deletion_row_get(apply->txn, &row);
+    row.limits = *limits;
+    deletion_row_put(apply->txn, &row);
+    return REFUSAL_NONE;
+}

@@ -1,0 +1,92 @@
+/*
+ * Deleting records, from level 4 on: the commands. server/retention/deleter.h has the overview.
+ *
+ * The leader chooses whole messages, which takes their bodies, and lists their records. Apply checks that nothing
+ * in the state objects to the choice, so a command that was overtaken deletes nothing.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_DELETION_H
+#define STORE_DELETION_H
+
+#include "store/compress.h"
+
+/* Stored: never renumbered. */
+enum deletion_reason {
+    DELETION_AGE = 0,
+    DELETION_RECORDS_MAX = 1,
+    DELETION_SPACE = 2,
+};
+
+#define DELETION_REASON_COUNT 3U
+
+/* "age", "records_max" or "space". */
+const char *deletion_reason_name(enum deletion_reason reason);
+
+/* Of one command: some milliseconds of work. */
+#define DELETION_RECORDS_MAX_COUNT 12000
+#define DELETION_BLOCKS_MAX 128
+
+struct deleted_record {
+    uint64_t sequence;
+};
+
+/*
+ * Delete these records, and account for them in the deletion log. Without records, it only does what follows every
+ * deletion: the inventory catches up, and gaps at the old end are trimmed. The outcome's value counts the records.
+ *
+ * REFUSAL_MARK_MOVED if a record is gone or must stay, if its message has a revision above `seen`, or if the retention
+ * or the archive are not what the leader assumed.
+ */
+struct records_delete {
+    /* enum deletion_reason */
+    uint64_t reason;
+    uint64_t retention_class;
+    /* Of struct deleted_record, ascending. */
+    struct codec_list records;
+    /* Of struct compressed_block: what is left of each block that loses some of its records. A block for which
+     * there is none is stored plain again. */
+    struct codec_list blocks;
+    /* The messages that the records make up, and the times of the oldest and the newest. */
+    uint64_t message_count;
+    uint64_t oldest_ms;
+    uint64_t newest_ms;
+    /* The last sequence when they were chosen. */
+    uint64_t seen;
+    /* Of the archive that was seen to hold them; 0 if none was enabled. */
+    uint64_t archive_generation;
+    /* They are part of what an administrator has confirmed. */
+    bool is_confirmed;
+};
+
+/* An administrator has seen these figures, and lets the records go. */
+struct deletion_confirm {
+    /* enum deletion_reason */
+    uint64_t reason;
+    uint64_t record_count;
+    /* For age: the records of the class before this time and up to this sequence, while it is kept for these days. */
+    uint64_t retention_class;
+    uint64_t before_ms;
+    uint64_t sequence;
+    uint64_t days;
+    /* Otherwise: the limit that comes into force. */
+    uint64_t limit;
+};
+
+/* What keeps records from being deleted, as bits. */
+enum deletion_hold {
+    DELETION_HOLD_EXPORT = 1,
+    DELETION_HOLD_ARCHIVE = 2,
+};
+
+/* The limits that are in force. The leader copies them from its configuration, unless that would delete much at
+ * once (server/retention/deletion_rules.h). 0: not set yet. */
+struct limits_set {
+    uint64_t records_max;
+    /* Bytes of the store from which on records are deleted. */
+    uint64_t size_max;
+    /* enum deletion_hold, as it was then. */
+    uint64_t holds;
+};
+
+#endif

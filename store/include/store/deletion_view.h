@@ -1,0 +1,118 @@
+/*
+ * Deleting records: what the leader reads to choose them, and the deletion log.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_DELETION_VIEW_H
+#define STORE_DELETION_VIEW_H
+
+#include "store/retention_class.h"
+#include "store/store.h"
+
+/* The last deletion_confirm of one kind, and its actor. Zero if there was none. */
+struct confirmation {
+    /* For a limit, `record_count` falls as the records go. */
+    struct deletion_confirm figures;
+    struct slice actor;
+};
+
+struct deletion_view {
+    struct limits_set limits;
+    struct confirmation by_age[RETENTION_CLASS_COUNT];
+    struct confirmation by_records_max;
+    struct confirmation by_space;
+    /* The newest line of the deletion log; 0 if it is empty. */
+    uint64_t last_line;
+};
+
+/* ---- For the thread that applies ---- */
+
+MUST_USE struct status store_deletion(struct store *store, struct arena *arena,
+                                      struct deletion_view *out);
+
+/* Would a records_delete without records change anything? */
+bool store_tidying_due(struct store *store);
+
+struct oldest_lot {
+    /* Of its oldest record; UINT64_MAX if the class has none. */
+    uint64_t time_ms;
+    /* The sequence before its first. */
+    uint64_t after_sequence;
+};
+
+/* For each class, the lot of 1,024 sequences that has its oldest record. The newest some hundred records may be left
+ * out. It reads no record. */
+void store_oldest(struct store *store, struct oldest_lot out[RETENTION_CLASS_COUNT]);
+
+/* Lines that the deletion log keeps: 15 years of one a day for each class. */
+#define DELETION_LINES_MAX 16384U
+
+/* What was deleted of one class on one day (UTC), for one reason and on one person's word. */
+struct deletion_line {
+    uint64_t number;
+    uint64_t began_ms;
+    uint64_t ended_ms;
+    uint64_t reason;
+    uint64_t retention_class;
+    uint64_t message_count;
+    uint64_t record_count;
+    /* Of the records, those that an enabled export had not sent. */
+    uint64_t unexported_count;
+    uint64_t oldest_ms;
+    uint64_t newest_ms;
+    /* Empty if muster deleted them by itself. */
+    struct slice confirmed_by;
+};
+
+/* The lines below `before` (0: all), the newest first: a list of struct deletion_line. */
+MUST_USE struct status store_deletion_log(struct store *store, struct arena *arena, uint64_t before,
+                                          size_t count_max, struct codec_list *out);
+
+/* ---- From any thread, of what was flushed last ---- */
+
+/* The records of a class before a time. Their times come from the search index, so few records are read. */
+struct due_query {
+    enum retention_class retention_class;
+    uint64_t before_ms;
+    uint64_t sequence_max;
+    uint64_t now_ms;
+    /* A record that is dated more than a day after now, and after its storing, has the time of its storing.
+     * Otherwise each has its own. */
+    bool is_for_age;
+    /* Records before this time are left out if they are at or below this sequence. */
+    uint64_t except_before_ms;
+    uint64_t except_sequence;
+};
+
+struct due_tally {
+    uint64_t count;
+    /* 0 without any. */
+    uint64_t oldest_ms;
+    uint64_t newest_ms;
+};
+
+MUST_USE struct status store_due_count(struct store *store, const struct due_query *query,
+                                       struct due_tally *out);
+
+struct due_record {
+    uint64_t time_ms;
+    struct record_view record;
+};
+
+/* The oldest that come after `after` (NULL: all), by time and then by sequence: a list of struct due_record. */
+MUST_USE struct status store_due_oldest(struct store *store, struct arena *arena,
+                                        const struct due_query *query,
+                                        const struct due_record *after, size_t count_max,
+                                        struct codec_list *out);
+
+/* Those that were stored last, in the same form. */
+MUST_USE struct status store_due_latest(struct store *store, struct arena *arena,
+                                        const struct due_query *query, size_t count_max,
+                                        struct codec_list *out);
+
+/* Sort the command's `records`, and make its `blocks`. STATUS_FULL if those do not all fit; the command is valid
+ * then, too. */
+MUST_USE struct status store_delete_blocks(struct store *store, struct arena *arena,
+                                           struct records_delete *command);
+
+#endif
