@@ -95,7 +95,15 @@ bool record_is_replaced(const struct message_record *record)
     return is_replaced;
 }
 
+/* The message arrived weeks earlier, and was deleted since or never read. Its time here is that of the event. */
+static bool is_lone_quarantine_event(const struct message_record *record)
+{
+    return record->quarantine_events.count > 0 && !record->started && !record->complete &&
+           record->sender.size == 0 && record->recipients.count == 0 && record->size == 0;
+}
+
 bool record_is_counted(const struct message_record *record)
 {
-    return !record_is_file_verdict(record) && !record_is_replaced(record);
+    return !record_is_file_verdict(record) && !record_is_replaced(record) &&
+           !is_lone_quarantine_event(record);
 }

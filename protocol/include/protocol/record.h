@@ -409,7 +409,8 @@ bool record_has_passed_on(const struct message_record *record, struct slice find
  * it accepted, and all the findings that decide a class. Such a record has no class keys. */
 bool record_is_replaced(const struct message_record *record);
 
-/* Whether reports count it, by its class keys: it is neither replaced nor a verdict on a file. */
+/* Whether reports count it, by its class keys: it is not replaced, not a verdict on a file, and not just the
+ * end of a quarantine. */
 bool record_is_counted(const struct message_record *record);
 
 /* What a verdict, as logged, found: "spam", "suspect", "marketing", "virus", "malware", "phishing",

@@ -39,6 +39,8 @@ target_include_directories(inspector_test PRIVATE $<TARGET_PROPERTY:store,ROOM_F
 target_link_options(inspector_test PRIVATE LINKER:--wrap=setpriority)
 add_unit_test(server upkeep_test NEEDS store_fixture)
 target_link_options(upkeep_test PRIVATE LINKER:--wrap=daemon_propose)
+add_unit_test(server deleter_test NEEDS store_fixture PkgConfig::UV)
+target_link_options(deleter_test PRIVATE LINKER:--wrap=daemon_propose LINKER:--wrap=clock_now_ms)
 add_unit_test(server rekeyer_test NEEDS store_fixture)
 target_link_options(rekeyer_test PRIVATE LINKER:--wrap=daemon_propose)
 add_unit_test(server mixed_test NEEDS store_fixture)

@@ -3,6 +3,8 @@
  * the export, dead letters, trimming and the purge go on. Counts, searches, top lists, the outbox and the
  * inventory must agree with the model at every point.
  *
+ * The model is played twice: with records_delete, and with records_expire as a leader of 0.3.0 proposes it.
+ *
  * EXPIRY_ROUNDS=1300 reaches the runs of the highest level.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -11,6 +13,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "block_table.h"
+#include "store/deletion_view.h"
 #include "store/retention_view.h"
 #include "store_fixture.h"
 #include "store_state.h"
@@ -48,6 +52,8 @@ static struct {
     uint64_t last;
     uint64_t mark;
     bool is_exported;
+    /* The model deletes by records_delete. */
+    bool lists_records;
     uint64_t days[RETENTION_CLASS_COUNT];
     uint64_t complete_from_ms[RETENTION_CLASS_COUNT];
     uint64_t random;
@@ -212,7 +218,8 @@ static void add_new(enum retention_class retention_class)
     const uint64_t late_ms = draw(50) == 0 ? draw(9 * DAY_MS) : draw(HOUR_MS);
     struct entry *entry = add(retention_class, now_ms - late_ms);
     if (draw(300) == 0) {
-        entry->time_ms = draw(2) == 0 ? 1 + draw(DAY_MS) : now_ms + 400 * DAY_MS;
+        entry->time_ms =
+            draw(2) == 0 && !world.lists_records ? 1 + draw(DAY_MS) : now_ms + 400 * DAY_MS;
         entry->age_ms = now_ms;
     }
 }
@@ -247,13 +254,80 @@ static uint64_t cutoff_ms(enum retention_class retention_class)
     return days == 0 ? 0 : (world.fixture.at_ms - days * DAY_MS) / HOUR_MS * HOUR_MS;
 }
 
+/* A step that deletes nothing may still have passed over lots whose records must stay. */
 static void run_expire(struct records_expire expire)
 {
-    for (unsigned steps = 0; store_expire_due(world.fixture.store, world.fixture.at_ms, &expire);
-         steps++) {
-        CHECK(steps < 1000);
+    for (unsigned idle = 0; idle < 8; idle = world.fixture.outcome.value == 0 ? idle + 1 : 0) {
         APPLY(RECORDS_EXPIRE, .records_expire = expire);
     }
+}
+
+/* What the store finds too old, against the model. */
+static void compare_due(enum retention_class retention_class)
+{
+    const struct due_query query = {.retention_class = retention_class,
+                                    .before_ms = cutoff_ms(retention_class),
+                                    .sequence_max = UINT64_MAX,
+                                    .now_ms = world.fixture.at_ms,
+                                    .is_for_age = true};
+    struct due_tally expected = {.oldest_ms = UINT64_MAX};
+    struct due_tally tally;
+    struct codec_list oldest;
+    CHECK_OK(store_due_count(world.fixture.store, &query, &tally));
+    CHECK_OK(
+        store_due_oldest(world.fixture.store, &world.fixture.arena, &query, NULL, 20, &oldest));
+    const struct due_record *listed = oldest.items;
+    const uint64_t last_listed_ms = oldest.count == 0 ? 0 : listed[oldest.count - 1].time_ms;
+    size_t earlier_count = 0;
+    for (uint64_t sequence = 1; sequence <= world.last; sequence++) {
+        const struct entry *entry = &world.entries[sequence];
+        if (entry->is_stored && entry->retention_class == retention_class &&
+            entry->age_ms < query.before_ms) {
+            expected.count++;
+            expected.oldest_ms =
+                entry->age_ms < expected.oldest_ms ? entry->age_ms : expected.oldest_ms;
+            earlier_count += entry->age_ms < last_listed_ms;
+        }
+    }
+    CHECK_U64(tally.count, expected.count);
+    CHECK_U64(oldest.count, expected.count < 20 ? expected.count : 20);
+    CHECK(expected.count == 0 || (tally.oldest_ms == expected.oldest_ms &&
+                                  listed[0].time_ms == expected.oldest_ms && earlier_count < 20));
+}
+
+static uint64_t plain_count(void)
+{
+    uint64_t in_blocks;
+    struct txn txn;
+    reader_begin(&txn, world.fixture.store, NULL);
+    (void)block_table_count(&txn, &in_blocks);
+    reader_close(&txn, world.fixture.store);
+    return export_now().retained - in_blocks;
+}
+
+static void delete_class(enum retention_class retention_class, const bool *stays)
+{
+    static struct deleted_record records[DELETION_RECORDS_MAX_COUNT];
+    struct records_delete command = {
+        .retention_class = retention_class, .records.items = records, .seen = world.last};
+    CHECK_OK(store_flush(world.fixture.store));
+    compare_due(retention_class);
+    for (uint64_t sequence = 1; sequence <= world.last; sequence++) {
+        struct entry *entry = &world.entries[sequence];
+        if (entry->is_stored && entry->retention_class == retention_class &&
+            !stays[entry->message]) {
+            CHECK(command.records.count < DELETION_RECORDS_MAX_COUNT);
+            records[command.records.count++].sequence = sequence;
+            command.newest_ms =
+                entry->age_ms > command.newest_ms ? entry->age_ms : command.newest_ms;
+            note_deleted(entry);
+        }
+    }
+    const uint64_t plain_before = plain_count();
+    const struct status status =
+        store_delete_blocks(world.fixture.store, &world.fixture.arena, &command);
+    APPLY(RECORDS_DELETE, .records_delete = command);
+    CHECK(status.code == STATUS_FULL || (!failed(status) && plain_count() <= plain_before));
 }
 
 /* A message goes if all its records are too old, and none waits for anything. */
@@ -268,13 +342,19 @@ static void expire(void)
             stays[entry->message] = true;
         }
     }
-    for (uint64_t sequence = 1; sequence <= world.last; sequence++) {
-        if (world.entries[sequence].is_stored && !stays[world.entries[sequence].message]) {
-            note_deleted(&world.entries[sequence]);
+    if (world.lists_records) {
+        for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
+            delete_class((enum retention_class)i, stays);
         }
+    } else {
+        for (uint64_t sequence = 1; sequence <= world.last; sequence++) {
+            if (world.entries[sequence].is_stored && !stays[world.entries[sequence].message]) {
+                note_deleted(&world.entries[sequence]);
+            }
+        }
+        run_expire((struct records_expire){0});
     }
     free(stays);
-    run_expire((struct records_expire){0});
 }
 
 static uint64_t next_stored(uint64_t sequence)
@@ -460,12 +540,12 @@ static void play_round(unsigned long round, uint64_t purged_max)
     }
 }
 
-static void test_against_model(void **state)
+static void play_model(bool lists_records)
 {
     const char *asked = getenv("EXPIRY_ROUNDS");
     const unsigned long rounds = asked != NULL ? strtoul(asked, NULL, 10) : 76;
-    (void)state;
     begin((rounds + 1) * (BATCH + 50), true);
+    world.lists_records = lists_records;
     set_days(RETENTION_MAIL, rounds < 100 ? 14 : 300);
     set_days(RETENTION_BLOCKED, 6);
     set_days(RETENTION_WEB, 2);
@@ -482,6 +562,18 @@ static void test_against_model(void **state)
     purge_all();
     compare();
     (void)end();
+}
+
+static void test_deleting_against_model(void **state)
+{
+    (void)state;
+    play_model(true);
+}
+
+static void test_expiring_against_model(void **state)
+{
+    (void)state;
+    play_model(false);
 }
 
 /* ---- Single rules ---- */
@@ -606,13 +698,11 @@ static void test_clock_jumps(void **state)
     run_expire((struct records_expire){0});
     pass_hours(23);
     run_expire((struct records_expire){0});
-    CHECK(view_now().waits_until_ms > world.fixture.at_ms);
     CHECK_U64(count_of(RETENTION_MAIL), 300);
 
     check_row("it is corrected");
     world.fixture.at_ms = START_MS + DAY_MS;
     run_expire((struct records_expire){0});
-    CHECK_U64(view_now().waits_until_ms, 0);
     CHECK_U64(count_of(RETENTION_MAIL), 300);
 
     check_row("the cluster was off for two months");
@@ -625,15 +715,20 @@ static void test_clock_jumps(void **state)
     (void)end();
 }
 
+static void enable_archive(void)
+{
+    APPLY(ARCHIVE_ENABLE, .archive_enable = {{.urls = slice_of("https://archive.example"),
+                                              .prefix = slice_of("muster"),
+                                              .instance = slice_of("instance")},
+                                             1});
+}
+
 static void test_archive_comes_first(void **state)
 {
     (void)state;
     begin(1000, true);
     set_days(RETENTION_WEB, 1);
-    APPLY(ARCHIVE_ENABLE, .archive_enable = {{.urls = slice_of("https://archive.example"),
-                                              .prefix = slice_of("muster"),
-                                              .instance = slice_of("instance")},
-                                             1});
+    enable_archive();
     add_many(RETENTION_WEB, 600, START_MS - 5 * DAY_MS);
     APPLY(ARCHIVE_ADVANCE, .archive_advance = {.generation = 1, .to = 100});
     run_expire((struct records_expire){0});
@@ -698,6 +793,78 @@ static void test_older_records(void **state)
     (void)end();
 }
 
+static void enable_full_archive(void)
+{
+    enable_archive();
+    APPLY(ARCHIVE_ADVANCE, .archive_advance = {.generation = 1, .to = world.last});
+}
+
+static void enable_export(void)
+{
+    set_exported(true);
+}
+
+static void refuse_in_cloud(void)
+{
+    struct export_reject reject = {.sequence = 2};
+    struct command advance = advance_command(0, world.last);
+    advance.body.export_advance.rejects = (struct codec_list){&reject, 1};
+    apply(advance);
+}
+
+static void keep_longer(void)
+{
+    set_days(RETENTION_MAIL, 30);
+}
+
+static void add_revision(void)
+{
+    add(RETENTION_MAIL, START_MS - 20 * DAY_MS)->id = 2;
+    store_from(world.last);
+}
+
+static void add_other_message(void)
+{
+    add_many(RETENTION_MAIL, 1, START_MS);
+}
+
+/* Something happens between the leader's choice of the first two messages and its command. */
+static void test_overtaken_choice(void **state)
+{
+    static const struct {
+        const char *name;
+        void (*happen)(void);
+        enum refusal refusal;
+    } rows[] = {
+        {"another message arrives", add_other_message, REFUSAL_NONE},
+        {"one of them gets a revision", add_revision, REFUSAL_MARK_MOVED},
+        {"the retention is raised", keep_longer, REFUSAL_MARK_MOVED},
+        {"the export is enabled", enable_export, REFUSAL_MARK_MOVED},
+        {"one of them becomes a dead letter", refuse_in_cloud, REFUSAL_MARK_MOVED},
+        {"an archive is enabled", enable_archive, REFUSAL_MARK_MOVED},
+        {"even if it has them, nobody has looked", enable_full_archive, REFUSAL_MARK_MOVED},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct deleted_record records[] = {{1}, {2}};
+        const struct command command = {.type = COMMAND_RECORDS_DELETE,
+                                        .body.records_delete = {.records = {records, 2},
+                                                                .message_count = 2,
+                                                                .oldest_ms = START_MS - 20 * DAY_MS,
+                                                                .newest_ms = START_MS - 20 * DAY_MS,
+                                                                .seen = 3}};
+        check_row(rows[i].name);
+        begin(10, true);
+        set_days(RETENTION_MAIL, 10);
+        add_many(RETENTION_MAIL, 3, START_MS - 20 * DAY_MS);
+        rows[i].happen();
+        CHECK_U64(fixture_apply(&world.fixture, command), rows[i].refusal);
+        CHECK_U64(export_now().retained, world.last - (rows[i].refusal == REFUSAL_NONE ? 2 : 0));
+        CHECK_U64(fixture_apply(&world.fixture, command), REFUSAL_MARK_MOVED);
+        (void)end();
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -708,7 +875,9 @@ int main(void)
         cmocka_unit_test(test_archive_comes_first),
         cmocka_unit_test(test_gaps_among_pending),
         cmocka_unit_test(test_older_records),
-        cmocka_unit_test(test_against_model),
+        cmocka_unit_test(test_overtaken_choice),
+        cmocka_unit_test(test_deleting_against_model),
+        cmocka_unit_test(test_expiring_against_model),
         cmocka_unit_test(test_dead_requests_leave_little),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

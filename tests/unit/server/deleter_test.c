@@ -1,0 +1,647 @@
+/*
+ * The gate for deleting over a real store: what the deleter lets go by itself, what waits, and what intake refuses.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "deleter.h"
+
+#include "base/clock.h"
+#include "deletion_choice.h"
+#include "intake.h"
+#include "node/daemon.h"
+#include "protocol/record.h"
+#include "store_fixture.h"
+
+#define HOUR_MS RETENTION_HOUR_MS
+#define DAY_MS RETENTION_DAY_MS
+
+/* Noon. */
+#define START_MS (UINT64_C(20700) * DAY_MS + 12 * HOUR_MS)
+
+#define BATCH_COUNT 200U
+#define ROUNDS_MAX 200U
+
+static struct fixture fixture;
+static uv_loop_t loop;
+static struct daemon node;
+static struct deleter deleter;
+static unsigned proposed_count;
+static uint64_t last_number;
+
+/* NOLINTBEGIN(*-reserved-identifier,readability-identifier-naming): the linker's names. */
+__typeof__(daemon_propose) __wrap_daemon_propose;
+__typeof__(clock_now_ms) __wrap_clock_now_ms;
+
+struct status __wrap_daemon_propose(struct daemon *daemon, const struct command *command,
+                                    cloud_proposed done, void *argument)
+{
+    (void)daemon;
+    (void)done;
+    (void)argument;
+    CHECK_U64(fixture_apply(&fixture, *command), REFUSAL_NONE);
+    proposed_count++;
+    return OK;
+}
+
+uint64_t __wrap_clock_now_ms(void)
+{
+    return fixture.at_ms;
+}
+/* NOLINTEND(*-reserved-identifier,readability-identifier-naming) */
+
+static void apply(struct command command)
+{
+    CHECK_U64(fixture_apply(&fixture, command), REFUSAL_NONE);
+    arena_release(&fixture.arena);
+}
+
+#define APPLY(type_, ...) apply((struct command){.type = COMMAND_##type_, .body = {__VA_ARGS__}})
+
+/* Each round is that of a new leader, which does not rest first. */
+static void keep_up(void)
+{
+    unsigned rounds = 0;
+    node.store = fixture.store;
+    do {
+        CHECK(rounds++ < ROUNDS_MAX);
+        proposed_count = 0;
+        deleter = (struct deleter){0};
+        deleter_step(&deleter, &node, false);
+        CHECK(uv_run(&loop, UV_RUN_DEFAULT) == 0);
+        if (store_purge_due(fixture.store, fixture.at_ms)) {
+            APPLY(INDEX_PURGE, .index_purge = {STORE_PURGE_MAX});
+        }
+    } while (proposed_count > 0);
+}
+
+static void begin(struct config config)
+{
+    struct command init = cluster_init_command();
+    init.body.cluster_init.member.level = STORE_LEVEL;
+    fixture_open(&fixture);
+    fixture.options.map_reserve = (size_t)4 << 20U;
+    fixture.at_ms = START_MS;
+    last_number = 0;
+    CHECK(uv_loop_init(&loop) == 0);
+    node = (struct daemon){.loop = &loop,
+                           .phase = DAEMON_RUNNING,
+                           .event = {.role = CONSENSUS_LEADER, .ready = true},
+                           .config = config};
+    apply(init);
+    APPLY(INDEX_CONVERT, .index_convert = {.seed = 7, .steps = 1});
+    APPLY(INDEX_REKEY, .index_rekey = {.steps = 1});
+    keep_up();
+}
+
+static void end(void)
+{
+    CHECK(uv_loop_close(&loop) == 0);
+    fixture_close(&fixture);
+}
+
+static void resize(size_t size_mib)
+{
+    CHECK_OK(store_flush(fixture.store));
+    fixture.options.map_size_max = size_mib << 20U;
+    fixture_reopen(&fixture);
+    keep_up();
+}
+
+/* Records without keys: a request among them counts as blocked. */
+struct arrival {
+    uint64_t kind;
+    size_t count;
+    /* Of the first, and from one to the next. */
+    uint64_t time_ms;
+    uint64_t step_ms;
+};
+
+static struct records_put make_put(struct arrival arrival)
+{
+    static struct record_put records[BATCH_COUNT];
+    static char ids[BATCH_COUNT][24];
+    for (size_t i = 0; i < arrival.count; i++) {
+        (void)snprintf(ids[i], sizeof ids[i], "%llu", (unsigned long long)last_number + i + 1);
+        const uint64_t time_ms = arrival.time_ms + i * arrival.step_ms;
+        records[i] = (struct record_put){
+            .kind = arrival.kind,
+            .serial = slice_of("SA"),
+            .id = slice_of(ids[i]),
+            .revision = time_ms,
+            .observed_at_ms = time_ms,
+            .body = slice_of("a body of about fifty bytes, that is no message")};
+    }
+    return (struct records_put){.records = {.items = records, .count = arrival.count}};
+}
+
+static void add(struct arrival arrival)
+{
+    while (arrival.count > 0) {
+        struct arrival part = arrival;
+        part.count = arrival.count < BATCH_COUNT ? arrival.count : BATCH_COUNT;
+        APPLY(RECORDS_PUT, .records_put = make_put(part));
+        last_number += part.count;
+        arrival.count -= part.count;
+        arrival.time_ms += part.count * part.step_ms;
+    }
+}
+
+static void add_mail(size_t count, uint64_t time_ms)
+{
+    add((struct arrival){RECORD_MESSAGE, count, time_ms, 1});
+}
+
+static struct status admit(struct arrival arrival)
+{
+    struct intake intake = {
+        .store = fixture.store, .deleter = &deleter, .size = 200 * arrival.count};
+    const struct records_put put = make_put(arrival);
+    return intake_admit(&intake, &put);
+}
+
+static struct export_view export_now(void)
+{
+    struct export_view view;
+    CHECK_OK(store_export(fixture.store, &fixture.arena, &view));
+    return view;
+}
+
+static struct retention_class_view kept(enum retention_class retention_class)
+{
+    struct retention_view view;
+    CHECK_OK(store_retention(fixture.store, fixture.at_ms, &view));
+    return view.classes[retention_class];
+}
+
+/* 0 if no plan waits. */
+static uint64_t waiting_count(void)
+{
+    uint64_t count = 0;
+    for (size_t i = 0; i < deleter.plans.count; i++) {
+        count += deleter.plans.items[i].waits ? deleter.plans.items[i].count : 0;
+    }
+    return count;
+}
+
+static void confirm_first_plan(void)
+{
+    struct deletion_confirm confirm = deleter.plans.items[0].confirm;
+    confirm.record_count = deleter.plans.items[0].count;
+    APPLY(DELETION_CONFIRM, .deletion_confirm = confirm);
+}
+
+static struct deletion_line last_line(void)
+{
+    struct codec_list lines;
+    CHECK_OK(store_deletion_log(fixture.store, &fixture.arena, 0, 1, &lines));
+    CHECK_U64(lines.count, 1);
+    return *(struct deletion_line *)lines.items;
+}
+
+/* ---- Age ---- */
+
+/* A site with a retention of 10 days has had so many messages each morning, for 10 days. It is noon. */
+static void begin_site(size_t daily_count)
+{
+    begin((struct config){0});
+    APPLY(RETENTION_SET, .retention_set = {RETENTION_MAIL, 10});
+    for (unsigned day = 0; day < 10; day++) {
+        fixture.at_ms = START_MS + day * DAY_MS;
+        add_mail(daily_count, fixture.at_ms - 3 * HOUR_MS);
+    }
+    (void)fixture_compress(&fixture);
+}
+
+static void test_brake(void **state)
+{
+    static const struct {
+        const char *name;
+        size_t daily_count;
+        uint64_t days_later;
+        uint64_t retained;
+        uint64_t waiting;
+    } rows[] = {
+        {"the next day", 600, 1, 5400, 0},
+        {"after a weekend", 600, 2, 4800, 0},
+        {"after three days, nothing of the plan goes", 600, 3, 6000, 1800},
+        {"a clock that is a year ahead", 600, 365, 6000, 6000},
+        {"a small site after a week without mail", 50, 7, 150, 0},
+        {"a small site with a clock that is a year ahead", 5, 365, 50, 50},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        check_row(rows[i].name);
+        begin_site(rows[i].daily_count);
+        fixture.at_ms += rows[i].days_later * DAY_MS;
+        keep_up();
+        CHECK_U64(export_now().retained, rows[i].retained);
+        CHECK_U64(waiting_count(), rows[i].waiting);
+        end();
+    }
+}
+
+static void test_wrong_clock_is_corrected(void **state)
+{
+    (void)state;
+    begin_site(600);
+    const uint64_t true_ms = fixture.at_ms;
+    for (uint64_t ahead_days = 400; ahead_days >= 50; ahead_days /= 2) {
+        fixture.at_ms = true_ms + ahead_days * DAY_MS;
+        add_mail(100, true_ms);
+        keep_up();
+        CHECK_U64(waiting_count(), last_number);
+        CHECK_U64(deleter.plans.expired_count, 1);
+    }
+    fixture.at_ms = true_ms + DAY_MS;
+    keep_up();
+    CHECK_U64(export_now().retained, 5400 + 400);
+    CHECK_U64(deleter.plans.count + deleter.plans.expired_count, 0);
+    end();
+}
+
+static void test_only_confirmed_figures_go(void **state)
+{
+    (void)state;
+    begin_site(600);
+    fixture.at_ms += 4 * DAY_MS;
+    keep_up();
+    CHECK_U64(deleter.plans.items[0].from_ms, START_MS - 3 * HOUR_MS);
+    CHECK_U64(deleter.plans.items[0].before_ms, START_MS + 3 * DAY_MS - 3 * HOUR_MS + 600);
+    confirm_first_plan();
+    add_mail(2000, START_MS);
+    fixture.at_ms += 100 * DAY_MS;
+    keep_up();
+    CHECK_U64(export_now().retained, 3600 + 2000);
+    CHECK_U64(waiting_count(), 3600 + 2000);
+    const struct deletion_line line = last_line();
+    CHECK_U64(line.number, 1);
+    CHECK_U64(line.record_count, 2400);
+    CHECK_U64(line.oldest_ms, START_MS - 3 * HOUR_MS);
+    CHECK_U64(line.newest_ms + 1, kept(RETENTION_MAIL).complete_from_ms);
+    CHECK_SLICE(line.confirmed_by, slice_of("uid 0"));
+    end();
+}
+
+static void test_expired_arrivals_stay_a_week(void **state)
+{
+    (void)state;
+    begin_site(600);
+    add_mail(100, fixture.at_ms - 365 * DAY_MS);
+    for (unsigned day = 1; day <= 7; day++) {
+        CHECK_U64(export_now().retained, 6100);
+        fixture.at_ms += DAY_MS;
+        add_mail(600, fixture.at_ms - 3 * HOUR_MS);
+        keep_up();
+        CHECK_U64(deleter.plans.expired_count, day < 7);
+    }
+    CHECK_U64(export_now().retained, 6000);
+    CHECK_U64(last_line().confirmed_by.size, 0);
+    end();
+}
+
+/* Mail that is dated in the future counts from its storing; but a leader's wrong clock leaves no trace. */
+static void test_wrong_dates(void **state)
+{
+    static const struct {
+        const char *name;
+        uint64_t stored_at_ms;
+        uint64_t dated_ms;
+    } rows[] = {
+        {"the leader is a year behind", START_MS - 365 * DAY_MS, START_MS},
+        {"the leader is eleven years ahead", START_MS + 4015 * DAY_MS, START_MS},
+        {"the appliance is eleven years ahead", START_MS, START_MS + 4015 * DAY_MS},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        check_row(rows[i].name);
+        begin((struct config){0});
+        APPLY(RETENTION_SET, .retention_set = {RETENTION_MAIL, 10});
+        fixture.at_ms = rows[i].stored_at_ms;
+        add_mail(300, rows[i].dated_ms);
+        fixture.at_ms = START_MS + 9 * DAY_MS;
+        keep_up();
+        CHECK_U64(export_now().retained, 300);
+        fixture.at_ms = START_MS + 11 * DAY_MS;
+        keep_up();
+        CHECK_U64(export_now().retained, 0);
+        CHECK_U64(kept(RETENTION_MAIL).complete_from_ms / HOUR_MS, START_MS / HOUR_MS);
+        end();
+    }
+}
+
+/* ---- records_max ---- */
+
+static void test_export_and_records_max(void **state)
+{
+    static const struct {
+        const char *name;
+        uint64_t consent;
+        uint64_t outbox_max;
+        uint64_t delivered;
+        uint64_t dead_letter;
+        uint64_t retained;
+        uint64_t discarded;
+        enum refusal next_record;
+        enum retention_outlook when_full;
+    } rows[] = {
+        {"never enabled", CONSENT_UNSAID, 0, 0, 0, 100, 2900, REFUSAL_NONE,
+         RETENTION_DELETES_OLDEST},
+        {"disabled", CONSENT_REFUSED, 0, 0, 0, 100, 2900, REFUSAL_NONE, RETENTION_DELETES_OLDEST},
+        {"disabled, outbox_max keeps more", CONSENT_REFUSED, 500, 0, 0, 500, 2500, REFUSAL_NONE,
+         RETENTION_DELETES_OLDEST},
+        {"all exported", CONSENT_GIVEN, 0, 3000, 0, 100, 0, REFUSAL_NONE, RETENTION_DELETES_OLDEST},
+        {"an old dead letter holds nothing up", CONSENT_GIVEN, 0, 3000, 5, 100, 0, REFUSAL_NONE,
+         RETENTION_DELETES_OLDEST},
+        {"what waits for the export stays", CONSENT_GIVEN, 0, 50, 0, 2950, 0, REFUSAL_NONE,
+         RETENTION_DELETES_UNEXPORTED},
+        {"below outbox_max", CONSENT_GIVEN, 3001, 0, 0, 3000, 0, REFUSAL_NONE,
+         RETENTION_DELETES_NOTHING},
+        {"at outbox_max", CONSENT_GIVEN, 3000, 0, 0, 3000, 0, REFUSAL_OUTBOX_FULL,
+         RETENTION_DELETES_NOTHING},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct export_reject reject = {.sequence = rows[i].dead_letter, .reason = slice_of("bad")};
+        struct command advance = advance_command(0, rows[i].delivered);
+        check_row(rows[i].name);
+        begin((struct config){.records_max = 100, .outbox_max = rows[i].outbox_max});
+        if (rows[i].consent != CONSENT_UNSAID) {
+            APPLY(EXPORT_CONSENT, .export_consent = {rows[i].consent});
+        }
+        add_mail(3000, START_MS);
+        advance.body.export_advance.rejects = (struct codec_list){&reject, reject.sequence != 0};
+        if (rows[i].delivered > 0) {
+            apply(advance);
+        }
+        keep_up();
+        const struct export_view view = export_now();
+        CHECK_U64(view.retained, rows[i].retained);
+        CHECK_U64(view.discarded, rows[i].discarded);
+        CHECK_U64(retention_outlook(fixture.store, &view), rows[i].when_full);
+        CHECK_U64(fixture_apply(&fixture, record_command(3001)), rows[i].next_record);
+        end();
+    }
+}
+
+/* Five gateways' logs of the same days are imported one after the other. */
+static void test_oldest_by_own_time_go_first(void **state)
+{
+    (void)state;
+    begin((struct config){.records_max = 4000});
+    for (uint64_t gateway = 0; gateway < 5; gateway++) {
+        add((struct arrival){RECORD_MESSAGE, 2000, START_MS - 50 * DAY_MS + gateway, 1000});
+        (void)fixture_compress(&fixture);
+    }
+    add((struct arrival){RECORD_WEB, 700, START_MS, 1});
+    keep_up();
+    CHECK_U64(kept(RETENTION_BLOCKED).count, 0);
+    CHECK_U64(kept(RETENTION_MAIL).count, 4000);
+    CHECK_U64(kept(RETENTION_MAIL).oldest_ms, START_MS - 50 * DAY_MS + 1200000);
+    CHECK_U64(kept(RETENTION_MAIL).complete_from_ms, START_MS - 50 * DAY_MS + 1199005);
+    end();
+}
+
+static void test_unexported_import_displaces_nothing(void **state)
+{
+    (void)state;
+    begin((struct config){.records_max = 1000});
+    APPLY(EXPORT_CONSENT, .export_consent = {CONSENT_GIVEN});
+    add_mail(900, START_MS);
+    apply(advance_command(0, 900));
+    add_mail(600, START_MS - HOUR_MS);
+    keep_up();
+    CHECK_U64(export_now().retained, 1500);
+    apply(advance_command(900, 1500));
+    keep_up();
+    CHECK_U64(export_now().retained, 1000);
+    CHECK_U64(kept(RETENTION_MAIL).complete_from_ms, START_MS - HOUR_MS + 500);
+    end();
+}
+
+static void lower_records_max(void)
+{
+    node.config.records_max = 1000;
+}
+
+static void disable_export(void)
+{
+    APPLY(EXPORT_CONSENT, .export_consent = {CONSENT_REFUSED});
+}
+
+static void test_fallen_limit_waits(void **state)
+{
+    static const struct {
+        const char *name;
+        uint64_t records_max;
+        uint64_t consent;
+        void (*fall)(void);
+    } rows[] = {
+        {"records_max is lowered", 100000, CONSENT_REFUSED, lower_records_max},
+        {"the export that held the records is disabled", 1000, CONSENT_GIVEN, disable_export},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        check_row(rows[i].name);
+        begin((struct config){.records_max = rows[i].records_max});
+        APPLY(EXPORT_CONSENT, .export_consent = {rows[i].consent});
+        add((struct arrival){RECORD_MESSAGE, 5000, START_MS - 500 * DAY_MS, HOUR_MS});
+        keep_up();
+        rows[i].fall();
+        keep_up();
+        CHECK_U64(export_now().retained, 5000);
+        CHECK_U64(waiting_count(), 4000);
+        CHECK_U64(deleter.plans.items[0].before_ms, START_MS - 500 * DAY_MS + 3999 * HOUR_MS + 1);
+        add_mail(30, START_MS);
+        keep_up();
+        CHECK_U64(export_now().retained, 5000);
+        confirm_first_plan();
+        keep_up();
+        CHECK_U64(export_now().retained, 1000);
+        CHECK_U64(waiting_count(), 0);
+        CHECK_U64(last_line().record_count, 4000);
+        end();
+    }
+}
+
+static void test_old_records_at_limit(void **state)
+{
+    static const struct {
+        const char *name;
+        size_t request_count;
+        uint64_t kind;
+        uint64_t days_old;
+        enum status_code code;
+    } rows[] = {
+        {"mail within what is kept", 0, RECORD_MESSAGE, 29, STATUS_OK},
+        {"mail before it", 0, RECORD_MESSAGE, 31, STATUS_INVALID},
+        {"a backlog of mail pushes requests out", 512, RECORD_MESSAGE, 7, STATUS_OK},
+        {"an import does not", 512, RECORD_MESSAGE, 9, STATUS_INVALID},
+        {"a request within what is kept", 512, RECORD_WEB, 0, STATUS_OK},
+        {"a request before it", 512, RECORD_WEB, 2, STATUS_INVALID},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        const struct arrival old = {rows[i].kind, 1, START_MS - rows[i].days_old * DAY_MS, 0};
+        check_row(rows[i].name);
+        begin((struct config){.records_max = 1024});
+        add((struct arrival){RECORD_WEB, rows[i].request_count, START_MS - DAY_MS, 1});
+        add_mail(1023 - rows[i].request_count, START_MS - 30 * DAY_MS);
+        keep_up();
+        CHECK_OK(admit(old));
+        add_mail(1, START_MS);
+        CHECK_U64(admit(old).code, rows[i].code);
+
+        /* The last stored message but one gets news. */
+        last_number -= 2;
+        CHECK_OK(admit((struct arrival){RECORD_MESSAGE, 1, START_MS - 29 * DAY_MS, 0}));
+        end();
+    }
+}
+
+/* ---- Space ---- */
+
+/* As a feed does: false if it would wait for ever. */
+static bool submit(uint64_t kind)
+{
+    const struct arrival arrival = {kind, BATCH_COUNT, fixture.at_ms, 0};
+    struct status status = admit(arrival);
+    if (failed(status)) {
+        keep_up();
+        status = admit(arrival);
+    }
+    if (!failed(status)) {
+        add(arrival);
+        CHECK_OK(store_flush(fixture.store));
+    }
+    return !failed(status);
+}
+
+/* A cloud outage: twice as many records arrive as the store holds. */
+static void test_store_never_fills(void **state)
+{
+    uint64_t held = 0;
+    (void)state;
+    begin((struct config){0});
+    APPLY(EXPORT_CONSENT, .export_consent = {CONSENT_GIVEN});
+    resize(4);
+    while (held == 0 || last_number < 2 * held) {
+        struct store_size size;
+        CHECK(submit(RECORD_MESSAGE));
+        store_size(fixture.store, &size);
+        CHECK(size.used < size.max / 100 * 95);
+        if (held == 0 && export_now().discarded > 0) {
+            CHECK(size.used > size.max / 100 * 85);
+            held = last_number;
+        }
+    }
+    CHECK(export_now().pending > held / 2);
+    CHECK_U64(last_line().unexported_count, export_now().discarded);
+    end();
+}
+
+/* The same outage, with an outbox_max that the store cannot hold. */
+static void test_feeds_wait_for_export(void **state)
+{
+    (void)state;
+    begin((struct config){.outbox_max = 100000000});
+    APPLY(EXPORT_CONSENT, .export_consent = {CONSENT_GIVEN});
+    resize(4);
+    while (submit(RECORD_MESSAGE)) {
+        CHECK(last_number < 1000000);
+    }
+    CHECK_U64(admit((struct arrival){RECORD_MESSAGE, BATCH_COUNT, fixture.at_ms, 0}).code,
+              STATUS_FULL);
+    CHECK_U64(export_now().pending, last_number);
+
+    check_row("the cloud is back");
+    apply(advance_command(0, 2000));
+    CHECK(submit(RECORD_MESSAGE));
+    CHECK_U64(export_now().discarded, 0);
+    end();
+}
+
+/* Nine requests arrive for each message, until three times what the store holds has come. */
+static void test_requests_never_displace_mail(void **state)
+{
+    uint64_t mail_count = 0;
+    (void)state;
+    begin((struct config){0});
+    resize(6);
+    for (unsigned i = 0; kept(RETENTION_BLOCKED).count >= last_number / 3; i++) {
+        CHECK(submit(i % 10 == 0 ? RECORD_MESSAGE : RECORD_WEB));
+        mail_count += i % 10 == 0 ? BATCH_COUNT : 0;
+        CHECK_U64(kept(RETENTION_MAIL).count, mail_count);
+    }
+    end();
+}
+
+static void test_store_is_made_too_small(void **state)
+{
+    (void)state;
+    begin((struct config){0});
+    add((struct arrival){RECORD_MESSAGE, 40000, START_MS - 500 * DAY_MS, 1000});
+    resize(2);
+    CHECK_U64(export_now().retained, 40000);
+    CHECK(waiting_count() > 20000);
+    for (unsigned i = 0; i < 10; i++) {
+        CHECK(submit(RECORD_MESSAGE));
+    }
+    CHECK(export_now().retained > 39000);
+    keep_up();
+    confirm_first_plan();
+    keep_up();
+    struct store_size size;
+    store_size(fixture.store, &size);
+    CHECK(size.used < size.max && size.used > size.max / 2);
+    end();
+}
+
+static size_t count_chosen_for_records_max(void)
+{
+    struct retention_view view;
+    struct deletion_rules rules;
+    struct records_delete command;
+    CHECK_OK(store_flush(fixture.store));
+    CHECK_OK(store_retention(fixture.store, fixture.at_ms, &view));
+    CHECK_OK(deletion_rules_read(fixture.store, &node.config, &view, fixture.at_ms, &rules));
+    CHECK_OK(deletion_choose_for_limit(fixture.store, &rules, DELETION_RECORDS_MAX, &fixture.arena,
+                                       &command));
+    return command.records.count;
+}
+
+static void test_archive_comes_first(void **state)
+{
+    (void)state;
+    begin((struct config){.records_max = 1000});
+    APPLY(ARCHIVE_ENABLE, .archive_enable = {{.urls = slice_of("https://archive.example"),
+                                              .prefix = slice_of("muster"),
+                                              .instance = slice_of("instance")},
+                                             1});
+    add_mail(1500, START_MS);
+    CHECK_U64(count_chosen_for_records_max(), 0);
+    APPLY(ARCHIVE_ADVANCE, .archive_advance = {.generation = 1, .to = 200});
+    CHECK_U64(count_chosen_for_records_max(), 200);
+    end();
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_brake),
+        cmocka_unit_test(test_wrong_clock_is_corrected),
+        cmocka_unit_test(test_only_confirmed_figures_go),
+        cmocka_unit_test(test_expired_arrivals_stay_a_week),
+        cmocka_unit_test(test_wrong_dates),
+        cmocka_unit_test(test_export_and_records_max),
+        cmocka_unit_test(test_oldest_by_own_time_go_first),
+        cmocka_unit_test(test_unexported_import_displaces_nothing),
+        cmocka_unit_test(test_fallen_limit_waits),
+        cmocka_unit_test(test_old_records_at_limit),
+        cmocka_unit_test(test_store_never_fills),
+        cmocka_unit_test(test_feeds_wait_for_export),
+        cmocka_unit_test(test_requests_never_displace_mail),
+        cmocka_unit_test(test_store_is_made_too_small),
+        cmocka_unit_test(test_archive_comes_first),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
