@@ -131,10 +131,17 @@ add_room(server
         merge/scanned_threats.c
         archive/archive_batch.c
         archive/archive_bulk.c
+        archive/archive_checker.c
         archive/archive_document.c
+        archive/archive_entry.c
+        archive/archive_ledger.c
         archive/archive_link.c
+        archive/archive_month.c
+        archive/archive_origin.c
+        archive/archive_proof.c
         archive/archive_query.c
         archive/archive_reach.c
+        archive/archive_recall.c
         archive/archiver.c
         retention/deleter.c
         retention/deletion_choice.c

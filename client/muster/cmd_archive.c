@@ -4,14 +4,18 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "cli_output.h"
 #include "cmd.h"
 #include "outside_server.h"
 #include "protocol/archiving.h"
+#include "protocol/retention_messages.h"
 
 /* The node tries the archive first. */
 #define ENABLE_PATIENCE_MS 60000U
+
+#define VERIFY_LOOK_MS 200U
 
 static int show_archive(struct cli *cli, const void *result, bool compact)
 {
@@ -22,6 +26,8 @@ static int show_archive(struct cli *cli, const void *result, bool compact)
         {"enabled at", "enabled_at_ms", COLUMN_TIME},
         {"last archived", "archived_at_ms", COLUMN_TIME},
         {"waiting", "waiting", COLUMN_COUNT},
+        {"retention days", "retention_days", COLUMN_COUNT},
+        {"lost", "loss", COLUMN_TEXT},
         {"failing since", "failing_since_ms", COLUMN_TIME},
         {"error", "error", COLUMN_TEXT},
     };
@@ -36,30 +42,27 @@ static int show_archive(struct cli *cli, const void *result, bool compact)
 }
 
 /* The status knows only how the leader's sending fares, and each node searches the archive itself. */
-static int show_and_check(struct cli *cli, const void *result, bool compact)
+static int run_status(struct cli *cli)
 {
-    const struct rpc_archive *archive = result;
+    struct rpc_archive archive = {0};
     struct rpc_done done = {0};
     struct connection_error error;
-    const int exit_code = show_archive(cli, archive, compact);
-    if (!archive->enabled || compact || cli->csv) {
+    const int exit_code = cmd_read(cli, RPC_ARCHIVE_STATUS, &archive, show_archive);
+    if (exit_code != 0 || !archive.enabled) {
         return exit_code;
     }
     (void)fflush(stdout);
     outside_server_await_settings(cli);
+    const bool is_text = !cli->json && !cli->csv;
     if (failed(cli_try(cli, RPC_ARCHIVE_CHECK, &(struct rpc_empty){0}, &done, &error))) {
-        (void)printf("\nThis node cannot use the archive now: %s\n",
-                     output_safe(&cli->arena, slice_of(error.message)));
-    } else {
+        (void)fprintf(is_text ? stdout : stderr, "\nThis node cannot use the archive now: %s\n",
+                      output_safe(&cli->arena, slice_of(error.message)));
+        return CLI_EXIT_UNREACHABLE;
+    }
+    if (is_text) {
         (void)printf("\nThe archive answers this node.\n");
     }
-    return exit_code;
-}
-
-static int run_status(struct cli *cli)
-{
-    struct rpc_archive archive = {0};
-    return cmd_read(cli, RPC_ARCHIVE_STATUS, &archive, show_and_check);
+    return archive.error.size > 0 ? CLI_EXIT_UNREACHABLE : 0;
 }
 
 static int run_enable(struct cli *cli)
@@ -68,7 +71,8 @@ static int run_enable(struct cli *cli)
     struct rpc_archive archive = {0};
     struct rpc_archive_enable params = {.url = cli_value(cli, CLI_ARCHIVE_URL),
                                         .prefix = cli_argument(cli, 0),
-                                        .user = cli_value(cli, CLI_ARCHIVE_USER)};
+                                        .user = cli_value(cli, CLI_ARCHIVE_USER),
+                                        .confirmed = cli_has(cli, CLI_YES)};
     int exit_code = 0;
     if (params.url.size == 0) {
         return cli_usage(cli, "--url is missing");
@@ -81,6 +85,12 @@ static int run_enable(struct cli *cli)
     params.password = secret_slice(&login.password);
     cli->timeout_ms = cli->timeout_ms == 0 ? ENABLE_PATIENCE_MS : cli->timeout_ms;
     exit_code = cli_call(cli, RPC_ARCHIVE_ENABLE, &params, &archive);
+    if (exit_code == 0 && archive.question.size > 0 &&
+        cli_confirm(cli, &exit_code, "%s", output_safe(&cli->arena, archive.question))) {
+        params.confirmed = true;
+        archive = (struct rpc_archive){0};
+        exit_code = cli_call(cli, RPC_ARCHIVE_ENABLE, &params, &archive);
+    }
     secret_release(&login.password);
     if (exit_code != 0 || output_json(cli, &rpc_archive_codec, &archive, &exit_code)) {
         return exit_code;
@@ -99,14 +109,115 @@ static int run_disable(struct cli *cli)
     return cli_call(cli, RPC_ARCHIVE_DISABLE, &(struct rpc_empty){0}, NULL);
 }
 
+static int run_verify(struct cli *cli)
+{
+    struct rpc_archive_verify params = {.begins = true};
+    struct rpc_archive_verified found = {0};
+    char compared[OUTPUT_TEXT_SIZE];
+    char repaired[OUTPUT_TEXT_SIZE];
+    int exit_code = cli_call(cli, RPC_ARCHIVE_VERIFY, &params, &found);
+    params.begins = false;
+    while (exit_code == 0 && !found.finished) {
+        cmd_pause(VERIFY_LOOK_MS);
+        found = (struct rpc_archive_verified){0};
+        exit_code = cli_call(cli, RPC_ARCHIVE_VERIFY, &params, &found);
+    }
+    if (exit_code == 0 && !output_json(cli, &rpc_archive_verified_codec, &found, &exit_code)) {
+        (void)printf("Records compared: %s. Messages sent again: %s.\n",
+                     output_count(found.compared, compared),
+                     output_count(found.repaired, repaired));
+    }
+    if (exit_code != 0 || found.lost == 0) {
+        return exit_code;
+    }
+    (void)fflush(stdout);
+    (void)fprintf(
+        stderr,
+        "incomplete: the archive has lost %s that the cluster does not have\n"
+        "  how to fix: restore them in OpenSearch, or give them up with `muster archive forget`\n",
+        output_safe(&cli->arena, found.loss));
+    return CLI_EXIT_UNREACHABLE;
+}
+
+static bool read_days(const char *text, uint64_t *out)
+{
+    if (strcmp(text, "forever") == 0) {
+        *out = 0;
+        return true;
+    }
+    *out = strtoull(text, NULL, 10);
+    return text[strspn(text, "0123456789")] == '\0' && *out >= 1 && *out <= RPC_RETENTION_DAYS_MAX;
+}
+
+static int run_retention(struct cli *cli)
+{
+    struct rpc_archive_retention params = {.trial = true};
+    struct rpc_archive_expiry expiry = {0};
+    char now[OUTPUT_TEXT_SIZE];
+    if (!read_days(cli->arguments[0], &params.days)) {
+        return cli_usage(cli, "give the days as a number from 1 to %d, or \"forever\"",
+                         RPC_RETENTION_DAYS_MAX);
+    }
+    int exit_code = cli_call(cli, RPC_ARCHIVE_RETENTION, &params, &expiry);
+    if (exit_code != 0 ||
+        (expiry.documents > 0 &&
+         !cli_confirm(cli, &exit_code,
+                      "By the leader's clock it is %s. This deletes %s from the archive. It is "
+                      "their last copy.",
+                      output_time(expiry.now_ms, now), output_safe(&cli->arena, expiry.what)))) {
+        return exit_code;
+    }
+    params.trial = false;
+    params.documents = expiry.documents;
+    expiry = (struct rpc_archive_expiry){0};
+    exit_code = cli_call(cli, RPC_ARCHIVE_RETENTION, &params, &expiry);
+    if (exit_code != 0 || output_json(cli, &rpc_archive_expiry_codec, &expiry, &exit_code)) {
+        return exit_code;
+    }
+    if (params.days == 0) {
+        (void)printf("The archive keeps everything.\n");
+    } else {
+        (void)printf("The archive keeps a month for %llu days after its end, and while the cluster "
+                     "has records as old.\n",
+                     (unsigned long long)params.days);
+    }
+    if (expiry.documents > 0) {
+        (void)printf("Deleting %s.\n", output_safe(&cli->arena, expiry.what));
+    }
+    return 0;
+}
+
+static int run_forget(struct cli *cli)
+{
+    struct rpc_archive archive = {0};
+    int exit_code = cli_call(cli, RPC_ARCHIVE_STATUS, &(struct rpc_empty){0}, &archive);
+    if (exit_code == 0 && archive.lost == 0) {
+        (void)fprintf(stderr, "The archive is not known to have lost anything.\n");
+        return 0;
+    }
+    if (exit_code != 0 ||
+        !cli_confirm(cli, &exit_code,
+                     "The archive has lost %s. Answers will no longer say that they are missing.",
+                     output_safe(&cli->arena, archive.loss))) {
+        return exit_code;
+    }
+    return cli_call(cli, RPC_ARCHIVE_FORGET, &(struct rpc_archive_forget){archive.lost}, NULL);
+}
+
 const struct cli_command archive_commands[] = {
     {"archive enable", "[PREFIX]", 0, 1,
      CLI_TAKES(CLI_ARCHIVE_URL) | CLI_TAKES(CLI_ARCHIVE_USER) | CLI_TAKES(CLI_PASSWORD_FILE) |
-         CLI_TAKES(CLI_ARCHIVE_CA),
-     NULL, "Send all records to OpenSearch, into indices named PREFIX-... (default muster)",
+         CLI_TAKES(CLI_ARCHIVE_CA) | CLI_TAKES(CLI_YES),
+     NULL, "Send all records to OpenSearch, into indices named PREFIX-... (at first muster)",
      run_enable},
     {"archive status", NULL, 0, 0, CLI_TAKES(CLI_WATCH), NULL,
      "Show the archive, whether it answers, and how many records it lacks", run_status},
+    {"archive verify", NULL, 0, 0, 0, NULL,
+     "Compare the cluster's records with the archive, and send again what differs", run_verify},
+    {"archive retention", "DAYS|forever", 1, 1, CLI_TAKES(CLI_YES), NULL,
+     "Set how long the archive keeps a month, and delete the older ones", run_retention},
+    {"archive forget", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
+     "Give up the documents that the archive has lost", run_forget},
     {"archive disable", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,
      "Stop using the archive; its indices stay", run_disable},
     {0},

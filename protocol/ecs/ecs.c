@@ -46,10 +46,13 @@
     ROW(HTTP_METHOD,       "http.request.method",       KEYWORD) \
     ROW(HTTP_BYTES,        "http.response.bytes",       LONG)   \
     ROW(HTTP_STATUS,       "http.response.status_code", LONG)   \
+    ROW(OBSERVER_NAME,     "observer.name",             KEYWORD) \
     ROW(OBSERVER_SERIAL,   "observer.serial_number",    KEYWORD) \
     ROW(OBSERVER_VENDOR,   "observer.vendor",           KEYWORD) \
+    ROW(RELATED_HASH,      "related.hash",              KEYWORD) \
     ROW(RELATED_HOSTS,     "related.hosts",             KEYWORD) \
     ROW(RELATED_IP,        "related.ip",                IP)     \
+    ROW(RELATED_USER,      "related.user",              KEYWORD) \
     ROW(RULE_CATEGORY,     "rule.category",             KEYWORD) \
     ROW(RULE_NAME,         "rule.name",                 KEYWORD) \
     ROW(RULE_RULESET,      "rule.ruleset",              KEYWORD) \
@@ -59,6 +62,7 @@
     ROW(URL_DOMAIN,        "url.domain",                KEYWORD) \
     ROW(URL_FULL,          "url.full",                  KEYWORD) \
     ROW(URL_ORIGINAL,      "url.original",              KEYWORD) \
+    ROW(USER_DOMAIN,       "user.domain",               KEYWORD) \
     ROW(USER_NAME,         "user.name",                 KEYWORD)
 /* clang-format on */
 
@@ -266,31 +270,67 @@ static const char *outcome_of(const struct message_record *record)
     return is(record->disposition, "delivered") ? "success" : "unknown";
 }
 
+static bool has_malware(const struct message_record *record)
+{
+    return record_verdicts_have(record->verdicts.items, record->verdicts.count, "malware") ||
+           record_verdicts_have(record->verdicts.items, record->verdicts.count, "virus");
+}
+
 static void put_event(struct writer *writer, const struct message_record *record, bool is_web)
 {
     const bool is_allowed = is(record->disposition, "delivered");
+    const bool is_alert =
+        record_is_file_verdict(record) || is(slice_of(record_class(record)), "threat");
     const char *mail_category = record_is_file_verdict(record) ? "malware" : "email";
     const char *web_action = is(record->disposition, "dropped") ? "blocked" : "denied";
     put_text(writer, FIELD_EVENT_ACTION,
              is_web ? slice_of(is_allowed ? "allowed" : web_action) : record->disposition);
     put_item(writer, FIELD_EVENT_CATEGORY, slice_of(is_web ? "web" : mail_category));
+    if (!record_is_file_verdict(record) && has_malware(record)) {
+        put_item(writer, FIELD_EVENT_CATEGORY, slice_of("malware"));
+    }
     put_end(writer, FIELD_EVENT_CATEGORY);
     put_text(writer, FIELD_EVENT_DATASET, slice_of(is_web ? "muster.web" : "muster.mail"));
     put_time(writer, FIELD_EVENT_END, record->last_ms);
-    put_text(writer, FIELD_EVENT_KIND, slice_of("event"));
+    put_text(writer, FIELD_EVENT_KIND, slice_of(is_alert ? "alert" : "event"));
     put_text(writer, FIELD_EVENT_OUTCOME, slice_of(outcome_of(record)));
     put_text(writer, FIELD_EVENT_REASON, is_web ? record->request.action : record->response);
     put_item(writer, FIELD_EVENT_TYPE, slice_of(is_web ? "access" : "info"));
     put_end(writer, FIELD_EVENT_TYPE);
 }
 
-static void put_files(struct writer *writer, const struct message_record *record)
+struct user {
+    struct slice domain;
+    struct slice name;
+};
+
+/* A proxy logs "DOMAIN\name@realm". A name without a domain stays whole: it may be an address. */
+static struct user split_user(struct slice logged)
+{
+    const struct slice rest = after_last(logged, '\\');
+    if (rest.size == 0) {
+        return (struct user){.name = logged};
+    }
+    const char *at = memchr(rest.data, '@', rest.size);
+    return (struct user){
+        .domain = {logged.data, logged.size - rest.size - 1},
+        .name = {rest.data, at == NULL ? rest.size : (size_t)(at - (const char *)rest.data)}};
+}
+
+static void put_digests(struct writer *writer, enum field field,
+                        const struct message_record *record)
 {
     const struct message_attachment *attachments = record->attachments.items;
     for (size_t i = 0; i < record->attachments.count; i++) {
-        put_item(writer, FIELD_FILE_SHA256, attachments[i].sha256);
+        put_item(writer, field, attachments[i].sha256);
     }
-    put_end(writer, FIELD_FILE_SHA256);
+    put_end(writer, field);
+}
+
+static void put_files(struct writer *writer, const struct message_record *record)
+{
+    const struct message_attachment *attachments = record->attachments.items;
+    put_digests(writer, FIELD_FILE_SHA256, record);
     for (size_t i = 0; i < record->attachments.count; i++) {
         put_item(writer, FIELD_FILE_NAME, attachments[i].name);
     }
@@ -324,6 +364,7 @@ void ecs_write_record(struct json_writer *json, const struct message_record *rec
 {
     struct writer writer = {.json = json, .path = ""};
     const bool is_web = record_form_of(record)->kind == RECORD_WEB;
+    const struct user user = split_user(record->request.user);
     put_time(&writer, FIELD_TIMESTAMP, record->start_ms);
     put_text(&writer, FIELD_VERSION, slice_of(ECS_VERSION));
     if (!is_web && !record_is_file_verdict(record)) {
@@ -334,10 +375,17 @@ void ecs_write_record(struct json_writer *json, const struct message_record *rec
     put_text(&writer, FIELD_HTTP_METHOD, record->request.method);
     put_number(&writer, FIELD_HTTP_BYTES, is_web ? record->size : 0);
     put_number(&writer, FIELD_HTTP_STATUS, record->request.status);
+    put_text(&writer, FIELD_OBSERVER_NAME, record->serial);
     put_text(&writer, FIELD_OBSERVER_SERIAL, record->serial);
     put_text(&writer, FIELD_OBSERVER_VENDOR, slice_of("Cisco"));
+    put_digests(&writer, FIELD_RELATED_HASH, record);
     put_observables(&writer, FIELD_RELATED_HOSTS, record, RECORD_KEY_DOMAIN);
     put_observables(&writer, FIELD_RELATED_IP, record, RECORD_KEY_IP);
+    put_item(&writer, FIELD_RELATED_USER, user.name);
+    if (user.domain.size > 0) {
+        put_item(&writer, FIELD_RELATED_USER, record->request.user);
+    }
+    put_end(&writer, FIELD_RELATED_USER);
     put_text(&writer, FIELD_RULE_CATEGORY, record->request.category);
     put_names(&writer, FIELD_RULE_NAME, record, RECORD_NAME_FILTER);
     put_text(&writer, FIELD_RULE_RULESET, record->policy);
@@ -347,7 +395,8 @@ void ecs_write_record(struct json_writer *json, const struct message_record *rec
     put_observables(&writer, FIELD_URL_DOMAIN, record, RECORD_KEY_URL);
     put_observables(&writer, FIELD_URL_FULL, record, RECORD_KEY_URL);
     put_text(&writer, FIELD_URL_ORIGINAL, record->request.url);
-    put_text(&writer, FIELD_USER_NAME, record->request.user);
+    put_text(&writer, FIELD_USER_DOMAIN, user.domain);
+    put_text(&writer, FIELD_USER_NAME, user.name);
     move_to(&writer, "");
 }
 

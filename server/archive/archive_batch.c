@@ -1,32 +1,20 @@
 /*
  * From records to documents: read the messages, complete them from the archive, write them, and
- * delete the documents that they replace. archiver.h has the overview.
+ * empty the documents that they replace. archiver.h has the overview.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "archive_batch.h"
 
-#include "archive_bulk.h"
-#include "archive_query.h"
+#include "archive_entry.h"
 
 /* Of the bodies of one batch. Its request is about four times as large. */
 #define BATCH_SIZE_MAX ((size_t)2 << 20U)
 
-/* A recovered cluster gives sequences out again, so the lineage stands above them in a version. */
-#define VERSION_SEQUENCE_BITS 44U
-
-/* All records with one serial and id. */
-struct entry {
-    struct archive_named named;
-    struct archive_action action;
-    /* Of struct message_story. */
-    struct codec_list stories;
-};
-
 struct work {
     struct archive_batch *batch;
     struct arena arena;
-    struct entry *entries;
+    struct archive_entry *entries;
     size_t count;
     /* Of the bodies that were read. */
     size_t size;
@@ -80,44 +68,26 @@ static struct status skip_gap(struct work *work, uint64_t *from)
 /* The first record of a message in this batch stands for all of them. */
 static struct status add_entry(struct work *work, const struct record_view *record)
 {
-    const struct story_query query = {.kind = record->kind,
-                                      .serial = record->serial,
-                                      .id = record->id,
-                                      .below = UINT64_MAX,
-                                      .time_ms = record->observed_at_ms};
-    struct arena arena = {0};
-    struct codec_list stored = {0};
-    struct status status =
-        store_story(work->batch->store, &arena, &query, STORY_REVISIONS_MAX, &stored);
-    struct record_view *revisions = stored.items;
-    uint64_t newest = 0;
-    bool is_first = !failed(status);
-    for (size_t i = 0; is_first && i < stored.count; i++) {
-        const uint64_t sequence = revisions[i].sequence;
-        is_first = sequence <= work->batch->mark || sequence >= record->sequence;
-        newest = sequence > newest ? sequence : newest;
-        work->size += revisions[i].body.size;
-        revisions[i].serial = record->serial;
-        revisions[i].id = record->id;
-        revisions[i].body = arena_copy(&work->arena, revisions[i].body);
-        status = revisions[i].body.data == NULL ? fail(STATUS_NO_MEMORY, "read records") : status;
+    struct archive_entry *entry = &work->entries[work->count];
+    const struct status status = archive_entry_read(work->batch->store, record,
+                                                    work->batch->version_base, &work->arena, entry);
+    if (failed(status)) {
+        return status;
     }
     /* The mark must never pass a record that was not sent. */
-    if (!failed(status) && stored.count == 0) {
-        status = fail(STATUS_IO, "record %llu is not found by its name",
-                      (unsigned long long)record->sequence);
+    if (entry->named.revisions.count == 0) {
+        return fail(STATUS_IO, "record %llu is not found by its name",
+                    (unsigned long long)record->sequence);
     }
-    if (is_first && !failed(status)) {
-        struct entry *entry = &work->entries[work->count++];
-        *entry = (struct entry){
-            .named = {.serial = record->serial, .id = record->id},
-            .action = {record->sequence, work->batch->lineage << VERSION_SEQUENCE_BITS | newest}};
-        status = archive_revisions_add(&entry->named.revisions, &stored, &work->arena)
-                     ? OK
-                     : fail(STATUS_NO_MEMORY, "read records");
+    const struct record_view *revisions = entry->named.revisions.items;
+    bool is_first = true;
+    for (size_t i = 0; i < entry->named.revisions.count; i++) {
+        const uint64_t sequence = revisions[i].sequence;
+        is_first = is_first && (sequence <= work->batch->mark || sequence >= record->sequence);
+        work->size += revisions[i].body.size;
     }
-    arena_release(&arena);
-    return status;
+    work->count += is_first;
+    return OK;
 }
 
 static struct status read_entries(struct work *work)
@@ -147,14 +117,17 @@ static struct status read_entries(struct work *work)
 
 /* ---- Completing ---- */
 
-static bool may_lack_parts(const struct work *work, const struct entry *entry)
+/* A record that is fed again after its deletion must get its first sequence back: see archive_ledger.h. */
+static bool may_lack_parts(const struct work *work, const struct archive_entry *entry)
 {
     /* The first deletion may have come after the batch began. */
     const uint64_t from_ms = work->batch->complete_from_ms > 0 ? work->batch->complete_from_ms : 1;
     const struct message_story *stories = entry->stories.items;
-    bool may = false;
+    bool may = entry->named.revisions.count == STORY_REVISIONS_MAX;
     for (size_t i = 0; i < entry->stories.count && !may; i++) {
-        may = archive_may_have_more(&stories[i].whole, from_ms);
+        const bool is_web = stories[i].newest.kind == RECORD_WEB;
+        may = archive_may_have_more(&stories[i].whole, from_ms) ||
+              stories[i].whole.start_ms < (is_web ? work->batch->web_from_ms : from_ms);
     }
     return may;
 }
@@ -166,7 +139,7 @@ static struct status merge_entries(struct work *work)
     struct status status = asked == NULL ? fail(STATUS_NO_MEMORY, "merge messages") : OK;
     size_t count = 0;
     for (size_t i = 0; i < work->count && !failed(status); i++) {
-        struct entry *entry = &work->entries[i];
+        struct archive_entry *entry = &work->entries[i];
         status = message_stories_group(&entry->named.revisions, &work->arena, &entry->stories);
         if (!failed(status) && may_lack_parts(work, entry)) {
             asked[count++] = &entry->named;
@@ -177,7 +150,7 @@ static struct status merge_entries(struct work *work)
         status = archive_query_complete(work->batch->link, asked, count, &work->arena);
     }
     for (size_t i = 0; i < work->count && !failed(status); i++) {
-        struct entry *entry = &work->entries[i];
+        struct archive_entry *entry = &work->entries[i];
         if (entry->stories.count == 0) {
             status = message_stories_group(&entry->named.revisions, &work->arena, &entry->stories);
         }
@@ -187,36 +160,9 @@ static struct status merge_entries(struct work *work)
 
 /* ---- Writing ---- */
 
-static void add_puts(struct archive_bulk *bulk, const struct entry *entry)
-{
-    const struct message_story *stories = entry->stories.items;
-    const struct record_view *revisions = entry->named.revisions.items;
-    for (size_t i = 0; i < entry->stories.count; i++) {
-        archive_bulk_put(bulk, entry->action, &stories[i], revisions);
-        revisions += stories[i].revision_count;
-    }
-}
-
-/* A part that came first had a document at its own start. */
-static void add_deletions(struct archive_bulk *bulk, const struct entry *entry)
-{
-    const struct message_story *stories = entry->stories.items;
-    const struct record_view *revisions = entry->named.revisions.items;
-    for (size_t i = 0; i < entry->named.revisions.count; i++) {
-        const uint64_t start_ms = revisions[i].observed_at_ms;
-        bool is_obsolete = i == 0 || start_ms != revisions[i - 1].observed_at_ms;
-        for (size_t story = 0; story < entry->stories.count; story++) {
-            is_obsolete = is_obsolete && start_ms != stories[story].whole.start_ms;
-        }
-        if (is_obsolete) {
-            archive_bulk_delete(bulk, entry->action, &revisions[i], start_ms);
-        }
-    }
-}
-
 /* For the entries up to `work->end`, which a failure lowers. */
 static struct status send_actions(struct work *work,
-                                  void (*add)(struct archive_bulk *, const struct entry *))
+                                  void (*add)(struct archive_bulk *, const struct archive_entry *))
 {
     struct archive_bulk bulk = {.prefix = archive_link_prefix(work->batch->link)};
     for (size_t i = 0; i < work->count && work->entries[i].action.sequence <= work->end; i++) {
@@ -238,9 +184,8 @@ struct status archive_batch_send(struct archive_batch *batch)
     status = failed(status) ? status : read_entries(&work);
     status = failed(status) ? status : merge_entries(&work);
     if (!failed(status)) {
-        /* A document goes only when its successor is confirmed: it may be the only copy of a part. */
-        const struct status put = send_actions(&work, add_puts);
-        status = send_actions(&work, add_deletions);
+        const struct status put = send_actions(&work, archive_entry_put);
+        status = send_actions(&work, archive_entry_vacate);
         status = failed(put) ? put : status;
         batch->through = work.end > batch->mark ? work.end : batch->mark;
     }

@@ -18,9 +18,11 @@ struct archive_batch {
     uint64_t last_sequence;
     /* Sequences; 1 to ARCHIVE_BATCH_MAX. */
     size_t count_max;
-    uint64_t lineage;
-    /* See archive_may_have_more(). */
+    /* See archive_entry_read(). */
+    uint64_t version_base;
+    /* The cluster has all mail, and all web requests, from these times on. */
     uint64_t complete_from_ms;
+    uint64_t web_from_ms;
 
     /* The result, even after a failure: the archive has every record up to this one. */
     uint64_t through;

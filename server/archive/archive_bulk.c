@@ -17,17 +17,17 @@ static void end_line(struct archive_bulk *bulk, const struct json_writer *json)
     bulk->failed = bulk->failed || json->failed || !buffer_append(&bulk->body, "\n", 1);
 }
 
-static void add_action(struct archive_bulk *bulk, const char *name, struct archive_action action,
+static void add_action(struct archive_bulk *bulk, struct archive_action action,
                        const struct record_view *record, uint64_t start_ms)
 {
     struct json_writer json = {.out = &bulk->body};
     json_open(&json, '{');
-    json_key(&json, name);
+    json_key(&json, "index");
     json_open(&json, '{');
     archive_document_write_address(&json, bulk->prefix, record, start_ms);
     json_key(&json, "version");
     json_put_u64(&json, action.version);
-    json_member(&json, "version_type", slice_of("external"));
+    json_member(&json, "version_type", slice_of(bulk->overwrites ? "external_gte" : "external"));
     json_close(&json, '}');
     json_close(&json, '}');
     end_line(bulk, &json);
@@ -39,25 +39,27 @@ void archive_bulk_put(struct archive_bulk *bulk, struct archive_action action,
                       const struct message_story *story, const struct record_view *revisions)
 {
     struct json_writer json = {.out = &bulk->body};
-    add_action(bulk, "index", action, revisions, story->whole.start_ms);
+    add_action(bulk, action, revisions, story->whole.start_ms);
     archive_document_write(&json, story, revisions);
     end_line(bulk, &json);
 }
 
-void archive_bulk_delete(struct archive_bulk *bulk, struct archive_action action,
-                         const struct record_view *record, uint64_t start_ms)
+void archive_bulk_vacate(struct archive_bulk *bulk, struct archive_action action,
+                         const struct record_view *record)
 {
-    add_action(bulk, "delete", action, record, start_ms);
+    add_action(bulk, action, record, record->observed_at_ms);
+    if (!buffer_print(&bulk->body, "{\"muster\":{\"sequence\":%llu}}\n",
+                      (unsigned long long)record->sequence)) {
+        bulk->failed = true;
+    }
 }
 
 static struct status read_item(const json_t *item)
 {
-    const json_t *deletion = json_object_get(item, "delete");
-    const json_t *result = deletion != NULL ? deletion : json_object_get(item, "index");
+    const json_t *result = json_object_get(item, "index");
     const json_t *error = json_object_get(result, "error");
     const uint64_t code = json_number(result, "status", 0);
-    const bool is_done =
-        error == NULL && (code == 200 || code == 201 || (code == 404 && deletion != NULL));
+    const bool is_done = error == NULL && (code == 200 || code == 201);
     const bool is_known = code == 409 && slice_equal(json_text(error, "type"),
                                                      slice_of("version_conflict_engine_exception"));
     return is_done || is_known ? OK : archive_failure(code, error);

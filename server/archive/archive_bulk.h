@@ -12,9 +12,11 @@
 
 #include "archive_document.h"
 
-/* Zero but for `prefix`, to begin with. */
+/* The caller sets the first two members, and zeroes the rest. */
 struct archive_bulk {
     const char *prefix;
+    /* A document of the same version is replaced, too. */
+    bool overwrites;
     struct buffer body;
     /* For each action, as uint64_t: the sequence that waits for it. They never fall. */
     struct buffer sequences;
@@ -31,9 +33,10 @@ struct archive_action {
 void archive_bulk_put(struct archive_bulk *bulk, struct archive_action action,
                       const struct message_story *story, const struct record_view *revisions);
 
-/* Delete the document that the message of this record had while it seemed to start at `start_ms`. */
-void archive_bulk_delete(struct archive_bulk *bulk, struct archive_action action,
-                         const struct record_view *record, uint64_t start_ms);
+/* Empty the document that the message had while it seemed to start with this record. It keeps only
+ * its sequence, and is not deleted: the ledger relies on indices that never shrink. */
+void archive_bulk_vacate(struct archive_bulk *bulk, struct archive_action action,
+                         const struct record_view *record);
 
 /* Returns the failure of the first action that the answer does not confirm, and lowers `*through`
  * to below its sequence. STATUS_BUSY: send less, and later. */

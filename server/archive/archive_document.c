@@ -8,17 +8,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "base/clock.h"
+#include "archive_month.h"
 #include "base/hex.h"
 #include "https/json_read.h"
 #include "protocol/ecs.h"
 
 /* Raise it with every change of the mappings. */
-#define TEMPLATE_VERSION 1
-
-/* 2000-01-01 and 2099-12-31. Other times share these months, so that a bad log makes few indices. */
-#define INDEX_TIME_MIN_MS UINT64_C(946684800000)
-#define INDEX_TIME_MAX_MS UINT64_C(4102358400000)
+#define TEMPLATE_VERSION 2
 
 #define TEXT_SIZE 320
 
@@ -66,14 +62,12 @@ struct slice archive_document_name(struct slice serial, struct slice id,
 void archive_document_write_address(struct json_writer *json, const char *prefix,
                                     const struct record_view *record, uint64_t start_ms)
 {
-    char date[CLOCK_TEXT_SIZE];
+    char index[ARCHIVE_INDEX_SIZE];
     char name[ARCHIVE_NAME_SIZE];
     char text[TEXT_SIZE];
-    const uint64_t at_ms = start_ms < INDEX_TIME_MIN_MS ? INDEX_TIME_MIN_MS : start_ms;
-    (void)clock_format(at_ms < INDEX_TIME_MAX_MS ? at_ms : INDEX_TIME_MAX_MS, date);
-    (void)snprintf(text, sizeof text, "%s-%s-%.4s.%.2s", prefix,
-                   record->kind == RECORD_WEB ? "web" : "mail", date, date + strlen("2026-"));
-    json_member(json, "_index", slice_of(text));
+    const struct archive_month month = {.month = archive_month_of(start_ms),
+                                        .is_web = record->kind == RECORD_WEB};
+    json_member(json, "_index", slice_of(archive_month_index(prefix, &month, index)));
     (void)archive_document_name(record->serial, record->id, name);
     (void)snprintf(text, sizeof text, "%llu/%s", (unsigned long long)start_ms, name);
     json_member(json, "_id", slice_of(text));
@@ -113,21 +107,28 @@ static void write_keys(struct json_writer *json, const struct message_record *me
     arena_release(&arena);
 }
 
+size_t archive_document_kept_from(const struct record_view *revisions, size_t count)
+{
+    size_t from = count;
+    size_t size = 0;
+    while (from > 1 && count - from < STORY_REVISIONS_MAX - 1 &&
+           size < ARCHIVE_REVISIONS_SIZE_MAX) {
+        size += revisions[--from].body.size;
+    }
+    return from;
+}
+
 static void write_stored(struct json_writer *json, const struct record_view *revisions,
                          size_t count)
 {
     struct record_view kept[STORY_REVISIONS_MAX];
-    size_t first = STORY_REVISIONS_MAX;
-    for (size_t size = 0; count > 1 && first > 1 && size < ARCHIVE_REVISIONS_SIZE_MAX; count--) {
-        kept[--first] = revisions[count - 1];
-        size += kept[first].body.size;
-    }
-    kept[--first] = revisions[0];
-    const struct stored stored = {
-        .kind = revisions->kind,
-        .serial = revisions->serial,
-        .id = revisions->id,
-        .revisions = {.items = &kept[first], .count = STORY_REVISIONS_MAX - first}};
+    const size_t from = archive_document_kept_from(revisions, count);
+    kept[0] = revisions[0];
+    memcpy(&kept[1], &revisions[from], (count - from) * sizeof *kept);
+    const struct stored stored = {.kind = revisions->kind,
+                                  .serial = revisions->serial,
+                                  .id = revisions->id,
+                                  .revisions = {.items = kept, .count = 1 + count - from}};
     struct buffer bytes = {0};
     struct buffer text = {0};
     if (failed(codec_encode(&stored_codec, CODEC_TAGS, &stored, &bytes)) ||
@@ -256,10 +257,7 @@ bool archive_may_have_more(const struct message_record *message, uint64_t comple
 
 /* ---- The template ---- */
 
-/* gc_deletes: a deleted document's version is remembered for longer than a request of a former
- * leader can be on its way. */
-#define TEMPLATE_SETTINGS                                                                          \
-    "{\"codec\":\"best_compression\",\"auto_expand_replicas\":\"0-1\",\"gc_deletes\":\"1h\"}"
+#define TEMPLATE_SETTINGS "{\"codec\":\"best_compression\",\"auto_expand_replicas\":\"0-1\"}"
 
 static void write_properties(struct json_writer *json)
 {

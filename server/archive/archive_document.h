@@ -20,6 +20,10 @@
 /* Two logs can each have the start of one message, at slightly different times. */
 #define ARCHIVE_START_SPREAD_MS UINT64_C(3600000)
 
+/* A document's version is a sequence, below a number that rises whenever sequences are given out
+ * again: the lineage, and the archive's version_base. */
+#define ARCHIVE_SEQUENCE_BITS 44U
+
 #define ARCHIVE_FIELD_SERIAL "observer.serial_number"
 #define ARCHIVE_FIELD_SIZE 64
 
@@ -35,6 +39,9 @@ struct slice archive_document_name(struct slice serial, struct slice id,
 /* Write _index and _id of the message of this record, if it starts at `start_ms`. */
 void archive_document_write_address(struct json_writer *json, const char *prefix,
                                     const struct record_view *record, uint64_t start_ms);
+
+/* Of a message's revisions, oldest first, a document keeps the first and those from this index on. */
+size_t archive_document_kept_from(const struct record_view *revisions, size_t count);
 
 /* `revisions` are the story's, oldest first. */
 void archive_document_write(struct json_writer *json, const struct message_story *story,

@@ -16,6 +16,10 @@
 
 #define STOP_LOOK_MS 100
 #define ANSWER_SIZE_MAX ((size_t)64 << 20U)
+
+/* A parsed value takes up to 250 bytes. The largest answer, the days of a full case, has a third as many. */
+#define ANSWER_VALUES_MAX 300000U
+
 #define PREFIX_LETTERS "abcdefghijklmnopqrstuvwxyz0123456789_"
 #define AUTHORIZATION "Authorization: Basic "
 
@@ -30,6 +34,9 @@ struct archive_link {
     struct slice ca_pem;
     /* The header line and a zero byte; empty without a user. */
     struct secret authorization;
+    /* "USER:PASSWORD". */
+    struct secret login;
+    struct slice password;
     uint64_t end_at_ms;
 
     /* Loop and timer are open from the first call on. */
@@ -111,17 +118,18 @@ struct status archive_place_check(const struct archive_place *place)
 /* ---- Links ---- */
 
 /* RFC 7617. */
-static struct status make_authorization(struct slice user, struct slice password,
-                                        struct secret *out)
+static struct status make_authorization(struct archive_link *link, struct slice user,
+                                        struct slice password)
 {
-    struct secret pair = {0};
+    struct secret *out = &link->authorization;
     const size_t size = user.size + 1 + password.size;
-    struct status status = secret_reserve(&pair, size);
+    struct status status = secret_reserve(&link->login, size);
     if (!failed(status)) {
         status = secret_reserve(out, sizeof AUTHORIZATION + (size + 2) / 3 * 4);
     }
     if (!failed(status)) {
-        unsigned char *bytes = pair.pages;
+        unsigned char *bytes = link->login.pages;
+        link->password = (struct slice){bytes + user.size + 1, password.size};
         memcpy(bytes, user.data, user.size);
         bytes[user.size] = ':';
         if (password.size > 0) {
@@ -131,7 +139,6 @@ static struct status make_authorization(struct slice user, struct slice password
         (void)EVP_EncodeBlock((unsigned char *)out->pages + strlen(AUTHORIZATION), bytes,
                               (int)size);
     }
-    secret_release(&pair);
     return status;
 }
 
@@ -154,7 +161,7 @@ struct status archive_link_create(struct archive_shared *shared, const struct ar
         status = fail(STATUS_NO_MEMORY, "connect to the archive");
     }
     if (!failed(status) && place->user.size > 0) {
-        status = make_authorization(place->user, password, &link->authorization);
+        status = make_authorization(link, place->user, password);
     }
     if (failed(status)) {
         archive_link_destroy(link);
@@ -199,6 +206,7 @@ void archive_link_destroy(struct archive_link *link)
         (void)uv_loop_close(&link->loop);
     }
     secret_release(&link->authorization);
+    secret_release(&link->login);
     arena_release(&link->arena);
     free(link);
 }
@@ -237,6 +245,63 @@ struct status archive_failure(uint64_t code, const json_t *error)
                 reason[0] != '\0' ? ": " : "", reason);
 }
 
+bool archive_answer_is_bounded(struct slice body)
+{
+    const char *bytes = body.data;
+    size_t count = 0;
+    bool is_in_text = false;
+    for (size_t i = 0; i < body.size; i++) {
+        if (is_in_text && bytes[i] == '\\') {
+            i++;
+        } else if (bytes[i] == '"') {
+            is_in_text = !is_in_text;
+        } else if (!is_in_text) {
+            count += bytes[i] == ',' || bytes[i] == '[' || bytes[i] == '{';
+        }
+    }
+    return count <= ANSWER_VALUES_MAX;
+}
+
+static bool contains(struct slice text, struct slice part)
+{
+    return text.size > 0 && part.size > 0 &&
+           memmem(text.data, text.size, part.data, part.size) != NULL;
+}
+
+/* A short password can be part of any word, and muster goes by the names of exceptions. */
+static bool is_exception_name(struct slice text)
+{
+    return text.size > 0 && strspn(text.data, "abcdefghijklmnopqrstuvwxyz_") == text.size &&
+           contains(text, slice_of("_exception"));
+}
+
+/* The words of an error are logged, stored and shown to viewers, and a proxy may quote the request in them. */
+static void withhold_login(const struct archive_link *link, json_t *error)
+{
+    static const char *const keys[] = {"type", "reason"};
+    json_t *cause = json_array_get(json_object_get(error, "root_cause"), 0);
+    json_t *quoted = cause != NULL ? cause : error;
+    const char *line = link->authorization.pages;
+    for (size_t i = 0; line != NULL && i < sizeof keys / sizeof keys[0]; i++) {
+        const struct slice text = json_text(quoted, keys[i]);
+        const char *token = line + strlen(AUTHORIZATION);
+        if (contains(text, (struct slice){token, strcspn(token, "=")}) ||
+            (contains(text, link->password) && !is_exception_name(text))) {
+            (void)json_object_del(quoted, keys[i]);
+        }
+    }
+}
+
+static void withhold_logins(const struct archive_link *link, json_t *answer)
+{
+    const json_t *items = json_object_get(answer, "items");
+    withhold_login(link, json_object_get(answer, "error"));
+    for (size_t i = 0; i < json_array_size(items); i++) {
+        const json_t *result = json_object_get(json_array_get(items, i), "index");
+        withhold_login(link, json_object_get(result, "error"));
+    }
+}
+
 static void on_timer(uv_timer_t *timer)
 {
     struct archive_link *link = timer->data;
@@ -262,7 +327,12 @@ static void on_answer(struct http_call *call, const struct http_response *respon
                             response->status.message);
         return;
     }
+    if (!archive_answer_is_bounded(response->body)) {
+        link->status = fail(STATUS_IO, "the answer has too many values");
+        return;
+    }
     json_t *answer = json_read(response->body);
+    withhold_logins(link, answer);
     if (response->code / 100 != 2) {
         link->status = archive_failure(response->code, json_object_get(answer, "error"));
     } else if (!json_is_object(answer)) {
@@ -372,4 +442,17 @@ struct status archive_link_identify(struct archive_link *link, char out[STORE_ID
                ? OK
                : fail(STATUS_REFUSED, "another OpenSearch cluster answers than the one that was "
                                       "enabled; it lacks the records");
+}
+
+struct status archive_link_reach(struct archive_link *link, uint64_t end_at_ms)
+{
+    char instance[STORE_ID_SIZE_MAX + 1];
+    struct status status = fail(STATUS_TIMEOUT, "no answer in time");
+    for (int i = 0; i < 2 && status.code == STATUS_TIMEOUT; i++) {
+        const uint64_t at_ms = clock_monotonic_ms() + ARCHIVE_IDENTIFY_MS;
+        link->end_at_ms = at_ms < end_at_ms ? at_ms : end_at_ms;
+        status = archive_link_identify(link, instance);
+    }
+    link->end_at_ms = end_at_ms;
+    return status;
 }

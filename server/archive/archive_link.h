@@ -74,7 +74,7 @@ unsigned archive_link_retry_after_s(const struct archive_link *link);
  *   STATUS_NOT_FOUND     404
  *   STATUS_BUSY          413, 429: send less, and later
  *   STATUS_REFUSED       any other code
- *   STATUS_IO            the answer is no JSON object
+ *   STATUS_IO            the answer is no JSON object, or too large a one
  */
 MUST_USE struct status archive_link_call(struct archive_link *link,
                                          const struct archive_request *request, json_t **out);
@@ -82,6 +82,15 @@ MUST_USE struct status archive_link_call(struct archive_link *link,
 /* Ask for the UUID of the OpenSearch cluster. STATUS_REFUSED if the place names another. */
 MUST_USE struct status archive_link_identify(struct archive_link *link,
                                              char out[STORE_ID_SIZE_MAX + 1]);
+
+/* For one node to say who it is. Then a second one is tried. */
+#define ARCHIVE_IDENTIFY_MS 2000U
+
+/* archive_link_identify() with little patience, and then archive_link_set_deadline(). */
+MUST_USE struct status archive_link_reach(struct archive_link *link, uint64_t end_at_ms);
+
+/* Whether the JSON text has so few values that it may be parsed. */
+bool archive_answer_is_bounded(struct slice body);
 
 /* The failure that an HTTP code and OpenSearch's `error` (may be NULL) stand for, as above. */
 MUST_USE struct status archive_failure(uint64_t code, const json_t *error);

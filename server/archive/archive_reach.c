@@ -11,68 +11,116 @@
 #include "base/clock.h"
 #include "node/daemon.h"
 
-/* For one node to say who it is. Then a second one is tried. */
-#define IDENTIFY_MS 2000U
-
-/* After neither has answered, reads do not wait for them again for so long. */
+/* After no node has answered, reads do not wait for them again for so long. */
 #define SILENT_MS 10000U
 
 /* Two rounds of the archiver. */
 #define MARK_WAIT_MS 3000U
 #define MARK_LOOK_MS 10U
 
-static void read_completeness(struct store *store, uint64_t out[ARCHIVE_SCOPE_COUNT])
+static uint64_t higher(uint64_t one, uint64_t other)
+{
+    return one > other ? one : other;
+}
+
+void archive_complete_from(struct store *store, uint64_t adopted_before_ms,
+                           uint64_t out[ARCHIVE_SCOPE_COUNT])
 {
     uint64_t from_ms[RETENTION_CLASS_COUNT];
     store_complete_from(store, clock_now_ms(), from_ms);
-    out[ARCHIVE_MAIL] = from_ms[RETENTION_MAIL];
-    out[ARCHIVE_WEB] = from_ms[RETENTION_WEB] > from_ms[RETENTION_BLOCKED]
-                           ? from_ms[RETENTION_WEB]
-                           : from_ms[RETENTION_BLOCKED];
-    out[ARCHIVE_ALL] = out[ARCHIVE_MAIL] > out[ARCHIVE_WEB] ? out[ARCHIVE_MAIL] : out[ARCHIVE_WEB];
+    out[ARCHIVE_MAIL] = higher(from_ms[RETENTION_MAIL], adopted_before_ms);
+    out[ARCHIVE_WEB] =
+        higher(higher(from_ms[RETENTION_WEB], from_ms[RETENTION_BLOCKED]), adopted_before_ms);
+    out[ARCHIVE_ALL] = higher(out[ARCHIVE_MAIL], out[ARCHIVE_WEB]);
 }
 
 void archive_reach_begin(struct archive_reach *reach, struct daemon *daemon, uint64_t end_at_ms)
 {
-    struct arena arena = {0};
     struct archive_view view;
     *reach = (struct archive_reach){0};
-    if (!failed(store_archive(daemon->store, &arena, &view))) {
-        reach->store = daemon->store;
-        reach->shared = &daemon->archiver->shared;
-        reach->shared->mark = view.mark;
-        reach->end_at_ms = end_at_ms;
-        reach->is_stalled = view.error.size > 0;
-        read_completeness(daemon->store, reach->complete_from_ms);
-    } else {
-        read_completeness(daemon->store, reach->deleted_before_ms);
+    if (failed(store_archive(daemon->store, &reach->arena, &view))) {
+        archive_complete_from(daemon->store, 0, reach->deleted_before_ms);
+        return;
     }
+    reach->store = daemon->store;
+    reach->shared = &daemon->archiver->shared;
+    reach->shared->mark = view.mark;
+    reach->end_at_ms = end_at_ms;
+    reach->is_stalled = view.error.size > 0;
+    reach->months = view.months;
+    reach->deleted_before_ms[ARCHIVE_MAIL] = archive_month_start_ms(view.mail_from_month);
+    reach->deleted_before_ms[ARCHIVE_WEB] = archive_month_start_ms(view.web_from_month);
+    archive_complete_from(daemon->store, view.adopted_before_ms, reach->complete_from_ms);
     if (reach->complete_from_ms[ARCHIVE_ALL] > 0) {
         reach->status =
             archive_link_unseal(reach->shared, &view.place, &daemon->identity.keys, &reach->link);
     }
-    arena_release(&arena);
 }
 
-void archive_reach_end(struct archive_reach *reach)
+struct archive_sum archive_reach_absent(const struct archive_reach *reach, enum archive_scope scope,
+                                        uint64_t since_ms, uint64_t until_ms)
 {
-    uint64_t from_ms[ARCHIVE_SCOPE_COUNT];
-    archive_link_destroy(reach->link);
-    reach->link = NULL;
-    if (reach->store == NULL || reach->until_ms == 0) {
+    const struct archive_month *months = reach->months.items;
+    struct archive_sum sum = {0};
+    for (size_t i = 0; reach->is_counted && i < reach->months.count; i++) {
+        if (months[i].absent_count > 0 &&
+            scope != (months[i].is_web ? ARCHIVE_MAIL : ARCHIVE_WEB) &&
+            since_ms < archive_month_start_ms(months[i].month + 1) &&
+            until_ms >= archive_month_start_ms(months[i].month)) {
+            sum.first_month = sum.count == 0 ? months[i].month : sum.first_month;
+            sum.last_month = months[i].month;
+            sum.count += months[i].absent_count;
+        }
+    }
+    return sum;
+}
+
+/* The rest of the archive has answered, so only the months that lack documents are missing. */
+static void note_absent(struct archive_reach *reach)
+{
+    char text[ARCHIVE_SUM_TEXT_SIZE];
+    const uint64_t cut_ms = archive_reach_cut_ms(reach, reach->scope);
+    const uint64_t until_ms = reach->until_ms < cut_ms ? reach->until_ms : cut_ms - 1;
+    const struct archive_sum sum =
+        archive_reach_absent(reach, reach->scope, reach->since_ms, until_ms);
+    if (reach->since_ms >= cut_ms || sum.count == 0) {
         return;
     }
-    read_completeness(reach->store, from_ms);
+    const uint64_t end_ms = archive_month_start_ms(sum.last_month + 1);
+    reach->status = fail(STATUS_IO, "it has lost %s", archive_sum_format(sum, text));
+    reach->missing = (struct rpc_missing){
+        .since_ms = higher(reach->since_ms, archive_month_start_ms(sum.first_month)),
+        .until_ms = until_ms < end_ms ? until_ms : end_ms - 1,
+        .reason = slice_of(reach->status.message)};
+}
+
+static void note_missing(struct archive_reach *reach)
+{
+    uint64_t from_ms[ARCHIVE_SCOPE_COUNT];
+    archive_complete_from(reach->store, reach->complete_from_ms[reach->scope], from_ms);
     const uint64_t complete_ms = from_ms[reach->scope];
     if (!failed(reach->status) && complete_ms > archive_reach_cut_ms(reach, reach->scope)) {
         reach->status = fail(STATUS_BUSY, "records were moved to the archive meanwhile; ask again");
     }
-    if (failed(reach->status) && reach->since_ms < complete_ms) {
+    if (!failed(reach->status)) {
+        note_absent(reach);
+    } else if (reach->since_ms < complete_ms) {
         reach->missing = (struct rpc_missing){
             .since_ms = reach->since_ms,
             .until_ms = reach->until_ms < complete_ms ? reach->until_ms : complete_ms - 1,
             .reason = slice_of(reach->status.message)};
     }
+}
+
+void archive_reach_end(struct archive_reach *reach)
+{
+    if (reach->store != NULL && reach->until_ms != 0) {
+        note_missing(reach);
+    }
+    archive_link_destroy(reach->link);
+    reach->link = NULL;
+    reach->months = (struct codec_list){0};
+    arena_release(&reach->arena);
 }
 
 uint64_t archive_reach_cut_ms(const struct archive_reach *reach, enum archive_scope scope)
@@ -121,24 +169,23 @@ static uint64_t end_after(const struct archive_reach *reach, uint64_t span_ms)
     return at_ms < reach->end_at_ms ? at_ms : reach->end_at_ms;
 }
 
-static struct status identify(struct archive_reach *reach)
+/* The ledger may be a minute old, so each read takes its own census. */
+static struct status take_census(struct archive_reach *reach)
 {
-    char instance[STORE_ID_SIZE_MAX + 1];
-    struct status status = fail(STATUS_TIMEOUT, "no answer in time");
+    const struct codec_list ledger = reach->months;
     const uint64_t began_ms = clock_monotonic_ms();
     if (began_ms < reach->shared->silent_until_ms) {
-        return status;
+        return fail(STATUS_TIMEOUT, "no answer in time");
     }
-    for (int i = 0; i < 2 && status.code == STATUS_TIMEOUT; i++) {
-        archive_link_set_deadline(reach->link, end_after(reach, IDENTIFY_MS));
-        status = archive_link_identify(reach->link, instance);
-    }
+    const struct status status = archive_link_reach(reach->link, reach->end_at_ms);
     /* A caller who has allowed less time says nothing about the archive. */
-    if (status.code == STATUS_TIMEOUT && clock_monotonic_ms() > began_ms + IDENTIFY_MS) {
+    if (status.code == STATUS_TIMEOUT && clock_monotonic_ms() > began_ms + ARCHIVE_IDENTIFY_MS) {
         reach->shared->silent_until_ms = clock_monotonic_ms() + SILENT_MS;
     }
-    archive_link_set_deadline(reach->link, reach->end_at_ms);
-    return status;
+    if (failed(status) || ledger.count == 0) {
+        return status;
+    }
+    return archive_ledger_count(reach->link, &ledger, &reach->arena, &reach->months);
 }
 
 /* The last stored record above the mark that fits; 0 if there is none. */
@@ -181,8 +228,8 @@ struct archive_link *archive_reach_link(struct archive_reach *reach,
         reach->is_needed = true;
         return NULL;
     }
-    reach->is_identified = reach->is_identified || archive_reach_note(reach, identify(reach));
-    if (reach->is_identified && query != NULL) {
+    reach->is_counted = reach->is_counted || archive_reach_note(reach, take_census(reach));
+    if (reach->is_counted && query != NULL) {
         (void)archive_reach_note(reach, await_mark(reach, query));
     }
     return failed(reach->status) ? NULL : reach->link;

@@ -7,14 +7,15 @@
  * A read begins on a thread that must not wait for the archive. If it finds that it needs the
  * archive, it ends, and is run again from its beginning on one that may (search/reads.h). If the
  * archive then fails, or lacks records that the cluster has taken, the cluster alone answers, and
- * the answer names the period that is incomplete. Without an archive, it names what was deleted.
+ * the answer names the period that is incomplete. So it does for months of which the archive has
+ * lost documents (archive_ledger.h). It also names what was deleted for good.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef SERVER_ARCHIVE_REACH_H
 #define SERVER_ARCHIVE_REACH_H
 
-#include "archive_query.h"
+#include "archive_ledger.h"
 #include "protocol/protocol.h"
 
 struct daemon;
@@ -38,13 +39,16 @@ struct archive_reach {
     struct archive_link *link;
     /* 0: the cluster has deleted nothing, or there is no archive. */
     uint64_t complete_from_ms[ARCHIVE_SCOPE_COUNT];
-    /* The same if there is no archive, and otherwise 0. */
+    /* Without an archive, what the cluster has deleted; with one, what has expired there. */
     uint64_t deleted_before_ms[ARCHIVE_SCOPE_COUNT];
     /* Monotonic. */
     uint64_t end_at_ms;
     /* The archiver has a failure, so waiting for the mark is in vain. */
     bool is_stalled;
-    bool is_identified;
+    /* The ledger; once `is_counted`, as this read's own census has found it. */
+    struct arena arena;
+    struct codec_list months;
+    bool is_counted;
     /* The first failure. The archive is not asked after it. */
     struct status status;
 
@@ -57,6 +61,10 @@ struct archive_reach {
 };
 
 /* ---- On the loop ---- */
+
+/* From when on the cluster has all records; 0: it always had. See struct archive_view. */
+void archive_complete_from(struct store *store, uint64_t adopted_before_ms,
+                           uint64_t out[ARCHIVE_SCOPE_COUNT]);
 
 void archive_reach_begin(struct archive_reach *reach, struct daemon *daemon, uint64_t end_at_ms);
 
@@ -76,6 +84,10 @@ void archive_reach_cover(struct archive_reach *reach, enum archive_scope scope, 
  * is set. With a query, it first waits until the archive has the cluster's records that fit. */
 struct archive_link *archive_reach_link(struct archive_reach *reach,
                                         const struct record_query *query);
+
+/* What the archive has lost in the months of a period, once archive_reach_link() has given the link. */
+struct archive_sum archive_reach_absent(const struct archive_reach *reach, enum archive_scope scope,
+                                        uint64_t since_ms, uint64_t until_ms);
 
 /* Note the outcome of a call. True if it was good. */
 bool archive_reach_note(struct archive_reach *reach, struct status status);

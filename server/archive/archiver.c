@@ -7,6 +7,7 @@
  */
 #include "archiver.h"
 
+#include "archive_reach.h"
 #include "base/back_off.h"
 #include "base/clock.h"
 #include "base/log.h"
@@ -104,14 +105,14 @@ static void on_worked(uv_work_t *work, int code)
     }
 }
 
-static struct status begin_sending(struct archiver *archiver, const struct archive_view *view,
-                                   struct arena *arena)
+static struct status begin_sending(struct archiver *archiver, const struct archive_view *view)
 {
     struct daemon *daemon = archiver->daemon;
-    uint64_t from_ms[RETENTION_CLASS_COUNT];
-    struct cluster_view cluster = {0};
+    uint64_t from_ms[ARCHIVE_SCOPE_COUNT];
     struct status status = store_flush(daemon->store);
-    status = failed(status) ? status : store_cluster(daemon->store, arena, &cluster);
+    if (!failed(status)) {
+        status = archive_version_base(daemon->store, view, &archiver->batch.version_base);
+    }
     if (!failed(status) && archiver->link == NULL) {
         status = archive_link_unseal(&archiver->shared, &view->place, &daemon->identity.keys,
                                      &archiver->link);
@@ -120,9 +121,9 @@ static struct status begin_sending(struct archiver *archiver, const struct archi
         return status;
     }
     archiver->batch.link = archiver->link;
-    archiver->batch.lineage = cluster.lineage;
-    store_complete_from(daemon->store, clock_now_ms(), from_ms);
-    archiver->batch.complete_from_ms = from_ms[RETENTION_MAIL];
+    archive_complete_from(daemon->store, view->adopted_before_ms, from_ms);
+    archiver->batch.complete_from_ms = from_ms[ARCHIVE_MAIL];
+    archiver->batch.web_from_ms = from_ms[ARCHIVE_WEB];
     archiver->work.data = archiver;
     int rv = uv_queue_work(daemon->loop, &archiver->work, on_work, on_worked);
     return rv == 0 ? OK : fail(STATUS_IO, "archive records: %s", uv_strerror(rv));
@@ -146,7 +147,7 @@ static void begin_round(struct archiver *archiver, const struct archive_view *vi
         .through = view->mark,
     };
     archiver->is_busy = true;
-    const struct status status = begin_sending(archiver, view, arena);
+    const struct status status = begin_sending(archiver, view);
     if (failed(status)) {
         archiver->status = status;
         end_round(archiver);
@@ -173,6 +174,10 @@ void archiver_step(struct archiver *archiver, struct daemon *daemon)
         begin_round(archiver, &view, &arena);
     }
     arena_release(&arena);
+    if (daemon->phase == DAEMON_RUNNING) {
+        archive_checker_step(&archiver->checker, daemon);
+        archive_recall_step(&archiver->recall, daemon);
+    }
 }
 
 void archiver_stop(struct archiver *archiver)

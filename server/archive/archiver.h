@@ -10,7 +10,7 @@
  *   - A document's index and id follow from the message's serial, id and start.
  *   - Its version is the message's highest sequence. OpenSearch refuses a version that is not above
  *     the one it has, so a repeated request, or a late one of a former leader, changes nothing.
- *   - When an earlier part arrives, the start moves. The document at the old start is deleted, with
+ *   - When an earlier part arrives, the start moves. The document at the old start is emptied, with
  *     the same version.
  *   - When a part arrives after the cluster has deleted the others, they are read from the archive
  *     and merged with it.
@@ -29,12 +29,16 @@
 #include <uv.h>
 
 #include "archive_batch.h"
+#include "archive_checker.h"
+#include "archive_recall.h"
 
 struct daemon;
 
 /* Zero-initialised is ready. */
 struct archiver {
     struct archive_shared shared;
+    struct archive_checker checker;
+    struct archive_recall recall;
     struct daemon *daemon;
     /* Kept between rounds, for its connection. It is of this generation of the archive. */
     struct archive_link *link;
@@ -53,7 +57,7 @@ struct archiver {
     uint64_t next_at_ms;
 };
 
-/* With every tick, on every node. */
+/* With every tick, on every node. It also steps the checker and the recall. */
 void archiver_step(struct archiver *archiver, struct daemon *daemon);
 
 /* End all calls to the archive, the readers' too. The loop ends when their threads are back. */

@@ -6,19 +6,28 @@
  */
 #include <stdlib.h>
 
-#include "archive/archive_document.h"
+#include "archive/archive_origin.h"
 #include "archive/archiver.h"
 #include "base/alloc.h"
 #include "base/clock.h"
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "node/view_text.h"
 #include "protocol/archiving.h"
 #include "search/reads.h"
 
 _Static_assert(RPC_ARCHIVE_CA_SIZE_MAX <= STORE_PEM_SIZE_MAX, "the state takes what the RPC does");
 
-void handle_archive_status(struct call *call)
+/* Empty if there are none. */
+static struct slice sum_text(struct call *call, struct archive_sum sum)
+{
+    char text[ARCHIVE_SUM_TEXT_SIZE];
+    return sum.count == 0 ? (struct slice){0}
+                          : view_text(&call->arena, "%s", archive_sum_format(sum, text));
+}
+
+static void reply_status(struct call *call, struct slice question)
 {
     struct archive_view view = {0};
     struct export_view export = {0};
@@ -29,6 +38,10 @@ void handle_archive_status(struct call *call)
         call_fail(call, status);
         return;
     }
+    if (!is_enabled) {
+        view = (struct archive_view){0};
+    }
+    const struct archive_sum absent = archive_sum_absent(&view.months);
     /* Records may have been deleted before the archive was enabled. */
     const uint64_t above = export.last_sequence - view.mark;
     const struct rpc_archive answer = {
@@ -43,8 +56,17 @@ void handle_archive_status(struct call *call)
         .error = view.error,
         .failing_since_ms = view.failing_since_ms,
         .freshness = daemon_freshness(call->daemon, call->options.stale),
+        .lost = absent.count,
+        .loss = sum_text(call, absent),
+        .retention_days = view.retention_days,
+        .question = question,
     };
     call_reply(call, &answer);
+}
+
+void handle_archive_status(struct call *call)
+{
+    reply_status(call, (struct slice){0});
 }
 
 static void on_disabled(struct call *call, struct apply_outcome outcome)
@@ -76,67 +98,110 @@ void handle_archive_disable(struct call *call)
 struct trial {
     struct read_job job; /* First. */
     struct archive_link *link;
+    struct store *store;
+    /* The archive's row when the trial began, and what a census made of its ledger. */
+    struct arena arena;
+    struct archive_view view;
+    struct codec_list months;
     char instance[STORE_ID_SIZE_MAX + 1];
+    struct archive_origin origin;
 };
 
-static void identify_archive(struct read_job *job)
+static void destroy_trial(struct trial *trial)
+{
+    if (trial != NULL) {
+        archive_link_destroy(trial->link);
+        arena_release(&trial->arena);
+        free(trial);
+    }
+}
+
+/* It does what every search begins with. */
+static void check_archive(struct read_job *job)
 {
     struct trial *trial = (struct trial *)job;
     job->status = archive_link_identify(trial->link, trial->instance);
+    if (!failed(job->status)) {
+        job->status =
+            archive_ledger_count(trial->link, &trial->view.months, &trial->arena, &trial->months);
+    }
 }
 
 static void on_checked(struct read_job *job)
 {
     struct trial *trial = (struct trial *)job;
+    const struct archive_sum absent = archive_sum_absent(&trial->months);
+    if (absent.count != archive_sum_absent(&trial->view.months).count) {
+        archive_checker_wake(&job->call->daemon->archiver->checker);
+    }
     if (job->call->answered) {
         /* Its deadline passed meanwhile. */
     } else if (failed(job->status)) {
         call_fail(job->call, fail(STATUS_REFUSED, "%.200s", job->status.message));
+    } else if (absent.count > 0) {
+        call_fail(job->call,
+                  fail(STATUS_REFUSED, "it has lost %.*s", SLICE_ARG(sum_text(job->call, absent))));
     } else {
         call_done(job->call, "the archive answers");
     }
-    archive_link_destroy(trial->link);
-    free(trial);
+    destroy_trial(trial);
 }
 
 void handle_archive_check(struct call *call)
 {
     struct daemon *daemon = call->daemon;
-    struct archive_view view;
     struct trial *trial = alloc_zeroed(1, sizeof *trial);
-    struct status status = trial == NULL ? fail(STATUS_NO_MEMORY, "check the archive")
-                                         : store_archive(daemon->store, &call->arena, &view);
+    struct status status = trial == NULL
+                               ? fail(STATUS_NO_MEMORY, "check the archive")
+                               : store_archive(daemon->store, &trial->arena, &trial->view);
     if (!failed(status)) {
-        status = archive_link_unseal(&daemon->archiver->shared, &view.place, &daemon->identity.keys,
-                                     &trial->link);
+        status = archive_link_unseal(&daemon->archiver->shared, &trial->view.place,
+                                     &daemon->identity.keys, &trial->link);
     }
     if (failed(status)) {
-        free(trial);
+        destroy_trial(trial);
         call_fail(call, status);
         return;
     }
     archive_link_set_deadline(trial->link, clock_monotonic_ms() + CHECK_MS);
     trial->job = (struct read_job){
-        .call = call, .run = identify_archive, .done = on_checked, .reach.may_wait = true};
+        .call = call, .run = check_archive, .done = on_checked, .reach.may_wait = true};
     reads_begin(&trial->job);
 }
 
 /* ---- Enabling ---- */
 
-static struct archive_place place_of(const struct rpc_archive_enable *params)
+static struct archive_place place_of(const struct rpc_archive_enable *params,
+                                     const struct archive_view *view)
 {
+    const struct slice former =
+        view->place.prefix.size > 0 ? view->place.prefix : slice_of("muster");
     return (struct archive_place){
         .urls = params->url,
-        .prefix = params->prefix.size > 0 ? params->prefix : slice_of("muster"),
+        .prefix = params->prefix.size > 0 ? params->prefix : former,
         .ca_pem = params->ca,
         .user = params->user,
     };
 }
 
+static bool is_same_place(const struct trial *trial)
+{
+    return slice_equal(trial->view.place.instance, slice_of(trial->instance)) &&
+           slice_equal(trial->view.place.prefix, slice_of(archive_link_prefix(trial->link)));
+}
+
+static bool is_adoption(const struct trial *trial)
+{
+    return trial->origin.count > 0 && !trial->origin.is_own;
+}
+
 static void try_archive(struct read_job *job)
 {
     struct trial *trial = (struct trial *)job;
-    identify_archive(job);
+    job->status = archive_link_identify(trial->link, trial->instance);
+    if (!failed(job->status) && !is_same_place(trial)) {
+        job->status = archive_origin_find(trial->link, trial->store, &trial->origin);
+    }
     if (!failed(job->status)) {
         job->status = archive_template_install(trial->link);
     }
@@ -149,7 +214,36 @@ static void on_enabled(struct call *call, struct apply_outcome outcome)
     handle_archive_status(call);
 }
 
-static void store_place(struct call *call, const char *instance)
+/* Empty if the administrator need not be asked. */
+static struct slice question_of(struct call *call, const struct trial *trial)
+{
+    char oldest[CLOCK_TEXT_SIZE];
+    char newest[CLOCK_TEXT_SIZE];
+    const struct archive_place *old = &trial->view.place;
+    const char *prefix = archive_link_prefix(trial->link);
+    struct slice move = slice_of("");
+    if (old->prefix.size > 0 && !is_same_place(trial)) {
+        move = view_text(
+            &call->arena,
+            "The archive moves from %.*s-* to %s-*%s. Searches find only what is there.%s",
+            SLICE_ARG(old->prefix), prefix,
+            slice_equal(old->instance, slice_of(trial->instance))
+                ? ""
+                : " in another OpenSearch cluster",
+            is_adoption(trial) ? " " : "");
+    }
+    if (!is_adoption(trial)) {
+        return move;
+    }
+    return view_text(&call->arena,
+                     "%.*s%s-* has %llu messages of %.10s to %.10s from another cluster. "
+                     "This one adopts them; the other must not use them any more.",
+                     SLICE_ARG(move), prefix, (unsigned long long)trial->origin.count,
+                     clock_format(trial->origin.oldest_ms, oldest),
+                     clock_format(trial->origin.newest_ms, newest));
+}
+
+static void store_place(struct call *call, const struct trial *trial)
 {
     const struct keyring *keys = &call->daemon->identity.keys;
     struct rpc_archive_enable params;
@@ -157,10 +251,30 @@ static void store_place(struct call *call, const char *instance)
     if (!call_params(call, &params)) {
         return;
     }
+    const struct slice question = question_of(call, trial);
+    if (is_adoption(trial) && !store_takes(call->daemon->store, COMMAND_ARCHIVE_COUNT)) {
+        call_fail_unchanged(call,
+                            fail(STATUS_REFUSED,
+                                 "the archive has another cluster's documents\n"
+                                 "Upgrade all nodes to adopt them, or choose another prefix."));
+        return;
+    }
+    if (question.size > 0 && !params.confirmed) {
+        reply_status(call, question);
+        return;
+    }
     struct status status = call_seal(call, archive_seal_purpose(), params.password, &sealed);
-    struct command command = {.type = COMMAND_ARCHIVE_ENABLE,
-                              .body.archive_enable = {place_of(&params), keys->epoch}};
-    command.body.archive_enable.place.instance = slice_of(instance);
+    struct command command = {
+        .type = COMMAND_ARCHIVE_ENABLE,
+        .body.archive_enable = {place_of(&params, &trial->view), keys->epoch}};
+    if (is_adoption(trial)) {
+        /* A message with a date in the future must not send all searches to the archive. */
+        const uint64_t now_ms = clock_now_ms();
+        command.body.archive_enable.version_base = trial->origin.version_base;
+        command.body.archive_enable.adopted_before_ms =
+            trial->origin.newest_ms < now_ms ? trial->origin.newest_ms + 1 : now_ms;
+    }
+    command.body.archive_enable.place.instance = slice_of(trial->instance);
     command.body.archive_enable.place.sealed_password = buffer_slice(&sealed);
     if (failed(status)) {
         call_fail(call, status);
@@ -182,10 +296,9 @@ static void on_tried(struct read_job *job)
     } else if (call->daemon->phase != DAEMON_RUNNING) {
         call_fail_unchanged(call, fail(STATUS_BUSY, "the node is stopping"));
     } else {
-        store_place(call, trial->instance);
+        store_place(call, trial);
     }
-    archive_link_destroy(trial->link);
-    free(trial);
+    destroy_trial(trial);
 }
 
 void handle_archive_enable(struct call *call)
@@ -202,14 +315,20 @@ void handle_archive_enable(struct call *call)
         call_fail(call, fail(STATUS_INVALID, "give both a user and a password, or neither"));
         return;
     }
-    const struct archive_place place = place_of(&params);
     struct trial *trial = alloc_zeroed(1, sizeof *trial);
-    struct status status = trial == NULL
-                               ? fail(STATUS_NO_MEMORY, "enable the archive")
-                               : archive_link_create(&call->daemon->archiver->shared, &place,
-                                                     params.password, &trial->link);
+    if (trial == NULL) {
+        call_fail(call, fail(STATUS_NO_MEMORY, "enable the archive"));
+        return;
+    }
+    trial->store = call->daemon->store;
+    struct status status = store_archive(trial->store, &trial->arena, &trial->view);
+    if (!failed(status) || status.code == STATUS_NOT_FOUND) {
+        const struct archive_place place = place_of(&params, &trial->view);
+        status = archive_link_create(&call->daemon->archiver->shared, &place, params.password,
+                                     &trial->link);
+    }
     if (failed(status)) {
-        free(trial);
+        destroy_trial(trial);
         call_fail(call, status);
         return;
     }
@@ -217,4 +336,127 @@ void handle_archive_enable(struct call *call)
     trial->job = (struct read_job){
         .call = call, .run = try_archive, .done = on_tried, .reach.may_wait = true};
     reads_begin(&trial->job);
+}
+
+/* ---- Verifying, expiring and forgetting ---- */
+
+/* False after answering. */
+static bool read_view(struct call *call, struct archive_view *out)
+{
+    if (!store_takes(call->daemon->store, COMMAND_ARCHIVE_COUNT)) {
+        call_refuse(call, REFUSAL_LEVEL);
+        return false;
+    }
+    const struct status status = store_archive(call->daemon->store, &call->arena, out);
+    if (status.code == STATUS_NOT_FOUND) {
+        call_fail(call, fail(STATUS_REFUSED, "no archive is enabled"));
+    } else if (failed(status)) {
+        call_fail(call, status);
+    }
+    return !failed(status);
+}
+
+void handle_archive_verify(struct call *call)
+{
+    struct archive_checker *checker = &call->daemon->archiver->checker;
+    struct rpc_archive_verify params;
+    struct archive_view view;
+    if (!call_params(call, &params) || !read_view(call, &view)) {
+        return;
+    }
+    if (params.begins || !checker->is_verify_known) {
+        archive_checker_verify(checker);
+    }
+    if (failed(checker->own_trouble.status)) {
+        call_fail(call, fail(STATUS_UNREACHABLE,
+                             "the archive is not verified: %.150s\nSee `muster archive status`.",
+                             checker->own_trouble.status.message));
+        return;
+    }
+    const struct archive_sum absent = archive_sum_absent(&view.months);
+    const struct rpc_archive_verified answer = {
+        .finished = !checker->is_verify_due && !checker->is_busy &&
+                    checker->walk.state == WALK_NONE && checker->repaired.count == 0,
+        .compared = checker->is_verify_due ? 0 : checker->walk.record_count,
+        .repaired = checker->is_verify_due ? 0 : checker->walk.repaired.count,
+        .lost = absent.count,
+        .loss = sum_text(call, absent)};
+    call_reply(call, &answer);
+}
+
+struct retention_change {
+    struct archive_expire command;
+    struct rpc_archive_expiry answer;
+};
+
+static void on_expired(struct call *call, struct apply_outcome outcome)
+{
+    const struct retention_change *change = call->state;
+    (void)outcome;
+    archive_checker_wake(&call->daemon->archiver->checker);
+    call_reply(call, &change->answer);
+}
+
+static void on_retained(struct call *call, struct apply_outcome outcome)
+{
+    const struct retention_change *change = call->state;
+    if (change->command.count == 0) {
+        on_expired(call, outcome);
+        return;
+    }
+    struct command command = {.type = COMMAND_ARCHIVE_EXPIRE,
+                              .body.archive_expire = change->command};
+    call->part_done = true;
+    call_propose(call, &command, on_expired);
+}
+
+void handle_archive_retention(struct call *call)
+{
+    struct rpc_archive_retention params;
+    struct archive_view view;
+    if (!call_params(call, &params) || !read_view(call, &view)) {
+        return;
+    }
+    struct retention_change *change = arena_alloc(&call->arena, 1, sizeof *change);
+    if (change == NULL) {
+        call_fail(call, fail(STATUS_NO_MEMORY, "set the archive's retention"));
+        return;
+    }
+    const uint64_t now_ms = clock_now_ms();
+    const struct archive_expiry expiry =
+        archive_expiry_plan(call->daemon->store, &view, params.days, now_ms);
+    *change = (struct retention_change){expiry.command,
+                                        {expiry.sum.count, sum_text(call, expiry.sum), now_ms}};
+    call->state = change;
+    if (params.days != 0 && !view.is_counted) {
+        call_fail(call, fail(STATUS_BUSY, "the archive has not been counted yet\nAsk again."));
+    } else if (params.trial) {
+        call_reply(call, &change->answer);
+    } else if (params.documents != expiry.sum.count) {
+        call_fail_unchanged(call, fail(STATUS_REFUSED, "this would delete %llu documents, not %llu",
+                                       (unsigned long long)expiry.sum.count,
+                                       (unsigned long long)params.documents));
+    } else {
+        struct command command = {.type = COMMAND_ARCHIVE_RETAIN,
+                                  .body.archive_retain = {params.days}};
+        call_propose(call, &command, on_retained);
+    }
+}
+
+static void on_forgotten(struct call *call, struct apply_outcome outcome)
+{
+    (void)outcome;
+    archive_checker_wake(&call->daemon->archiver->checker);
+    call_done(call, "forgotten");
+}
+
+void handle_archive_forget(struct call *call)
+{
+    struct rpc_archive_forget params;
+    struct archive_view view;
+    if (call_params(call, &params) && read_view(call, &view)) {
+        struct command command = {.type = COMMAND_ARCHIVE_FORGET,
+                                  .body.archive_forget = {params.lost}};
+        call_propose(call, &command, on_forgotten);
+    }
 }

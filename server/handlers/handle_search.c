@@ -71,7 +71,9 @@ static bool find_archived(struct archive_reach *reach, uint64_t sequence,
     struct archive_link *link =
         archive_reach_cut_ms(reach, ARCHIVE_ALL) > 0 ? archive_reach_link(reach, NULL) : NULL;
     if (link != NULL && sequence <= INT64_MAX) {
-        json_t *query = json_pack("{s:{s:I}}", "term", "muster.sequence", (json_int_t)sequence);
+        json_t *query =
+            archive_query_all(json_pack("[{s:{s:I}},o]", "term", "muster.sequence",
+                                        (json_int_t)sequence, archive_query_period(0, 0)));
         (void)archive_reach_note(
             reach, archive_query_find(link, query, (struct record_position){0}, 1, &arena, &hits));
     }

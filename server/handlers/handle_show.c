@@ -23,7 +23,8 @@ static bool is_shown(const struct show *show, const struct message_story *story)
 {
     const struct rpc_record *rows = show->page.view.records.items;
     for (size_t i = 0; i < show->page.view.records.count; i++) {
-        if (rows[i].sequence == story->place) {
+        /* An adopted archive has sequences that this cluster gives out again. */
+        if (rows[i].sequence == story->place && rows[i].record.mid == story->whole.mid) {
             return true;
         }
     }
@@ -178,6 +179,14 @@ static struct status read_messages(struct record_page *page)
                     "the cluster has no such message, and the archive cannot be asked: %.120s\n"
                     "See `muster archive status`.",
                     reach->status.message);
+    }
+    const struct archive_sum lost = archive_reach_absent(reach, reach->scope, 0, UINT64_MAX);
+    if (!failed(status) && list->count == 0 && lost.count > 0) {
+        char text[ARCHIVE_SUM_TEXT_SIZE];
+        return fail(STATUS_UNREACHABLE,
+                    "no such message is stored, but the archive has lost %s\n"
+                    "See `muster archive status`.",
+                    archive_sum_format(lost, text));
     }
     if (!failed(status) && list->count == 0) {
         char deleted[RPC_DELETED_TEXT_SIZE];

@@ -10,7 +10,6 @@
 
 #include "message_inherit.h"
 #include "message_merge.h"
-#include "message_story.h"
 #include "protocol/record_names.h"
 #include "record_revision.h"
 
@@ -200,6 +199,31 @@ static struct status add_part(struct file_sweep *sweep, struct file_step *step,
     };
     sweep->has_changed = true;
     return OK;
+}
+
+struct status file_sweep_recall(struct file_sweep *sweep, struct file_step *step,
+                                const struct message_story *story)
+{
+    if (story->newest.revision > RECORD_NUMBER_MAX - REVISION_STEP) {
+        return OK;
+    }
+    struct status status = add_part(sweep, step, story);
+    if (failed(status)) {
+        return status;
+    }
+    struct message_record *whole = &step->parts[step->part_count - 1];
+    const struct message_record part = *whole;
+    status = message_merge(&story->whole, &part, &step->arena, whole);
+    whole->revision = part.revision;
+    /* A message too large for one record gets the verdict alone, and the archiver joins the two. */
+    struct buffer body = {0};
+    if (failed(message_record_check(whole)) ||
+        failed(codec_encode(&message_record_codec, CODEC_SHORT, whole, &body)) ||
+        body.size > STORE_RECORD_SIZE_MAX) {
+        *whole = part;
+    }
+    buffer_release(&body);
+    return status;
 }
 
 /* The newest revision decides, because that is what the cloud got last. */

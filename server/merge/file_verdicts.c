@@ -19,7 +19,6 @@
 #include "base/alloc.h"
 #include "base/log.h"
 #include "base/state_machine.h"
-#include "file_sweep.h"
 
 #define RELOAD_MS UINT64_C(3600000)
 #define RETRY_MS 10000U
@@ -40,6 +39,8 @@ struct malicious_file {
     bool is_queued;
     struct malicious_file *next_queued;
     unsigned resweep_count;
+    /* The archive has not been searched for it since it was loaded. */
+    bool is_unasked;
 
     /* Empty if the file reached nobody. */
     struct buffer alert;
@@ -83,6 +84,8 @@ struct file_verdicts {
     struct ingest ingest;
     /* The file whose parts are submitted. */
     struct malicious_file *submitted;
+    /* The parts are messages from the archive instead. */
+    bool is_recalling;
 };
 
 static const unsigned moves[WORKER_STATE_COUNT] = {
@@ -234,6 +237,7 @@ static struct status load_record(struct file_verdicts *worker, const struct reco
         return fail(STATUS_NO_MEMORY, "load a verdict");
     }
     file->sequence = view->sequence > file->sequence ? view->sequence : file->sequence;
+    file->is_unasked = true;
     enqueue(&worker->table, file, 0);
     return OK;
 }
@@ -271,6 +275,14 @@ static struct status load_page(struct file_verdicts *worker)
 
 /* ---- Sweeping ---- */
 
+static void prepare_sweep(const struct malicious_file *file, struct file_sweep *out)
+{
+    *out = (struct file_sweep){.sha256 = digest_of(file), .verdict_count = file->verdict_count};
+    for (size_t i = 0; i < file->verdict_count; i++) {
+        out->verdicts[i] = buffer_slice(&file->verdicts[i]);
+    }
+}
+
 static void start_sweep(struct file_verdicts *worker)
 {
     struct file_table *table = &worker->table;
@@ -279,11 +291,7 @@ static void start_sweep(struct file_verdicts *worker)
     table->queued_count--;
     table->swept = file;
     file->is_queued = false;
-    worker->sweep =
-        (struct file_sweep){.sha256 = digest_of(file), .verdict_count = file->verdict_count};
-    for (size_t i = 0; i < file->verdict_count; i++) {
-        worker->sweep.verdicts[i] = buffer_slice(&file->verdicts[i]);
-    }
+    prepare_sweep(file, &worker->sweep);
 }
 
 /* A sweep that changed messages is repeated: the next one confirms them, and finds their copies. */
@@ -339,6 +347,10 @@ static void end_step(struct file_verdicts *worker, struct status status)
     if (failed(status) && worker->submitted != NULL) {
         enqueue(&worker->table, worker->submitted, 0);
     }
+    if (failed(status) && worker->is_recalling) {
+        worker->table.reload_at_ms = 1;
+    }
+    worker->is_recalling = false;
     worker->submitted = NULL;
     worker->step.part_count = 0;
     worker->step.read_size = 0;
@@ -416,7 +428,8 @@ static void on_record(struct file_table *table, const struct message_record *rec
 static void on_batch_ended(void *context, const struct record_batch *batch)
 {
     struct file_verdicts *worker = context;
-    for (size_t i = 0; batch != &worker->ingest.batch && i < batch->count; i++) {
+    const bool is_news = batch != &worker->ingest.batch || worker->is_recalling;
+    for (size_t i = 0; is_news && i < batch->count; i++) {
         const struct message_record *merged = batch->found[i].merged;
         on_record(&worker->table, merged != NULL ? merged : &batch->records[i]);
     }
@@ -475,6 +488,78 @@ bool file_verdicts_are_idle(const struct file_verdicts *worker)
            !table->is_loading && table->queued_count == 0 && table->swept == NULL;
 }
 
+/* ---- Mail from the archive ---- */
+
+void file_verdicts_ask(const struct file_verdicts *worker, struct file_question *out)
+{
+    out->count = 0;
+    for (size_t i = 0; i < worker->table.count && out->count < FILE_QUESTION_MAX; i++) {
+        if (worker->table.files[i]->is_unasked) {
+            memcpy(out->digests[out->count++], worker->table.files[i]->sha256, FILE_DIGEST_SIZE);
+        }
+    }
+}
+
+void file_verdicts_answer(struct file_verdicts *worker, const struct file_question *question)
+{
+    for (size_t i = 0; i < question->count; i++) {
+        size_t position = 0;
+        struct malicious_file *file = table_find(
+            &worker->table, (struct slice){question->digests[i], FILE_DIGEST_SIZE}, &position);
+        if (file != NULL) {
+            file->is_unasked = false;
+        }
+    }
+}
+
+bool file_verdicts_can_recall(const struct file_verdicts *worker)
+{
+    return worker->state == WORKER_IDLE && worker->term != 0 && worker->step.store != NULL &&
+           worker->now_ms >= worker->table.retry_at_ms;
+}
+
+/* The message gets the verdicts of its first malicious file. The sweeps add those of the others. */
+static struct status recall_message(struct file_verdicts *worker, const struct message_story *story)
+{
+    const struct record_observable *observables = story->whole.observables.items;
+    struct malicious_file *first = NULL;
+    for (size_t i = 0; story->whole.mid != 0 && i < story->whole.observables.count; i++) {
+        size_t position = 0;
+        struct malicious_file *file = table_find(&worker->table, observables[i].value, &position);
+        first = first == NULL ? file : first;
+    }
+    if (first == NULL) {
+        return OK;
+    }
+    struct file_sweep *sweep = arena_alloc(&worker->step.arena, 1, sizeof *sweep);
+    if (sweep == NULL) {
+        return fail(STATUS_NO_MEMORY, "add a verdict");
+    }
+    prepare_sweep(first, sweep);
+    return file_sweep_recall(sweep, &worker->step, story);
+}
+
+void file_verdicts_recall(struct file_verdicts *worker, struct arena *arena,
+                          const struct codec_list *stories)
+{
+    struct status status = OK;
+    assert(file_verdicts_can_recall(worker) && stories->count <= FILE_PARTS_MAX);
+    worker->step.arena = *arena;
+    *arena = (struct arena){0};
+    worker->is_recalling = true;
+    for (size_t i = 0; i < stories->count && !failed(status); i++) {
+        status = recall_message(worker, (const struct message_story *)stories->items + i);
+    }
+    if (!failed(status) && worker->step.part_count > 0) {
+        status = submit(worker);
+    }
+    if (worker->state == WORKER_IDLE) {
+        end_step(worker, status);
+    }
+}
+
+/* ---- Alerts ---- */
+
 /* Insert into `count` alerts, newest first. The oldest drops out if there would be too many. */
 static void insert_alert(const struct malicious_file *file, struct file_alert *alerts, size_t count,
                          size_t count_max)
@@ -488,7 +573,8 @@ static void insert_alert(const struct malicious_file *file, struct file_alert *a
     if (at < count_max) {
         alerts[at] = (struct file_alert){.sha256 = digest_of(file),
                                          .text = buffer_slice(&file->alert),
-                                         .changed_ms = file->changed_ms};
+                                         .changed_ms = file->changed_ms,
+                                         .is_unasked = file->is_unasked};
     }
 }
 

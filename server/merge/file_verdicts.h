@@ -27,6 +27,8 @@
  * A sweep also notes who has received the file. For a day after the last such message changed, that
  * is an alert, which `cluster status` lists and `muster notify` sends.
  *
+ * Mail that only the archive still has is fetched by archive/archive_recall.h, for each file that is loaded.
+ *
  * Limits. A step reads about 512 KiB and changes at most 256 messages. The table has the newest
  * 10,000 files with 4 verdicts each; mail with an older file waits for the hourly load. A message
  * with 32 verdicts that is known as malware already gets no further one. Nothing is done below
@@ -37,6 +39,7 @@
 #ifndef SERVER_FILE_VERDICTS_H
 #define SERVER_FILE_VERDICTS_H
 
+#include "file_sweep.h"
 #include "ingest.h"
 
 #define FILE_VERDICTS_FILES_MAX 10000U
@@ -70,6 +73,29 @@ void file_verdicts_step(struct file_verdicts *worker, struct store *store, uint6
 /* Whether all verdicts are loaded and all files swept. */
 bool file_verdicts_are_idle(const struct file_verdicts *worker);
 
+#define FILE_QUESTION_MAX 256U
+
+/* Files that the archive is to be searched for. */
+struct file_question {
+    char digests[FILE_QUESTION_MAX][FILE_DIGEST_SIZE];
+    size_t count;
+};
+
+/* Some of the files that the archive has not been searched for since they were loaded. */
+void file_verdicts_ask(const struct file_verdicts *worker, struct file_question *out);
+
+/* The search for these files has ended. */
+void file_verdicts_answer(struct file_verdicts *worker, const struct file_question *question);
+
+/* False while the worker submits, or waits after a failure. */
+bool file_verdicts_can_recall(const struct file_verdicts *worker);
+
+/* Submit messages again, with the verdicts on their files: a list of at most FILE_PARTS_MAX struct
+ * message_story. The worker takes over `arena`, which holds what they point to. After a failure it
+ * asks for all files again. */
+void file_verdicts_recall(struct file_verdicts *worker, struct arena *arena,
+                          const struct codec_list *stories);
+
 /* A malicious file that was delivered. */
 struct file_alert {
     struct slice sha256;
@@ -77,6 +103,8 @@ struct file_alert {
     struct slice text;
     /* Wall clock: when the newest revision of the messages was stored. */
     uint64_t changed_ms;
+    /* The archive has not been searched for it yet. */
+    bool is_unasked;
 };
 
 /* Write the newest `count_max` alerts, newest first, and return how many there are in all. `now_ms`

@@ -26,16 +26,21 @@ struct trend {
     struct rpc_case *casebook;
     case_trend_done done;
     uint64_t now_ms;
+    /* The archive has counted what lies before it. */
+    uint64_t cut_ms;
 };
 
 struct day_count {
     const uint64_t *requests;
     struct rpc_case_day *days;
+    /* The day of step 0. */
+    uint64_t first;
 };
 
-static void add_to_day(void *context, size_t word, uint64_t bits, uint64_t day)
+static void add_to_day(void *context, size_t word, uint64_t bits, uint64_t step)
 {
     const struct day_count *count = context;
+    const uint64_t day = count->first + step;
     if (day < RPC_CASE_DAYS) {
         count->days[day].messages += word_count_bits(bits);
         count->days[day].requests += word_count_bits(bits & count->requests[word]);
@@ -46,20 +51,30 @@ static void add_to_day(void *context, size_t word, uint64_t bits, uint64_t day)
 static void count_days(struct trend *trend, const struct index_key *key, struct rpc_case_day *days)
 {
     struct arena arena = {0};
-    struct selection selection = report_selection_begin(
-        &trend->report, &arena, trend->now_ms - RPC_CASE_DAYS * DAY_MS + 1, trend->now_ms);
-    const uint64_t *messages = selection_messages(&selection, key, 1);
-    struct day_count count = {.requests = report_requests(&selection, messages), .days = days};
-    selection_steps(&selection, messages, DAY_MS, &count, add_to_day);
-    report_selection_end(&trend->report, &selection);
+    const uint64_t from_ms = trend->now_ms - RPC_CASE_DAYS * DAY_MS + 1;
+    uint64_t since_ms = trend->cut_ms > from_ms ? trend->cut_ms : from_ms;
+    while (since_ms <= trend->now_ms) {
+        /* The day in which the cut lies is counted alone. */
+        const uint64_t first = (since_ms - from_ms) / DAY_MS;
+        const bool is_whole = (since_ms - from_ms) % DAY_MS == 0;
+        const uint64_t until_ms = is_whole ? trend->now_ms : from_ms + (first + 1) * DAY_MS - 1;
+        struct selection selection =
+            report_selection_begin(&trend->report, &arena, since_ms, until_ms);
+        const uint64_t *messages = selection_messages(&selection, key, 1);
+        struct day_count count = {
+            .requests = report_requests(&selection, messages), .days = days, .first = first};
+        selection_steps(&selection, messages, DAY_MS, &count, add_to_day);
+        report_selection_end(&trend->report, &selection);
+        since_ms = until_ms + 1;
+    }
 }
 
-/* False when the time is over, or after a failure. */
+/* Add what the cluster has from the cut on. False when the time is over, or after a failure. */
 static bool count_by_index(struct trend *trend, const struct index_key *key,
                            struct rpc_case_observable *observable)
 {
     struct arena arena = {0};
-    struct selection selection = report_selection_begin(&trend->report, &arena, 0, 0);
+    struct selection selection = report_selection_begin(&trend->report, &arena, trend->cut_ms, 0);
     const uint64_t *messages = selection_messages(&selection, key, 1);
     const uint64_t total = selection_count(&selection, messages);
     const uint64_t requests = selection_count(&selection, report_requests(&selection, messages));
@@ -69,11 +84,15 @@ static bool count_by_index(struct trend *trend, const struct index_key *key,
         count_days(trend, key, observable->days.items);
     }
     if (failed(trend->report.status)) {
+        observable->messages = observable->requests = observable->last_seen_ms = 0;
+        observable->days.count = 0;
         return false;
     }
-    observable->messages = total;
-    observable->requests = requests;
-    observable->last_seen_ms = newest.time_ms;
+    observable->messages += total;
+    observable->requests += requests;
+    if (total > 0) {
+        observable->last_seen_ms = newest.time_ms;
+    }
     observable->days.count = RPC_CASE_DAYS;
     return true;
 }
@@ -191,7 +210,12 @@ static void count_in_archive(struct trend *trend)
         count += prepare_total(&arena, &observables[i], &totals[count]);
     }
     if (count > 0) {
-        (void)report_archive_totals(&trend->report, trend->now_ms, totals, count);
+        trend->cut_ms = report_archive_totals(&trend->report, trend->now_ms, totals, count);
+    }
+    trend->report.end_at_ms = clock_monotonic_ms() + TREND_MS_MAX;
+    for (size_t i = 0; trend->cut_ms != 0 && i < count; i++) {
+        const struct index_key key = {.kind = totals[i].key.kind, .value = totals[i].key.value};
+        (void)count_by_index(trend, &key, totals[i].observable);
     }
     arena_release(&arena);
 }

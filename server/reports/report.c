@@ -219,8 +219,9 @@ static void count_appliances(struct report *report, struct selection *selection,
     uint64_t listed = 0;
     for (size_t i = 0; i < appliances->count; i++) {
         key.value = rows[i].serial;
-        rows[i].messages = selection_narrow(selection, messages, &key, share);
-        listed += rows[i].messages;
+        const uint64_t count = selection_narrow(selection, messages, &key, share);
+        rows[i].messages += count;
+        listed += count;
     }
     const struct codec_list serials = selection_serials(selection, REPORT_SERIALS_MAX);
     for (size_t i = 0; i < serials.count && listed < total && has_time(report); i++) {
@@ -235,7 +236,7 @@ static void count_appliances(struct report *report, struct selection *selection,
             listed += count;
         }
     }
-    out->other_appliances = listed < total ? total - listed : 0;
+    out->other_appliances += listed < total ? total - listed : 0;
 }
 
 /* Returns the set of the scope's messages. */
@@ -249,9 +250,9 @@ static const uint64_t *split_by_direction(struct selection *selection,
     const uint64_t *mail = report_messages(selection, &any);
     const uint64_t *incoming = narrow(selection, mail, RECORD_KEY_CLASS, slice_of("incoming"));
     const uint64_t *outgoing = narrow(selection, mail, RECORD_KEY_CLASS, slice_of("outgoing"));
-    out->unknown_direction = selection_count(selection, mail) -
-                             selection_count(selection, incoming) -
-                             selection_count(selection, outgoing);
+    out->unknown_direction += selection_count(selection, mail) -
+                              selection_count(selection, incoming) -
+                              selection_count(selection, outgoing);
     if (slice_equal(scope->direction, slice_of("incoming"))) {
         return incoming;
     }
@@ -315,9 +316,36 @@ static uint64_t find_oldest(struct report *report, const struct report_scope *sc
     return oldest_ms;
 }
 
+/* Add the cluster's messages of a period that is one step, or begins with one. */
+static void add_period(struct report *report, const struct report_scope *scope,
+                       struct stepping stepping, struct rpc_flow *out)
+{
+    struct arena arena = {0};
+    if (scope->from_ms >= scope->until_ms) {
+        return;
+    }
+    const size_t first = (scope->from_ms - stepping.steps[0].at_ms) / stepping.step_ms;
+    struct selection selection =
+        report_selection_begin(report, &arena, scope->from_ms, scope->until_ms - 1);
+    stepping.steps += first;
+    stepping.count -= first;
+    stepping.messages = split_by_direction(&selection, scope, out);
+    count_steps(&selection, scope, &stepping);
+    if (scope->serial.size == 0) {
+        count_appliances(report, &selection, stepping.messages, out);
+    }
+    report_selection_end(report, &selection);
+}
+
+/* 0 is no time. */
+static uint64_t earlier(uint64_t one_ms, uint64_t other_ms)
+{
+    return one_ms == 0 || (other_ms != 0 && other_ms < one_ms) ? other_ms : one_ms;
+}
+
 void report_flow(struct report *report, const struct rpc_flow_query *asked, struct rpc_flow *out)
 {
-    const struct report_scope scope = {.serial = asked->serial, .direction = asked->direction};
+    struct report_scope scope = {asked->serial, asked->direction, asked->from_ms, asked->until_ms};
     struct stepping stepping = {.step_ms = slice_equal(asked->step, slice_of("day"))
                                                ? 24 * REPORT_HOUR_MS
                                                : REPORT_HOUR_MS};
@@ -331,18 +359,17 @@ void report_flow(struct report *report, const struct rpc_flow_query *asked, stru
         stepping.steps[i].at_ms = asked->from_ms + i * stepping.step_ms;
     }
     out->steps = (struct codec_list){.items = stepping.steps, .count = stepping.count};
-    if (report_archive_flow(report, asked, stepping.step_ms, out)) {
-        return;
+    const uint64_t cut_ms = report_archive_flow(report, asked, stepping.step_ms, out);
+    if (cut_ms != 0) {
+        const uint64_t next_ms =
+            cut_ms + stepping.step_ms - (cut_ms - asked->from_ms) % stepping.step_ms;
+        struct report_scope rest_of_step = scope;
+        rest_of_step.from_ms = cut_ms;
+        rest_of_step.until_ms = earlier(next_ms, asked->until_ms);
+        add_period(report, &rest_of_step, stepping, out);
+        scope.from_ms = next_ms;
     }
-    struct arena arena = {0};
-    struct selection selection =
-        report_selection_begin(report, &arena, asked->from_ms, asked->until_ms - 1);
-    stepping.messages = split_by_direction(&selection, &scope, out);
-    count_steps(&selection, &scope, &stepping);
-    if (asked->serial.size == 0) {
-        count_appliances(report, &selection, stepping.messages, out);
-    }
-    report_selection_end(report, &selection);
-    out->begins_ms = begins_at(report);
-    out->oldest_ms = find_oldest(report, &scope);
+    add_period(report, &scope, stepping, out);
+    out->begins_ms = earlier(out->begins_ms, begins_at(report));
+    out->oldest_ms = earlier(out->oldest_ms, find_oldest(report, &scope));
 }

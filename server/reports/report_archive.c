@@ -26,17 +26,25 @@
 
 /* ---- Asking ---- */
 
-/* True if the cluster need not count: `*link` is set, or the report is to be run again. */
-static bool begin(struct report *report, enum archive_scope scope,
-                  const struct record_query *window, struct archive_link **link)
+/* The cut, if the archive is to count what lies before it; otherwise 0. */
+static uint64_t begin(struct report *report, enum archive_scope scope,
+                      const struct record_query *window)
 {
-    *link = NULL;
+    const uint64_t cut_ms = archive_reach_cut_ms(report->reach, scope);
     archive_reach_cover(report->reach, scope, window->since_ms, window->until_ms);
-    if (!failed(report->status) && window->since_ms < archive_reach_cut_ms(report->reach, scope)) {
-        *link = archive_reach_link(report->reach, window);
-        report->status = archive_reach_check(report->reach);
+    if (failed(report->status) || window->since_ms >= cut_ms) {
+        return 0;
     }
-    return *link != NULL || failed(report->status);
+    const uint64_t began_ms = clock_monotonic_ms();
+    const struct archive_link *link = archive_reach_link(report->reach, window);
+    report->status = archive_reach_check(report->reach);
+    report->end_at_ms += clock_monotonic_ms() - began_ms;
+    return link != NULL ? cut_ms : 0;
+}
+
+static uint64_t end(const struct report *report, uint64_t cut_ms)
+{
+    return failed(report->reach->status) ? 0 : cut_ms;
 }
 
 /* The answer, for json_decref(); NULL if the archive has failed. Without an index, it has no
@@ -50,7 +58,10 @@ static json_t *aggregate(struct report *report, json_t *query, json_t *aggregati
     if (link == NULL) {
         json_decref(body);
     } else {
+        /* The report's time limit is for the cluster's part. */
+        const uint64_t began_ms = clock_monotonic_ms();
         (void)archive_reach_note(report->reach, archive_query_send(link, body, &answer));
+        report->end_at_ms += clock_monotonic_ms() - began_ms;
     }
     return answer;
 }
@@ -155,12 +166,60 @@ static bool count_doubtful(struct report *report, const struct search_plan *plan
            found.count < READ_COUNT;
 }
 
-bool report_archive_count(struct report *report, const struct search_plan *plan,
-                          uint64_t reading_ms, struct search_count *out)
+/* The cluster counts the end of a message as one of its own if it has deleted the start. */
+static struct status discount_end(struct store *store, const struct search_plan *plan,
+                                  uint64_t cut_ms, const struct archive_hit *hit,
+                                  struct arena *arena, struct search_count *count)
 {
-    struct archive_link *link;
-    if (!begin(report, search_archive_scope(&plan->terms), &plan->window, &link) || link == NULL) {
-        return failed(report->status);
+    struct message_story whole;
+    struct codec_list list = {0};
+    struct status status = archive_hit_story(hit, arena, &whole);
+    if (!failed(status) && search_terms_match(&plan->terms, &whole.whole)) {
+        const struct story_query query = {
+            .kind = whole.newest.kind, .serial = whole.newest.serial, .id = whole.newest.id};
+        status = message_stories(store, arena, &query, &list);
+    }
+    const struct message_story *stories = list.items;
+    for (size_t i = 0; !failed(status) && i < list.count && count->count > count->requests; i++) {
+        const uint64_t start_ms = stories[i].whole.start_ms;
+        count->count -= start_ms >= cut_ms && start_ms <= whole.whole.last_ms &&
+                        (plan->window.until_ms == 0 || start_ms <= plan->window.until_ms) &&
+                        search_terms_match(&plan->terms, &stories[i].whole);
+    }
+    return status;
+}
+
+static void discount_ends(struct report *report, const struct search_plan *plan,
+                          const struct search_plan *before, uint64_t cut_ms,
+                          struct search_count *count)
+{
+    struct arena arena = {0};
+    struct codec_list found = {0};
+    json_t *ends = json_pack("{s:{s:{s:I,s:s}}}", "range", "event.end", "gte", (json_int_t)cut_ms,
+                             "format", "epoch_millis");
+    json_t *query = both(both(search_archive_query(before), class_key(RECORD_CLASS_MAIL)), ends);
+    (void)archive_reach_note(report->reach, archive_query_find(report->reach->link, query,
+                                                               (struct record_position){0},
+                                                               READ_COUNT, &arena, &found));
+    for (size_t i = 0; i < found.count && !failed(report->status); i++) {
+        report->status = discount_end(report->store, plan, cut_ms,
+                                      (const struct archive_hit *)found.items + i, &arena, count);
+    }
+    arena_release(&arena);
+}
+
+uint64_t report_archive_count(struct report *report, const struct search_plan *whole,
+                              uint64_t reading_ms, struct search_count *out)
+{
+    const uint64_t cut_ms = begin(report, search_archive_scope(&whole->terms), &whole->window);
+    if (cut_ms == 0) {
+        return 0;
+    }
+    struct search_plan before = *whole;
+    const struct search_plan *plan = &before;
+    const bool crosses = whole->window.until_ms == 0 || whole->window.until_ms >= cut_ms;
+    if (crosses) {
+        before.window.until_ms = cut_ms - 1;
     }
     json_t *answer = aggregate(
         report, search_archive_query(plan),
@@ -177,8 +236,13 @@ bool report_archive_count(struct report *report, const struct search_plan *plan,
     out->requests = at_most(requests - at_most(doubtful_requests, requests), out->count);
     const uint64_t end_at_ms =
         doubtful > READ_COUNT_MAX ? 0 : clock_monotonic_ms() + READ_SLOWNESS * reading_ms;
+    const uint64_t began_ms = clock_monotonic_ms();
     out->is_exact = doubtful == 0 || count_doubtful(report, plan, end_at_ms, out);
-    return !failed(report->reach->status);
+    if (crosses && out->is_exact && out->count > out->requests) {
+        discount_ends(report, whole, plan, cut_ms, out);
+    }
+    report->end_at_ms += clock_monotonic_ms() - began_ms;
+    return end(report, cut_ms);
 }
 
 /* ---- Scopes of reports ---- */
@@ -188,13 +252,20 @@ static bool is_web(const struct report_scope *scope)
     return slice_equal(scope->direction, slice_of(RECORD_DIRECTION_WEB));
 }
 
-static bool begin_scope(struct report *report, const struct report_scope *scope,
-                        struct archive_link **link)
+static enum archive_scope archive_scope_of(const struct report_scope *scope)
+{
+    return is_web(scope) ? ARCHIVE_WEB : ARCHIVE_MAIL;
+}
+
+/* As begin(), and the scope then ends at the cut. */
+static uint64_t begin_scope(struct report *report, struct report_scope *scope)
 {
     /* The period's last time cannot be 0, which means no bound. */
     const struct record_query window = {.since_ms = scope->from_ms,
                                         .until_ms = scope->until_ms - (scope->until_ms > 1)};
-    return begin(report, is_web(scope) ? ARCHIVE_WEB : ARCHIVE_MAIL, &window, link);
+    const uint64_t cut_ms = begin(report, archive_scope_of(scope), &window);
+    scope->until_ms = at_most(scope->until_ms, cut_ms);
+    return cut_ms;
 }
 
 static json_t *of_class(const char *class)
@@ -286,14 +357,13 @@ static void read_appliances(const json_t *scope, struct arena *arena, struct rpc
     out->other_appliances = left;
 }
 
-bool report_archive_flow(struct report *report, const struct rpc_flow_query *asked,
-                         uint64_t step_ms, struct rpc_flow *out)
+uint64_t report_archive_flow(struct report *report, const struct rpc_flow_query *asked,
+                             uint64_t step_ms, struct rpc_flow *out)
 {
-    const struct report_scope scope = {asked->serial, asked->direction, asked->from_ms,
-                                       asked->until_ms};
-    struct archive_link *link;
-    if (!begin_scope(report, &scope, &link) || link == NULL) {
-        return failed(report->status);
+    struct report_scope scope = {asked->serial, asked->direction, asked->from_ms, asked->until_ms};
+    const uint64_t cut_ms = begin_scope(report, &scope);
+    if (cut_ms == 0) {
+        return 0;
     }
     const char *kind = is_web(&scope) ? RECORD_DIRECTION_WEB : RECORD_CLASS_MAIL;
     json_t *oldest =
@@ -314,7 +384,7 @@ bool report_archive_flow(struct report *report, const struct rpc_flow_query *ask
     }
     json_decref(oldest);
     json_decref(answer);
-    return !failed(report->reach->status);
+    return end(report, cut_ms);
 }
 
 /* ---- Top lists ---- */
@@ -327,8 +397,9 @@ struct ranking {
     struct rpc_top *out;
 };
 
-/* The values and their order; the rows are filled afterwards. */
-static void rank(struct ranking *ranking, struct slice by, size_t limit)
+/* Add the values that the archive ranks highest. Returns a count that no other value exceeds, or 0
+ * if the first `limit` of them are surely in their order. */
+static uint64_t rank(struct ranking *ranking, struct slice by, size_t limit)
 {
     struct rpc_top *out = ranking->out;
     struct rpc_top_value *rows = out->values.items;
@@ -338,14 +409,19 @@ static void rank(struct ranking *ranking, struct slice by, size_t limit)
     } else if (slice_equal(by, slice_of("blocked"))) {
         query = both(query, of_disposition(MESSAGE_DROPPED));
     }
-    json_t *answer = aggregate(ranking->report, within(&ranking->scope, query),
-                               json_pack("{s:{s:{s:s,s:i,s:i,s:[s]}}}", "values", "terms", "field",
-                                         ranking->field, "size", (int)limit, "shard_size",
-                                         SHARD_VALUES, "exclude", RECORD_KEY_OVERFLOW));
+    json_t *answer =
+        aggregate(ranking->report, within(&ranking->scope, query),
+                  json_pack("{s:{s:{s:s,s:i,s:i,s:[s]}}}", "values", "terms", "field",
+                            ranking->field, "size", (int)(limit + REPORT_SPARE_ROWS), "shard_size",
+                            SHARD_VALUES, "exclude", RECORD_KEY_OVERFLOW));
     const json_t *values = json_object_get(results_of(answer), "values");
     const json_t *buckets = json_object_get(values, "buckets");
-    out->exact = json_number(values, "doc_count_error_upper_bound", values != NULL) == 0;
-    for (size_t i = 0; i < json_array_size(buckets) && i < limit; i++) {
+    const uint64_t error =
+        json_number(values, "doc_count_error_upper_bound", values == NULL ? 0 : UINT32_MAX);
+    const size_t count =
+        at_most(json_array_size(buckets), error == 0 ? limit : limit + REPORT_SPARE_ROWS);
+    const uint64_t last = json_number(json_array_get(buckets, count - 1), "doc_count", 0);
+    for (size_t i = 0; i < count; i++) {
         const struct slice value = json_text(json_array_get(buckets, i), "key");
         rows[i].value = arena_copy(&ranking->report->arena, slice_cut(value, RECORD_KEY_SIZE_MAX));
         if (rows[i].value.data == NULL) {
@@ -355,6 +431,7 @@ static void rank(struct ranking *ranking, struct slice by, size_t limit)
         out->values.count++;
     }
     json_decref(answer);
+    return error == 0 ? 0 : last + error;
 }
 
 static json_t *column_aggregations(const struct ranking *ranking)
@@ -412,25 +489,47 @@ static void fill_rows(const struct ranking *ranking)
     json_decref(answer);
 }
 
-bool report_archive_top(struct report *report, const struct rpc_top_query *asked, size_t limit,
-                        struct rpc_top *out)
+static struct ranking ranking_of(struct report *report, const struct rpc_top_query *asked,
+                                 struct rpc_top *out)
 {
     struct ranking ranking = {
         .report = report,
         .scope = {asked->serial, asked->direction, asked->from_ms, asked->until_ms},
         .out = out};
-    struct archive_link *link;
-    if (!begin_scope(report, &ranking.scope, &link) || link == NULL) {
-        return failed(report->status);
-    }
     /* The handler has checked the kind. */
     (void)record_key_kind_parse(asked->kind, &ranking.kind);
     archive_document_key_field(ranking.kind, ranking.field);
-    rank(&ranking, asked->by, limit);
+    return ranking;
+}
+
+uint64_t report_archive_rank(struct report *report, const struct rpc_top_query *asked, size_t limit,
+                             struct rpc_top *out, uint64_t *bound)
+{
+    struct ranking ranking = ranking_of(report, asked, out);
+    struct report_scope before = ranking.scope;
+    const uint64_t cut_ms = begin_scope(report, &before);
+    if (cut_ms == 0) {
+        return 0;
+    }
+    *bound = rank(&ranking, asked->by, limit);
+    /* A loss before the cut is named in the answer. One after it may have spoilt the choice. */
+    if (asked->until_ms > cut_ms &&
+        archive_reach_absent(report->reach, archive_scope_of(&before), cut_ms, asked->until_ms - 1)
+                .count > 0) {
+        *bound = UINT64_MAX;
+    }
+    return end(report, cut_ms);
+}
+
+uint64_t report_archive_rows(struct report *report, const struct rpc_top_query *asked,
+                             uint64_t cut_ms, struct rpc_top *out)
+{
+    struct ranking ranking = ranking_of(report, asked, out);
+    ranking.scope.until_ms = at_most(ranking.scope.until_ms, cut_ms);
     if (out->values.count > 0) {
         fill_rows(&ranking);
     }
-    return !failed(report->reach->status);
+    return end(report, cut_ms);
 }
 
 /* ---- Totals ---- */
@@ -453,13 +552,13 @@ static void read_total(const json_t *bucket, uint64_t from_ms, struct rpc_case_o
     }
 }
 
-bool report_archive_totals(struct report *report, uint64_t now_ms, struct archive_total *totals,
-                           size_t count)
+uint64_t report_archive_totals(struct report *report, uint64_t now_ms, struct archive_total *totals,
+                               size_t count)
 {
     const uint64_t from_ms = now_ms - RPC_CASE_DAYS * DAY_MS + 1;
-    struct archive_link *link;
-    if (!begin(report, ARCHIVE_ALL, &(struct record_query){0}, &link) || link == NULL) {
-        return failed(report->status);
+    const uint64_t cut_ms = begin(report, ARCHIVE_ALL, &(struct record_query){0});
+    if (cut_ms == 0 || archive_reach_absent(report->reach, ARCHIVE_ALL, 0, cut_ms - 1).count > 0) {
+        return 0;
     }
     json_t *keys = json_array();
     for (size_t i = 0; i < count; i++) {
@@ -471,12 +570,12 @@ bool report_archive_totals(struct report *report, uint64_t now_ms, struct archiv
                   archive_query_period(from_ms, now_ms), "aggs", "days", "date_histogram",
                   histogram(from_ms, DAY_MS), "aggs", requests_among());
     json_t *answer = aggregate(
-        report, archive_query_any(json_incref(keys)),
+        report, both(archive_query_any(json_incref(keys)), archive_query_period(0, cut_ms - 1)),
         json_pack("{s:{s:{s:o},s:o}}", "totals", "filters", "filters", keys, "aggs", columns));
     for (size_t i = 0; answer != NULL && i < count; i++) {
         read_total(json_array_get(buckets_in(results_of(answer), "totals"), i), from_ms,
                    totals[i].observable);
     }
     json_decref(answer);
-    return !failed(report->reach->status);
+    return end(report, cut_ms);
 }

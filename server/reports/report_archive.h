@@ -1,9 +1,8 @@
 /*
- * Counts and reports whose period begins before the cut (archive/archive_reach.h). The archive has
- * the cluster's records, too, so it counts the whole period, and no two results have to be added.
+ * The archive's part of counts and reports: the messages before the cut (archive/archive_reach.h).
  *
- * Each function returns false if the cluster must count: the period does not reach the archive, or
- * the archive does not answer.
+ * Each function returns the cut, from which on the caller adds what the cluster counts. It is 0 if
+ * the period does not reach the archive, or the archive does not answer.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -14,16 +13,25 @@
 #include "search_count.h"
 
 /* See search_count(). */
-bool report_archive_count(struct report *report, const struct search_plan *plan,
-                          uint64_t reading_ms, struct search_count *out);
+uint64_t report_archive_count(struct report *report, const struct search_plan *plan,
+                              uint64_t reading_ms, struct search_count *out);
 
 /* `out` has its steps, with their times, and the members in `appliances`. */
-bool report_archive_flow(struct report *report, const struct rpc_flow_query *asked,
-                         uint64_t step_ms, struct rpc_flow *out);
+uint64_t report_archive_flow(struct report *report, const struct rpc_flow_query *asked,
+                             uint64_t step_ms, struct rpc_flow *out);
 
-/* `out` has space for `limit` values. */
-bool report_archive_top(struct report *report, const struct rpc_top_query *asked, size_t limit,
-                        struct rpc_top *out);
+/* Rows beyond the limit. They prove a list for which OpenSearch admits an error. */
+#define REPORT_SPARE_ROWS 40U
+
+/* Two top lists do not give the top list of their sum, so the archive names the values for the whole
+ * period, without numbers. `out` has space for `limit` and the spare rows. No other value has more
+ * than `*bound`; with 0, none belongs in the list. */
+uint64_t report_archive_rank(struct report *report, const struct rpc_top_query *asked, size_t limit,
+                             struct rpc_top *out, uint64_t *bound);
+
+/* Give each value its numbers before the cut. */
+uint64_t report_archive_rows(struct report *report, const struct rpc_top_query *asked,
+                             uint64_t cut_ms, struct rpc_top *out);
 
 struct archive_total {
     struct record_key key;
@@ -31,8 +39,8 @@ struct archive_total {
     struct rpc_case_observable *observable;
 };
 
-/* Count the messages that have each key. Without an answer, the observables stay as they are. */
-bool report_archive_totals(struct report *report, uint64_t now_ms, struct archive_total *totals,
-                           size_t count);
+/* Count the messages that have each key. Without a whole answer, the observables stay as they are. */
+uint64_t report_archive_totals(struct report *report, uint64_t now_ms, struct archive_total *totals,
+                               size_t count);
 
 #endif

@@ -5,6 +5,8 @@
  */
 #include "report.h"
 
+#include <stdlib.h>
+
 #include "protocol/record_names.h"
 #include "protocol/record_result.h"
 #include "report_archive.h"
@@ -142,22 +144,15 @@ static struct columns select_columns(struct report *report, struct selection *se
     return columns;
 }
 
-void report_top(struct report *report, const struct rpc_top_query *asked, struct rpc_top *out)
+/* Of the period from `from_ms` on. `out` has space for `limit` values. */
+static void rank_in_cluster(struct report *report, const struct rpc_top_query *asked,
+                            uint64_t from_ms, size_t limit, struct rpc_top *out)
 {
-    const size_t limit = asked->limit == 0 ? LIMIT_DEFAULT : (size_t)asked->limit;
-    struct rpc_top_value *rows = arena_alloc(&report->arena, limit, sizeof *rows);
-    if (rows == NULL) {
-        report->status = fail(STATUS_NO_MEMORY, "make a report");
-        return;
-    }
-    out->values = (struct codec_list){.items = rows};
-    if (report_archive_top(report, asked, limit, out)) {
-        return;
-    }
+    struct rpc_top_value *rows = out->values.items;
     const bool is_outdated = store_keys_outdated(report->store);
     struct arena arena = {0};
     struct selection selection =
-        report_selection_begin(report, &arena, asked->from_ms, asked->until_ms - 1);
+        report_selection_begin(report, &arena, from_ms, asked->until_ms - 1);
     struct columns columns = select_columns(report, &selection, asked);
     const struct top_question question = {.set = columns.ranked,
                                           .kind = columns.kind,
@@ -176,4 +171,113 @@ void report_top(struct report *report, const struct rpc_top_query *asked, struct
     out->values = (struct codec_list){.items = rows, .count = top.count};
     out->exact = top.is_exact && !is_outdated;
     report_selection_end(report, &selection);
+}
+
+/* ---- With the archive ---- */
+
+static uint64_t rank_of(const struct rpc_top_value *row, struct slice by)
+{
+    if (slice_equal(by, slice_of("threats"))) {
+        return row->threats;
+    }
+    return slice_equal(by, slice_of("blocked")) ? row->blocked : row->messages;
+}
+
+static int compare_rows(const void *left, const void *right, void *by)
+{
+    const struct rpc_top_value *one = left;
+    const struct rpc_top_value *other = right;
+    const uint64_t one_rank = rank_of(one, *(const struct slice *)by);
+    const uint64_t other_rank = rank_of(other, *(const struct slice *)by);
+    if (one_rank != other_rank) {
+        return one_rank > other_rank ? -1 : 1;
+    }
+    return slice_compare(one->value, other->value);
+}
+
+/* The archive may have lost what makes a value rank in the cluster. */
+static void add_own_values(struct report *report, const struct rpc_top_query *asked,
+                           uint64_t cut_ms, size_t limit, struct rpc_top *out)
+{
+    struct rpc_top_value *rows = out->values.items;
+    const size_t named_count = out->values.count;
+    struct rpc_top own = {.values.items = rows + named_count};
+    rank_in_cluster(report, asked, cut_ms, limit, &own);
+    for (size_t i = 0; i < own.values.count; i++) {
+        const struct slice value = rows[named_count + i].value;
+        size_t at = 0;
+        while (at < named_count && !slice_equal(rows[at].value, value)) {
+            at++;
+        }
+        if (at == named_count) {
+            rows[out->values.count++] = (struct rpc_top_value){.value = value};
+        }
+    }
+}
+
+static void add_own_numbers(struct report *report, const struct rpc_top_query *asked,
+                            uint64_t cut_ms, struct rpc_top *out)
+{
+    struct rpc_top_value *rows = out->values.items;
+    struct arena arena = {0};
+    struct selection selection =
+        report_selection_begin(report, &arena, cut_ms, asked->until_ms - 1);
+    struct columns columns = select_columns(report, &selection, asked);
+    uint64_t *members = selection_new_set(&selection);
+    columns.ranked = NULL;
+    for (size_t i = 0; i < out->values.count; i++) {
+        const struct index_key key = {.kind = columns.kind, .value = rows[i].value};
+        const uint64_t count = selection_narrow(&selection, columns.messages, &key, members);
+        const struct rpc_top_value *own =
+            count == 0
+                ? NULL
+                : describe_row(&columns, (struct top_value){.value = key.value}, members, count);
+        if (own != NULL) {
+            rows[i].messages += own->messages;
+            rows[i].threats += own->threats;
+            rows[i].delivered += own->delivered;
+            rows[i].blocked += own->blocked;
+            rows[i].last_seen_ms = own->last_seen_ms;
+            rows[i].label = own->label;
+        }
+    }
+    report_selection_end(report, &selection);
+}
+
+/* False if the period does not reach the archive, or the archive does not answer. */
+static bool rank_with_archive(struct report *report, struct rpc_top_query asked, size_t limit,
+                              struct rpc_top *out)
+{
+    struct rpc_top_value *rows = out->values.items;
+    uint64_t bound = 0;
+    const uint64_t cut_ms = report_archive_rank(report, &asked, limit, out, &bound);
+    if (cut_ms != 0 && bound == UINT64_MAX) {
+        add_own_values(report, &asked, cut_ms, limit, out);
+    }
+    if (cut_ms == 0 || report_archive_rows(report, &asked, cut_ms, out) == 0) {
+        return false;
+    }
+    if (cut_ms < asked.until_ms) {
+        add_own_numbers(report, &asked, cut_ms, out);
+    }
+    qsort_r(rows, out->values.count, sizeof *rows, compare_rows, &asked.by);
+    out->values.count = out->values.count < limit ? out->values.count : limit;
+    out->exact =
+        bound == 0 || (out->values.count == limit && rank_of(&rows[limit - 1], asked.by) > bound);
+    return true;
+}
+
+void report_top(struct report *report, const struct rpc_top_query *asked, struct rpc_top *out)
+{
+    const size_t limit = asked->limit == 0 ? LIMIT_DEFAULT : (size_t)asked->limit;
+    struct rpc_top_value *rows =
+        arena_alloc(&report->arena, 2 * limit + REPORT_SPARE_ROWS, sizeof *rows);
+    if (rows == NULL) {
+        report->status = fail(STATUS_NO_MEMORY, "make a report");
+        return;
+    }
+    out->values = (struct codec_list){.items = rows};
+    if (!rank_with_archive(report, *asked, limit, out)) {
+        rank_in_cluster(report, asked, asked->from_ms, limit, out);
+    }
 }

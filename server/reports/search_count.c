@@ -157,14 +157,10 @@ static struct status count_message(void *context, const struct message_story *st
     return OK;
 }
 
-struct search_count search_count(struct report *report, const struct search_plan *plan,
-                                 uint64_t reading_ms)
+static struct search_count count_in_cluster(struct report *report, const struct search_plan *plan,
+                                            uint64_t reading_ms)
 {
     struct search_count out = {0};
-    if (report_archive_count(report, plan, reading_ms, &out)) {
-        return out;
-    }
-    out = (struct search_count){0};
     const uint64_t end_at_ms = report->end_at_ms;
     const uint64_t reading_end_ms = clock_monotonic_ms() + reading_ms;
     /* Without a key, the index has to read records, too. */
@@ -185,4 +181,36 @@ struct search_count search_count(struct report *report, const struct search_plan
     report->status = report->status.code == STATUS_BUSY ? OK : report->status;
     report->end_at_ms = end_at_ms;
     return out;
+}
+
+struct search_count search_count(struct report *report, const struct search_plan *plan,
+                                 uint64_t reading_ms)
+{
+    struct search_count archived = {0};
+    const uint64_t cut_ms = report_archive_count(report, plan, reading_ms, &archived);
+    if (failed(report->status)) {
+        return (struct search_count){0};
+    }
+    if (cut_ms == 0) {
+        return count_in_cluster(report, plan, reading_ms);
+    }
+    if (plan->window.until_ms != 0 && plan->window.until_ms < cut_ms) {
+        return archived;
+    }
+    struct search_plan after = *plan;
+    struct search_branch *branches =
+        arena_alloc(&report->arena, plan->branch_count, sizeof *branches);
+    if (branches == NULL) {
+        report->status = fail(STATUS_NO_MEMORY, "count a search");
+        return (struct search_count){0};
+    }
+    for (size_t i = 0; i < plan->branch_count; i++) {
+        branches[i] = plan->branches[i];
+        branches[i].query.since_ms = cut_ms;
+    }
+    after.branches = branches;
+    after.window.since_ms = cut_ms;
+    const struct search_count kept = count_in_cluster(report, &after, reading_ms);
+    return (struct search_count){archived.count + kept.count, archived.requests + kept.requests,
+                                 archived.is_exact && kept.is_exact};
 }

@@ -4,10 +4,14 @@
  *     idle ──something is due──► choosing ──back from the thread──► proposing ──applied──► idle
  *       └──the limits have changed, or the inventory lags──────────────┘
  *
+ * With an archive, the choice is proven on a thread of its own before it is proposed. Rounds go on meanwhile, and
+ * only make plans.
+ *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "deleter.h"
 
+#include "archive/archiver.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "deletion_choice.h"
@@ -34,6 +38,9 @@ static struct status choose(struct deletion_round *round)
     struct status status = OK;
     if (round->surveys) {
         status = deletion_plans_make(round->store, rules, &round->plans);
+    }
+    if (round->only_plans) {
+        return status;
     }
     if (!failed(status) && round->ages) {
         status = deletion_choose_by_age(round->store, rules, &round->plans, &round->arena, command);
@@ -101,11 +108,9 @@ static void log_failure(const char *error)
 
 /* ---- Proposing ---- */
 
-static void on_applied(void *argument, struct status status, struct apply_outcome outcome)
+static void end_proposal(struct deleter *deleter, const struct records_delete *command,
+                         struct status status, struct apply_outcome outcome)
 {
-    struct deleter *deleter = argument;
-    const struct records_delete *command = &deleter->round.command;
-    deleter->is_busy = false;
     if (failed(status) ||
         (outcome.refusal != REFUSAL_NONE && outcome.refusal != REFUSAL_MARK_MOVED)) {
         log_failure(failed(status) ? status.message
@@ -123,11 +128,98 @@ static void on_applied(void *argument, struct status status, struct apply_outcom
     }
 }
 
+static void on_applied(void *argument, struct status status, struct apply_outcome outcome)
+{
+    struct deleter *deleter = argument;
+    deleter->is_busy = false;
+    end_proposal(deleter, &deleter->round.command, status, outcome);
+}
+
 static void propose(struct deleter *deleter, const struct command *command)
 {
     const struct status status = daemon_propose(deleter->daemon, command, on_applied, deleter);
     deleter->is_busy = !failed(status);
 }
+
+/* ---- Proving ---- */
+
+static void on_proven_applied(void *argument, struct status status, struct apply_outcome outcome)
+{
+    struct deleter *deleter = argument;
+    deleter->proving.is_busy = false;
+    end_proposal(deleter, &deleter->proving.command, status, outcome);
+}
+
+static void on_prove(uv_work_t *work)
+{
+    struct deletion_proving *proving = &((struct deleter *)work->data)->proving;
+    proving->status = archive_proof_deletion(&proving->proof, &proving->command);
+}
+
+static void end_proving(struct deleter *deleter)
+{
+    struct daemon *daemon = deleter->daemon;
+    struct deletion_proving *proving = &deleter->proving;
+    proving->is_busy = false;
+    if (daemon->phase == DAEMON_RUNNING && proving->status.code == STATUS_CORRUPT) {
+        daemon_fail(daemon, proving->status);
+    } else if (daemon->phase == DAEMON_RUNNING && daemon_leads(daemon)) {
+        const struct command command = {.type = COMMAND_RECORDS_DELETE,
+                                        .body.records_delete = proving->command};
+        archive_checker_note(&daemon->archiver->checker, &proving->proof, proving->status);
+        deleter->is_stuck = failed(proving->status);
+        proving->is_busy = !failed(proving->status) &&
+                           !failed(daemon_propose(daemon, &command, on_proven_applied, deleter));
+    }
+    archive_link_destroy(proving->proof.link);
+    arena_release(&proving->arena);
+}
+
+static void on_proven(uv_work_t *work, int code)
+{
+    (void)code; /* The work is never cancelled. */
+    end_proving(work->data);
+}
+
+/* Were the index of a record lost before the ledger counts it, nobody would ever know. */
+static bool is_in_ledger(struct store *store, const struct records_delete *command)
+{
+    const struct deleted_record *records = command->records.items;
+    struct arena arena = {0};
+    struct archive_view view;
+    const bool is_counted = !failed(store_archive(store, &arena, &view)) &&
+                            records[command->records.count - 1].sequence <= view.counted_mark;
+    arena_release(&arena);
+    return is_counted;
+}
+
+static void begin_proving(struct deleter *deleter)
+{
+    struct daemon *daemon = deleter->daemon;
+    struct archive_checker *checker = &daemon->archiver->checker;
+    struct deletion_proving *proving = &deleter->proving;
+    if (!is_in_ledger(daemon->store, &deleter->round.command)) {
+        archive_checker_wake(checker);
+        deleter->is_stuck = failed(checker->own_trouble.status);
+        return;
+    }
+    *proving = (struct deletion_proving){.is_busy = true,
+                                         .work.data = deleter,
+                                         .arena = deleter->round.arena,
+                                         .command = deleter->round.command};
+    deleter->round.arena = (struct arena){0};
+    proving->status = archive_proof_init(&proving->proof, daemon);
+    if (!failed(proving->status)) {
+        const int rv = uv_queue_work(daemon->loop, &proving->work, on_prove, on_proven);
+        if (rv == 0) {
+            return;
+        }
+        proving->status = fail(STATUS_IO, "check the archive: %s", uv_strerror(rv));
+    }
+    end_proving(deleter);
+}
+
+/* ---- Ending a round ---- */
 
 static void end_round(struct deleter *deleter)
 {
@@ -139,15 +231,21 @@ static void end_round(struct deleter *deleter)
         deleter->plans = round->plans;
         deleter->survey_at_ms = now_ms + (now_ms - round->began_ms) * SURVEY_REST_FACTOR;
     }
+    if (round->only_plans && !failed(round->status)) {
+        return;
+    }
+    const bool needs_proof = has_records && round->command.archive_generation != 0;
     deleter->is_ageing = has_records && round->command.reason == DELETION_AGE;
     if (was_ageing && !deleter->is_ageing) {
         deleter->survey_at_ms = 0;
     }
-    if (round->makes_space || has_records) {
+    if (!needs_proof && (round->makes_space || has_records)) {
         deleter->is_stuck = !has_records;
     }
     if (failed(round->status)) {
         log_failure(round->status.message);
+    } else if (needs_proof) {
+        begin_proving(deleter);
     } else if (has_records) {
         propose(deleter, &(struct command){.type = COMMAND_RECORDS_DELETE,
                                            .body.records_delete = round->command});
@@ -213,6 +311,10 @@ static struct status begin_choosing(struct deleter *deleter, bool is_compressing
     } else {
         round->surveys = round->began_ms >= deleter->survey_at_ms;
     }
+    round->only_plans = deleter->proving.is_busy;
+    if (round->only_plans && !round->surveys) {
+        return OK;
+    }
     round->plans = deleter->plans;
     round->ages = round->surveys || deleter->is_ageing;
     round->makes_space = rules->space.amount > rules->space.in_force && !is_compressing;
@@ -253,7 +355,7 @@ static struct status begin_round(struct deleter *deleter, bool is_compressing)
         return status;
     }
     note_limits(deleter, &round->rules);
-    if (find_upkeep(daemon, &round->rules, &upkeep)) {
+    if (!deleter->proving.is_busy && find_upkeep(daemon, &round->rules, &upkeep)) {
         propose(deleter, &upkeep);
         return OK;
     }
@@ -273,7 +375,9 @@ void deleter_step(struct deleter *deleter, struct daemon *daemon, bool is_compre
     }
     if (!daemon_leads(daemon)) {
         log_deleted(deleter);
-        *deleter = (struct deleter){.daemon = daemon};
+        if (!deleter->proving.is_busy) {
+            *deleter = (struct deleter){.daemon = daemon};
+        }
     } else if (now_ms >= deleter->next_at_ms) {
         const struct status status = begin_round(deleter, is_compressing);
         if (failed(status)) {

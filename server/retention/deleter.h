@@ -16,6 +16,9 @@
  * Choice (deletion_choice.h). A round reads the records on a worker thread, and lists them in a command, with a smaller
  *   block for each that is thinned. So deleting needs no space.
  *
+ * Proof (archive/archive_proof.h). With an archive, the chosen messages are looked up there, and sent again if they
+ *   differ. If that fails, nothing is deleted.
+ *
  * Intake (intake.h). At a limit, feeds wait for room, and a record that would push out a newer one is refused.
  *
  * A round that is overtaken:
@@ -31,6 +34,7 @@
 
 #include <uv.h>
 
+#include "archive/archive_proof.h"
 #include "deletion_plan.h"
 
 struct daemon;
@@ -43,12 +47,25 @@ struct deletion_round {
     bool surveys;
     bool ages;
     bool makes_space;
+    /* The last choice is still being proven, so none is made. */
+    bool only_plans;
     struct deletion_plans plans;
     /* Monotonic. */
     uint64_t began_ms;
 
     struct arena arena;
     struct records_delete command;
+    struct status status;
+};
+
+/* A choice on its way through the archive's proof. */
+struct deletion_proving {
+    /* It is being proven or proposed. */
+    bool is_busy;
+    uv_work_t work;
+    struct arena arena;
+    struct records_delete command;
+    struct archive_proof proof;
     struct status status;
 };
 
@@ -59,6 +76,7 @@ struct deleter {
     bool is_busy;
     uv_work_t work;
     struct deletion_round round;
+    struct deletion_proving proving;
 
     /* As of the last survey; empty on a follower. */
     struct deletion_plans plans;

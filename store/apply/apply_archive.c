@@ -1,37 +1,64 @@
 /*
- * The archive: enabling it, disabling it, and moving its mark.
+ * The archive: enabling and disabling it, moving its mark, and keeping its ledger.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "apply.h"
 #include "rows/archive_row.h"
+#include "rows/rows.h"
+
+static bool has_ledger(struct txn *txn)
+{
+    struct cluster_view cluster;
+    return cluster_row_get(txn, &cluster) && cluster.level >= ARCHIVE_LEDGER_LEVEL;
+}
+
+static uint64_t higher(uint64_t one, uint64_t other)
+{
+    return one > other ? one : other;
+}
+
+static void reset_mark(struct archive_view *row)
+{
+    row->enabled_at_ms = 0;
+    row->mark = 0;
+    row->advanced_at_ms = 0;
+    row->counted_mark = 0;
+    row->is_counted = false;
+}
 
 static const struct codec_field archive_enable_fields[] = {
     CODEC_NESTED(struct archive_enable, 1, place, CODEC_MESSAGE, 0, &archive_place_codec),
     CODEC_FIELD(struct archive_enable, 2, key_epoch, CODEC_U64, UINT32_MAX),
+    CODEC_OPTIONAL(struct archive_enable, 3, version_base, CODEC_U64, UINT32_MAX),
+    CODEC_OPTIONAL(struct archive_enable, 4, adopted_before_ms, CODEC_U64, UINT64_MAX),
 };
 COMMAND_CODEC(archive_enable);
 
 enum refusal apply_archive_enable(struct apply *apply, const struct archive_enable *enable)
 {
     const struct archive_place *place = &enable->place;
-    struct archive_view old;
+    struct archive_view row;
     if (place->urls.size == 0 || place->prefix.size == 0 || place->instance.size == 0) {
         return REFUSAL_FIELD;
     }
     if (!key_is_present(apply, enable->key_epoch)) {
         return REFUSAL_KEY_CHANGED;
     }
-    bool is_same = archive_row_get(apply->txn, &old) &&
-                   slice_equal(old.place.instance, place->instance) &&
-                   slice_equal(old.place.prefix, place->prefix);
-    const struct archive_view row = {
-        .place = *place,
-        .generation = old.generation + 1,
-        .enabled_at_ms = is_same ? old.enabled_at_ms : apply->stamp->at_ms,
-        .mark = is_same ? old.mark : 0,
-        .advanced_at_ms = is_same ? old.advanced_at_ms : 0,
-    };
+    if ((enable->version_base != 0 || enable->adopted_before_ms != 0) && !has_ledger(apply->txn)) {
+        return REFUSAL_LEVEL;
+    }
+    if (!archive_row_get(apply->txn, &row) || !slice_equal(row.place.instance, place->instance) ||
+        !slice_equal(row.place.prefix, place->prefix)) {
+        reset_mark(&row);
+        row.enabled_at_ms = apply->stamp->at_ms;
+    }
+    row.place = *place;
+    row.generation++;
+    row.error = (struct slice){0};
+    row.failing_since_ms = 0;
+    row.version_base = higher(row.version_base, enable->version_base);
+    row.adopted_before_ms = higher(row.adopted_before_ms, enable->adopted_before_ms);
     archive_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
@@ -47,7 +74,15 @@ enum refusal apply_archive_disable(struct apply *apply, const struct archive_dis
     if (archive_row_get(apply->txn, &row) && row.generation != disable->generation) {
         return REFUSAL_CREDENTIAL_CHANGED;
     }
-    archive_row_put(apply->txn, &(struct archive_view){.generation = row.generation});
+    struct archive_place former = {0};
+    if (has_ledger(apply->txn)) {
+        former = (struct archive_place){.prefix = row.place.prefix, .instance = row.place.instance};
+    }
+    reset_mark(&row);
+    row.place = former;
+    row.error = (struct slice){0};
+    row.failing_since_ms = 0;
+    archive_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }
 
@@ -79,6 +114,117 @@ enum refusal apply_archive_advance(struct apply *apply, const struct archive_adv
         row.failing_since_ms = apply->stamp->at_ms;
     }
     row.error = advance->error;
+    archive_row_put(apply->txn, &row);
+    return REFUSAL_NONE;
+}
+
+/* ---- The ledger ---- */
+
+static const struct codec_field archive_count_fields[] = {
+    CODEC_FIELD(struct archive_count, 1, generation, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct archive_count, 2, ledger_version, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED_OPTIONAL(struct archive_count, 3, months, CODEC_LIST, STORE_ARCHIVE_MONTHS_MAX,
+                          &archive_month_codec),
+    CODEC_OPTIONAL(struct archive_count, 4, mark, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(archive_count);
+
+enum refusal apply_archive_count(struct apply *apply, const struct archive_count *count)
+{
+    struct archive_view row;
+    if (!archive_row_get(apply->txn, &row) || row.generation != count->generation ||
+        row.ledger_version != count->ledger_version || count->mark > row.mark) {
+        return REFUSAL_MARK_MOVED;
+    }
+    row.months = count->months;
+    row.ledger_version++;
+    row.counted_mark = count->mark;
+    row.is_counted = true;
+    archive_row_put(apply->txn, &row);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field archive_repair_fields[] = {
+    CODEC_FIELD(struct archive_repair, 1, generation, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED(struct archive_repair, 2, difference, CODEC_MESSAGE, 0, &archive_difference_codec),
+};
+COMMAND_CODEC(archive_repair);
+
+enum refusal apply_archive_repair(struct apply *apply, const struct archive_repair *repair)
+{
+    struct archive_view row;
+    if (!archive_row_get(apply->txn, &row) || row.generation != repair->generation) {
+        return REFUSAL_MARK_MOVED;
+    }
+    if (row.repaired_at_ms + ARCHIVE_REPAIR_LIFE_MS <= apply->stamp->at_ms) {
+        row.repaired = (struct archive_difference){0};
+    }
+    archive_difference_add(&row.repaired, repair->difference);
+    row.repaired_at_ms = apply->stamp->at_ms;
+    archive_row_put(apply->txn, &row);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field archive_retain_fields[] = {
+    CODEC_OPTIONAL(struct archive_retain, 1, days, CODEC_U64, RETENTION_DAYS_MAX),
+};
+COMMAND_CODEC(archive_retain);
+
+enum refusal apply_archive_retain(struct apply *apply, const struct archive_retain *retain)
+{
+    struct archive_view row;
+    (void)archive_row_get(apply->txn, &row);
+    row.retention_days = retain->days;
+    archive_row_put(apply->txn, &row);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field archive_expire_fields[] = {
+    CODEC_OPTIONAL(struct archive_expire, 1, mail_before_month, CODEC_U64, UINT32_MAX),
+    CODEC_OPTIONAL(struct archive_expire, 2, web_before_month, CODEC_U64, UINT32_MAX),
+    CODEC_FIELD(struct archive_expire, 3, count, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(archive_expire);
+
+enum refusal apply_archive_expire(struct apply *apply, const struct archive_expire *expire)
+{
+    struct archive_view row;
+    if (!archive_row_get(apply->txn, &row) || row.retention_days == 0 ||
+        archive_sum_due(&row.months, expire).count != expire->count) {
+        return REFUSAL_MARK_MOVED;
+    }
+    struct archive_month *lines = row.months.items;
+    for (size_t i = 0; i < row.months.count; i++) {
+        uint64_t *from_month = lines[i].is_web ? &row.web_from_month : &row.mail_from_month;
+        if (archive_month_is_due(&lines[i], expire)) {
+            lines[i].is_expired = true;
+            lines[i].absent_count = 0;
+            *from_month = higher(*from_month, lines[i].month + 1);
+        }
+    }
+    row.ledger_version++;
+    archive_row_put(apply->txn, &row);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field archive_forget_fields[] = {
+    CODEC_FIELD(struct archive_forget, 1, count, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(archive_forget);
+
+enum refusal apply_archive_forget(struct apply *apply, const struct archive_forget *forget)
+{
+    struct archive_view row;
+    if (!archive_row_get(apply->txn, &row) ||
+        archive_sum_absent(&row.months).count != forget->count) {
+        return REFUSAL_MARK_MOVED;
+    }
+    struct archive_month *lines = row.months.items;
+    for (size_t i = 0; i < row.months.count; i++) {
+        lines[i].count -= lines[i].absent_count;
+        lines[i].absent_count = 0;
+    }
+    row.ledger_version++;
     archive_row_put(apply->txn, &row);
     return REFUSAL_NONE;
 }

@@ -9,7 +9,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/hex.h"
+#include "rows/archive_row.h"
 #include "rows/command_fields.h"
 #include "rows/rows.h"
 #include "store/retention_view.h"
@@ -351,6 +353,55 @@ static void print_member_quarantine(struct txn *txn, const struct command *comma
 {
     const struct member_quarantine *quarantine = &command->body.member_quarantine;
     print_member(txn, quarantine->node_id, quarantine_note(quarantine->step), out);
+}
+
+/* Below the ledger's level, members of an earlier release write the URLs alone. */
+static void print_archive_enable(struct txn *txn, const struct command *command,
+                                 char out[AUDIT_TARGET_SIZE])
+{
+    const struct archive_enable *enable = &command->body.archive_enable;
+    struct cluster_view cluster;
+    if (!cluster_row_get(txn, &cluster) || cluster.level < ARCHIVE_LEDGER_LEVEL) {
+        print_text(out, enable->place.urls, "");
+        return;
+    }
+    (void)snprintf(out, AUDIT_TARGET_SIZE, "%.*s with the prefix %.*s%s",
+                   SLICE_ARG(slice_cut(enable->place.urls, AUDIT_SOURCE_MAX)),
+                   SLICE_ARG(enable->place.prefix),
+                   enable->adopted_before_ms != 0 ? " (adopted)" : "");
+}
+
+static void print_archive_repair(struct txn *txn, const struct command *command,
+                                 char out[AUDIT_TARGET_SIZE])
+{
+    const struct archive_difference *difference = &command->body.archive_repair.difference;
+    char oldest[CLOCK_TEXT_SIZE];
+    char newest[CLOCK_TEXT_SIZE];
+    (void)txn;
+    (void)snprintf(
+        out, AUDIT_TARGET_SIZE, "%llu messages of %s to %s", (unsigned long long)difference->count,
+        clock_format(difference->oldest_ms, oldest), clock_format(difference->newest_ms, newest));
+}
+
+static void print_archive_expire(struct txn *txn, const struct command *command,
+                                 char out[AUDIT_TARGET_SIZE])
+{
+    char text[ARCHIVE_SUM_TEXT_SIZE];
+    struct archive_view row;
+    (void)archive_row_get(txn, &row);
+    (void)snprintf(
+        out, AUDIT_TARGET_SIZE, "%s, older than %llud",
+        archive_sum_format(archive_sum_due(&row.months, &command->body.archive_expire), text),
+        (unsigned long long)row.retention_days);
+}
+
+static void print_archive_forget(struct txn *txn, const struct command *command,
+                                 char out[AUDIT_TARGET_SIZE])
+{
+    struct archive_view row;
+    (void)command;
+    (void)archive_row_get(txn, &row);
+    (void)archive_sum_format(archive_sum_absent(&row.months), out);
 }
 
 /* ---- The table's columns on the audit ---- */

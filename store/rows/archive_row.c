@@ -5,6 +5,8 @@
  */
 #include "archive_row.h"
 
+#include <stdio.h>
+
 static const struct codec_field place_fields[] = {
     CODEC_OPTIONAL(struct archive_place, 1, urls, CODEC_TEXT, STORE_ARCHIVE_URLS_SIZE_MAX),
     CODEC_OPTIONAL(struct archive_place, 2, prefix, CODEC_TEXT, STORE_NAME_SIZE_MAX),
@@ -15,6 +17,24 @@ static const struct codec_field place_fields[] = {
 };
 const struct codec archive_place_codec = CODEC(struct archive_place, "archive_place", place_fields);
 
+static const struct codec_field month_fields[] = {
+    CODEC_FIELD(struct archive_month, 1, month, CODEC_U64, ARCHIVE_MONTH_LAST),
+    CODEC_OPTIONAL(struct archive_month, 2, is_web, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct archive_month, 3, count, CODEC_U64, INT64_MAX),
+    CODEC_OPTIONAL(struct archive_month, 4, sequence, CODEC_U64, INT64_MAX),
+    CODEC_OPTIONAL(struct archive_month, 5, absent_count, CODEC_U64, INT64_MAX),
+    CODEC_OPTIONAL(struct archive_month, 6, is_expired, CODEC_BOOL, 1),
+};
+const struct codec archive_month_codec = CODEC(struct archive_month, "archive_month", month_fields);
+
+static const struct codec_field difference_fields[] = {
+    CODEC_OPTIONAL(struct archive_difference, 1, count, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct archive_difference, 2, oldest_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct archive_difference, 3, newest_ms, CODEC_U64, UINT64_MAX),
+};
+const struct codec archive_difference_codec =
+    CODEC(struct archive_difference, "archive_difference", difference_fields);
+
 static const struct codec_field row_fields[] = {
     CODEC_NESTED(struct archive_view, 1, place, CODEC_MESSAGE, 0, &archive_place_codec),
     CODEC_FIELD(struct archive_view, 2, generation, CODEC_U64, UINT64_MAX),
@@ -23,6 +43,20 @@ static const struct codec_field row_fields[] = {
     CODEC_OPTIONAL(struct archive_view, 5, advanced_at_ms, CODEC_U64, UINT64_MAX),
     CODEC_OPTIONAL(struct archive_view, 6, error, CODEC_TEXT, STORE_TEXT_SIZE_MAX),
     CODEC_OPTIONAL(struct archive_view, 7, failing_since_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct archive_view, 8, version_base, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct archive_view, 9, adopted_before_ms, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED_OPTIONAL(struct archive_view, 10, months, CODEC_LIST, STORE_ARCHIVE_MONTHS_MAX,
+                          &archive_month_codec),
+    CODEC_OPTIONAL(struct archive_view, 11, ledger_version, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct archive_view, 12, counted_mark, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct archive_view, 13, is_counted, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct archive_view, 14, repaired.count, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct archive_view, 15, repaired.oldest_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct archive_view, 16, repaired.newest_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct archive_view, 17, repaired_at_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct archive_view, 18, retention_days, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct archive_view, 19, mail_from_month, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct archive_view, 20, web_from_month, CODEC_U64, UINT64_MAX),
 };
 static const struct codec row_codec = CODEC(struct archive_view, "archive", row_fields);
 
@@ -48,4 +82,74 @@ uint64_t archive_row_limit(struct txn *txn)
 struct seal_purpose archive_seal_purpose(void)
 {
     return seal_purpose_of(slice_of("archive_password"), 0);
+}
+
+/* ---- Sums ---- */
+
+void archive_difference_add(struct archive_difference *sum, struct archive_difference more)
+{
+    if (more.count == 0) {
+        return;
+    }
+    if (sum->count == 0 || more.oldest_ms < sum->oldest_ms) {
+        sum->oldest_ms = more.oldest_ms;
+    }
+    if (more.newest_ms > sum->newest_ms) {
+        sum->newest_ms = more.newest_ms;
+    }
+    sum->count += more.count;
+}
+
+static void add_to_sum(struct archive_sum *sum, uint64_t month, uint64_t count)
+{
+    if (count == 0) {
+        return;
+    }
+    if (sum->count == 0) {
+        sum->first_month = month;
+    }
+    sum->last_month = month;
+    sum->count += count;
+}
+
+struct archive_sum archive_sum_absent(const struct codec_list *months)
+{
+    const struct archive_month *lines = months->items;
+    struct archive_sum sum = {0};
+    for (size_t i = 0; i < months->count; i++) {
+        add_to_sum(&sum, lines[i].month, lines[i].absent_count);
+    }
+    return sum;
+}
+
+bool archive_month_is_due(const struct archive_month *month, const struct archive_expire *expire)
+{
+    return !month->is_expired &&
+           month->month < (month->is_web ? expire->web_before_month : expire->mail_before_month);
+}
+
+struct archive_sum archive_sum_due(const struct codec_list *months,
+                                   const struct archive_expire *expire)
+{
+    const struct archive_month *lines = months->items;
+    struct archive_sum sum = {0};
+    for (size_t i = 0; i < months->count; i++) {
+        if (archive_month_is_due(&lines[i], expire)) {
+            add_to_sum(&sum, lines[i].month, lines[i].count);
+        }
+    }
+    return sum;
+}
+
+const char *archive_sum_format(struct archive_sum sum, char out[ARCHIVE_SUM_TEXT_SIZE])
+{
+    const int size =
+        snprintf(out, ARCHIVE_SUM_TEXT_SIZE, "%llu document%s of %04u-%02u",
+                 (unsigned long long)sum.count, sum.count == 1 ? "" : "s",
+                 (unsigned)(sum.first_month / 12), (unsigned)(sum.first_month % 12 + 1));
+    if (sum.last_month != sum.first_month) {
+        (void)snprintf(out + size, ARCHIVE_SUM_TEXT_SIZE - (size_t)size, " to %04u-%02u",
+                       (unsigned)(sum.last_month / 12), (unsigned)(sum.last_month % 12 + 1));
+    }
+    return out;
 }

@@ -9,9 +9,16 @@
 #include "db/txn.h"
 #include "store/archive.h"
 
-extern const struct codec archive_place_codec;
+/* Of the cluster: from it on the row has a ledger. */
+#define ARCHIVE_LEDGER_LEVEL 4
 
-/* False while no archive is enabled; `*out` then has the last generation, and nothing else. */
+extern const struct codec archive_place_codec;
+extern const struct codec archive_month_codec;
+extern const struct codec archive_difference_codec;
+
+bool archive_month_is_due(const struct archive_month *month, const struct archive_expire *expire);
+
+/* False while no archive is enabled; `*out` then has what outlives archive_disable. */
 bool archive_row_get(struct txn *txn, struct archive_view *out);
 void archive_row_put(struct txn *txn, const struct archive_view *row);
 

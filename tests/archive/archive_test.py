@@ -11,12 +11,13 @@ import sys
 from collections.abc import Callable
 
 from opensearch import OpenSearch
+import checking
 import daily
 import invented
 import reading
 import writing
 
-PARTS = ("writing", "reading", "site", "daily")
+PARTS = ("writing", "reading", "site", "daily", "losing", "adopting")
 
 
 def run_together(tests: dict[str, Callable[[], None]]) -> None:
@@ -51,7 +52,8 @@ def main() -> None:
             return
         ports = [options.port] if options.port else stack.enter_context(OpenSearch(options.home, 1)).ports
         tests = {"writing": lambda: writing.test(ports), "reading": lambda: reading.test(ports),
-                 "daily": lambda: daily.test(ports),
+                 "daily": lambda: daily.test(ports), "losing": lambda: checking.test_losing(ports),
+                 "adopting": lambda: checking.test_adopting(ports),
                  "site": lambda: invented.test(ports, options.seed, options.mails, options.every)}
         run_together({name: tests[name] for name in ([options.only] if options.only else PARTS)})
 

@@ -33,11 +33,12 @@ class Archive:
         self.front = self.fronts[0]
         cluster.world.cleanups.append(lambda: ask(self.port, "DELETE", f"/{self.prefix}-*?expand_wildcards=all"))
 
-    def enable(self, node: Node, expect: int = 0, **changes: str) -> str:
+    def enable(self, node: Node, expect: int = 0, *words: str, **changes: str) -> str:
         given = {"url": ",".join(front.url for front in self.fronts), "ca": str(self.certificate),
                  "password": self.front.password, "prefix": self.prefix, **changes}
-        return node.muster("archive", "enable", given["prefix"], "--url", given["url"], "--user", USER,
-                           "--password-file", "-", *(["--archive-ca", given["ca"]] if given["ca"] else []),
+        return node.muster("archive", "enable", *filter(None, [given["prefix"]]), *words, "--url", given["url"],
+                           "--user", USER, "--password-file", "-",
+                           *(["--archive-ca", given["ca"]] if given["ca"] else []),
                            secret=given["password"], expect=expect)
 
     def status(self) -> dict[str, Any]:
@@ -50,5 +51,6 @@ class Archive:
         wait_for("the archive has every record", complete, 300, poll_s=0.05)
 
     def search(self, query: dict[str, Any] | None = None) -> list[dict[str, Any]]:
-        body = {"size": 10000, "query": query or {"match_all": {}}, "sort": "@timestamp"}
+        """Without a query: all documents but the emptied ones."""
+        body = {"size": 10000, "query": query or {"exists": {"field": "@timestamp"}}, "sort": "@timestamp"}
         return ask(self.port, "POST", f"/{self.prefix}-*/_search", body)["hits"]["hits"]

@@ -54,7 +54,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(found[1])
 
-    do_GET = do_POST = do_PUT = answer
+    do_DELETE = do_GET = do_POST = do_PUT = answer
 
     def log_message(self, *_arguments: object) -> None:
         pass

@@ -146,7 +146,7 @@ def check_blocked_index(cluster: Cluster, archive: Archive) -> None:
     submit(cluster, [message(3, MARCH), message(4, MARCH - 1), message(5, MARCH)])
     status = wait_for("the failure is told", lambda: (found := archive.status()).get("error") and found)
     check(status["waiting"] == 2 and "429 cluster_block_exception" in status["error"], f"{status}")
-    check("cluster_block_exception" in cluster.nodes[2].muster("archive", "status"), "the tool shows it")
+    check("cluster_block_exception" in cluster.nodes[2].muster("archive", "status", expect=4), "the tool shows it")
     ask(archive.port, "PUT", settings, {"index.blocks.read_only_allow_delete": None})
     archive.wait_complete()
     check(all(len(states(archive, mid)) == 1 for mid in (3, 4, 5)), "each is there once")
@@ -200,7 +200,7 @@ def check_status(cluster: Cluster, archive: Archive) -> None:
     node = cluster.followers()[0]
     check("The archive answers this node" in node.muster("archive", "status"), "it answers")
     archive.front.fault = lambda _: None
-    check("This node cannot use the archive now" in node.muster("archive", "status"), "it is away")
+    check("This node cannot use the archive now" in node.muster("archive", "status", expect=4), "it is away")
     archive.front.fault = archive.front.forward
     for command in (["status"], ["retention", "status"]):
         check("searches continue in" in node.muster(*command), f"{command} names the archive")

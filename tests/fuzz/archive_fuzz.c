@@ -1,11 +1,11 @@
 /*
  * Fuzzing the archive: any valid record makes a document that is one line of JSON and gives its
- * bytes back; a changed document or bulk answer is refused or read, and never moves the mark too far.
+ * bytes back; a changed document, census or bulk answer is refused or read, and never moves the mark too far.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "archive_bulk.h"
-#include "archive_query.h"
+#include "archive_ledger.h"
 #include "base/hex.h"
 #include "fuzz_input.h"
 #include "json_read.h"
@@ -15,14 +15,14 @@
 static void fuzz_bulk(struct fuzz_input *input)
 {
     uint8_t text[BYTES_MAX] =
-        "{\"items\":[{\"index\":{\"status\":201}},{\"delete\":{\"status\":429,"
+        "{\"items\":[{\"index\":{\"status\":201}},{\"index\":{\"status\":429,"
         "\"error\":{\"type\":\"t\",\"reason\":\"r\",\"root_cause\":[{}]}}}]}";
     size_t size = strlen((const char *)text);
-    const struct record_view record = {.serial = slice_of("S"), .id = slice_of("1")};
+    const struct record_view record = {.serial = slice_of("S"), .id = slice_of("1"), .observed_at_ms = fuzz_u64(input)};
     struct archive_bulk bulk = {.prefix = "muster"};
     uint64_t through = 9;
-    archive_bulk_delete(&bulk, (struct archive_action){3, 1}, &record, fuzz_u64(input));
-    archive_bulk_delete(&bulk, (struct archive_action){5, 1}, &record, 0);
+    archive_bulk_vacate(&bulk, (struct archive_action){3, 1}, &record);
+    archive_bulk_vacate(&bulk, (struct archive_action){5, 1}, &record);
     fuzz_patches(input, text, &size, sizeof text);
     json_t *answer = json_read((struct slice){text, size});
     const struct status status = archive_bulk_read(&bulk, answer, &through);
@@ -30,6 +30,27 @@ static void fuzz_bulk(struct fuzz_input *input)
     fuzz_must(slice_is_text(slice_of(status.message)), "the reason can be stored");
     json_decref(answer);
     archive_bulk_release(&bulk);
+}
+
+static void fuzz_census(struct fuzz_input *input, struct arena *arena)
+{
+    uint8_t text[BYTES_MAX] =
+        "{\"aggregations\":{\"indices\":{\"buckets\":["
+        "{\"key\":\"m-mail-2025.03\",\"doc_count\":2,\"last\":{\"value\":7.0}},"
+        "{\"key\":\"m-web-2025.01-x\",\"doc_count\":1,\"last\":{\"value\":3}}]}}}";
+    size_t size = strlen((const char *)text);
+    struct codec_list list;
+    fuzz_patches(input, text, &size, sizeof text);
+    fuzz_must(archive_answer_is_bounded((struct slice){text, size}), "a short answer is parsed");
+    json_t *answer = json_read((struct slice){text, size});
+    if (!failed(archive_ledger_read("m", answer, arena, &list))) {
+        const struct archive_month *months = list.items;
+        for (size_t i = 0; i < list.count; i++) {
+            fuzz_must(archive_month_of(archive_month_start_ms(months[i].month)) == months[i].month,
+                      "it is a month of the archive");
+        }
+    }
+    json_decref(answer);
 }
 
 /* Takes the source over. False if the document is refused. */
@@ -96,8 +117,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct fuzz_input input = {.at = data, .left = size};
     struct arena arena = {0};
-    if (fuzz_u8(&input) % 2 == 0) {
+    const unsigned target = fuzz_u8(&input) % 4;
+    if (target == 0) {
         fuzz_bulk(&input);
+    } else if (target == 2) {
+        fuzz_census(&input, &arena);
     } else {
         fuzz_document(&input, &arena);
     }

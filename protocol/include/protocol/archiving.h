@@ -13,13 +13,16 @@
 struct rpc_archive_enable {
     /* Of one or more nodes of an OpenSearch cluster, with commas between them. */
     struct slice url;
-    /* How the names of the indices begin; empty: "muster". */
+    /* How the names of the indices begin; empty: as before, and at first "muster". */
     struct slice prefix;
     /* PEM; empty: the system's CAs. */
     struct slice ca;
     /* Both are empty if OpenSearch asks for no password. */
     struct slice user;
     struct slice password;
+    /* Without it, a change of place and the adoption of another cluster's documents are not made, but
+     * answered with a `question`. */
+    bool confirmed;
 };
 extern const struct codec rpc_archive_enable_codec;
 
@@ -39,7 +42,57 @@ struct rpc_archive {
     struct slice error;
     uint64_t failing_since_ms;
     struct rpc_freshness freshness;
+    /* Documents that the archive had, and lacked at the last census; and that in words. */
+    uint64_t lost;
+    struct slice loss;
+    /* 0: for ever. */
+    uint64_t retention_days;
+    /* Of archive.enable: nothing was changed, and this is what `confirmed` would do. */
+    struct slice question;
 };
 extern const struct codec rpc_archive_codec;
+
+struct rpc_archive_verify {
+    /* Otherwise it only asks how far the last one is. A leader that knows of none begins one. */
+    bool begins;
+};
+extern const struct codec rpc_archive_verify_codec;
+
+struct rpc_archive_verified {
+    bool finished;
+    /* Records that were compared, and messages that were sent again. */
+    uint64_t compared;
+    uint64_t repaired;
+    /* As in rpc_archive. */
+    uint64_t lost;
+    struct slice loss;
+};
+extern const struct codec rpc_archive_verified_codec;
+
+struct rpc_archive_retention {
+    /* 0: for ever. */
+    uint64_t days;
+    /* Change nothing. */
+    bool trial;
+    /* As the trial has answered. The call is refused if it would delete another number. */
+    uint64_t documents;
+};
+extern const struct codec rpc_archive_retention_codec;
+
+/* What a retention deletes at once. */
+struct rpc_archive_expiry {
+    uint64_t documents;
+    /* Their number and months, in words. */
+    struct slice what;
+    /* By the leader's clock. */
+    uint64_t now_ms;
+};
+extern const struct codec rpc_archive_expiry_codec;
+
+struct rpc_archive_forget {
+    /* As archive.status has answered. */
+    uint64_t lost;
+};
+extern const struct codec rpc_archive_forget_codec;
 
 #endif

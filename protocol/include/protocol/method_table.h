@@ -459,6 +459,18 @@
     ROW(RPC_ARCHIVE_DISABLE, archive_disable, "archive.disable",                                   \
         rpc_empty_codec, rpc_done_codec, ADMIN, LEADER, NO, NONE, NEVER,                           \
         "Stop using the archive. Its indices stay.")                                               \
+    ROW(RPC_ARCHIVE_VERIFY, archive_verify, "archive.verify",                                      \
+        rpc_archive_verify_codec, rpc_archive_verified_codec,                                      \
+        ADMIN, LEADER, NO, NONE, NEVER,                                                            \
+        "Compare the cluster's records with the archive, and send again what differs.")            \
+    ROW(RPC_ARCHIVE_RETENTION, archive_retention, "archive.retention",                             \
+        rpc_archive_retention_codec, rpc_archive_expiry_codec,                                     \
+        ADMIN, LEADER, NO, NONE, NEVER,                                                            \
+        "Set how long the archive keeps a month, and delete the older ones.")                      \
+    ROW(RPC_ARCHIVE_FORGET, archive_forget, "archive.forget",                                      \
+        rpc_archive_forget_codec, rpc_done_codec,                                                  \
+        ADMIN, LEADER, NO, NONE, NEVER,                                                            \
+        "Give up the documents that the archive has lost.")                                        \
     ROW(RPC_DIRECTORY_ENABLE, directory_enable, "directory.enable",                                \
         rpc_directory_enable_codec, rpc_done_codec, ADMIN, LEADER, NO, PARAMS, NEVER,              \
         "Try an LDAP directory, and let the members of its groups sign in to the web page.")       \

@@ -21,9 +21,53 @@ struct archive_view {
     /* Why the mark does not move, and since when; empty and 0 while it does. */
     struct slice error;
     uint64_t failing_since_ms;
+
+    /* The rest is of level 4. It outlives archive_disable and a change of place. */
+
+    /* Added to the lineage in the versions of documents, so that they are above those of an earlier cluster. */
+    uint64_t version_base;
+    /* The archive has messages from before this time that this cluster never had. */
+    uint64_t adopted_before_ms;
+    /* The ledger: of struct archive_month, the oldest first. */
+    struct codec_list months;
+    uint64_t ledger_version;
+    /* The ledger counts the records up to this sequence. 0 and false after archive_enable to another place. */
+    uint64_t counted_mark;
+    bool is_counted;
+    /* What was sent again, with no more than ARCHIVE_REPAIR_LIFE_MS between two repairs; and when last. */
+    struct archive_difference repaired;
+    uint64_t repaired_at_ms;
+    /* 0: for ever. */
+    uint64_t retention_days;
+    /* The months before these have expired; 0: none has. */
+    uint64_t mail_from_month;
+    uint64_t web_from_month;
 };
 
-/* STATUS_NOT_FOUND while no archive is enabled. */
+#define ARCHIVE_REPAIR_LIFE_MS UINT64_C(86400000)
+
+void archive_difference_add(struct archive_difference *sum, struct archive_difference more);
+
+/* Some documents of the ledger, and the first and the last month that has any of them. */
+struct archive_sum {
+    uint64_t count;
+    uint64_t first_month;
+    uint64_t last_month;
+};
+
+/* Those that the last census did not find. */
+struct archive_sum archive_sum_absent(const struct codec_list *months);
+
+/* Those that the command would let go; its `count` is not read. */
+struct archive_sum archive_sum_due(const struct codec_list *months,
+                                   const struct archive_expire *expire);
+
+#define ARCHIVE_SUM_TEXT_SIZE 96
+
+/* "12 documents of 2025-01 to 2025-03" */
+const char *archive_sum_format(struct archive_sum sum, char out[ARCHIVE_SUM_TEXT_SIZE]);
+
+/* STATUS_NOT_FOUND while no archive is enabled; `*out` then has what outlives archive_disable. */
 MUST_USE struct status store_archive(struct store *store, struct arena *arena,
                                      struct archive_view *out);
 

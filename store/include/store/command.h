@@ -996,9 +996,12 @@ struct archive_place {
 struct archive_enable {
     struct archive_place place;
     uint64_t key_epoch;
+    /* From level 4 on, if the place has documents of another cluster: see struct archive_view. */
+    uint64_t version_base;
+    uint64_t adopted_before_ms;
 };
 
-/* Forgets the place, the password and the mark. */
+/* Forgets the address, the password and the mark; below level 4 also prefix and instance. */
 struct archive_disable {
     uint64_t generation;
 };
@@ -1009,6 +1012,64 @@ struct archive_advance {
     uint64_t from;
     uint64_t to;
     struct slice error;
+};
+
+/* Mail and web requests of the years 2000 to 2099. */
+#define STORE_ARCHIVE_MONTHS_MAX 2400
+#define ARCHIVE_MONTH_LAST (2099 * 12 + 11)
+
+/* A line of the ledger: what one index is known to have held (server/archive/archive_ledger.h). */
+struct archive_month {
+    /* The year times 12, and 0 for January. */
+    uint64_t month;
+    bool is_web;
+    /* It had so many documents with a sequence up to this one. */
+    uint64_t count;
+    uint64_t sequence;
+    /* So many of those were absent at the last census. */
+    uint64_t absent_count;
+    /* The index is to be deleted. */
+    bool is_expired;
+};
+
+/* Messages of the cluster that the archive lacked, or had in an older state; and their period. */
+struct archive_difference {
+    uint64_t count;
+    uint64_t oldest_ms;
+    uint64_t newest_ms;
+};
+
+/* Replace the ledger. REFUSAL_MARK_MOVED if it has changed since `ledger_version`. */
+struct archive_count {
+    uint64_t generation;
+    uint64_t ledger_version;
+    /* Of struct archive_month. */
+    struct codec_list months;
+    /* The archive's mark when the census began. */
+    uint64_t mark;
+};
+
+/* Account for messages that were sent again, and are in the archive now. */
+struct archive_repair {
+    uint64_t generation;
+    struct archive_difference difference;
+};
+
+/* Months are kept for so many days after their end; 0: for ever. It deletes nothing. */
+struct archive_retain {
+    uint64_t days;
+};
+
+/* Let the indices before these months be deleted. REFUSAL_MARK_MOVED unless the ledger has `count` documents there. */
+struct archive_expire {
+    uint64_t mail_before_month;
+    uint64_t web_before_month;
+    uint64_t count;
+};
+
+/* Give up the absent documents. REFUSAL_MARK_MOVED unless they are `count`. */
+struct archive_forget {
+    uint64_t count;
 };
 
 /* ---- The directory ---- */

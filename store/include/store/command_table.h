@@ -129,9 +129,14 @@
     /* 115 to 119: compression. */                                                                 \
     ROW(COMMAND_RECORDS_COMPRESS,         115, records_compress,        3, NONE,   -)              \
     /* 120 to 129: the archive. */                                                                 \
-    ROW(COMMAND_ARCHIVE_ENABLE,           120, archive_enable,          3, TEXT,   place.urls)     \
+    ROW(COMMAND_ARCHIVE_ENABLE,           120, archive_enable,          3, OWN,    -)              \
     ROW(COMMAND_ARCHIVE_DISABLE,          121, archive_disable,         3, ALONE,  -)              \
     ROW(COMMAND_ARCHIVE_ADVANCE,          122, archive_advance,         3, NONE,   -)              \
+    ROW(COMMAND_ARCHIVE_COUNT,            123, archive_count,           4, NONE,   -)              \
+    ROW(COMMAND_ARCHIVE_REPAIR,           124, archive_repair,          4, OWN,    -)              \
+    ROW(COMMAND_ARCHIVE_RETAIN,           125, archive_retain,          4, NUMBER, days)           \
+    ROW(COMMAND_ARCHIVE_EXPIRE,           126, archive_expire,          4, OWN,    -)              \
+    ROW(COMMAND_ARCHIVE_FORGET,           127, archive_forget,          4, OWN,    -)              \
     /* 130 to 139: deleting. */                                                                    \
     ROW(COMMAND_RECORDS_DELETE,           130, records_delete,          4, NONE,   -)              \
     ROW(COMMAND_DELETION_CONFIRM,         131, deletion_confirm,        4, OWN,    -)              \

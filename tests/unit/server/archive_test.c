@@ -79,7 +79,7 @@ static void test_bulk_answers(void **state)
     const struct record_view record = revision_of(&arena, 1, "");
     (void)state;
     for (int i = 0; i < 3; i++) {
-        archive_bulk_delete(&bulk, (struct archive_action){i == 0 ? 11 : 15, 9}, &record, MARCH_MS);
+        archive_bulk_vacate(&bulk, (struct archive_action){i == 0 ? 11 : 15, 9}, &record);
     }
     const char *line = "{\"delete\":{\"_index\":\"muster-mail-2025.03\",\"_id\":\"1740787200000/"
                        "S\\\"1/7\",\"version\":9,\"version_type\":\"external\"}}\n";

@@ -542,6 +542,12 @@ static void live_outside(struct life *life)
                              .sealed_password = seal(life, "archive_password", 0)},
                             life->epoch});
     STEP(life, ARCHIVE_ADVANCE, .archive_advance = {1, 0, 2, slice_of("429")});
+    struct archive_month month = {.month = 24300, .count = 2, .sequence = 2, .absent_count = 1};
+    STEP(life, ARCHIVE_COUNT, .archive_count = {1, 0, {&month, 1}, 2});
+    STEP(life, ARCHIVE_REPAIR, .archive_repair = {1, {1, 5, 5}});
+    STEP(life, ARCHIVE_FORGET, .archive_forget = {1});
+    STEP(life, ARCHIVE_RETAIN, .archive_retain = {90});
+    STEP(life, ARCHIVE_EXPIRE, .archive_expire = {24301, 0, 1});
     STEP(life, ARCHIVE_DISABLE, .archive_disable = {1});
     STEP(life, ENTRY_PUT,
          .entry_put = {{.name = slice_of("esa1"),

@@ -1,0 +1,307 @@
+/*
+ * The rounds of the checker.
+ *
+ *     idle ──a census or a walk is due──► on the thread ──► proposing ──applied──► idle
+ *       └──a repair is to be accounted for, or a month expires──┘
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "archive_checker.h"
+
+#include "base/clock.h"
+#include "base/log.h"
+#include "node/daemon.h"
+
+#define CENSUS_EVERY_MS 60000U
+#define CENSUS_MS_MAX 60000U
+#define RETRY_MS 2000U
+#define WALK_COUNT 1000U
+
+/* The audit log gets a line for each repair, so a walk reports only its end and so many messages. */
+#define REPORT_COUNT 100000U
+
+/* ---- On the worker thread ---- */
+
+static struct status take_census(struct archive_check *round)
+{
+    const struct status status = archive_ledger_purge(round->proof.link, &round->view.months);
+    if (failed(status)) {
+        return status;
+    }
+    return archive_ledger_count(round->proof.link, &round->view.months, &round->arena,
+                                &round->months);
+}
+
+static struct status walk_page(struct archive_check *round)
+{
+    struct archive_walk *walk = &round->walk;
+    struct codec_list records = {0};
+    const struct status status = store_find(round->proof.store, &round->arena, &walk->query,
+                                            WALK_COUNT, &records, &walk->query.before_sequence);
+    if (failed(status)) {
+        return status;
+    }
+    walk->record_count += records.count;
+    if (walk->query.before_sequence == 0) {
+        walk->state = WALK_COUNTING;
+    }
+    round->proof.sends_vacated = walk->refills;
+    return archive_proof_records(&round->proof, &records);
+}
+
+static void on_work(uv_work_t *work)
+{
+    struct archive_check *round = &((struct archive_checker *)work->data)->round;
+    round->status = archive_link_reach(round->proof.link, clock_monotonic_ms() + CENSUS_MS_MAX);
+    if (!failed(round->status)) {
+        round->status = round->is_census ? take_census(round) : walk_page(round);
+    }
+}
+
+/* ---- Ending a round ---- */
+
+static void on_applied(void *argument, struct status status, struct apply_outcome outcome)
+{
+    struct archive_checker *checker = argument;
+    checker->is_busy = false;
+    if (failed(status) || outcome.refusal != REFUSAL_NONE) {
+        checker->census_at_ms = 0;
+        checker->retry_at_ms = clock_monotonic_ms() + RETRY_MS;
+    }
+}
+
+static void propose(struct archive_checker *checker, const struct command *command)
+{
+    checker->is_busy = !failed(daemon_propose(checker->daemon, command, on_applied, checker));
+}
+
+static void note_outcome(struct archive_checker *checker, struct archive_trouble *trouble,
+                         const struct archive_proof *proof, struct status status)
+{
+    const uint64_t since_ms = failed(trouble->status) ? trouble->since_ms : clock_monotonic_ms();
+    if (failed(status) && !failed(trouble->status)) {
+        log_event(LOG_LEVEL_WARNING, "the archive is not checked, will be tried again",
+                  log_text("error", status.message));
+    }
+    archive_difference_add(&checker->repaired, proof->repaired);
+    *trouble = (struct archive_trouble){status, proof->unrepaired, since_ms};
+}
+
+/* A walk that was under way is not restarted: it may be the one that an administrator waits for. */
+static void plan_walk(struct archive_checker *checker, struct archive_sum absent)
+{
+    struct archive_walk *walk = &checker->walk;
+    if (walk->state == WALK_PROVING) {
+        return;
+    }
+    if (absent.count <= checker->lost_count || (walk->state == WALK_COUNTING && walk->refills)) {
+        checker->lost_count = absent.count;
+        walk->state = WALK_NONE;
+        return;
+    }
+    walk->state = WALK_PROVING;
+    walk->refills = true;
+    walk->query =
+        (struct record_query){.since_ms = archive_month_start_ms(absent.first_month),
+                              .until_ms = archive_month_start_ms(absent.last_month + 1) - 1};
+}
+
+static bool is_same_line(const struct archive_month *one, const struct archive_month *other)
+{
+    return one->month == other->month && one->is_web == other->is_web &&
+           one->count == other->count && one->sequence == other->sequence &&
+           one->absent_count == other->absent_count;
+}
+
+static void end_census(struct archive_checker *checker)
+{
+    const struct archive_check *round = &checker->round;
+    const struct archive_view *view = &round->view;
+    const struct archive_month *old = view->months.items;
+    const struct archive_month *new = round->months.items;
+    bool is_same = view->is_counted && view->counted_mark == view->mark &&
+                   view->months.count == round->months.count;
+    for (size_t i = 0; i < round->months.count && is_same; i++) {
+        is_same = is_same_line(&old[i], &new[i]);
+    }
+    checker->has_counted = true;
+    plan_walk(checker, archive_sum_absent(&round->months));
+    if (!is_same) {
+        propose(checker,
+                &(struct command){.type = COMMAND_ARCHIVE_COUNT,
+                                  .body.archive_count = {view->generation, view->ledger_version,
+                                                         round->months, view->mark}});
+    }
+}
+
+static void end_round(struct archive_checker *checker)
+{
+    const struct archive_check *round = &checker->round;
+    note_outcome(checker, &checker->own_trouble, &round->proof, round->status);
+    if (!failed(round->status) && !round->is_census) {
+        checker->walk = round->walk;
+    }
+    archive_difference_add(&checker->walk.repaired, round->proof.repaired);
+    if (failed(round->status)) {
+        checker->retry_at_ms = clock_monotonic_ms() + RETRY_MS;
+    }
+    if (round->is_census && failed(round->status)) {
+        checker->census_at_ms = 0;
+    } else if (round->is_census) {
+        end_census(checker);
+    }
+}
+
+static void release_round(struct archive_check *round)
+{
+    archive_link_destroy(round->proof.link);
+    arena_release(&round->arena);
+    *round = (struct archive_check){0};
+}
+
+static void on_worked(uv_work_t *work, int code)
+{
+    struct archive_checker *checker = work->data;
+    struct daemon *daemon = checker->daemon;
+    (void)code; /* The work is never cancelled. */
+    checker->is_busy = false;
+    if (daemon->phase == DAEMON_RUNNING && checker->round.status.code == STATUS_CORRUPT) {
+        daemon_fail(daemon, checker->round.status);
+    } else if (daemon->phase == DAEMON_RUNNING && daemon_leads(daemon)) {
+        end_round(checker);
+    }
+    release_round(&checker->round);
+}
+
+/* ---- Beginning a round ---- */
+
+static struct status begin_round(struct archive_checker *checker, bool is_census)
+{
+    struct archive_check *round = &checker->round;
+    *round = (struct archive_check){.is_census = is_census, .walk = checker->walk};
+    struct status status = archive_proof_init(&round->proof, checker->daemon);
+    if (!failed(status)) {
+        status = store_archive(checker->daemon->store, &round->arena, &round->view);
+    }
+    if (failed(status)) {
+        return status;
+    }
+    if (is_census) {
+        checker->census_at_ms = clock_monotonic_ms() + CENSUS_EVERY_MS;
+    }
+    checker->work.data = checker;
+    const int rv = uv_queue_work(checker->daemon->loop, &checker->work, on_work, on_worked);
+    checker->is_busy = rv == 0;
+    return rv == 0 ? OK : fail(STATUS_IO, "check the archive: %s", uv_strerror(rv));
+}
+
+struct archive_expiry archive_checker_expiry(const struct archive_checker *checker,
+                                             struct store *store, const struct archive_view *view)
+{
+    struct archive_expiry expiry =
+        archive_expiry_plan(store, view, view->retention_days, clock_now_ms());
+    /* A clock that is set forward again and again would take one month each time. */
+    if (expiry.sum.count > 0 && checker->expired_month != 0 &&
+        expiry.sum.last_month != checker->expired_month &&
+        clock_monotonic_ms() < checker->expired_at_ms + ARCHIVE_OVERDUE_MS / 2) {
+        expiry.waits = true;
+    }
+    return expiry;
+}
+
+/* False if the state has nothing to be told. */
+static bool find_news(struct archive_checker *checker, const struct archive_view *view,
+                      struct command *out)
+{
+    const bool is_walking =
+        checker->walk.state == WALK_PROVING && !failed(checker->own_trouble.status);
+    if (checker->repaired.count >= (is_walking ? REPORT_COUNT : 1)) {
+        *out = (struct command){.type = COMMAND_ARCHIVE_REPAIR,
+                                .body.archive_repair = {view->generation, checker->repaired}};
+        checker->repaired = (struct archive_difference){0};
+        return true;
+    }
+    if (!checker->has_counted) {
+        return false;
+    }
+    checker->has_counted = false;
+    const struct archive_expiry expiry =
+        archive_checker_expiry(checker, checker->daemon->store, view);
+    if (expiry.sum.count == 0 || expiry.waits) {
+        return false;
+    }
+    *out = (struct command){.type = COMMAND_ARCHIVE_EXPIRE, .body.archive_expire = expiry.command};
+    checker->expired_month = expiry.sum.last_month;
+    checker->expired_at_ms = clock_monotonic_ms();
+    checker->census_at_ms = 0;
+    return true;
+}
+
+static void act(struct archive_checker *checker, const struct archive_view *view)
+{
+    struct command command;
+    if (find_news(checker, view, &command)) {
+        propose(checker, &command);
+        return;
+    }
+    if (checker->is_verify_due) {
+        checker->is_verify_due = false;
+        checker->lost_count = 0;
+        checker->walk = (struct archive_walk){.state = WALK_PROVING};
+    }
+    const bool is_census =
+        checker->walk.state == WALK_COUNTING || clock_monotonic_ms() >= checker->census_at_ms;
+    if (!is_census && checker->walk.state == WALK_NONE) {
+        return;
+    }
+    const struct status status = begin_round(checker, is_census);
+    if (failed(status)) {
+        checker->round.status = status;
+        end_round(checker);
+        release_round(&checker->round);
+    }
+}
+
+void archive_checker_step(struct archive_checker *checker, struct daemon *daemon)
+{
+    struct arena arena = {0};
+    struct archive_view view = {0};
+    if (checker->is_busy) {
+        return;
+    }
+    const bool is_due = daemon_leads(daemon) && store_takes(daemon->store, COMMAND_ARCHIVE_COUNT) &&
+                        !failed(store_archive(daemon->store, &arena, &view));
+    if (!is_due || view.generation != checker->generation) {
+        *checker = (struct archive_checker){.daemon = daemon,
+                                            .generation = is_due ? view.generation : 0,
+                                            .expired_month = checker->expired_month,
+                                            .expired_at_ms = checker->expired_at_ms};
+    }
+    if (is_due && clock_monotonic_ms() >= checker->retry_at_ms) {
+        act(checker, &view);
+    }
+    arena_release(&arena);
+}
+
+void archive_checker_wake(struct archive_checker *checker)
+{
+    checker->census_at_ms = 0;
+}
+
+void archive_checker_verify(struct archive_checker *checker)
+{
+    checker->is_verify_due = true;
+    checker->is_verify_known = true;
+    checker->own_trouble = (struct archive_trouble){0};
+    checker->retry_at_ms = 0;
+}
+
+void archive_checker_note(struct archive_checker *checker, const struct archive_proof *proof,
+                          struct status status)
+{
+    note_outcome(checker, &checker->deleter_trouble, proof, status);
+    /* Where some documents are gone, others may be. */
+    if (proof->repaired.count > 0) {
+        archive_checker_wake(checker);
+    }
+}

@@ -1,0 +1,200 @@
+/*
+ * Counting the documents of each index, and comparing them with the ledger.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "archive_ledger.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "https/json_read.h"
+
+/* Lines in one query. OpenSearch takes 1,024 clauses. */
+#define RECOUNT_MAX 200U
+
+static int compare_months(const void *left, const void *right)
+{
+    const struct archive_month *one = left;
+    const struct archive_month *other = right;
+    if (one->month != other->month) {
+        return one->month < other->month ? -1 : 1;
+    }
+    return one->is_web - other->is_web;
+}
+
+static struct archive_month *find_month(const struct codec_list *list,
+                                        const struct archive_month *wanted)
+{
+    struct archive_month *months = list->items;
+    for (size_t i = 0; i < list->count; i++) {
+        if (compare_months(&months[i], wanted) == 0) {
+            return &months[i];
+        }
+    }
+    return NULL;
+}
+
+static void add_bucket(const char *prefix, const json_t *bucket, struct codec_list *list)
+{
+    struct archive_month named = {0};
+    const uint64_t count = json_number(bucket, "doc_count", 0);
+    const double last =
+        json_number_value(json_object_get(json_object_get(bucket, "last"), "value"));
+    if (!archive_month_parse(prefix, json_text(bucket, "key"), &named) || count == 0 ||
+        count > UINT32_MAX || last < 1 || last > (double)(UINT64_C(1) << ARCHIVE_SEQUENCE_BITS)) {
+        return;
+    }
+    struct archive_month *month = find_month(list, &named);
+    if (month == NULL) {
+        month = (struct archive_month *)list->items + list->count++;
+        *month = named;
+    }
+    month->count += count;
+    if ((uint64_t)last > month->sequence) {
+        month->sequence = (uint64_t)last;
+    }
+}
+
+struct status archive_ledger_read(const char *prefix, const json_t *answer, struct arena *arena,
+                                  struct codec_list *out)
+{
+    const json_t *indices = json_object_get(json_object_get(answer, "aggregations"), "indices");
+    const json_t *buckets = json_object_get(indices, "buckets");
+    const size_t count = json_array_size(buckets);
+    *out = (struct codec_list){0};
+    /* Without an index, an answer has no aggregations. */
+    if (count > STORE_ARCHIVE_MONTHS_MAX ||
+        (!json_is_array(buckets) &&
+         json_number(json_object_get(answer, "_shards"), "total", 1) != 0)) {
+        return fail(STATUS_IO, "the answer is not one of OpenSearch");
+    }
+    out->items = arena_alloc(arena, count, sizeof(struct archive_month));
+    if (out->items == NULL) {
+        return fail(STATUS_NO_MEMORY, "count the archive");
+    }
+    for (size_t i = 0; i < count; i++) {
+        add_bucket(prefix, json_array_get(buckets, i), out);
+    }
+    qsort(out->items, out->count, sizeof(struct archive_month), compare_months);
+    return OK;
+}
+
+static struct status count_indices(struct archive_link *link, json_t *query, struct arena *arena,
+                                   struct codec_list *out)
+{
+    json_t *answer = NULL;
+    json_t *body =
+        json_pack("{s:i,s:o,s:{s:{s:{s:s,s:i},s:{s:{s:{s:s}}}}}}", "size", 0, "query", query,
+                  "aggs", "indices", "terms", "field", "_index", "size", STORE_ARCHIVE_MONTHS_MAX,
+                  "aggs", "last", "max", "field", "muster.sequence");
+    struct status status = archive_query_send(link, body, &answer);
+    if (!failed(status)) {
+        status = archive_ledger_read(archive_link_prefix(link), answer, arena, out);
+    }
+    json_decref(answer);
+    return status;
+}
+
+static json_t *up_to(json_int_t sequence)
+{
+    return json_pack("{s:{s:{s:I}}}", "range", "muster.sequence", "lte", sequence);
+}
+
+/* The documents that a line of the ledger counts. */
+static json_t *query_of(const char *prefix, const struct archive_month *line)
+{
+    char index[ARCHIVE_INDEX_SIZE];
+    return archive_query_all(json_pack("[{s:{s:s}},o]", "prefix", "_index",
+                                       archive_month_index(prefix, line, index),
+                                       up_to((json_int_t)line->sequence)));
+}
+
+static bool has_grown(const struct archive_month *line, const struct archive_month *found)
+{
+    return found != NULL && found->sequence > line->sequence;
+}
+
+/* For each line of `part`, put what the census makes of it at the end of `out`. */
+static struct status check_lines(struct archive_link *link, struct codec_list part,
+                                 const struct codec_list *present, struct arena *arena,
+                                 struct codec_list *out)
+{
+    const struct archive_month *lines = part.items;
+    struct codec_list recounted = {0};
+    struct status status = OK;
+    json_t *clauses = json_array();
+    for (size_t i = 0; i < part.count; i++) {
+        if (has_grown(&lines[i], find_month(present, &lines[i]))) {
+            clauses = archive_query_add(clauses, query_of(archive_link_prefix(link), &lines[i]));
+        }
+    }
+    if (clauses == NULL || json_array_size(clauses) > 0) {
+        status = count_indices(link, archive_query_any(json_incref(clauses)), arena, &recounted);
+    }
+    json_decref(clauses);
+    for (size_t i = 0; i < part.count && !failed(status); i++) {
+        const struct archive_month *now = find_month(present, &lines[i]);
+        const struct archive_month *old =
+            has_grown(&lines[i], now) ? find_month(&recounted, &lines[i]) : now;
+        const uint64_t old_count = old == NULL ? 0 : old->count;
+        struct archive_month line = lines[i];
+        if (!line.is_expired && old_count < line.count) {
+            line.absent_count = line.count - old_count;
+        } else if (now == NULL) {
+            continue;
+        } else if (!line.is_expired) {
+            line = *now;
+        }
+        ((struct archive_month *)out->items)[out->count++] = line;
+    }
+    return status;
+}
+
+struct status archive_ledger_count(struct archive_link *link, const struct codec_list *ledger,
+                                   struct arena *arena, struct codec_list *out)
+{
+    struct codec_list present = {0};
+    /* This request never varies, so OpenSearch has it cached for the indices that have not changed. */
+    struct status status = count_indices(link, up_to(INT64_MAX), arena, &present);
+    struct archive_month *months =
+        arena_alloc(arena, ledger->count + present.count, sizeof *months);
+    *out = (struct codec_list){.items = months};
+    if (months == NULL) {
+        return fail(STATUS_NO_MEMORY, "count the archive");
+    }
+    for (size_t i = 0; i < ledger->count && !failed(status); i += RECOUNT_MAX) {
+        const struct codec_list part = {.items = (struct archive_month *)ledger->items + i,
+                                        .count = ledger->count - i < RECOUNT_MAX ? ledger->count - i
+                                                                                 : RECOUNT_MAX};
+        status = check_lines(link, part, &present, arena, out);
+    }
+    const struct archive_month *found = present.items;
+    for (size_t i = 0; i < present.count; i++) {
+        if (find_month(ledger, &found[i]) == NULL) {
+            months[out->count++] = found[i];
+        }
+    }
+    qsort(months, out->count, sizeof *months, compare_months);
+    return status;
+}
+
+struct status archive_ledger_purge(struct archive_link *link, const struct codec_list *ledger)
+{
+    const struct archive_month *lines = ledger->items;
+    for (size_t i = 0; i < ledger->count; i++) {
+        char path[ARCHIVE_INDEX_SIZE + 1] = "/";
+        json_t *answer = NULL;
+        if (!lines[i].is_expired) {
+            continue;
+        }
+        (void)archive_month_index(archive_link_prefix(link), &lines[i], path + 1);
+        const struct status status = archive_link_call(
+            link, &(struct archive_request){.method = "DELETE", .path = path}, &answer);
+        json_decref(answer);
+        if (failed(status) && status.code != STATUS_NOT_FOUND) {
+            return wrap(status, "delete %s", path + 1);
+        }
+    }
+    return OK;
+}

@@ -1,0 +1,34 @@
+/*
+ * The ledger: how muster notices that the archive has lost what the cluster no longer has.
+ *
+ * For each index the state notes that it had N documents with a sequence up to S. muster removes no
+ * document from an index, and never raises a document's sequence, so that stays true. A *census*
+ * counts them again. If fewer are found, the line stays as it is, and the rest is *absent*; otherwise
+ * the line moves on to the present count and the highest sequence.
+ *
+ * New messages have higher sequences, so they do not hide a loss. Documents that are sent again or
+ * restored from a snapshot have their old ones, so they end it.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_ARCHIVE_LEDGER_H
+#define SERVER_ARCHIVE_LEDGER_H
+
+#include "archive_month.h"
+#include "archive_query.h"
+
+/* Take a census. `ledger` and `*out`, which lies in `arena`, are lists of struct archive_month,
+ * the oldest first. Fails as archive_query_send() does. */
+MUST_USE struct status archive_ledger_count(struct archive_link *link,
+                                            const struct codec_list *ledger, struct arena *arena,
+                                            struct codec_list *out);
+
+/* The indices in the answer to a census, as such a list. STATUS_IO. */
+MUST_USE struct status archive_ledger_read(const char *prefix, const json_t *answer,
+                                           struct arena *arena, struct codec_list *out);
+
+/* Delete the indices of the expired months. */
+MUST_USE struct status archive_ledger_purge(struct archive_link *link,
+                                            const struct codec_list *ledger);
+
+#endif

@@ -1,0 +1,45 @@
+/*
+ * The recall: on the leader, brings archived mail back when one of its files turns out to be malware.
+ *
+ * It takes the files whose verdicts were loaded (merge/file_verdicts.h), and searches the archive, on a
+ * worker thread, for mail before the cut that has one of them and is not known as malware. Each such
+ * message is submitted whole, with the verdict. From there it is like any other: the sweep names its
+ * recipients, the archiver updates its document, the cloud gets it, and the deleter takes it again.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_ARCHIVE_RECALL_H
+#define SERVER_ARCHIVE_RECALL_H
+
+#include <uv.h>
+
+#include "archive_query.h"
+#include "merge/file_verdicts.h"
+
+struct daemon;
+
+/* Zero-initialised is ready. */
+struct archive_recall {
+    struct daemon *daemon;
+    bool is_busy;
+    uv_work_t work;
+
+    /* The files that are being searched for, and how far. */
+    struct file_question question;
+    struct record_position position;
+    struct archive_link *link;
+    uint64_t cut_ms;
+    /* The last page of the search: a list of struct archive_hit. */
+    struct arena arena;
+    struct codec_list hits;
+    struct status page_status;
+    /* Of the last search that has ended. */
+    struct status status;
+    /* Monotonic. */
+    uint64_t retry_at_ms;
+};
+
+/* With every tick, on every node. */
+void archive_recall_step(struct archive_recall *recall, struct daemon *daemon);
+
+#endif

@@ -1,0 +1,237 @@
+"""The archive is checked, not trusted: lost documents, another cluster's archive, late verdicts and expiry.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import base64
+import json
+import pathlib
+import sys
+import threading
+import time
+from typing import Any
+
+from archived import Archive, count_stored
+from front import PASSWORD, USER
+from opensearch import ask
+from reading import DAY, ask_whole, mids, search
+from writing import DIGEST, head, message, submit, tail
+from muster_cluster import STEADY, Cluster, World
+from muster_wait import check, wait_for
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "site"))
+from installation import Clock  # noqa: E402
+
+JANUARY, FEBRUARY, MARCH, APRIL = 1735689600000, 1738368000000, 1740787200000, 1743465600000  # Of 2025.
+NOW = MARCH + 25 * DAY
+
+
+def start(world: World, ports: list[int]) -> tuple[Cluster, Archive]:
+    cluster = Cluster(world, 1, log_level="info", **STEADY)
+    cluster.form()
+    return cluster, Archive(cluster, ports[:1])
+
+
+def problems(cluster: Cluster) -> dict[str, str]:
+    return {one.get("topic", ""): one["what"] for one in cluster.call("cluster.status").get("problems", [])}
+
+
+def wait_problem(cluster: Cluster, topic: str, words: str) -> None:
+    wait_for(f"{topic} says {words!r}", lambda: words in problems(cluster).get(topic, ""), 120, poll_s=0.1)
+
+
+def keep(cluster: Cluster, days: int) -> None:
+    cluster.leader().muster("retention", "set", "mail", str(days), "--yes")
+
+
+def wait_stored(cluster: Cluster, count: int) -> None:
+    wait_for(f"the cluster has {count} records", lambda: count_stored(cluster) == count, 120, poll_s=0.1)
+
+
+def flow(cluster: Cluster) -> tuple[list[int], dict[str, Any]]:
+    answer = cluster.call("report.flow", {"from_ms": MARCH, "until_ms": NOW, "step": "day"})
+    return [step.get("clean", 0) for step in answer["steps"]], answer["freshness"].get("missing", {})
+
+
+def check_lost_index(cluster: Cluster, archive: Archive) -> None:
+    """One message on each of 25 days of March, and ten in each month before. The cluster keeps a week."""
+    node, index = cluster.leader(), f"/{archive.prefix}-mail-2025.03"
+    archive.enable(node)
+    submit(cluster, [message(100 + day, MARCH + day * DAY + DAY // 2) for day in range(25)] +
+           [message(mid, (JANUARY if mid <= 10 else FEBRUARY) + mid) for mid in range(1, 21)])
+    keep(cluster, 7)
+    wait_stored(cluster, 7)
+    check(flow(cluster) == ([1] * 25, {}), f"{flow(cluster)}")
+    copy = ask(archive.port, "GET", f"{index}/_search?size=100&version=true")["hits"]["hits"]
+    ask(archive.port, "DELETE", index)
+
+    days, missing = flow(cluster)
+    check(days == [0] * 18 + [1] * 7 and "lost" in missing["reason"] and missing["since_ms"] == MARCH, f"{days} {missing}")
+    top = cluster.call("report.top", {"from_ms": MARCH, "until_ms": NOW, "kind": "sender"})
+    check([row["messages"] for row in top["values"]] == [7] and "missing" in top["freshness"], f"{top}")
+    check(len(search(cluster, until_ms=MARCH - 1)) == 20, "other months lack nothing")
+    check("lost" in node.muster("records", "show", "100", expect=4), "a lost message is not denied")
+    check("lost" in node.muster("archive", "status", expect=4), "the status tells")
+    wait_problem(cluster, "archive_lost", "18 documents of 2025-03; the cluster does not have them")
+    wait_problem(cluster, "archive_repaired", "7 messages of 2025-03-19 to 2025-03-25")
+
+    submit(cluster, [message(mid, NOW - 1000) for mid in range(200, 230)])
+    archive.wait_complete()
+    check("lost 18 documents" in node.muster("archive", "verify", expect=4), "new mail hides no loss")
+    for hit in copy[:9]:
+        ask(archive.port, "PUT", f"{index}/_doc/{hit['_id'].replace('/', '%2F')}?refresh=true"
+            f"&version_type=external_gte&version={hit['_version']}", hit["_source"])
+    check("lost 9 documents" in node.muster("archive", "verify", expect=4), "what is restored is not lost")
+    check("lost 9 documents of 2025-03" in node.muster("archive", "forget", expect=2), "it asks")
+    node.muster("archive", "forget", "--yes")
+    check("sent again: 0" in node.muster("archive", "verify") and "archive_lost" not in problems(cluster), "it is over")
+
+
+def check_proof(cluster: Cluster, archive: Archive) -> None:
+    """A document goes back to an older state, which no count shows."""
+    index, front, go = f"/{archive.prefix}-mail-2025.03", archive.front, threading.Event()
+    submit(cluster, [head(300, NOW - 6 * DAY)])
+    archive.wait_complete()
+    (old,) = archive.search({"term": {"email.local_id": "300"}})
+    submit(cluster, [tail(300, NOW - 6 * DAY + 1000), message(301, NOW - 1000), message(302, NOW - 1000)])
+    archive.wait_complete()
+    cluster.leader().muster("archive", "verify")
+    version = ask(archive.port, "GET", f"{index}/_doc/{old['_id'].replace('/', '%2F')}")["_version"]
+    ask(archive.port, "PUT", f"{index}/_doc/{old['_id'].replace('/', '%2F')}?refresh=true"
+        f"&version_type=external&version={version + 1}", old["_source"])
+    ask(archive.port, "PUT", f"{index}/_settings", {"index.blocks.write": True})
+    before, asked = count_stored(cluster), []
+
+    front.fault = lambda request: (asked.append(request), go.wait())[1] and None
+    keep(cluster, 5)
+    wait_for("the archive is asked", lambda: asked)
+    check(cluster.call("retention.status").get("plans"), "an archive that hangs hides no plan")
+    front.fault = front.forward
+    go.set()
+    wait_problem(cluster, "archive_differs", "1 message of 2025-03-20")
+    check(count_stored(cluster) == before, "nothing is deleted that the archive lacks")
+    ask(archive.port, "PUT", f"{index}/_settings", {"index.blocks.write": None})
+    wait_stored(cluster, before - 4)
+    check([row["record"]["disposition"] for row in search(cluster, key="mid", value="300")] == ["delivered"], "repaired")
+    wait_problem(cluster, "archive_repaired", "8 messages")
+
+
+def check_fed_again(cluster: Cluster, archive: Archive) -> None:
+    """Neither a log that is read again nor a start that moves to another month looks like a loss."""
+    submit(cluster, [tail(400, MARCH + 1000)])
+    archive.wait_complete()
+    cluster.leader().muster("archive", "verify")
+    submit(cluster, [head(400, MARCH - 1000), message(1, JANUARY + 1)])
+    archive.wait_complete()
+    check("sent again: 0" in cluster.leader().muster("archive", "verify"), "nothing differs")
+    keep(cluster, 4)
+    wait_for("they are deleted", lambda: count_stored(cluster, until_ms=NOW - 4 * DAY) == 0, 120, poll_s=0.1)
+
+
+def check_closed_index(cluster: Cluster, archive: Archive) -> None:
+    ask(archive.port, "POST", f"/{archive.prefix}-mail-2025.02/_close")
+    check("index_closed" in cluster.leader().muster("archive", "status", expect=4), "a closed index is no answer")
+    ask(archive.port, "POST", f"/{archive.prefix}-mail-2025.02/_open?wait_for_active_shards=1")
+
+
+def check_expiry(cluster: Cluster, archive: Archive, clock: Clock) -> None:
+    node = cluster.leader()
+
+    def months() -> list[str]:
+        return sorted(name[-2:] for name in ask(archive.port, "GET", f"/{archive.prefix}-*/_alias"))
+    check("deletes 10 documents of 2025-01 " in node.muster("archive", "retention", "40", expect=2), "it asks")
+    check(months() == ["01", "02", "03"], "nothing is deleted unasked")
+    node.muster("archive", "retention", "40", "--yes")
+    wait_for("January is gone", lambda: months() == ["02", "03"])
+    freshness = ask_whole(cluster, "report.count", {"since_ms": JANUARY})["freshness"]
+    check(freshness["deleted"] == {"mail_before_ms": FEBRUARY}, f"{freshness}")
+    check("deleted from the archive 10 documents of 2025-01" in node.muster("audit", "list"), "the audit log tells")
+
+    cluster.call("retention.set", {"kind": "mail", "forever": True})
+    clock.set((NOW + 730 * DAY) // 1000)
+    wait_problem(cluster, "archive_expiry", "11 documents of 2025-02")
+    node.muster("archive", "verify")
+    check(months() == ["02", "03"], "a wrong clock deletes nothing")
+    clock.set((APRIL + 15 * DAY) // 1000)
+    wait_for("February goes by itself", lambda: node.muster("archive", "verify") and months() == ["03"])
+
+
+def test_losing(ports: list[int]) -> None:
+    with World("archive") as world:
+        clock = Clock(world, NOW // 1000)
+        cluster, archive = start(world, ports)
+        for step in (check_lost_index, check_proof, check_fed_again, check_closed_index):
+            step(cluster, archive)
+        check_expiry(cluster, archive, clock)
+
+
+def check_prefix(cluster: Cluster, archive: Archive) -> None:
+    node = cluster.leader()
+    archive.enable(node, prefix="")
+    check(archive.status()["prefix"] == archive.prefix, "enabling again keeps the prefix")
+    check("moves from" in archive.enable(node, 2, prefix=f"{archive.prefix}x"), "a change is asked about")
+    check(archive.status()["prefix"] == archive.prefix, "and not made")
+    check(f"with the prefix {archive.prefix}" in node.muster("audit", "list"), "the audit log names it")
+
+
+def check_hostile_answers(cluster: Cluster, archive: Archive) -> None:
+    token = base64.b64encode(f"{USER}:{PASSWORD}".encode()).decode()
+    quoting = json.dumps({"error": {"type": "bad_header", "reason": f"Authorization: Basic {token}"}}).encode()
+    for answer, words in (((400, quoting), "400 bad_header"), ((200, b"[" + b"{}," * 2000000 + b"{}]"), "too many values")):
+        archive.front.fault = lambda _, given=answer: given
+        said = cluster.leader().muster("archive", "status", expect=4)
+        check(words in said and token[:20] not in said, said)
+    archive.front.fault = archive.front.forward
+
+
+def check_late_verdict(cluster: Cluster, archive: Archive, now: int) -> None:
+    file = {"attachments": [{"name": "a.doc", "sha256": DIGEST}], "observables": [{"type": "sha256", "value": DIGEST}]}
+    submit(cluster, [message(500 + days, now - days * DAY, recipients=[f"p{days}@example.com"], **file)
+                     for days in (1, 12, 16)])
+    keep(cluster, 7)
+    wait_stored(cluster, 1)
+    archive.front.fault = lambda _: None
+    submit(cluster, [{"serial": "S1", "mid": 0, "revision": now, "start_ms": now, "last_ms": now, "complete": True,
+                      "disposition": "finished", "verdicts": ["file:malicious W32.Late"], **file}])
+    wait_problem(cluster, "archive_verdicts", "has not been searched")
+    archive.front.fault = archive.front.forward
+    wait_problem(cluster, f"malware:{DIGEST}", "(3 messages)")
+    check(all(f"p{days}@" in problems(cluster)[f"malware:{DIGEST}"] for days in (1, 12, 16)), "all recipients are named")
+    archive.wait_complete()
+    (hit,) = archive.search({"term": {"email.local_id": "516"}})
+    event = hit["_source"]["event"]
+    check((event["kind"], event["category"], event["action"]) == ("alert", ["email", "malware"], "delivered"), f"{event}")
+
+
+def check_top(cluster: Cluster, archive: Archive, now: int) -> None:
+    """More values than a shard ranks, in each of two months."""
+    submit(cluster, [message(1000 + mid, now - (50 + mid % 2 * 40) * DAY, recipient_count=60,
+                             recipients=[f"r{mid}.{n}@example.com" for n in range(59)] + [f"top{mid % 3}@example.com"])
+                     for mid in range(180)])
+    archive.wait_complete()
+    top = ask_whole(cluster, "report.top", {"from_ms": now - 100 * DAY, "until_ms": now, "kind": "recipient", "limit": 3})
+    check(top["exact"] and [row["messages"] for row in top["values"]] == [60] * 3, f"{top}")
+
+
+def test_adopting(ports: list[int]) -> None:
+    now = int(time.time()) * 1000
+    old = now - 30 * DAY
+    with World("archive") as first_world, World("archive") as world:
+        first, archive = start(first_world, ports)
+        archive.enable(first.leader())
+        submit(first, [message(mid, old + mid) for mid in range(10, 60)] + [head(8, old)])
+        archive.wait_complete()
+        check_prefix(first, archive)
+        check_hostile_answers(first, archive)
+        first.leader().kill()
+
+        archive.cluster = cluster = start(world, ports)[0]
+        check("has 51 messages" in archive.enable(cluster.leader(), 2), "the adoption is asked about")
+        archive.enable(cluster.leader(), 0, "--yes")
+        check(mids(search(cluster)) == [*range(59, 9, -1), 8], "the old archive is searched at once")
+        submit(cluster, [tail(8, old + 1000)])
+        keep(cluster, 8)
+        wait_stored(cluster, 0)
+        check([row["record"]["disposition"] for row in search(cluster, key="mid", value="8")] == ["delivered"], "it wins")
+        check(not [topic for topic in problems(cluster) if "archive" in topic], f"{problems(cluster)}")
+        check_late_verdict(cluster, archive, now)
+        check_top(cluster, archive, now)
