@@ -84,7 +84,7 @@ static void note_outcome(struct archive_checker *checker, struct archive_trouble
                   log_text("error", status.message));
     }
     archive_difference_add(&checker->repaired, proof->repaired);
-    *trouble = (struct archive_trouble){status, proof->unrepaired, since_ms};
+    *trouble = (struct archive_trouble){status, proof->unrepaired, since_ms, clock_monotonic_ms()};
 }
 
 /* A walk that was under way is not restarted: it may be the one that an administrator waits for. */
@@ -125,6 +125,10 @@ static void end_census(struct archive_checker *checker)
         is_same = is_same_line(&old[i], &new[i]);
     }
     checker->has_counted = true;
+    /* The deleter no longer tries, so it has nothing left to delete. */
+    if (checker->deleter_trouble.last_ms + CENSUS_EVERY_MS < clock_monotonic_ms()) {
+        checker->deleter_trouble = (struct archive_trouble){0};
+    }
     plan_walk(checker, archive_sum_absent(&round->months));
     if (!is_same) {
         propose(checker,

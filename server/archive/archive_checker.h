@@ -24,8 +24,9 @@
 struct archive_trouble {
     struct status status;
     struct archive_difference unrepaired;
-    /* Monotonic: of the first failure in a row. */
+    /* Monotonic: of the first failure in a row, and of the last. */
     uint64_t since_ms;
+    uint64_t last_ms;
 };
 
 struct archive_walk {

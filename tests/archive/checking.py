@@ -147,7 +147,7 @@ def check_expiry(cluster: Cluster, archive: Archive, clock: Clock) -> None:
     check("deleted from the archive 10 documents of 2025-01" in node.muster("audit", "list"), "the audit log tells")
 
     cluster.call("retention.set", {"kind": "mail", "forever": True})
-    clock.set((NOW + 730 * DAY) // 1000)
+    clock.set((NOW + 300 * DAY) // 1000)
     wait_problem(cluster, "archive_expiry", "11 documents of 2025-02")
     node.muster("archive", "verify")
     check(months() == ["02", "03"], "a wrong clock deletes nothing")
@@ -191,7 +191,8 @@ def check_late_verdict(cluster: Cluster, archive: Archive, now: int) -> None:
     wait_stored(cluster, 1)
     archive.front.fault = lambda _: None
     submit(cluster, [{"serial": "S1", "mid": 0, "revision": now, "start_ms": now, "last_ms": now, "complete": True,
-                      "disposition": "finished", "verdicts": ["file:malicious W32.Late"], **file}])
+                      "disposition": "finished", "direction": "file",
+                      "verdicts": ["MALICIOUS W32.Late (retrospective verdict)"], **file}])
     wait_problem(cluster, "archive_verdicts", "has not been searched")
     archive.front.fault = archive.front.forward
     wait_problem(cluster, f"malware:{DIGEST}", "(3 messages)")
@@ -210,6 +211,19 @@ def check_top(cluster: Cluster, archive: Archive, now: int) -> None:
     archive.wait_complete()
     top = ask_whole(cluster, "report.top", {"from_ms": now - 100 * DAY, "until_ms": now, "kind": "recipient", "limit": 3})
     check(top["exact"] and [row["messages"] for row in top["values"]] == [60] * 3, f"{top}")
+
+
+def check_stop(cluster: Cluster, archive: Archive) -> None:
+    """The archive hangs in the middle of a proof."""
+    front, go, asked = archive.front, threading.Event(), []
+    front.fault = lambda request: (
+        (asked.append(request), go.wait())[1] and None if b"muster.name" in request.body else front.forward(request))
+    cluster.call("archive.verify", {"begins": True})
+    wait_for("the archive is asked", lambda: asked)
+    began = time.monotonic()
+    cluster.leader().stop()
+    check(time.monotonic() - began < 15, "the node stops without waiting for the archive")
+    go.set()
 
 
 def test_adopting(ports: list[int]) -> None:
@@ -235,3 +249,4 @@ def test_adopting(ports: list[int]) -> None:
         check(not [topic for topic in problems(cluster) if "archive" in topic], f"{problems(cluster)}")
         check_late_verdict(cluster, archive, now)
         check_top(cluster, archive, now)
+        check_stop(cluster, archive)

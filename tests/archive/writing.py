@@ -70,7 +70,7 @@ def check_fields(cluster: Cluster, archive: Archive) -> None:
                 **{"from": "Boss <boss@example.net>"}),
         {"serial": "W1", "mid": 0, "icid": 5, "revision": MARCH, "start_ms": MARCH, "last_ms": MARCH, "complete": True,
          "disposition": "dropped", "direction": "web", "sender_ip": "192.0.2.7", "observables": seen,
-         "request": {"user": "ann", "method": "GET", "url": url, "status": 403}}])
+         "request": {"user": "CORP\\ann@AD", "method": "GET", "url": url, "status": 403}}])
     archive.enable(cluster.nodes[1])
     archive.wait_complete()
     both = [f"{archive.prefix}-mail-2025.03", f"{archive.prefix}-web-2025.03"]
@@ -90,6 +90,10 @@ def check_fields(cluster: Cluster, archive: Archive) -> None:
              both[:1]),
             ({"term": {"event.action": "blocked"}}, both[1:]),
             ({"term": {"user.name": "ann"}}, both[1:]),
+            ({"term": {"user.domain": "CORP"}}, both[1:]),
+            ({"term": {"related.user": "CORP\\ann@AD"}}, both[1:]),
+            ({"term": {"related.hash": DIGEST}}, both[:1]),
+            ({"term": {"observer.name": "W1"}}, both[1:]),
             ({"range": {"http.response.status_code": {"gte": 400}}}, both[1:])):
         found = sorted(hit["_index"] for hit in archive.search(query))
         check(found == indices, f"{query} finds {found}")

@@ -17,7 +17,6 @@
 #define HOUR_MS UINT64_C(3600000)
 
 #define CREATED "{\"index\":{\"status\":201}}"
-#define ABSENT "{\"delete\":{\"status\":404,\"result\":\"not_found\"}}"
 #define FAILED(action, code, type)                                                                 \
     "{\"" action "\":{\"status\":" #code ",\"error\":{\"type\":\"" type "\",\"reason\":\"r\"}}}"
 #define CONFLICT(action) FAILED(action, 409, "version_conflict_engine_exception")
@@ -55,22 +54,23 @@ static void test_bulk_answers(void **state)
         enum status_code code;
         uint64_t through;
     } rows[] = {
-        {"all done", ITEMS(CREATED, "{\"index\":{\"status\":200}}", ABSENT), STATUS_OK, 20},
-        {"known already", ITEMS(CONFLICT("index"), CREATED, CONFLICT("delete")), STATUS_OK, 20},
-        {"a full queue", ITEMS(CREATED, FAILED("index", 429, "rejected"), ABSENT), STATUS_BUSY, 14},
-        {"the last of a message", ITEMS(CREATED, CREATED, FAILED("delete", 503, "unavailable")),
+        {"all done", ITEMS(CREATED, "{\"index\":{\"status\":200}}", CREATED), STATUS_OK, 20},
+        {"known already", ITEMS(CONFLICT("index"), CREATED, CONFLICT("index")), STATUS_OK, 20},
+        {"a full queue", ITEMS(CREATED, FAILED("index", 429, "rejected"), CREATED), STATUS_BUSY,
+         14},
+        {"the last of a message", ITEMS(CREATED, CREATED, FAILED("index", 503, "unavailable")),
          STATUS_REFUSED, 14},
-        {"a mapping", ITEMS(FAILED("index", 400, "mapper_parsing_exception"), CREATED, ABSENT),
+        {"a mapping", ITEMS(FAILED("index", 400, "mapper_parsing_exception"), CREATED, CREATED),
          STATUS_REFUSED, 10},
-        {"no right", ITEMS(CREATED, FAILED("index", 403, "security_exception"), ABSENT),
+        {"no right", ITEMS(CREATED, FAILED("index", 403, "security_exception"), CREATED),
          STATUS_UNAUTHORIZED, 14},
-        {"another conflict", ITEMS(FAILED("index", 409, "other"), CREATED, ABSENT), STATUS_REFUSED,
+        {"another conflict", ITEMS(FAILED("index", 409, "other"), CREATED, CREATED), STATUS_REFUSED,
          10},
-        {"no index", ITEMS(CREATED, CREATED, FAILED("delete", 404, "index_not_found_exception")),
+        {"no index", ITEMS(CREATED, CREATED, FAILED("index", 404, "index_not_found_exception")),
          STATUS_NOT_FOUND, 14},
-        {"a document is not absent", ITEMS("{\"index\":{\"status\":404}}", CREATED, ABSENT),
+        {"a document is not found", ITEMS("{\"index\":{\"status\":404}}", CREATED, CREATED),
          STATUS_NOT_FOUND, 10},
-        {"an item without a code", ITEMS(CREATED, "{}", ABSENT), STATUS_REFUSED, 14},
+        {"an item without a code", ITEMS(CREATED, "{}", CREATED), STATUS_REFUSED, 14},
         {"too few items", "{\"errors\":false,\"items\":[" CREATED "," CREATED "]}", STATUS_IO, 10},
         {"no items", "{\"errors\":false}", STATUS_IO, 10},
     };
