@@ -32,7 +32,7 @@ def make_certificate(folder: pathlib.Path, name: str = "IP:127.0.0.1") -> pathli
     """Its own CA. The key lies beside it."""
     path = folder / f"{secrets.token_hex(4)}.pem"
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-                    "-subj", "/CN=archive", "-addext", f"subjectAltName={name}", "-days", "30", "-out", path,
+                    "-subj", "/CN=archive", "-addext", f"subjectAltName={name}", "-days", "999", "-out", path,
                     "-keyout", path.with_suffix(".key")], check=True, capture_output=True)
     return path
 

@@ -14,11 +14,11 @@
 
 static void fuzz_bulk(struct fuzz_input *input)
 {
-    uint8_t text[BYTES_MAX] =
-        "{\"items\":[{\"index\":{\"status\":201}},{\"index\":{\"status\":429,"
-        "\"error\":{\"type\":\"t\",\"reason\":\"r\",\"root_cause\":[{}]}}}]}";
+    uint8_t text[BYTES_MAX] = "{\"items\":[{\"index\":{\"status\":201}},{\"index\":{\"status\":429,"
+                              "\"error\":{\"type\":\"t\",\"reason\":\"r\",\"root_cause\":[{}]}}}]}";
     size_t size = strlen((const char *)text);
-    const struct record_view record = {.serial = slice_of("S"), .id = slice_of("1"), .observed_at_ms = fuzz_u64(input)};
+    const struct record_view record = {
+        .serial = slice_of("S"), .id = slice_of("1"), .observed_at_ms = fuzz_u64(input)};
     struct archive_bulk bulk = {.prefix = "muster"};
     uint64_t through = 9;
     archive_bulk_vacate(&bulk, (struct archive_action){3, 1}, &record);

@@ -8,6 +8,7 @@
 
 #include "archive_bulk.h"
 #include "archive_query.h"
+#include "archiver.h"
 #include "base/clock.h"
 #include "json_read.h"
 #include "problem_list.h"
@@ -81,7 +82,7 @@ static void test_bulk_answers(void **state)
     for (int i = 0; i < 3; i++) {
         archive_bulk_vacate(&bulk, (struct archive_action){i == 0 ? 11 : 15, 9}, &record);
     }
-    const char *line = "{\"delete\":{\"_index\":\"muster-mail-2025.03\",\"_id\":\"1740787200000/"
+    const char *line = "{\"index\":{\"_index\":\"muster-mail-2025.03\",\"_id\":\"1740787200000/"
                        "S\\\"1/7\",\"version\":9,\"version_type\":\"external\"}}\n";
     CHECK_SLICE(((struct slice){bulk.body.data, strlen(line)}), slice_of(line));
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -236,6 +237,62 @@ static void test_mark(void **state)
     arena_release(&arena);
 }
 
+static void test_months(void **state)
+{
+    static const struct {
+        const char *index;
+        uint64_t month;
+    } rows[] = {
+        {"m-mail-2025.03", 24302}, {"m-web-2099.12-shrunk", 25199}, {"m-mail-2025.13", 0},
+        {"m-mail-1999.12", 0},     {"m-wail-2025.03", 0},           {"m-mail-", 0},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct archive_month found = {0};
+        check_row(rows[i].index);
+        CHECK_U64(archive_month_parse("m", slice_of(rows[i].index), &found) ? found.month : 0,
+                  rows[i].month);
+    }
+    CHECK_U64(archive_month_start_ms(24302), MARCH_MS);
+    CHECK_U64(archive_month_of(MARCH_MS), 24302);
+    CHECK_U64(archive_month_of(MARCH_MS - 1), 24301);
+    CHECK_U64(archive_month_of(0), 24000);
+    CHECK_U64(archive_month_of(UINT64_MAX), ARCHIVE_MONTH_LAST);
+}
+
+/* January and February are kept for ten days. */
+static void test_expiry(void **state)
+{
+    static const struct {
+        const char *name;
+        uint64_t now_ms;
+        uint64_t count;
+        bool waits;
+    } rows[] = {
+        {"not yet", MARCH_MS - 24 * HOUR_MS * 18 - 1, 0, false},
+        {"January", MARCH_MS - 24 * HOUR_MS * 18, 5, false},
+        {"still January alone", MARCH_MS + 24 * HOUR_MS * 10 - 1, 5, false},
+        {"two months wait", MARCH_MS + 24 * HOUR_MS * 10, 12, true},
+    };
+    struct archive_month months[] = {{.month = 24300, .count = 5},
+                                     {.month = 24301, .is_web = true, .count = 7}};
+    const struct archive_view view = {.months = {months, 2}};
+    struct fixture fixture;
+    (void)state;
+    fixture_open(&fixture);
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        const struct archive_expiry expiry =
+            archive_expiry_plan(fixture.store, &view, 10, rows[i].now_ms);
+        check_row(rows[i].name);
+        CHECK_U64(expiry.command.count, rows[i].count);
+        CHECK(expiry.waits == rows[i].waits);
+    }
+    CHECK_U64(archive_expiry_plan(fixture.store, &view, 0, UINT64_MAX).command.count, 0);
+    fixture_close(&fixture);
+}
+
+static struct archiver idle;
+
 /* 1,000 waiting records take a few per cent of the store. */
 static void test_problems(void **state)
 {
@@ -259,7 +316,7 @@ static void test_problems(void **state)
         open_with_records(&fixture, &arena, 1000);
         CHECK_U64(apply_at(&fixture, at_ms, enabling("one")), REFUSAL_NONE);
         CHECK_U64(apply_at(&fixture, at_ms, advancing(1, 0, 1, "not reachable")), REFUSAL_NONE);
-        problems_archive(&(struct daemon){.store = fixture.store}, &list);
+        problems_archive(&(struct daemon){.store = fixture.store, .archiver = &idle}, &list);
         CHECK_U64(list.count, rows[i].count);
         CHECK(list.count == 0 || problems[list.count - 1].severe == (list.count == 2));
         fixture_close(&fixture);
@@ -284,7 +341,7 @@ static void test_hours_until_full(void **state)
     const uint64_t at_ms = clock_now_ms() - (uint64_t)(hours * (double)HOUR_MS);
     CHECK_U64(apply_at(&fixture, at_ms, enabling("one")), REFUSAL_NONE);
     CHECK_U64(apply_at(&fixture, at_ms, advancing(1, 0, 1, "not reachable")), REFUSAL_NONE);
-    problems_archive(&(struct daemon){.store = fixture.store}, &list);
+    problems_archive(&(struct daemon){.store = fixture.store, .archiver = &idle}, &list);
     CHECK_U64(list.count, 2);
     CHECK(memmem(problems[1].what.data, problems[1].what.size, "about 50 h", 10) != NULL);
     fixture_close(&fixture);
@@ -297,6 +354,7 @@ int main(void)
         cmocka_unit_test(test_bulk_answers), cmocka_unit_test(test_document),
         cmocka_unit_test(test_places),       cmocka_unit_test(test_mark),
         cmocka_unit_test(test_problems),     cmocka_unit_test(test_hours_until_full),
+        cmocka_unit_test(test_months),       cmocka_unit_test(test_expiry),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
