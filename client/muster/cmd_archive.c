@@ -26,7 +26,6 @@ static int show_archive(struct cli *cli, const void *result, bool compact)
         {"enabled at", "enabled_at_ms", COLUMN_TIME},
         {"last archived", "archived_at_ms", COLUMN_TIME},
         {"waiting", "waiting", COLUMN_COUNT},
-        {"retention days", "retention_days", COLUMN_COUNT},
         {"lost", "loss", COLUMN_TEXT},
         {"failing since", "failing_since_ms", COLUMN_TIME},
         {"error", "error", COLUMN_TEXT},
@@ -51,9 +50,13 @@ static int run_status(struct cli *cli)
     if (exit_code != 0 || !archive.enabled) {
         return exit_code;
     }
+    const bool is_text = !cli->json && !cli->csv;
+    if (is_text && archive.retention_days != 0) {
+        (void)printf("\nA month is deleted %llu days after its end.\n",
+                     (unsigned long long)archive.retention_days);
+    }
     (void)fflush(stdout);
     outside_server_await_settings(cli);
-    const bool is_text = !cli->json && !cli->csv;
     if (failed(cli_try(cli, RPC_ARCHIVE_CHECK, &(struct rpc_empty){0}, &done, &error))) {
         (void)fprintf(is_text ? stdout : stderr, "\nThis node cannot use the archive now: %s\n",
                       output_safe(&cli->arena, slice_of(error.message)));

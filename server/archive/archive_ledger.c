@@ -115,6 +115,23 @@ static bool has_grown(const struct archive_month *line, const struct archive_mon
     return found != NULL && found->sequence > line->sequence;
 }
 
+/* The index has `old_count` of the line's documents, and `now` in all. False if the line ends. */
+static bool update_line(struct archive_month *line, uint64_t old_count,
+                        const struct archive_month *now)
+{
+    if (line->is_expired) {
+        return now != NULL;
+    }
+    if (old_count < line->count) {
+        line->absent_count = line->count - old_count;
+        return true;
+    }
+    if (now != NULL) {
+        *line = *now;
+    }
+    return now != NULL;
+}
+
 /* For each line of `part`, put what the census makes of it at the end of `out`. */
 static struct status check_lines(struct archive_link *link, struct codec_list part,
                                  const struct codec_list *present, struct arena *arena,
@@ -137,16 +154,9 @@ static struct status check_lines(struct archive_link *link, struct codec_list pa
         const struct archive_month *now = find_month(present, &lines[i]);
         const struct archive_month *old =
             has_grown(&lines[i], now) ? find_month(&recounted, &lines[i]) : now;
-        const uint64_t old_count = old == NULL ? 0 : old->count;
-        struct archive_month line = lines[i];
-        if (!line.is_expired && old_count < line.count) {
-            line.absent_count = line.count - old_count;
-        } else if (now == NULL) {
-            continue;
-        } else if (!line.is_expired) {
-            line = *now;
-        }
-        ((struct archive_month *)out->items)[out->count++] = line;
+        struct archive_month *line = (struct archive_month *)out->items + out->count;
+        *line = lines[i];
+        out->count += update_line(line, old == NULL ? 0 : old->count, now);
     }
     return status;
 }

@@ -264,9 +264,9 @@ static void store_place(struct call *call, const struct trial *trial)
         return;
     }
     struct status status = call_seal(call, archive_seal_purpose(), params.password, &sealed);
-    struct command command = {
-        .type = COMMAND_ARCHIVE_ENABLE,
-        .body.archive_enable = {place_of(&params, &trial->view), keys->epoch}};
+    struct command command = {.type = COMMAND_ARCHIVE_ENABLE,
+                              .body.archive_enable = {.place = place_of(&params, &trial->view),
+                                                      .key_epoch = keys->epoch}};
     if (is_adoption(trial)) {
         /* A message with a date in the future must not send all searches to the archive. */
         const uint64_t now_ms = clock_now_ms();

@@ -13,7 +13,7 @@
 #include "search_count.h"
 
 /* See search_count(). */
-uint64_t report_archive_count(struct report *report, const struct search_plan *plan,
+uint64_t report_archive_count(struct report *report, const struct search_plan *whole,
                               uint64_t reading_ms, struct search_count *out);
 
 /* `out` has its steps, with their times, and the members in `appliances`. */

@@ -17,7 +17,7 @@ import invented
 import reading
 import writing
 
-PARTS = ("writing", "reading", "site", "daily", "losing", "adopting")
+PARTS = ("writing", "reading", "site", "daily", "losing", "adopting", "filling")
 
 
 def run_together(tests: dict[str, Callable[[], None]]) -> None:
@@ -53,7 +53,7 @@ def main() -> None:
         ports = [options.port] if options.port else stack.enter_context(OpenSearch(options.home, 1)).ports
         tests = {"writing": lambda: writing.test(ports), "reading": lambda: reading.test(ports),
                  "daily": lambda: daily.test(ports), "losing": lambda: checking.test_losing(ports),
-                 "adopting": lambda: checking.test_adopting(ports),
+                 "adopting": lambda: checking.test_adopting(ports), "filling": lambda: checking.test_filling(ports),
                  "site": lambda: invented.test(ports, options.seed, options.mails, options.every)}
         run_together({name: tests[name] for name in ([options.only] if options.only else PARTS)})
 

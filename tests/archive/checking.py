@@ -3,8 +3,10 @@
 SPDX-License-Identifier: Apache-2.0
 """
 import base64
+import itertools
 import json
 import pathlib
+import secrets
 import sys
 import threading
 import time
@@ -16,6 +18,7 @@ from opensearch import ask
 from reading import DAY, ask_whole, mids, search
 from writing import DIGEST, head, message, submit, tail
 from muster_cluster import STEADY, Cluster, World
+from muster_rpc import RpcError
 from muster_wait import check, wait_for
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "site"))
@@ -47,6 +50,10 @@ def wait_stored(cluster: Cluster, count: int) -> None:
     wait_for(f"the cluster has {count} records", lambda: count_stored(cluster) == count, 120, poll_s=0.1)
 
 
+def results(cluster: Cluster, mid: int) -> list[str]:
+    return [row["record"]["disposition"] for row in search(cluster, key="mid", value=str(mid))]
+
+
 def flow(cluster: Cluster) -> tuple[list[int], dict[str, Any]]:
     answer = cluster.call("report.flow", {"from_ms": MARCH, "until_ms": NOW, "step": "day"})
     return [step.get("clean", 0) for step in answer["steps"]], answer["freshness"].get("missing", {})
@@ -65,7 +72,8 @@ def check_lost_index(cluster: Cluster, archive: Archive) -> None:
     ask(archive.port, "DELETE", index)
 
     days, missing = flow(cluster)
-    check(days == [0] * 18 + [1] * 7 and "lost" in missing["reason"] and missing["since_ms"] == MARCH, f"{days} {missing}")
+    check(days == [0] * 18 + [1] * 7, f"the cluster answers for its own days: {days}")
+    check("lost" in missing["reason"] and missing["since_ms"] == MARCH, f"{missing}")
     top = cluster.call("report.top", {"from_ms": MARCH, "until_ms": NOW, "kind": "sender"})
     check([row["messages"] for row in top["values"]] == [7] and "missing" in top["freshness"], f"{top}")
     check(len(search(cluster, until_ms=MARCH - 1)) == 20, "other months lack nothing")
@@ -111,7 +119,7 @@ def check_proof(cluster: Cluster, archive: Archive) -> None:
     check(count_stored(cluster) == before, "nothing is deleted that the archive lacks")
     ask(archive.port, "PUT", f"{index}/_settings", {"index.blocks.write": None})
     wait_stored(cluster, before - 4)
-    check([row["record"]["disposition"] for row in search(cluster, key="mid", value="300")] == ["delivered"], "repaired")
+    check(results(cluster, 300) == ["delivered"], "repaired")
     wait_problem(cluster, "archive_repaired", "8 messages")
 
 
@@ -164,6 +172,31 @@ def test_losing(ports: list[int]) -> None:
         check_expiry(cluster, archive, clock)
 
 
+def test_filling(ports: list[int]) -> None:
+    """The store is full, and the archive takes records but cannot be searched."""
+    with World("archive") as world:
+        cluster = Cluster(world, 1, log_level="info", store_size_max_mib=64, **STEADY)
+        cluster.form()
+        archive, now, batches = Archive(cluster, ports[:1]), int(time.time()) * 1000, itertools.count(1)
+        archive.enable(cluster.leader())
+        front = archive.front
+        front.fault = lambda asked: (500, b"{}") if b'"terms":{"muster.name' in asked.body else front.forward(asked)
+
+        def refusal() -> str:
+            number = next(batches)
+            records = [message(number * 50 + n, now + number, verdicts=[secrets.token_hex(120) for _ in range(30)])
+                       for n in range(50)]
+            try:
+                cluster.leader().call_once("records.submit", {"records": records})
+            except RpcError as problem:
+                return problem.message
+            return ""
+        wait_for("feeds are told why they wait", lambda: "nothing can be deleted" in refusal(), 300, poll_s=0.01)
+        check(count_stored(cluster, until_ms=now + 1) == 50, "the oldest messages are still there")
+        front.fault = front.forward
+        wait_for("records are taken again", lambda: not refusal(), 300, poll_s=0.1)
+
+
 def check_prefix(cluster: Cluster, archive: Archive) -> None:
     node = cluster.leader()
     archive.enable(node, prefix="")
@@ -176,7 +209,8 @@ def check_prefix(cluster: Cluster, archive: Archive) -> None:
 def check_hostile_answers(cluster: Cluster, archive: Archive) -> None:
     token = base64.b64encode(f"{USER}:{PASSWORD}".encode()).decode()
     quoting = json.dumps({"error": {"type": "bad_header", "reason": f"Authorization: Basic {token}"}}).encode()
-    for answer, words in (((400, quoting), "400 bad_header"), ((200, b"[" + b"{}," * 2000000 + b"{}]"), "too many values")):
+    crowded = b"[" + b"{}," * 2000000 + b"{}]"
+    for answer, words in (((400, quoting), "400 bad_header"), ((200, crowded), "too many values")):
         archive.front.fault = lambda _, given=answer: given
         said = cluster.leader().muster("archive", "status", expect=4)
         check(words in said and token[:20] not in said, said)
@@ -196,11 +230,12 @@ def check_late_verdict(cluster: Cluster, archive: Archive, now: int) -> None:
     wait_problem(cluster, "archive_verdicts", "has not been searched")
     archive.front.fault = archive.front.forward
     wait_problem(cluster, f"malware:{DIGEST}", "(3 messages)")
-    check(all(f"p{days}@" in problems(cluster)[f"malware:{DIGEST}"] for days in (1, 12, 16)), "all recipients are named")
+    check(all(f"p{days}@" in problems(cluster)[f"malware:{DIGEST}"] for days in (1, 12, 16)), "all are named")
     archive.wait_complete()
     (hit,) = archive.search({"term": {"email.local_id": "516"}})
     event = hit["_source"]["event"]
-    check((event["kind"], event["category"], event["action"]) == ("alert", ["email", "malware"], "delivered"), f"{event}")
+    told = (event["kind"], event["category"], event["action"])
+    check(told == ("alert", ["email", "malware"], "delivered"), f"{event}")
 
 
 def check_top(cluster: Cluster, archive: Archive, now: int) -> None:
@@ -209,7 +244,8 @@ def check_top(cluster: Cluster, archive: Archive, now: int) -> None:
                              recipients=[f"r{mid}.{n}@example.com" for n in range(59)] + [f"top{mid % 3}@example.com"])
                      for mid in range(180)])
     archive.wait_complete()
-    top = ask_whole(cluster, "report.top", {"from_ms": now - 100 * DAY, "until_ms": now, "kind": "recipient", "limit": 3})
+    asked = {"from_ms": now - 100 * DAY, "until_ms": now, "kind": "recipient", "limit": 3}
+    top = ask_whole(cluster, "report.top", asked)
     check(top["exact"] and [row["messages"] for row in top["values"]] == [60] * 3, f"{top}")
 
 
@@ -245,7 +281,7 @@ def test_adopting(ports: list[int]) -> None:
         submit(cluster, [tail(8, old + 1000)])
         keep(cluster, 8)
         wait_stored(cluster, 0)
-        check([row["record"]["disposition"] for row in search(cluster, key="mid", value="8")] == ["delivered"], "it wins")
+        check(results(cluster, 8) == ["delivered"], "it wins")
         check(not [topic for topic in problems(cluster) if "archive" in topic], f"{problems(cluster)}")
         check_late_verdict(cluster, archive, now)
         check_top(cluster, archive, now)

@@ -176,7 +176,8 @@ static struct command enabling(const char *instance)
 {
     const struct archive_place place = {
         slice_of("https://a.example"), slice_of("muster"), slice_of(instance), {0}, {0}, {0}};
-    return (struct command){.type = COMMAND_ARCHIVE_ENABLE, .body.archive_enable = {place, 1}};
+    return (struct command){.type = COMMAND_ARCHIVE_ENABLE,
+                            .body.archive_enable = {.place = place, .key_epoch = 1}};
 }
 
 static struct command advancing(uint64_t generation, uint64_t from, uint64_t to, const char *error)

@@ -529,6 +529,19 @@ static void live_actions(struct life *life)
     STEP(life, INDEX_PURGE, .index_purge = {1000});
     STEP(life, LIMITS_SET, .limits_set = {2000, 1U << 30U, DELETION_HOLD_EXPORT});
     STEP(life, DELETION_CONFIRM, .deletion_confirm = {DELETION_RECORDS_MAX, 1000, .limit = 1000});
+}
+
+/* Records are deleted only once all have their new keys. */
+static void live_deletion(struct life *life)
+{
+    struct rekey_work work;
+    CHECK_OK(store_flush(life->fixture.store));
+    while (!failed(
+        store_rekey_work(life->fixture.store, &life->arena, STORE_PAGE_MAX, SIZE_MAX, &work))) {
+        STEP(life, INDEX_REKEY,
+             .index_rekey = {.after = work.after, .through = work.through, .steps = 1});
+        CHECK_OK(store_flush(life->fixture.store));
+    }
     STEP(life, RECORDS_DELETE, .records_delete = {0});
 }
 
@@ -540,7 +553,7 @@ static void live_outside(struct life *life)
                              .instance = slice_of("uuid"),
                              .user = slice_of("muster"),
                              .sealed_password = seal(life, "archive_password", 0)},
-                            life->epoch});
+                            .key_epoch = life->epoch});
     STEP(life, ARCHIVE_ADVANCE, .archive_advance = {1, 0, 2, slice_of("429")});
     struct archive_month month = {.month = 24300, .count = 2, .sequence = 2, .absent_count = 1};
     STEP(life, ARCHIVE_COUNT, .archive_count = {1, 0, {&month, 1}, 2});
@@ -676,6 +689,7 @@ static void live(struct life *life, FILE *entries)
     live_cases(life);
     live_recovery(life);
     live_block(life);
+    live_deletion(life);
 }
 
 static void end(struct life *life)
