@@ -251,7 +251,7 @@ static bool rank_with_archive(struct report *report, struct rpc_top_query asked,
     struct rpc_top_value *rows = out->values.items;
     uint64_t bound = 0;
     const uint64_t cut_ms = report_archive_rank(report, &asked, limit, out, &bound);
-    if (cut_ms != 0 && bound == UINT64_MAX) {
+    if (cut_ms != 0 && cut_ms < asked.until_ms) {
         add_own_values(report, &asked, cut_ms, limit, out);
     }
     if (cut_ms == 0 || report_archive_rows(report, &asked, cut_ms, out) == 0) {

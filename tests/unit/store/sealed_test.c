@@ -52,6 +52,7 @@ static const char *const plain_fields[] = {
     "records_put.records.packed_keys",
     "index_rekey.records.packed_keys",
     "records_compress.blocks.frame",
+    "records_delete.blocks.frame",
     "case_new.request",
     "case_new.key",
     "case_add.request",
