@@ -86,7 +86,7 @@ static const struct {
     {"archive_retain", "days 0", "set the archive's retention to forever"},
     {"archive_retain", "days *", "set the archive's retention to * days"},
     {"archive_expire", "*", "deleted from the archive *"},
-    {"archive_forget", "*", "gave up * that the archive has lost"},
+    {"archive_forget", "*", "discarded * that the archive has lost"},
     {"directory_enable", "*", "enabled the directory at *"},
     {"directory_disable", "*", "disabled the directory"},
     {"case_new", "*", "created the case \"*\""},

@@ -9,7 +9,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/clock.h"
 #include "base/hex.h"
 #include "rows/archive_row.h"
 #include "rows/command_fields.h"
@@ -374,13 +373,9 @@ static void print_archive_enable(struct txn *txn, const struct command *command,
 static void print_archive_repair(struct txn *txn, const struct command *command,
                                  char out[AUDIT_TARGET_SIZE])
 {
-    const struct archive_difference *difference = &command->body.archive_repair.difference;
-    char oldest[CLOCK_TEXT_SIZE];
-    char newest[CLOCK_TEXT_SIZE];
     (void)txn;
-    (void)snprintf(
-        out, AUDIT_TARGET_SIZE, "%llu messages of %s to %s", (unsigned long long)difference->count,
-        clock_format(difference->oldest_ms, oldest), clock_format(difference->newest_ms, newest));
+    (void)snprintf(out, AUDIT_TARGET_SIZE, "%llu messages",
+                   (unsigned long long)command->body.archive_repair.difference.count);
 }
 
 static void print_archive_expire(struct txn *txn, const struct command *command,
