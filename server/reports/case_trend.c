@@ -84,9 +84,15 @@ static bool count_by_index(struct trend *trend, const struct index_key *key,
         count_days(trend, key, observable->days.items);
     }
     if (failed(trend->report.status)) {
-        observable->messages = observable->requests = observable->last_seen_ms = 0;
+        observable->messages = UINT64_MAX;
+        observable->requests = 0;
+        observable->last_seen_ms = 0;
         observable->days.count = 0;
         return false;
+    }
+    /* Until something is counted, the number says "unknown". */
+    if (trend->cut_ms == 0) {
+        observable->messages = 0;
     }
     observable->messages += total;
     observable->requests += requests;
