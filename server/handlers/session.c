@@ -16,6 +16,7 @@
 #include "base/secret.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/retention_messages.h"
 #include "store/directory.h"
 
 #define WAIT_MAX_S 60U
@@ -175,17 +176,47 @@ bool session_take_invitation(struct sessions *sessions, struct slice name, struc
 /* ---- Calls ---- */
 
 /* What a page left open must not do for a passer-by. */
-static bool wants_password(enum rpc_method method)
+static const enum rpc_method password_methods[] = {
+    /* These change who has access. */
+    RPC_CLUSTER_REMOVE,
+    RPC_CLUSTER_TOKEN_CREATE,
+    RPC_OPERATOR_ADD,
+    RPC_OPERATOR_PASSWORD,
+    RPC_OPERATOR_REMOVE,
+    /* These take credentials, or discard them. */
+    RPC_CREDENTIALS_ADD,
+    RPC_CREDENTIALS_REMOVE,
+    RPC_ENTRY_ADD,
+    RPC_ENTRY_IDENTIFY,
+    RPC_ENTRY_REMOVE,
+    RPC_REGISTRATION_DEREGISTER,
+    RPC_REGISTRATION_REGISTER,
+    /* These delete. */
+    RPC_CASE_REMOVE,
+    RPC_QUARANTINE_DELETE,
+    RPC_RETENTION_CONFIRM,
+    RPC_RETENTION_SET,
+    /* These let records be deleted that were kept for the export. */
+    RPC_EXPORT_DISABLE,
+    RPC_EXPORT_DISCARD,
+    RPC_EXPORT_SELECT,
+};
+
+/* A trial changes nothing, and shows the figures for which the password is then given. */
+static bool is_retention_trial(struct call *call)
 {
-    static const enum rpc_method methods[] = {
-        RPC_CLUSTER_REMOVE,  RPC_CLUSTER_TOKEN_CREATE,
-        RPC_CREDENTIALS_ADD, RPC_CREDENTIALS_REMOVE,
-        RPC_OPERATOR_ADD,    RPC_OPERATOR_PASSWORD,
-        RPC_OPERATOR_REMOVE, RPC_REGISTRATION_DEREGISTER,
-    };
-    for (size_t i = 0; i < sizeof methods / sizeof methods[0]; i++) {
-        if (methods[i] == method) {
-            return true;
+    struct rpc_retention_set params = {0};
+    return call->row == &rpc_methods[RPC_RETENTION_SET] &&
+           !failed(codec_decode(call->row->params, CODEC_NAMES, buffer_slice(&call->params),
+                                &call->arena, &params)) &&
+           params.trial;
+}
+
+static bool wants_password(struct call *call)
+{
+    for (size_t i = 0; i < sizeof password_methods / sizeof password_methods[0]; i++) {
+        if (call->row == &rpc_methods[password_methods[i]]) {
+            return !is_retention_trial(call);
         }
     }
     return false;
@@ -243,8 +274,7 @@ bool session_take_call(struct call *call)
         call_fail(call, fail(STATUS_UNAUTHORIZED, "change your password in the directory"));
         return false;
     }
-    if (wants_password((enum rpc_method)(call->row - rpc_methods)) &&
-        now_ms > session->confirmed_at_ms + SESSION_CONFIRMED_MS) {
+    if (now_ms > session->confirmed_at_ms + SESSION_CONFIRMED_MS && wants_password(call)) {
         call_fail(call, fail(STATUS_UNAUTHORIZED, "[confirm] this action requires your password\n"
                                                   "Give it with session.confirm."));
         return false;

@@ -8,9 +8,11 @@ import gzip
 import http.client
 import json
 import os
+import pathlib
 import signal
 import socket
 import ssl
+import struct
 import subprocess
 import urllib.parse
 import warnings
@@ -75,6 +77,22 @@ class Browser:
 
 def expect(what, actual, wanted):
     check(actual == wanted, f"{what}: {actual!r}, not {wanted!r}")
+
+
+class Clock:
+    """The clocks of one node, from its next start on; see tests/site/shifted_clock.c."""
+
+    def __init__(self, node):
+        self.path = pathlib.Path(node.directory, "clock")
+        self.path.write_bytes(bytes(16))
+        library = pathlib.Path(node.world.build, "tests/site/libshifted_clock.so")
+        inherited = node.world.environment()
+        node.environment.update(SHIFTED_CLOCK=str(self.path), LD_PRELOAD=f"{library} {inherited.get('LD_PRELOAD', '')}",
+                                ASAN_OPTIONS=f"{inherited.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0")
+
+    def shift(self, wall_s, monotonic_s=0):
+        with self.path.open("r+b") as file:
+            file.write(struct.pack("qq", wall_s, monotonic_s))
 
 
 def begin(world, node, *arguments):
@@ -405,6 +423,34 @@ def both_families(world: World, node: Node) -> None:
     wait_for("it answers over IPv4", lambda: browser.ask("GET", "/livez")[0] == 200, 30, (OSError,))
 
 
+def left_open(world, cloud):
+    """Twelve minutes after signing in, whatever deletes or takes credentials wants the password. A trial does not."""
+    node = Node(world, "left-open", cloud, web_user="nobody")
+    clock = Clock(node)
+    node.start()
+    wait_for("the node leads itself", lambda: node.status()["leader"] == node.name, 30, (OSError, RpcError))
+    node.muster("cluster", "init", "branch")
+    make_people(node)
+    browser = begin(world, node)
+    expect("adam signs in", browser.sign_in("adam")[0], 200)
+    clock.shift(720, 720)
+    setting = {"kind": "mail", "days": 1}
+    wait_for("a trial is answered", lambda: browser.call("retention.set", {**setting, "trial": True})[0] == 200)
+    calls = [("retention.set", setting), ("retention.set", {**setting, "trial": False}),
+             ("retention.confirm", {"id": "0-0-1-1-1-0", "trial": True}), ("appliance.add", {"name": "esa1"}),
+             ("appliance.identify", {"name": "esa1"}), ("appliance.remove", {"name": "esa1"}),
+             ("registration.register", {}), ("case.remove", {"case": "1"}), ("export.disable", {}),
+             ("export.discard", {}), ("export.select", {"only": "threats"}), ("operator.remove", {"name": "vera"}),
+             ("quarantine.delete", {"appliance": "esa1", "quarantine": "Policy", "mid": 1, "reason": "a test"})]
+    for method, params in calls:
+        status, answer = browser.call(method, params)
+        check(status == 403 and answer["message"].startswith("[confirm]"), f"{method}: {status} {answer}")
+    expect("the days of mail", node.call("retention.status")["kinds"][0]["days"], 0)
+    expect("the password", browser.call("session.confirm", {"password": password_of("adam")})[0], 200)
+    expect("the setting", browser.call("retention.set", setting)[0], 200)
+    expect("the days of mail", node.call("retention.status")["kinds"][0]["days"], 1)
+
+
 def main():
     with World("web") as world:
         cluster = Cluster(world, 1, web_user="nobody")
@@ -431,6 +477,7 @@ def main():
         ends(everything, node, world)
         check(is_cut(late), "half a request is not waited for")
         no_secrets(world, [browser, *everything.values()])
+        left_open(world, cluster.cloud)
 
 
 if __name__ == "__main__":
