@@ -211,14 +211,29 @@ static bool print_archive(struct buffer *out, const struct rpc_archive *archive)
 
 #define DAY_S UINT64_C(86400)
 
-static bool print_kinds(struct buffer *out, const struct codec_list *list)
+/* Plans of one kind all begin with its oldest records, so the largest includes the others. */
+static uint64_t count_waiting(const struct rpc_retention *retention, struct slice kind)
+{
+    const struct rpc_deletion_plan *plans = retention->plans.items;
+    uint64_t count = 0;
+    for (size_t i = 0; i < retention->plans.count; i++) {
+        if (plans[i].waits && slice_equal(plans[i].kind, kind) && plans[i].records > count) {
+            count = plans[i].records;
+        }
+    }
+    return count;
+}
+
+static bool print_kinds(struct buffer *out, const struct rpc_retention *retention)
 {
     static const char *const rows[][2] = {
         {"retention_limit_seconds", "How long records are kept; 0: no limit."},
         {"retention_records", "Records in the store."},
         {"retention_bytes", "Estimated size of the records, with their index."},
         {"retention_oldest_timestamp_seconds", "Time of the oldest record; 0: there is none."},
+        {"retention_waiting_records", "Records whose deletion waits for a confirmation."},
     };
+    const struct codec_list *list = &retention->kinds;
     const struct rpc_retention_kind *kinds = list->items;
     bool done = true;
     for (size_t row = 0; row < sizeof rows / sizeof rows[0] && done; row++) {
@@ -226,7 +241,7 @@ static bool print_kinds(struct buffer *out, const struct codec_list *list)
                             rows[row][1], rows[row][0]);
         for (size_t i = 0; i < list->count && done; i++) {
             const uint64_t numbers[] = {kinds[i].days * DAY_S, kinds[i].records, kinds[i].size,
-                                        kinds[i].oldest_ms / 1000};
+                                        kinds[i].oldest_ms / 1000, count_waiting(retention, kinds[i].kind)};
             done = buffer_print(out, "muster_%s", rows[row][0]) &&
                    print_label(out, "{kind", kinds[i].kind) &&
                    buffer_print(out, "} %llu\n", (unsigned long long)numbers[row]);
@@ -242,7 +257,7 @@ static bool print_retention(struct buffer *out, const struct rpc_retention *rete
     if (slice_equal(retention->outlook, slice_of("converting"))) {
         return true;
     }
-    return print_kinds(out, &retention->kinds) &&
+    return print_kinds(out, retention) &&
            print_number(out, "retention_capacity_seconds", "gauge",
                         "The period of all kinds that fits at the present rates.",
                         retention->days_held == 0 ? UINT64_MAX : retention->days_held * DAY_S) &&

@@ -53,6 +53,13 @@ groups:
         annotations:
           summary: "muster reports a severe problem"
           description: "muster status shows the problem and how to fix it"
+      - alert: MusterDeletionWaits
+        expr: muster_retention_waiting_records > 0 and on (instance) muster_is_leader == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Deleting {{ $labels.kind }} records waits for a confirmation"
+          description: "muster retention status shows how many, of which period, and why"
       - alert: MusterExportStuck
         expr: muster_export_pending > 0 and muster_export_paused == 0 and increase(muster_export_delivered_total[30m]) == 0
         for: 15m

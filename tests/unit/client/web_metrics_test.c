@@ -28,8 +28,14 @@ struct status web_node_call(struct web_node *node, const struct connection_reque
         ((struct rpc_cluster_status *)result)->quorum = quorum;
     } else if (request->method == RPC_RETENTION_STATUS) {
         static struct rpc_retention_kind kind = {.kind = {"web", 3}, .days = 3};
+        static struct rpc_deletion_plan plans[] = {
+            {.kind = {"web", 3}, .records = 900},
+            {.kind = {"web", 3}, .records = 70, .waits = true},
+            {.kind = {"web", 3}, .records = 50, .waits = true},
+            {.kind = {"mail", 4}, .records = 800, .waits = true},
+        };
         *(struct rpc_retention *)result = (struct rpc_retention){
-            .kinds = {&kind, 1}, .outlook = slice_of("fits"), .days_held = 40};
+            .kinds = {&kind, 1}, .plans = {plans, 4}, .outlook = slice_of("fits"), .days_held = 40};
     } else if (request->method == RPC_NODE_STATUS) {
         ((struct rpc_node_status *)result)->suspended = suspended;
     }
@@ -81,6 +87,7 @@ static void test_retention(void **state)
     (void)state;
     CHECK(prints("\nmuster_retention_limit_seconds{kind=\"web\"} 259200\n"));
     CHECK(prints("\nmuster_retention_capacity_seconds 3456000\n"));
+    CHECK(prints("\nmuster_retention_waiting_records{kind=\"web\"} 70\n"));
     CHECK(!prints("muster_retention_full_in_seconds"));
 }
 
