@@ -11,6 +11,7 @@ describe('the page', () => {
   require('./units_test');
   require('./flows_test');
   require('./daily_test');
+  require('./retention_test');
   require('./remedy_test');
   require('./held_test');
   require('./entries_test');

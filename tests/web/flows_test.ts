@@ -346,19 +346,6 @@ test('people: a protected change asks for the password once', async () => {
   });
 });
 
-test('a shorter retention says what it deletes before it is saved', async () => {
-  await stage.visit({ at: 'overview' }, async page => {
-    await page.getByRole('button', { name: 'Change Retention: Mail' }).click();
-    await page.getByLabel('Days').fill('30');
-    await page.getByText('Mail: records older than 30 days will be deleted.').waitFor();
-    await page.getByText('Blocked or harmful requests: records older than 30 days').waitFor();
-    assert.equal(stage.mock.world.retention.mail, 90);
-    await page.getByRole('button', { name: 'Save and delete' }).click();
-    await page.getByRole('row', { name: /^Mail 30 days/ }).waitFor();
-  });
-  await stage.visit({ at: 'messages' }, page => page.getByText(/In the cluster: Mail since .* 94 days/).waitFor());
-});
-
 test('a report says that an upgrade is still indexing, until it has ended', async () => {
   await stage.visit({ at: 'reports' }, async page => {
     const { status } = stage.mock.world;
@@ -379,17 +366,6 @@ test('who is affected says that older clicks have been deleted', async () => {
     await page.getByText(/^Web requests from before .* have been deleted\.$/).waitFor();
     await page.getByRole('link', { name: 'Cases' }).click();
     await page.getByText(/have been deleted/).waitFor({ state: 'detached' });
-  });
-});
-
-test('with an archive, a shorter retention loses nothing', async () => {
-  await stage.visit({ at: 'overview' }, async page => {
-    stage.mock.world.hasArchive = true;
-    await page.reload();
-    await page.getByText('Searches continue in the archive.').waitFor();
-    await page.getByRole('button', { name: 'Change Retention: Mail' }).click();
-    await page.getByLabel('Days').fill('30');
-    await page.getByText('Mail: records older than 30 days will be kept in the archive only.').waitFor();
   });
 });
 

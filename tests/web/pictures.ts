@@ -21,6 +21,9 @@ interface Picture extends Look {
 const openPivot = (page: Page) =>
   page.getByRole('button', { name: 'Pivot menu for invoice-portal.example' }).first().click();
 
+const reviewPlan = (page: Page) => page.locator('.waits button').first().click();
+const openDeletionLog = (page: Page) => page.click('.retention > header button');
+
 const pictures: Record<string, Picture> = {
   'sign-in': { at: '', who: '' },
   overview: { at: 'overview' },
@@ -29,6 +32,13 @@ const pictures: Record<string, Picture> = {
   'overview-dark': { at: 'overview', theme: 'dark' },
   'overview-fresh': { at: 'overview', state: 'fresh cluster' },
   'overview-no-quorum': { at: 'overview', state: 'no quorum' },
+  plans: { at: 'overview', state: 'deleting waits', height: 1400 },
+  'plans-ja': { at: 'overview', state: 'deleting waits', height: 1400, language: 'ja' },
+  'plans-small': { at: 'overview?show=retention', state: 'deleting waits', width: 390, height: 800, theme: 'dark' },
+  'plans-confirm': { at: 'overview', state: 'deleting waits', act: reviewPlan },
+  'plans-confirm-ja': { at: 'overview', state: 'deleting waits', language: 'ja', act: reviewPlan },
+  'plans-log': { at: 'overview', state: 'deleting waits', act: openDeletionLog },
+  'plans-log-ja': { at: 'overview', state: 'deleting waits', language: 'ja', act: openDeletionLog },
   cloud: { at: 'cloud', state: 'not registered' },
   'cloud-ja': { at: 'cloud', state: 'not registered', language: 'ja' },
   'cloud-registered': { at: 'cloud' },

@@ -24,6 +24,7 @@ import { affected, explained, heldPlaces } from './daily';
 import { clock } from './mail';
 import { accesses, directory } from './organisation';
 import { remedyMethods } from './remedies';
+import { confirmPlans, deletionLog, retentionOf } from './retention';
 import { kindsOf, termsOf } from './search_text';
 import { ago, client, emptyCase, line, type Person, type World } from './world';
 
@@ -242,23 +243,6 @@ function addTo(one: Case, observables: Observable[], who: Person): number {
   return fresh.length;
 }
 
-function retentionOf(settings: Record<string, number>, hasArchive = false): Result<'retention.status'> {
-  const stored = [
-    ['mail', 61, 2_440_000, 1.1e9],
-    ['blocked', 61, 183_000, 5.2e7],
-    ['web', 3, 1_500_000, 4.3e8],
-  ] as const;
-  const kinds = stored.map(([kind, reach, records, size]) => ({
-    kind,
-    days: settings[kind] ?? settings.mail ?? 0,
-    is_set: kind in settings,
-    records,
-    size,
-    oldest: new Date(Date.now() - reach * 86_400_000 + 3_600_000).toISOString(),
-  }));
-  return { kinds, outlook: 'fits', limit: 'store', days_held: 94, has_archive: hasArchive };
-}
-
 /* The four kinds, defanged or not. */
 export function findObservables(text: string): Found[] {
   const plain = text.replaceAll(/\[\.\]/g, '.').replaceAll(/hxxp/gi, 'http');
@@ -474,12 +458,24 @@ function cloudMethods(world: World, confirmed: Set<string>) {
       world.appliances = world.appliances.filter(appliance => appliance.serial !== serial);
       return done();
     },
-    'retention.status': () => retentionOf(world.retention, world.hasArchive),
-    'retention.set': ({ kind, days = 0, trial }) => {
+    'retention.status': () => retentionOf(world),
+    'retention.set': ({ kind, days = 0, trial }, who) => {
       const settings = { ...world.retention, [kind]: days };
-      world.retention = trial ? world.retention : settings;
-      return retentionOf(settings, world.hasArchive);
+      const answer = retentionOf(world, settings);
+      if (!trial) {
+        protectedBy(world, who, confirmed);
+        world.retention = settings;
+      }
+      return answer;
     },
+    'retention.confirm': ({ id }, who) => {
+      protectedBy(world, who, confirmed);
+      if (!confirmPlans(world, id, who.name)) {
+        throw new Refusal(404, 2, 'this plan is out of date');
+      }
+      return done();
+    },
+    'retention.log': query => deletionLog(world, query),
     'export.enable': () => {
       Object.assign(world.status.export, { enabled: 'yes', only: '' });
       return done();

@@ -13,6 +13,8 @@ import type {
   CloudCase,
   ClusterStatus,
   DeadLetter,
+  DeletionLine,
+  DeletionPlan,
   Disposition,
   Entry,
   JoinToken,
@@ -60,6 +62,11 @@ export interface World {
   /* Days by kind; 0 is forever. */
   retention: Record<string, number>;
   hasArchive?: boolean;
+  /* Besides those that a shorter retention makes. */
+  plans?: DeletionPlan[];
+  /* As during an upgrade. */
+  makesNoPlans?: boolean;
+  deletions?: DeletionLine[];
   knowsNoDomain?: boolean;
   operators: Operator[];
   audit: AuditLine[];
@@ -472,6 +479,32 @@ export const states: Record<string, (world: World) => void> = {
       Object.assign(one, { state: 'silent', last_arrival: ago(25 * MINUTE_MS) });
     }
     world.status.not_storing = 'silence';
+  },
+  'deleting waits': world => {
+    const dated = (from: number, before: number) => ({ from: ago(from * DAY_MS), before: ago(before * DAY_MS) });
+    const space = { id: 'space', reason: 'space', waits: true, is_estimate: true } as const;
+    world.plans = [
+      { id: 'web', kind: 'web', reason: 'age', records: 310, ...dated(3.1, 3) },
+      { id: 'mail', kind: 'mail', reason: 'age', records: 2_440_000, waits: true, ...dated(61, 0) },
+      { ...space, kind: 'web', records: 1_500_000, ...dated(3, 0) },
+      { ...space, kind: 'blocked', records: 42_000, ...dated(61, 47) },
+    ];
+    world.deletions = Array.from({ length: 25 }, (_, i) => ({
+      number: 25 - i,
+      began: ago((i + 1) * DAY_MS),
+      kind: 'web',
+      reason: i === 1 ? 'space' : 'age',
+      messages: 500_025 - i,
+      records: 500_025 - i,
+      unexported: i === 1 ? 1200 : 0,
+      oldest: ago((i + 5) * DAY_MS),
+      newest: ago((i + 4) * DAY_MS),
+    }));
+    world.status.problems = [
+      { what: 'deleting waits for a confirmation', remedy: 'Check the clock.', topic: 'deletion:age:mail' },
+      { what: 'records of 0001 arrive older than the retention', remedy: 'Check the clock.', topic: 'expired:0001' },
+      { what: 'the export is paused', remedy: 'Resume it.', topic: 'paused' },
+    ];
   },
   'no updates': world => {
     world.faults.noEvents = true;

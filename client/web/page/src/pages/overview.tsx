@@ -24,7 +24,7 @@ import { Spark } from './charts';
 import { ExportSettings } from './export_settings';
 import { Failed, Freshness } from './freshness';
 import { AddMachine, MembersTable } from './members';
-import { RetentionPanel } from './retention';
+import { RetentionPanel, retentionAddress } from './retention';
 
 function ProblemNote({ problem }: { problem: Problem }) {
   return (
@@ -37,6 +37,7 @@ function ProblemNote({ problem }: { problem: Problem }) {
         </summary>
         <Foreign text={problem.remedy} max={512} />
       </details>
+      {/^(deletion|expired):/.test(problem.topic ?? '') && <a href={retentionAddress}>{t('see_plans')}</a>}
     </div>
   );
 }

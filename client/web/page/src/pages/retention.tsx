@@ -1,23 +1,26 @@
 /*
- * Retention: how long each kind of record is kept, how far back it reaches, and how many days fit.
+ * Retention: how long each kind of record is kept, how far back it reaches, how many days fit, and what is due to be
+ * deleted.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
-import { useState } from 'preact/hooks';
-import { useReply } from '../live/reply';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { read, useReply } from '../live/reply';
 import { Button, Dialog, Field } from '../show/controls';
-import { address } from '../show/route';
+import { address, refine, route } from '../show/route';
 import { fullDay, moment, whole } from '../show/time';
 import { call } from '../wire/call';
-import type { Retention, RetentionKind } from '../wire/types';
+import type { DeletionPlan, Params, Retention, RetentionKind } from '../wire/types';
 import { number, t } from '../words/words';
+import { consequenceOf, DAY_MS, DeletionLogDialog, Figures, Plans } from './deletion';
 import { Failed } from './freshness';
 
-const DAY_MS = 86_400_000;
 const DAYS_MAX = 36_500;
 
 /* The answer changes slowly, and the counters of a busy cluster all the time. */
 const GAP_MS = 15_000;
+
+export const retentionAddress = address('overview', '', { show: 'retention' });
 
 const useRetention = () => useReply('retention.status', {}, ['cluster', 'export'], GAP_MS);
 
@@ -46,36 +49,13 @@ function sizeOf(bytes: number): string {
   return bytes < 2 ** 30 ? `${(bytes / 2 ** 20).toFixed(1)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;
 }
 
-function SetRetention({ of, present, onClose }: { of: RetentionKind; present: Retention; onClose: () => void }) {
-  const [text, setText] = useState(of.days > 0 ? String(of.days) : '');
-  const days = /^\d+$/.test(text.trim()) ? Number(text) : Number.NaN;
-  const forever = text.trim() === '';
-  const isValid = forever || (days >= 1 && days <= DAYS_MAX);
-  const setting = forever ? { kind: of.kind, forever } : { kind: of.kind, days: isValid ? days : 0 };
-  const trial = useReply('retention.set', isValid ? { ...setting, trial: true } : null).value;
-  const losses = (isValid && trial?.kinds.filter(one => losesRecords(one, present))) || [];
-  const loss = present.has_archive ? 'retention_archives' : 'retention_deletes';
-  return (
-    <Dialog
-      title={t('retention_of', { kind: t(`retained_${of.kind}`) })}
-      about={t(`retained_${of.kind}_about`)}
-      ok={t(losses.length > 0 ? 'save_and_delete' : 'save')}
-      danger={losses.length > 0}
-      does="retention.set"
-      onOk={() => call('retention.set', setting)}
-      onClose={onClose}
-    >
-      <Field name={t('days_to_keep')} value={text} onValue={setText} help={t('days_to_keep_help')} />
-      <div role="status">
-        {losses.map(one => (
-          <p key={one.kind}>
-            <b>{t(loss, { kind: t(`retained_${one.kind}`), n: one.days })}</b>
-          </p>
-        ))}
-        {isValid && trial && <p class="dim">{outlookOf(trial)}</p>}
-      </div>
-    </Dialog>
-  );
+/* What a setting would delete. */
+interface Losses {
+  setting: Params<'retention.set'>;
+  trial: Retention;
+  plans: DeletionPlan[];
+  /* Kinds that lose records although the trial has no plan for them, as during an upgrade. */
+  uncounted: RetentionKind[];
 }
 
 function losesRecords({ kind, days, oldest }: RetentionKind, { kinds, outlook }: Retention): boolean {
@@ -83,17 +63,108 @@ function losesRecords({ kind, days, oldest }: RetentionKind, { kinds, outlook }:
   return isShorter && (outlook === 'converting' || Date.parse(oldest ?? '') < Date.now() - days * DAY_MS);
 }
 
+/* Null if the setting deletes nothing. A plan that waits under the new setting needs a confirmation of its own. */
+async function findLosses(setting: Params<'retention.set'>): Promise<Losses | null> {
+  const trial = await call('retention.set', { ...setting, trial: true }, { reads: true });
+  const present = await read('retention.status', {});
+  const changed = trial.kinds.filter(one => one.days !== present.kinds.find(old => old.kind === one.kind)?.days);
+  const byAge = trial.plans?.filter(plan => plan.reason === 'age') ?? [];
+  const plans = byAge.filter(plan => !plan.waits && changed.some(one => one.kind === plan.kind));
+  const uncounted = changed.filter(one => !byAge.some(plan => plan.kind === one.kind) && losesRecords(one, present));
+  return plans.length + uncounted.length > 0 ? { setting, trial, plans, uncounted } : null;
+}
+
+function ConfirmSetting({ setting, trial, plans, uncounted, onClose }: Losses & { onClose: () => void }) {
+  return (
+    <Dialog
+      title={t('setting_deletes_title')}
+      about={consequenceOf(trial)}
+      ok={t('save_and_delete')}
+      danger
+      does="retention.set"
+      onOk={() => call('retention.set', setting)}
+      onClose={onClose}
+    >
+      <Figures plans={plans} retention={trial} />
+      {uncounted.map(one => (
+        <p key={one.kind}>
+          <b>{t('uncounted_records', { kind: t(`retained_${one.kind}`), n: one.days })}</b>
+        </p>
+      ))}
+    </Dialog>
+  );
+}
+
+/* Saving tries the setting first, so that no key is fast enough to delete what was not shown. */
+function SetRetention({ of, onClose }: { of: RetentionKind; onClose: () => void }) {
+  const [text, setText] = useState(of.days > 0 ? String(of.days) : '');
+  const [losses, setLosses] = useState<Losses | null>(null);
+  const days = /^\d+$/.test(text.trim()) ? Number(text) : Number.NaN;
+  const forever = text.trim() === '';
+  const isValid = forever || (days >= 1 && days <= DAYS_MAX);
+  const setting = forever ? { kind: of.kind, forever } : { kind: of.kind, days: isValid ? days : 0 };
+  const trial = useReply('retention.set', isValid ? { ...setting, trial: true } : null).value;
+  const save = async () => {
+    const found = await findLosses(setting);
+    if (found) {
+      setLosses(found);
+    } else {
+      await call('retention.set', setting);
+      onClose();
+    }
+  };
+  if (losses) {
+    return <ConfirmSetting {...losses} onClose={onClose} />;
+  }
+  return (
+    <Dialog
+      title={t('retention_of', { kind: t(`retained_${of.kind}`) })}
+      about={t(`retained_${of.kind}_about`)}
+      ok={t('save')}
+      stays
+      does="retention.set"
+      onOk={save}
+      onClose={onClose}
+    >
+      <Field name={t('days_to_keep')} value={text} onValue={setText} help={t('days_to_keep_help')} />
+      <div role="status">{isValid && trial && <p class="dim">{outlookOf(trial)}</p>}</div>
+    </Dialog>
+  );
+}
+
+/* Following retentionAddress brings the panel up to date, and into view. */
+function useArrival(refresh: () => Promise<void>, isDrawn: boolean) {
+  const panel = useRef<HTMLDivElement>(null);
+  const isWanted = isDrawn && route.value.query.show === 'retention';
+  useEffect(() => {
+    if (isWanted) {
+      refine({ show: undefined }, { replace: true });
+      void refresh().then(() => {
+        panel.current?.focus({ preventScroll: true });
+        panel.current?.scrollIntoView({ block: 'center' });
+      });
+    }
+  }, [isWanted]);
+  return panel;
+}
+
 export function RetentionPanel() {
   const reply = useRetention();
   const [changed, setChanged] = useState<RetentionKind | null>(null);
+  const [showsLog, setShowsLog] = useState(false);
+  const panel = useArrival(reply.again, Boolean(reply.value));
   if (!reply.value) {
     return null;
   }
   return (
-    <div class="panel retention">
+    <div class="panel retention" ref={panel} tabIndex={-1}>
       <header>
         <h2>{t('retention')}</h2>
         <span class="dim">{archiveOf(reply.value) + outlookOf(reply.value)}</span>
+        <span class="sp" />
+        <Button kind="quiet" does="retention.log" onPress={() => setShowsLog(true)}>
+          {t('deletion_log')}
+        </Button>
       </header>
       <Failed reply={reply} />
       <table>
@@ -129,7 +200,9 @@ export function RetentionPanel() {
           ))}
         </tbody>
       </table>
-      {changed && <SetRetention of={changed} present={reply.value} onClose={() => setChanged(null)} />}
+      <Plans retention={reply.value} onDone={reply.again} />
+      {changed && <SetRetention of={changed} onClose={() => setChanged(null)} />}
+      {showsLog && <DeletionLogDialog onClose={() => setShowsLog(false)} />}
     </div>
   );
 }
@@ -145,7 +218,7 @@ export function Reach() {
   return (
     <p class="dim gap reach">
       {t('cluster_reaches', { kinds: reaches.join(' · ') })} {archiveOf(retention) + outlookOf(retention)}{' '}
-      <a href={address('overview')}>{t('retention')}</a>
+      <a href={retentionAddress}>{t('retention')}</a>
     </p>
   );
 }

@@ -39,6 +39,7 @@ export interface Problem {
   remedy: string;
   about?: string;
   severe?: boolean;
+  topic?: string;
 }
 
 export interface Member {
@@ -190,6 +191,35 @@ export interface RetentionKind {
   complete_from?: Time;
 }
 
+export interface DeletionPlan {
+  id: string;
+  kind: RetentionKind['kind'];
+  reason: 'age' | 'records_max' | 'space';
+  records: number;
+  from: Time;
+  before: string;
+  waits?: boolean;
+  is_estimate?: boolean;
+}
+
+export interface DeletionLine {
+  number: number;
+  began: Time;
+  kind: RetentionKind['kind'];
+  reason: DeletionPlan['reason'];
+  messages: number;
+  records: number;
+  unexported?: number;
+  oldest: Time;
+  newest: Time;
+  confirmed_by?: string;
+}
+
+export interface DeletionLog {
+  lines: DeletionLine[];
+  next?: number;
+}
+
 export interface Retention {
   kinds: RetentionKind[];
   outlook: 'converting' | 'unknown' | 'fits' | 'fills' | 'full';
@@ -197,6 +227,7 @@ export interface Retention {
   full_in_days?: number;
   days_held?: number;
   has_archive?: boolean;
+  plans?: DeletionPlan[];
 }
 
 export interface NodeStatus {
@@ -717,6 +748,8 @@ export interface Methods {
   'appliance.forget': [{ serial: string }, Done];
   'retention.status': [None, Retention];
   'retention.set': [{ kind: string; days?: number; forever?: boolean; trial?: boolean }, Retention];
+  'retention.confirm': [{ id: string }, Done];
+  'retention.log': [{ before?: number; limit?: number }, DeletionLog];
   'export.enable': [None, Done];
   'export.select': [{ only: 'threats' }, Done];
   'export.disable': [None, Done];
@@ -822,6 +855,7 @@ export const roleNeeded: Partial<Record<Method, Role>> = {
   'appliance.accept': 'admin',
   'appliance.remove': 'admin',
   'retention.set': 'admin',
+  'retention.confirm': 'admin',
   'export.enable': 'admin',
   'export.select': 'admin',
   'export.disable': 'admin',
