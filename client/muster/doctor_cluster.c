@@ -48,6 +48,32 @@ static void add_ok(struct doctor *doctor, const char *subject, struct slice what
     doctor_add(doctor, subject, DOCTOR_OK, "ok", what, (struct slice){0});
 }
 
+/* The largest difference between members' clocks that is a problem; 0 if there is none. */
+static uint64_t clock_skew_ms(const struct rpc_cluster_status *status)
+{
+    const struct rpc_member *members = status->members.items;
+    uint64_t skew_s = 0;
+    for (size_t i = 0; i < status->members.count; i++) {
+        skew_s = members[i].clock_skew_s > skew_s ? members[i].clock_skew_s : skew_s;
+    }
+    return 1000 * skew_s;
+}
+
+/* A clock that differs is among the problems of the members. */
+static void look_at_clocks(struct doctor *doctor, const struct rpc_cluster_status *status)
+{
+    const struct rpc_member *members = status->members.items;
+    size_t count = 0;
+    for (size_t i = 0; i < status->members.count; i++) {
+        count += is(members[i].clock, "agrees");
+    }
+    if (count > 0 && clock_skew_ms(status) == 0) {
+        add_ok(doctor, "clocks",
+               doctor_text(doctor, "%zu of %zu members were compared, and agree", count,
+                           cmd_count_members(&status->members)));
+    }
+}
+
 static void look_at_members(struct doctor *doctor, const struct rpc_cluster_status *status)
 {
     /* What the node that is asked says of itself stands in its own findings; the leader's does not. */
@@ -68,6 +94,7 @@ static void look_at_members(struct doctor *doctor, const struct rpc_cluster_stat
                doctor_text(doctor, "%zu, all reachable and on the same version",
                            cmd_count_members(&status->members)));
     }
+    look_at_clocks(doctor, status);
     if (!is(status->version, MUSTER_VERSION)) {
         doctor_add(doctor, "tool", DOCTOR_WARNING, "version",
                    doctor_text(doctor, "this tool is %s, the node that answers is %.*s",
@@ -168,7 +195,8 @@ static void look_at_appliances(struct doctor *doctor, const struct rpc_cluster_s
     const struct rpc_appliance *items = list.appliances.items;
     for (size_t i = 0; i < list.appliances.count; i++) {
         if (is(items[i].state, "learning") &&
-            items[i].last_arrival_ms + FEED_SILENCE_WARNING_MS < clock_now_ms()) {
+            items[i].last_arrival_ms + FEED_SILENCE_WARNING_MS + clock_skew_ms(status) <
+                clock_now_ms()) {
             found = true;
             doctor_add(doctor, "appliances", DOCTOR_WARNING, "feed-silent",
                        doctor_text(doctor, "the last log of %.*s arrived %s",
@@ -184,8 +212,9 @@ static void look_at_appliances(struct doctor *doctor, const struct rpc_cluster_s
     }
 }
 
-/* How old records are when they come, and when the last one came. */
-static void look_at_feed(struct doctor *doctor)
+/* How old records are when they come, and when the last one came. Any member may have been the leader that dated the
+ * arrival, so the feed is not blamed for what a member's clock explains. */
+static void look_at_feed(struct doctor *doctor, const struct rpc_cluster_status *status)
 {
     struct rpc_search search = {.limit = 1};
     struct rpc_records records = {0};
@@ -204,8 +233,13 @@ static void look_at_feed(struct doctor *doctor)
     const struct rpc_record *newest = records.records.items;
     uint64_t last_ms = newest->record.last_ms;
     uint64_t lag_ms = newest->stored_at_ms > last_ms ? newest->stored_at_ms - last_ms : 0;
-    bool behind = lag_ms >= FEED_LAG_WARNING_MS;
-    bool silent = newest->stored_at_ms + FEED_SILENCE_WARNING_MS < clock_now_ms();
+    const uint64_t now_ms = clock_now_ms();
+    /* A clock that has been corrected leaves an arrival in the future. */
+    const uint64_t future_ms = newest->stored_at_ms > now_ms ? newest->stored_at_ms - now_ms : 0;
+    const uint64_t skew_ms = clock_skew_ms(status) > future_ms ? clock_skew_ms(status) : future_ms;
+    bool behind = lag_ms >= FEED_LAG_WARNING_MS + skew_ms;
+    bool silent = newest->stored_at_ms + FEED_SILENCE_WARNING_MS + skew_ms < now_ms;
+    bool is_explained = !behind && lag_ms >= FEED_LAG_WARNING_MS;
     const char *remedy = behind
                              ? "Check whether a muster-feed is slow, was stopped, or is blocked by "
                                "a full export queue, and whether the appliance's clock is right."
@@ -216,8 +250,9 @@ static void look_at_feed(struct doctor *doctor)
                behind   ? "feed-lag"
                : silent ? "feed-silent"
                         : "ok",
-               doctor_text(doctor, "the newest record arrived %s, %s after its message",
-                           output_ago(newest->stored_at_ms, ago), output_span(lag_ms, lag)),
+               doctor_text(doctor, "the newest record arrived %s, %s after its message%s",
+                           output_ago(newest->stored_at_ms, ago), output_span(lag_ms, lag),
+                           is_explained ? ", which a member's wrong clock explains" : ""),
                slice_of(remedy));
 }
 
@@ -241,7 +276,7 @@ void doctor_look_at_cluster(struct doctor *doctor)
     look_at_members(doctor, &status);
     look_at_service(doctor, &status);
     if (!cmd_is_suspended(&status)) {
-        look_at_feed(doctor);
+        look_at_feed(doctor, &status);
         look_at_appliances(doctor, &status);
     }
 }

@@ -28,6 +28,8 @@ static const struct codec_field member_fields[] = {
     CODEC_OPTIONAL(struct rpc_member, 19, level, CODEC_U64, RPC_LEVEL_MAX),
     CODEC_OPTIONAL(struct rpc_member, 20, quarantine, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_OPTIONAL(struct rpc_member, 21, damage, CODEC_TEXT, RPC_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_member, 22, clock, CODEC_TEXT, RPC_WORD_SIZE_MAX),
+    CODEC_OPTIONAL(struct rpc_member, 23, clock_skew_s, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_member_codec = CODEC(struct rpc_member, "member", member_fields);
 

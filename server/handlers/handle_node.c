@@ -45,6 +45,8 @@ void handle_node_status(struct call *call)
         .name = slice_of(daemon->config.name),
         .next_try_in_ms = UINT64_MAX,
         .readable = daemon->store != NULL,
+        .clock_ms = clock_now_ms(),
+        .store_size_max_mib = daemon->config.store_size_max_mib,
     };
     struct status status = disk_space_of(daemon->config.data_directory, &space);
     if (failed(status)) {

@@ -24,6 +24,9 @@
 #define FILLED_PERCENT 80 /* From here on a limit is spoken of. */
 #define LAG_ENTRIES 10000
 
+/* Members that are named for their clocks, or for their stores' sizes, so that other problems fit, too. */
+#define NAMED_MEMBERS_MAX 8
+
 static void look_at_suspension(struct daemon *daemon, struct problem_list *list)
 {
     const struct suspension *suspension = daemon->suspension;
@@ -231,6 +234,114 @@ static void look_at_member(struct daemon *daemon, struct problem_list *list,
     problem_certificate(list, "node", member->name, member->certificate_not_after_ms,
                         "The leader should renew it two thirds of the way through its lifetime: "
                         "check the leader's log and clock.");
+}
+
+/* Rounded to its unit, so that the words stay the same from one comparison to the next. */
+static struct slice skew_text(struct arena *arena, uint64_t skew_s)
+{
+    static const struct {
+        const char *name;
+        uint64_t size_s;
+    } units[] = {{"days", 86400}, {"hours", 3600}, {"minutes", 60}, {"seconds", 1}};
+    size_t at = 0;
+    while (units[at].size_s > 1 && 4 * skew_s < 7 * units[at].size_s) {
+        at++;
+    }
+    return view_text(arena, "%llu %s",
+                     (unsigned long long)((skew_s + units[at].size_s / 2) / units[at].size_s),
+                     units[at].name);
+}
+
+static void look_at_clock(struct daemon *daemon, struct problem_list *list,
+                          const struct rpc_member *member)
+{
+    const struct neighbour_clock clock = neighbours_clock(daemon->neighbours, member->node_id);
+    const struct slice skew = skew_text(list->arena, member->clock_skew_s);
+    struct slice others = slice_of("those of the majority");
+    if (clock.verdict == NEIGHBOUR_CLOCK_DISPUTED) {
+        const struct slice other = daemon_name_of(daemon, list->arena, clock.other_id);
+        others = view_text(list->arena, "that of %.*s, and no majority tells which is right",
+                           SLICE_ARG(other));
+    }
+    topic_of(list, "clock", member->name);
+    add_told(list,
+             view_text(list->arena, "the clock of %.*s is %.*s %s %.*s; %.*s %s",
+                       SLICE_ARG(member->name), SLICE_ARG(skew),
+                       clock.skew_ms > 0 ? "ahead of" : "behind", SLICE_ARG(others),
+                       SLICE_ARG(member->name),
+                       member->leader ? "leads, so its clock dates the audit log, tokens and "
+                                        "arrivals, and tells the age of records"
+                                      : "does not lead at present"),
+             view_text(list->arena,
+                       "Check the clock of %.*s, and keep it synchronised (chrony or "
+                       "systemd-timesyncd).%s",
+                       SLICE_ARG(member->name),
+                       member->leader && clock.verdict == NEIGHBOUR_CLOCK_DIFFERS
+                           ? " Until then, let another node lead: `muster cluster transfer`."
+                           : ""));
+}
+
+static void look_at_clocks(struct daemon *daemon, struct problem_list *list,
+                           const struct rpc_cluster_status *view)
+{
+    const struct rpc_member *members = view->members.items;
+    size_t count = 0;
+    for (size_t i = 0; i < view->members.count && count < NAMED_MEMBERS_MAX; i++) {
+        if (members[i].clock_skew_s > 0) {
+            look_at_clock(daemon, list, &members[i]);
+            count++;
+        }
+    }
+}
+
+/* 0 if it is not known. */
+static uint64_t store_size_max_mib_of(const struct daemon *daemon, const struct rpc_member *member)
+{
+    if (!is(member->standing, "member")) {
+        return 0;
+    }
+    if (member->self) {
+        return daemon->config.store_size_max_mib;
+    }
+    const struct neighbour *told = neighbours_recall(daemon->neighbours, member->node_id);
+    return told == NULL ? 0 : told->store_size_max_mib;
+}
+
+/* Only the leader's limit makes room, and any member may come to lead. */
+static void look_at_store_sizes(struct daemon *daemon, struct problem_list *list,
+                                const struct rpc_cluster_status *view)
+{
+    const struct rpc_member *members = view->members.items;
+    struct slice largest = {0};
+    uint64_t largest_mib = 0;
+    size_t count = 0;
+    for (size_t i = 0; i < view->members.count; i++) {
+        const uint64_t size_mib = store_size_max_mib_of(daemon, &members[i]);
+        if (size_mib > largest_mib || (size_mib == largest_mib && members[i].leader)) {
+            largest = members[i].name;
+            largest_mib = size_mib;
+        }
+    }
+    for (size_t i = 0; i < view->members.count && count < NAMED_MEMBERS_MAX; i++) {
+        const struct slice name = members[i].name;
+        const uint64_t size_mib = store_size_max_mib_of(daemon, &members[i]);
+        if (size_mib == 0 || size_mib == largest_mib) {
+            continue;
+        }
+        count++;
+        topic_of(list, "store-size", name);
+        add_told(list,
+                 view_text(
+                     list->arena,
+                     "store_size_max_mib is %llu on %.*s, but %llu on %.*s: while %.*s leads, "
+                     "the store can outgrow %.*s, which is then suspended",
+                     (unsigned long long)size_mib, SLICE_ARG(name), (unsigned long long)largest_mib,
+                     SLICE_ARG(largest), SLICE_ARG(largest), SLICE_ARG(name)),
+                 view_text(list->arena,
+                           "Give every node the same value: raise it on %.*s, and restart musterd "
+                           "there.",
+                           SLICE_ARG(name)));
+    }
 }
 
 /* Until all members know it, what a newer version brings is refused. */
@@ -469,6 +580,8 @@ struct status problems_list(struct daemon *daemon, struct arena *arena,
     }
     problems_certificates(daemon, &list);
     look_at_versions(&list, out);
+    look_at_clocks(daemon, &list, out);
+    look_at_store_sizes(daemon, &list, out);
     list.about = "registration";
     topic(&list, "way");
     look_at_way(daemon, &list, &out->registration);

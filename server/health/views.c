@@ -5,8 +5,11 @@
  */
 #include "views.h"
 
+#include <stdlib.h>
+
 #include "base/clock.h"
 #include "base/x509.h"
+#include "cluster/neighbours.h"
 #include "node/names.h"
 #include "problems.h"
 #include "protocol/record.h"
@@ -59,6 +62,17 @@ static void view_transfer(const struct consensus_status *raft, struct rpc_member
     }
 }
 
+static void view_clock(const struct daemon *daemon, struct rpc_member *out)
+{
+    const struct neighbour_clock clock = neighbours_clock(daemon->neighbours, out->node_id);
+    if (clock.verdict == NEIGHBOUR_CLOCK_AGREES) {
+        out->clock = slice_of("agrees");
+    } else if (clock.verdict != NEIGHBOUR_CLOCK_UNKNOWN) {
+        out->clock = slice_of(clock.skew_ms > 0 ? "ahead" : "behind");
+        out->clock_skew_s = ((uint64_t)llabs(clock.skew_ms) + 500) / 1000;
+    }
+}
+
 struct status view_members(struct daemon *daemon, struct arena *arena,
                            const struct consensus_status *raft, struct codec_list *out)
 {
@@ -89,6 +103,7 @@ struct status view_members(struct daemon *daemon, struct arena *arena,
         };
         view_raft_member(daemon, raft, &rows[i]);
         view_transfer(raft, &rows[i]);
+        view_clock(daemon, &rows[i]);
         if (failed(x509_not_after_ms(all[i].certificate, &rows[i].certificate_not_after_ms))) {
             rows[i].certificate_not_after_ms = 0;
         }

@@ -6,10 +6,12 @@ import json
 import os
 import socket
 import threading
+import time
 
 from muster_cloud import Cloud
-from muster_cluster import PASSING, STEADY, Node, World
-from muster_wait import check, wait_for
+from muster_cluster import PASSING, STEADY, Cluster, Node, World
+from muster_wait import check, check_equal, wait_for
+from web_test import Clock
 
 OK, FAILURE, WARNING, NO_ANSWER, NO_SUCH = 0, 1, 7, 4, 3
 
@@ -202,6 +204,98 @@ def from_outside(node):
     expect_code(found, "musterd", "configuration", "configuration", "heartbeat_ms")
 
 
+def problems_of(node, word):
+    """What the node itself says, by the names of the members that the problems of this topic are about."""
+    return {problem["topic"].removeprefix(f"{word}:"): problem["what"] for problem in node.status().get("problems", [])
+            if problem.get("topic", "").startswith(f"{word}:")}
+
+
+def wait_problems(node, word, wanted):
+    """Exactly these members are named, each with these words."""
+    def told():
+        found = problems_of(node, word)
+        return found.keys() == wanted.keys() and all(wanted[name] in found[name] for name in wanted)
+    wait_for(f"{node.name} tells of {word}: {wanted}", told, 60, PASSING)
+
+
+def lead(cluster, node):
+    if cluster.leader() is not node:
+        node.muster("cluster", "transfer", node.name)
+    wait_for(f"{node.name} leads", lambda: cluster.leader() is node)
+
+
+def wrong_leader(cluster, clocks):
+    """One clock of three is two hours ahead: all name it, and the feed is not blamed for it."""
+    a, b, c = cluster.nodes
+    wait_for("all clocks are compared", lambda: [one.get("clock") for one in a.status()["members"]] == 3 * ["agrees"])
+    expect_code(doctor(a, (WARNING, FAILURE)), "cluster", "clocks", "ok", "3 of 3 members")
+    clocks[c].shift(7200)
+    for node in cluster.nodes:
+        wait_problems(node, "clock", {"c": "c is 2 hours ahead of those of the majority; c does not lead"})
+    lead(cluster, c)
+    wait_problems(b, "clock", {"c": "c is 2 hours ahead of those of the majority; c leads"})
+    for mid, age_s, code in ((1, 3600, "feed-lag"), (2, 0, "ok")):
+        at_ms = round(1000 * (time.time() - age_s))
+        cluster.call("records.submit", {"records": [{"serial": "ESA1", "mid": mid, "revision": 1, "start_ms": at_ms,
+                                                     "last_ms": at_ms, "disposition": "delivered"}]})
+        found = doctor(a, (WARNING, FAILURE))
+        expect_code(found, "cluster", "members", "problem", "the clock of c is 2 hours ahead")
+        expect_code(found, "cluster", "feed", code, "after its message")
+        check(("cluster", "clocks") not in found, f"the clocks are called well: {found_list(found)}")
+    lead(cluster, a)
+
+
+def steady_problem(cluster, clocks):
+    """A problem outlasts a restart of its node and a clock just below the threshold, which begins none."""
+    a, _, c = cluster.nodes
+    c.stop()
+    wait_for("c is missed", lambda: problems_of(a, "member"))
+    check_equal("the clocks that differ while c is down", list(problems_of(a, "clock")), ["c"])
+    clocks[c].shift(-50)
+    c.start()
+    wait_problems(a, "clock", {"c": "seconds behind those of the majority"})
+    clocks[c].shift(0)
+    wait_problems(a, "clock", {})
+    c.stop()
+    clocks[c].shift(-50)
+    c.start()
+    wait_for("c has compared", lambda: [one.get("clock") for one in c.status()["members"]] == 3 * ["agrees"], 60, PASSING)
+    clocks[c].shift(0)
+
+
+def no_majority(cluster, clocks):
+    """Of two members, both are named. A clock that is set makes its node compare at once."""
+    _, b, c = cluster.nodes
+    c.muster("cluster", "leave", "--yes")
+    clocks[b].shift(-600)
+    wait_problems(b, "clock", {"a": "a is 10 minutes ahead of that of b, and no majority",
+                               "b": "b is 10 minutes behind that of a, and no majority"})
+    clocks[b].shift(0)
+    wait_problems(b, "clock", {})
+
+
+def smaller_store(cluster):
+    _, b, c = cluster.nodes
+    check_equal("the stores that are too small", problems_of(b, "store-size"), {})
+    for size_mib, wanted in ((512, {"c": "store_size_max_mib is 512 on c, but 1024 on"}), (1024, {})):
+        c.stop()
+        c.settings["store_size_max_mib"] = size_mib
+        c.start()
+        for node in (b, c):
+            wait_problems(node, "store-size", wanted)
+
+
+def members_compared(world, cloud):
+    cluster = Cluster(world, 3, cloud, store_size_max_mib=1024, **STEADY)
+    clocks = {node: Clock(node) for node in cluster.nodes}
+    cluster.form()
+    lead(cluster, cluster.nodes[0])
+    wrong_leader(cluster, clocks)
+    steady_problem(cluster, clocks)
+    smaller_store(cluster)
+    no_majority(cluster, clocks)
+
+
 def main():
     with World("doctor") as world:
         cloud = Cloud(world)
@@ -215,6 +309,8 @@ def main():
         wrong_ca_and_full_disk(node, cloud)
         behind_a_proxy(node, cloud)
         from_outside(node)
+    with World("doctor-members") as world:
+        members_compared(world, Cloud(world))
 
 
 if __name__ == "__main__":

@@ -185,6 +185,10 @@ struct rpc_member {
     uint64_t level;          /* Of commands that its program knows. */
     struct slice quarantine; /* none, told, asked, out: see struct rpc_quarantine. */
     struct slice damage;     /* What is damaged of its data; empty when nothing is. */
+    /* Its clock, against those of the other members: agrees, ahead or behind. Empty: not compared. */
+    struct slice clock;
+    /* How far it is ahead or behind. */
+    uint64_t clock_skew_s;
 };
 extern const struct codec rpc_member_codec;
 
@@ -262,7 +266,7 @@ struct rpc_cluster_status {
     struct slice leader; /* Name; empty when there is none. */
     uint64_t term;
     bool quorum;
-    uint64_t can_lose; /* Voters that may still fail without loss of quorum. */
+    uint64_t can_lose; /* Voters that may still fail, and leave a quorum that can write. */
     uint64_t commit_index;
     uint64_t applied_index;
     uint64_t last_index;
@@ -928,6 +932,9 @@ struct rpc_node_status {
     uint64_t connections_cut;     /* Idle or stuck for too long. */
     uint64_t requests_refused;    /* Told to wait: too many a second. */
     struct slice standing;        /* standalone, joining, member, removed; empty: it cannot say. */
+    /* Its wall clock as it answers, and its setting. Both are 0 from a node of release 0.3.0. */
+    uint64_t clock_ms;
+    uint64_t store_size_max_mib;
 };
 extern const struct codec rpc_node_status_codec;
 
