@@ -10,6 +10,7 @@ describe('the page', () => {
   after(() => stage.close());
   require('./units_test');
   require('./flows_test');
+  require('./composition_test');
   require('./daily_test');
   require('./retention_test');
   require('./remedy_test');

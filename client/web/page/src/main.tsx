@@ -7,6 +7,7 @@ import { render } from 'preact';
 import { beginEvents } from './live/events';
 import { Frame } from './pages/frame';
 import { SignIn } from './pages/sign_in';
+import { withholdComposingKeys } from './show/composition';
 import { refine, route } from './show/route';
 import { findSession, session, signIn } from './wire/session';
 
@@ -26,6 +27,7 @@ async function acceptInvitation(): Promise<void> {
 await acceptInvitation();
 await findSession();
 beginEvents();
+withholdComposingKeys();
 /* A second link differs only behind the #, which loads no page. */
 addEventListener('hashchange', () => route.value.query.invitation && location.reload());
 render(<Page />, document.body);
