@@ -59,6 +59,16 @@ def hold_mail(node: Node, gateway: Appliance, now_ms: int) -> None:
     gateway.add_rest(node)
 
 
+def store_old_mail(node: Node, now_ms: int) -> None:
+    """Mail is kept for a year: 600 messages are far older, which is too many to go unasked, and 20 are 100 days old."""
+    node.muster("retention", "set", "mail", "365", "--yes")
+    for first in range(0, 620, 20):
+        at_ms = now_ms - (800 if first < 600 else 100) * 86400000
+        node.call("records.submit", {"records": [
+            {"serial": "OLD1", "mid": mid + 1, "revision": at_ms, "disposition": "delivered", "start_ms": at_ms,
+             "last_ms": at_ms} for mid in range(first, first + 20)]})
+
+
 def main():
     program = compile_test()
     with World("page") as world:
@@ -68,6 +78,7 @@ def main():
         now_ms = round(1000 * time.time())
         known = prepare(cluster, now_ms)
         hold_mail(cluster.nodes[0], gateway, now_ms)
+        store_old_mail(cluster.nodes[0], now_ms)
         browser = begin(world, cluster.nodes[0])
         text = browser.ask("GET", "/")[2]
         check("<title>" in text, f"muster-web has its page: {text}")
@@ -79,6 +90,7 @@ def main():
         opened = wait_for("the access log has the opened message",
                           lambda: cluster.call("access.list", {"action": "open"}).get("entries"))
         check("from:eve@example.com to:ann@example.org" in opened[0]["target"], f"{opened}")
+        wait_for("only today's three messages are left", lambda: cluster.call("retention.status")["kinds"][0]["records"] == 3)
         export = cluster.call("export.status")
         check(export["enabled"] == "no", f"nobody has allowed the export: {export}")
 

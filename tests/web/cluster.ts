@@ -130,6 +130,30 @@ test('an API client is added', async () => {
   await answered();
 });
 
+test('old mail waits until its figures are confirmed, and its deletion is logged', async () => {
+  await open('Overview');
+  await page.getByRole('link', { name: 'Show what is due' }).first().click();
+  const plan = page.getByRole('row', { name: /^Mail waits for confirmation 600 .* Older than 365 days/ });
+  await plan.getByRole('button', { name: 'Review' }).click();
+  await page.getByText('Mail: 600 records').waitFor();
+  await page.getByRole('button', { name: 'Delete the records' }).click();
+  await plan.waitFor({ state: 'detached' });
+  await page.getByRole('button', { name: 'Deletion log' }).click();
+  await page.getByRole('row', { name: /Mail Older than the retention .* anna 600 600/ }).waitFor();
+  await page.keyboard.press('Escape');
+  await answered();
+});
+
+test('a shorter retention shows what it deletes, and asks', async () => {
+  await page.getByRole('button', { name: 'Change Retention: Mail' }).click();
+  await page.getByLabel('Days').fill('30');
+  await page.keyboard.press('Enter');
+  await page.getByText('Mail: 20 records').waitFor();
+  await page.getByRole('button', { name: 'Save and delete' }).click();
+  await page.getByRole('row', { name: /^Mail 30 days/ }).waitFor();
+  await answered();
+});
+
 test('after signing out nobody is signed in', async () => {
   await page.getByRole('button', { name: /account and settings for/ }).click();
   await page.getByRole('menuitem', { name: 'Sign out' }).click();

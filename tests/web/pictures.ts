@@ -98,7 +98,8 @@ for (const [name, { at, who = 'admin', state = 'full', act, ...look }] of Object
   }
   mock.reset(state, 40_000);
   const page = await visit(browser, `${address}/#/${at}`, who, look);
-  await page.waitForLoadState('networkidle').catch(() => undefined);
+  /* The stream of live updates may keep the network busy for ever. */
+  await page.waitForLoadState('networkidle', { timeout: 3000 }).catch(() => undefined);
   await act?.(page);
   await page.waitForTimeout(700); /* For the eye alone: menus fill, charts take their width. */
   await page.screenshot({ path: join(folder, `${name}.png`) });

@@ -31,7 +31,9 @@ for (const { name: by, press } of hands) {
       const links = page.getByRole('link', { name: 'Show what is due' });
       assert.equal(await links.count(), 2);
       await press(links.first());
-      await until('the panel has the focus', () => page.evaluate(() => document.activeElement?.matches('.retention')));
+      await until('the panel has the focus', () =>
+        page.evaluate(() => document.querySelector('.retention:focus') !== null),
+      );
       const row = page.getByRole('row', { name: /^Mail waits for confirmation 2,440,000 .* Older than 90 days/ });
       await press(row.getByRole('button', { name: 'Review' }));
       await page.getByText('Mail: 2,440,000 records').waitFor();

@@ -175,7 +175,7 @@ function LogRow({ line }: { line: DeletionLine }) {
 }
 
 export function DeletionLogDialog({ onClose }: { onClose: () => void }) {
-  const reply = useReply('retention.log', { limit: LOG_PAGE_LINES });
+  const reply = useReply('retention.log', { limit: LOG_PAGE_LINES }, ['cluster', 'export']);
   /* Once older lines are added the log stands still, so that no line is skipped or doubled. */
   const [extended, extend] = useState<DeletionLog | null>(null);
   const log = extended ?? reply.value;
