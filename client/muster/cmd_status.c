@@ -138,6 +138,10 @@ static void print_quorum(struct cli *cli, const struct rpc_cluster_status *statu
     if (!status->quorum) {
         (void)printf("%sno%s: reads are stale, changes are refused", output_colour(cli, COLOUR_BAD),
                      output_plain(cli));
+    } else if (is_word(status->not_storing, "disk")) {
+        (void)printf("%syes, but nothing can be written%s (%zu voter%s)",
+                     output_colour(cli, COLOUR_BAD), output_plain(cli), voters,
+                     voters == 1 ? "" : "s");
     } else if (!cmd_told_by_leader(status)) {
         (void)printf("%syes%s (%zu voters); ask the leader for the failure tolerance",
                      output_colour(cli, COLOUR_GOOD), output_plain(cli), voters);

@@ -81,7 +81,8 @@ static void look_at_members(struct doctor *doctor, const struct rpc_cluster_stat
         (void)add_problems(doctor, status, "node");
     }
     bool hears_members = status->quorum && cmd_told_by_leader(status);
-    if (!add_problems(doctor, status, "cluster") && hears_members) {
+    if (!add_problems(doctor, status, "cluster") && hears_members &&
+        !is(status->not_storing, "disk")) {
         add_ok(doctor, "quorum",
                status->can_lose == 0
                    ? doctor_text(doctor, "leader %.*s, no redundancy", SLICE_ARG(status->leader))

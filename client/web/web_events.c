@@ -68,6 +68,7 @@ static uint64_t hash_cluster(const struct rpc_cluster_status *status)
     mix_number(&hash, status->term);
     mix_number(&hash, status->quorum);
     mix_number(&hash, status->voters);
+    mix_number(&hash, status->can_lose);
     mix(&hash, status->not_storing);
     for (size_t i = 0; i < status->members.count; i++) {
         mix(&hash, members[i].name);

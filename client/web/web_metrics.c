@@ -36,14 +36,25 @@ static void look(struct web_node *node, struct view *view)
         view->node_known && ask(node, RPC_CLUSTER_STATUS, &view->arena, &view->cluster);
 }
 
+static const char *judge_ready(const struct view *view)
+{
+    if (!view->cluster_known) {
+        return "silent";
+    }
+    if (view->node.suspended) {
+        return "suspended";
+    }
+    if (!view->cluster.quorum) {
+        return "no-quorum";
+    }
+    return slice_equal(view->cluster.not_storing, slice_of("disk")) ? "cannot-write" : ready_word;
+}
+
 static const char *ask_ready(struct web_node *node)
 {
     struct view view;
     look(node, &view);
-    const char *word = !view.cluster_known    ? "silent"
-                       : view.node.suspended  ? "suspended"
-                       : !view.cluster.quorum ? "no-quorum"
-                                              : ready_word;
+    const char *word = judge_ready(&view);
     arena_release(&view.arena);
     return word;
 }
@@ -241,7 +252,8 @@ static bool print_kinds(struct buffer *out, const struct rpc_retention *retentio
                             rows[row][1], rows[row][0]);
         for (size_t i = 0; i < list->count && done; i++) {
             const uint64_t numbers[] = {kinds[i].days * DAY_S, kinds[i].records, kinds[i].size,
-                                        kinds[i].oldest_ms / 1000, count_waiting(retention, kinds[i].kind)};
+                                        kinds[i].oldest_ms / 1000,
+                                        count_waiting(retention, kinds[i].kind)};
             done = buffer_print(out, "muster_%s", rows[row][0]) &&
                    print_label(out, "{kind", kinds[i].kind) &&
                    buffer_print(out, "} %llu\n", (unsigned long long)numbers[row]);

@@ -20,8 +20,8 @@ struct web_ready {
     uint64_t until_ms;
 };
 
-/* The node answers, takes part and sees a quorum. `*word` says what is missing: "ready", "silent", "suspended",
- * "no-quorum". */
+/* The node answers, takes part and sees a quorum that can write. `*word` says what is missing: "ready", "silent",
+ * "suspended", "no-quorum", "cannot-write". */
 bool web_metrics_ready(struct web_node *node, struct web_ready *ready, const char **word);
 
 /* Prometheus' text format (0.0.4). False: memory ran out. */

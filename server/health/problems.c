@@ -123,6 +123,27 @@ static void look_at_quorum(struct daemon *daemon, struct problem_list *list,
     }
 }
 
+/* A voter with a full disk still answers, so the quorum holds while nothing can be committed. The disk of a single
+ * voter is a problem of its own already. */
+static void look_at_writers(struct daemon *daemon, const struct consensus_status *raft,
+                            struct problem_list *list, const struct rpc_cluster_status *view)
+{
+    const struct voter_counts voters = view_voters(daemon, raft);
+    if (!view->quorum || voters.all == 1 || voters.refusing == 0 ||
+        voters.writing >= voters.needed) {
+        return;
+    }
+    topic(list, "writers");
+    add(list,
+        view_text(list->arena,
+                  "new mail is not being stored: %llu of %llu voters can write, and it takes %llu",
+                  (unsigned long long)voters.writing, (unsigned long long)voters.all,
+                  (unsigned long long)voters.needed),
+        "Free space on the voters whose disks are full, and bring back those that are down or "
+        "suspended. Feeds keep their records until then.");
+    severe(list);
+}
+
 /* Voters that a recovered cluster is to have again before anything else of it is lost. */
 #define MEMBERS_WANTED 3
 
@@ -572,6 +593,7 @@ struct status problems_list(struct daemon *daemon, struct arena *arena,
     list.about = "cluster";
     look_at_data(daemon, &list);
     look_at_quorum(daemon, &list, out);
+    look_at_writers(daemon, raft, &list, out);
     look_at_recovery(daemon, &list, out);
     list.about = "members";
     const struct rpc_member *members = out->members.items;

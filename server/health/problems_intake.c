@@ -237,7 +237,7 @@ static bool all_are_silent(struct codec_list appliances, uint64_t now_ms)
 const char *problems_not_storing(const struct rpc_cluster_status *view,
                                  struct codec_list appliances, uint64_t now_ms)
 {
-    if (disks_refuse(view)) {
+    if (disks_refuse(view) || has_failure(view, "writers", slice_of(""))) {
         return "disk";
     }
     if (has_failure(view, "quorum", slice_of(""))) {

@@ -6,6 +6,7 @@
 #include "views.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/clock.h"
 #include "base/x509.h"
@@ -239,20 +240,44 @@ struct status view_export(struct daemon *daemon, struct arena *arena, bool stale
     return OK;
 }
 
-/* Voters that may fail, from those that are heard now, until no quorum is left. */
-static uint64_t can_lose(const struct consensus_status *raft, uint64_t self_id, uint64_t silence_ms)
+static bool refuses_entries(struct daemon *daemon, uint64_t node_id)
 {
-    uint64_t voters = 0;
-    uint64_t heard = 0;
+    if (node_id == daemon->identity.node_id) {
+        return daemon_is_suspended(daemon) || disk_watch_state(&daemon->disk) == DISK_FULL;
+    }
+    const struct neighbour *told = neighbours_find(daemon->neighbours, node_id);
+    return told != NULL && (told->suspended || strcmp(told->disk, disk_state_name(DISK_FULL)) == 0);
+}
+
+static bool is_reachable(struct daemon *daemon, const struct consensus_member *node)
+{
+    if (node->node_id == daemon->identity.node_id || node->node_id == daemon->event.leader_id) {
+        return true;
+    }
+    return daemon_leads(daemon) ? node->heard_ms_ago <= 2 * daemon->config.election_timeout_ms
+                                : !neighbours_is_silent(daemon->neighbours, node->node_id);
+}
+
+struct voter_counts view_voters(struct daemon *daemon, const struct consensus_status *raft)
+{
+    struct voter_counts counts = {0};
     for (size_t i = 0; i < raft->member_count; i++) {
         const struct consensus_member *node = &raft->members[i];
         if (node->role == MEMBER_VOTER) {
-            voters++;
-            heard += node->node_id == self_id || node->heard_ms_ago <= silence_ms;
+            const bool refuses = refuses_entries(daemon, node->node_id);
+            counts.all++;
+            counts.refusing += refuses;
+            counts.writing += !refuses && is_reachable(daemon, node);
         }
     }
-    uint64_t quorum = voters / 2 + 1;
-    return heard > quorum ? heard - quorum : 0;
+    counts.needed = counts.all / 2 + 1;
+    return counts;
+}
+
+static uint64_t can_lose(struct daemon *daemon, const struct consensus_status *raft)
+{
+    const struct voter_counts voters = view_voters(daemon, raft);
+    return voters.writing > voters.needed ? voters.writing - voters.needed : 0;
 }
 
 /* All that a suspended node knows that cannot read its state. */
@@ -326,9 +351,7 @@ struct status view_cluster(struct daemon *daemon, struct arena *arena, bool stal
         .leader = daemon_name_of(daemon, arena, daemon->event.leader_id),
         .term = raft->event.term,
         .quorum = raft->quorum,
-        .can_lose = daemon_leads(daemon) ? can_lose(raft, daemon->identity.node_id,
-                                                    2 * daemon->config.election_timeout_ms)
-                                         : 0,
+        .can_lose = daemon_leads(daemon) ? can_lose(daemon, raft) : 0,
         .commit_index = raft->commit_index,
         .applied_index = raft->applied_index,
         .last_index = raft->last_index,

@@ -29,4 +29,17 @@ MUST_USE struct status view_member_named(struct daemon *daemon, struct arena *ar
 /* What a node is told that a recovery left behind, in the arena. */
 struct slice view_recovery(const struct cluster_view *cluster, struct arena *arena);
 
+struct voter_counts {
+    uint64_t all;
+    /* A majority of all. */
+    uint64_t needed;
+    /* Reachable, and able to write. */
+    uint64_t writing;
+    /* Suspended, or with a full disk. */
+    uint64_t refusing;
+};
+
+/* As far as this node knows: a leader hears the voters itself, and a follower asks them (cluster/neighbours.h). */
+struct voter_counts view_voters(struct daemon *daemon, const struct consensus_status *raft);
+
 #endif

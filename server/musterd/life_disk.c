@@ -12,6 +12,9 @@
 #define MIB (UINT64_C(1) << 20U)
 #define YIELD_EVERY_MS 2000U /* Between two tries to hand over. */
 
+/* For the others to say how their disks are now: they may have filled up together with this one. */
+#define ASKING_MS 600U
+
 /* ---- Handing over ---- */
 
 /* How good an heir a member is; 0: none. */
@@ -20,7 +23,7 @@ static unsigned merit(const struct daemon *daemon, const struct consensus_member
     const struct neighbour *told = neighbours_find(daemon->neighbours, member->node_id);
     if (member->node_id == daemon->identity.node_id || member->role != MEMBER_VOTER ||
         member->heard_ms_ago > daemon->config.election_timeout_ms || told == NULL ||
-        told->suspended) {
+        !told->is_current || told->suspended) {
         return 0;
     }
     struct slice disk = slice_of(told->disk);
@@ -59,8 +62,15 @@ static void yield_if_full(struct life *life, uint64_t now_ms)
 {
     struct daemon *daemon = &life->daemon;
     struct disk_watch *watch = &daemon->disk;
-    if (!watch->refuses || life->yielding || !daemon_leads(daemon) ||
-        now_ms < watch->not_before_ms) {
+    if (!watch->refuses || !daemon_leads(daemon)) {
+        watch->not_before_ms = 0;
+        return;
+    }
+    if (watch->not_before_ms == 0) {
+        neighbours_ask_again(daemon->neighbours);
+        watch->not_before_ms = now_ms + ASKING_MS;
+    }
+    if (life->yielding || now_ms < watch->not_before_ms) {
         return;
     }
     struct arena arena = {0};

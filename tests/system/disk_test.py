@@ -15,6 +15,7 @@ namespace of its own that ends with it, and traces.
 SPDX-License-Identifier: Apache-2.0
 """
 import argparse
+import json
 import os
 import random
 import signal
@@ -26,6 +27,7 @@ from muster_cluster import PASSING, Cluster, World
 from muster_ledger import Ledger, check_replicas, wait_delivered
 from muster_rpc import FULL, NO_QUORUM, SUSPENDED, UNREACHABLE, RpcError
 from muster_wait import Failure, check, check_equal, wait_for
+from web_test import begin
 
 SIZE_MIB = 160
 RESERVE_MIB = 16
@@ -194,6 +196,28 @@ class Disks:
             return None
         return wait_for(f"{teller.name} tells of {about.name}: {words}", told, 60, PASSING)
 
+    def wait_all_write(self):
+        """The leader, once it counts on all three voters."""
+        def found():
+            leader = self.cluster.leader()
+            return leader if leader.status()["can_lose"] == 1 else None
+        return wait_for("a failure is tolerated", found, 60, PASSING)
+
+    @staticmethod
+    def wait_writers(node, count):
+        def told():
+            status = node.status()
+            return status.get("not_storing") == "disk" and any(
+                f"{count} of 3 voters can write" in problem["what"] for problem in status["problems"])
+        wait_for(f"{node.name} says that {count} voters can write", told, 60, PASSING)
+
+    def count_handovers(self):
+        count = 0
+        for node in self.cluster.nodes:
+            with open(node.log, errors="replace") as file:
+                count += file.read().count("another is to lead")
+        return count
+
     def wait_refused(self, node, codes, words):
         """A write is refused, with these words. The records are not sent again: they must not be there."""
         def refused():
@@ -270,15 +294,45 @@ class Disks:
 
     def all_low(self):
         """Nobody has room: writes are refused, and nobody ends. Room comes back at one node after the other."""
-        for node in self.cluster.nodes:
+        leader = self.wait_all_write()
+        handed_over = self.count_handovers()
+        for node in sorted(self.cluster.nodes, key=lambda node: node is leader):
             self.disks[node].fill(RESERVE_MIB - 2)
-        for node in self.cluster.nodes:
             self.wait_troubled(node)
+        for node in self.cluster.nodes:
+            self.wait_writers(node, 0)
         self.wait_refused(self.cluster.leader(), (FULL,), ("MiB free", "Free space"))
+        check_equal("the handovers among full disks", self.count_handovers(), handed_over)
         feed = self.feed()
         for node in self.cluster.nodes:
             self.disks[node].empty()
         return self.settle(feed)
+
+    def full_and_down(self):
+        """One follower has no room, and then the other one stops: the quorum holds, and all say that nothing is stored."""
+        leader = self.wait_all_write()
+        full, down = self.cluster.followers()
+        pages = [begin(self.world, node) for node in (leader, full)]
+        self.disks[full].fill(RESERVE_MIB // 4)
+        self.wait_told_by(leader, full, ())
+        status = leader.status()
+        check_equal("with one full disk", (status["can_lose"], status.get("not_storing", "")), (0, ""))
+        check("no redundancy" in leader.muster("status"), "status tolerates a failure")
+        check_equal("/readyz", [page.ask("GET", "/readyz")[0] for page in pages], [200, 200])
+        down.stop()
+        for node, page in zip((leader, full), pages, strict=True):
+            self.wait_writers(node, 1)
+            wait_for(f"{node.name} is not ready", lambda page=page: page.ask("GET", "/readyz")[0] == 503)
+        check("yes, but nothing can be written" in leader.muster("status"), "status calls the quorum well")
+        code, out, _ = self.world.muster(leader, "-o", "json", "doctor")
+        said = [(one["verdict"], one["what"]) for one in json.loads(out)["findings"]
+                if one["subject"] in ("quorum", "cluster")]
+        check_equal("doctor", (code, said),
+                    (1, [("failure", "new mail is not being stored: 1 of 3 voters can write, and it takes 2")]))
+        down.start()
+        wait_for("the leader is ready", lambda: pages[0].ask("GET", "/readyz")[0] == 200)
+        self.disks[full].empty()
+        return self.settle(self.feed())
 
     def all_full(self):
         """Nobody has a byte left, under load."""
@@ -367,7 +421,8 @@ class Disks:
 
     # ---- Rounds ----
 
-    SCENARIOS = (follower_full, leader_low, read_only, leader_full, all_low, no_inodes, started_full, all_full)
+    SCENARIOS = (follower_full, leader_low, read_only, leader_full, all_low, no_inodes, started_full, all_full,
+                 full_and_down)
 
     def check_cloud(self):
         export = wait_delivered(self.cluster)
@@ -405,7 +460,7 @@ def main():
     order = [row for row in order if options.only in (None, row[0])]
     check(order, f"there is no scenario {options.only}")
     with World("disk") as world:
-        cluster = Cluster(world, 3, disk_reserve_mib=RESERVE_MIB, snapshot_after_mib=1)
+        cluster = Cluster(world, 3, disk_reserve_mib=RESERVE_MIB, snapshot_after_mib=1, web_user="nobody")
         disks = {node: Disk(world, node) for node in cluster.nodes}
         cluster.form()
         cluster.register()

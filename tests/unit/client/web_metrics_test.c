@@ -15,6 +15,7 @@
 static unsigned calls;
 static bool quorum;
 static bool suspended;
+static const char *not_storing = "";
 
 /* In place of web_node.c. */
 struct status web_node_call(struct web_node *node, const struct connection_request *request,
@@ -26,6 +27,7 @@ struct status web_node_call(struct web_node *node, const struct connection_reque
     calls++;
     if (request->method == RPC_CLUSTER_STATUS) {
         ((struct rpc_cluster_status *)result)->quorum = quorum;
+        ((struct rpc_cluster_status *)result)->not_storing = slice_of(not_storing);
     } else if (request->method == RPC_RETENTION_STATUS) {
         static struct rpc_retention_kind kind = {.kind = {"web", 3}, .days = 3};
         static struct rpc_deletion_plan plans[] = {
@@ -61,6 +63,14 @@ static void test_ready(void **state)
     CHECK(!web_metrics_ready(NULL, &ready, &word));
     CHECK_SLICE(slice_of(word), slice_of("no-quorum"));
     CHECK_U64(calls, 4);
+    quorum = true;
+    not_storing = "disk";
+    ready.until_ms = 0;
+    CHECK(!web_metrics_ready(NULL, &ready, &word));
+    CHECK_SLICE(slice_of(word), slice_of("cannot-write"));
+    not_storing = "silence";
+    ready.until_ms = 0;
+    CHECK(web_metrics_ready(NULL, &ready, &word));
 }
 
 static bool prints(const char *text)

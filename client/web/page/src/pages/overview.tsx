@@ -294,7 +294,15 @@ function LeftToDo({ status }: { status: ClusterStatus }) {
   );
 }
 
-const tolerance = (n: number) => (n > 0 ? t('can_lose', { n }) : t('no_redundancy'));
+function toleranceOf({ quorum, not_storing, can_lose }: ClusterStatus): string {
+  if (!quorum) {
+    return t('lost_quorum');
+  }
+  if (not_storing === 'disk') {
+    return t('cannot_write');
+  }
+  return can_lose > 0 ? t('can_lose', { n: can_lose }) : t('no_redundancy');
+}
 
 export function OverviewPage() {
   const reply = useReply('cluster.status', {}, ['cluster', 'registration', 'export']);
@@ -324,7 +332,7 @@ export function OverviewPage() {
         <div class="panel">
           <header>
             <h2>{t('page_members')}</h2>
-            <span class="dim">{status.quorum ? tolerance(status.can_lose) : t('lost_quorum')}</span>
+            <span class="dim">{toleranceOf(status)}</span>
             <span class="sp" />
             <Button icon="plus" does="cluster.token.create" onPress={() => setAdding(true)}>
               {t('add_machine')}

@@ -252,6 +252,7 @@ export const sentences = {
   give_up_all: ['Discard all', 'すべて破棄'],
   retried: ['The records will be exported again.', '再送信します。'],
   discarded: ['The records were discarded.', '記録を破棄しました。'],
+  cannot_write: ['Too few voters can write', '書き込み可能な投票者が不足しています'],
   can_lose: ['Tolerates {n} {n:failure|failures}', '{n} 台まで停止可能'],
   no_redundancy: ['No redundancy', '冗長性なし'],
   lost_quorum: ['No quorum', '定足数不足'],
