@@ -95,7 +95,7 @@ function PlanRow({ plan, retention, onPress }: { plan: DeletionPlan; retention: 
       <td>
         {t(`retained_${plan.kind}`)} {plan.waits && <span class="tag warn">{t('plan_waits')}</span>}
       </td>
-      <td class="num nowrap">{countOf(plan)}</td>
+      <td class="num">{countOf(plan)}</td>
       <td class="hide">{periodOf(plan)}</td>
       <td class="hide">{reasonOf(plan, retention)}</td>
       <td class="num">
@@ -196,7 +196,7 @@ export function DeletionLogDialog({ onClose }: { onClose: () => void }) {
       <Failed reply={reply} />
       {log && lines.length === 0 && <p class="none">{t('deletion_log_empty')}</p>}
       {lines.length > 0 && (
-        <table class="deletion-log">
+        <table class="deletion-log" tabIndex={-1} autofocus>
           <thead>
             <tr>
               <th>{t('deleted_at')}</th>
