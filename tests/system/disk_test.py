@@ -309,7 +309,7 @@ class Disks:
         return self.settle(feed)
 
     def full_and_down(self):
-        """One follower has no room, and then the other one stops: the quorum holds, and all say that nothing is stored."""
+        """One follower has no room, and the other stops: the quorum holds, and all say that nothing is stored."""
         leader = self.wait_all_write()
         full, down = self.cluster.followers()
         pages = [begin(self.world, node) for node in (leader, full)]

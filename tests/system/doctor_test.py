@@ -259,7 +259,8 @@ def steady_problem(cluster, clocks):
     c.stop()
     clocks[c].shift(-50)
     c.start()
-    wait_for("c has compared", lambda: [one.get("clock") for one in c.status()["members"]] == 3 * ["agrees"], 60, PASSING)
+    wait_for("c has compared", lambda: [one.get("clock") for one in c.status()["members"]] == 3 * ["agrees"],
+             60, PASSING)
     clocks[c].shift(0)
 
 
