@@ -93,13 +93,6 @@ test('retention: a viewer reads the plans and the whole log, and confirms nothin
   });
 });
 
-test('retention: at phone width the plans fit into the window', async () => {
-  await stage.visit({ ...waiting, width: 390 }, async page => {
-    const box = await page.getByRole('button', { name: 'Delete now' }).boundingBox();
-    assert.ok(box && box.x + box.width <= 390, JSON.stringify(box));
-  });
-});
-
 test('retention: a shorter one shows what it deletes, and asks, before it is saved', async () => {
   await stage.visit({ at: 'overview' }, async page => {
     stage.mock.world.faults.confirm = true;

@@ -124,8 +124,12 @@ export function useAnswer<T>(
   const moved = topics.map(topic => counters.value[topic] ?? 0).join();
   useEffect(() => {
     const gap = made === held.changes ? gapMs : 0;
-    held.changes = made;
-    const timer = setTimeout(ask, Math.max(0, held.asked + gap - Date.now()));
+    /* A change counts as seen only when the question is asked: a counter that moves first clears this timer. */
+    const askNow = () => {
+      held.changes = made;
+      void ask();
+    };
+    const timer = setTimeout(askNow, Math.max(0, held.asked + gap - Date.now()));
     return () => clearTimeout(timer);
   }, [key, moved, made]);
 
