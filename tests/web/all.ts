@@ -10,7 +10,9 @@ describe('the page', () => {
   after(() => stage.close());
   require('./units_test');
   require('./flows_test');
+  require('./composition_test');
   require('./daily_test');
+  require('./retention_test');
   require('./remedy_test');
   require('./held_test');
   require('./entries_test');
