@@ -1,0 +1,420 @@
+"""The checks after each step of a life.
+
+1. Wait until muster has done what it must: export, archive, verdicts, and deleting.
+2. Read all rows of a search. The model judges what is missing, and each row must equal its item.
+3. Put the other questions, and compare their answers with the truth of the items that are left.
+4. If the cluster has changed meanwhile, begin again.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import dataclasses
+import datetime
+import functools
+import json
+import pathlib
+import random
+import re
+import sqlite3
+from collections.abc import Callable, Iterator
+from typing import Any
+
+import difference
+from answers import (PAGE_ROWS, csv_cells, csv_row, flow_rows, history_rows, iso, record_row, search_params, top_rows,
+                     without_empty)
+from company import PROXY1
+from daily_test import CLOCK_SLACK_MS, LISTS, People, people_in_csv
+from events import Message
+from expected import CLASSES, Expected, Row, condition
+from fates import DAY, HOUR
+from installation import PASSING, Failure, check, wait_for
+from life_model import KINDS, Outlet, Stored, has_expired_in_quarantine, some
+from life_site import Site
+from life_traffic import BULK, GATEWAYS, SUPPLIER, SUPPLIER_LINK, Item, Key
+from muster_cluster import ELECTING, Node
+from questions import Criterion, Flow, Search, Top
+from truth import FINISH, Facts, Truth, fold
+
+SETTLE_S = 10  # Until muster must have done what is due.
+ARCHIVE_MISSING = 4  # An exit code.
+FLOW_DAYS = 300
+HISTORIES = 6
+FROM_SUPPLIER = Criterion("sender", SUPPLIER, SUPPLIER)
+TO_SUPPLIER = Criterion("url", SUPPLIER_LINK, SUPPLIER_LINK)
+
+Json = dict[str, Any]
+
+
+class NotYet(Failure):
+    """What may still come right by itself."""
+
+
+class ItemTruth(Truth):
+    """The tables of truth.py, for items that come, change and go."""
+
+    def __init__(self) -> None:
+        super().__init__(pathlib.Path(":memory:"))
+        self.database.row_factory = sqlite3.Row
+        self.database.create_function("fold", 1, fold, deterministic=True)
+        self.database.executescript("".join(re.findall(r"CREATE INDEX .*", FINISH)))
+        self.expected = Expected(self.database)
+        self.versions: dict[Item, tuple[object, ...]] = {}
+        self.ids: dict[Item, int] = {}
+        self.rows: dict[Item, Row] = {}
+        self.late_facts: Facts = set()
+        self.last_id = 0
+
+    def insert(self, row: dict[str, object], facts: Facts) -> int:
+        self.last_id = super().insert(row, facts | self.late_facts)
+        return self.last_id
+
+    def remove(self, item: Item) -> None:
+        record = self.ids.pop(item)
+        del self.versions[item], self.rows[item]
+        for table, column in (("records", "id"), ("recipients", "record"), ("files", "record"), ("facts", "record")):
+            self.database.execute(f"DELETE FROM {table} WHERE {column} = ?", (record,))
+
+    def put(self, item: Item, has_digests: bool, is_convicted: bool) -> Row:
+        version = len(item.event.steps) if isinstance(item.event, Message) else 0, has_digests, is_convicted
+        if self.versions.get(item) == version:
+            return self.rows[item]
+        if item in self.ids:
+            self.remove(item)
+        self.late_facts = {("verdict", "malware"), ("threat", item.verdict.event.threat)} if is_convicted else set()
+        self.add(item.event)
+        (record,) = self.expected.rows("SELECT * FROM records WHERE id = ?", self.last_id)
+        self.rows[item] = self.expected.listed(record) | ({} if has_digests else {"sha256": []})
+        self.ids[item], self.versions[item] = self.last_id, version
+        return self.rows[item]
+
+
+@dataclasses.dataclass
+class View:
+    """What one node lists, sorted by the model's items."""
+    node: Node
+    rows: dict[Item, Row] = dataclasses.field(default_factory=dict)
+    archived: set[Item] = dataclasses.field(default_factory=set)  # Those of `rows` that only the archive has.
+    remnants: dict[Key, Row] = dataclasses.field(default_factory=dict)
+    csv_rows: list[Row] = dataclasses.field(default_factory=list)
+    states: dict[Item, Stored] = dataclasses.field(default_factory=dict)  # For each of `rows`, without a doubt left.
+    logged: dict[str, int] | None = None  # The messages in the deletion log, by kind.
+    discarded: int | None = None  # By the export, if it is enabled.
+
+    @functools.cached_property
+    def left(self) -> set[Item]:
+        return self.rows.keys() - self.archived
+
+
+def differences(what: str, expected: list[Row], actual: list[Row]) -> Iterator[str]:
+    if lines := difference.describe(expected, actual):
+        yield "\n".join([what, *lines])
+
+
+def require(faults: Iterator[str], kind: type[Failure] = Failure) -> None:
+    if text := "\n".join(faults):
+        raise kind(text)
+
+
+class Checker:
+    def __init__(self, site: Site) -> None:
+        self.site, self.model = site, site.model
+        self.truth = ItemTruth()
+        self.deadline_s = SETTLE_S
+        self.logged: dict[str, int] | None = None  # These two as the last check's view had them.
+        self.discarded: int | None = None
+
+    def run(self, node: Node, *words: str) -> str:
+        """The tool. While the archive fails, its answers must say so."""
+        code, out, err = self.site.world.muster(node, *words)
+        self.site.world.cli_outputs.clear()
+        if code != 0 and not (code == ARCHIVE_MISSING and "incomplete:" in err and not self.is_archive_read):
+            raise (NotYet if err.startswith(ELECTING) or code == ARCHIVE_MISSING else Failure)(
+                f"muster {' '.join(words)} on {node.name}: exit code {code}\n{err}")
+        return out
+
+    @property
+    def is_archive_read(self) -> bool:
+        return self.model.archive is Outlet.ON
+
+    # ---- What is there ----
+
+    def listed_rows(self, node: Node, serial: str) -> Iterator[tuple[Key, Row, bool]]:
+        """With whether each is from the archive. A page begins with the last time of the page before."""
+        until: list[str] = []
+        while True:
+            page = json.loads(self.run(node, "records", "search", "--serial", serial, "--limit", str(PAGE_ROWS),
+                                       *until, "-o", "json"))
+            rows = [(record_row(found), found["fate"] == "archived") for found in page.get("records", [])]
+            end_ms = rows[-1][0]["at_ms"] if len(rows) == PAGE_ROWS else -1
+            yield from (((serial, row["number"], row["at_ms"]), row, is_archived)
+                        for row, is_archived in rows if row["at_ms"] > end_ms)
+            if end_ms < 0:
+                return
+            until = ["--until", iso(end_ms)]
+
+    def look(self, node: Node) -> View:
+        """Bulky mail is read as CSV only, which leaves out its links."""
+        view, model = View(node), self.model
+        items = {item.key: item for item in model.fed}
+        bulk = {item.key[2] // 1000: item.key for item in model.fed if item.key[0] == BULK.serial}
+        rows = [row for appliance in (*GATEWAYS, PROXY1) for row in self.listed_rows(node, appliance.serial)]
+        for cells in csv_cells(self.run(node, "records", "search", "--limit", "all", "-o", "csv")):
+            row = csv_row(cells)
+            view.csv_rows.append(row)
+            if row["serial"] == BULK.serial:
+                rows.append((bulk.get(row["second"], (BULK.serial, 0, 0)), row, cells["export"] == "archived"))
+        for key, row, is_archived in rows:
+            item = items.get(key)
+            if key in model.state.remnants and not row["sender"]:
+                view.remnants[key] = row
+                continue
+            check(item is not None, f"a row is listed that is no item, or half of one: {row}")
+            check(item not in view.rows, f"{item} is listed twice")
+            check(item in model.state.stored or item in model.archived, f"{item} was gone, and is back: {row}")
+            view.rows[item] = row
+            if is_archived or item not in model.state.stored:
+                view.archived.add(item)
+        return view
+
+    def state_of(self, item: Item, view: View) -> Stored:
+        """A verdict reaches a message while both are stored. If the verdict is gone, it may have done so."""
+        one = self.model.state.stored.get(item) or self.model.archived[item]
+        row = view.rows[item]
+        has_digests = bool(row["sha256"]) if len(set(one.has_digests)) > 1 else one.has_digests[0]
+        is_convicted = False
+        if item.verdict is not None and has_digests:
+            is_sure = (one.is_convicted and not one.was_fed) or {item, item.verdict} <= view.left
+            is_convicted = is_sure or item.verdict.event.threat in row["verdicts"]
+        if (has_digests,) == one.has_digests and is_convicted == one.is_convicted:
+            return one
+        return dataclasses.replace(one, has_digests=(has_digests,), is_convicted=is_convicted)
+
+    def check_rows(self, view: View) -> Iterator[str]:
+        """Each item is whole and in its latest state."""
+        for item in self.truth.ids.keys() - view.rows.keys():
+            self.truth.remove(item)
+        wrong: list[Item] = []
+        for item, row in view.rows.items():
+            one = view.states[item] = self.state_of(item, view)
+            if difference.wrong_columns(self.truth.put(item, one.has_digests[0], one.is_convicted), row):
+                wrong.append(item)
+        yield from differences("the rows of a search", [self.truth.rows[item] for item in wrong],
+                               [view.rows[item] for item in wrong])
+        if split := [item for key, item in self.model.state.remnants.items()
+                     if key in view.remnants and item in view.rows]:
+            yield f"a late part is listed beside its message: {some(split)}"
+
+    def check_archive(self, view: View) -> Iterator[str]:
+        model = self.model
+        if not self.is_archive_read:
+            return
+        kept = [*model.archived, *(item for item, one in model.state.stored.items()
+                                   if not (one.may_be_refused or one.may_lack_archive))]
+        if lost := [item for item in kept if item not in view.rows]:
+            yield f"neither the cluster nor the archive has these: {some(lost)}"
+
+    # ---- The other ways of asking ----
+
+    def ask_csv(self, view: View, _chance: random.Random) -> Iterator[str]:
+        def name(row: Row) -> tuple[str, int, str]:
+            return row["serial"], row["second"], row.get("sender", "") or row.get("url", "")
+        remnants = {(key[0], key[2] // 1000, "") for key in view.remnants}
+        true = sorted(({**row, "_rank": -row["second"]} for row in self.truth.rows.values()),
+                      key=lambda row: row["_rank"])
+        yield from differences("the CSV file", true, [row for row in view.csv_rows if name(row) not in remnants])
+
+    def ask_counts(self, view: View, chance: random.Random) -> Iterator[str]:
+        since_ms = (self.model.now - chance.randrange(100 * DAY)) * 1000
+        for criterion in (FROM_SUPPLIER, *(Criterion("class", word, word) for word in ("incoming threat", "web"))):
+            for search in (Search((criterion,)), Search((criterion,), since_ms)):
+                told = view.node.call("report.count", search_params(search))["count"]
+                yield from differences(f"the count of {search}", self.truth.expected.count(search), [{"count": told}])
+
+    def period(self) -> Flow:
+        today = datetime.datetime.fromtimestamp(self.model.now, datetime.timezone.utc).date()
+        return Flow("UTC", today - datetime.timedelta(FLOW_DAYS - 10), FLOW_DAYS)
+
+    def flow(self, view: View, direction: str) -> Json:
+        edges = self.period().edges_ms()
+        return view.node.call("report.flow", without_empty(
+            {"from_ms": edges[0], "until_ms": edges[-1], "step": "day", "direction": direction}))
+
+    def ask_flow(self, view: View, chance: random.Random) -> Iterator[str]:
+        """A late part without its message has no direction. An expiry is no mail; for others that is left open."""
+        question = dataclasses.replace(self.period(), direction=chance.choice(("incoming", "outgoing", "web")))
+        yield from differences(f"{question}", self.truth.expected.flow(question),
+                               flow_rows(self.flow(view, question.direction)))
+        edges, remnants = question.edges_ms(), self.model.state.remnants
+        least = sum(isinstance(item.event, Message) and edges[0] <= item.key[2] < edges[-1] for item in view.rows)
+        most = least + sum(not has_expired_in_quarantine(key, remnants[key]) for key in
+                           (remnants if self.is_archive_read else view.remnants))
+        told = sum(step[name] for step in flow_rows(self.flow(view, "")) for name in CLASSES)
+        if not least <= told <= most:
+            yield f"the flow counts {told} messages, and not {least} to {most}"
+
+    def ask_top(self, view: View, chance: random.Random) -> Iterator[str]:
+        edges = self.period().edges_ms()
+        kind, direction = chance.choice((("sender", "incoming"), ("recipient", "incoming"), ("user", "web")))
+        question = Top(kind, "messages", edges[0], edges[-1], 10, direction)
+        rows = top_rows(view.node.call("report.top", without_empty(dataclasses.asdict(question))))
+        if not all(row["exact"] for row in rows):
+            raise NotYet(f"{question} is not proven")
+        yield from differences(f"{question}", self.truth.expected.top(question), rows)
+
+    def ask_histories(self, view: View, chance: random.Random) -> Iterator[str]:
+        """Also of messages that are gone, and by choice of those with several parts or a MID that is used again."""
+        by_mid = self.site.appliances.by_mid
+        mids = [mid for mid, items in by_mid.items() if items and mid[0] != BULK.serial]
+        special = [mid for mid in mids if len(by_mid[mid]) > 1 or by_mid[mid][0].records_max > 1]
+        for serial, mid in chance.choices(mids, k=HISTORIES // 2) + chance.choices(special or mids, k=HISTORIES // 2):
+            true = [self.truth.rows[item] for item in by_mid[serial, mid] if item in view.rows]
+            code, out, err = self.site.world.muster(view.node, "records", "show", str(mid), "--serial", serial,
+                                                    "-o", "json")
+            rows = history_rows(json.loads(out)) if out else []
+            rows = [{name: row[name] for name in row if name != "history"} for row in rows
+                    if row["sender"] or (serial, mid, row["at_ms"]) not in view.remnants]
+            yield from differences(f"records show {mid} --serial {serial} (exit code {code}: {err.strip()})",
+                                   sorted(true, key=lambda row: -row["at_ms"]),
+                                   sorted(rows, key=lambda row: -row["at_ms"]))
+
+    def ask_case(self, view: View, _chance: random.Random) -> Iterator[str]:
+        criteria = {SUPPLIER: FROM_SUPPLIER, SUPPLIER_LINK: TO_SUPPLIER}
+        for told in view.node.call("case.show", {"case": self.site.case})["observables"]:
+            true = self.truth.expected.count(Search((criteria[told["value"]],)))
+            yield from differences(f"the case's count of {told['value']}", true, [{"count": told.get("messages", 0)}])
+
+    def ask_affected(self, view: View, _chance: random.Random) -> Iterator[str]:
+        told = people_in_csv(self.run(view.node, "report", "affected", f"sender:{SUPPLIER}", "-o", "csv"))
+        mail = f"records WHERE {condition(FROM_SUPPLIER)}"
+        true: People = {}
+        for address, result in self.truth.database.execute(
+                f"SELECT address, result FROM recipients WHERE record IN (SELECT id FROM {mail})"):
+            true.setdefault(LISTS[result], set()).add(address)
+        for user, result in self.truth.database.execute(
+                f"SELECT user, result FROM records WHERE kind = 'request' AND {condition(TO_SUPPLIER)} "
+                f"AND at_ms >= (SELECT min(at_ms) FROM {mail}) - {CLOCK_SLACK_MS}"):
+            true.setdefault("clicked" if result == "delivered" else "blocked", set()).add(user)
+        for name in told.keys() | true.keys():
+            if wrong := told.get(name, set()) ^ true.get(name, set()):
+                yield f"who is affected, list {name}: differs in {sorted(wrong)[:5]}"
+
+    # ---- What muster says of its deleting ----
+
+    def gone(self, view: View) -> list[Item]:
+        """Surely stored once, and not now."""
+        state = self.model.state
+        stored = {item for item, one in state.stored.items() if not one.may_be_refused}
+        return list((state.deleted | stored) - view.left)
+
+    def check_completeness(self, view: View, _chance: random.Random) -> Iterator[str]:
+        """A time that is still to come is a clock's mistake, and must not spoil the mark."""
+        model, gone = self.model, self.gone(view)
+        left = view.left
+        for told in view.node.call("retention.status")["kinds"]:
+            kind, mark = told["kind"], told.get("complete_from_ms", 0) / 1000
+            if late := [item for item in gone if item.kind == kind and mark <= item.at <= model.fed[item]]:
+                yield f"{kind} is called complete from {mark}, but these are gone: {some(late)}"
+            if model.are_clocks_right and mark > model.now + DAY + HOUR:
+                yield f"{kind} is called complete only from {mark}, which is still to come"
+            own = [item for item in left if item.kind == kind]
+            if not len(own) <= told["records"] <= model.records_at_most(own):
+                yield f"{len(own)} items of {kind} cannot be {told['records']} records"
+        begin = self.period().edges_ms()[0] / 1000
+        lacks = [item for item in gone if item.kind == "mail" and begin <= item.at <= model.fed[item]]
+        if lacks and model.archive is Outlet.OFF and not self.flow(view, "")["freshness"].get("deleted"):
+            yield f"the flow does not say that mail of its period is gone: {some(lacks)}"
+
+    def check_deletion_log(self, view: View, _chance: random.Random) -> Iterator[str]:
+        """Its lines account for every record that is gone, and for the items that went in this step."""
+        if not self.site.has_gate():
+            return
+        model, left = self.model, view.left
+        lines = view.node.call("retention.log").get("lines", [])
+        totals = {kind: sum(line["messages"] for line in lines if line["kind"] == kind) for kind in KINDS}
+        for kind in KINDS if self.logged is not None and not model.was_disturbed else ():
+            gone = [item for item, one in model.of_kind(kind) if item not in left and not one.may_be_refused]
+            most = sum((item not in left) + one.was_fed * (not one.is_new) * item.records_max
+                       for item, one in model.of_kind(kind)) + 2 * len(model.state.remnants) * (kind == "mail")
+            if not len(gone) <= totals[kind] - self.logged[kind] <= most + model.arrived * bool(model.limits_met):
+                yield (f"the deletion log has {totals[kind] - self.logged[kind]} more of {kind}, "
+                       f"and not {len(gone)} to {most}: {lines[:4]}")
+            periods = [(line["oldest_ms"] / 1000, line["newest_ms"] / 1000) for line in lines if line["kind"] == kind]
+            if outside := [item for item in gone if not any(
+                    oldest <= max(times) and min(times) <= newest for oldest, newest in periods
+                    for times in [(item.at, *model.state.stored[item].ages_from)])]:
+                yield f"no line of the deletion log has the period of these: {some(outside)}"
+        records = sum(kind["records"] for kind in view.node.call("retention.status")["kinds"])
+        produced, logged = view.node.call("export.status")["produced"], sum(line["records"] for line in lines)
+        if produced != records + logged:
+            yield f"of {produced} records, {records} are kept, and the deletion log has {logged}"
+        view.logged = totals
+
+    def check_export(self, view: View, _chance: random.Random) -> Iterator[str]:
+        told, model = view.node.call("export.status"), self.model
+        parts = ("delivered", "pending", "dead_lettered", "discarded", "not_selected")
+        if told["produced"] != sum(told.get(part, 0) for part in parts):
+            yield f"the export's balance does not hold: {told}"
+        if told["delivered"] > (count := self.site.cloud.summary()["distinct_external_ids"]):
+            yield f"{told['delivered']} records are called exported, and the cloud has {count}"
+        is_guarded = model.export is not Outlet.OFF and "space" not in model.limits_met and not model.was_disturbed
+        if is_guarded and self.discarded not in (None, told["discarded"]):
+            yield f"the export is enabled, and {told['discarded'] - self.discarded} more records are discarded"
+        view.discarded = None if model.export is Outlet.OFF else told["discarded"]
+
+    def check_problems(self, view: View, _chance: random.Random) -> Iterator[str]:
+        """Records that arrive already expired are kept for a while, and somebody is told."""
+        model = self.model
+        if not (model.are_clocks_right and self.site.has_gate()):
+            return
+        serials = {item.key[0] for item in view.left if (one := model.state.stored[item]).is_new
+                   and not model.was_disturbed and not one.is_confirmed and model.is_due(item, one, model.now - DAY)}
+        for serial in serials - {topic.removeprefix("expired:") for topic in self.topics(view.node)}:
+            yield f"records of {serial} have arrived already expired, and that is no problem"
+
+    # ---- All of it ----
+
+    def topics(self, node: Node) -> set[str]:
+        return {problem.get("topic", "") for problem in node.status(stale=False).get("problems", [])}
+
+    def fingerprint(self, node: Node) -> tuple[object, ...]:
+        """Changes with the records. Raises NotYet while muster has work to do."""
+        model = self.model
+        export, retention = node.call("export.status"), node.call("retention.status")
+        if model.export is Outlet.ON and model.are_clocks_right and export["pending"]:
+            raise NotYet(f"the export has not sent everything: {export}")
+        if model.archive is Outlet.ON and (archive := node.call("archive.status"))["waiting"]:
+            raise NotYet(f"the archive lacks records: {archive}")
+        is_held = model.is_mixed or Outlet.FAILING in (model.export, model.archive) or not model.are_clocks_right
+        if not is_held and (running := [plan for plan in retention.get("plans", []) if not plan.get("waits")]):
+            raise NotYet(f"plans are under way: {running}")
+        return export["produced"], *(kind["records"] for kind in retention["kinds"])
+
+    def questions(self) -> list[Callable[[View, random.Random], Iterator[str]]]:
+        """While the archive fails, reports say that they are incomplete."""
+        reports = [self.ask_counts, self.ask_flow, self.ask_top, self.ask_histories, self.ask_case, self.ask_affected]
+        return [self.ask_csv, *(reports if self.model.archive is not Outlet.FAILING else ()), self.check_completeness,
+                self.check_deletion_log, self.check_export, self.check_problems]
+
+    def attempt(self) -> View:
+        self.site.check_service()
+        chance = random.Random(self.model.now)
+        node = chance.choice(self.site.nodes[:-1] if self.model.is_mixed else self.site.nodes)
+        before = self.fingerprint(node)
+        try:
+            view = self.look(node)
+            require(self.model.judge(view.left))
+            require(self.check_archive(view))
+            require(self.model.overdue(view.left, self.topics(node)), NotYet)
+            require(self.check_rows(view), NotYet)
+            require((fault for question in self.questions() for fault in question(view, chance)), NotYet)
+        finally:
+            if self.fingerprint(node) != before:
+                raise NotYet("the records keep changing")
+        return view
+
+    def check(self) -> None:
+        view = wait_for("the cluster agrees with the model", self.attempt, self.deadline_s, (NotYet, *PASSING))
+        model = self.model
+        for item, one in view.states.items():
+            (model.archived if item in view.archived else model.state.stored)[item] = one
+        self.logged, self.discarded = view.logged, view.discarded
+        model.accept(view.left, set(view.remnants))

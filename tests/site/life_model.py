@@ -1,0 +1,416 @@
+"""The model of a life: for each item, whether the cluster must keep it, may have deleted it, or must have.
+
+The rules are those of docs/records.md. They leave muster some freedom: when it deletes, how many records a message
+takes, and whose clock leads. So the model keeps bounds, and is told after each step which items are left. That only
+chooses among the outcomes that the rules allow; judge() refuses all others. What an item looks like never comes
+from muster.
+
+Deleting happens in the background, so a deletion may rest on any state since the last check. Hence allow() is called
+after every change, and what it allows stays allowed until the next check.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import bisect
+import copy
+import dataclasses
+import enum
+import math
+from collections.abc import Iterable, Iterator
+
+from events import Action
+from fates import DAY, HOUR
+from life_traffic import BULK, Item, Key, Log, message_of
+from truth import time_ms
+
+KINDS = ("web", "blocked", "mail")  # In the order in which a limit takes them.
+WEEK = 7 * DAY
+SMALL_PLAN_RECORDS = 500
+AHEAD_S_MAX, BEHIND_S_MAX = DAY, 3653 * DAY  # Beyond these, an age counts from the storing.
+STEP_S = 50 * 60  # The clocks run on during a step, but never into the next hour.
+
+# A limit may delete a little more than it must: this share of records_max, and this many items beyond the arrivals.
+LIMIT_SLACK = 0.1
+# What an item takes in the store, at least and at most, and what an empty store may take.
+BULK_SIZE_MIN, BULK_SIZE_MAX, ITEM_SIZE_MAX, EMPTY_SIZE_MAX = 7_000, 30_000, 3_000, 4 << 20
+FULL_SHARE = 0.8  # Below this share of store_size_max_mib, space is no reason to delete.
+
+
+class Outlet(enum.Enum):
+    """The state of the export, or of the archive."""
+    OFF = enum.auto()
+    ON = enum.auto()
+    FAILING = enum.auto()
+
+
+@dataclasses.dataclass
+class Stored:
+    """What is known of an item in the cluster."""
+    stored_at: tuple[int, ...] = ()  # What the leader's clock may have shown at its first storing.
+    ages_from: tuple[float, ...] = ()  # The times from which its age may count.
+    is_new: bool = True  # No check has seen it yet.
+    was_fed: bool = True  # Something of it was fed since the last check.
+    may_be_refused: bool = False
+    may_expire: bool = False
+    is_confirmed: bool = False  # An administrator may have agreed to its deletion.
+    is_surely_confirmed: bool = False
+    is_unexported: bool = True  # Surely.
+    is_unarchived: bool = True  # Surely.
+    may_be_pinned: bool = False  # By the export or the archive, at some time since the last check.
+    was_free: bool = False  # At some time since the last check, neither of them may have kept it from a limit.
+    may_lack_archive: bool = False  # At some time since the last check, there was no archive.
+    has_digests: tuple[bool, ...] = (True,)  # The possible values; one after a check.
+    is_convicted: bool = False
+
+
+@dataclasses.dataclass
+class Replicated:
+    """All that a snapshot takes along."""
+    stored: dict[Item, Stored] = dataclasses.field(default_factory=dict)
+    # Late parts whose message may have been gone when they came. Each may be listed as a row of its own.
+    remnants: dict[Key, Item] = dataclasses.field(default_factory=dict)
+    deleted: set[Item] = dataclasses.field(default_factory=set)  # Stored once, and no longer.
+    days_set: dict[str, float] = dataclasses.field(default_factory=dict)
+    is_export_enabled: bool = False
+    archive_prefix: str = ""  # Empty without an archive.
+
+    def clone(self) -> "Replicated":
+        return dataclasses.replace(self, stored={item: copy.copy(one) for item, one in self.stored.items()},
+                                   remnants=dict(self.remnants), deleted=set(self.deleted),
+                                   days_set=dict(self.days_set))
+
+
+def some(items: Iterable[Item]) -> str:
+    ordered = sorted(items, key=lambda item: item.at)
+    return f"{len(ordered)}, from {ordered[0]} to {ordered[-1]}"
+
+
+def end_key(item: Item) -> Key:
+    """Of the row that a release or an expiry makes without its message."""
+    message = message_of(item)
+    return *item.key[:2], time_ms(message.gateway, message.steps[-1].at)
+
+
+def has_expired_in_quarantine(key: Key, item: Item) -> bool:
+    return key != item.key and bool(message_of(item).did(Action.EXPIRE))
+
+
+class Model:
+    def __init__(self, now: int, store_size_max: int) -> None:
+        self.state = Replicated()
+        self.now = now  # By a right clock.
+        self.clock_errors_s = {0}  # Of the nodes that may lead.
+        self.records_max = math.inf
+        self.store_size_max = store_size_max
+        self.is_cloud_down = self.is_archive_down = False
+        self.is_mixed = False  # A member still runs the previous release, and the leader does not.
+        self.archived: dict[Item, Stored] = {}  # What only the archive has, as the cluster last had it.
+        self.fed: dict[Item, int] = {}  # When each item was first fed, by a right clock.
+        self.lowered: set[str] = set()  # Limits that were set far below what is stored, and not confirmed since.
+        self.begin_step()
+
+    def begin_step(self) -> None:
+        self.limits_met: set[str] = set()  # "records_max" and "space", if they may have been reached.
+        self.first_log: Log | None = None
+        self.arrived = 0  # At most so many records.
+        self.was_disturbed = False  # By a restore.
+        for one in self.state.stored.values():
+            one.is_new = one.was_fed = one.may_be_refused = one.may_expire = False
+            one.may_be_pinned = one.was_free = one.may_lack_archive = False
+        self.allow()
+
+    # ---- The settings ----
+
+    @property
+    def are_clocks_right(self) -> bool:
+        return self.clock_errors_s == {0}
+
+    @property
+    def export(self) -> Outlet:
+        return Outlet.OFF if not self.state.is_export_enabled else Outlet.FAILING if self.is_cloud_down else Outlet.ON
+
+    @property
+    def archive(self) -> Outlet:
+        return Outlet.OFF if not self.state.archive_prefix else Outlet.FAILING if self.is_archive_down else Outlet.ON
+
+    def days(self, kind: str) -> float:
+        days_set = self.state.days_set
+        mail, web = days_set.get("mail", math.inf), days_set.get("web", math.inf)
+        return {"mail": mail, "web": web, "blocked": max(days_set.get("blocked", mail), web)}[kind]
+
+    def clocks(self) -> list[int]:
+        return [self.now + error_s for error_s in self.clock_errors_s]
+
+    def cutoff(self, kind: str, clock: int) -> float:
+        return -math.inf if self.days(kind) == math.inf else (clock - self.days(kind) * DAY) // HOUR * HOUR
+
+    def of_kind(self, kind: str) -> Iterator[tuple[Item, Stored]]:
+        return ((item, one) for item, one in self.state.stored.items() if item.kind == kind)
+
+    # ---- One item ----
+
+    def is_pinned(self, one: Stored, for_space: bool = False) -> bool:
+        return ((self.export is Outlet.FAILING and one.is_unexported and not for_space)
+                or (self.archive is Outlet.FAILING and one.is_unarchived))
+
+    def youngest(self, one: Stored) -> float:
+        """The latest time from which its age may count. A time of storing in the future deserves no trust."""
+        return max([at for at in one.ages_from if at <= self.now + AHEAD_S_MAX] or one.ages_from)
+
+    def may_be_due(self, item: Item, one: Stored, clock: int) -> bool:
+        cutoff = self.cutoff(item.kind, clock)
+        return min(one.ages_from) < cutoff and not cutoff <= item.at <= clock
+
+    def is_due(self, item: Item, one: Stored, clock: int) -> bool:
+        cutoff = self.cutoff(item.kind, clock)
+        return self.youngest(one) < cutoff and not cutoff <= item.at <= clock + AHEAD_S_MAX
+
+    def grace_s(self, item: Item) -> float:
+        return min(WEEK, self.days(item.kind) * DAY)
+
+    def is_ripe(self, item: Item, one: Stored, clock: int) -> bool:
+        """Surely nothing but the brake keeps it."""
+        return (self.is_due(item, one, clock) and not one.may_be_pinned and not one.was_fed
+                and (one.is_surely_confirmed or clock - max(one.stored_at) > self.grace_s(item) + HOUR))
+
+    # ---- The brake ----
+
+    def busiest_day(self, kind: str, clock: int) -> int:
+        """At most so many records."""
+        times = sorted(at for item in self.fed if item.kind == kind
+                       for at in {item.at, *self.state.stored.get(item, Stored()).ages_from[:1]}
+                       if clock - WEEK - DAY <= at <= clock + DAY for _ in range(item.records_max))
+        return max((bisect.bisect(times, at + DAY) - place for place, at in enumerate(times)), default=0)
+
+    def must_wait(self, kind: str, clock: int) -> bool:
+        plan = [self.youngest(one) for item, one in self.of_kind(kind)
+                if self.is_ripe(item, one, clock) and not (one.may_expire or one.is_confirmed)]
+        is_small = len(plan) <= SMALL_PLAN_RECORDS and min(plan, default=clock) >= self.cutoff(kind, clock) - WEEK - HOUR
+        return not is_small and not self.limits_met and len(plan) > 2 * self.busiest_day(kind, clock)
+
+    def may_wait(self, kind: str) -> bool:
+        plan = [(item.records_max, min(one.ages_from)) for item, one in self.of_kind(kind)
+                if min(one.ages_from) < self.cutoff(kind, self.now)]
+        plan += [(2, key[2] / 1000) for key in self.state.remnants if kind == "mail"]
+        return (sum(records for records, _ in plan) > SMALL_PLAN_RECORDS
+                or any(at < self.cutoff(kind, self.now) - WEEK + HOUR for _, at in plan))
+
+    # ---- The limits ----
+
+    def records_at_most(self, items: Iterable[Item]) -> int:
+        return sum(item.records_max for item in items) + 2 * len(self.state.remnants)
+
+    def size_at_most(self, items: Iterable[Item]) -> int:
+        return EMPTY_SIZE_MAX + sum(BULK_SIZE_MAX if item.key[0] == BULK.serial else ITEM_SIZE_MAX for item in items)
+
+    def far_limits(self, records_max: float, store_size_max: int) -> set[str]:
+        """Those that are surely exceeded by more than the brake lets go."""
+        stored = [item for item, one in self.state.stored.items() if not one.may_expire]
+        excess = {"records_max": len(stored) - records_max,
+                  "space": sum(item.key[0] == BULK.serial for item in stored) - store_size_max / BULK_SIZE_MIN}
+        busiest = sum(self.busiest_day(kind, clock) for kind in KINDS for clock in self.clocks())
+        return {limit for limit, count in excess.items() if count > max(SMALL_PLAN_RECORDS, 2 * busiest)}
+
+    def set_limits(self, records_max: float, store_size_max: int) -> None:
+        is_lower = {"records_max": records_max < self.records_max, "space": store_size_max < self.store_size_max}
+        self.lowered = {limit for limit in self.far_limits(records_max, store_size_max)
+                        if is_lower[limit] or limit in self.lowered}
+        self.records_max, self.store_size_max = records_max, store_size_max
+        self.allow()
+
+    # ---- What happens ----
+
+    def allow(self) -> None:
+        """Note what the present state allows to be deleted."""
+        stored = self.state.stored
+        is_draining = self.are_clocks_right and Outlet.FAILING not in (self.export, self.archive)
+        has_outlet = (self.export, self.archive) != (Outlet.OFF, Outlet.OFF)
+        for one in stored.values():
+            one.may_be_pinned |= has_outlet and (one.was_fed or not is_draining or
+                                                 (one.is_unexported and self.export is Outlet.ON) or
+                                                 (one.is_unarchived and self.archive is Outlet.ON))
+            one.is_unexported &= self.export is not Outlet.ON
+            one.is_unarchived &= self.archive is not Outlet.ON
+            one.may_lack_archive |= self.archive is Outlet.OFF
+        if self.is_mixed:
+            return
+        if self.records_at_most(stored) >= self.records_max:
+            self.limits_met.add("records_max")
+        if self.size_at_most(stored) >= FULL_SHARE * self.store_size_max:
+            self.limits_met.add("space")
+        for one in stored.values():
+            one.was_free |= not self.is_pinned(one, for_space="space" in self.limits_met)
+        for kind, clock in [(kind, clock) for kind in KINDS for clock in self.clocks()]:
+            runs = not self.must_wait(kind, clock)
+            for item, one in self.of_kind(kind):
+                if self.may_be_due(item, one, clock) and not self.is_pinned(one):
+                    one.may_expire |= one.is_confirmed or (runs and clock - min(one.stored_at) >= self.grace_s(item))
+
+    def note_storing(self, item: Item, one: Stored) -> None:
+        for clock in self.clocks():
+            one.stored_at += (clock,)
+            if not -BEHIND_S_MAX <= item.at - clock <= AHEAD_S_MAX:
+                one.ages_from += (clock, clock + STEP_S)
+            # If the node's clock was the wrong one, muster may find that out later.
+            if -BEHIND_S_MAX <= item.at - clock <= AHEAD_S_MAX + STEP_S or clock != self.now:
+                one.ages_from += (item.at,)
+
+    def feed_whole(self, item: Item) -> None:
+        one = self.state.stored.get(item)
+        if one is None or one.may_expire or self.limits_met:
+            # It may be stored anew.
+            one = self.state.stored.setdefault(item, Stored(has_digests=()))
+            one.has_digests += (not item.is_scanned_apart,) + ((True,) if item.key in self.state.remnants else ())
+            one.is_surely_confirmed = False
+            self.note_storing(item, one)
+        if item in self.fed and item.records_max > 1:
+            item.records_max += 2
+        one.was_fed = True
+
+    def feed_late_part(self, item: Item, role: str) -> None:
+        item.records_max += 2
+        one = self.state.stored.get(item)
+        self.state.remnants[item.key if role == "scan" else end_key(item)] = item
+        if one is not None:
+            one.was_fed = True
+            one.has_digests = (True,) if role == "scan" else one.has_digests
+            if not self.are_clocks_right or item.at not in one.ages_from:
+                self.note_storing(item, one)
+
+    def feed(self, log: Log) -> None:
+        """Before muster-feed reads it."""
+        self.first_log = self.first_log or log
+        for item in log.items:
+            if log.role == "whole":
+                self.feed_whole(item)
+            else:
+                self.feed_late_part(item, log.role)
+            self.fed.setdefault(item, self.now)
+            self.arrived += item.records_max
+        self.allow()
+
+    def note_refusal(self, log: Log) -> None:
+        """muster-feed has said that some of its records were refused."""
+        for one in filter(None, map(self.state.stored.get, log.items)):
+            one.may_be_refused |= log.role == "whole"
+            one.has_digests += (False,) if log.role == "scan" else ()
+
+    def confirm(self, kinds: Iterable[str], sure_kinds: Iterable[str]) -> None:
+        for kind in kinds:
+            for item, one in self.of_kind(kind):
+                one.is_confirmed |= any(self.may_be_due(item, one, clock) for clock in self.clocks())
+                one.is_surely_confirmed |= (kind in sure_kinds and self.are_clocks_right and not one.may_be_pinned
+                                            and self.is_due(item, one, self.now))
+        self.allow()
+
+    def confirm_all(self) -> None:
+        self.lowered.clear()
+        self.confirm(KINDS, KINDS)
+
+    def set_days(self, kind: str, days: float) -> None:
+        """A shortening confirms what it causes, unless a plan was waiting."""
+        before = {one: self.days(one) for one in KINDS}
+        waited = [one for one in KINDS if all(self.must_wait(one, clock) for clock in self.clocks())]
+        did_not_wait = [one for one in KINDS if not self.may_wait(one)]
+        self.state.days_set[kind] = days
+        for one in self.state.stored.values():
+            one.is_surely_confirmed = False
+        self.confirm([one for one in KINDS if self.days(one) < before[one] and one not in waited], did_not_wait)
+
+    def set_time(self, now: int, clock_errors_s: set[int]) -> None:
+        self.now, self.clock_errors_s = now, clock_errors_s
+        self.allow()
+
+    def restore(self, state: Replicated) -> None:
+        self.state = state.clone()
+        self.lowered.clear()
+        self.was_disturbed = True
+        # The export may have sent them since, or a limit have taken them.
+        for one in self.state.stored.values():
+            one.was_fed = one.is_new = True
+            one.is_surely_confirmed = False
+        self.allow()
+
+    # ---- What must hold ----
+
+    def overdue(self, left: set[Item], waiting: set[str]) -> Iterator[str]:
+        """What must go and is still there. `waiting` has the topics of muster's problems."""
+        if not self.are_clocks_right or self.is_mixed:
+            return
+        for kind in KINDS:
+            waits = self.may_wait(kind) and f"deletion:age:{kind}" in waiting
+            late = [item for item, one in self.of_kind(kind) if item in left and self.is_ripe(item, one, self.now)
+                    and (one.is_surely_confirmed or not waits)]
+            if late:
+                yield f"{kind} is kept for {self.days(kind)} days, but older items stay: {some(late)}"
+        free = sum(not self.state.stored[item].may_be_pinned for item in left)
+        if free > self.records_max and not any(topic.startswith("deletion:records_max:") for topic in waiting):
+            yield f"{free} items stay beyond records_max = {self.records_max}, and no plan waits"
+
+    def judge_order(self, displaced: list[Item], left: set[Item]) -> Iterator[str]:
+        """A limit takes web before blocked before mail, and of each the oldest. An item that came during the step
+        may have found room that was made before, unless it came first."""
+        stored = self.state.stored
+        first = set(self.first_log.items if self.first_log and not self.was_disturbed else ())
+        settled = [item for item in left if not (stored[item].may_be_pinned or stored[item].was_fed)]
+        imported = [item for item in left & first if stored[item].is_new and item.at < self.now - WEEK]
+        for rank, kind in enumerate(KINDS):
+            gone = [item for item in displaced if item.kind == kind and not stored[item].may_be_refused]
+            for others, victims in ((settled, gone), (imported, [item for item in gone if not stored[item].was_fed])):
+                oldest = min((item for item in others if item.kind == kind), default=None,
+                             key=lambda item: max(stored[item].ages_from))
+                if wrong := [item for item in victims
+                             if oldest and min(stored[item].ages_from) > max(stored[oldest].ages_from)]:
+                    yield f"a limit has kept {oldest}, and deleted newer items: {some(wrong)}"
+            if gone and (spared := [item for item in settled if item.kind in KINDS[:rank]]):
+                yield f"a limit has deleted {kind} ({some(gone)}) before these: {some(spared)}"
+
+    def judge_refusals(self, displaced: list[Item], left: set[Item]) -> Iterator[str]:
+        """A record is refused if it is older than all of its kind, or mail that is over a week older than a request.
+        An item of a log with refusals may as well have been stored, and deleted in its turn."""
+        stored = self.state.stored
+        newest_request = max((max(one.ages_from) for item, one in stored.items() if item.kind != "mail"), default=0)
+        for kind in KINDS:
+            oldest = min((max(one.ages_from) for item, one in self.of_kind(kind)
+                          if item in left and not (one.may_be_pinned or one.was_fed)), default=math.inf)
+            if wrong := [item for item in displaced if item.kind == kind and stored[item].may_be_refused
+                         and min(stored[item].ages_from) > oldest
+                         and not (kind != "web" and min(stored[item].ages_from) < newest_request - WEEK)]:
+                yield f"older {kind} is kept, but these were refused or deleted: {some(wrong)}"
+
+    def judge_amount(self, displaced: list[Item]) -> Iterator[str]:
+        rest = self.state.stored.keys() - set(displaced)
+        is_needed = {"records_max": self.records_at_most(rest) >= (1 - LIMIT_SLACK) * self.records_max,
+                     "space": self.size_at_most(rest) >= FULL_SHARE * self.store_size_max}
+        if not any(is_needed[limit] for limit in self.limits_met):
+            yield f"a limit has deleted more than it needs, and left {len(rest)} items: {some(displaced)}"
+        if self.lowered >= self.limits_met and len(displaced) > self.arrived + LIMIT_SLACK * len(self.state.stored):
+            yield f"a lowered limit has deleted, unconfirmed, more than {self.arrived} arrivals: {some(displaced)}"
+
+    def judge(self, left: set[Item]) -> Iterator[str]:
+        """What is gone and had to stay."""
+        stored = self.state.stored
+        displaced = [item for item, one in stored.items() if item not in left and not one.may_expire]
+        if displaced and not self.limits_met:
+            for kind in {item.kind for item in displaced}:
+                yield (f"{kind} is kept for {self.days(kind)} days, no limit is near, and these had to stay: "
+                       f"{some(item for item in displaced if item.kind == kind)}")
+        elif displaced:
+            if pinned := [item for item in displaced if not (stored[item].was_free or stored[item].may_be_refused)]:
+                yield f"these are gone before the export or the archive has them: {some(pinned)}"
+            yield from self.judge_order(displaced, left)
+            yield from self.judge_refusals(displaced, left)
+            yield from self.judge_amount(displaced)
+
+    def accept(self, left: set[Item], listed_remnants: set[Key]) -> None:
+        """Go on from the outcome that judge() has allowed."""
+        state = self.state
+        for item in state.stored.keys() - left:
+            one = state.stored.pop(item)
+            if not one.may_be_refused:
+                state.deleted.add(item)
+            if self.archive is Outlet.FAILING and not one.may_be_refused:
+                self.archived[item] = one
+        state.deleted -= left
+        state.remnants = {key: item for key, item in state.remnants.items() if key in listed_remnants}
+        self.lowered &= self.far_limits(self.records_max, self.store_size_max)
+        self.begin_step()

@@ -1,0 +1,358 @@
+"""What can happen in a life. To add an operation, write a function and give it a row in OPERATIONS.
+
+An operation changes the site, and tells the model before muster can act on the change. Its result says what it did,
+for the list of steps. Some hours have passed before it, and the checks follow it.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import dataclasses
+import math
+import random
+from collections.abc import Callable
+
+import fates
+from company import PROXY1
+from events import File, Message
+from fates import DAY
+from installation import PASSING, Failure, wait_for
+from life_model import KINDS, Outlet
+from life_site import Site
+from life_traffic import BULK, GATEWAYS, SUPPLIER
+
+HISTORY_DAYS = 50
+RECORDS_MAX_LEAST = 1000  # As docs/configuration.md says, like the next.
+STORE_MIB_LEAST = 64
+BULK_MESSAGES = 2400  # About half of the smallest store.
+NODES_MAX = 3
+
+
+# ---- Logs ----
+
+def first_logs(site: Site) -> None:
+    site.logged_until = site.imported_from = site.model.now - HISTORY_DAYS * DAY
+    site.feed_new(site.live_logs())
+
+
+def live(site: Site, chance: random.Random) -> str:
+    days = chance.choice((1, 2, 4, 6, 9, 16))
+    site.pass_hours(24 * days)
+    site.feed_new(site.live_logs())
+    return f"{days} days of logs"
+
+
+def switch_off(site: Site, chance: random.Random) -> str:
+    days = chance.choice((10, 20, 35))
+    site.cluster.kill_together(site.nodes)
+    site.pass_hours(24 * days)
+    site.logged_until = site.model.now - DAY
+    site.cluster.restart_dead()
+    site.feed_new(site.live_logs())
+    return f"everything is off for {days} days"
+
+
+def amp_log(site: Site, _chance: random.Random) -> str:
+    count = len(site.appliances.unscanned)
+    site.feed_new(site.appliances.amp_logs())
+    return f"the digests of {count} messages"
+
+
+def unconvicted_files(site: Site) -> list[File]:
+    """Of the supplier, in the order of sending. Their messages may be gone."""
+    return list(dict.fromkeys(item.event.mail.files[0] for item in site.model.fed if isinstance(item.event, Message)
+                              and item.event.mail.sender == SUPPLIER and item.verdict is None))
+
+
+def late_verdict(site: Site, chance: random.Random) -> str:
+    file = chance.choice(unconvicted_files(site)[-4:])
+    site.feed_new([site.appliances.verdict_log(chance.choice(GATEWAYS), file, site.model.now)])
+    return f"{file.name} is malware"
+
+
+def end_quarantine(site: Site, chance: random.Random) -> str:
+    count = 0
+    for gateway in GATEWAYS:
+        held = site.appliances.releasable(gateway, site.model.now)
+        items = chance.sample(held, min(len(held), 20))
+        site.feed_new([site.appliances.quarantine_log(gateway, items, site.model.now)] if items else [])
+        count += len(items)
+    return f"{count} messages are released or expire"
+
+
+def import_logs(site: Site, chance: random.Random) -> str:
+    """From before all others. A gateway's old MIDs may be its present ones."""
+    end = site.imported_from - chance.choice((1, 30, 200)) * DAY
+    site.imported_from = end - 10 * DAY
+    count, appliance = chance.choice((100, 700)), chance.choice((*GATEWAYS, PROXY1))
+    numbers = chance.choice((site.appliances.old_numbers, fates.Numbers(chance)))
+    site.feed_new([site.appliances.access_log(site.imported_from, end, count) if appliance is PROXY1 else
+                   site.appliances.mail_log(appliance, site.imported_from, end, numbers, count)])
+    return f"{count} of {appliance.name}, {(site.model.now - end) // DAY} days old"
+
+
+def read_from(site: Site, first: int) -> str:
+    for log in site.logs[first:]:
+        site.feed(log)
+    return f"{len(site.logs) - first} logs are read again"
+
+
+def read_again(site: Site, chance: random.Random) -> str:
+    return read_from(site, chance.choice((0, chance.randrange(len(site.logs)))))
+
+
+def reinstall(site: Site, chance: random.Random) -> str:
+    gateway = chance.choice(GATEWAYS)
+    site.appliances.numbers[gateway] = fates.Numbers(chance)
+    site.appliances.forget_quarantine(gateway)
+    return f"{gateway.name} uses its MIDs again; {live(site, chance)}"
+
+
+def backlog(site: Site, _chance: random.Random) -> str:
+    site.pass_hours(24)
+    site.feed_new([site.appliances.bulk_log(site.model.now - DAY, site.model.now, BULK_MESSAGES)])
+    return f"{BULK_MESSAGES} large messages"
+
+
+# ---- Retention and limits ----
+
+def set_retention(site: Site, chance: random.Random) -> str:
+    kind = chance.choice((*KINDS, "mail", "mail", "web"))
+    days = chance.choice((3, 7, 14, 30, 30, 45, 45, 60, 90, 365, math.inf))
+    word = "forever" if days == math.inf else str(days)
+    site.model.set_days(kind, days)
+    site.muster("retention", "set", kind, word, "--yes")
+    return f"{kind} {word}"
+
+
+def confirm(site: Site, _chance: random.Random) -> str:
+    if not site.has_gate():
+        return "this release has no such command"
+    site.model.confirm_all()
+    site.muster("retention", "confirm", "--yes")
+    return "all plans"
+
+
+def set_records_max(site: Site, chance: random.Random) -> str:
+    near = max(RECORDS_MAX_LEAST, len(site.model.state.stored) + chance.randrange(100, 400))
+    records_max = chance.choice((near, near, RECORDS_MAX_LEAST, math.inf if site.model.records_max < math.inf else near))
+    site.model.set_limits(records_max, site.model.store_size_max)
+    site.restart(site.nodes)
+    return f"{records_max}"
+
+
+def shrink_store(site: Site, _chance: random.Random) -> str:
+    site.model.set_limits(site.model.records_max, STORE_MIB_LEAST << 20)
+    site.restart(site.nodes)
+    return f"{STORE_MIB_LEAST} MiB"
+
+
+# ---- Clocks ----
+
+def set_node_clock(site: Site, chance: random.Random) -> str:
+    """A wrong clock is corrected the next time: wholly, or by half."""
+    wrong = {node: site.clocks[node].error_s for node in site.nodes if site.clocks[node].error_s}
+    if not wrong:
+        nodes = chance.choice((site.nodes, [site.cluster.leader()], [chance.choice(site.nodes)]))
+        errors_s = dict.fromkeys(nodes, chance.choice((-365, -20, 3, 100, 400, 400, 4020)) * DAY)
+    else:
+        share = chance.choice((0, 0, 0.9))
+        errors_s = {node: round(error_s * share / DAY) * DAY for node, error_s in wrong.items()}
+    site.set_clock_errors(errors_s)
+    site.check()
+    site.feed_new(site.live_logs())
+    return ", ".join(f"{node.name} {error_s // DAY:+} days" for node, error_s in errors_s.items())
+
+
+def set_appliance_clock(site: Site, chance: random.Random) -> str:
+    errors_s = site.appliances.clock_errors_s
+    site.feed_new(site.live_logs())
+    appliance = next((one for one in errors_s if errors_s[one]), None) or chance.choice(list(errors_s))
+    errors_s[appliance] = 0 if errors_s[appliance] else chance.choice((-4400, -365, -365, -30, 3, 900)) * DAY
+    site.appliances.forget_quarantine(appliance)
+    return f"{appliance.name} {errors_s[appliance] // DAY:+} days; {live(site, chance)}"
+
+
+# ---- Nodes ----
+
+def kill(site: Site, chance: random.Random) -> str:
+    """While a log is read, and just after more records have reached their age."""
+    victims = chance.choice(([site.cluster.leader()], [chance.choice(site.nodes)], site.nodes))
+
+    def kill_and_start() -> None:
+        site.cluster.kill_together(victims)
+        site.cluster.restart_dead()
+    site.pass_hours(48)
+    site.feed_new(site.live_logs(), kill_and_start)
+    return ", ".join(node.name for node in victims)
+
+
+def join(site: Site, chance: random.Random) -> str:
+    """In a full cluster, the new node takes the place of another."""
+    if len(site.nodes) == NODES_MAX:
+        node = chance.choice(site.cluster.followers())
+        node.muster("cluster", "leave", "--yes")
+        site.nodes.remove(node)
+        node.stop()
+    site.join()
+    return site.nodes[-1].name
+
+
+def snapshot(site: Site, _chance: random.Random) -> str:
+    """One is saved, and restored the next time. The logs since then are read again, as docs/recovery.md says."""
+    saved, site.snapshot = site.snapshot, None
+    if saved is None:
+        site.check()
+        site.save_snapshot()
+        return "saved"
+    prefix = site.model.state.archive_prefix
+    site.restore(saved)
+    if saved.state.archive_prefix not in ("", prefix):
+        site.disable_archive()
+    if not site.model.state.archive_prefix:
+        site.model.archived.clear()
+    return f"restored; {read_from(site, saved.log_count)}"
+
+
+def lead(site: Site, name: str) -> None:
+    def leads() -> bool:
+        if site.cluster.leader().name != name:
+            site.muster("cluster", "transfer", name)
+        return site.cluster.leader().name == name
+    wait_for(f"{name} leads", leads, 60, (*PASSING, Failure))
+
+
+def upgrade(site: Site, _chance: random.Random) -> str:
+    """Mail reaches its age while one member is not upgraded yet, and must stay until it is."""
+    days = (site.model.now - site.imported_from) // DAY + 2
+    site.model.set_days("mail", days)
+    site.muster("retention", "set", "mail", str(days), "--yes")
+    *others, last = site.nodes
+    site.world.build = site.current_build
+    for node in others:
+        site.restart([node])
+    if len(others) > 1:
+        lead(site, others[0].name)
+        term = site.cluster.call("cluster.status")["term"]
+        site.model.is_mixed = True
+        site.pass_hours(4 * 24)
+        site.feed_new(site.live_logs())
+        # After an election the old member may have led, and deleted by its own rules.
+        site.model.is_mixed = site.cluster.call("cluster.status")["term"] == term
+        site.model.allow()
+        site.check()
+        site.model.is_mixed = False
+        site.model.allow()
+    site.restart([last])
+    site.wait_level()
+    return f"with mail {days}"
+
+
+# ---- The export and the archive ----
+
+def switch_export(site: Site, _chance: random.Random) -> str:
+    state = site.model.state
+    word = "disable" if state.is_export_enabled else "enable"
+    state.is_export_enabled = not state.is_export_enabled
+    site.model.allow()
+    site.muster("export", word, "--yes")
+    return word
+
+
+def switch_cloud(site: Site, chance: random.Random) -> str:
+    site.model.is_cloud_down = not site.model.is_cloud_down
+    site.model.allow()
+    if not site.model.is_cloud_down:
+        site.cloud.clear_faults()
+        # A new leader does not wait out the pause that has grown meanwhile.
+        site.restart(site.nodes)
+        return "up"
+    site.cloud.fault(path="/ctia/bundle/import", action="status", status=503, count=0)
+    return f"down; {live(site, chance)}"
+
+
+def switch_archive(site: Site, chance: random.Random) -> str:
+    """Each time it is enabled anew, it is an empty one."""
+    model = site.model
+    if model.state.archive_prefix and chance.random() < 0.5:
+        site.disable_archive()
+        return "disable"
+    if model.state.archive_prefix:
+        site.front.password += "!"
+        site.enable_archive()
+        return "a new password"
+    model.state.archive_prefix = f"{site.prefix}{model.now}"
+    for one in model.state.stored.values():
+        one.is_unarchived = True
+    model.allow()
+    site.enable_archive(model.state.archive_prefix)
+    return "enable"
+
+
+def switch_opensearch(site: Site, chance: random.Random) -> str:
+    site.model.is_archive_down = not site.model.is_archive_down
+    site.model.allow()
+    if not site.model.is_archive_down:
+        site.front.fault = site.front.forward
+        site.restart(site.nodes)
+        return "up"
+    site.front.fault = lambda _request: (503, b"{}")
+    return f"down; {live(site, chance)}"
+
+
+# ---- The table ----
+
+def always(_site: Site) -> bool:
+    return True
+
+
+def has_right_clocks(site: Site) -> bool:
+    return site.model.are_clocks_right
+
+
+def is_sound(site: Site) -> bool:
+    return site.model.are_clocks_right and not site.model.is_archive_down
+
+
+def has_bulk(site: Site) -> bool:
+    return any(item.key[0] == BULK.serial for item in site.model.state.stored)
+
+
+@dataclasses.dataclass(frozen=True)
+class Operation:
+    name: str
+    play: Callable[[Site, random.Random], str]
+    share: float  # Of the lives that have it.
+    weight: float = 1  # How often it is chosen in such a life.
+    is_possible: Callable[[Site], bool] = always
+    needs: str = ""  # An option of life.py.
+    is_harmless: bool = False  # It deletes nothing, so it may come before the upgrade.
+
+
+# A store that is full of what the archive lacks takes no logs, so the archive never fails beside bulky mail.
+OPERATIONS = (
+    Operation("live", live, 1, 2, is_harmless=True),
+    Operation("off", switch_off, 0.3, 0.5),
+    Operation("amp-log", amp_log, 0.5, 1, lambda site: bool(site.appliances.unscanned), is_harmless=True),
+    Operation("verdict", late_verdict, 0.5, 1, lambda site: bool(unconvicted_files(site)), is_harmless=True),
+    Operation("quarantine", end_quarantine, 0.6, is_harmless=True),
+    Operation("import", import_logs, 0.6),
+    Operation("read-again", read_again, 0.4, 0.7, lambda site: not has_bulk(site), is_harmless=True),
+    Operation("reinstall", reinstall, 0.4, 0.7, is_harmless=True),
+    Operation("backlog", backlog, 0.2, 1.5, is_sound),
+    Operation("retention", set_retention, 0.9, 2.5),
+    Operation("confirm", confirm, 0.7, 1, has_right_clocks),
+    Operation("records-max", set_records_max, 0.5, 1.5),
+    Operation("store-max", shrink_store, 0.7, 1,
+              lambda site: has_bulk(site) and site.model.store_size_max > STORE_MIB_LEAST << 20),
+    Operation("node-clock", set_node_clock, 0.4, 2),
+    Operation("appliance-clock", set_appliance_clock, 0.4),
+    Operation("kill", kill, 0.4, 0.7, is_harmless=True),
+    Operation("join", join, 0.3, 0.7, has_right_clocks, is_harmless=True),
+    Operation("snapshot", snapshot, 0.3, 1.5, is_sound),
+    Operation("upgrade", upgrade, 0.5, 4, lambda site: not site.is_upgraded, "previous", True),
+    Operation("export", switch_export, 0.5, is_harmless=True),
+    Operation("cloud", switch_cloud, 0.7, 1,
+              lambda site: site.model.is_cloud_down or site.model.export is Outlet.ON),
+    Operation("archive", switch_archive, 0.8, 1.5, is_sound, "opensearch"),
+    Operation("opensearch", switch_opensearch, 0.7, 1, lambda site: site.model.is_archive_down or (
+        site.model.archive is Outlet.ON and not has_bulk(site)), "opensearch"),
+)

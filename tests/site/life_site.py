@@ -1,0 +1,240 @@
+"""muster as a life runs it: the nodes with their clocks, the feeds, the simulated cloud and the archive.
+
+Whatever changes the cluster tells the model, too. Operations that only combine these are in life_operations.py.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import dataclasses
+import math
+import os
+import pathlib
+import random
+import subprocess
+import sys
+from collections.abc import Callable, Iterable
+
+from fates import DAY, HOUR
+from installation import PASSING, STEADY, Clock, Cloud, Cluster, Failure, World, check, wait_for
+from life_model import Model, Replicated
+from life_traffic import SUPPLIER, SUPPLIER_LINK, Appliances, Log
+from muster_cluster import Node
+from muster_wait import PATIENCE
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "archive"))
+from front import USER, Front, make_certificate  # noqa: E402
+from opensearch import ask  # noqa: E402
+
+START = 1738368300  # 2025-02-01T00:05:00Z. Every step begins five minutes after a full hour.
+CERTIFICATES_FROM = START - 400 * DAY  # So that nodes with a slow clock trust the cloud and the archive.
+FEED_S = 60 * PATIENCE
+FEED_REFUSED = 3  # An exit code.
+GATE_LEVEL = 4  # From this level on there are plans, and a log of deletions.
+
+
+class NodeClock(Clock):
+    """That of one node."""
+
+    def __init__(self, node: Node, at: float) -> None:
+        node.environment["SHIFTED_CLOCK"] = f"{node.directory}/clock"
+        self.file = os.open(node.environment["SHIFTED_CLOCK"], os.O_CREAT | os.O_WRONLY, 0o644)
+        self.error_s = 0
+        self.set(at)
+
+
+@dataclasses.dataclass
+class Snapshot:
+    path: str
+    key_path: str
+    state: Replicated
+    log_count: int  # So many logs had been fed.
+
+
+def make_lasting_certificate(folder: pathlib.Path) -> pathlib.Path:
+    """The archive's usual one ends after a month."""
+    brief = make_certificate(folder)
+    subprocess.run(["openssl", "x509", "-in", brief, "-key", brief.with_suffix(".key"), "-days", "3650",
+                    "-out", brief.with_suffix(".crt")], check=True, capture_output=True)
+    return brief.with_suffix(".crt")
+
+
+class Site:
+    def __init__(self, world: World, seed: int, store_mib: int, previous: str | None, archive_port: int | None) -> None:
+        """With `previous`, it begins with the programs of that build."""
+        self.world = world
+        self.chance = random.Random(seed)
+        self.model = Model(START, store_mib << 20)
+        self.appliances = Appliances(seed, pathlib.Path(world.directory, "logs"))
+        self.logs: list[Log] = []
+        self.logged_until = self.imported_from = START
+        self.snapshot: Snapshot | None = None
+        self.clock = Clock(world, CERTIFICATES_FROM)
+        self.cloud = Cloud(world)
+        self.front = None if archive_port is None else self.open_front(archive_port)
+        self.clock.set(START)
+        self.current_build = world.build
+        world.build = previous or world.build
+        self.cluster = Cluster(world, 0, self.cloud)
+        self.clocks: dict[Node, NodeClock] = {}
+        self.case = ""
+        self.check: Callable[[], None] = lambda: None  # For an operation that must look in its middle.
+
+    def open_front(self, port: int) -> Front:
+        self.certificate = make_lasting_certificate(pathlib.Path(self.world.directory))
+        self.prefix = "life" + os.urandom(4).hex()
+        self.world.cleanups.append(lambda: ask(port, "DELETE", f"/{self.prefix}*?expand_wildcards=all"))
+        return Front(port, self.certificate)
+
+    # ---- Nodes ----
+
+    @property
+    def nodes(self) -> list[Node]:
+        return self.cluster.nodes
+
+    @property
+    def is_upgraded(self) -> bool:
+        return self.world.build == self.current_build
+
+    def has_gate(self) -> bool:
+        return self.cluster.call("cluster.status")["level"] >= GATE_LEVEL
+
+    def limits(self) -> dict[str, int]:
+        records_max = {} if self.model.records_max == math.inf else {"records_max": int(self.model.records_max)}
+        return {"store_size_max_mib": self.model.store_size_max >> 20, **records_max}
+
+    def new_node(self) -> Node:
+        node = Node(self.world, chr(ord("a") + len(self.clocks)), self.cloud, log_level="info", export_interval_ms=100,
+                    **self.limits(), **STEADY)
+        self.clocks[node] = NodeClock(node, self.model.now)
+        return node
+
+    def start_alone(self) -> Node:
+        node = self.new_node()
+        node.start()
+        self.cluster.wait_standalone(node)
+        return node
+
+    def form(self, count: int) -> None:
+        self.cluster.nodes = [self.new_node() for _ in range(count)]
+        self.cluster.form()
+        self.wait_level()
+        self.cluster.add_credentials()
+        self.case = self.cluster.call("case.new", {"observables": [
+            {"type": "email", "value": SUPPLIER}, {"type": "url", "value": SUPPLIER_LINK}]})["case"]["id"]
+
+    def wait_level(self) -> None:
+        def is_raised() -> bool:
+            status = self.cluster.call("cluster.status")
+            return (status["level"] == min(member["level"] for member in status["members"]
+                                           if member["standing"] != "removed")
+                    and self.cluster.call("retention.status")["outlook"] != "converting")
+        wait_for("the cluster has the level of its members", is_raised)
+
+    def join(self) -> None:
+        node = self.start_alone()
+        self.cluster.join(node)
+        self.nodes.append(node)
+        self.cluster.wait_voters(len(self.nodes) - 1 + len(self.nodes) % 2)
+
+    def restart(self, nodes: Iterable[Node]) -> None:
+        """With the model's limits, and the programs of the present build."""
+        nodes = list(nodes)
+        for node in nodes:
+            node.terminate()
+        for node in nodes:
+            for problem in node.reap():
+                raise Failure(problem)
+            node.settings.pop("records_max", None)
+            node.settings.update(self.limits())
+            node.binary = self.world.program("musterd")
+        self.cluster.restart_dead()
+        self.cluster.leader()
+
+    def muster(self, *words: str, secret: str | None = None) -> str:
+        return self.cluster.leader().muster(*words, secret=secret)
+
+    # ---- Time ----
+
+    def set_time(self, now: int) -> None:
+        self.model.set_time(now, self.model.clock_errors_s | {self.clocks[node].error_s for node in self.nodes})
+        self.clock.set(now)
+        for clock in self.clocks.values():
+            clock.set(now + clock.error_s)
+        self.model.set_time(now, {self.clocks[node].error_s for node in self.nodes})
+
+    def pass_hours(self, hours: int) -> None:
+        self.set_time(self.model.now + hours * HOUR)
+
+    def set_clock_errors(self, errors_s: dict[Node, int]) -> None:
+        for node, error_s in errors_s.items():
+            self.clocks[node].error_s = error_s
+        self.model.set_time(self.model.now, set(errors_s.values()))
+        self.set_time(self.model.now)
+
+    # ---- Logs ----
+
+    def feed(self, log: Log, meanwhile: Callable[[], None] = lambda: None, through: Node | None = None) -> None:
+        self.model.feed(log)
+        journal = pathlib.Path(self.world.directory, "feed.log")
+        journal.write_text("")
+        node = through or self.chance.choice(self.nodes)
+        feed = self.world.spawn([self.world.program("muster-feed"), "--socket", node.socket, "--batch", "200",
+                                 "--give-up-after", str(FEED_S), *log.options, str(log.folder)], journal)
+        meanwhile()
+        wait_for(f"muster-feed has read {log.folder.name}", lambda: self.check_service() or feed.poll() is not None,
+                 2 * FEED_S, poll_s=0.01)
+        said = journal.read_text()
+        if feed.returncode == FEED_REFUSED and "the cluster refused a record" in said:
+            check(self.model.limits_met, f"no limit is near, but a record of {log.folder.name} is refused:\n{said}")
+            self.model.note_refusal(log)
+        else:
+            check(feed.returncode == 0, f"muster-feed ended with {feed.returncode} on {log.folder.name}:\n{said}")
+
+    def feed_new(self, logs: Iterable[Log], meanwhile: Callable[[], None] = lambda: None) -> None:
+        """`meanwhile` is done while the first one is read."""
+        for log in logs:
+            self.logs.append(log)
+            self.feed(log, meanwhile)
+            meanwhile = lambda: None  # noqa: E731
+
+    def live_logs(self) -> list[Log]:
+        """What the appliances have written since the last time."""
+        begin, self.logged_until = self.logged_until, self.model.now
+        return self.appliances.live_logs(begin, self.logged_until)
+
+    def check_service(self) -> None:
+        """A node's log also tells of a suspension that is over."""
+        self.cluster.check_alive()
+        for node in self.nodes:
+            with open(node.log, errors="replace") as file:
+                lines = [line for line in file if "suspended" in line]
+            check(not lines, f"{node.name} was suspended: {''.join(lines[:1])}")
+
+    # ---- The archive, and snapshots ----
+
+    def enable_archive(self, *prefix: str) -> None:
+        assert self.front is not None
+        self.muster("archive", "enable", *prefix, "--url", self.front.url, "--user", USER, "--password-file", "-",
+                    "--archive-ca", str(self.certificate), secret=self.front.password)
+
+    def disable_archive(self) -> None:
+        self.model.state.archive_prefix = ""
+        self.model.archived.clear()
+        self.model.allow()
+        self.muster("archive", "disable", "--yes")
+
+    def save_snapshot(self) -> None:
+        path = f"{self.world.directory}/{len(self.logs)}-{self.model.now}"
+        self.snapshot = Snapshot(f"{path}.snapshot", f"{path}.key", self.model.state.clone(), len(self.logs))
+        self.muster("snapshot", "save", self.snapshot.path)
+        self.muster("cluster", "recovery-key", self.snapshot.key_path)
+
+    def restore(self, snapshot: Snapshot) -> None:
+        """All nodes are lost, and a new one goes on alone."""
+        self.cluster.kill_together(self.nodes)
+        self.cluster.nodes = []
+        node = self.start_alone()
+        self.model.restore(snapshot.state)
+        node.muster("snapshot", "restore", snapshot.path, "--recovery-key-file", snapshot.key_path, "--yes")
+        self.cluster.nodes = [node]
+        wait_for("the restored node leads", lambda: node.status(stale=False)["standing"] == "member", ignore=PASSING)
+        self.wait_level()
