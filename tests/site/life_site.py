@@ -14,7 +14,7 @@ import sys
 from collections.abc import Callable, Iterable
 
 from fates import DAY, HOUR
-from installation import PASSING, STEADY, Clock, Cloud, Cluster, Failure, World, check, wait_for
+from installation import PASSING, STEADY, Clock, Cloud, Cluster, World, check, wait_for
 from life_model import Model, Replicated
 from life_traffic import SUPPLIER, SUPPLIER_LINK, Appliances, Log
 from muster_cluster import Node
@@ -136,18 +136,14 @@ class Site:
         self.cluster.wait_voters(len(self.nodes) - 1 + len(self.nodes) % 2)
 
     def restart(self, nodes: Iterable[Node]) -> None:
-        """With the model's limits, and the programs of the present build."""
-        nodes = list(nodes)
+        """One after the other, with the model's limits and the programs of the present build."""
         for node in nodes:
-            node.terminate()
-        for node in nodes:
-            for problem in node.reap():
-                raise Failure(problem)
+            node.stop()
             node.settings.pop("records_max", None)
             node.settings.update(self.limits())
             node.binary = self.world.program("musterd")
-        self.cluster.restart_dead()
-        self.cluster.leader()
+            node.start()
+            wait_for(f"{node.name} is in touch again", lambda node=node: node.call("export.status"), ignore=PASSING)
 
     def muster(self, *words: str, secret: str | None = None) -> str:
         return self.cluster.leader().muster(*words, secret=secret)
