@@ -27,7 +27,7 @@ from events import Message
 from expected import CLASSES, Expected, Row, condition
 from fates import DAY, HOUR
 from installation import PASSING, Failure, check, wait_for
-from life_model import KINDS, Outlet, Stored, has_expired_in_quarantine, some
+from life_model import KINDS, STEP_S, Outlet, Stored, has_expired_in_quarantine, some
 from life_site import Site
 from life_traffic import BULK, GATEWAYS, SUPPLIER, SUPPLIER_LINK, Item, Key
 from muster_cluster import ELECTING, Node
@@ -38,6 +38,7 @@ SETTLE_S = 10  # Until muster must have done what is due.
 ARCHIVE_MISSING = 4  # An exit code.
 FLOW_DAYS = 300
 HISTORIES = 6
+LOG_LINES_MAX = 1000
 FROM_SUPPLIER = Criterion("sender", SUPPLIER, SUPPLIER)
 TO_SUPPLIER = Criterion("url", SUPPLIER_LINK, SUPPLIER_LINK)
 
@@ -328,7 +329,7 @@ class Checker:
         if not self.site.has_gate():
             return
         model, left = self.model, view.left
-        lines = view.node.call("retention.log").get("lines", [])
+        lines = view.node.call("retention.log", {"limit": LOG_LINES_MAX}).get("lines", [])
         totals = {kind: sum(line["messages"] for line in lines if line["kind"] == kind) for kind in KINDS}
         for kind in KINDS if self.logged is not None and not model.was_disturbed else ():
             gone = [item for item, one in model.of_kind(kind) if item not in left and not one.may_be_refused]
@@ -339,8 +340,7 @@ class Checker:
                        f"and not {len(gone)} to {most}: {lines[:4]}")
             periods = [(line["oldest_ms"] / 1000, line["newest_ms"] / 1000) for line in lines if line["kind"] == kind]
             if outside := [item for item in gone if not any(
-                    oldest <= max(times) and min(times) <= newest for oldest, newest in periods
-                    for times in [(item.at, *model.state.stored[item].ages_from)])]:
+                    oldest - STEP_S <= at <= newest + STEP_S for oldest, newest in periods for at in model.times(item))]:
                 yield f"no line of the deletion log has the period of these: {some(outside)}"
         records = sum(kind["records"] for kind in view.node.call("retention.status")["kinds"])
         produced, logged = view.node.call("export.status")["produced"], sum(line["records"] for line in lines)
@@ -361,13 +361,21 @@ class Checker:
         view.discarded = None if model.export is Outlet.OFF else told["discarded"]
 
     def check_problems(self, view: View, _chance: random.Random) -> Iterator[str]:
-        """Records that arrive already expired are kept for a while, and somebody is told."""
+        """Somebody is told of a plan that waits, and of records that arrive already expired."""
         model = self.model
-        if not (model.are_clocks_right and self.site.has_gate()):
+        if not self.site.has_gate():
             return
+        topics = self.topics(view.node)
+        for kind in KINDS:
+            if all(model.must_wait(kind, clock) for clock in model.clocks()) and f"deletion:age:{kind}" not in topics:
+                yield f"much {kind} is too old, and no plan waits: {topics}"
+        for limit in model.lowered if view.left >= model.state.stored.keys() else ():
+            if not any(topic.startswith(f"deletion:{limit}:") for topic in topics):
+                yield f"the limit of {limit} is far below what is stored, and no plan waits: {topics}"
         serials = {item.key[0] for item in view.left if (one := model.state.stored[item]).is_new
-                   and not model.was_disturbed and not one.is_confirmed and model.is_due(item, one, model.now - DAY)}
-        for serial in serials - {topic.removeprefix("expired:") for topic in self.topics(view.node)}:
+                   and model.are_clocks_right and not (model.was_disturbed or one.is_confirmed)
+                   and model.is_due(item, one, model.now - DAY)}
+        for serial in serials - {topic.removeprefix("expired:") for topic in topics}:
             yield f"records of {serial} have arrived already expired, and that is no problem"
 
     # ---- All of it ----
@@ -383,9 +391,6 @@ class Checker:
             raise NotYet(f"the export has not sent everything: {export}")
         if model.archive is Outlet.ON and (archive := node.call("archive.status"))["waiting"]:
             raise NotYet(f"the archive lacks records: {archive}")
-        is_held = model.is_mixed or Outlet.FAILING in (model.export, model.archive) or not model.are_clocks_right
-        if not is_held and (running := [plan for plan in retention.get("plans", []) if not plan.get("waits")]):
-            raise NotYet(f"plans are under way: {running}")
         return export["produced"], *(kind["records"] for kind in retention["kinds"])
 
     def questions(self) -> list[Callable[[View, random.Random], Iterator[str]]]:

@@ -286,6 +286,10 @@ class Model:
                 self.feed_late_part(item, log.role)
             self.fed.setdefault(item, self.now)
             self.arrived += item.records_max
+        for item in [item for item in self.fed if item.verdict in log.items] if len(log.items) == 1 else ():
+            item.records_max += 1
+            self.arrived += 1
+            self.state.stored.get(item, Stored()).was_fed = True
         self.allow()
 
     def note_refusal(self, log: Log) -> None:
@@ -346,6 +350,10 @@ class Model:
         if free > self.records_max and not any(topic.startswith("deletion:records_max:") for topic in waiting):
             yield f"{free} items stay beyond records_max = {self.records_max}, and no plan waits"
 
+    def times(self, item: Item) -> tuple[float, ...]:
+        """A limit may go by any of them."""
+        return item.at, *self.state.stored[item].ages_from
+
     def judge_order(self, displaced: list[Item], left: set[Item]) -> Iterator[str]:
         """A limit takes web before blocked before mail, and of each the oldest. An item that came during the step
         may have found room that was made before, unless it came first."""
@@ -357,9 +365,9 @@ class Model:
             gone = [item for item in displaced if item.kind == kind and not stored[item].may_be_refused]
             for others, victims in ((settled, gone), (imported, [item for item in gone if not stored[item].was_fed])):
                 oldest = min((item for item in others if item.kind == kind), default=None,
-                             key=lambda item: max(stored[item].ages_from))
+                             key=lambda item: max(self.times(item)))
                 if wrong := [item for item in victims
-                             if oldest and min(stored[item].ages_from) > max(stored[oldest].ages_from)]:
+                             if oldest and min(self.times(item)) > max(self.times(oldest))]:
                     yield f"a limit has kept {oldest}, and deleted newer items: {some(wrong)}"
             if gone and (spared := [item for item in settled if item.kind in KINDS[:rank]]):
                 yield f"a limit has deleted {kind} ({some(gone)}) before these: {some(spared)}"
@@ -368,13 +376,13 @@ class Model:
         """A record is refused if it is older than all of its kind, or mail that is over a week older than a request.
         An item of a log with refusals may as well have been stored, and deleted in its turn."""
         stored = self.state.stored
-        newest_request = max((max(one.ages_from) for item, one in stored.items() if item.kind != "mail"), default=0)
+        newest_request = max((max(self.times(item)) for item in stored if item.kind != "mail"), default=0)
         for kind in KINDS:
-            oldest = min((max(one.ages_from) for item, one in self.of_kind(kind)
+            oldest = min((max(self.times(item)) for item, one in self.of_kind(kind)
                           if item in left and not (one.may_be_pinned or one.was_fed)), default=math.inf)
             if wrong := [item for item in displaced if item.kind == kind and stored[item].may_be_refused
-                         and min(stored[item].ages_from) > oldest
-                         and not (kind != "web" and min(stored[item].ages_from) < newest_request - WEEK)]:
+                         and min(self.times(item)) > oldest
+                         and not (kind != "web" and min(self.times(item)) < newest_request - WEEK)]:
                 yield f"older {kind} is kept, but these were refused or deleted: {some(wrong)}"
 
     def judge_amount(self, displaced: list[Item]) -> Iterator[str]:

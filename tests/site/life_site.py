@@ -52,7 +52,7 @@ class Snapshot:
 def make_lasting_certificate(folder: pathlib.Path) -> pathlib.Path:
     """The archive's usual one ends after a month."""
     brief = make_certificate(folder)
-    subprocess.run(["openssl", "x509", "-in", brief, "-key", brief.with_suffix(".key"), "-days", "3650",
+    subprocess.run(["openssl", "x509", "-in", brief, "-key", brief.with_suffix(".key"), "-days", "36500",
                     "-out", brief.with_suffix(".crt")], check=True, capture_output=True)
     return brief.with_suffix(".crt")
 
