@@ -52,10 +52,9 @@ def life_of(seed: int, options: argparse.Namespace) -> Life:
     offered = {"": True, "previous": options.previous, "opensearch": options.port}
     operations = [one for one in OPERATIONS if offered[one.needs] and one.name not in options.without
                   and (one.name in options.also or random.Random(f"{seed} has {one.name}").random() < one.share)]
-    chance = random.Random(f"life {seed}")
-    nodes, store_mib = chance.choice((1, 1, 3)), chance.choice((STORE_MIB_LEAST, 2 * STORE_MIB_LEAST))
-    life = Life(seed, nodes, store_mib, operations)
-    return life if life.has("backlog") else dataclasses.replace(life, store_mib=LARGE_STORE_MIB)
+    names = {one.name for one in operations}
+    store_mib = STORE_MIB_LEAST if "backlog" in names and "store-max" not in names else LARGE_STORE_MIB
+    return Life(seed, random.Random(f"life {seed}").choice((1, 1, 3)), store_mib, operations)
 
 
 def choose(life: Life, site: Site, number: int) -> Operation:

@@ -160,8 +160,9 @@ class Checker:
         rows = [row for appliance in (*GATEWAYS, PROXY1) for row in self.listed_rows(node, appliance.serial)]
         for cells in csv_cells(self.run(node, "records", "search", "--limit", "all", "-o", "csv")):
             row = csv_row(cells)
-            view.csv_rows.append(row)
-            if row["serial"] == BULK.serial:
+            if row["serial"] != BULK.serial:
+                view.csv_rows.append(row)
+            else:
                 rows.append((bulk.get(row["second"], (BULK.serial, 0, 0)), row, cells["export"] == "archived"))
         for key, row, is_archived in rows:
             item = items.get(key)
@@ -219,8 +220,8 @@ class Checker:
         def name(row: Row) -> tuple[str, int, str]:
             return row["serial"], row["second"], row.get("sender", "") or row.get("url", "")
         remnants = {(key[0], key[2] // 1000, "") for key in view.remnants}
-        true = sorted(({**row, "_rank": -row["second"]} for row in self.truth.rows.values()),
-                      key=lambda row: row["_rank"])
+        true = sorted(({**row, "_rank": -row["second"]} for row in self.truth.rows.values()
+                       if row["serial"] != BULK.serial), key=lambda row: row["_rank"])
         yield from differences("the CSV file", true, [row for row in view.csv_rows if name(row) not in remnants])
 
     def ask_counts(self, view: View, chance: random.Random) -> Iterator[str]:

@@ -28,10 +28,10 @@ SMALL_PLAN_RECORDS = 500
 AHEAD_S_MAX, BEHIND_S_MAX = DAY, 3653 * DAY  # Beyond these, an age counts from the storing.
 STEP_S = 50 * 60  # The clocks run on during a step, but never into the next hour.
 
-# A limit may delete a little more than it must: this share of records_max, and this many items beyond the arrivals.
+# A limit may delete a little more than it must: this share of what it allows.
 LIMIT_SLACK = 0.1
 # What an item takes in the store, at least and at most, and what an empty store may take.
-BULK_SIZE_MIN, BULK_SIZE_MAX, ITEM_SIZE_MAX, EMPTY_SIZE_MAX = 7_000, 30_000, 3_000, 4 << 20
+BULK_SIZE_MIN, BULK_SIZE_MAX, ITEM_SIZE_MAX, EMPTY_SIZE_MAX = 9_000, 13_000, 1_500, 2 << 20
 FULL_SHARE = 0.8  # Below this share of store_size_max_mib, space is no reason to delete.
 
 
@@ -206,9 +206,10 @@ class Model:
         """Those that are surely exceeded by more than the brake lets go."""
         stored = [item for item, one in self.state.stored.items() if not one.may_expire]
         excess = {"records_max": len(stored) - records_max,
-                  "space": sum(item.key[0] == BULK.serial for item in stored) - store_size_max / BULK_SIZE_MIN}
+                  "space": sum(item.key[0] == BULK.serial for item in stored)
+                  - 0.9 * store_size_max / BULK_SIZE_MIN}
         busiest = sum(self.busiest_day(kind, clock) for kind in KINDS for clock in self.clocks())
-        return {limit for limit, count in excess.items() if count > max(SMALL_PLAN_RECORDS, 2 * busiest)}
+        return {limit for limit, count in excess.items() if count > SMALL_PLAN_RECORDS + 2 * busiest}
 
     def set_limits(self, records_max: float, store_size_max: int) -> None:
         is_lower = {"records_max": records_max < self.records_max, "space": store_size_max < self.store_size_max}

@@ -22,7 +22,9 @@ from life_traffic import BULK, GATEWAYS, SUPPLIER
 HISTORY_DAYS = 50
 RECORDS_MAX_LEAST = 1000  # As docs/configuration.md says, like the next.
 STORE_MIB_LEAST = 64
-BULK_MESSAGES = 2400  # About half of the smallest store.
+BULK_MESSAGES = 3500  # Over half of the smallest store.
+OVERFULL_MESSAGES = 8000
+BACKLOGS_MAX = 3  # Each takes some seconds.
 NODES_MAX = 3
 
 
@@ -106,6 +108,10 @@ def reinstall(site: Site, chance: random.Random) -> str:
     return f"{gateway.name} uses its MIDs again; {live(site, chance)}"
 
 
+def count_bulk(site: Site) -> int:
+    return sum(item.key[0] == BULK.serial for item in site.model.state.stored)
+
+
 def backlog(site: Site, _chance: random.Random) -> str:
     site.pass_hours(24)
     site.feed_new([site.appliances.bulk_log(site.model.now - DAY, site.model.now, BULK_MESSAGES)])
@@ -133,13 +139,18 @@ def confirm(site: Site, _chance: random.Random) -> str:
 
 def set_records_max(site: Site, chance: random.Random) -> str:
     near = max(RECORDS_MAX_LEAST, len(site.model.state.stored) + chance.randrange(100, 400))
-    records_max = chance.choice((near, near, RECORDS_MAX_LEAST, math.inf if site.model.records_max < math.inf else near))
+    records_max = chance.choice((near, near, RECORDS_MAX_LEAST, *[math.inf] * (site.model.records_max < math.inf)))
     site.model.set_limits(records_max, site.model.store_size_max)
     site.restart(site.nodes)
     return f"{records_max}"
 
 
 def shrink_store(site: Site, _chance: random.Random) -> str:
+    """After it was filled far beyond its new size."""
+    missing = OVERFULL_MESSAGES - count_bulk(site)
+    if missing > 0:
+        site.feed_new([site.appliances.bulk_log(site.model.now - 30 * DAY, site.model.now - 8 * DAY, missing)])
+        site.check()
     site.model.set_limits(site.model.records_max, STORE_MIB_LEAST << 20)
     site.restart(site.nodes)
     return f"{STORE_MIB_LEAST} MiB"
@@ -313,7 +324,7 @@ def is_sound(site: Site) -> bool:
 
 
 def has_bulk(site: Site) -> bool:
-    return any(item.key[0] == BULK.serial for item in site.model.state.stored)
+    return any(item.key[0] == BULK.serial for item in site.model.fed)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -337,12 +348,13 @@ OPERATIONS = (
     Operation("import", import_logs, 0.6),
     Operation("read-again", read_again, 0.4, 0.7, lambda site: not has_bulk(site), is_harmless=True),
     Operation("reinstall", reinstall, 0.4, 0.7, is_harmless=True),
-    Operation("backlog", backlog, 0.2, 1.5, is_sound),
+    Operation("backlog", backlog, 0.15, 1.5, lambda site: is_sound(site) and
+              sum(log.items[0].key[0] == BULK.serial for log in site.logs if log.items) < BACKLOGS_MAX),
     Operation("retention", set_retention, 0.9, 2.5),
     Operation("confirm", confirm, 0.7, 1, has_right_clocks),
     Operation("records-max", set_records_max, 0.5, 1.5),
-    Operation("store-max", shrink_store, 0.7, 1,
-              lambda site: has_bulk(site) and site.model.store_size_max > STORE_MIB_LEAST << 20),
+    Operation("store-max", shrink_store, 0.06, 1,
+              lambda site: is_sound(site) and site.model.store_size_max > STORE_MIB_LEAST << 20),
     Operation("node-clock", set_node_clock, 0.4, 2),
     Operation("appliance-clock", set_appliance_clock, 0.4),
     Operation("kill", kill, 0.4, 0.7, is_harmless=True),

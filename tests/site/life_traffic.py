@@ -94,7 +94,7 @@ class Appliances:
         self.old_numbers.mids = itertools.count(1000)
         self.clock_errors_s = dict.fromkeys((*GATEWAYS, PROXY1), 0)
         self.by_mid: dict[tuple[str, int], list[Item]] = collections.defaultdict(list)
-        self.keys: set[Key] = set()
+        self.taken: set[int] = set()  # Moments.
         self.held: list[Item] = []  # In a quarantine.
         self.unscanned: list[Item] = []  # The AMP log with their digests is not written yet.
         self.has_amp_log = False
@@ -113,8 +113,10 @@ class Appliances:
         return Log(folder, ["--format", form, "--serial", appliance.serial], role, items)
 
     def moments(self, begin: int, end: int, count: float) -> list[int]:
-        """No two are equal, and what begins at the last one is over by `end`."""
-        return sorted(self.chance.sample(range(begin, end - HANDLING_S), math.ceil(count)))
+        """No two of a life are equal, and what begins at the last one is over by `end`."""
+        moments = sorted(set(self.chance.sample(range(begin, end - HANDLING_S), math.ceil(count))) - self.taken)
+        self.taken.update(moments)
+        return moments
 
     # ---- Mail ----
 
@@ -163,8 +165,8 @@ class Appliances:
                  for at in self.moments(begin, end, count)]
         lines: list[Line] = []
         for message in map(message_of, items):
-            links = [f"https://files.example/{base64.urlsafe_b64encode(self.chance.randbytes(BULK_LINK_BYTES)).decode()}"
-                     for _ in range(BULK_LINKS)]
+            paths = [base64.urlsafe_b64encode(self.chance.randbytes(BULK_LINK_BYTES)) for _ in range(BULK_LINKS)]
+            links = [f"https://files.example/{path.decode()}" for path in paths]
             lines += mail_log.message_lines(
                 dataclasses.replace(message, mail=dataclasses.replace(message.mail, links=links)))
         return self.write(BULK, "mail_logs", "whole", items, lines)
@@ -213,14 +215,11 @@ class Appliances:
     def access_log(self, begin: int, end: int, count: float) -> Log:
         items = []
         for at in self.moments(begin, end, count):
-            while (PROXY1.serial, 0, at * 1000) in self.keys:
-                at += 1
             answer = self.traffic.pick(ANSWERS)
             url = (SUPPLIER_LINK if self.chance.random() < 0.1 else
                    outside.link(self.chance, outside.firm_domain(outside.zipf(self.chance, outside.FIRMS))))
             request = dataclasses.replace(self.traffic.request(at, self.traffic.person(), url, answer), proxy=PROXY1)
             items.append(Item((PROXY1.serial, 0, at * 1000), "web" if answer is Answer.PASSED else "blocked", request))
-            self.keys.add(items[-1].key)
         lines = [line for item in items for line in access_log.request_lines(item.event)]
         return self.write(PROXY1, "access", "whole", items, lines)
 

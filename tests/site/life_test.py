@@ -1,0 +1,145 @@
+"""The checks of a life can fail. Each row lets the model and a real node differ in one way, and names what must be said.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import dataclasses
+import random
+from collections.abc import Callable
+
+from events import Action, Message, Step
+from fates import DAY
+from installation import Failure, World, check
+from life import LARGE_STORE_MIB, Life, begin
+from life_checks import Checker
+from life_model import Model
+from life_operations import end_quarantine
+from life_site import Site
+from life_traffic import Item, message_of
+
+MAIL_DAYS = 40
+
+
+def mail(model: Model) -> list[Item]:
+    """What is stored, the oldest first."""
+    return sorted((item for item in model.state.stored if isinstance(item.event, Message)), key=lambda item: item.at)
+
+
+def lose_a_log(site: Site, _checker: Checker) -> None:
+    site.model.feed(site.appliances.access_log(site.model.now - DAY, site.model.now, 5))
+
+
+def keep_deleted_mail(site: Site, _checker: Checker) -> None:
+    site.model.state.stored.pop(mail(site.model)[-1])
+
+
+def ignore_a_retention(site: Site, _checker: Checker) -> None:
+    site.model.set_days("mail", MAIL_DAYS - 2)
+
+
+def ignore_a_limit(site: Site, _checker: Checker) -> None:
+    site.model.set_limits(1000, site.model.store_size_max)
+
+
+def lose_a_release(site: Site, _checker: Checker) -> None:
+    message = message_of(site.appliances.held[-1])
+    message.steps.append(Step(site.model.now, Action.EXPIRE, message.steps[0].rids, quarantine="Policy"))
+
+
+def delete_before_the_mark(site: Site, _checker: Checker) -> None:
+    newest = mail(site.model)[-1]
+    other = dataclasses.replace(newest, key=(newest.key[0], 1, newest.key[2]))
+    site.model.fed[other] = site.model.now
+    site.model.state.deleted.add(other)
+
+
+def delete_without_a_line(_site: Site, checker: Checker) -> None:
+    checker.logged = {**checker.logged, "mail": checker.logged["mail"] + 1}
+
+
+def write_a_suspension(site: Site, _checker: Checker) -> None:
+    with open(site.nodes[0].log, "a") as log:
+        log.write("suspended\n")
+
+
+# The last two cannot be undone.
+LIES: tuple[tuple[Callable[[Site, Checker], None], str], ...] = (
+    (lose_a_log, "had to stay"),
+    (keep_deleted_mail, "is back"),
+    (ignore_a_retention, "older items stay"),
+    (ignore_a_limit, "stay beyond records_max"),
+    (delete_before_the_mark, "is called complete"),
+    (delete_without_a_line, "the deletion log has"),
+    (lose_a_release, "with wrong result"),
+    (write_a_suspension, "was suspended"),
+)
+
+
+def said(checker: Checker) -> str:
+    try:
+        checker.attempt()
+    except Failure as problem:
+        return str(problem)
+    return "nothing"
+
+
+def check_lies(site: Site, checker: Checker) -> None:
+    model = site.model
+    for lie, words in LIES:
+        kept = model.state.clone(), model.records_max, checker.logged
+        lie(site, checker)
+        check(words in (text := said(checker)), f"{lie.__name__}: the checks say {text}")
+        model.state, model.records_max, checker.logged = kept
+        model.lowered.clear()
+        model.begin_step()
+
+
+def check_questions(checker: Checker) -> None:
+    """Each way of asking notices a truth without the newest half of the items."""
+    view = checker.attempt()
+    for item in sorted(view.rows, key=lambda item: item.at)[len(view.rows) // 2:]:
+        checker.truth.remove(item)
+        del view.rows[item]
+    for question in checker.questions():
+        if question.__name__.startswith("ask_"):
+            check(any(list(question(view, random.Random(seed))) for seed in range(5)),
+                  f"{question.__name__} does not notice a false truth")
+
+
+def check_rules(model: Model) -> None:
+    """Outcomes that a right cluster never has, put to the model alone."""
+    items = mail(model)
+    everything = set(model.state.stored)
+    requests = everything - set(items)
+    kept, now = model.state, model.now
+    for name, records_max, days, gone, words in (
+            ("the newest mail goes", len(items), 0, {*requests, items[-1]}, "deleted newer items"),
+            ("mail goes before requests", len(everything), 0, {items[0]}, "before these"),
+            ("a limit takes too much", len(everything), 0, {*requests, *items[:-50]}, "more than it needs"),
+            ("a lowered limit does not wait", 100, 0, {*requests, *items[:-100]}, "a lowered limit"),
+            ("a clock is a year ahead", model.records_max, 365, {items[0]}, "had to stay"),
+            ("mail goes soon after its storing", model.records_max, 1, {items[0]}, "had to stay")):
+        model.state, unlimited = kept.clone(), model.records_max
+        model.set_limits(records_max, model.store_size_max)
+        model.set_time(now, {days * DAY})
+        check(words in (text := "\n".join(model.judge(everything - gone))), f"{name}: the model says {text!r}")
+        model.state, model.records_max, model.clock_errors_s = kept, unlimited, {0}
+        model.lowered.clear()
+        model.begin_step()
+
+
+def main() -> None:
+    with World("life") as world:
+        site, checker = begin(world, Life(1, 1, LARGE_STORE_MIB, []))
+        end_quarantine(site, random.Random(1))
+        checker.check()
+        site.model.set_days("mail", MAIL_DAYS)
+        site.muster("retention", "set", "mail", str(MAIL_DAYS), "--yes")
+        checker.check()
+        check_rules(site.model)
+        check_questions(checker)
+        check_lies(site, checker)
+    print("life_test: passed")
+
+
+if __name__ == "__main__":
+    main()
