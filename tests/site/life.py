@@ -28,6 +28,7 @@ from make_site import names_among
 from opensearch import OpenSearch
 
 STEPS = 16
+UPGRADE_STEP_MAX = 4
 LARGE_STORE_MIB = 16384
 
 
@@ -59,7 +60,8 @@ def life_of(seed: int, options: argparse.Namespace) -> Life:
 
 def choose(life: Life, site: Site, number: int) -> Operation:
     """The possible one that would come first, if each came at the rate of its weight."""
-    possible = [one for one in life.operations if one.is_possible(site) and (site.is_upgraded or one.is_harmless)]
+    possible = [one for one in life.operations if one.is_possible(site) and (
+        site.is_upgraded or one.name == "upgrade" or (one.is_harmless and number < UPGRADE_STEP_MAX))]
     return min(possible, key=lambda one: random.Random(f"{life.seed} {number} {one.name}").expovariate(one.weight))
 
 

@@ -340,8 +340,8 @@ class Checker:
                 yield (f"the deletion log has {totals[kind] - self.logged[kind]} more of {kind}, "
                        f"and not {len(gone)} to {most}: {lines[:4]}")
             periods = [(line["oldest_ms"] / 1000, line["newest_ms"] / 1000) for line in lines if line["kind"] == kind]
-            if outside := [item for item in gone if not any(
-                    oldest - STEP_S <= at <= newest + STEP_S for oldest, newest in periods for at in model.times(item))]:
+            if outside := [item for item in gone if not any(oldest - STEP_S <= at <= newest + STEP_S
+                                                            for oldest, newest in periods for at in model.times(item))]:
                 yield f"no line of the deletion log has the period of these: {some(outside)}"
         records = sum(kind["records"] for kind in view.node.call("retention.status")["kinds"])
         produced, logged = view.node.call("export.status")["produced"], sum(line["records"] for line in lines)
@@ -373,9 +373,10 @@ class Checker:
         for limit in model.lowered if view.left >= model.state.stored.keys() else ():
             if not any(topic.startswith(f"deletion:{limit}:") for topic in topics):
                 yield f"the limit of {limit} is far below what is stored, and no plan waits: {topics}"
-        serials = {item.key[0] for item in view.left if (one := model.state.stored[item]).is_new
-                   and model.are_clocks_right and not (model.was_disturbed or one.is_confirmed)
-                   and model.is_due(item, one, model.now - DAY)}
+        if model.was_disturbed or not model.are_clocks_right:
+            return
+        serials = {item.key[0] for item, one in model.state.stored.items() if item in view.left and one.is_new
+                   and not one.is_confirmed and model.is_due(item, one, model.now - DAY)}
         for serial in serials - {topic.removeprefix("expired:") for topic in topics}:
             yield f"records of {serial} have arrived already expired, and that is no problem"
 

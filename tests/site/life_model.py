@@ -184,7 +184,8 @@ class Model:
     def must_wait(self, kind: str, clock: int) -> bool:
         plan = [self.youngest(one) for item, one in self.of_kind(kind)
                 if self.is_ripe(item, one, clock) and not (one.may_expire or one.is_confirmed)]
-        is_small = len(plan) <= SMALL_PLAN_RECORDS and min(plan, default=clock) >= self.cutoff(kind, clock) - WEEK - HOUR
+        overdue_s = self.cutoff(kind, clock) - min(plan, default=clock)
+        is_small = len(plan) <= SMALL_PLAN_RECORDS and overdue_s <= WEEK + HOUR
         return not is_small and not self.limits_met and len(plan) > 2 * self.busiest_day(kind, clock)
 
     def may_wait(self, kind: str) -> bool:

@@ -26,6 +26,8 @@ BULK_MESSAGES = 3500  # Over half of the smallest store.
 OVERFULL_MESSAGES = 8000
 BACKLOGS_MAX = 3  # Each takes some seconds.
 NODES_MAX = 3
+NODE_ERRORS = (-365, -20, 3, 100, 400, 400, 4020)  # Of a clock, in days.
+APPLIANCE_ERRORS = (-4400, -365, -365, -30, 3, 900)
 
 
 # ---- Logs ----
@@ -163,7 +165,7 @@ def set_node_clock(site: Site, chance: random.Random) -> str:
     wrong = {node: site.clocks[node].error_s for node in site.nodes if site.clocks[node].error_s}
     if not wrong:
         nodes = chance.choice((site.nodes, [site.cluster.leader()], [chance.choice(site.nodes)]))
-        errors_s = dict.fromkeys(nodes, chance.choice((-365, -20, 3, 100, 400, 400, 4020)) * DAY)
+        errors_s = dict.fromkeys(nodes, chance.choice(NODE_ERRORS) * DAY)
     else:
         share = chance.choice((0, 0, 0.9))
         errors_s = {node: round(error_s * share / DAY) * DAY for node, error_s in wrong.items()}
@@ -177,7 +179,7 @@ def set_appliance_clock(site: Site, chance: random.Random) -> str:
     errors_s = site.appliances.clock_errors_s
     site.feed_new(site.live_logs())
     appliance = next((one for one in errors_s if errors_s[one]), None) or chance.choice(list(errors_s))
-    errors_s[appliance] = 0 if errors_s[appliance] else chance.choice((-4400, -365, -365, -30, 3, 900)) * DAY
+    errors_s[appliance] = 0 if errors_s[appliance] else chance.choice(APPLIANCE_ERRORS) * DAY
     site.appliances.forget_quarantine(appliance)
     return f"{appliance.name} {errors_s[appliance] // DAY:+} days; {live(site, chance)}"
 
@@ -360,7 +362,7 @@ OPERATIONS = (
     Operation("kill", kill, 0.4, 0.7, is_harmless=True),
     Operation("join", join, 0.3, 0.7, has_right_clocks, is_harmless=True),
     Operation("snapshot", snapshot, 0.3, 1.5, is_sound),
-    Operation("upgrade", upgrade, 0.5, 4, lambda site: not site.is_upgraded, "previous", True),
+    Operation("upgrade", upgrade, 0.5, 2, lambda site: not site.is_upgraded, "previous"),
     Operation("export", switch_export, 0.5, is_harmless=True),
     Operation("cloud", switch_cloud, 0.7, 1,
               lambda site: site.model.is_cloud_down or site.model.export is Outlet.ON),

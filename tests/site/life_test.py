@@ -1,4 +1,4 @@
-"""The checks of a life can fail. Each row lets the model and a real node differ in one way, and names what must be said.
+"""The checks of a life can fail: each row lets the model and a real node differ in one way.
 
 SPDX-License-Identifier: Apache-2.0
 """

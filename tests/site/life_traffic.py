@@ -11,7 +11,6 @@ import itertools
 import math
 import os
 import pathlib
-import random
 from collections.abc import Iterable
 
 import access_log
