@@ -95,6 +95,7 @@ class View:
     rows: dict[Item, Row] = dataclasses.field(default_factory=dict)
     archived: set[Item] = dataclasses.field(default_factory=set)  # Those of `rows` that only the archive has.
     remnants: dict[Key, Row] = dataclasses.field(default_factory=dict)
+    own_remnants: set[Key] = dataclasses.field(default_factory=set)  # That the cluster itself may have.
     csv_rows: list[Row] = dataclasses.field(default_factory=list)
     states: dict[Item, Stored] = dataclasses.field(default_factory=dict)  # For each of `rows`, without a doubt left.
     logged: dict[str, int] | None = None  # The messages in the deletion log, by kind.
@@ -103,6 +104,10 @@ class View:
     @functools.cached_property
     def left(self) -> set[Item]:
         return self.rows.keys() - self.archived
+
+
+def key_of(row: Row) -> Key:
+    return row["serial"], row["number"], row["at_ms"]
 
 
 def differences(what: str, expected: list[Row], actual: list[Row]) -> Iterator[str]:
@@ -138,19 +143,26 @@ class Checker:
 
     # ---- What is there ----
 
-    def listed_rows(self, node: Node, serial: str) -> Iterator[tuple[Key, Row, bool]]:
-        """With whether each is from the archive. A page begins with the last time of the page before."""
+    def listed_rows(self, node: Node, serial: str) -> Iterator[tuple[Key, Row]]:
+        """A page begins with the last time of the page before."""
         until: list[str] = []
         while True:
             page = json.loads(self.run(node, "records", "search", "--serial", serial, "--limit", str(PAGE_ROWS),
                                        *until, "-o", "json"))
-            rows = [(record_row(found), found["fate"] == "archived") for found in page.get("records", [])]
-            end_ms = rows[-1][0]["at_ms"] if len(rows) == PAGE_ROWS else -1
-            yield from (((serial, row["number"], row["at_ms"]), row, is_archived)
-                        for row, is_archived in rows if row["at_ms"] > end_ms)
+            rows = [record_row(found) for found in page.get("records", [])]
+            end_ms = rows[-1]["at_ms"] if len(rows) == PAGE_ROWS else -1
+            yield from ((key_of(row), row) for row in rows if row["at_ms"] > end_ms)
             if end_ms < 0:
                 return
             until = ["--until", iso(end_ms)]
+
+    def own_records(self, node: Node) -> Iterator[Row]:
+        """A search for each revision never asks the archive."""
+        page: Json = {"more": True}
+        while page["more"]:
+            page = node.call("records.search", without_empty(
+                {"each_revision": True, "limit": PAGE_ROWS, "before_sequence": page.get("next")}))
+            yield from map(record_row, page.get("records", []))
 
     def look(self, node: Node) -> View:
         """Bulky mail is read as CSV only, which leaves out its links."""
@@ -158,13 +170,18 @@ class Checker:
         items = {item.key: item for item in model.fed}
         bulk = {item.key[2] // 1000: item.key for item in model.fed if item.key[0] == BULK.serial}
         rows = [row for appliance in (*GATEWAYS, PROXY1) for row in self.listed_rows(node, appliance.serial)]
-        for cells in csv_cells(self.run(node, "records", "search", "--limit", "all", "-o", "csv")):
+        text = self.run(node, "records", "search", "--limit", "all", "-o", "csv")
+        # While the archive fails, a last row says that the file is incomplete.
+        for cells in csv_cells(re.sub(r'^"ERROR.*\n\Z', "", text, flags=re.M) if model.is_archive_down else text):
             row = csv_row(cells)
             if row["serial"] != BULK.serial:
                 view.csv_rows.append(row)
             else:
-                rows.append((bulk.get(row["second"], (BULK.serial, 0, 0)), row, cells["export"] == "archived"))
-        for key, row, is_archived in rows:
+                rows.append((bulk.get(row["second"], (BULK.serial, 0, 0)), row))
+        own = rows if model.archive is Outlet.OFF else [(key_of(row), row) for row in self.own_records(node)]
+        view.own_remnants = {key for key, _ in own if key in model.state.remnants}
+        whole = {key for key, row in own if row["sender"] or key not in model.state.remnants}
+        for key, row in rows:
             item = items.get(key)
             if key in model.state.remnants and not row["sender"]:
                 view.remnants[key] = row
@@ -173,8 +190,9 @@ class Checker:
             check(item not in view.rows, f"{item} is listed twice")
             check(item in model.state.stored or item in model.archived, f"{item} was gone, and is back: {row}")
             view.rows[item] = row
-            if is_archived or item not in model.state.stored:
+            if key not in whole:
                 view.archived.add(item)
+            check(key not in whole or item in model.state.stored, f"{item} was in the archive alone, and is back")
         return view
 
     def state_of(self, item: Item, view: View) -> Stored:
@@ -424,4 +442,4 @@ class Checker:
         for item, one in view.states.items():
             (model.archived if item in view.archived else model.state.stored)[item] = one
         self.logged, self.discarded = view.logged, view.discarded
-        model.accept(view.left, set(view.remnants))
+        model.accept(view.left, view.own_remnants | view.remnants.keys())

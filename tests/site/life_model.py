@@ -272,6 +272,8 @@ class Model:
         item.records_max += 2
         one = self.state.stored.get(item)
         self.state.remnants[item.key if role == "scan" else end_key(item)] = item
+        if role == "scan" and item in self.archived:
+            self.archived[item].has_digests = (False, True)
         if one is not None:
             one.was_fed = True
             one.has_digests = (True,) if role == "scan" else one.has_digests
@@ -421,6 +423,7 @@ class Model:
             if self.archive is Outlet.FAILING and not one.may_be_refused:
                 self.archived[item] = one
         state.deleted -= left
-        state.remnants = {key: item for key, item in state.remnants.items() if key in listed_remnants}
+        state.remnants = {key: item for key, item in state.remnants.items()
+                          if item not in left and (key in listed_remnants or self.archive is not Outlet.OFF)}
         self.lowered &= self.far_limits(self.records_max, self.store_size_max)
         self.begin_step()
