@@ -21,3 +21,17 @@ add_test(NAME site.slow_snapshot
 set_tests_properties(site.outages site.tiles site.filling site.slow_snapshot PROPERTIES
     TIMEOUT 1200 LABELS "long;released" COST 30
     ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};MUSTER_TIMEOUT_S=1160")
+
+# Together these lives play every operation that needs no other program; one fails if it leaves out any that it names.
+function(add_life name)
+    add_test(NAME site.life_${name} COMMAND Python3::Interpreter -B ${ARGN})
+    set_tests_properties(site.life_${name} PROPERTIES
+        TIMEOUT 1200 LABELS "long;released" COST 40
+        ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};MUSTER_TIMEOUT_S=1160")
+endfunction()
+set(life ${CMAKE_CURRENT_SOURCE_DIR}/life.py)
+add_life(late_logs ${life} --seed 4 --also retention,amp-log,verdict,quarantine,read-again,import)
+add_life(clocks ${life} --seed 7 --also retention,node-clock,appliance-clock,off,reinstall,confirm)
+add_life(nodes ${life} --seed 5 --also records-max,kill,join,snapshot,export,cloud)
+add_life(space ${life} --seed 12 --steps 6 --also backlog,store-max,confirm)
+add_life(can_fail ${CMAKE_CURRENT_SOURCE_DIR}/life_test.py)

@@ -7,6 +7,7 @@ command that plays them again. The programs are those in $MUSTER_BUILD.
 SPDX-License-Identifier: Apache-2.0
 """
 import argparse
+import collections
 import concurrent.futures
 import contextlib
 import dataclasses
@@ -20,7 +21,7 @@ import sys
 import time
 
 from fates import DAY
-from installation import World
+from installation import World, check
 from life_checks import Checker
 from life_operations import OPERATIONS, STORE_MIB_LEAST, Operation, first_logs
 from life_site import START, Site
@@ -58,11 +59,13 @@ def life_of(seed: int, options: argparse.Namespace) -> Life:
     return Life(seed, random.Random(f"life {seed}").choice((1, 1, 3)), store_mib, operations)
 
 
-def choose(life: Life, site: Site, number: int) -> Operation:
-    """The possible one that would come first, if each came at the rate of its weight."""
+def choose(life: Life, site: Site, number: int, wanted: collections.Counter[str]) -> Operation:
+    """The possible one that would come first, if each came at the rate of its weight. In three steps of four, those
+    that are still wanted most often come before the others."""
     possible = [one for one in life.operations if one.is_possible(site) and (
         site.is_upgraded or one.name == "upgrade" or (one.is_harmless and number < UPGRADE_STEP_MAX))]
-    return min(possible, key=lambda one: random.Random(f"{life.seed} {number} {one.name}").expovariate(one.weight))
+    return min(possible, key=lambda one: (-max(0, wanted[one.name]) if number % 4 else 0,
+                                          random.Random(f"{life.seed} {number} {one.name}").expovariate(one.weight)))
 
 
 def begin(world: World, life: Life, previous: str | None = None, port: int | None = None) -> tuple[Site, Checker]:
@@ -82,10 +85,13 @@ def play(life: Life, options: argparse.Namespace) -> None:
     begun = time.monotonic()
     with World("life") as world:
         site, checker = begin(world, life, options.previous, options.port)
+        # Many operations undo themselves the second time.
+        wanted = collections.Counter(dict.fromkeys(options.also, 2))
         for number in range(1, options.steps + 1):
             chance = random.Random(f"{life.seed} step {number}")
             site.pass_hours(chance.randrange(2, 12))
-            operation = choose(life, site, number)
+            operation = choose(life, site, number, wanted)
+            wanted[operation.name] -= 1
             print(f"{number:3}  day {(site.model.now - START) // DAY:3}  {operation.name}: ", end="", flush=True)
             try:
                 print(operation.play(site, chance), end="", flush=True)
@@ -94,6 +100,7 @@ def play(life: Life, options: argparse.Namespace) -> None:
                 print(f"\nFAILED at step {number}. Again: {shlex.join(command(life.seed, options))}", flush=True)
                 raise
             print(f"  [{len(site.model.state.stored)} kept, {time.monotonic() - begun:.0f} s]", flush=True)
+        check(2 not in wanted.values(), f"not played: {[name for name in wanted if wanted[name] == 2]}")
     print(f"seed {life.seed}: passed in {time.monotonic() - begun:.0f} s")
 
 
@@ -133,7 +140,7 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--jobs", type=int, default=1, help="so many lives at once")
     parser.add_argument("--steps", type=int, default=STEPS, help="of each life (%(default)s)")
     parser.add_argument("--also", type=names, default=frozenset(), metavar="NAME,...",
-                        help="operations that every life has")
+                        help="operations that every life must play")
     parser.add_argument("--without", type=names, default=frozenset(), metavar="NAME,...",
                         help="operations that no life has")
     parser.add_argument("--previous", type=os.path.abspath, metavar="BUILD",
