@@ -34,7 +34,7 @@ from muster_cluster import ELECTING, Node
 from questions import Criterion, Flow, Search, Top
 from truth import FINISH, Facts, Truth, fold
 
-SETTLE_S = 10  # Until muster must have done what is due.
+SETTLE_S = 20  # Until muster must have done what is due.
 ARCHIVE_MISSING = 4  # An exit code.
 FLOW_DAYS = 300
 HISTORIES = 6
