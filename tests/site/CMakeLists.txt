@@ -34,5 +34,6 @@ add_life(late_logs ${life} --seed 3 --also retention,amp-log,verdict,quarantine,
 add_life(clocks ${life} --seed 7 --also retention,node-clock,appliance-clock,off,reinstall,confirm)
 add_life(nodes ${life} --seed 5 --also records-max,kill,join,snapshot,export,cloud)
 add_life(full ${life} --seed 37 --steps 6 --also read-again,backlog --without records-max)
-add_life(shrunk ${life} --seed 12 --steps 3 --also store-max,confirm --without records-max,retention,kill,join,read-again)
+add_life(shrunk ${life} --seed 12 --steps 3 --also store-max,confirm
+    --without records-max,retention,kill,join,read-again)
 add_life(can_fail ${CMAKE_CURRENT_SOURCE_DIR}/life_test.py)
