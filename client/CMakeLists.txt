@@ -12,6 +12,7 @@ add_room(client
         parse/access_w3c.c
         parse/cef_line.c
         parse/encoded_words.c
+        parse/line_kind.c
         parse/line_reader.c
         parse/log_kind.c
         parse/mail_appliances.c
@@ -21,9 +22,14 @@ add_room(client
         parse/mail_logs_frame.c
         parse/mail_logs_link.c
         parse/mail_logs_message.c
+        parse/siem_csv.c
+        parse/siem_json.c
+        parse/siem_line.c
+        parse/siem_row.c
         parse/syslog.c
         parse/text_scan.c
         parse/time_zone.c
+        parse/utf16.c
         assemble/access.c
         assemble/cef.c
         assemble/input.c
@@ -44,16 +50,22 @@ add_room(client
         assemble/number_map.c
         assemble/scanner.c
         tail/log_checkpoint.c
+        tail/log_contents.c
         tail/log_ends.c
         tail/log_files.c
         tail/log_folder.c
         tail/log_follow.c
+        tail/log_layers.c
+        tail/log_scratch.c
+        tail/log_stage.c
+        tail/log_survey.c
         tail/log_unpack.c
+        tail/siem_sort.c
         feed/feed_batch.c
         feed/feed_link.c
     DOOR connection.h json_params.h json_view.h
     USES base protocol
-    NEEDS OpenSSL::SSL PkgConfig::JANSSON PkgConfig::ZLIB)
+    NEEDS OpenSSL::SSL PkgConfig::ARCHIVE PkgConfig::JANSSON PkgConfig::ZLIB)
 
 add_program(muster
     SOURCES
@@ -121,6 +133,7 @@ add_program(muster-feed
         feed/feed_main.c
         feed/feed_options.c
         feed/feed_report.c
+        feed/feed_stdin.c
         feed/feed_summary.c
         feed/feed_unnamed.c
         feed/syslog_losses.c

@@ -168,7 +168,8 @@ static struct status on_request(struct line_log *log, struct access *access,
 {
     enum message_disposition disposition = disposition_of(line);
     uint64_t at_ms = 0;
-    if (!line_log_time(log, &(struct mail_time){MAIL_TIME_UTC, line->at_ms}, &at_ms)) {
+    if (!line_log_time(log, &(struct mail_time){.kind = MAIL_TIME_UTC, .ms = line->at_ms},
+                       &at_ms)) {
         return line_log_other(log, log->line);
     }
     if ((log->options.skip_refused && disposition == MESSAGE_REJECTED) ||

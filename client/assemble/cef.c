@@ -379,7 +379,13 @@ static void add_outcome(struct cef *cef, size_t recipients)
 static bool read_time(struct line_log *log, struct slice text, uint64_t *out_ms)
 {
     struct mail_time time = {0};
-    return text.size > 0 && mail_time_scan(&text, &time) && line_log_time(log, &time, out_ms);
+    if (text.size == 0 || !mail_time_scan(&text, &time)) {
+        return false;
+    }
+    if (log->options.forces_zone) {
+        time = mail_time_shown(time);
+    }
+    return line_log_time(log, &time, out_ms);
 }
 
 /* Collectors that rewrite CEF give times in milliseconds since 1970. */

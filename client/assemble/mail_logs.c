@@ -13,6 +13,7 @@
 #include "base/alloc.h"
 #include "mail_memory.h"
 #include "parse/line_reader.h"
+#include "parse/siem_line.h"
 #include "parse/syslog.h"
 #include "parse/text_scan.h"
 #include "protocol/record_outcome.h"
@@ -587,7 +588,9 @@ static struct status on_appliance_line(struct mail_logs *logs, const struct mail
     if (logs->memory.options.in_turns && is_header) {
         return on_event(logs, event); /* Whose time it is, and in which zone, is known after it. */
     }
-    if (!line_time(logs, &frame->time, &at_ms)) {
+    const struct mail_time time =
+        logs->memory.options.forces_zone ? mail_time_shown(frame->last_time) : frame->time;
+    if (!line_time(logs, &time, &at_ms)) {
         logs->memory.counts.lines_bad++;
         mail_samples_add(&logs->memory.counts.samples, logs->line);
         return OK;
@@ -735,6 +738,7 @@ struct status mail_logs_configure(const struct mail_logs_options *options,
     appliances->is_open = options->is_open;
     appliances->year = options->year;
     mail_appliances_resume(appliances, &options->contexts);
+    reader->unwrap = siem_line_unwrap;
     reader->charset = options->charset;
     reader->charset_is_guess = options->charset_is_guess;
     return status;

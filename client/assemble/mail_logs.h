@@ -67,6 +67,7 @@ struct mail_logs_options {
     uint64_t year;          /* Of times that show none, until the log says more. */
     uint64_t now_ms;        /* If not 0, such times are put as near to it as can be. */
     bool has_zone;          /* time_zone_set() counts, not the log's own offset. */
+    bool forces_zone;       /* It counts even for a time that shows a zone. */
     bool once;              /* Keep a message until nothing more is to be expected. */
     bool names_unknown;     /* Appliances without a serial go by their host's name. */
     bool skip_refused;      /* No records of connections that were refused. */

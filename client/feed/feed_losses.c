@@ -18,7 +18,10 @@ static const char *explain(enum log_keep reason)
         return "some of its lines were not understood; see --remove-unknown";
     case LOG_KEEP_NO_SERIAL: return "it has lines without a serial number; restart with --serial";
     case LOG_KEEP_REJECTED: return "the cluster refused a record that may come from it";
-    case LOG_KEEP_CUT: return "it is compressed, and truncated or damaged";
+    case LOG_KEEP_CUT: return "it is compressed, and truncated, damaged or too large when unpacked";
+    case LOG_KEEP_WRAPPED:
+        return "its lines are wrapped in quotes, XML or unknown columns" FEED_WRAPPED_ADVICE;
+    case LOG_KEEP_PART: return "a part of it was not read";
     case LOG_KEEP_AMBIGUOUS:
         return "it has no serial number, and may be of another appliance than the file before it; "
                "read it alone, with --serial";
@@ -31,16 +34,24 @@ static const char *explain(enum log_keep reason)
 void feed_losses_report(void *context, const char *name, enum log_keep reason)
 {
     const unsigned only_for_removal =
-        LOG_KEEP_EARLIER | LOG_KEEP_UNKNOWN_LINES | LOG_KEEP_UNFINISHED;
+        LOG_KEEP_EARLIER | LOG_KEEP_UNKNOWN_LINES | LOG_KEEP_UNFINISHED | LOG_KEEP_PART;
     struct feed_losses *losses = context;
     bool removes = losses->options->remove;
-    losses->no_logs += reason == LOG_KEEP_NO_LOG;
+    losses->no_logs += reason == LOG_KEEP_NO_LOG || reason == LOG_KEEP_WRAPPED;
     losses->ambiguous += reason == LOG_KEEP_AMBIGUOUS;
     losses->unreadable += reason == LOG_KEEP_UNREADABLE;
     if (removes || (reason & only_for_removal) == 0) {
         (void)fprintf(stderr, "muster-feed: %s/%s%s: %s\n", losses->options->path, name,
                       removes ? " is not removed" : "", explain(reason));
     }
+}
+
+void feed_losses_report_skip(void *context, const char *path, enum log_skip skip, const char *why)
+{
+    struct feed_losses *losses = context;
+    losses->unreadable_parts += skip == LOG_SKIP_UNREADABLE;
+    (void)fprintf(stderr, "muster-feed: %s%s%s: %s\n", feed_options_input_name(losses->options),
+                  path[0] == '\0' ? "" : "/", path, why);
 }
 
 void feed_losses_report_gaps(struct feed_losses *losses, const struct log_follow_counts *files)
@@ -84,7 +95,9 @@ struct status feed_losses_check(const struct feed_losses *losses,
     uint64_t unknown = counts->lines_bad + counts->lines_unknown;
     if (files != NULL && files->cuts > 0) {
         return fail(STATUS_INVALID,
-                    "%.100s: compressed data is truncated or damaged; the rest was not read", name);
+                    "%.100s: compressed data is truncated, damaged, or more than %u times as large "
+                    "when unpacked; the rest was not read",
+                    name, LOG_LAYERS_RATIO_MAX);
     }
     if (counts->lines_no_serial > 0) {
         return fail(STATUS_INVALID,
@@ -109,8 +122,16 @@ struct status feed_losses_check(const struct feed_losses *losses,
         return fail(STATUS_INVALID, "%.100s: files that are not logs: %llu", name,
                     (unsigned long long)losses->no_logs);
     }
+    if (losses->unreadable_parts > 0) {
+        return fail(STATUS_INVALID, "%.100s: %s could be read", name,
+                    counts->lines == 0 ? "nothing" : "not all of it");
+    }
     if (files != NULL && files->others > 0 && counts->lines == 0) {
         return fail(STATUS_INVALID, "%.100s: all files are of other formats; see --format", name);
+    }
+    if (losses->is_staged && counts->lines == 0) {
+        return fail(STATUS_INVALID, "%.100s has no log%s", name,
+                    losses->options->subfolder != NULL ? " in that subfolder" : "");
     }
     if (unknown > 0 && (unknown == counts->lines || (is_doubtful && counts->records == 0))) {
         return fail(STATUS_INVALID, "%.100s is %s: it has no line of the format %s", name,

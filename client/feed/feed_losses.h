@@ -14,6 +14,8 @@
 #include "feed_options.h"
 #include "tail/log_follow.h"
 
+#define FEED_WRAPPED_ADVICE "; export it as CSV or JSON, with the lines in a column _raw or message"
+
 /* Zero-initialised but for `options`. */
 struct feed_losses {
     const struct feed_options *options;
@@ -26,6 +28,9 @@ struct feed_losses {
     uint64_t ambiguous;
     /* Likewise as LOG_KEEP_UNREADABLE. */
     uint64_t unreadable;
+    /* Of archives and exports. */
+    uint64_t unreadable_parts;
+    bool is_staged; /* The log is a single one of those. */
     /* As last reported. */
     uint64_t gaps;
     uint64_t truncations;
@@ -33,6 +38,9 @@ struct feed_losses {
 
 /* For log_folder_options.on_kept; `context` is a struct feed_losses. */
 void feed_losses_report(void *context, const char *name, enum log_keep reason);
+
+/* For log_folder_options.on_skip, likewise. */
+void feed_losses_report_skip(void *context, const char *path, enum log_skip skip, const char *why);
 
 /* Report files that disappeared or were truncated since the last call. */
 void feed_losses_report_gaps(struct feed_losses *losses, const struct log_follow_counts *files);

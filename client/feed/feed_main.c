@@ -38,6 +38,7 @@
 #include "feed_losses.h"
 #include "feed_options.h"
 #include "feed_report.h"
+#include "feed_stdin.h"
 #include "feed_summary.h"
 #include "feed_unnamed.h"
 #include "parse/log_kind.h"
@@ -92,9 +93,8 @@ struct feed {
     bool is_other_log;   /* They are none of the log that was said. */
     enum log_kind kind;  /* What they are. */
     bool is_format_open; /* Neither --format nor a line has said it yet. */
-    bool is_utf16;
-    struct utf16_reader utf16; /* For a file that an editor saved so. */
-    struct buffer text;        /* A chunk of it as UTF-8; or a record as JSON. */
+    struct buffer text;  /* A record as JSON. */
+    struct feed_stdin pipe;
 };
 
 static void on_signal(int number)
@@ -326,12 +326,11 @@ static void set_format(struct feed *feed, enum input_format format)
     feed->link.feed = slice_of(input_format_name(format));
 }
 
-/* Until a line tells the format, the reader is that of mail logs. It reads scanners' lines, too. `size`
- * bytes of the stream have just been read for `chunk`. */
-static struct status recognise(struct feed *feed, struct slice chunk, size_t size)
+/* Until a line tells the format, the reader is that of mail logs. It reads scanners' lines, too. */
+static struct status recognise(struct feed *feed, struct slice chunk)
 {
     enum input_format format = INPUT_MAIL_LOGS;
-    if (!feed->is_format_open || !input_format_of(log_kind_of(chunk), &format)) {
+    if (!feed->is_format_open || !input_format_of(log_kind_within(chunk), &format)) {
         return OK;
     }
     feed->is_format_open = false;
@@ -343,7 +342,7 @@ static struct status recognise(struct feed *feed, struct slice chunk, size_t siz
     struct buffer context = {0};
     struct input_start start = {.format = format};
     struct status status = input_checkpoint(feed->input, UINT64_MAX, &start.position, &context);
-    start.position = feed->follow == NULL ? 0 : log_follow_position(feed->follow) - size;
+    start.position = feed->follow == NULL ? 0 : log_follow_position(feed->follow) - chunk.size;
     start.saved = feed->is_begun ? buffer_slice(&context) : (struct slice){0};
     if (!failed(status)) {
         status = input_create(&start, &feed->options.mail_logs, feed, on_record, &other);
@@ -374,7 +373,7 @@ static struct status judge(struct feed *feed, struct slice chunk)
 {
     enum input_format format = INPUT_MAIL_LOGS;
     feed->is_begun = true;
-    feed->kind = log_kind_of(chunk);
+    feed->kind = log_kind_within(chunk);
     feed->is_doubtful = feed->kind == LOG_KIND_UNKNOWN;
     if (feed->is_doubtful) {
         return OK; /* It may yet become one. */
@@ -386,23 +385,16 @@ static struct status judge(struct feed *feed, struct slice chunk)
         bool is_part = format == INPUT_SCANNER && feed->options.format == INPUT_MAIL_LOGS;
         return format == feed->options.format || is_part ? OK : refuse_log(feed, advice);
     }
-    if (feed->kind == LOG_KIND_COMPRESSED) {
-        return refuse_log(feed, "; unpack it and pipe it in, as in: xzcat FILE | muster-feed -");
-    }
-    if (feed->kind == LOG_KIND_ARCHIVE) {
-        return refuse_log(feed, "; unpack it into a folder, and give that");
+    if (feed->kind == LOG_KIND_WRAPPED) {
+        return refuse_log(feed, FEED_WRAPPED_ADVICE);
     }
     if (feed->kind == LOG_KIND_CR) {
         return refuse_log(feed, "; pipe it in, as in: tr '\\r' '\\n' < FILE | muster-feed -");
     }
-    if (feed->kind != LOG_KIND_UTF16_LE && feed->kind != LOG_KIND_UTF16_BE) {
-        return refuse_log(feed, ", which muster-feed does not read");
-    }
-    feed->is_utf16 = true;
-    feed->utf16.is_big = feed->kind == LOG_KIND_UTF16_BE;
-    return feed->options.follow || feed->options.checkpoint_path != NULL
-               ? refuse_log(feed, ", which can be read once, but not followed or resumed")
-               : OK;
+    /* The file was still empty when it was opened. */
+    return refuse_log(feed, log_kind_class(feed->kind) == LOG_CLASS_OTHER
+                                ? ", which muster-feed does not read"
+                                : "; start muster-feed again to read it");
 }
 
 /* The reader has just been given the last `size` bytes that were read. */
@@ -414,49 +406,31 @@ static struct status note_losses(struct feed *feed, size_t size)
                                   log_follow_position(feed->follow) - size);
 }
 
-static struct status examine(struct feed *feed, struct slice chunk, size_t size, bool is_first)
-{
-    struct status status = recognise(feed, chunk, size);
-    return is_first && !failed(status) ? judge(feed, chunk) : status;
-}
-
 static struct status take_chunk(struct feed *feed, struct slice chunk)
 {
-    struct buffer text = {0};
-    size_t size = chunk.size;
-    bool is_first = !feed->is_begun;
-    struct status status = feed->is_utf16 ? OK : examine(feed, chunk, size, is_first);
-    if (!failed(status) && feed->is_utf16) {
-        status = utf16_read(&feed->utf16, chunk, &text)
-                     ? OK
-                     : fail(STATUS_NO_MEMORY, "read text in UTF-16");
-        chunk = buffer_slice(&text);
-        status = is_first && !failed(status) ? examine(feed, chunk, size, true) : status;
+    struct status status = recognise(feed, chunk);
+    if (!failed(status) && !feed->is_begun) {
+        status = judge(feed, chunk);
     }
     if (!failed(status)) {
         status = input_read(feed->input, chunk);
     }
-    buffer_release(&text);
     feed->is_other_log = feed->is_other_log || status.code == STATUS_INVALID;
     status = failed(status) ? status : check_is_log(feed);
-    status = failed(status) ? status : note_losses(feed, size);
+    status = failed(status) ? status : note_losses(feed, chunk.size);
     return failed(status) ? status : after_chunk(feed);
 }
 
 static struct status read_input(struct feed *feed)
 {
-    static char chunk[LOG_FOLLOW_CHUNK_SIZE];
     struct status status = OK;
     while (stop == 0 && !failed(status)) {
-        ssize_t got = read(STDIN_FILENO, chunk, sizeof(chunk));
-        if (got == 0) {
+        struct slice chunk;
+        status = feed_stdin_read(&feed->pipe, &chunk);
+        if (failed(status) || chunk.size == 0) {
             break;
         }
-        if (got > 0) {
-            status = take_chunk(feed, (struct slice){.data = chunk, .size = (size_t)got});
-        } else if (errno != EINTR) {
-            status = fail_errno(errno, "read standard input");
-        }
+        status = take_chunk(feed, chunk);
     }
     return status;
 }
@@ -625,11 +599,12 @@ static void survey(struct feed *feed)
     enum log_kind kind = LOG_KIND_UNKNOWN;
     enum input_format format = INPUT_MAIL_LOGS;
     bool is_folder = log_follow_is_folder(feed->follow);
-    while (!log_follow_survey(feed->follow, &kind) && feed->options.follow && stop == 0) {
+    while (!log_follow_survey(feed->follow, feed->options.subfolder, &kind) &&
+           feed->options.follow && stop == 0) {
         wait_for_more(feed);
     }
     bool is_known = input_format_of(kind, &format);
-    if (is_known && (is_folder || format != INPUT_SCANNER)) {
+    if (is_known && (is_folder || format != INPUT_SCANNER || log_follow_has_parts(feed->follow))) {
         set_format(feed, format);
     }
     feed->is_format_open = !is_known && !is_folder;
@@ -648,17 +623,25 @@ static struct status choose_files(struct feed *feed)
             feed->options.mail_logs.serial != NULL || feed->options.mail_logs.serial_count > 0,
         .on_kept = feed_losses_report,
         .context = &feed->losses,
+        .subfolder = feed->options.subfolder,
+        .is_followed = feed->options.follow,
+        .stop = &stop,
+        .on_skip = feed_losses_report_skip,
     };
     bool is_folder = log_follow_is_folder(feed->follow);
-    feed->options.mail_logs.in_turns = is_folder && !is_spool;
+    struct status status = log_follow_choose(feed->follow, &options);
+    feed->losses.is_staged = !is_folder && log_follow_is_staged(feed->follow);
+    feed->options.mail_logs.in_turns = (is_folder && !is_spool) || feed->losses.is_staged;
     feed->options.mail_logs.is_open = is_spool;
-    return log_follow_choose(feed->follow, &options);
+    feed->is_format_open = feed->is_format_open && !feed->losses.is_staged;
+    return status;
 }
 
-static struct status open_file(struct feed *feed, struct buffer *context, uint64_t *position)
+static struct status open_file(struct feed *feed, const char *path, struct buffer *context,
+                               uint64_t *position)
 {
     struct status status =
-        log_follow_open(feed->options.path, feed->options.checkpoint_path, context, &feed->follow);
+        log_follow_open(path, feed->options.checkpoint_path, context, &feed->follow);
     if (failed(status)) {
         return status;
     }
@@ -689,12 +672,16 @@ static struct status open_log(struct feed *feed)
     if (feed->options.syslog.door_count > 0) {
         status = syslog_server_start(&feed->options.syslog, feed->options.path, &feed->syslog);
     }
-    if (!failed(status) && strcmp(feed->options.path, "-") != 0) {
-        status = open_file(feed, &context, &position);
+    const char *path = feed->options.path;
+    if (!failed(status) && strcmp(path, "-") == 0) {
+        status = feed_stdin_open(&feed->pipe, &stop, &path);
     }
-    /* A resumed log was checked at its beginning, and a folder checks each of its files. */
-    feed->is_begun =
-        context.size > 0 || (feed->follow != NULL && log_follow_is_folder(feed->follow));
+    if (!failed(status) && path != NULL) {
+        status = open_file(feed, path, &context, &position);
+    }
+    /* A resumed log was checked at its beginning, and a folder or an archive checks each of its files. */
+    feed->is_begun = context.size > 0 || feed->losses.is_staged ||
+                     (feed->follow != NULL && log_follow_is_folder(feed->follow));
     if (!failed(status)) {
         struct input_start start = {feed->options.format, position, buffer_slice(&context)};
         status = input_create(&start, &feed->options.mail_logs, feed, on_record, &feed->input);
@@ -766,6 +753,7 @@ int main(int argc, char **argv)
     feed_batch_release(&feed.sent);
     feed_batch_release(&feed.parts);
     buffer_release(&feed.text);
+    feed_stdin_close(&feed.pipe);
     input_destroy(feed.input);
     feed_unnamed_close(&feed.unnamed);
     log_follow_close(feed.follow);

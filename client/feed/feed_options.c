@@ -40,6 +40,9 @@ enum option_key {
     OPTION_PRINT,
     OPTION_TIMEZONE,
     OPTION_DEFAULT_TIMEZONE,
+    OPTION_FORCE_TIMEZONE,
+    OPTION_SUBFOLDER,
+    OPTION_HOST_AS_SERIAL,
     OPTION_ENCODING,
     OPTION_FIELDS,
     OPTION_SKIP_REFUSED,
@@ -72,14 +75,22 @@ static const struct argp_option options[] = {
      "Serial number of the appliance, overriding the log. Add HOST= if several appliances share "
      "the log",
      0},
+    {"host-as-serial", OPTION_HOST_AS_SERIAL, NULL, 0,
+     "Use an appliance's host name while its serial number is not known", 0},
+    {"subfolder", OPTION_SUBFOLDER, "PATH", 0,
+     "Of a zip or tar archive, read only the files directly in this folder; . is its top", 0},
     {"timezone", OPTION_TIMEZONE, "NAME", 0,
      "Zone for times that have none, whatever the log's header says: Asia/Tokyo, +09:00", 0},
     {"default-timezone", OPTION_DEFAULT_TIMEZONE, "NAME", 0,
      "The same, but only for logs whose header states no zone (this machine's)", 0},
+    {"force-timezone", OPTION_FORCE_TIMEZONE, "NAME", 0,
+     "Like --timezone, but also for times to which a syslog relay has added its own zone", 0},
     {"encoding", OPTION_ENCODING, "NAME", 0,
      "Code page of lines that are not UTF-8: shift_jis, windows-1251 (" ENCODING_DEFAULT ")", 0},
     {"fields", OPTION_FIELDS, "NAMES", 0,
-     "Fields of a W3C access log that has no #Fields line, separated by blanks", 0},
+     "Fields of a W3C access log that has no #Fields line, separated by blanks; implies --format "
+     "access",
+     0},
     {"flush-after", OPTION_FLUSH_AFTER, "SECONDS", 0,
      "Submit a message as incomplete if the log does not mention it for this long (600)", 0},
     {"year", OPTION_YEAR, "YEAR", 0, "Year for dates that have none (the most recent that fits)",
@@ -124,6 +135,7 @@ static const struct argp_option options[] = {
 static const char doc[] =
     "Read an appliance's log and submit its records to the cluster."
     "\vFILE may be a folder that appliances push their logs into, or - for standard input. "
+    "Files may be compressed, zip or tar archives, or exports of a SIEM in CSV or JSON. "
     "Duplicate records are not stored, so it is safe to read a log twice.\n\n"
     "Exit codes: 0 success, 1 error, 2 usage, 3 the file does not exist or the cluster refused "
     "records, 4 no node is reachable, 5 not authorised, 7 the input, or a part of it, cannot be "
@@ -168,15 +180,24 @@ static void add_serial(struct argp_state *state, const char *text, struct feed_o
     logs->serial_count++;
 }
 
-static void set_timezone(struct argp_state *state, const char *text, bool overrides_header,
+static void set_timezone(struct argp_state *state, const char *text, int key,
                          struct feed_options *out)
 {
     struct status status = time_zone_set(text);
     if (failed(status)) {
         argp_error(state, "%s", status.message);
     }
-    out->mail_logs.has_zone = overrides_header;
+    out->mail_logs.has_zone = key != OPTION_DEFAULT_TIMEZONE;
+    out->mail_logs.forces_zone = key == OPTION_FORCE_TIMEZONE;
     out->zone_is_given = true;
+}
+
+static void set_subfolder(char *text, struct feed_options *out)
+{
+    for (size_t size = strlen(text); size > 1 && text[size - 1] == '/'; size--) {
+        text[size - 1] = '\0';
+    }
+    out->subfolder = strncmp(text, "./", 2) == 0 ? text + 2 : text;
 }
 
 static void set_encoding(struct argp_state *state, const char *text, struct feed_options *out)
@@ -291,6 +312,10 @@ static void check_whole(struct argp_state *state, struct feed_options *out)
     if (out->syslog.door_count > 0 && (strcmp(out->path, "-") == 0 || out->dry_run || out->print)) {
         argp_error(state, "--listen needs a folder, and a node to submit to");
     }
+    if (out->mail_logs.columns[0] != '\0' && !out->format_is_given) {
+        out->format = INPUT_ACCESS;
+        out->format_is_given = true;
+    }
     check_tls(state, &out->syslog);
     list_nodes(state, out);
 }
@@ -315,7 +340,10 @@ static error_t parse_option(int key, char *text, struct argp_state *state)
     case OPTION_PRINT: out->print = true; return 0;
     case OPTION_SERIAL: add_serial(state, text, out); return 0;
     case OPTION_TIMEZONE:
-    case OPTION_DEFAULT_TIMEZONE: set_timezone(state, text, key == OPTION_TIMEZONE, out); return 0;
+    case OPTION_FORCE_TIMEZONE:
+    case OPTION_DEFAULT_TIMEZONE: set_timezone(state, text, key, out); return 0;
+    case OPTION_SUBFOLDER: set_subfolder(text, out); return 0;
+    case OPTION_HOST_AS_SERIAL: out->mail_logs.names_unknown = true; return 0;
     case OPTION_ENCODING: set_encoding(state, text, out); return 0;
     case OPTION_FIELDS: set_fields(state, text, out); return 0;
     case OPTION_SKIP_ALLOWED: out->mail_logs.skip_allowed = true; return 0;

@@ -22,6 +22,7 @@
 struct feed_options {
     const char *path; /* "-": standard input. */
     const char *checkpoint_path;
+    const char *subfolder; /* Of archives; NULL: all. */
     bool follow;
     bool remove;         /* Files of a folder, when the cluster has what they say. */
     bool remove_unknown; /* Even logs with lines that were not understood. */

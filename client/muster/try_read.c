@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "tail/log_contents.h"
 #include "try_programs.h"
 
 struct status try_read_arguments(struct cli *cli, struct try_sources *out)
@@ -19,20 +20,53 @@ struct status try_read_arguments(struct cli *cli, struct try_sources *out)
     return status;
 }
 
-static const char *serial_for(const struct cli *cli, const struct try_source *source,
-                              bool makes_up_serials)
+/* The arguments of muster-feed that name appliances. */
+struct naming {
+    char text[MAIL_APPLIANCES_MAX * (MAIL_HOST_SIZE_MAX + RECORD_SERIAL_SIZE_MAX + 2)];
+    const char *arguments[2 * MAIL_APPLIANCES_MAX + 3];
+    size_t count;
+};
+
+static void add_serial(struct naming *naming, const char *serial)
+{
+    naming->arguments[naming->count++] = "--serial";
+    naming->arguments[naming->count++] = serial;
+}
+
+/* "esa1=NUMBER,esa2=NUMBER" */
+static void name_hosts(const char *given, struct naming *out)
+{
+    char *rest = out->text;
+    (void)snprintf(out->text, sizeof(out->text), "%s", given);
+    for (size_t i = 0; i < MAIL_APPLIANCES_MAX && rest != NULL; i++) {
+        add_serial(out, strsep(&rest, ","));
+    }
+}
+
+static void name_appliances(const struct cli *cli, const struct try_source *source,
+                            bool makes_up_serials, struct naming *out)
 {
     const char *given = cli->values[CLI_LOG_SERIAL];
-    if (source->serial[0] == '\0' || (given == NULL && !makes_up_serials)) {
-        return NULL;
+    const bool is_by_host = given != NULL && strchr(given, '=') != NULL;
+    const bool lacks_serial = source->serial[0] != '\0';
+    if (is_by_host) {
+        name_hosts(given, out);
     }
-    const char *serial = given != NULL ? given : source->serial;
-    (void)fprintf(stderr, "It does not name its appliance, which is shown as %s.\n", serial);
-    return serial;
+    if (makes_up_serials && source->has_hosts && (given == NULL || is_by_host)) {
+        out->arguments[out->count++] = "--host-as-serial";
+        if (lacks_serial && !is_by_host) {
+            (void)fputs("It has no serial numbers, so appliances are shown by their hosts.\n",
+                        stderr);
+        }
+    } else if (lacks_serial && !is_by_host && (given != NULL || makes_up_serials)) {
+        add_serial(out, given != NULL ? given : source->serial);
+        (void)fprintf(stderr, "It does not name its appliance, which is shown as %s.\n",
+                      out->arguments[out->count - 1]);
+    }
 }
 
 static struct status start_feed(const struct cli *cli, const struct try_source *source,
-                                const char *serial, struct try_program *out)
+                                const struct naming *naming, struct try_program *out)
 {
     const char *const options[][2] = {
         {"--socket", cli->connect.socket_path},
@@ -42,12 +76,14 @@ static struct status start_feed(const struct cli *cli, const struct try_source *
         {"--key", cli->connect.key_path},
         {"--default-timezone", cli->values[CLI_TIMEZONE]},
         {"--format", source->format},
-        {"--serial", serial},
+        {"--subfolder", source->subfolder},
         {"--batch", "1000"},
         {"--", source->path},
     };
-    const char *argv[2 + sizeof options / sizeof options[0][0]] = {"muster-feed"};
-    size_t count = 1;
+    const char *argv[2 + (sizeof options + sizeof naming->arguments) / sizeof(char *)] = {
+        "muster-feed"};
+    size_t count = 1 + naming->count;
+    memcpy(argv + 1, naming->arguments, naming->count * sizeof(*argv));
     for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
         if (options[i][1] != NULL) {
             argv[count++] = options[i][0];
@@ -88,8 +124,13 @@ struct status try_read(const struct cli *cli, const struct try_sources *sources,
     for (size_t i = 0; i < sources->count && !failed(status) && !try_is_interrupted(); i++) {
         const struct try_source *source = &sources->all[i];
         struct try_program feed = {0};
-        (void)fprintf(stderr, "%sReading %s\n", i == 0 ? "" : "\n", source->path);
-        status = start_feed(cli, source, serial_for(cli, source, makes_up_serials), &feed);
+        struct naming naming = {0};
+        const bool is_inside =
+            source->subfolder != NULL && strcmp(source->subfolder, LOG_SUBFOLDER_TOP) != 0;
+        (void)fprintf(stderr, "%sReading %s%s%s\n", i == 0 ? "" : "\n", source->path,
+                      is_inside ? "/" : "", is_inside ? source->subfolder : "");
+        name_appliances(cli, source, makes_up_serials, &naming);
+        status = start_feed(cli, source, &naming, &feed);
         while (try_is_running(&feed) && !try_is_interrupted()) {
             (void)try_pause(1000, -1);
         }

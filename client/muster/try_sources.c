@@ -18,14 +18,31 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "parse/line_reader.h"
+#include "parse/text_scan.h"
 #include "tail/log_ends.h"
+#include "tail/log_survey.h"
 
 #define DEPTH_MAX 8
 
 /* What the files of one folder are. */
-struct survey {
+struct group {
+    const char *path;
+    const char *subfolder;
+    bool has_file;
     bool has_format[INPUT_FORMAT_COUNT];
     bool has_serial[INPUT_FORMAT_COUNT];
+    bool has_hosts[INPUT_FORMAT_COUNT];
+};
+
+/* Of a file or of a folder, without its subfolders. */
+struct survey {
+    struct arena *arena;
+    const char *file; /* The one being looked at. */
+    bool has_log;     /* Even one that cannot be read. */
+    /* The first is the file or the folder itself; the others are folders in archives. */
+    struct group groups[TRY_SOURCES_MAX];
+    size_t group_count;
 };
 
 static struct status ignore_record(void *context, const struct message_record *record,
@@ -51,101 +68,172 @@ static bool lacks_serial(enum input_format format, struct slice head)
     return lacks;
 }
 
-/* False if the head is not in UTF-16. */
-static bool convert_utf16(struct buffer *head)
+static struct status fail_too_many(void)
 {
-    const enum log_kind kind = log_kind_of(buffer_slice(head));
-    struct utf16_reader reader = {.is_big = kind == LOG_KIND_UTF16_BE};
-    struct buffer text = {0};
-    if (kind != LOG_KIND_UTF16_LE && kind != LOG_KIND_UTF16_BE) {
-        return false;
-    }
-    (void)utf16_read(&reader, buffer_slice(head), &text); /* A part of it serves, too. */
-    buffer_release(head);
-    *head = text;
-    return true;
+    return fail(STATUS_INVALID, "there are more than %d files and folders with logs",
+                TRY_SOURCES_MAX);
 }
 
-/* A file in UTF-16 goes into `alone`: muster-feed reads it only by itself. */
-static void survey_file(const char *path, struct survey *usual, struct survey *alone)
+/* NULL when memory runs out. */
+static const char *copy_text(struct arena *arena, struct slice text)
+{
+    char whole[PATH_MAX];
+    (void)slice_to_text(slice_cut(text, sizeof(whole) - 1), whole, sizeof(whole));
+    return arena_copy(arena, (struct slice){whole, strlen(whole) + 1}).data;
+}
+
+static struct status add_group(struct survey *survey, const char *path, struct slice subfolder)
+{
+    if (survey->group_count == TRY_SOURCES_MAX) {
+        return fail_too_many();
+    }
+    const struct group group = {.path = copy_text(survey->arena, slice_of(path)),
+                                .subfolder = copy_text(survey->arena, subfolder)};
+    if (group.path == NULL || group.subfolder == NULL) {
+        return fail(STATUS_NO_MEMORY, "list the logs");
+    }
+    survey->groups[survey->group_count++] = group;
+    return OK;
+}
+
+static bool is_group_of(const struct survey *survey, size_t index, struct slice subfolder)
+{
+    const struct group *group = &survey->groups[index];
+    return scan_is(subfolder, group->subfolder) &&
+           (index == 0 || strcmp(group->path, survey->file) == 0);
+}
+
+static struct status on_part(void *context, const struct log_part *part)
+{
+    struct survey *survey = context;
+    enum input_format format = INPUT_MAIL_LOGS;
+    size_t index = 0;
+    while (index < survey->group_count && !is_group_of(survey, index, part->subfolder)) {
+        index++;
+    }
+    struct status status =
+        index == survey->group_count ? add_group(survey, survey->file, part->subfolder) : OK;
+    if (failed(status)) {
+        return status;
+    }
+    struct group *group = &survey->groups[index];
+    group->has_file = true;
+    if (input_format_of(part->kind, &format)) {
+        group->has_format[format] = true;
+        group->has_serial[format] =
+            group->has_serial[format] || !lacks_serial(format, part->sample);
+        group->has_hosts[format] |= part->has_hosts;
+    }
+    return OK;
+}
+
+/* What cannot be read is left to muster-feed, which says why. */
+static struct status survey_file(struct survey *survey, const char *path)
 {
     struct buffer head = {0};
-    enum input_format format = INPUT_MAIL_LOGS;
+    struct log_part part = {.subfolder = slice_of(LOG_SUBFOLDER_TOP)};
     int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-    if (file < 0) {
-        return;
+    if (file >= 0 && !failed(log_ends_head(file, &head))) {
+        part.sample = buffer_slice(&head);
+        part.kind = log_kind_of(part.sample);
     }
-    const bool is_read = !failed(log_ends_head(file, &head));
-    struct survey *survey = is_read && convert_utf16(&head) ? alone : usual;
-    if (is_read && input_format_of(log_kind_of(buffer_slice(&head)), &format)) {
-        survey->has_format[format] = true;
-        survey->has_serial[format] |= !lacks_serial(format, buffer_slice(&head));
-    }
+    survey->file = path;
+    survey->has_log |=
+        log_kind_class(part.kind) != LOG_CLASS_OTHER || part.kind == LOG_KIND_WRAPPED;
+    struct status status = log_kind_has_parts(part.kind) ? log_survey_parts(file, survey, on_part)
+                                                         : on_part(survey, &part);
     buffer_release(&head);
-    (void)close(file);
+    if (file >= 0) {
+        (void)close(file);
+    }
+    return status;
 }
 
 /* Logs in one folder are taken to be of one appliance, so that their messages come together. */
-static void make_up_serial(const char *path, bool is_folder, char out[TRY_SERIAL_SIZE])
+static void make_up_serial(const struct group *group, char out[TRY_SERIAL_SIZE])
 {
     char whole[PATH_MAX] = "";
-    (void)!realpath(path, whole);
-    (void)snprintf(out, TRY_SERIAL_SIZE, "UNKNOWN-%.32s",
-                   basename(is_folder ? whole : dirname(whole)));
+    struct stat info;
+    char *folder = whole;
+    if (strcmp(group->subfolder, LOG_SUBFOLDER_TOP) != 0) {
+        (void)snprintf(whole, sizeof(whole), "%s", group->subfolder);
+    } else if (realpath(group->path, whole) != NULL && stat(whole, &info) == 0 &&
+               !S_ISDIR(info.st_mode)) {
+        folder = dirname(whole);
+    }
+    (void)snprintf(out, TRY_SERIAL_SIZE, "UNKNOWN-%.32s", basename(folder));
     for (char *at = out; *at != '\0'; at++) {
         *at = isascii(*at) && isalnum(*at) ? *at : '-';
     }
 }
 
-static struct status add(struct try_sources *sources, const char *path, const char *format,
-                         struct arena *arena)
+static struct status add(struct try_sources *sources, const struct try_source *source)
 {
     if (sources->count == TRY_SOURCES_MAX) {
-        return fail(STATUS_INVALID, "there are more than %d files and folders with logs",
-                    TRY_SOURCES_MAX);
+        return fail_too_many();
     }
-    struct slice copy = arena_copy(arena, (struct slice){.data = path, .size = strlen(path) + 1});
-    if (copy.data == NULL) {
-        return fail(STATUS_NO_MEMORY, "list the logs");
-    }
-    sources->all[sources->count++] = (struct try_source){.path = copy.data, .format = format};
+    sources->all[sources->count++] = *source;
     return OK;
 }
 
-static struct status add_surveyed(struct try_sources *sources, const char *path, bool is_folder,
-                                  const struct survey *survey, struct arena *arena)
+static struct status add_sources_of(struct try_sources *sources, const struct group *group)
 {
+    const struct try_source unknown = {.path = group->path, .subfolder = group->subfolder};
+    const size_t before = sources->count;
     struct status status = OK;
     for (int format = 0; format < INPUT_FORMAT_COUNT && !failed(status); format++) {
-        if (!survey->has_format[format]) {
+        struct try_source source = unknown;
+        if (!group->has_format[format]) {
             continue;
         }
-        status = add(sources, path, input_format_name((enum input_format)format), arena);
-        if (!failed(status) && !survey->has_serial[format]) {
-            make_up_serial(path, is_folder, sources->all[sources->count - 1].serial);
+        source.format = input_format_name((enum input_format)format);
+        source.has_hosts = group->has_hosts[format];
+        if (!group->has_serial[format]) {
+            make_up_serial(group, source.serial);
         }
+        status = add(sources, &source);
     }
+    return !failed(status) && group->has_file && sources->count == before ? add(sources, &unknown)
+                                                                          : status;
+}
+
+static struct status add_surveyed(struct try_sources *sources, struct survey *survey)
+{
+    struct status status = OK;
+    for (size_t i = 0; i < survey->group_count && !failed(status); i++) {
+        status = add_sources_of(sources, &survey->groups[i]);
+    }
+    survey->group_count = 0;
     return status;
 }
 
 static struct status add_folder(struct try_sources *sources, FTS *walk, const FTSENT *folder,
-                                struct arena *arena)
+                                struct survey *survey)
 {
-    char name[PATH_MAX];
     char path[PATH_MAX + NAME_MAX + 1];
-    struct survey survey = {0};
-    struct status status = OK;
-    (void)snprintf(name, sizeof name, "%s", folder->fts_path); /* fts_children() changes it. */
+    /* The group has a copy of the path, which fts_children() changes. */
+    struct status status = add_group(survey, folder->fts_path, slice_of(LOG_SUBFOLDER_TOP));
     for (const FTSENT *entry = fts_children(walk, 0); entry != NULL && !failed(status);
          entry = entry->fts_link) {
         if (entry->fts_info == FTS_F && entry->fts_name[0] != '.') {
-            struct survey alone = {0};
-            (void)snprintf(path, sizeof path, "%s/%.255s", name, entry->fts_name);
-            survey_file(path, &survey, &alone);
-            status = add_surveyed(sources, path, false, &alone, arena);
+            (void)snprintf(path, sizeof path, "%s/%.255s", survey->groups[0].path, entry->fts_name);
+            status = survey_file(survey, path);
+        } else if (entry->fts_info != FTS_D) {
+            survey->groups[0].has_file = true;
         }
     }
-    return failed(status) ? status : add_surveyed(sources, name, true, &survey, arena);
+    return failed(status) ? status : add_surveyed(sources, survey);
+}
+
+static void skip_folder(FTS *walk, FTSENT *folder, const char *why)
+{
+    struct buffer path = {0};
+    if (text_append_clean(&path, slice_of(folder->fts_path))) {
+        (void)fprintf(stderr, "%.*s is not read: %s. Name it to have it read.\n",
+                      SLICE_ARG(buffer_slice(&path)), why);
+    }
+    buffer_release(&path);
+    (void)fts_set(walk, folder, FTS_SKIP);
 }
 
 static int by_name(const FTSENT **left, const FTSENT **right)
@@ -153,11 +241,10 @@ static int by_name(const FTSENT **left, const FTSENT **right)
     return strcmp((*left)->fts_name, (*right)->fts_name);
 }
 
-static struct status add_tree(struct try_sources *sources, const char *path, struct arena *arena)
+static struct status add_tree(struct try_sources *sources, const char *path, struct survey *survey)
 {
     char root[PATH_MAX];
     char *roots[] = {root, NULL};
-    size_t before = sources->count;
     (void)snprintf(root, sizeof root, "%s", path);
     FTS *walk = fts_open(roots, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, by_name);
     if (walk == NULL) {
@@ -169,13 +256,13 @@ static struct status add_tree(struct try_sources *sources, const char *path, str
         if (entry->fts_info == FTS_DNR) {
             status = fail_errno(entry->fts_errno, "list %s", entry->fts_path);
         } else if (entry->fts_info == FTS_D && (is_hidden || entry->fts_level > DEPTH_MAX)) {
-            (void)fts_set(walk, entry, FTS_SKIP);
+            skip_folder(walk, entry, is_hidden ? "it is hidden" : "it lies too deep");
         } else if (entry->fts_info == FTS_D) {
-            status = add_folder(sources, walk, entry, arena);
+            status = add_folder(sources, walk, entry, survey);
         }
     }
     (void)fts_close(walk);
-    if (!failed(status) && sources->count == before) {
+    if (!failed(status) && !survey->has_log) {
         return fail(STATUS_INVALID, "%s has no log that muster can read", path);
     }
     return status;
@@ -184,17 +271,23 @@ static struct status add_tree(struct try_sources *sources, const char *path, str
 struct status try_sources_add(struct try_sources *sources, const char *path, struct arena *arena)
 {
     struct stat info;
-    struct survey survey = {0};
+    struct survey survey = {.arena = arena};
     size_t before = sources->count;
     if (stat(path, &info) != 0) {
         return fail_errno(errno, "open %s", path);
     }
     if (S_ISDIR(info.st_mode)) {
-        return add_tree(sources, path, arena);
+        return add_tree(sources, path, &survey);
     }
-    if (S_ISREG(info.st_mode)) {
-        survey_file(path, &survey, &survey);
+    struct status status = add_group(&survey, path, slice_of(LOG_SUBFOLDER_TOP));
+    if (!failed(status) && S_ISREG(info.st_mode)) {
+        status = survey_file(&survey, path);
     }
-    struct status status = add_surveyed(sources, path, false, &survey, arena);
-    return failed(status) || sources->count > before ? status : add(sources, path, NULL, arena);
+    if (!failed(status)) {
+        status = add_surveyed(sources, &survey);
+    }
+    if (failed(status) || sources->count > before) {
+        return status;
+    }
+    return add(sources, &(struct try_source){.path = survey.groups[0].path});
 }

@@ -12,12 +12,14 @@
 #define TRY_SOURCES_MAX 256
 #define TRY_SERIAL_SIZE 48
 
-/* A file, or the files of one format in a folder. */
+/* A file, or the files of one format in a folder or in a folder of an archive. */
 struct try_source {
     const char *path;
-    const char *format; /* NULL: muster-feed finds it, or says why it is no log. */
+    const char *subfolder; /* See muster-feed --subfolder; may be NULL. */
+    const char *format;    /* NULL: muster-feed finds it, or says why it is no log. */
     char serial
         [TRY_SERIAL_SIZE]; /* Made up from the folder's name if the logs have none; else empty. */
+    bool has_hosts;        /* It is an export that names the hosts of its lines. */
 };
 
 struct try_sources {
@@ -25,7 +27,9 @@ struct try_sources {
     size_t count;
 };
 
-/* Add a file, or a folder with its subfolders. Fails if it does not exist, or is a folder without logs. */
+/* Add a file, or a folder with its subfolders. Fails if it does not exist, or is a folder without logs.
+ * A subfolder without logs is a source, too, so that muster-feed names its files. Those that are not entered are
+ * named on standard error. */
 MUST_USE struct status try_sources_add(struct try_sources *sources, const char *path,
                                        struct arena *arena);
 

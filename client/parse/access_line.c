@@ -76,6 +76,7 @@ static bool scan_front(struct slice *rest, struct access_line *out)
 {
     struct mail_time time;
     struct slice word;
+    const char *first = rest->data;
     if (scan_begins(*rest, "<")) {
         (void)scan_until(rest, ">", &word);
     }
@@ -89,7 +90,8 @@ static bool scan_front(struct slice *rest, struct access_line *out)
             return false;
         }
         if (access_take_epoch(word, out)) {
-            return true;
+            size_t size = (size_t)((const char *)word.data - first);
+            return size == 0 || !scan_is_wrapping((struct slice){first, size});
         }
         if (((const char *)word.data)[word.size - 1] != ':') {
             out->host = word;
@@ -346,6 +348,7 @@ static bool take_apache_front(struct slice front, struct access_line *out)
 {
     struct slice words[3] = {{0}};
     struct slice word;
+    const char *first = front.data;
     while (take_foreign(&front, &word) && !scan_is(word, "MID")) {
         words[0] = words[1];
         words[1] = words[2];
@@ -353,7 +356,8 @@ static bool take_apache_front(struct slice front, struct access_line *out)
     }
     take_client(words[0], out);
     out->user = said(words[1]).size > 0 ? words[1] : said(words[2]);
-    return front.size == 0 && out->client.size > 0;
+    return front.size == 0 && out->client.size > 0 &&
+           !scan_is_wrapping((struct slice){first, (size_t)((const char *)words[0].data - first)});
 }
 
 /* 192.0.2.1 "user" - [03/Jun/2025:12:00:00 +0200] "GET http://a/" 200 812 TCP_MISS:DIRECT 31 TAG <...> */

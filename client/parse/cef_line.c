@@ -167,17 +167,42 @@ static size_t skip_enclosed(struct slice text, struct slice key, size_t from)
     return at < text.size ? at : from; /* Fields may follow a table that was cut. */
 }
 
+/* A relay takes "CEF:" for the name of a program. It puts a blank behind it, or moves it into its header. */
+static bool find_version(struct slice line, struct slice *before)
+{
+    struct slice rest = line;
+    if (!scan_until(&rest, "|", before) || before->size == 0) {
+        return false;
+    }
+    const char *bytes = line.data;
+    before->size--;
+    if (bytes[before->size] != '0' && bytes[before->size] != '1') {
+        return false;
+    }
+    size_t end = before->size - (before->size > 0 && bytes[before->size - 1] == ' ');
+    if (end >= strlen("CEF:") &&
+        memcmp(bytes + end - strlen("CEF:"), "CEF:", strlen("CEF:")) == 0) {
+        before->size = end - strlen("CEF:");
+        return true;
+    }
+    return (before->size == 0 || end < before->size) && scan_begins(rest, "Cisco|");
+}
+
+bool cef_line_find(struct slice line, struct slice *before)
+{
+    /* With a MID in front, it is a line of mail_logs that quotes a sender. */
+    return find_version(line, before) &&
+           (before->size == 0 || (!scan_contains(*before, " MID ") && !scan_is_wrapping(*before)));
+}
+
 bool cef_line_parse(struct slice line, struct cef_line *out)
 {
     struct slice header;
     struct slice key;
     out->count = 0;
     memset(out->slots, 0, sizeof(out->slots));
-    if (!scan_until(&line, "CEF:", &out->before) || !scan_until(&line, CLASS, &header) ||
+    if (!cef_line_find(line, &out->before) || !scan_until(&line, CLASS, &header) ||
         !scan_until(&line, "|", &header) || !scan_until(&line, "|", &header)) {
-        return false;
-    }
-    if (scan_contains(out->before, " MID ")) { /* A line of mail_logs, which quotes a sender. */
         return false;
     }
     const char *bytes = line.data;

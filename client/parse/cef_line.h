@@ -26,6 +26,9 @@ struct cef_line {
     uint8_t slots[CEF_SLOTS]; /* A hash table of the keys: 1 + the index of a field, or 0. */
 };
 
+/* Whether a line is CEF of any product, and what stands in front of its header. */
+bool cef_line_find(struct slice line, struct slice *before);
+
 /* False if it is no consolidated event. Values hold blanks and equals signs that nothing escapes, so
  * a field ends where the next known key begins. */
 bool cef_line_parse(struct slice line, struct cef_line *out);

@@ -9,6 +9,8 @@
 #include <iconv.h>
 #include <string.h>
 
+#include "text_scan.h"
+
 #define REPLACEMENT "\xEF\xBF\xBD"     /* U+FFFD */
 #define NO_BREAK "\xC2\xA0"            /* The blank of pages that lines were copied from. */
 #define BYTE_ORDER_MARK "\xEF\xBB\xBF" /* Put in front by editors; no part of the first line. */
@@ -28,6 +30,7 @@ void line_reader_release(struct line_reader *reader)
     buffer_release(&reader->partial);
     buffer_release(&reader->clean);
     buffer_release(&reader->recoded);
+    buffer_release(&reader->unwrapped);
     if (reader->conversion != NULL) {
         (void)iconv_close(reader->conversion);
         reader->conversion = NULL;
@@ -140,6 +143,26 @@ static bool recode(struct line_reader *reader, struct slice *text)
     return true;
 }
 
+static struct status hand_out_repaired(struct line_reader *reader, struct slice text,
+                                       uint64_t start, uint64_t end)
+{
+    if (!recode(reader, &text)) {
+        return fail(STATUS_NO_MEMORY, "convert a line of the log");
+    }
+    bool is_clean = text_is_clean(text);
+    bool is_pasted = text.size > 0 && memmem(text.data, text.size, NO_BREAK, 2) != NULL;
+    if (is_clean && !is_pasted) {
+        return reader->on_line(reader->context, text, start, end);
+    }
+    reader->lines_repaired += !is_clean;
+    buffer_clear(&reader->clean);
+    if (!text_append_clean(&reader->clean, text)) {
+        return fail(STATUS_NO_MEMORY, "repair a line of the log");
+    }
+    return reader->on_line(reader->context, slice_cut(buffer_slice(&reader->clean), LINE_SIZE_MAX),
+                           start, end);
+}
+
 static struct status hand_out(struct line_reader *reader, struct slice text, uint64_t end)
 {
     const char *bytes = text.data;
@@ -160,24 +183,19 @@ static struct status hand_out(struct line_reader *reader, struct slice text, uin
         reader->lines_cut++;
         reader->overlong = false;
     }
-    if (is_plain(text)) {
+    if (is_plain(text) && !scan_begins(text, "{")) {
         return reader->on_line(reader->context, text, start, end);
     }
-    if (!recode(reader, &text)) {
-        return fail(STATUS_NO_MEMORY, "convert a line of the log");
+    buffer_clear(&reader->unwrapped);
+    if (reader->unwrap == NULL || !reader->unwrap(text, &reader->unwrapped)) {
+        return hand_out_repaired(reader, text, start, end);
     }
-    bool is_clean = text_is_clean(text);
-    bool is_pasted = text.size > 0 && memmem(text.data, text.size, NO_BREAK, 2) != NULL;
-    if (is_clean && !is_pasted) {
-        return reader->on_line(reader->context, text, start, end);
+    struct status status = OK;
+    struct slice rest = buffer_slice(&reader->unwrapped);
+    while (!failed(status) && scan_line(&rest, &text)) {
+        status = hand_out_repaired(reader, slice_cut(text, LINE_SIZE_MAX), start, end);
     }
-    reader->lines_repaired += !is_clean;
-    buffer_clear(&reader->clean);
-    if (!text_append_clean(&reader->clean, text)) {
-        return fail(STATUS_NO_MEMORY, "repair a line of the log");
-    }
-    return reader->on_line(reader->context, slice_cut(buffer_slice(&reader->clean), LINE_SIZE_MAX),
-                           start, end);
+    return status;
 }
 
 /* Keep what may still become a line; one byte beyond the limit, so that a CR can be told apart. */

@@ -33,6 +33,9 @@ struct line_reader {
     bool charset_is_guess; /* Then a line with some UTF-8 in it is taken for damaged UTF-8. */
     void *conversion;      /* iconv_t, once it was needed. */
     struct buffer recoded;
+    /* Appends the lines that are wrapped in a row of JSON; false for any other line. May be NULL. */
+    bool (*unwrap)(struct slice line, struct buffer *out);
+    struct buffer unwrapped;
     uint64_t position; /* In the stream, of the next byte to come. */
     uint64_t line_start;
     bool overlong; /* The current line is past its limit. */

@@ -7,50 +7,54 @@
 
 #include <string.h>
 
-#include "access_line.h"
-#include "mail_logs_line.h"
+#include "line_kind.h"
+#include "siem_csv.h"
+#include "siem_json.h"
+#include "siem_line.h"
 #include "text_scan.h"
 
 #define UTF16_SAMPLE_SIZE 16
 #define TAR_HEADER_SIZE 512
 #define TAR_MARK_AT 257
-#define FOOTER_LINES 2 /* "End Logfile" and "Logfile rolled over" stand in any log. */
-#define LINES_MAX 200  /* Looked at: a log may begin with lines of something else. */
+#define FOOTER_LINES 2     /* "End Logfile" and "Logfile rolled over" stand in any log. */
+#define LINES_MAX 200      /* Looked at: a log may begin with lines of something else. */
+#define TITLE_LINES_MAX 10 /* Above the header of a table. */
+#define TABLE_ROWS_MIN 2
 
 static const struct {
-    const char *begins;
-    size_t size;
-    enum log_kind kind;
-} marks[] = {
-    {"\x1f\x8b", 2, LOG_KIND_COMPRESSED},    {"BZh", 3, LOG_KIND_COMPRESSED},
-    {"\xfd\x37zXZ", 5, LOG_KIND_COMPRESSED}, {"\x28\xb5\x2f\xfd", 4, LOG_KIND_COMPRESSED},
-    {"PK\x03\x04", 4, LOG_KIND_ARCHIVE},     {"\xff\xfe", 2, LOG_KIND_UTF16_LE},
-    {"\xfe\xff", 2, LOG_KIND_UTF16_BE},
+    const char *name;
+    enum log_kind_class class;
+    const char *mark; /* Its first bytes, or NULL. */
+} kinds[LOG_KIND_COUNT] = {
+    [LOG_KIND_UNKNOWN] = {"text of an unknown kind", LOG_CLASS_OTHER, NULL},
+    [LOG_KIND_MAIL] = {"a mail log", LOG_CLASS_LOG, NULL},
+    [LOG_KIND_CEF] = {"a consolidated event log (CEF)", LOG_CLASS_LOG, NULL},
+    [LOG_KIND_ACCESS] = {"an access log of a web proxy", LOG_CLASS_LOG, NULL},
+    [LOG_KIND_SCANNER] = {"an AMP or anti-virus log", LOG_CLASS_LOG, NULL},
+    [LOG_KIND_GZIP] = {"compressed by gzip", LOG_CLASS_ENCODED, "\x1f\x8b"},
+    [LOG_KIND_BZIP2] = {"compressed by bzip2", LOG_CLASS_ENCODED, "BZh"},
+    [LOG_KIND_XZ] = {"compressed by xz", LOG_CLASS_ENCODED, "\xfd\x37zXZ"},
+    [LOG_KIND_ZSTD] = {"compressed by zstd", LOG_CLASS_ENCODED, "\x28\xb5\x2f\xfd"},
+    [LOG_KIND_UTF16_LE] = {"text in UTF-16", LOG_CLASS_ENCODED, "\xff\xfe"},
+    [LOG_KIND_UTF16_BE] = {"text in UTF-16", LOG_CLASS_ENCODED, "\xfe\xff"},
+    [LOG_KIND_ZIP] = {"a zip archive", LOG_CLASS_ARCHIVE, "PK\x03\x04"},
+    [LOG_KIND_TAR] = {"a tar archive", LOG_CLASS_ARCHIVE, NULL},
+    [LOG_KIND_JSON] = {"an export in JSON", LOG_CLASS_EXPORT, NULL},
+    [LOG_KIND_CSV] = {"an export in CSV", LOG_CLASS_EXPORT, NULL},
+    [LOG_KIND_WRAPPED] = {"a log whose lines are wrapped in quotes, XML or unknown columns",
+                          LOG_CLASS_OTHER, NULL},
+    [LOG_KIND_BINARY] = {"no text", LOG_CLASS_OTHER, NULL},
+    [LOG_KIND_CR] = {"text with carriage returns for line ends", LOG_CLASS_OTHER, NULL},
 };
 
-static enum log_kind kind_of_line(struct slice line, size_t *asides)
+const char *log_kind_name(enum log_kind kind)
 {
-    struct mail_frame frame;
-    struct access_line access;
-    struct mail_event event = {.kind = MAIL_UNKNOWN};
-    (void)scan_literal(&line, "\xEF\xBB\xBF");
-    if (mail_frame_parse(line, &frame)) {
-        event = mail_event_parse(frame.text);
-    }
-    *asides += event.kind == MAIL_ASIDE;
-    if (event.by_scanner) {
-        return LOG_KIND_SCANNER;
-    }
-    if (event.kind >= MAIL_ICID_NEW) { /* All logs of an appliance have the same header lines. */
-        return LOG_KIND_MAIL;
-    }
-    if (scan_contains(line, "CEF:0|") || scan_contains(line, "CEF:1|")) {
-        return LOG_KIND_CEF;
-    }
-    if (scan_begins(line, "#Fields: ") || access_line_parse(line, &access)) {
-        return LOG_KIND_ACCESS;
-    }
-    return LOG_KIND_UNKNOWN;
+    return kinds[kind].name;
+}
+
+enum log_kind_class log_kind_class(enum log_kind kind)
+{
+    return kinds[kind].class;
 }
 
 /* UTF-16 without its mark: a log begins in ASCII, so every other byte is zero. */
@@ -64,32 +68,118 @@ static bool has_zeros_at(struct slice head, size_t parity)
     return fits;
 }
 
-/* A mail log may hold lines of the scanners, so those decide only if there are no others. */
-static enum log_kind kind_of_text(struct slice head)
+/* A title or a header: neither a line of a log nor one of syslog, into which a stranger may write anything. */
+static bool may_be_header(struct slice line)
+{
+    struct mail_time time;
+    struct line_kind what = line_kind_of(line);
+    return what.kind == LOG_KIND_UNKNOWN && !what.has_frame && !scan_begins(line, "<") &&
+           !mail_time_scan(&line, &time);
+}
+
+static bool has_csv_header(struct slice head)
+{
+    struct slice line;
+    for (size_t i = 0; i <= TITLE_LINES_MAX && scan_line(&head, &line) && may_be_header(line);
+         i++) {
+        if (siem_csv_is_header(line)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static size_t count_outside_quotes(struct slice line, char delimiter)
+{
+    const char *bytes = line.data;
+    bool is_quoted = false;
+    size_t count = 0;
+    for (size_t i = 0; i < line.size; i++) {
+        is_quoted = is_quoted != (bytes[i] == '"');
+        count += !is_quoted && bytes[i] == delimiter;
+    }
+    return count;
+}
+
+/* Whether a header has several columns, and each whole line below it has as many. */
+static bool is_table(struct slice head)
+{
+    struct slice header;
+    struct slice line;
+    if (!scan_line(&head, &header) || !may_be_header(header)) {
+        return false;
+    }
+    for (const char *delimiter = ",;\t"; *delimiter != '\0'; delimiter++) {
+        const size_t count = count_outside_quotes(header, *delimiter);
+        struct slice rest = head;
+        size_t rows = 0;
+        bool fits = count > 0;
+        for (; fits && scan_until(&rest, "\n", &line); rows++) {
+            fits = count_outside_quotes(line, *delimiter) == count;
+        }
+        if (fits && rows >= TABLE_ROWS_MIN) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* "Start MID 5 ICID 7" has no text of a stranger, so anything else in it is another column. */
+static bool has_columns_behind(struct slice head)
+{
+    struct slice line;
+    struct mail_frame frame;
+    for (size_t i = 0; i < LINES_MAX && scan_line(&head, &line); i++) {
+        if (scan_contains(line, "Start MID ") && mail_frame_parse(line, &frame) &&
+            scan_begins(frame.text, "Start MID ")) {
+            frame.text.size -= ((const char *)frame.text.data)[frame.text.size - 1] == '\t';
+            return scan_is_wrapping(frame.text) || scan_contains(frame.text, "\t");
+        }
+    }
+    return false;
+}
+
+/* A mail log may hold lines of the scanners, and any log a stray line, so those decide only if there are no
+ * others. */
+static enum log_kind kind_of_lines(struct slice head)
 {
     enum log_kind kind = LOG_KIND_UNKNOWN;
+    struct slice line;
     size_t asides = 0;
-    if (head.size > 0 && !scan_contains(head, "\n") &&
-        memchr(head.data, '\r', head.size - 1) != NULL) {
-        return LOG_KIND_CR;
-    }
-    for (size_t i = 0; i < LINES_MAX && head.size > 0; i++) {
-        struct slice line = head;
-        if (!scan_until(&head, "\n", &line)) {
-            head.size = 0;
-        }
-        enum log_kind found = kind_of_line(line, &asides);
-        if (found == LOG_KIND_SCANNER) {
-            kind = found;
-        } else if (found != LOG_KIND_UNKNOWN) {
-            return found;
+    for (size_t i = 0; i < LINES_MAX && scan_line(&head, &line); i++) {
+        (void)scan_literal(&line, "\xEF\xBB\xBF");
+        const struct line_kind what = line_kind_of(line);
+        asides += what.event.kind == MAIL_ASIDE;
+        if (what.kind == LOG_KIND_SCANNER || what.kind == LOG_KIND_WRAPPED) {
+            kind = kind == LOG_KIND_SCANNER ? kind : what.kind;
+        } else if (what.kind != LOG_KIND_UNKNOWN) {
+            return what.kind;
         }
     }
     if (kind == LOG_KIND_UNKNOWN && asides > FOOTER_LINES) {
         return LOG_KIND_MAIL; /* Of a quiet night: status lines only. */
     }
-    bool has_nul = head.size > 0 && memchr(head.data, '\0', head.size) != NULL;
-    return kind == LOG_KIND_UNKNOWN && has_nul ? LOG_KIND_BINARY : kind;
+    return kind;
+}
+
+static enum log_kind kind_of_text(struct slice head)
+{
+    if (siem_json_begins(head)) {
+        return LOG_KIND_JSON;
+    }
+    if (head.size > 0 && !scan_contains(head, "\n") &&
+        memchr(head.data, '\r', head.size - 1) != NULL) {
+        return LOG_KIND_CR;
+    }
+    if (has_csv_header(head)) {
+        return LOG_KIND_CSV;
+    }
+    const enum log_kind kind = kind_of_lines(head);
+    if (kind == LOG_KIND_UNKNOWN) {
+        return head.size > 0 && memchr(head.data, '\0', head.size) != NULL ? LOG_KIND_BINARY : kind;
+    }
+    bool has_columns = is_table(head) || (kind == LOG_KIND_MAIL && has_columns_behind(head));
+    return has_columns ? LOG_KIND_WRAPPED : kind;
 }
 
 /* Most of a tar file is the text of its members, so it would pass for a log. POSIX has the first
@@ -102,84 +192,41 @@ static bool is_tar(struct slice head)
             memcmp(bytes + TAR_MARK_AT, "ustar  ", sizeof "ustar  ") == 0);
 }
 
-enum log_kind log_kind_of(struct slice head)
+enum log_kind log_kind_of_marks(struct slice head)
 {
     if (is_tar(head)) {
-        return LOG_KIND_ARCHIVE;
+        return LOG_KIND_TAR;
     }
-    for (size_t i = 0; i < sizeof(marks) / sizeof(marks[0]); i++) {
-        if (head.size >= marks[i].size && memcmp(head.data, marks[i].begins, marks[i].size) == 0) {
-            return marks[i].kind;
+    for (unsigned kind = 0; kind < LOG_KIND_COUNT; kind++) {
+        if (kinds[kind].mark != NULL && scan_begins(head, kinds[kind].mark)) {
+            return (enum log_kind)kind;
         }
     }
     if (has_zeros_at(head, 1)) {
         return LOG_KIND_UTF16_LE;
     }
-    return has_zeros_at(head, 0) ? LOG_KIND_UTF16_BE : kind_of_text(head);
+    return has_zeros_at(head, 0) ? LOG_KIND_UTF16_BE : LOG_KIND_UNKNOWN;
 }
 
-const char *log_kind_name(enum log_kind kind)
+enum log_kind log_kind_of(struct slice head)
 {
-    switch (kind) {
-    case LOG_KIND_UNKNOWN: return "text of an unknown kind";
-    case LOG_KIND_MAIL: return "a mail log";
-    case LOG_KIND_CEF: return "a consolidated event log (CEF)";
-    case LOG_KIND_ACCESS: return "an access log of a web proxy";
-    case LOG_KIND_SCANNER: return "an AMP or anti-virus log";
-    case LOG_KIND_COMPRESSED: return "compressed";
-    case LOG_KIND_ARCHIVE: return "a zip or tar archive";
-    case LOG_KIND_BINARY: return "no text";
-    case LOG_KIND_CR: return "text with carriage returns for line ends";
-    case LOG_KIND_UTF16_LE:
-    case LOG_KIND_UTF16_BE: return "text in UTF-16";
-    }
-    return "unknown";
+    const enum log_kind kind = log_kind_of_marks(head);
+    return kind != LOG_KIND_UNKNOWN ? kind : kind_of_text(head);
 }
 
-static bool append_character(struct buffer *out, uint32_t letter)
+enum log_kind log_kind_within(struct slice head)
 {
-    char bytes[4];
-    size_t size = letter < 0x80 ? 1 : letter < 0x800 ? 2 : letter < 0x10000 ? 3 : 4;
-    for (size_t i = size; i > 1; i--) {
-        bytes[i - 1] = (char)(0x80U | (letter & 0x3FU));
-        letter >>= 6U;
-    }
-    bytes[0] = (char)(size == 1 ? letter : ((0xF00U >> size) & 0xFFU) | letter);
-    return buffer_append(out, bytes, size);
-}
-
-static bool take_unit(struct utf16_reader *reader, uint32_t unit, struct buffer *out)
-{
-    uint32_t high = reader->high;
-    bool is_low = unit >= 0xDC00 && unit <= 0xDFFF;
-    reader->high = 0;
-    if (high != 0 && is_low) {
-        return append_character(out, 0x10000 + ((high - 0xD800) << 10U) + (unit - 0xDC00));
-    }
-    if (high != 0 && !append_character(out, 0xFFFD)) {
-        return false;
-    }
-    if (unit >= 0xD800 && unit <= 0xDBFF) {
-        reader->high = unit;
-        return true;
-    }
-    return unit == 0xFEFF || append_character(out, is_low ? 0xFFFD : unit);
-}
-
-bool utf16_read(struct utf16_reader *reader, struct slice chunk, struct buffer *out)
-{
-    const unsigned char *bytes = chunk.data;
-    bool done = true;
-    for (size_t i = 0; done && i < chunk.size; i++) {
-        if (!reader->is_odd) {
-            reader->byte = bytes[i];
-            reader->is_odd = true;
-            continue;
+    enum log_kind kind = log_kind_of(head);
+    struct buffer lines = {0};
+    struct slice line;
+    for (size_t i = 0; kind == LOG_KIND_JSON && i < LINES_MAX && scan_line(&head, &line); i++) {
+        if (!siem_line_unwrap(line, &lines) && i == 0) {
+            break;
         }
-        reader->is_odd = false;
-        uint32_t first = reader->byte;
-        uint32_t unit = reader->is_big ? first << 8U | bytes[i] : (uint32_t)bytes[i] << 8U | first;
-        done = take_unit(reader, unit, out);
     }
-    return done;
+    if (lines.size > 0) {
+        kind = kind_of_lines(buffer_slice(&lines));
+    }
+    buffer_release(&lines);
+    return kind;
 }

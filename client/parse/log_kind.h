@@ -14,29 +14,47 @@ enum log_kind {
     LOG_KIND_CEF,     /* Consolidated event logs. */
     LOG_KIND_ACCESS,  /* Access logs of a web proxy. */
     LOG_KIND_SCANNER, /* Of the AMP or the anti-virus engine. */
-    LOG_KIND_COMPRESSED,
-    LOG_KIND_ARCHIVE, /* zip or tar. */
-    LOG_KIND_BINARY,
-    LOG_KIND_CR, /* Its lines end with a carriage return only. */
+    LOG_KIND_GZIP,
+    LOG_KIND_BZIP2,
+    LOG_KIND_XZ,
+    LOG_KIND_ZSTD,
     LOG_KIND_UTF16_LE,
     LOG_KIND_UTF16_BE,
+    LOG_KIND_ZIP,
+    LOG_KIND_TAR,
+    LOG_KIND_JSON,    /* An export, see siem_json.h. */
+    LOG_KIND_CSV,     /* An export, see siem_csv.h. */
+    LOG_KIND_WRAPPED, /* Log lines within something else, which cannot be taken off. */
+    LOG_KIND_BINARY,
+    LOG_KIND_CR, /* Its lines end with a carriage return only. */
+    LOG_KIND_COUNT,
+};
+
+enum log_kind_class {
+    LOG_CLASS_OTHER,
+    LOG_CLASS_LOG,
+    LOG_CLASS_ENCODED, /* One text: compressed, or in UTF-16. */
+    LOG_CLASS_ARCHIVE, /* Files. */
+    LOG_CLASS_EXPORT,  /* Rows. */
 };
 
 enum log_kind log_kind_of(struct slice head);
 
+/* The kind if it is of LOG_CLASS_ENCODED or LOG_CLASS_ARCHIVE, else LOG_KIND_UNKNOWN. Takes little time. */
+enum log_kind log_kind_of_marks(struct slice head);
+
+/* As log_kind_of(), but JSON with one row on each line has the kind of the log in its rows. */
+enum log_kind log_kind_within(struct slice head);
+
+enum log_kind_class log_kind_class(enum log_kind kind);
+
+/* Whether it is an archive or an export, and may hold logs of several kinds. */
+static inline bool log_kind_has_parts(enum log_kind kind)
+{
+    return log_kind_class(kind) == LOG_CLASS_ARCHIVE || log_kind_class(kind) == LOG_CLASS_EXPORT;
+}
+
 /* "a consolidated event log (CEF)", for sentences. Never NULL. */
 const char *log_kind_name(enum log_kind kind);
-
-/* UTF-16 as UTF-8, in chunks that may end anywhere. Zero-initialised but for `is_big`. */
-struct utf16_reader {
-    bool is_big; /* The high byte comes first. */
-    bool is_odd; /* `byte` is half of a unit. */
-    unsigned char byte;
-    uint32_t high; /* First half of a pair, or 0. */
-};
-
-/* Append a chunk to `out`, without the mark. What is no character becomes U+FFFD. False when memory
- * runs out. */
-bool utf16_read(struct utf16_reader *reader, struct slice chunk, struct buffer *out);
 
 #endif

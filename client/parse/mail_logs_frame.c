@@ -177,6 +177,7 @@ static bool scan_civil(struct slice *rest, struct mail_time *out)
     int64_t days = clock_days_from_civil((int64_t)year, date.month, (unsigned)date.day);
     int64_t ms = days * (int64_t)DAY_MS + (int64_t)of_day_ms - offset_ms;
     out->kind = has_zone ? MAIL_TIME_UTC : has_year ? MAIL_TIME_LOCAL : MAIL_TIME_NO_YEAR;
+    out->offset_s = (int32_t)(offset_ms / 1000);
     out->ms = ms < 0 ? 0 : (uint64_t)ms;
     *rest = at;
     return true;
@@ -207,6 +208,7 @@ static bool scan_iso(struct slice *rest, struct mail_time *out)
     out->kind = scan_zone(&at, &offset_ms) ? MAIL_TIME_UTC : MAIL_TIME_LOCAL;
     int64_t days = clock_days_from_civil((int64_t)year, (unsigned)month, (unsigned)day);
     int64_t ms = days * (int64_t)DAY_MS + (int64_t)of_day_ms - offset_ms;
+    out->offset_s = (int32_t)(offset_ms / 1000);
     out->ms = ms < 0 ? 0 : (uint64_t)ms;
     if (at.size > 0 && !scan_literal(&at, " ")) {
         return false;
@@ -233,6 +235,11 @@ bool mail_time_scan(struct slice *rest, struct mail_time *out)
 
 static bool scan_level(struct slice *rest, struct slice *out)
 {
+    /* Most calls meet a time or a host. */
+    if (rest->size < strlen("Info: ") || *(const char *)rest->data < 'A' ||
+        *(const char *)rest->data > 'Z' || ((const char *)rest->data)[3] == ' ') {
+        return false;
+    }
     for (size_t i = 0; i < COUNT(level_names); i++) {
         struct slice at = *rest;
         if (scan_literal(&at, level_names[i])) {
@@ -276,10 +283,12 @@ static void take_word(struct slice word, struct slice *before, struct mail_frame
 bool mail_frame_parse(struct slice line, struct mail_frame *out)
 {
     struct slice before = {0};
+    struct slice front = {0}; /* From the first word that is no time to the last. */
     *out = (struct mail_frame){0};
     struct syslog_header header;
     if (syslog_scan_new_header(&line, &header)) {
         (void)mail_time_scan(&header.time, &out->time);
+        out->last_time = out->time;
         out->host = header.host;
     }
     scan_priority(&line);
@@ -287,11 +296,12 @@ bool mail_frame_parse(struct slice line, struct mail_frame *out)
         scan_blanks(&line);
         if (scan_level(&line, &out->level)) {
             out->text = scan_trim(line);
-            return true;
+            return front.size == 0 || !scan_is_wrapping(front);
         }
         struct mail_time time = {0};
         if (mail_time_scan(&line, &time)) {
             out->time = time.kind >= out->time.kind ? time : out->time;
+            out->last_time = time;
             before = (struct slice){0};
             continue;
         }
@@ -299,6 +309,8 @@ bool mail_frame_parse(struct slice line, struct mail_frame *out)
         if (!scan_word(&line, &word)) {
             return false;
         }
+        front.data = front.size == 0 ? word.data : front.data;
+        front.size = (size_t)((const char *)line.data - (const char *)front.data);
         take_word(word, &before, out);
     }
     return false;

@@ -23,12 +23,24 @@ enum mail_time_kind {
 
 struct mail_time {
     enum mail_time_kind kind;
-    uint64_t ms; /* Since 1970, of the clock that `kind` names. */
+    int32_t offset_s; /* Of MAIL_TIME_UTC: what the text showed, minus UTC. */
+    uint64_t ms;      /* Since 1970, of the clock that `kind` names. */
 };
+
+/* The time as its text shows it, without regard to a zone behind it. */
+static inline struct mail_time mail_time_shown(struct mail_time time)
+{
+    if (time.kind != MAIL_TIME_UTC) {
+        return time;
+    }
+    int64_t ms = (int64_t)time.ms + (int64_t)time.offset_s * 1000;
+    return (struct mail_time){.kind = MAIL_TIME_LOCAL, .ms = ms < 0 ? 0 : (uint64_t)ms};
+}
 
 /* What stands around the text of a line. */
 struct mail_frame {
     struct mail_time time;
+    struct mail_time last_time; /* Of several, the nearest to the text: the appliance's own. */
     struct slice host;  /* If a syslog header names one; of several, the nearest to the text. */
     struct slice log;   /* "mail_logs", if a syslog header names it. */
     struct slice level; /* "Info", "Warning", "Critical", ... */
@@ -39,7 +51,8 @@ struct mail_frame {
  * Take the frame off a line: the appliance's own file form
  *     Wed Nov 19 09:16:38 2014 Info: text
  * or syslog's, with or without <priority>, host, log name, or a second time, of which the more
- * precise one counts. False if there is no level where one must be: then it is no log line.
+ * precise one counts. False if there is no level where one must be, or the line is wrapped
+ * (scan_is_wrapping()): then it is no log line.
  */
 bool mail_frame_parse(struct slice line, struct mail_frame *out);
 

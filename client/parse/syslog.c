@@ -127,8 +127,7 @@ void syslog_release(struct syslog_reader *reader)
 
 /* -------------------------------------------------------------------------------------- messages */
 
-/* Whether a word is a host's name or address: neither a log's name, nor a number, nor the text itself. */
-static bool is_host(struct slice word)
+bool syslog_is_host(struct slice word)
 {
     const char *bytes = word.data;
     unsigned dots = 0;
@@ -181,8 +180,9 @@ static bool read_new_header(struct slice *rest, struct syslog_header *out)
     struct slice at = words[0];
     struct mail_time time;
     out->time = mail_time_scan(&at, &time) && at.size == 0 ? words[0] : (struct slice){0};
-    out->host =
-        is_host(words[1]) && !slice_equal(words[1], slice_of("-")) ? words[1] : (struct slice){0};
+    out->host = syslog_is_host(words[1]) && !slice_equal(words[1], slice_of("-"))
+                    ? words[1]
+                    : (struct slice){0};
     return is_whole;
 }
 
@@ -206,7 +206,7 @@ static void read_old_header(struct slice *rest, struct syslog_header *out)
         out->time = scan_trim((struct slice){.data = rest->data, .size = rest->size - at.size});
         *rest = at;
     }
-    if (!mail_time_scan(&at, &time) && scan_word(&at, &word) && is_host(word)) {
+    if (!mail_time_scan(&at, &time) && scan_word(&at, &word) && syslog_is_host(word)) {
         out->host = word;
         *rest = at;
     }
@@ -236,19 +236,14 @@ struct slice syslog_line_host(struct slice line)
     return found ? host : (struct slice){0};
 }
 
-bool syslog_write_line(struct slice message, const char *peer, uint64_t now_ms, struct buffer *out)
+struct syslog_header syslog_scan_header(struct slice *message)
 {
     struct syslog_header header = {{0}, {0}};
-    char now[CLOCK_TEXT_SIZE];
     uint64_t priority = 0;
-    const char *bytes = message.data;
-    while (message.size > 0 && memchr("\r\n", bytes[message.size - 1], 3) != NULL) {
-        message.size--;
-    }
-    struct slice rest = message;
+    struct slice rest = *message;
     if (!scan_literal(&rest, "<") || !scan_number(&rest, 191, &priority) ||
         !scan_literal(&rest, ">")) {
-        rest = message;
+        rest = *message;
     }
     scan_blanks(&rest);
     if (scan_literal(&rest, "1 ")) {
@@ -256,6 +251,19 @@ bool syslog_write_line(struct slice message, const char *peer, uint64_t now_ms, 
     } else {
         read_old_header(&rest, &header);
     }
+    *message = rest;
+    return header;
+}
+
+bool syslog_write_line(struct slice message, const char *peer, uint64_t now_ms, struct buffer *out)
+{
+    char now[CLOCK_TEXT_SIZE];
+    const char *bytes = message.data;
+    while (message.size > 0 && memchr("\r\n", bytes[message.size - 1], 3) != NULL) {
+        message.size--;
+    }
+    struct slice rest = message;
+    const struct syslog_header header = syslog_scan_header(&rest);
     struct slice time = header.time.size > 0 ? header.time : slice_of(clock_format(now_ms, now));
     struct slice host = header.host.size > 0 ? header.host : slice_of(peer);
     return append_text(out, time) && buffer_append(out, " ", 1) && append_text(out, host) &&

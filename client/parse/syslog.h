@@ -51,6 +51,12 @@ struct syslog_header {
     struct slice host;
 };
 
+/* Whether a word is a host's name or address: neither a log's name, nor a number, nor the text itself. */
+bool syslog_is_host(struct slice word);
+
+/* Take a header of either form off a message, as far as it has one. */
+struct syslog_header syslog_scan_header(struct slice *message);
+
 /* Take an RFC 5424 header off a line that a syslog server saved as it came. False if it has none. */
 bool syslog_scan_new_header(struct slice *line, struct syslog_header *out);
 

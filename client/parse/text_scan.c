@@ -124,3 +124,66 @@ struct slice scan_mail_domain(struct slice address)
     }
     return domain;
 }
+
+bool scan_line(struct slice *rest, struct slice *out)
+{
+    if (rest->size == 0) {
+        return false;
+    }
+    if (!scan_until(rest, "\n", out)) {
+        *out = *rest;
+        rest->size = 0;
+    }
+    out->size -= out->size > 0 && ((const char *)out->data)[out->size - 1] == '\r';
+    return true;
+}
+
+static bool is_digit_at(struct slice text, size_t at)
+{
+    return at < text.size && ((const char *)text.data)[at] >= '0' &&
+           ((const char *)text.data)[at] <= '9';
+}
+
+/* "09:46:40,123 " */
+static bool is_decimal_comma(struct slice text, size_t at)
+{
+    size_t end = at + 1;
+    while (is_digit_at(text, end)) {
+        end++;
+    }
+    return at >= 3 && ((const char *)text.data)[at - 3] == ':' && end > at + 1 && end < text.size &&
+           strchr(" +-Z", ((const char *)text.data)[end]) != NULL;
+}
+
+/* Outside of quotes. A syslog header has "<166>", and may have a comma between its words. */
+static bool is_mark_of_wrapping(struct slice front, size_t at)
+{
+    const char *bytes = front.data;
+    bool ends_word = at + 1 < front.size && bytes[at + 1] == ' ';
+    switch (bytes[at]) {
+    case '<': return !is_digit_at(front, at + 1);
+    case ',': return !ends_word && !is_decimal_comma(front, at);
+    case ';': return !ends_word;
+    case '\'': return at == 0 || bytes[at - 1] == '=' || bytes[at - 1] == '[';
+    default: return true;
+    }
+}
+
+bool scan_is_wrapping(struct slice front)
+{
+    static const bool is_mark[256] = {['"'] = true, ['\''] = true, [','] = true, [';'] = true,
+                                      ['<'] = true, ['{'] = true,  ['|'] = true};
+    const unsigned char *bytes = front.data;
+    bool is_quoted = false;
+    for (size_t i = 0; i < front.size; i++) {
+        if (!is_mark[bytes[i]]) {
+            continue;
+        }
+        if (bytes[i] == '"') {
+            is_quoted = !is_quoted;
+        } else if (!is_quoted && is_mark_of_wrapping(front, i)) {
+            return true;
+        }
+    }
+    return is_quoted;
+}

@@ -84,6 +84,15 @@ static inline bool scan_until(struct slice *rest, const char *literal, struct sl
     return false;
 }
 
+/* The next line, without its LF or CR LF. The last one needs neither. */
+bool scan_line(struct slice *rest, struct slice *out);
+
+/*
+ * Whether the text in front of a log line shows that another program has wrapped the line: an open quote, an
+ * element of XML, or columns. Such a line has escapes, and more columns behind it.
+ */
+bool scan_is_wrapping(struct slice front);
+
 /* "<...>": what is within. The last '>' counts, for addresses may hold anything. */
 bool scan_brackets(struct slice *rest, struct slice *out);
 

@@ -1,6 +1,5 @@
 /*
- * Reading the ends of a log file. Unpacking moves the file's offset, which the caller's own unpacker
- * shares, so it is put back.
+ * Reading the ends of a log file.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -14,6 +13,8 @@
 #include "log_unpack.h"
 #include "parse/mail_logs_line.h"
 #include "parse/text_scan.h"
+
+#define HEADER_LINES_MAX 20
 
 /* Append up to LOG_ENDS_SIZE bytes of the text. `unpack` is NULL for a file that is not compressed. */
 static struct status append_text(int file, struct log_unpack *unpack, uint64_t offset,
@@ -36,11 +37,9 @@ static struct status append_text(int file, struct log_unpack *unpack, uint64_t o
 struct status log_ends_head(int file, struct buffer *out)
 {
     struct log_unpack *unpack = NULL;
-    off_t position = lseek(file, 0, SEEK_CUR);
     struct status status = log_unpack_open(file, &unpack);
     status = failed(status) ? status : append_text(file, unpack, 0, out);
     log_unpack_close(unpack);
-    (void)lseek(file, position, SEEK_SET);
     return status;
 }
 
@@ -49,7 +48,6 @@ static struct status read_tail(int file, struct buffer *out)
 {
     struct stat info = {0};
     struct log_unpack *unpack = NULL;
-    off_t position = lseek(file, 0, SEEK_CUR);
     struct status status = log_unpack_open(file, &unpack);
     bool skips = unpack == NULL && fstat(file, &info) == 0 && (size_t)info.st_size > LOG_ENDS_SIZE;
     uint64_t offset = skips ? (uint64_t)info.st_size - LOG_ENDS_SIZE : 0;
@@ -62,7 +60,6 @@ static struct status read_tail(int file, struct buffer *out)
         got = out->size - before;
     }
     log_unpack_close(unpack);
-    (void)lseek(file, position, SEEK_SET);
     return status;
 }
 
@@ -92,20 +89,44 @@ static uint64_t next_start(struct slice *text)
     return 0;
 }
 
+struct log_head log_ends_read_head(struct slice text)
+{
+    struct log_head head = {.kind = log_kind_of(text), .has_header = scan_begins(text, "#")};
+    struct slice line;
+    struct mail_frame frame;
+    for (size_t i = 0; i < HEADER_LINES_MAX && scan_line(&text, &line); i++) {
+        (void)scan_literal(&line, "\xEF\xBB\xBF");
+        if (!mail_frame_parse(line, &frame)) {
+            continue;
+        }
+        head.names_appliance = head.names_appliance || frame.host.size > 0;
+        struct mail_event event = mail_event_parse(frame.text);
+        if (event.kind == MAIL_VERSION) {
+            head.serial_hash = scan_hash(event.text);
+            head.names_appliance = head.has_header = true;
+            break;
+        }
+    }
+    return head;
+}
+
+bool log_ends_texts_differ(struct slice tail, struct slice head)
+{
+    uint64_t last = 0;
+    for (uint64_t mid = next_start(&tail); mid != 0; mid = next_start(&tail)) {
+        last = mid;
+    }
+    uint64_t first = next_start(&head);
+    return last != 0 && first != 0 && (first <= last || first - last > LOG_ENDS_MID_STEP_MAX);
+}
+
 bool log_ends_differ(int before, int next)
 {
     struct buffer tail = {0};
     struct buffer head = {0};
-    bool is_read = !failed(read_tail(before, &tail)) && !failed(log_ends_head(next, &head));
-    struct slice text = buffer_slice(&tail);
-    uint64_t last = 0;
-    for (uint64_t mid = next_start(&text); mid != 0; mid = next_start(&text)) {
-        last = mid;
-    }
-    text = buffer_slice(&head);
-    uint64_t first = next_start(&text);
+    bool differ = !failed(read_tail(before, &tail)) && !failed(log_ends_head(next, &head)) &&
+                  log_ends_texts_differ(buffer_slice(&tail), buffer_slice(&head));
     buffer_release(&tail);
     buffer_release(&head);
-    return is_read && last != 0 && first != 0 &&
-           (first <= last || first - last > LOG_ENDS_MID_STEP_MAX);
+    return differ;
 }

@@ -1,6 +1,6 @@
 /*
  * What the beginning and the end of a log file tell, without reading it as a log. Files are open, may be
- * compressed by gzip, and stay the caller's.
+ * compressed or in UTF-16, and stay the caller's.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -24,5 +24,18 @@ enum log_kind log_ends_kind(int file);
 /* Whether the first new message of the mail log `next` does not follow the last one of `before`, by
  * their MIDs. False if one of these ends has no new message. */
 bool log_ends_differ(int before, int next);
+
+/* The same for the texts of these ends. */
+bool log_ends_texts_differ(struct slice tail, struct slice head);
+
+/* What the first lines of a file say. */
+struct log_head {
+    enum log_kind kind;
+    bool names_appliance; /* By a serial number, or by a host in front of its lines. */
+    bool has_header;      /* With a serial number, or that of a W3C log. */
+    uint64_t serial_hash; /* 0: it has no serial number. */
+};
+
+struct log_head log_ends_read_head(struct slice text);
 
 #endif

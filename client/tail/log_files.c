@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/crc32c.h"
 #include "log_unpack.h"
 
@@ -21,6 +22,8 @@
 
 #define CURRENT_SUFFIX ".current"
 #define SERIES_MARK ".@"
+#define STAMP "@00000000T000000" /* In the names of pushed files. */
+#define STAMP_TEXT "0000-00-00T00:00:00Z"
 
 static const char *name_of(const char *path)
 {
@@ -125,6 +128,23 @@ bool log_identity_head_matches(int file, const struct log_file_identity *identit
 }
 
 /* --------------------------------------------------------------------------------------- names */
+
+uint64_t log_files_order_ms(const char *name, uint64_t mtime_ms)
+{
+    static const unsigned char places[] = {0, 1, 2, 3, 5, 6, 8, 9, 11, 12, 14, 15, 17, 18};
+    char text[] = STAMP_TEXT;
+    uint64_t at_ms = 0;
+    const char *stamp = strrchr(name, '@');
+    if (stamp != NULL && strlen(stamp) >= sizeof(STAMP) - 1 && stamp[9] == 'T') {
+        for (size_t i = 0; i < sizeof(places); i++) {
+            text[places[i]] = stamp[i < 8 ? i + 1 : i + 2];
+        }
+        if (clock_parse(slice_of(text), &at_ms)) {
+            return at_ms;
+        }
+    }
+    return mtime_ms;
+}
 
 static bool is_compressed(const char *name)
 {

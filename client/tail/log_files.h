@@ -33,6 +33,9 @@ MUST_USE struct status log_files_init(struct log_files *files, const char *path,
 /* Whether a file is our checkpoint, or one that belongs to it. */
 bool log_files_is_own(const struct log_files *files, const char *name);
 
+/* The time in a file's name, which says the order even if files arrive late; else that of its last change. */
+uint64_t log_files_order_ms(const char *name, uint64_t mtime_ms);
+
 /* The identity of an open file by its first bytes, at most `head_size_max` of them. */
 MUST_USE struct status log_identity_read(int file, uint64_t head_size_max,
                                          struct log_file_identity *out);

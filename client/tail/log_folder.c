@@ -20,15 +20,10 @@
 #include <unistd.h>
 
 #include "base/clock.h"
-#include "log_ends.h"
+#include "log_survey.h"
 #include "parse/line_reader.h"
-#include "parse/mail_logs_line.h"
-#include "parse/text_scan.h"
 
-#define HEADER_LINES_MAX 20
 #define AHEAD_MAX_MS UINT64_C(60000) /* Further in the future, a time says nothing. */
-#define STAMP "@00000000T000000"     /* In the names of pushed files. */
-#define STAMP_TEXT "0000-00-00T00:00:00Z"
 
 /* The best file found so far, and what a look at the whole folder showed. */
 struct look {
@@ -107,24 +102,6 @@ void log_folder_reset(struct log_folder *folder, const struct log_file_identity 
 }
 
 /* ----------------------------------------------------------------------------------- the folder */
-
-/* The time in the name, which says the order even if files arrive late; else that of the last change. */
-static uint64_t order_of(const char *name, const struct stat *info)
-{
-    static const unsigned char places[] = {0, 1, 2, 3, 5, 6, 8, 9, 11, 12, 14, 15, 17, 18};
-    char text[] = STAMP_TEXT;
-    uint64_t at_ms = 0;
-    const char *stamp = strrchr(name, '@');
-    if (stamp != NULL && strlen(stamp) >= sizeof(STAMP) - 1 && stamp[9] == 'T') {
-        for (size_t i = 0; i < sizeof(places); i++) {
-            text[places[i]] = stamp[i < 8 ? i + 1 : i + 2];
-        }
-        if (clock_parse(slice_of(text), &at_ms)) {
-            return at_ms;
-        }
-    }
-    return mtime_ns(info) / 1000000;
-}
 
 /* Hidden files and those with such an end are being sent by programs that rename them at last. No
  * appliance gives names with control bytes. */
@@ -268,7 +245,7 @@ static void consider(struct look *look, int folder, const char *name)
         remove_read(look, folder, name, known, &info);
         return;
     }
-    uint64_t order_ms = order_of(name, &info);
+    uint64_t order_ms = log_files_order_ms(name, mtime_ns(&info) / 1000000);
     if (look->name[0] == '\0' || order_ms < look->order_ms ||
         (order_ms == look->order_ms && strcmp(name, look->name) < 0)) {
         (void)snprintf(look->name, sizeof(look->name), "%s", name);
@@ -310,44 +287,24 @@ static struct status look_through(struct look *look, DIR *folder)
 
 /* -------------------------------------------------------------------------------------- one file */
 
-static void read_header(struct log_folder *folder, struct slice head, struct log_head *out)
-{
-    struct slice line;
-    struct mail_frame frame;
-    out->has_header = scan_begins(head, "#");
-    for (size_t i = 0; i < HEADER_LINES_MAX && scan_until(&head, "\n", &line); i++) {
-        (void)scan_literal(&line, "\xEF\xBB\xBF");
-        line.size -= line.size > 0 && ((const char *)line.data)[line.size - 1] == '\r';
-        if (!mail_frame_parse(line, &frame)) {
-            continue;
-        }
-        out->names_appliance = out->names_appliance || frame.host.size > 0;
-        struct mail_event event = mail_event_parse(frame.text);
-        if (event.kind == MAIL_VERSION) {
-            uint64_t hash = scan_hash(event.text);
-            folder->serial_hash = folder->serial_hash == 0 ? hash : folder->serial_hash;
-            folder->has_several_serials |= hash != folder->serial_hash;
-            out->names_appliance = out->has_header = true;
-            return;
-        }
-    }
-}
-
 struct status log_folder_read_head(struct log_folder *folder, int file, struct log_head *out)
 {
-    struct buffer head = {0};
-    struct status status = log_ends_head(file, &head);
-    struct slice text = buffer_slice(&head);
-    *out = (struct log_head){.kind = log_kind_of(text)};
-    read_header(folder, text, out);
-    buffer_release(&head);
+    struct buffer text = {0};
+    struct status status = log_ends_head(file, &text);
+    *out = log_ends_read_head(buffer_slice(&text));
+    buffer_release(&text);
+    if (log_kind_has_parts(out->kind)) {
+        *out = (struct log_head){.kind = out->kind, .has_header = true};
+    } else if (out->serial_hash != 0) {
+        folder->serial_hash = folder->serial_hash == 0 ? out->serial_hash : folder->serial_hash;
+        folder->has_several_serials |= out->serial_hash != folder->serial_hash;
+    }
     return status;
 }
 
 static bool is_log(enum log_kind kind)
 {
-    return kind == LOG_KIND_MAIL || kind == LOG_KIND_CEF || kind == LOG_KIND_ACCESS ||
-           kind == LOG_KIND_SCANNER;
+    return log_kind_class(kind) == LOG_CLASS_LOG;
 }
 
 /* Of a log without a header, which the reader takes for the appliance of the file before it. */
@@ -356,7 +313,7 @@ static bool is_ambiguous(const struct look *look, int file, enum log_kind kind)
     const struct log_folder *folder = look->folder;
     bool has_serial = folder->serial_hash != 0 || folder->is_resumed;
     return !folder->options.has_one_serial &&
-           (folder->has_several_serials ||
+           (folder->has_several_serials || folder->follows_stage ||
             (kind == LOG_KIND_MAIL && has_serial && log_ends_differ(look->current_file, file)));
 }
 
@@ -364,8 +321,11 @@ static bool is_ambiguous(const struct look *look, int file, enum log_kind kind)
 static unsigned reason_to_skip(const struct look *look, int file, const struct log_head *head)
 {
     const struct log_folder *folder = look->folder;
-    if (head->kind == LOG_KIND_UNKNOWN) {
+    if (head->kind == LOG_KIND_UNKNOWN || log_kind_has_parts(head->kind)) {
         return 0;
+    }
+    if (head->kind == LOG_KIND_WRAPPED) {
+        return LOG_KEEP_WRAPPED;
     }
     if (head->kind != folder->options.kind) {
         return is_log(head->kind) ? LOG_KEEP_OTHER_FORMAT : LOG_KEEP_NO_LOG;
@@ -425,6 +385,7 @@ static struct status judge(const struct look *look, int file, const struct stat 
         folder->options.kind != LOG_KIND_UNKNOWN ? log_folder_read_head(folder, file, &head) : OK;
     unsigned reason = *offset == 0 ? reason_to_skip(look, file, &head) : 0;
     *offset = head.has_header ? 0 : *offset;
+    *is_next = *is_next || log_kind_has_parts(head.kind); /* It may be written anew, and shorter. */
     if (failed(status) || (*is_next && reason == 0)) {
         return status;
     }
@@ -486,9 +447,49 @@ static struct status take_best(struct look *look, int folder, struct log_folder_
     return status;
 }
 
-bool log_folder_survey(const struct log_files *files, enum log_kind *out)
+/* NULL if the entry is read, or is no concern of the user. */
+static const char *why_ignored(const struct log_files *files, int folder, const char *name,
+                               bool names_subfolders)
 {
-    size_t counts[LOG_KIND_SCANNER + 1] = {0};
+    struct stat info;
+    if (strcmp(name, ".") == 0 || strcmp(name, "..") == 0 || log_files_is_own(files, name) ||
+        fstatat(folder, name, &info, AT_SYMLINK_NOFOLLOW) != 0) {
+        return NULL;
+    }
+    if (S_ISDIR(info.st_mode)) {
+        return names_subfolders && strcmp(name, LOG_FOLDER_KEPT_NAME) != 0
+                   ? "it is a subfolder, which is not read; `muster records import` reads those"
+                   : NULL;
+    }
+    if (!S_ISREG(info.st_mode)) {
+        return "it is a link or a special file, which is not read";
+    }
+    return is_partial(name) ? "it is hidden or has a temporary name, and is not read" : NULL;
+}
+
+void log_folder_list_ignored(const struct log_files *files, bool names_subfolders, void *context,
+                             log_skip_fn on_skip)
+{
+    struct buffer name = {0};
+    DIR *listing = opendir(files->folder);
+    if (listing == NULL) {
+        return; /* The first read says why. */
+    }
+    for (const struct dirent *entry = readdir(listing); entry != NULL; entry = readdir(listing)) {
+        const char *why = why_ignored(files, dirfd(listing), entry->d_name, names_subfolders);
+        buffer_clear(&name);
+        if (why != NULL && text_append_clean(&name, slice_of(entry->d_name)) &&
+            buffer_append(&name, "", 1)) {
+            on_skip(context, name.data, LOG_SKIP_ASIDE, why);
+        }
+    }
+    closedir(listing);
+    buffer_release(&name);
+}
+
+bool log_folder_survey(const struct log_files *files, const char *subfolder, enum log_kind *out)
+{
+    size_t counts[LOG_KIND_COUNT] = {0};
     DIR *listing = opendir(files->folder);
     bool has_file = false;
     *out = LOG_KIND_UNKNOWN;
@@ -503,7 +504,7 @@ bool log_folder_survey(const struct log_files *files, enum log_kind *out)
         }
         int file =
             openat(dirfd(listing), entry->d_name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
-        enum log_kind kind = file < 0 ? LOG_KIND_UNKNOWN : log_ends_kind(file);
+        enum log_kind kind = file < 0 ? LOG_KIND_UNKNOWN : log_survey_kind(file, subfolder);
         has_file = has_file || is_log(kind) || !is_being_written(&info);
         if (is_log(kind) && (++counts[kind] > counts[*out] || kind == LOG_KIND_MAIL)) {
             *out = kind;

@@ -20,8 +20,9 @@
 #ifndef LOG_FOLDER_H
 #define LOG_FOLDER_H
 
+#include "log_contents.h"
+#include "log_ends.h"
 #include "log_files.h"
-#include "parse/log_kind.h"
 
 #define LOG_FOLDER_QUIET_MS 5000
 #define LOG_FOLDER_RETRY_MS 60000
@@ -45,6 +46,9 @@ enum log_keep {
     LOG_KEEP_AMBIGUOUS = 1 << 8,
     /* It cannot be opened. The others are read meanwhile. */
     LOG_KEEP_UNREADABLE = 1 << 9,
+    LOG_KEEP_WRAPPED = 1 << 10,
+    /* An archive or an export, of which `on_skip` has named a part. */
+    LOG_KEEP_PART = 1 << 11,
 };
 
 struct log_folder_options {
@@ -58,6 +62,13 @@ struct log_folder_options {
     /* `name` is printable. May be NULL. */
     void (*on_kept)(void *context, const char *name, enum log_keep reason);
     void *context;
+
+    /* These also hold for a log that is a single file. */
+    const char *
+        subfolder; /* Of archives; NULL: all. If it is given, a folder's own subfolders are not named. */
+    bool is_followed; /* A single file of JSON lines may grow for ever, and is read as it comes. */
+    const volatile sig_atomic_t *stop; /* Ends the unpacking of an archive. May be NULL. */
+    log_skip_fn on_skip;               /* Its path is relative to the log's. May be NULL. */
 };
 
 /* An open file, and where in its text to begin. */
@@ -73,6 +84,8 @@ struct log_folder {
     /* Hash of the first serial number in a header that this run saw; 0: none. */
     uint64_t serial_hash;
     bool has_several_serials;
+    bool
+        follows_stage; /* The last lines were those of an archive or an export, of any appliance. */
     /* By a checkpoint, which may know a serial number. */
     bool is_resumed;
     /* At the last look: logs of the right kind that are not read, for a reason of this run. */
@@ -91,13 +104,6 @@ MUST_USE struct status log_folder_entry(struct log_folder *folder,
 /* Count a file as not read, if it has an entry. */
 void log_folder_reset(struct log_folder *folder, const struct log_file_identity *identity);
 
-/* What the first lines of a file say. */
-struct log_head {
-    enum log_kind kind;
-    bool names_appliance; /* By a serial number, or by a host in front of its lines. */
-    bool has_header;      /* With a serial number, or that of a W3C log. */
-};
-
 /* Also notes the serial number in `folder`. */
 MUST_USE struct status log_folder_read_head(struct log_folder *folder, int file,
                                             struct log_head *out);
@@ -106,7 +112,11 @@ MUST_USE struct status log_folder_read_head(struct log_folder *folder, int file,
  * The kind of log to read in a folder: mail logs if there is one, else the most common kind, else
  * LOG_KIND_UNKNOWN. False if there is no file to judge by yet.
  */
-bool log_folder_survey(const struct log_files *files, enum log_kind *out);
+bool log_folder_survey(const struct log_files *files, const char *subfolder, enum log_kind *out);
+
+/* Name the entries of the folder that are never read. */
+void log_folder_list_ignored(const struct log_files *files, bool names_subfolders, void *context,
+                             log_skip_fn on_skip);
 
 /*
  * Open the file to be read after the open file `current`, if there is one now. The `needed` files may have to

@@ -24,18 +24,24 @@
 #include <unistd.h>
 
 #include "base/alloc.h"
+#include "base/clock.h"
 #include "log_ends.h"
 #include "log_files.h"
 #include "log_folder.h"
+#include "log_stage.h"
+#include "log_survey.h"
 #include "log_unpack.h"
+#include "parse/line_reader.h"
 
-#define LINE_WAIT_S 60 /* After that, the file was just saved without a last line end. */
+#define LINE_WAIT_S 60         /* After that, the file was just saved without a last line end. */
+#define RESTAGE_AFTER_MS 60000 /* For a file that is never quiet. */
 
 struct segment {
     struct log_file_identity identity;
     uint64_t base;  /* Stream position of the file's first byte; wraps for the first one. */
     uint64_t begin; /* Of the first byte that was read here: not the same where a file had grown. */
     struct log_head head; /* Of a file in a folder. */
+    bool is_staged;
 };
 
 struct log_follow {
@@ -44,6 +50,11 @@ struct log_follow {
     int lock;
     int file;                  /* The last segment's. */
     struct log_unpack *unpack; /* Of it; NULL if it is not compressed. */
+    struct log_stage *stage;   /* Of it; NULL if it is neither an archive nor an export. */
+    struct stat staged_info;   /* As it was then. */
+    uint64_t staged_ms;
+    bool has_lost_part;
+    struct log_folder_options options;
     struct log_folder *folder; /* NULL: the log is no folder. */
     uint64_t offset;           /* In it. */
     bool in_line;              /* The last byte given ended no line. */
@@ -59,6 +70,7 @@ struct log_follow {
 
     struct log_follow_counts counts;
     uint64_t cuts; /* Of the files before this one. */
+    uint64_t other_parts;
     char chunk[LOG_FOLLOW_CHUNK_SIZE];
 };
 
@@ -76,7 +88,8 @@ const struct log_follow_counts *log_follow_counts(struct log_follow *follow)
 {
     follow->counts.cuts =
         follow->cuts + (follow->unpack != NULL && log_unpack_is_cut(follow->unpack));
-    follow->counts.others = follow->folder == NULL ? 0 : follow->folder->others;
+    follow->counts.others =
+        follow->other_parts + (follow->folder == NULL ? 0 : follow->folder->others);
     follow->counts.unread = follow->folder == NULL ? 0 : follow->folder->unread;
     return &follow->counts;
 }
@@ -89,11 +102,114 @@ size_t log_follow_held(const struct log_follow *follow)
 uint64_t log_follow_remaining(const struct log_follow *follow)
 {
     struct stat info;
+    if (follow->stage != NULL) {
+        return log_stage_size(follow->stage) - follow->offset;
+    }
     if (follow->unpack != NULL || fstat(follow->file, &info) != 0 ||
         (uint64_t)info.st_size < follow->offset) {
         return 0;
     }
     return (uint64_t)info.st_size - follow->offset;
+}
+
+/* --------------------------------------------------------------------------------------- stages */
+
+/* Write the name of the open file in its folder. */
+static void name_file(const struct log_follow *follow, struct buffer *out)
+{
+    char link[32];
+    char path[PATH_MAX] = "";
+    (void)snprintf(link, sizeof(link), "/proc/self/fd/%d", follow->file);
+    (void)!readlink(link, path, sizeof(path) - 1);
+    const char *slash = strrchr(path, '/');
+    (void)text_append_clean(out, slice_of(slash == NULL ? "?" : slash + 1));
+}
+
+static void on_skip(void *context, const char *member, enum log_skip skip, const char *why)
+{
+    struct log_follow *follow = context;
+    struct buffer path = {0};
+    follow->has_lost_part |= skip != LOG_SKIP_ASIDE;
+    follow->other_parts += skip == LOG_SKIP_OTHER_FORMAT;
+    if (follow->folder != NULL) {
+        name_file(follow, &path);
+    }
+    const bool is_named = buffer_append(&path, "/", path.size > 0 && member[0] != '\0') &&
+                          buffer_append(&path, member, strlen(member) + 1);
+    if (follow->options.on_skip != NULL) {
+        follow->options.on_skip(follow->options.context, is_named ? path.data : member, skip, why);
+    }
+    buffer_release(&path);
+}
+
+static bool needs_stage(struct log_follow *follow)
+{
+    struct buffer head = {0};
+    if (follow->options.kind == LOG_KIND_UNKNOWN) {
+        return false;
+    }
+    if (follow->folder != NULL) {
+        return log_kind_has_parts(last_segment(follow)->head.kind);
+    }
+    const bool is_streamed = follow->options.is_followed && follow->unpack == NULL;
+    const bool needs = !failed(log_ends_head(follow->file, &head)) &&
+                       log_kind_has_parts(is_streamed ? log_kind_within(buffer_slice(&head))
+                                                      : log_kind_of(buffer_slice(&head)));
+    buffer_release(&head);
+    return needs;
+}
+
+/* The last segment has just begun. */
+static struct status stage_if_needed(struct log_follow *follow)
+{
+    struct log_folder *folder = follow->folder;
+    struct segment *segment = last_segment(follow);
+    const struct log_stage_options options = {
+        .kind = follow->options.kind,
+        .subfolder = follow->options.subfolder,
+        .has_one_serial = follow->options.has_one_serial,
+        .follows_serial = folder != NULL && (folder->serial_hash != 0 || folder->follows_stage),
+        .stop = follow->options.stop,
+        .on_skip = on_skip,
+        .context = follow,
+    };
+    log_stage_destroy(follow->stage);
+    follow->stage = NULL;
+    follow->has_lost_part = false;
+    segment->is_staged = needs_stage(follow);
+    if (!segment->is_staged) {
+        if (folder != NULL && segment->head.serial_hash != 0) {
+            folder->follows_stage = false;
+        }
+        return OK;
+    }
+    log_unpack_close(follow->unpack);
+    follow->unpack = NULL;
+    follow->offset = 0;
+    segment->base = segment->begin;
+    follow->staged_ms = clock_monotonic_ms();
+    (void)fstat(follow->file, &follow->staged_info); /* Cannot fail: it is open. */
+    struct status status = log_stage_create(follow->file, &options, &follow->stage);
+    if (!failed(status) && folder != NULL && log_stage_size(follow->stage) > 0) {
+        folder->follows_stage = true;
+    }
+    /* Other subfolders may have been passed over. */
+    follow->has_lost_part |= options.subfolder != NULL;
+    return status;
+}
+
+/* Whether the file of a stage has changed, and it is time to read it again. */
+static bool is_stage_stale(const struct log_follow *follow)
+{
+    const struct stat *then = &follow->staged_info;
+    struct stat now;
+    if (follow->stage == NULL || !follow->options.is_followed || fstat(follow->file, &now) != 0 ||
+        (now.st_size == then->st_size && now.st_mtim.tv_sec == then->st_mtim.tv_sec &&
+         now.st_mtim.tv_nsec == then->st_mtim.tv_nsec)) {
+        return false;
+    }
+    return (uint64_t)now.st_mtime * 1000 + LOG_FOLDER_QUIET_MS <= clock_now_ms() ||
+           clock_monotonic_ms() - follow->staged_ms >= RESTAGE_AFTER_MS;
 }
 
 /* ------------------------------------------------------------------------------------- segments */
@@ -128,14 +244,15 @@ static struct status begin_segment(struct log_follow *follow, int file, uint64_t
     follow->offset = offset;
     follow->segments[follow->segment_count] = next;
     follow->segment_count++;
-    return OK;
+    return stage_if_needed(follow);
 }
 
 /* More of the first bytes may have been written since; those that were seen must be the same. */
 static struct status complete_identity(struct log_follow *follow)
 {
     struct log_file_identity *identity = &last_segment(follow)->identity;
-    if (identity->head_size >= LOG_HEAD_SIZE_MAX || follow->offset <= identity->head_size) {
+    if (identity->head_size >= LOG_HEAD_SIZE_MAX || follow->offset <= identity->head_size ||
+        follow->stage != NULL) {
         return OK;
     }
     return log_identity_read(follow->file, follow->offset, identity);
@@ -144,7 +261,7 @@ static struct status complete_identity(struct log_follow *follow)
 static bool was_truncated(struct log_follow *follow)
 {
     struct stat info;
-    return fstat(follow->file, &info) == 0 &&
+    return follow->stage == NULL && fstat(follow->file, &info) == 0 &&
            ((follow->unpack == NULL && (uint64_t)info.st_size < follow->offset) ||
             !log_identity_head_matches(follow->file, &last_segment(follow)->identity));
 }
@@ -292,7 +409,13 @@ struct status log_follow_sweep(struct log_follow *follow)
 static struct status read_here(struct log_follow *follow, struct slice *out)
 {
     *out = (struct slice){.data = follow->chunk};
-    if (follow->unpack != NULL) {
+    if (follow->stage != NULL) {
+        struct status status = log_stage_read(follow->stage, follow->offset, follow->chunk,
+                                              sizeof(follow->chunk), &out->size);
+        if (failed(status)) {
+            return status;
+        }
+    } else if (follow->unpack != NULL) {
         struct status status = log_unpack_read(follow->unpack, follow->offset, follow->chunk,
                                                sizeof(follow->chunk), &out->size);
         if (failed(status)) {
@@ -330,6 +453,9 @@ static struct status move_on(struct log_follow *follow, int file, uint64_t offse
 /* The last file of a folder is not left, and must be reported all the same. */
 static struct status keep_if_cut(struct log_follow *follow)
 {
+    if (follow->folder != NULL && follow->has_lost_part) {
+        return keep_file(follow->folder, last_segment(follow), LOG_KEEP_PART);
+    }
     return follow->folder != NULL && follow->unpack != NULL && log_unpack_is_cut(follow->unpack)
                ? keep_file(follow->folder, last_segment(follow), LOG_KEEP_CUT)
                : OK;
@@ -347,6 +473,9 @@ static struct status read_once(struct log_follow *follow, struct slice *out)
     if (failed(status) || out->size > 0) {
         return status;
     }
+    if (is_stage_stale(follow)) {
+        return move_on(follow, follow->file, 0, out);
+    }
     struct log_folder_file next;
     struct stat before = {0};
     next.file = -1;
@@ -363,7 +492,7 @@ static struct status read_once(struct log_follow *follow, struct slice *out)
         return status;
     }
     follow->counts.rotations += S_ISREG(before.st_mode);
-    status = leave_file(follow, &before);
+    status = leave_file(follow, follow->stage != NULL ? &follow->staged_info : &before);
     if (!failed(status)) {
         status = move_on(follow, next.file, next.offset, out);
     }
@@ -409,7 +538,7 @@ struct status log_follow_save(struct log_follow *follow, uint64_t position, stru
     }
     struct log_checkpoint checkpoint = {
         .files = {.items = files, .count = list_held(follow, files)},
-        .offset = position - follow->segments[0].base,
+        .offset = follow->segments[0].is_staged ? 0 : position - follow->segments[0].base,
         .context = context,
     };
     if (follow->folder != NULL) {
@@ -601,12 +730,22 @@ bool log_follow_is_folder(const struct log_follow *follow)
     return follow->folder != NULL;
 }
 
-bool log_follow_survey(const struct log_follow *follow, enum log_kind *out)
+bool log_follow_survey(const struct log_follow *follow, const char *subfolder, enum log_kind *out)
 {
     /* A folder that is resumed keeps its kind, whatever else has come since. */
-    *out = log_ends_kind(follow->file);
+    *out = log_survey_kind(follow->file, subfolder);
     return follow->folder == NULL || *out != LOG_KIND_UNKNOWN ||
-           log_folder_survey(&follow->files, out);
+           log_folder_survey(&follow->files, subfolder, out);
+}
+
+bool log_follow_is_staged(const struct log_follow *follow)
+{
+    return follow->stage != NULL;
+}
+
+bool log_follow_has_parts(const struct log_follow *follow)
+{
+    return log_kind_has_parts(log_ends_kind(follow->file));
 }
 
 /* Forget the checkpoint's position: all files that are not read come in their order. */
@@ -626,10 +765,15 @@ struct status log_follow_choose(struct log_follow *follow, const struct log_fold
     struct log_folder *folder = follow->folder;
     struct stat current = {0};
     bool rewinds = false;
+    follow->options = *options;
     if (folder == NULL) {
-        return OK;
+        return stage_if_needed(follow);
     }
     folder->options = *options;
+    if (options->on_skip != NULL && !options->is_live) {
+        log_folder_list_ignored(&follow->files, options->subfolder == NULL, options->context,
+                                options->on_skip);
+    }
     (void)fstat(follow->file, &current); /* Cannot fail: it is open. */
     for (size_t i = 0; i < folder->count; i++) {
         const struct log_read_file *file = &folder->files[i];
@@ -641,7 +785,7 @@ struct status log_follow_choose(struct log_follow *follow, const struct log_fold
             log_folder_reset(folder, &file->identity);
         }
     }
-    return rewinds ? rewind_folder(follow) : OK;
+    return rewinds ? rewind_folder(follow) : stage_if_needed(follow);
 }
 
 bool log_follow_waits(const struct log_follow *follow)
@@ -663,6 +807,7 @@ void log_follow_close(struct log_follow *follow)
         return;
     }
     log_unpack_close(follow->unpack);
+    log_stage_destroy(follow->stage);
     free(follow->folder);
     if (follow->file >= 0) {
         close(follow->file);

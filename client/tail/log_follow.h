@@ -10,7 +10,10 @@
  * the same folder, and files rotated in the meantime are read in the order of their times.
  * Rotation by copying and truncating: the file is begun again; what was written between our last
  * read and the truncation is only in the copy, and counted as a gap. Of rotated files, compressed ones are
- * not read; a file that is given is, if it is gzip's. A file that ends within a line has that line ended.
+ * not read; a file that is given is. A file that ends within a line has that line ended.
+ *
+ * The bytes of an archive or an export are those of its stage (log_stage.h). Any change of the file may change all of
+ * them, so it is read from its beginning after a change and after a restart.
  *
  * A folder is a log, too: that of the files which appliances push into it, see log_folder.h.
  *
@@ -63,10 +66,16 @@ bool log_follow_is_folder(const struct log_follow *follow);
 
 /* The kind of the file at which reading begins, or log_folder_survey() of a folder. To be called
  * before the first read. */
-bool log_follow_survey(const struct log_follow *follow, enum log_kind *out);
+bool log_follow_survey(const struct log_follow *follow, const char *subfolder, enum log_kind *out);
 
-/* How to read the log if it is a folder, else nothing happens. To be called before the first read.
- * Fails as fail_errno() says. */
+/* Whether the first file is an archive or an export. */
+bool log_follow_has_parts(const struct log_follow *follow);
+
+/* Whether the file being read has a stage. Known after log_follow_choose(). */
+bool log_follow_is_staged(const struct log_follow *follow);
+
+/* How to read a folder, and archives and exports. To be called before the first read.
+ * Fails as fail_errno() says, or as log_stage_create(). */
 MUST_USE struct status log_follow_choose(struct log_follow *follow,
                                          const struct log_folder_options *options);
 

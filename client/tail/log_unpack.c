@@ -1,27 +1,35 @@
 /*
- * Unpacking, by zlib's own file reader: it continues where a file has grown.
+ * The only member of a file, by offsets. No decoder continues after an end, so a file that has grown is unpacked
+ * anew, up to the offset.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "log_unpack.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
-#include <zlib.h>
 
 #include "base/alloc.h"
 
+#define MARK_SIZE_MAX 16
+
 struct log_unpack {
-    gzFile file;
+    int file;
+    off_t file_size;           /* When `layers` was opened. */
+    struct log_layers *layers; /* NULL: not begun. */
+    struct slice chunk;
+    uint64_t chunk_offset;
+    bool is_over;
     bool is_cut;
 };
 
 bool log_unpack_is_packed(int file)
 {
-    unsigned char mark[2] = {0};
-    return pread(file, mark, sizeof(mark), 0) == sizeof(mark) && mark[0] == 0x1f && mark[1] == 0x8b;
+    char mark[MARK_SIZE_MAX];
+    ssize_t got = pread(file, mark, sizeof(mark), 0);
+    return got > 0 && log_kind_class(log_kind_of_marks((struct slice){mark, (size_t)got})) ==
+                          LOG_CLASS_ENCODED;
 }
 
 struct status log_unpack_open(int file, struct log_unpack **out)
@@ -30,63 +38,70 @@ struct status log_unpack_open(int file, struct log_unpack **out)
     if (!log_unpack_is_packed(file)) {
         return OK;
     }
-    struct log_unpack *unpack = alloc_zeroed(1, sizeof(*unpack));
-    int copy = unpack == NULL ? -1 : fcntl(file, F_DUPFD_CLOEXEC, 0);
-    if (copy >= 0 && lseek(copy, 0, SEEK_SET) == 0) {
-        unpack->file = gzdopen(copy, "rb");
-    }
-    if (unpack == NULL || unpack->file == NULL) {
-        if (copy >= 0) {
-            close(copy);
-        }
-        free(unpack);
+    *out = alloc_zeroed(1, sizeof(**out));
+    if (*out == NULL) {
         return fail(STATUS_NO_MEMORY, "open a compressed log");
     }
-    *out = unpack;
+    (*out)->file = file;
     return OK;
 }
 
 void log_unpack_close(struct log_unpack *unpack)
 {
     if (unpack != NULL) {
-        (void)gzclose_r(unpack->file);
+        log_layers_close(unpack->layers);
         free(unpack);
     }
 }
 
-static bool is_too_large(struct log_unpack *unpack, uint64_t offset)
+static struct status begin_if_needed(struct log_unpack *unpack)
 {
-    uint64_t packed = (uint64_t)gzoffset(unpack->file);
-    return offset > LOG_UNPACK_FREE_SIZE && offset / LOG_UNPACK_RATIO_MAX > packed;
+    struct stat info = {0};
+    struct log_member member;
+    if (unpack->layers != NULL && !unpack->is_over) {
+        return OK;
+    }
+    (void)fstat(unpack->file, &info); /* Cannot fail: it is open. */
+    if (unpack->layers != NULL && info.st_size == unpack->file_size) {
+        return OK;
+    }
+    log_layers_close(unpack->layers);
+    *unpack = (struct log_unpack){.file = unpack->file, .file_size = info.st_size};
+    struct status status = log_layers_open(unpack->file, false, &unpack->layers);
+    if (!failed(status)) {
+        (void)log_layers_next(unpack->layers, &member); /* There is always one. */
+    }
+    return status;
+}
+
+static struct status read_chunk(struct log_unpack *unpack)
+{
+    bool is_truncated = false;
+    unpack->chunk_offset += unpack->chunk.size;
+    unpack->chunk = log_layers_read(unpack->layers);
+    unpack->is_over = unpack->chunk.size == 0;
+    struct status status = unpack->is_over ? log_layers_problem(unpack->layers, &is_truncated) : OK;
+    unpack->is_cut = status.code == STATUS_CORRUPT;
+    return unpack->is_cut ? OK : status;
 }
 
 struct status log_unpack_read(struct log_unpack *unpack, uint64_t offset, char *out, size_t size,
                               size_t *got)
 {
-    int error = Z_OK;
+    struct status status = begin_if_needed(unpack);
     *got = 0;
-    (void)gzerror(unpack->file, &error);
-    if (error == Z_BUF_ERROR || error == Z_OK) {
-        gzclearerr(unpack->file); /* Its end may not be the end any more. */
+    while (!failed(status) && !unpack->is_over && *got < size) {
+        const uint64_t skipped = offset + *got - unpack->chunk_offset;
+        if (skipped >= unpack->chunk.size) {
+            status = read_chunk(unpack);
+            continue;
+        }
+        const size_t left = unpack->chunk.size - (size_t)skipped;
+        const size_t taken = left < size - *got ? left : size - *got;
+        memcpy(out + *got, (const char *)unpack->chunk.data + skipped, taken);
+        *got += taken;
     }
-    bool seeks = (uint64_t)gztell(unpack->file) != offset;
-    if (seeks && gzseek(unpack->file, (z_off_t)offset, SEEK_SET) < 0) {
-        unpack->is_cut = true;
-        return OK;
-    }
-    /* zlib seeks only when it reads next. Until then, gzoffset() is not that of `offset`. */
-    int read =
-        !seeks && is_too_large(unpack, offset) ? -1 : gzread(unpack->file, out, (unsigned)size);
-    (void)gzerror(unpack->file, &error);
-    if (error == Z_ERRNO) {
-        return fail_errno(errno, "read a compressed log");
-    }
-    if (error == Z_MEM_ERROR) {
-        return fail(STATUS_NO_MEMORY, "unpack a log");
-    }
-    unpack->is_cut = read < 0 || error != Z_OK;
-    *got = read > 0 ? (size_t)read : 0;
-    return OK;
+    return status;
 }
 
 bool log_unpack_is_cut(const struct log_unpack *unpack)

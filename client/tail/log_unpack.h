@@ -1,33 +1,24 @@
 /*
- * Reading gzip files as the text that is in them.
- *
- * A compressed file may become LOG_UNPACK_RATIO_MAX times as large as it is: logs never do, but
- * files made to exhaust disks or time do.
+ * Reading a file that is compressed, or in UTF-16, as the text that is in it. It continues where the file has grown.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
 #ifndef LOG_UNPACK_H
 #define LOG_UNPACK_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include "base/status.h"
-
-#define LOG_UNPACK_RATIO_MAX 250U
-#define LOG_UNPACK_FREE_SIZE (UINT64_C(16) << 20U) /* Bytes; so much is always allowed. */
+#include "log_layers.h"
 
 struct log_unpack;
 
-/* Whether an open file is compressed by gzip. */
+/* Whether an open file is one of those. */
 bool log_unpack_is_packed(int file);
 
-/* `*out` is NULL if the open file is not compressed by gzip. The file stays the caller's. */
+/* `*out` is NULL if the open file is none of those. The file stays the caller's. */
 MUST_USE struct status log_unpack_open(int file, struct log_unpack **out);
 void log_unpack_close(struct log_unpack *unpack); /* Takes NULL. */
 
-/* The text from `offset` on, 0 bytes at the end. What is damaged or grows too large ends there. */
+/* The text from `offset` on, 0 bytes at the end. What is damaged or grows too large ends there. `offset` must not lie
+ * before the end of the last read. */
 MUST_USE struct status log_unpack_read(struct log_unpack *unpack, uint64_t offset, char *out,
                                        size_t size, size_t *got);
 

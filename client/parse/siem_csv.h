@@ -1,0 +1,46 @@
+/*
+ * Decoding an export in CSV (RFC 4180), in chunks that may end anywhere.
+ *
+ * The header is the first line that names a column of log lines. It also shows the delimiter: a comma, a
+ * semicolon, a tab or a bar. A row is damaged if it has text behind a closing quote, or other columns than the
+ * header: its log line might have taken in a neighbour.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SIEM_CSV_H
+#define SIEM_CSV_H
+
+#include "siem_row.h"
+
+#define SIEM_CSV_COLUMNS_MAX 4096 /* Later ones are not read. */
+
+enum siem_csv_state {
+    SIEM_CSV_TITLE, /* Before the header. */
+    SIEM_CSV_CELL,  /* At its beginning. */
+    SIEM_CSV_PLAIN,
+    SIEM_CSV_QUOTED,
+    SIEM_CSV_QUOTE, /* Behind a quote within quotes. */
+};
+
+/* Zero-initialised but for `rows`. */
+struct siem_csv {
+    struct siem_rows *rows;
+    enum siem_csv_state state;
+    char delimiter;
+    struct siem_column columns[SIEM_CSV_COLUMNS_MAX];
+    size_t column_count;
+    size_t index; /* Of the cell being read. */
+    bool has_text;
+    bool is_damaged;
+    struct buffer text;
+};
+
+/* Whether a line, without its end, is such a header. */
+bool siem_csv_is_header(struct slice line);
+
+void siem_csv_read(struct siem_csv *csv, struct slice chunk);
+
+/* The export has ended. Releases the decoder. */
+void siem_csv_finish(struct siem_csv *csv);
+
+#endif

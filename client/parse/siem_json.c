@@ -1,0 +1,403 @@
+/*
+ * The JSON decoder (RFC 8259): a state machine that keeps only keys, and the values of useful columns.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "siem_json.h"
+
+#include <ctype.h>
+
+#include "text_scan.h"
+
+#define FRONT_SIZE_MAX 512 /* Bytes in front of a row: a time and a tag. */
+
+/* Lists of rows in the answers of Elasticsearch, Kibana, Splunk and Graylog. */
+static const char *const lists[] = {"hits.hits", "rawResponse.hits.hits", "results", "messages"};
+
+static bool is_blank(char byte)
+{
+    return byte == ' ' || byte == '\n' || byte == '\r' || byte == '\t';
+}
+
+static bool is_one_of(char byte, const char *set)
+{
+    return byte != '\0' && strchr(set, byte) != NULL;
+}
+
+static struct slice skip_any(struct slice text, const char *set)
+{
+    (void)scan_literal(&text, "\xEF\xBB\xBF");
+    while (text.size > 0 && is_one_of(*(const char *)text.data, set)) {
+        text = (struct slice){(const char *)text.data + 1, text.size - 1};
+    }
+    return text;
+}
+
+/* The time in what Fluentd or Fluent Bit put in front of a row. False for any other text. */
+static bool scan_front(struct slice front, struct slice *time)
+{
+    struct slice tag;
+    struct slice rest = front;
+    if (scan_until(&rest, "\t", time) && scan_until(&rest, "\t", &tag)) {
+        return rest.size == 0 && time->size > 0 && isdigit(*(const unsigned char *)time->data) &&
+               !scan_contains(*time, ": ") && !scan_contains(tag, " ");
+    }
+    return scan_until(&front, ": [", &tag) && !scan_contains(tag, " ") &&
+           scan_until(&front, ", ", time) && front.size == 0 && !scan_contains(*time, " ");
+}
+
+bool siem_json_begins(struct slice head)
+{
+    const char *blanks =
+        " \t\r\n\x1e"; /* The last is that of RFC 7464 and journalctl -o json-seq. */
+    struct slice front;
+    struct slice time;
+    struct slice rest = skip_any(head, blanks);
+    bool is_array = scan_literal(&rest, "[");
+    rest = skip_any(rest, blanks);
+    if (scan_literal(&rest, "{")) {
+        return scan_begins(skip_any(rest, blanks), "\"");
+    }
+    rest.size = rest.size < FRONT_SIZE_MAX ? rest.size : FRONT_SIZE_MAX;
+    return !is_array && scan_until(&rest, "{\"", &front) && !scan_contains(front, "\n") &&
+           scan_front(front, &time);
+}
+
+/* ---------------------------------------------------------------------------------------- values */
+
+static void give_up_row(struct siem_json *json, char byte)
+{
+    siem_rows_end_damaged(json->rows);
+    buffer_clear(&json->text);
+    buffer_clear(&json->bytes);
+    json->depth = 0;
+    json->path_size = 0;
+    json->state = byte == '\n' ? SIEM_JSON_OUTSIDE : SIEM_JSON_SKIPPING;
+}
+
+static struct siem_json_level *innermost(struct siem_json *json)
+{
+    return &json->levels[json->depth - 1];
+}
+
+static struct slice path_in_row(struct siem_json *json)
+{
+    size_t begin = innermost(json)->path_begin;
+    return (struct slice){json->path + begin, json->path_size - begin};
+}
+
+/* Whether an object that begins here is a row. */
+static bool begins_row(struct siem_json *json)
+{
+    if (json->depth == 0 || (json->depth == 1 && innermost(json)->is_array)) {
+        return true;
+    }
+    if (!innermost(json)->is_array || json->rows->ranks[SIEM_LINE] > 0) {
+        return false;
+    }
+    for (size_t i = 0; i < sizeof(lists) / sizeof(lists[0]); i++) {
+        if (scan_is(path_in_row(json), lists[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void open_level(struct siem_json *json, char bracket)
+{
+    if (json->depth == SIEM_JSON_DEPTH_MAX) {
+        give_up_row(json, bracket);
+        return;
+    }
+    struct siem_json_level level = {.is_array = bracket == '[', .path_size = json->path_size};
+    level.is_row = !level.is_array && begins_row(json);
+    level.path_begin =
+        level.is_row || json->depth == 0 ? json->path_size : innermost(json)->path_begin;
+    if (level.is_row && json->depth > 0) {
+        siem_rows_clear(json->rows);
+        for (size_t i = 0; i < json->depth; i++) {
+            json->levels[i].has_rows = true;
+        }
+    }
+    json->levels[json->depth++] = level;
+    json->state = level.is_array ? SIEM_JSON_VALUE : SIEM_JSON_KEY;
+}
+
+static void close_level(struct siem_json *json, char bracket)
+{
+    const struct siem_json_level level = *innermost(json);
+    if (bracket != (level.is_array ? ']' : '}')) {
+        give_up_row(json, bracket);
+        return;
+    }
+    json->path_size = level.path_size;
+    if (json->bytes.size > 0) {
+        siem_rows_offer(json->rows, siem_column_of(path_in_row(json)), buffer_slice(&json->bytes));
+        buffer_clear(&json->bytes);
+    }
+    if (level.is_row && level.has_rows) {
+        siem_rows_clear(json->rows);
+    } else if (level.is_row) {
+        siem_rows_end(json->rows);
+    }
+    json->depth--;
+    buffer_clear(&json->text);
+    json->state = json->depth == 0 ? SIEM_JSON_OUTSIDE : SIEM_JSON_AFTER_VALUE;
+}
+
+static void append_to_path(struct siem_json *json, struct slice text)
+{
+    size_t room = sizeof(json->path) - json->path_size;
+    size_t size = text.size < room ? text.size : room;
+    if (size > 0) {
+        memcpy(json->path + json->path_size, text.data, size);
+    }
+    json->path_size += size;
+}
+
+static void end_string(struct siem_json *json)
+{
+    if (!json->is_key) {
+        siem_rows_offer(json->rows, json->column, buffer_slice(&json->text));
+        json->state = SIEM_JSON_AFTER_VALUE;
+        return;
+    }
+    json->path_size = innermost(json)->path_size;
+    if (!innermost(json)->is_row) {
+        append_to_path(json, slice_of("."));
+    }
+    append_to_path(json, buffer_slice(&json->text));
+    json->state = SIEM_JSON_COLON;
+}
+
+static void end_word(struct siem_json *json)
+{
+    struct slice word = buffer_slice(&json->text);
+    uint64_t number = 0;
+    json->state = SIEM_JSON_AFTER_VALUE;
+    if (json->column.rank == 0 || word.size == 0 || !isdigit(*(const unsigned char *)word.data)) {
+        return;
+    }
+    if (json->column.field == SIEM_TIME) {
+        siem_rows_offer(json->rows, json->column, word);
+    } else if (json->column.field == SIEM_LINE && innermost(json)->is_array &&
+               scan_number(&word, UINT8_MAX, &number)) {
+        const unsigned char byte = (unsigned char)number;
+        siem_rows_append(json->rows, &json->bytes, &byte, 1);
+    }
+}
+
+static void keep(struct siem_json *json, const void *bytes, size_t size)
+{
+    if (json->is_key || json->column.rank > 0) {
+        siem_rows_append(json->rows, &json->text, bytes, size);
+    }
+}
+
+static bool is_of_word(char byte)
+{
+    return isalnum((unsigned char)byte) || byte == '-' || byte == '+' || byte == '.';
+}
+
+/* ---------------------------------------------------------------------------------------- states */
+
+static void read_outside(struct siem_json *json, char byte)
+{
+    const struct siem_column lowest = {SIEM_TIME, 1};
+    struct slice time;
+    if (byte != '{' && byte != '[' && byte != '\n' && json->text.size < FRONT_SIZE_MAX) {
+        siem_rows_append(json->rows, &json->text, &byte, 1);
+        return;
+    }
+    struct slice front = skip_any(buffer_slice(&json->text), " \t\r,]\x1e");
+    if (byte == '[' && front.size > 0 && json->text.size < FRONT_SIZE_MAX) {
+        siem_rows_append(json->rows, &json->text, &byte, 1);
+        return;
+    }
+    if (byte == '{' && scan_front(front, &time)) {
+        siem_rows_offer(json->rows, lowest, time);
+    } else if (front.size > 0) {
+        give_up_row(json, byte);
+        return;
+    }
+    buffer_clear(&json->text);
+    if (byte == '{' || byte == '[') {
+        open_level(json, byte);
+    } else if (byte != '\n') {
+        siem_rows_append(json->rows, &json->text, &byte, 1);
+    }
+}
+
+static void read_value(struct siem_json *json, char byte)
+{
+    buffer_clear(&json->text);
+    json->is_key = false;
+    if (byte == '{' || byte == '[') {
+        open_level(json, byte);
+    } else if (byte == ']') {
+        close_level(json, byte);
+    } else if (byte == '"') {
+        json->column = siem_column_of(path_in_row(json));
+        json->state = SIEM_JSON_STRING;
+    } else if (is_of_word(byte)) {
+        json->column = siem_column_of(path_in_row(json));
+        json->state = SIEM_JSON_WORD;
+        keep(json, &byte, 1);
+    } else {
+        give_up_row(json, byte);
+    }
+}
+
+static void read_key(struct siem_json *json, char byte)
+{
+    if (byte == '"') {
+        buffer_clear(&json->text);
+        json->is_key = true;
+        json->state = SIEM_JSON_STRING;
+    } else {
+        close_level(json, byte);
+    }
+}
+
+static void read_colon(struct siem_json *json, char byte)
+{
+    if (byte == ':') {
+        json->state = SIEM_JSON_VALUE;
+    } else {
+        give_up_row(json, byte);
+    }
+}
+
+static void read_after_value(struct siem_json *json, char byte)
+{
+    if (byte == ',') {
+        json->state = innermost(json)->is_array ? SIEM_JSON_VALUE : SIEM_JSON_KEY;
+    } else {
+        close_level(json, byte);
+    }
+}
+
+static void read_word(struct siem_json *json, char byte)
+{
+    if (is_of_word(byte)) {
+        keep(json, &byte, 1);
+        return;
+    }
+    end_word(json);
+    if (!is_blank(byte)) {
+        read_after_value(json, byte);
+    }
+}
+
+/* The first half of a pair of "\uXXXX" has no second. */
+static void end_pair(struct siem_json *json)
+{
+    if (json->utf16.high != 0) {
+        json->utf16.high = 0;
+        keep(json, "\xEF\xBF\xBD", 3);
+    }
+}
+
+static void read_escape(struct siem_json *json, char byte)
+{
+    static const char names[] = "\"\\/bfnrt";
+    static const char meanings[] = "\"\\/\b\f\n\r\t";
+    if (byte == 'u') {
+        json->unit = 0;
+        json->digit_count = 0;
+        json->state = SIEM_JSON_UNICODE;
+        return;
+    }
+    end_pair(json);
+    if (is_one_of(byte, names)) {
+        keep(json, &meanings[strchr(names, byte) - names], 1);
+        json->state = SIEM_JSON_STRING;
+    } else {
+        give_up_row(json, byte);
+    }
+}
+
+static void read_unicode(struct siem_json *json, char byte)
+{
+    char letters[UTF16_UNIT_TEXT_SIZE_MAX];
+    if (!isxdigit((unsigned char)byte)) {
+        json->utf16.high = 0;
+        give_up_row(json, byte);
+        return;
+    }
+    json->unit = json->unit * 16 + (uint32_t)(byte <= '9' ? byte - '0' : (byte | ' ') - 'a' + 10);
+    json->digit_count++;
+    if (json->digit_count == 4) {
+        keep(json, letters, utf16_take_unit(&json->utf16, json->unit, letters));
+        json->state = SIEM_JSON_STRING;
+    }
+}
+
+/* Returns the number of bytes taken. */
+static size_t read_string(struct siem_json *json, const char *bytes, size_t size)
+{
+    size_t plain = 0;
+    while (plain < size && bytes[plain] != '"' && bytes[plain] != '\\' && bytes[plain] != '\n') {
+        plain++;
+    }
+    if (bytes[0] != '\\') {
+        end_pair(json);
+    }
+    keep(json, bytes, plain);
+    if (plain == size) {
+        return size;
+    }
+    if (bytes[plain] == '"') {
+        end_string(json);
+    } else if (bytes[plain] == '\\') {
+        json->state = SIEM_JSON_ESCAPE;
+    } else {
+        give_up_row(json, '\n');
+    }
+    return plain + 1;
+}
+
+static bool is_between_tokens(enum siem_json_state state)
+{
+    return state == SIEM_JSON_VALUE || state == SIEM_JSON_KEY || state == SIEM_JSON_COLON ||
+           state == SIEM_JSON_AFTER_VALUE;
+}
+
+/* Returns the number of bytes taken, at least one. */
+static size_t step(struct siem_json *json, const char *bytes, size_t size)
+{
+    const char byte = bytes[0];
+    if (is_blank(byte) && is_between_tokens(json->state)) {
+        return 1;
+    }
+    switch (json->state) {
+    case SIEM_JSON_STRING: return read_string(json, bytes, size);
+    case SIEM_JSON_OUTSIDE: read_outside(json, byte); break;
+    case SIEM_JSON_SKIPPING: json->state = byte == '\n' ? SIEM_JSON_OUTSIDE : json->state; break;
+    case SIEM_JSON_VALUE: read_value(json, byte); break;
+    case SIEM_JSON_KEY: read_key(json, byte); break;
+    case SIEM_JSON_COLON: read_colon(json, byte); break;
+    case SIEM_JSON_AFTER_VALUE: read_after_value(json, byte); break;
+    case SIEM_JSON_ESCAPE: read_escape(json, byte); break;
+    case SIEM_JSON_UNICODE: read_unicode(json, byte); break;
+    case SIEM_JSON_WORD: read_word(json, byte); break;
+    }
+    return 1;
+}
+
+void siem_json_read(struct siem_json *json, struct slice chunk)
+{
+    for (size_t at = 0; at < chunk.size;) {
+        at += step(json, (const char *)chunk.data + at, chunk.size - at);
+    }
+}
+
+void siem_json_finish(struct siem_json *json)
+{
+    siem_json_read(json, slice_of("\n"));
+    if (json->depth > 0) {
+        siem_rows_end_damaged(json->rows);
+    }
+    buffer_release(&json->text);
+    buffer_release(&json->bytes);
+}

@@ -1,0 +1,279 @@
+/*
+ * Completing the line of a row.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "siem_line.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "base/clock.h"
+#include "cef_line.h"
+#include "siem_json.h"
+#include "syslog.h"
+#include "text_scan.h"
+
+#define TIME_TEXT_SIZE 64
+#define EPOCH_MIN_S 9e8  /* 1998: before it, a number is no time. */
+#define EPOCH_MAX_S 9e10 /* Larger numbers count smaller units. */
+#define HALF_YEAR_S (INT64_C(183) * 86400)
+
+/* ----------------------------------------------------------------------------------------- times */
+
+/* Seconds, milliseconds, microseconds or nanoseconds since 1970, told apart by their magnitude. */
+static bool read_epoch(const char *text, uint64_t *out_us)
+{
+    char *end = NULL;
+    double number = strtod(text, &end);
+    double us_per_unit = 1e6;
+    for (unsigned i = 0; i < 3 && number * us_per_unit >= EPOCH_MAX_S * 1e6; i++) {
+        us_per_unit /= 1000;
+    }
+    double us = number * us_per_unit;
+    if (*end != '\0' || !(us >= EPOCH_MIN_S * 1e6 && us < EPOCH_MAX_S * 1e6)) {
+        return false;
+    }
+    *out_us = (uint64_t)(us + 0.5); // NOLINT(bugprone-incorrect-roundings): it is positive.
+    return true;
+}
+
+/* Kibana's "Jun 3, 2025 @ 10:00:00.000" becomes "Jun 3 2025 10:00:00.000". */
+static void drop_kibana_marks(char *text)
+{
+    char *at = strstr(text, " @ ");
+    char *comma = strstr(text, ", ");
+    if (at != NULL && comma != NULL && comma < at) {
+        memmove(at, at + 2, strlen(at + 2) + 1);
+        memmove(comma, comma + 1, strlen(comma + 1) + 1);
+    }
+}
+
+/* The kind is MAIL_TIME_NONE if the column cannot be read. */
+static struct mail_time read_column_time(struct slice column, uint64_t *out_us)
+{
+    char text[TIME_TEXT_SIZE];
+    struct mail_time time = {0};
+    *out_us = 0;
+    if (column.size == 0 || !slice_to_text(scan_trim(column), text, sizeof(text))) {
+        return time;
+    }
+    drop_kibana_marks(text);
+    struct slice rest = slice_of(text);
+    if (mail_time_scan(&rest, &time) && !scan_mentions(rest, "PM") && !scan_mentions(rest, "AM")) {
+        *out_us = time.ms * 1000;
+        return time;
+    }
+    if (read_epoch(text, out_us)) {
+        return (struct mail_time){.kind = MAIL_TIME_UTC, .ms = *out_us / 1000};
+    }
+    return (struct mail_time){0};
+}
+
+static struct tm calendar_of(uint64_t ms)
+{
+    struct tm parts = {0};
+    const time_t seconds = (time_t)(ms / 1000);
+    (void)gmtime_r(&seconds, &parts); /* Cannot fail: the year is at most 10000. */
+    return parts;
+}
+
+/* The line's time if it has one. A missing year is the one that puts it nearest to the column. */
+static struct mail_time complete_time(struct mail_time own, struct mail_time column)
+{
+    if (own.kind != MAIL_TIME_NO_YEAR || column.kind < MAIL_TIME_LOCAL) {
+        return own.kind == MAIL_TIME_NONE ? column : own;
+    }
+    struct tm parts = calendar_of(own.ms);
+    parts.tm_year = calendar_of(column.ms).tm_year;
+    struct tm tried = parts;
+    int64_t ahead_s = timegm(&tried) - (int64_t)(column.ms / 1000);
+    parts.tm_year += (ahead_s < -HALF_YEAR_S) - (ahead_s > HALF_YEAR_S);
+    int64_t at_s = timegm(&parts);
+    return (struct mail_time){.kind = MAIL_TIME_LOCAL,
+                              .ms = at_s < 0 ? 0 : (uint64_t)at_s * 1000 + own.ms % 1000};
+}
+
+/* A time that mail_time_scan() reads as the same, and a blank. */
+static bool append_time(struct buffer *out, struct mail_time time)
+{
+    char text[TIME_TEXT_SIZE];
+    const uint64_t shown_ms = mail_time_shown(time).ms;
+    const int minutes = abs(time.offset_s) / 60;
+    if (time.kind == MAIL_TIME_NONE) {
+        return true;
+    }
+    if (time.kind == MAIL_TIME_NO_YEAR) {
+        const struct tm parts = calendar_of(shown_ms);
+        return buffer_append(out, text, strftime(text, sizeof(text), "%b %d %H:%M:%S ", &parts));
+    }
+    if (!buffer_append(out, text, strlen(clock_format(shown_ms, text)) - strlen("Z"))) {
+        return false;
+    }
+    if (time.kind == MAIL_TIME_LOCAL) {
+        return buffer_append(out, " ", 1);
+    }
+    return buffer_print(out, "%c%02d:%02d ", time.offset_s < 0 ? '-' : '+', minutes / 60,
+                        minutes % 60);
+}
+
+/* ----------------------------------------------------------------------------------------- lines */
+
+/* What a line is written from. */
+struct parts {
+    struct mail_time time;
+    struct slice host;
+    struct slice level;
+    struct slice text;
+};
+
+static bool append_parts(struct buffer *out, const struct parts *parts)
+{
+    bool has_front = parts->time.kind != MAIL_TIME_NONE || parts->host.size > 0;
+    return append_time(out, parts->time) &&
+           buffer_append(out, parts->host.data, parts->host.size) &&
+           buffer_append(out, " ", parts->host.size > 0) &&
+           buffer_append(out, "-: ", has_front ? 3 : 0) &&
+           buffer_append(out, parts->level.data, parts->level.size) &&
+           buffer_append(out, ": ", parts->level.size > 0 ? 2 : 0) &&
+           buffer_append(out, parts->text.data, parts->text.size);
+}
+
+static struct parts parts_of_cef(struct slice text)
+{
+    struct slice before = {0};
+    struct slice time;
+    struct parts parts = {0};
+    (void)cef_line_find(text, &before);
+    parts.text = (struct slice){(const char *)text.data + before.size, text.size - before.size};
+    struct syslog_header header = syslog_scan_header(&before);
+    time = header.time;
+    (void)mail_time_scan(&time, &parts.time);
+    parts.host = header.host;
+    return parts;
+}
+
+/* Take the line apart, and find out what it is. */
+static struct parts parts_of(struct slice text, struct slice host, struct line_kind *what)
+{
+    *what = line_kind_of(text);
+    if (what->kind == LOG_KIND_CEF) {
+        return parts_of_cef(text);
+    }
+    if (what->has_frame) {
+        const struct mail_frame *frame = &what->frame;
+        return (struct parts){frame->time, frame->host, frame->level, frame->text};
+    }
+    /* A collector takes "Info:" for the name of a program, and keeps it in another column. */
+    struct mail_event event = mail_event_parse(text);
+    if (what->kind == LOG_KIND_UNKNOWN && event.kind >= MAIL_ICID_NEW) {
+        what->event = event;
+        what->kind = event.by_scanner ? LOG_KIND_SCANNER : LOG_KIND_MAIL;
+        return (struct parts){.level = slice_of("Info"), .text = text};
+    }
+    /* Graylog leaves the host in front of the text. */
+    struct slice rest = text;
+    struct slice word;
+    bool has_host = scan_word(&rest, &word) && slice_equal(word, host);
+    return (struct parts){.text = has_host ? rest : text};
+}
+
+static enum siem_header header_of(const struct line_kind *what, struct slice text)
+{
+    if (what->event.kind == MAIL_VERSION) {
+        return SIEM_HEADER_SERIAL;
+    }
+    if (what->event.kind == MAIL_OFFSET) {
+        return SIEM_HEADER_OFFSET;
+    }
+    if (scan_begins(text, "#System: ")) {
+        return SIEM_HEADER_SYSTEM;
+    }
+    return scan_begins(text, "#Fields: ") ? SIEM_HEADER_FIELDS : SIEM_HEADER_NONE;
+}
+
+static struct status complete(const struct siem_row *row, struct slice text, struct buffer *room,
+                              struct siem_line *out)
+{
+    struct parts parts = parts_of(text, row->host, &out->what);
+    out->header = header_of(&out->what, parts.text);
+    if (out->header >= SIEM_HEADER_SYSTEM) {
+        out->what.kind = LOG_KIND_ACCESS;
+    }
+    const enum log_kind kind = out->what.kind;
+    const bool has_own_time = parts.time.kind != MAIL_TIME_NONE;
+    parts.time = complete_time(parts.time, read_column_time(row->time, &out->column_us));
+    if (parts.host.size == 0) {
+        parts.host = row->host;
+    }
+    out->host = parts.host;
+    out->own_us = has_own_time ? parts.time.ms * 1000 : 0;
+    out->lacks_time =
+        parts.time.kind == MAIL_TIME_NONE && (kind == LOG_KIND_MAIL || kind == LOG_KIND_SCANNER);
+    /* An access line has its own time. Its reader finds a host only behind another one. */
+    if (parts.level.size == 0 && kind != LOG_KIND_CEF) {
+        parts.time = (struct mail_time){
+            .kind = parts.host.size > 0 ? MAIL_TIME_UTC : MAIL_TIME_NONE, .ms = parts.time.ms};
+    }
+    buffer_clear(room);
+    if (!append_parts(room, &parts)) {
+        return fail(STATUS_NO_MEMORY, "read a row of an export");
+    }
+    out->text = buffer_slice(room);
+    return OK;
+}
+
+struct status siem_line_split(const struct siem_row *row, struct buffer *room, void *context,
+                              siem_line_fn on_line)
+{
+    struct slice rest = row->line;
+    struct slice text;
+    while (scan_line(&rest, &text)) {
+        struct siem_line line = {0};
+        text = scan_trim(text);
+        if (text.size == 0) {
+            continue;
+        }
+        struct status status = complete(row, text, room, &line);
+        if (failed(status)) {
+            return status;
+        }
+        status = on_line(context, &line);
+        if (failed(status)) {
+            return status;
+        }
+    }
+    return OK;
+}
+
+/* ------------------------------------------------------------------------------------ single rows */
+
+static struct status append_line(void *context, const struct siem_line *line)
+{
+    bool is_appended = !line->lacks_time &&
+                       buffer_append(context, line->text.data, line->text.size) &&
+                       buffer_append(context, "\n", 1);
+    return is_appended ? OK : fail(STATUS_INVALID, "unwrap a row");
+}
+
+static struct status append_row(void *context, const struct siem_row *row)
+{
+    struct buffer room = {0};
+    struct status status = siem_line_split(row, &room, context, append_line);
+    buffer_release(&room);
+    return status;
+}
+
+bool siem_line_unwrap(struct slice line, struct buffer *out)
+{
+    if (!siem_json_begins(line)) {
+        return false;
+    }
+    struct siem_rows rows = {.on_row = append_row, .context = out};
+    struct siem_json json = {.rows = &rows};
+    siem_json_read(&json, line);
+    siem_json_finish(&json);
+    siem_rows_release(&rows);
+    return !failed(rows.status) && rows.count == 1 && rows.damaged == 0;
+}

@@ -1,0 +1,135 @@
+/*
+ * The names of columns, and the choice among them.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "siem_row.h"
+
+#include "syslog.h"
+#include "text_scan.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+/* Earlier names win. The line as it came stands before what a product has left of it. */
+static const struct {
+    const char *name;
+    enum siem_field field;
+} columns[] = {
+    {"_raw", SIEM_LINE},           /* Splunk */
+    {"event.original", SIEM_LINE}, /* Elastic */
+    {"log.original", SIEM_LINE},
+    {"full_log", SIEM_LINE},     /* Wazuh */
+    {"full_message", SIEM_LINE}, /* Graylog */
+    {"rawmsg", SIEM_LINE},       /* rsyslog */
+    {"message", SIEM_LINE},
+    {"short_message", SIEM_LINE}, /* GELF */
+    {"log", SIEM_LINE},           /* Fluent Bit */
+    {"msg", SIEM_LINE},
+    {"event", SIEM_LINE}, /* Splunk's event collector */
+
+    {"_time", SIEM_TIME},
+    {"_source_realtime_timestamp", SIEM_TIME}, /* journald */
+    {"__realtime_timestamp", SIEM_TIME},
+    {"@timestamp", SIEM_TIME},
+    {"timestamp", SIEM_TIME},
+    {"timereported", SIEM_TIME},
+    {"time", SIEM_TIME},
+    {"date", SIEM_TIME},
+
+    {"log.syslog.hostname", SIEM_HOST},
+    {"observer.hostname", SIEM_HOST},
+    {"predecoder.hostname", SIEM_HOST},
+    {"_hostname", SIEM_HOST},
+    {"hostname", SIEM_HOST},
+    {"host", SIEM_HOST},
+    {"host.name", SIEM_HOST},
+    {"host.hostname", SIEM_HOST},
+    {"source", SIEM_HOST},
+    {"gl2_remote_ip", SIEM_HOST},
+    {"location", SIEM_HOST},
+};
+
+/* The objects in which the interfaces of Splunk, Elasticsearch and Graylog put a row's columns. */
+static const char *const containers[] = {"result.", "_source.", "fields.", "message."};
+
+struct siem_column siem_column_of(struct slice name)
+{
+    for (size_t i = 0; i < COUNT(containers); i++) {
+        (void)scan_literal(&name, containers[i]);
+    }
+    for (size_t i = 0; name.size > 0 && i < COUNT(columns); i++) {
+        bool may_fit = (*(const char *)name.data | ' ') == (columns[i].name[0] | ' ');
+        if (may_fit && scan_is_caseless(name, columns[i].name)) {
+            return (struct siem_column){columns[i].field, (unsigned)(COUNT(columns) - i)};
+        }
+    }
+    return (struct siem_column){0};
+}
+
+void siem_rows_append(struct siem_rows *rows, struct buffer *value, const void *bytes, size_t size)
+{
+    size_t room = SIEM_VALUE_SIZE_MAX + 1 - value->size;
+    if (!buffer_append(value, bytes, size < room ? size : room)) {
+        rows->status = fail(STATUS_NO_MEMORY, "read a row of an export");
+    }
+}
+
+void siem_rows_offer(struct siem_rows *rows, struct siem_column column, struct slice value)
+{
+    /* Kibana writes "-" for a field that a row lacks. */
+    if (column.rank <= rows->ranks[column.field] || value.size == 0 || scan_is(value, "-") ||
+        (column.field == SIEM_HOST && !syslog_is_host(value))) {
+        return;
+    }
+    rows->is_oversized = rows->is_oversized || value.size > SIEM_VALUE_SIZE_MAX;
+    rows->ranks[column.field] = column.rank;
+    buffer_clear(&rows->values[column.field]);
+    siem_rows_append(rows, &rows->values[column.field], value.data, value.size);
+}
+
+void siem_rows_clear(struct siem_rows *rows)
+{
+    for (size_t i = 0; i < SIEM_FIELD_COUNT; i++) {
+        buffer_clear(&rows->values[i]);
+        rows->ranks[i] = 0;
+    }
+    rows->is_oversized = false;
+}
+
+/* Graylog's "source" is a host. Splunk's is a file or a port. */
+static bool has_splunk_source(const struct siem_rows *rows)
+{
+    return rows->ranks[SIEM_LINE] == siem_column_of(slice_of("_raw")).rank &&
+           rows->ranks[SIEM_HOST] == siem_column_of(slice_of("source")).rank;
+}
+
+void siem_rows_end(struct siem_rows *rows)
+{
+    struct siem_row row = {.line = buffer_slice(&rows->values[SIEM_LINE]),
+                           .time = buffer_slice(&rows->values[SIEM_TIME])};
+    if (!has_splunk_source(rows)) {
+        row.host = buffer_slice(&rows->values[SIEM_HOST]);
+    }
+    if (rows->is_oversized) {
+        rows->damaged++;
+    } else if (row.line.size == 0) {
+        rows->without_line++;
+    } else if (!failed(rows->status)) {
+        rows->count++;
+        rows->status = rows->on_row(rows->context, &row);
+    }
+    siem_rows_clear(rows);
+}
+
+void siem_rows_end_damaged(struct siem_rows *rows)
+{
+    rows->damaged++;
+    siem_rows_clear(rows);
+}
+
+void siem_rows_release(struct siem_rows *rows)
+{
+    for (size_t i = 0; i < SIEM_FIELD_COUNT; i++) {
+        buffer_release(&rows->values[i]);
+    }
+}

@@ -1,0 +1,66 @@
+/*
+ * The rows of an export from a SIEM or a log collector, whether it is CSV or JSON.
+ *
+ * Of all columns three matter: the log line, and the time and the host that the collector noted. Products name them
+ * differently, and one row may have several candidates, so each name has a rank. One table has all names.
+ *
+ * A decoder offers each value of a row and then ends the row. The first failure is remembered in `status`,
+ * and later rows are ignored.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SIEM_ROW_H
+#define SIEM_ROW_H
+
+#include "base/slice.h"
+
+/* Bytes of a value. Splunk joins up to 256 lines into one event. A row with a longer one is damaged. */
+#define SIEM_VALUE_SIZE_MAX ((size_t)1 << 20)
+
+enum siem_field { SIEM_LINE, SIEM_TIME, SIEM_HOST, SIEM_FIELD_COUNT };
+
+struct siem_column {
+    enum siem_field field;
+    unsigned rank; /* The highest wins. 0: the column is of no use. */
+};
+
+/* `name` is a column's title, or the path of a JSON value with dots: "_source.host.name". */
+struct siem_column siem_column_of(struct slice name);
+
+/* Values are empty if the row has none. The line is not. */
+struct siem_row {
+    struct slice line;
+    struct slice time;
+    struct slice host;
+};
+
+/* `row` is valid during the call only. */
+typedef struct status (*siem_row_fn)(void *context, const struct siem_row *row);
+
+/* Zero-initialised but for `on_row` and `context`. */
+struct siem_rows {
+    siem_row_fn on_row;
+    void *context;
+    struct status status;
+    uint64_t count; /* Rows that had a line. */
+    uint64_t without_line;
+    uint64_t damaged;
+
+    struct buffer values[SIEM_FIELD_COUNT];
+    unsigned ranks[SIEM_FIELD_COUNT];
+    bool is_oversized;
+};
+
+/* Append to a value that is being decoded, up to one byte beyond SIEM_VALUE_SIZE_MAX. */
+void siem_rows_append(struct siem_rows *rows, struct buffer *value, const void *bytes, size_t size);
+
+void siem_rows_offer(struct siem_rows *rows, struct siem_column column, struct slice value);
+
+/* Each of these forgets the values that were offered. */
+void siem_rows_end(struct siem_rows *rows);
+void siem_rows_end_damaged(struct siem_rows *rows);
+void siem_rows_clear(struct siem_rows *rows);
+
+void siem_rows_release(struct siem_rows *rows);
+
+#endif

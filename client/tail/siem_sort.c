@@ -1,0 +1,488 @@
+/*
+ * The sorter. In memory and in the temporary file, a line is its key followed by its text.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "siem_sort.h"
+
+#include <stdlib.h>
+
+#include "base/alloc.h"
+#include "parse/line_reader.h"
+#include "parse/mail_appliances.h"
+#include "parse/text_scan.h"
+
+#define QUARTER_US INT64_C(900000000) /* Zones differ by multiples of it. */
+#define DRIFT_MAX_US INT64_C(60000000)
+#define MINORITY_SHARE 10 /* Fewer than one in so many are exceptions. */
+#define VOTE_WINDOW 32    /* Lines that are searched for another of the same message. */
+#define RUN_READ_SIZE ((size_t)8 << 10)
+
+/* The order of lines within one time, by what they say. */
+enum phase { PHASE_HEADER, PHASE_CONNECTION, PHASE_MESSAGE, PHASE_FAILURE, PHASE_CLOSE };
+
+enum tie_order { TIE_FORWARD, TIE_BACKWARD, TIE_CONTENT };
+
+struct key {
+    uint64_t own_us;
+    uint64_t column_us;
+    uint64_t row;
+    uint64_t mid;
+    uint8_t phase;
+    uint8_t
+        event; /* enum mail_event_kind, which lists a message's lines much as they are logged. */
+    uint16_t rid;
+    uint32_t size; /* Of the text, with its line end. */
+};
+
+struct header {
+    struct key key;
+    struct buffer text; /* Empty: there is none. */
+};
+
+struct host {
+    uint64_t name_hash;
+    uint64_t serial_hash; /* 0: none yet. */
+    bool has_distance;
+    int64_t distance_us; /* From its first line's time to the column's. */
+    struct header headers[SIEM_HEADER_COUNT];
+};
+
+struct run {
+    uint64_t offset; /* Of what is not in `bytes` yet. */
+    uint64_t end;
+    struct buffer bytes;
+    size_t at; /* Of the current line in `bytes`. */
+    struct key key;
+};
+
+struct siem_sort {
+    size_t run_size;
+    struct buffer lines;
+    struct buffer places; /* size_t: where each line begins. */
+    struct key last;
+    struct host hosts[MAIL_APPLIANCES_MAX];
+    size_t host_count;
+    bool mixes_appliances;
+
+    uint64_t steady_count; /* Lines whose column keeps its distance. */
+    uint64_t drifting_count;
+    uint64_t forward_count; /* Lines that are later than the row before them. */
+    uint64_t backward_count;
+    bool trusts_column;
+    enum tie_order tie_order;
+
+    struct log_scratch scratch;
+    struct run *runs;
+    size_t run_count;
+};
+
+/* ------------------------------------------------------------------------------------------ order */
+
+static int compare_numbers(uint64_t left, uint64_t right)
+{
+    return (left > right) - (left < right);
+}
+
+static int compare_times(const struct siem_sort *sort, const struct key *left,
+                         const struct key *right)
+{
+    const int by_own = compare_numbers(left->own_us, right->own_us);
+    const int by_column = compare_numbers(left->column_us, right->column_us);
+    if (sort->trusts_column) {
+        return by_column != 0 ? by_column : by_own;
+    }
+    return by_own != 0 ? by_own : by_column;
+}
+
+static int compare_contents(const struct key *left, const struct key *right)
+{
+    if (left->phase != right->phase) {
+        return compare_numbers(left->phase, right->phase);
+    }
+    if (left->mid != right->mid) {
+        return compare_numbers(left->mid, right->mid);
+    }
+    return left->event != right->event ? compare_numbers(left->event, right->event)
+                                       : compare_numbers(left->rid, right->rid);
+}
+
+static int compare(const struct siem_sort *sort, const struct key *left, const struct key *right)
+{
+    int order = compare_times(sort, left, right);
+    if (order == 0 && sort->tie_order == TIE_CONTENT) {
+        order = compare_contents(left, right);
+    }
+    if (order != 0) {
+        return order;
+    }
+    return sort->tie_order == TIE_BACKWARD ? compare_numbers(right->row, left->row)
+                                           : compare_numbers(left->row, right->row);
+}
+
+static size_t line_count(const struct siem_sort *sort)
+{
+    return sort->places.size / sizeof(size_t);
+}
+
+static const char *line_at(const struct siem_sort *sort, const void *place)
+{
+    size_t offset = 0;
+    memcpy(&offset, place, sizeof(offset));
+    return sort->lines.data + offset;
+}
+
+static struct key key_in(const char *line)
+{
+    struct key key;
+    memcpy(&key, line, sizeof(key));
+    return key;
+}
+
+static struct key key_at(const struct siem_sort *sort, size_t index)
+{
+    return key_in(line_at(sort, sort->places.data + index * sizeof(size_t)));
+}
+
+static int compare_places(const void *left, const void *right, void *context)
+{
+    const struct key one = key_in(line_at(context, left));
+    const struct key other = key_in(line_at(context, right));
+    return compare(context, &one, &other);
+}
+
+static void sort_lines(struct siem_sort *sort)
+{
+    if (line_count(sort) > 0) {
+        qsort_r(sort->places.data, line_count(sort), sizeof(size_t), compare_places, sort);
+    }
+}
+
+static enum tie_order majority(uint64_t forward, uint64_t backward)
+{
+    if (backward * MINORITY_SHARE <= forward) {
+        return TIE_FORWARD;
+    }
+    return forward * MINORITY_SHARE <= backward ? TIE_BACKWARD : TIE_CONTENT;
+}
+
+static bool is_first_or_last(const struct key *key)
+{
+    return key->event == MAIL_START || key->event == MAIL_FINISHED;
+}
+
+/* The lines are sorted by time, and then by row. */
+static enum tie_order find_tie_order(const struct siem_sort *sort)
+{
+    uint64_t forward = 0;
+    uint64_t backward = 0;
+    for (size_t i = 1; i < line_count(sort); i++) {
+        const struct key later = key_at(sort, i);
+        for (size_t back = 1; later.mid != 0 && back <= i && back <= VOTE_WINDOW; back++) {
+            const struct key earlier = key_at(sort, i - back);
+            if (compare_times(sort, &earlier, &later) != 0) {
+                break;
+            }
+            if (earlier.mid == later.mid &&
+                (is_first_or_last(&earlier) || is_first_or_last(&later))) {
+                forward += earlier.event < later.event;
+                backward += earlier.event > later.event;
+            }
+        }
+    }
+    return forward + backward > 0 ? majority(forward, backward)
+                                  : majority(sort->forward_count, sort->backward_count);
+}
+
+static void sort_run(struct siem_sort *sort)
+{
+    if (sort->run_count == 0) {
+        sort->trusts_column = sort->drifting_count * MINORITY_SHARE <= sort->steady_count;
+        sort_lines(sort);
+        sort->tie_order = find_tie_order(sort);
+    }
+    if (sort->run_count > 0 || sort->tie_order != TIE_FORWARD) {
+        sort_lines(sort);
+    }
+}
+
+/* ----------------------------------------------------------------------------------------- adding */
+
+static void write_lines(struct siem_sort *sort, bool has_keys, struct log_scratch *out)
+{
+    const size_t skipped = has_keys ? 0 : sizeof(struct key);
+    sort_run(sort);
+    for (size_t i = 0; i < line_count(sort); i++) {
+        const char *line = line_at(sort, sort->places.data + i * sizeof(size_t));
+        log_scratch_append(
+            out, (struct slice){line + skipped, sizeof(struct key) + key_in(line).size - skipped});
+    }
+    buffer_clear(&sort->lines);
+    buffer_clear(&sort->places);
+}
+
+static struct status write_run(struct siem_sort *sort)
+{
+    if (sort->run_count == SIEM_SORT_RUNS_MAX) {
+        return fail(STATUS_FULL, "the export is too large to be sorted; export shorter periods");
+    }
+    struct run *runs = alloc_resize(sort->runs, (sort->run_count + 1) * sizeof(*runs));
+    if (runs == NULL) {
+        return fail(STATUS_NO_MEMORY, "sort an export");
+    }
+    sort->runs = runs;
+    const uint64_t offset = sort->scratch.size;
+    write_lines(sort, true, &sort->scratch);
+    runs[sort->run_count++] = (struct run){.offset = offset, .end = sort->scratch.size};
+    return log_scratch_flush(&sort->scratch);
+}
+
+static struct status keep_line(struct siem_sort *sort, struct key key, struct slice text)
+{
+    const size_t offset = sort->lines.size;
+    key.size = (uint32_t)text.size + 1;
+    if (!buffer_append(&sort->places, &offset, sizeof(offset)) ||
+        !buffer_append(&sort->lines, &key, sizeof(key)) ||
+        !buffer_append(&sort->lines, text.data, text.size) ||
+        !buffer_append(&sort->lines, "\n", 1)) {
+        return fail(STATUS_NO_MEMORY, "sort an export");
+    }
+    return sort->lines.size >= sort->run_size ? write_run(sort) : OK;
+}
+
+/* NULL if there are too many; their reader will say so. */
+static struct host *find_host(struct siem_sort *sort, struct slice name)
+{
+    const uint64_t hash = scan_hash(name);
+    for (size_t i = 0; i < sort->host_count; i++) {
+        if (sort->hosts[i].name_hash == hash) {
+            return &sort->hosts[i];
+        }
+    }
+    if (sort->host_count == MAIL_APPLIANCES_MAX) {
+        return NULL;
+    }
+    sort->hosts[sort->host_count].name_hash = hash;
+    return &sort->hosts[sort->host_count++];
+}
+
+static enum phase phase_of(const struct siem_line *line)
+{
+    const struct mail_event *event = &line->what.event;
+    if (line->header != SIEM_HEADER_NONE || event->kind == MAIL_LOG_BEGIN) {
+        return PHASE_HEADER;
+    }
+    if (event->has_mid) {
+        return PHASE_MESSAGE;
+    }
+    if (event->kind == MAIL_ICID_CLOSE || event->kind == MAIL_DCID_CLOSE) {
+        return PHASE_CLOSE;
+    }
+    return event->kind >= MAIL_START ? PHASE_FAILURE : PHASE_CONNECTION;
+}
+
+/* One time stands in for the other. A line without any stays beside the row before it. */
+static struct key key_of(const struct siem_sort *sort, const struct siem_line *line)
+{
+    const struct mail_event *event = &line->what.event;
+    const bool is_note = event->kind == MAIL_NOTE || event->kind == MAIL_UNKNOWN;
+    struct key key = {
+        .own_us = line->own_us != 0 ? line->own_us : line->column_us,
+        .column_us = line->column_us != 0 ? line->column_us : line->own_us,
+        .row = sort->last.row + 1,
+        .mid = event->has_mid ? event->mid : 0,
+        .phase = (uint8_t)phase_of(line),
+        .event = (uint8_t)(is_note ? MAIL_VERDICT : event->kind),
+        .rid = (uint16_t)(event->kind == MAIL_TO ? event->number : 0),
+    };
+    if (key.own_us == 0) {
+        key.own_us = sort->last.own_us;
+        key.column_us = sort->last.column_us;
+    }
+    return key;
+}
+
+static void measure_drift(struct siem_sort *sort, struct host *host, const struct siem_line *line)
+{
+    const int64_t distance_us = (int64_t)line->column_us - (int64_t)line->own_us;
+    if (!host->has_distance) {
+        host->has_distance = true;
+        host->distance_us = distance_us;
+    }
+    const int64_t drift_us = llabs((distance_us - host->distance_us) % QUARTER_US);
+    const bool is_steady = drift_us <= DRIFT_MAX_US || drift_us >= QUARTER_US - DRIFT_MAX_US;
+    sort->steady_count += is_steady;
+    sort->drifting_count += !is_steady;
+}
+
+/* Of two headers, the later one is sorted like any line. */
+static struct status keep_header(struct siem_sort *sort, struct header *earliest, struct key key,
+                                 struct slice text)
+{
+    if (earliest->text.size > 0 && earliest->key.own_us <= key.own_us) {
+        return keep_line(sort, key, text);
+    }
+    struct status status = earliest->text.size > 0
+                               ? keep_line(sort, earliest->key, buffer_slice(&earliest->text))
+                               : OK;
+    earliest->key = key;
+    buffer_clear(&earliest->text);
+    if (!buffer_append(&earliest->text, text.data, text.size)) {
+        return fail(STATUS_NO_MEMORY, "sort an export");
+    }
+    return status;
+}
+
+struct status siem_sort_add(struct siem_sort *sort, const struct siem_line *line)
+{
+    const struct key key = key_of(sort, line);
+    struct host *host = find_host(sort, line->host);
+    struct slice text = line->text;
+    if (text.size > LINE_SIZE_MAX) {
+        text.size = LINE_SIZE_MAX + 1; /* Its reader counts it as cut. */
+    }
+    if (key.row > 1) {
+        sort->forward_count += key.column_us > sort->last.column_us;
+        sort->backward_count += key.column_us < sort->last.column_us;
+    }
+    sort->last = key;
+    if (host != NULL && line->own_us != 0 && line->column_us != 0) {
+        measure_drift(sort, host, line);
+    }
+    if (host != NULL && line->header == SIEM_HEADER_SERIAL) {
+        const uint64_t hash = scan_hash(line->what.event.text);
+        sort->mixes_appliances |= host->serial_hash != 0 && host->serial_hash != hash;
+        host->serial_hash = hash;
+    }
+    if (host != NULL && line->header != SIEM_HEADER_NONE) {
+        return keep_header(sort, &host->headers[line->header], key, text);
+    }
+    return keep_line(sort, key, text);
+}
+
+bool siem_sort_mixes_appliances(const struct siem_sort *sort)
+{
+    return sort->mixes_appliances;
+}
+
+/* ---------------------------------------------------------------------------------------- merging */
+
+/* Have `size` bytes of the run in memory, from its current line on. */
+static struct status load(struct siem_sort *sort, struct run *run, size_t size)
+{
+    if (run->bytes.size - run->at >= size) {
+        return OK;
+    }
+    if (run->at > 0) {
+        buffer_consume(&run->bytes, run->at);
+        run->at = 0;
+    }
+    size_t wanted = (size > RUN_READ_SIZE ? size : RUN_READ_SIZE) - run->bytes.size;
+    if (wanted > run->end - run->offset) {
+        wanted = (size_t)(run->end - run->offset);
+    }
+    if (!buffer_reserve(&run->bytes, wanted)) {
+        return fail(STATUS_NO_MEMORY, "sort an export");
+    }
+    struct status status =
+        log_scratch_read(&sort->scratch, run->offset, run->bytes.data + run->bytes.size, wanted);
+    run->bytes.size += wanted;
+    run->offset += wanted;
+    return status;
+}
+
+static struct status load_line(struct siem_sort *sort, struct run *run)
+{
+    struct status status = load(sort, run, sizeof(run->key));
+    if (failed(status)) {
+        return status;
+    }
+    run->key = key_in(run->bytes.data + run->at);
+    return load(sort, run, sizeof(run->key) + run->key.size);
+}
+
+/* The runs are a heap, with the earliest line first. */
+static void sift_down(struct siem_sort *sort, size_t index)
+{
+    struct run *runs = sort->runs;
+    for (size_t child = 2 * index + 1; child < sort->run_count; child = 2 * index + 1) {
+        child += child + 1 < sort->run_count &&
+                 compare(sort, &runs[child + 1].key, &runs[child].key) < 0;
+        if (compare(sort, &runs[index].key, &runs[child].key) < 0) {
+            return;
+        }
+        const struct run parent = runs[index];
+        runs[index] = runs[child];
+        runs[child] = parent;
+        index = child;
+    }
+}
+
+static struct status merge(struct siem_sort *sort, struct log_scratch *out)
+{
+    struct status status = OK;
+    for (size_t i = sort->run_count; i > 0 && !failed(status); i--) {
+        status = load_line(sort, &sort->runs[i - 1]);
+        sift_down(sort, i - 1);
+    }
+    while (sort->run_count > 0 && !failed(status) && !failed(out->status)) {
+        struct run *run = &sort->runs[0];
+        run->at += sizeof(run->key);
+        log_scratch_append(out, (struct slice){run->bytes.data + run->at, run->key.size});
+        run->at += run->key.size;
+        if (run->at == run->bytes.size && run->offset == run->end) {
+            buffer_release(&run->bytes);
+            *run = sort->runs[--sort->run_count];
+        } else {
+            status = load_line(sort, run);
+        }
+        sift_down(sort, 0);
+    }
+    return status;
+}
+
+struct status siem_sort_write(struct siem_sort *sort, struct log_scratch *out)
+{
+    for (size_t i = 0; i < sort->host_count * SIEM_HEADER_COUNT; i++) {
+        const struct buffer *text =
+            &sort->hosts[i / SIEM_HEADER_COUNT].headers[i % SIEM_HEADER_COUNT].text;
+        if (text->size > 0) {
+            log_scratch_append(out, buffer_slice(text));
+            log_scratch_append(out, slice_of("\n"));
+        }
+    }
+    if (sort->run_count == 0) {
+        write_lines(sort, false, out);
+        return OK;
+    }
+    struct status status = line_count(sort) > 0 ? write_run(sort) : OK;
+    buffer_release(&sort->lines);
+    return failed(status) ? status : merge(sort, out);
+}
+
+struct siem_sort *siem_sort_create(size_t run_size)
+{
+    struct siem_sort *sort = alloc_zeroed(1, sizeof(*sort));
+    if (sort != NULL) {
+        sort->run_size = run_size;
+    }
+    return sort;
+}
+
+void siem_sort_destroy(struct siem_sort *sort)
+{
+    if (sort == NULL) {
+        return;
+    }
+    for (size_t i = 0; i < sort->host_count * SIEM_HEADER_COUNT; i++) {
+        buffer_release(&sort->hosts[i / SIEM_HEADER_COUNT].headers[i % SIEM_HEADER_COUNT].text);
+    }
+    for (size_t i = 0; i < sort->run_count; i++) {
+        buffer_release(&sort->runs[i].bytes);
+    }
+    free(sort->runs);
+    buffer_release(&sort->lines);
+    buffer_release(&sort->places);
+    log_scratch_release(&sort->scratch);
+    free(sort);
+}

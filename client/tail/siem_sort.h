@@ -1,0 +1,42 @@
+/*
+ * Putting the lines of an export back into the order in which they were logged.
+ *
+ * It is a merge sort: lines are sorted in runs that fit into memory, the runs go to a temporary file, and are merged.
+ * The first run decides two questions for all:
+ *
+ * Which time? The column's is usually finer than the line's, and has no hour that comes twice in autumn. But it may be
+ * the time of an import. So it comes first only if it keeps its distance to the line's, apart from changes of the zone.
+ *
+ * Which order within one time? A dozen lines of a message share a second. Splunk lists them in reverse;
+ * Elasticsearch lists the seconds in reverse, but not the lines within one. The first and last lines of messages
+ * show which is the case. If they show neither, lines are ordered by what they say.
+ *
+ * An export seldom begins where a log file does. So each host's earliest header lines are moved to the front.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SIEM_SORT_H
+#define SIEM_SORT_H
+
+#include "log_scratch.h"
+#include "parse/siem_line.h"
+
+#define SIEM_SORT_RUN_SIZE ((size_t)16 << 20)
+#define SIEM_SORT_RUNS_MAX 8192 /* Each takes 8 KiB of memory in the merge. */
+
+struct siem_sort;
+
+/* `run_size` is SIEM_SORT_RUN_SIZE but in tests. NULL when memory runs out. */
+struct siem_sort *siem_sort_create(size_t run_size);
+void siem_sort_destroy(struct siem_sort *sort); /* Takes NULL. */
+
+/* Fails with STATUS_NO_MEMORY, STATUS_FULL beyond SIEM_SORT_RUNS_MAX, or as the temporary file did. */
+MUST_USE struct status siem_sort_add(struct siem_sort *sort, const struct siem_line *line);
+
+/* Whether the headers of one host name two serial numbers. Then nothing says whose a line is. */
+bool siem_sort_mixes_appliances(const struct siem_sort *sort);
+
+/* Append all lines, each with a line end. To be called once. Fails as siem_sort_add(). */
+MUST_USE struct status siem_sort_write(struct siem_sort *sort, struct log_scratch *out);
+
+#endif
