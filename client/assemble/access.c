@@ -311,6 +311,10 @@ static struct status read_line(struct line_log *log, void *state, struct slice w
         !fits(log->options.columns, text, &line) && !access_line_parse(text, &line)) {
         return line_log_other(log, whole);
     }
+    if (line.has_unnamed_fields) {
+        log->counts.lines_no_fields++;
+        return line_log_other(log, whole);
+    }
     /* A header of another form may name the host, too. */
     struct status status = line_log_from(log, line.host.size > 0 ? line.host : host);
     return failed(status) ? status : on_request(log, state, &line);

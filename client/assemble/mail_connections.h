@@ -65,6 +65,9 @@ struct mail_connection *mail_connections_find(struct mail_connections *all,
                                               enum mail_direction direction, uint64_t id,
                                               uint64_t now_ms);
 
+/* The ICID of the connection from an address that was used last; 0 if none of the recent ones is. */
+uint64_t mail_connections_last_from(const struct mail_connections *all, struct slice address);
+
 /* List a message as waiting for the incoming connection `id` to begin. False when memory runs out. */
 bool mail_connections_await(struct mail_connections *all, uint64_t id, uint64_t message_id,
                             const struct mail_moment *when);

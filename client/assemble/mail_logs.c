@@ -294,6 +294,10 @@ static struct status on_message_event(struct mail_logs *logs, struct mail_event 
     if (is_related && !failed(status)) { /* First, because it sets the event's flag. */
         status = relate(logs, event, message);
     }
+    if (event->sender.size > 0 && message->started_ms == 0 && !failed(status)) {
+        const struct mail_event from = {.kind = MAIL_FROM, .text = event->sender};
+        status = mail_memory_learn(&logs->memory, message, &from);
+    }
     status = failed(status) ? status : learn(logs, message, event);
     if (failed(status)) {
         return status;
@@ -310,12 +314,40 @@ static bool is_refusal(const struct mail_event *event)
                                                slice_equal(event->text, slice_of("TCPREFUSE"))));
 }
 
+/*
+ * A record has one sender, so a connection that tries another gets a second record. The leader would merge two of one
+ * ICID and one second, so in that case the second has no ICID, and its revision tells it from others.
+ */
+static struct status change_sender(struct mail_memory *memory, uint64_t id, uint64_t sender_hash)
+{
+    struct message *message = mail_memory_find(memory, id);
+    if (message == NULL || message->sender_hash == 0 || message->sender_hash == sender_hash) {
+        return OK;
+    }
+    const bool is_same_second = message->last_ms / 1000 >= memory->now_ms / 1000;
+    const struct mail_event end = {.kind = MAIL_ICID_CLOSE};
+    struct status status = mail_memory_learn(memory, message, &end);
+    if (!failed(status)) {
+        status = mail_memory_forget(memory, message);
+    }
+    if (failed(status) || !is_same_second) {
+        return status;
+    }
+    status = mail_memory_touch(memory, id, &message);
+    if (!failed(status)) {
+        message->icid = 0;
+        message->revision_min = memory->now_ms + (id + sender_hash) % 1000;
+    }
+    return status;
+}
+
 /* Who was refused has no message, and is asked for all the same. */
 static struct status on_refusal(struct mail_logs *logs, const struct mail_event *event)
 {
-    uint64_t id = event->icid | MAIL_CONNECTION_KEY;
+    const uint64_t id = event->icid | MAIL_CONNECTION_KEY;
+    const uint64_t sender_hash = event->kind == MAIL_ICID_SENDER ? scan_hash(event->text) : 0;
+    struct status status = sender_hash != 0 ? change_sender(&logs->memory, id, sender_hash) : OK;
     struct message *message = mail_memory_find(&logs->memory, id);
-    struct status status = OK;
     uint64_t revision_min = 0;
     if (message != NULL && event->kind == MAIL_ICID_GROUP) { /* ICID 0 stands for many. */
         revision_min = message->revision_min;
@@ -330,6 +362,9 @@ static struct status on_refusal(struct mail_logs *logs, const struct mail_event 
     assert(message != NULL);
     message->revision_min =
         revision_min > message->revision_min ? revision_min : message->revision_min;
+    if (sender_hash != 0) {
+        message->sender_hash = sender_hash;
+    }
     status = bind_connection(logs, message, event->icid);
     if (!failed(status) && (event->kind != MAIL_ICID_GROUP || !message->is_bound)) {
         status = mail_memory_learn(&logs->memory, message,
@@ -439,6 +474,16 @@ static struct status claim_stray_failure(struct mail_logs *logs, const struct ma
  * is none, about the connection. */
 static struct status on_event_without_mid(struct mail_logs *logs, struct mail_event *event)
 {
+    if (event->sender.size > 0) {
+        event->icid =
+            mail_connections_last_from(&mail_memory_own(&logs->memory)->connections, event->sender);
+        event->sender.size = 0;
+        if (event->icid == 0) {
+            logs->memory.counts.lines_unknown++;
+            mail_samples_add(&logs->memory.counts.samples, logs->line);
+            return OK;
+        }
+    }
     const struct mail_connection *connection = find_connection(logs, MAIL_INCOMING, event->icid);
     const struct message *message =
         connection == NULL ? NULL : mail_memory_find(&logs->memory, connection->last_mid);

@@ -114,6 +114,7 @@ struct mail_logs_counts {
     uint64_t refused;           /* Given out, of connections that were refused. */
     uint64_t times_guessed;     /* Lines with a local time, and only our own zone to read it by. */
     uint64_t lines_no_time;     /* Understood, but nothing says when; counted as bad, too. */
+    uint64_t lines_no_fields;   /* Of a W3C log whose columns are not named; counted as bad, too. */
     uint64_t lines_implausible; /* By their date, see mail_time_accept(). */
     uint64_t steps_forward;     /* Lines that are later than the one before them. */
     uint64_t steps_back;        /* Lines that are earlier. */

@@ -20,11 +20,12 @@ struct message {
     struct message *after;
     struct message_list *list;
     struct appliance_memory *owner;
-    uint64_t key;      /* In its owner's map: the MID, or the ICID plus MAIL_CONNECTION_KEY. */
-    uint64_t mid;      /* 0: a connection that was refused. */
-    uint64_t icid;     /* Of such a connection. */
-    size_t appliance;  /* Index. */
-    uint64_t position; /* From where on it must be read to be seen whole. */
+    uint64_t key;         /* In its owner's map: the MID, or the ICID plus MAIL_CONNECTION_KEY. */
+    uint64_t mid;         /* 0: a connection that was refused. */
+    uint64_t sender_hash; /* Of a refused connection: its sender, or 0. */
+    uint64_t icid;        /* Of such a connection. */
+    size_t appliance;     /* Index. */
+    uint64_t position;    /* From where on it must be read to be seen whole. */
     uint64_t start_ms;
     uint64_t last_ms;
     uint64_t heard_ms;     /* The same by mail_clock.line_ms. */

@@ -110,6 +110,12 @@ struct status feed_losses_check(const struct feed_losses *losses,
                     "log's fields",
                     (unsigned long long)counts->lines_no_time);
     }
+    if (counts->lines_no_fields > 0) {
+        return fail(STATUS_INVALID,
+                    "lines of a W3C log skipped for lack of a #Fields line: %llu; give the names "
+                    "of its fields with --fields",
+                    (unsigned long long)counts->lines_no_fields);
+    }
     if (losses->ambiguous > 0) {
         return fail(STATUS_INVALID, "%.100s: files skipped for lack of a serial number: %llu", name,
                     (unsigned long long)losses->ambiguous);

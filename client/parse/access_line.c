@@ -15,8 +15,9 @@
 #define SECONDS_MAX UINT64_C(99999999999)
 #define SIZE_MAX_SAID ((UINT64_C(1) << 53U) - 1)
 #define SHA256_DIGITS 64
-#define RING_SIZE 8     /* Fields in brackets that are remembered. */
-#define TAG_PARTS_MIN 5 /* Names of policies that a decision has behind it, at least. */
+#define RING_SIZE 8         /* Fields in brackets that are remembered. */
+#define SQUID_FIELDS_MAX 12 /* Between user and brackets there are three, and a few custom ones. */
+#define TAG_PARTS_MIN 5     /* Names of policies that a decision has behind it, at least. */
 
 /* Where the malware scanners name what they found, among the fields in brackets. */
 enum { FIELD_WEBROOT = 3, FIELD_MCAFEE = 12, FIELD_SOPHOS = 16 };
@@ -250,6 +251,10 @@ bool access_scan_verdicts(struct slice *rest, struct access_line *out)
     size_t upload_field = 0;
     for (size_t i = 0; goes_on; i++) {
         struct slice *field = &fields[i % RING_SIZE];
+        if (scan_literal(&at, "-,")) { /* Most fields are empty. */
+            *field = slice_of("-");
+            continue;
+        }
         if (!has_amp && scan_begins(at, "\"") && follows_amp(fields, i)) {
             has_amp = true;
             has_file = scan_file(&at, fields[(i - 3) % RING_SIZE], out);
@@ -282,7 +287,11 @@ static void take_decision(struct slice rest, struct access_line *out)
 {
     struct slice word;
     bool has_tag = false;
-    while (!(has_tag && access_scan_verdicts(&rest, out)) && take_foreign(&rest, &word)) {
+    for (size_t count = 0; !(has_tag && access_scan_verdicts(&rest, out)); count++) {
+        if (!take_foreign(&rest, &word)) {
+            out->has_unnamed_fields = count > SQUID_FIELDS_MAX && !scan_contains(out->text, " <");
+            return;
+        }
         if (!has_tag && out->server.size == 0 && access_take_server(word, out)) {
             continue;
         }
@@ -360,6 +369,34 @@ static bool take_apache_front(struct slice front, struct access_line *out)
            !scan_is_wrapping((struct slice){first, (size_t)((const char *)words[0].data - first)});
 }
 
+/* Take all up to "[03/Jun/2025:12:00:00 +0200] ". A syslog header may have brackets, too. */
+static bool scan_apache_time(struct slice *rest, struct slice *front, struct mail_time *out)
+{
+    const char *first = rest->data;
+    struct slice before;
+    while (scan_until(rest, "[", &before)) {
+        struct slice at = *rest;
+        if (mail_time_scan(&at, out) && out->kind == MAIL_TIME_UTC && scan_literal(&at, "] ")) {
+            *front = (struct slice){first, (size_t)((const char *)rest->data - 1 - first)};
+            *rest = at;
+            return true;
+        }
+    }
+    return false;
+}
+
+/* "GET http://a/ HTTP/1.1", with or without the quotes and the version. */
+static bool scan_apache_request(struct slice *rest, struct access_line *out)
+{
+    struct slice part;
+    if (scan_literal(rest, "\"")) {
+        return scan_word(rest, &out->method) && scan_until(rest, "\" ", &part) &&
+               scan_word(&part, &out->url);
+    }
+    return scan_word(rest, &out->method) && scan_word(rest, &out->url) &&
+           (!scan_begins(*rest, "HTTP/") || scan_word(rest, &part));
+}
+
 /* 192.0.2.1 "user" - [03/Jun/2025:12:00:00 +0200] "GET http://a/" 200 812 TCP_MISS:DIRECT 31 TAG <...> */
 static bool parse_apache(struct slice line, struct access_line *out)
 {
@@ -367,21 +404,9 @@ static bool parse_apache(struct slice line, struct access_line *out)
     struct slice front;
     struct slice part;
     struct mail_time time;
-    if (!scan_until(&rest, "] \"", &front)) {
-        return false;
-    }
-    const char *open = memrchr(front.data, '[', front.size);
-    if (open == NULL) {
-        return false;
-    }
-    size_t before = (size_t)(open - (const char *)front.data);
-    part = (struct slice){open + 1, front.size - before - 1};
-    front.size = before;
-    if (!mail_time_scan(&part, &time) || time.kind != MAIL_TIME_UTC ||
-        !take_apache_front(front, out) || !scan_word(&rest, &out->method) ||
-        !scan_until(&rest, "\" ", &part) || !scan_word(&part, &out->url) ||
-        !scan_number(&rest, 999, &out->status) || !scan_literal(&rest, " ") ||
-        !scan_word(&rest, &part)) {
+    if (!scan_apache_time(&rest, &front, &time) || !take_apache_front(front, out) ||
+        !scan_apache_request(&rest, out) || !scan_number(&rest, 999, &out->status) ||
+        !scan_literal(&rest, " ") || !scan_word(&rest, &part)) {
         return false;
     }
     (void)scan_number(&part, SIZE_MAX_SAID, &out->size);

@@ -33,6 +33,8 @@ struct access_line {
     struct slice decision; /* "DEFAULT_CASE_11". */
     struct slice policy;
     struct slice identity;
+    /* It only begins like a line of Squid style. The verdicts stand in columns of a W3C log, whose names are needed. */
+    bool has_unnamed_fields;
 
     /* Of the part in angle brackets. */
     struct slice category;

@@ -17,7 +17,8 @@ bool mail_new_icid_parse(struct slice rest, struct mail_event *out)
         !scan_word(&rest, &out->text)) {
         return false;
     }
-    if (!scan_literal(&rest, "reverse dns host ") || !scan_word(&rest, &out->more)) {
+    if ((!scan_literal(&rest, "reverse dns host ") && !scan_literal(&rest, "reverse DNS host ")) ||
+        !scan_word(&rest, &out->more)) {
         return true;
     }
     out->flag = scan_begins(rest, "verified yes");

@@ -275,6 +275,39 @@ static bool parse_done(struct slice rest, struct mail_event *out)
     return true;
 }
 
+/* "From:<a> To:<b>", of which either may be missing. */
+static void scan_addresses(struct slice *rest, struct mail_event *out)
+{
+    struct slice at = *rest;
+    struct slice before;
+    if (!scan_until(&at, "To:", &before)) {
+        return;
+    }
+    if (scan_literal(&before, "From:")) {
+        out->sender = mail_scan_address(&before);
+    }
+    out->fourth = mail_scan_address(&at);
+    *rest = at;
+}
+
+/* "9:0 From:<a> To:<b> Reason: "5.1.0 - why" Response: "..."", in a bounce log. */
+static bool parse_short_failure(struct slice rest, struct mail_event *out)
+{
+    struct slice addresses;
+    out->has_mid = scan_number(&rest, RECORD_NUMBER_MAX, &out->mid) && scan_literal(&rest, ":") &&
+                   mail_scan_rids(&rest, out);
+    if (!out->has_mid) {
+        return false;
+    }
+    if (!scan_until(&rest, " Reason: ", &addresses)) {
+        addresses = rest;
+        rest.size = 0;
+    }
+    scan_addresses(&addresses, out);
+    out->text = rest;
+    return true;
+}
+
 /* Behind "Bounced: " and "Delayed: ": "DCID 7 MID 9 to RID 0 - 5.1.0 - why", or, from newer ones,
  * "DCID 7 MID 9 From: <a> To: <b> RID 0 - 5.1.0 - why". */
 static bool parse_failure(struct slice rest, struct mail_event *out)
@@ -282,15 +315,12 @@ static bool parse_failure(struct slice rest, struct mail_event *out)
     struct slice before;
     scan_dcid(&rest, out);
     if (!scan_mid(&rest, out)) {
-        return false;
+        return parse_short_failure(rest, out);
     }
     struct slice at = rest;
     if (scan_until(&at, " - ", &before)) {
         struct slice rids = before;
-        struct slice skipped;
-        if (scan_until(&rids, "To:", &skipped)) {
-            out->fourth = mail_scan_address(&rids);
-        }
+        scan_addresses(&rids, out);
         scan_blanks(&rids);
         scan_literal(&rids, "to ");
         rest = mail_scan_rids(&rids, out) ? at : rest;
@@ -458,10 +488,47 @@ static bool parse_note_on(struct slice rest, struct mail_event *out)
     return true;
 }
 
+static bool find_icid(struct slice text, struct mail_event *out)
+{
+    struct slice before;
+    bool is_found = false;
+    while (scan_until(&text, " ICID ", &before)) {
+        is_found = scan_number(&text, RECORD_NUMBER_MAX, &out->icid);
+    }
+    return is_found;
+}
+
+/* "connection limit for IP 192.0.2.9 on listener L ICID 45: max: 10", behind "System limit reached: ". Other limits
+ * concern no sender. */
+static bool parse_limit(struct slice rest, struct mail_event *out)
+{
+    out->kind = find_icid(rest, out) ? MAIL_REFUSED : MAIL_ASIDE;
+    out->text = rest;
+    return true;
+}
+
+/* "potential Directory Harvest Attack from host=('192.0.2.9', 'name'), dhap_limit=25, ..., ICID 35", behind
+ * "Dropping connection due to ". Older releases name no ICID. */
+static bool parse_dropped_connection(struct slice rest, struct mail_event *out)
+{
+    struct slice host = rest;
+    out->kind = MAIL_REFUSED;
+    out->text = rest;
+    if (scan_until(&host, " from host=", &out->text) && scan_literal(&host, "('")) {
+        (void)scan_until(&host, "'", &out->sender);
+    }
+    if (find_icid(rest, out)) {
+        out->sender.size = 0;
+        return true;
+    }
+    return out->sender.size > 0;
+}
+
 static bool parse_mid(struct slice rest, struct mail_event *out)
 {
-    out->has_mid = scan_number(&rest, RECORD_NUMBER_MAX, &out->mid) &&
-                   (scan_literal(&rest, " ") || scan_literal(&rest, ", "));
+    out->has_mid =
+        scan_number(&rest, RECORD_NUMBER_MAX, &out->mid) &&
+        (scan_literal(&rest, " ") || scan_literal(&rest, ", ") || scan_literal(&rest, ": "));
     scan_blanks(&rest);
     return out->has_mid && mail_message_parse(rest, out);
 }
@@ -510,6 +577,8 @@ static const struct mail_shape shapes[] = {
     MAIL_SHAPE("SHA256: ", mail_file_aside_parse),
     MAIL_SHAPE("sophos ", mail_antivirus_parse),
     MAIL_SHAPE("mcafee ", mail_antivirus_parse),
+    MAIL_SHAPE("System limit reached: ", parse_limit),
+    MAIL_SHAPE("Dropping connection due to ", parse_dropped_connection),
     MAIL_SHAPE("Begin Logfile", parse_begin),
     MAIL_SHAPE("End Logfile", parse_aside),
     MAIL_SHAPE("Logfile rolled over", parse_aside),

@@ -41,12 +41,41 @@ static unsigned days_in_month(uint64_t year, unsigned month)
     return days[month - 1] + (month == 2 && leap ? 1U : 0U);
 }
 
+/* The number of two digits, or more than 99 if they are none. */
+static unsigned two_digits(const char *bytes)
+{
+    const unsigned tens = (unsigned)(bytes[0] - '0');
+    const unsigned ones = (unsigned)(bytes[1] - '0');
+    return tens > 9 || ones > 9 ? 100 : tens * 10 + ones;
+}
+
+/* Every line has a time, nearly always in this form: two digits each, and a blank behind. */
+static bool scan_usual_time(struct slice *rest, uint64_t *out_ms)
+{
+    const char *bytes = rest->data;
+    if (rest->size < strlen("09:16:38 ") || bytes[2] != ':' || bytes[5] != ':' || bytes[8] != ' ') {
+        return false;
+    }
+    const unsigned hour = two_digits(bytes);
+    const unsigned minute = two_digits(bytes + 3);
+    const unsigned second = two_digits(bytes + 6);
+    if (hour > 23 || minute > 59 || second > 59) {
+        return false;
+    }
+    *out_ms = ((hour * 60 + minute) * 60 + second) * UINT64_C(1000);
+    *rest = (struct slice){bytes + 8, rest->size - 8};
+    return true;
+}
+
 /* "09:16:38", a leap second counting as the one before it. */
 static bool scan_time_of_day(struct slice *rest, uint64_t *out_ms)
 {
     uint64_t hour = 0;
     uint64_t minute = 0;
     uint64_t second = 0;
+    if (scan_usual_time(rest, out_ms)) {
+        return true;
+    }
     if (!scan_number(rest, 23, &hour) || !scan_literal(rest, ":") ||
         !scan_number(rest, 59, &minute) || !scan_literal(rest, ":") ||
         !scan_number(rest, 60, &second)) {
@@ -220,6 +249,9 @@ static bool scan_iso(struct slice *rest, struct mail_time *out)
 bool mail_time_scan(struct slice *rest, struct mail_time *out)
 {
     struct slice at = *rest;
+    if (at.size == 0 || *(const char *)at.data > 'Z') {
+        return false; /* Most likely a host, or the name of a log. */
+    }
     for (size_t i = 0; i < COUNT(day_names); i++) {
         if (scan_literal(&at, day_names[i])) {
             break;

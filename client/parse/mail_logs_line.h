@@ -146,6 +146,9 @@ struct mail_event {
     struct slice more;
     struct slice third;
     struct slice fourth;
+    /* Named in passing: the envelope's sender in a bounce log, or the address of a host that is refused without
+     * an ICID. */
+    struct slice sender;
 };
 
 /* Lower-case name of a kind, for statistics. Never NULL. */

@@ -119,10 +119,14 @@ static bool parse_message_id(struct slice rest, struct mail_event *out)
     return true;
 }
 
+/* Some releases do not quote subjects, so a quote without a partner at the end belongs to the subject. */
 static bool parse_subject(struct slice rest, struct mail_event *out)
 {
+    struct slice after = rest;
     out->kind = MAIL_SUBJECT;
-    out->text = mail_scan_said(rest);
+    if (!scan_quoted(&after, &out->text) || after.size > 0) {
+        out->text = scan_trim(rest);
+    }
     return true;
 }
 
@@ -295,6 +299,15 @@ static bool parse_generated(struct slice rest, struct mail_event *out)
     if (!mail_scan_id(&rest, "", &out->other_mid)) {
         return false;
     }
+    if (!out->flag && scan_begins(rest, "by PXE encryption")) {
+        /* The encrypted envelope takes the original's place, as a rewritten message does. */
+        *out = (struct mail_event){.kind = MAIL_REWRITTEN,
+                                   .mid = out->other_mid,
+                                   .has_mid = true,
+                                   .other_mid = out->mid,
+                                   .text = rest};
+        return true;
+    }
     out->text = out->flag ? slice_of("for its bounce") : rest;
     out->flag = out->flag || scan_begins(rest, "by notify") || scan_begins(rest, "by antivirus");
     return true;
@@ -446,6 +459,7 @@ static const struct mail_shape shapes[] = {
     MAIL_SHAPE("Global unsubscribe matched ", parse_unsubscribed),
     MAIL_SHAPE("IncomingRelay(", parse_relayed),
     MAIL_SHAPE("queued for delivery", parse_note),
+    MAIL_SHAPE("enqueued for PXE encryption", parse_note),
     MAIL_SHAPE("could not be split", parse_note),
     MAIL_SHAPE("masquerading ", parse_note),
     MAIL_SHAPE("DomainKeys: ", parse_note),

@@ -171,11 +171,17 @@ static bool is_mark_of_wrapping(struct slice front, size_t at)
 
 bool scan_is_wrapping(struct slice front)
 {
-    static const bool is_mark[256] = {['"'] = true, ['\''] = true, [','] = true, [';'] = true,
-                                      ['<'] = true, ['{'] = true,  ['|'] = true};
+    static const unsigned char is_mark[256] = {
+        ['"'] = 1, ['\''] = 1, [','] = 1, [';'] = 1, ['<'] = 1, ['{'] = 1, ['|'] = 1};
     const unsigned char *bytes = front.data;
     bool is_quoted = false;
-    for (size_t i = 0; i < front.size; i++) {
+    size_t i = 0;
+    /* Each line of syslog comes here, and hardly any has a mark. */
+    while (i + 4 <= front.size && (is_mark[bytes[i]] | is_mark[bytes[i + 1]] |
+                                   is_mark[bytes[i + 2]] | is_mark[bytes[i + 3]]) == 0) {
+        i += 4;
+    }
+    for (; i < front.size; i++) {
         if (!is_mark[bytes[i]]) {
             continue;
         }

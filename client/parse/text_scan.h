@@ -47,7 +47,7 @@ static inline bool scan_number(struct slice *rest, uint64_t max, uint64_t *out)
     size_t i = 0;
     for (; i < rest->size && bytes[i] >= '0' && bytes[i] <= '9'; i++) {
         uint64_t digit = (uint64_t)(bytes[i] - '0');
-        if (number > (max - digit) / 10) {
+        if (number > max / 10 || digit > max - number * 10) {
             return false;
         }
         number = number * 10 + digit;

@@ -14,6 +14,7 @@
 
 #define ZONES "/usr/share/zoneinfo/"
 #define NAME_SIZE_MAX 64
+#define DAY_S 86400 /* More than any offset. */
 
 /* "+09:00" or "-0330", as POSIX writes it: west of Greenwich is positive there. */
 static bool fixed_offset(const char *name, char out[NAME_SIZE_MAX])
@@ -80,9 +81,28 @@ static uint64_t distance(int64_t moment_s, uint64_t last_ms)
     return (uint64_t)(apart < 0 ? -apart : apart);
 }
 
+/* False near a change of the offset. This spares most calls of mktime(), which searches for long if it is asked for
+ * summer time in winter. */
+static bool find_steady_offset(int64_t local_s, int64_t *out_s)
+{
+    const time_t before = (time_t)(local_s - DAY_S);
+    const time_t after = (time_t)(local_s + DAY_S);
+    struct tm one;
+    struct tm other;
+    if (localtime_r(&before, &one) == NULL || localtime_r(&after, &other) == NULL) {
+        return false;
+    }
+    *out_s = one.tm_gmtoff;
+    return one.tm_gmtoff == other.tm_gmtoff;
+}
+
 int64_t time_zone_offset(int64_t local_ms, const uint64_t *last_ms, int64_t usual_s)
 {
     int64_t local_s = local_ms / 1000;
+    int64_t steady_s = 0;
+    if (find_steady_offset(local_s, &steady_s)) {
+        return steady_s;
+    }
     time_t winter = 0;
     time_t summer = 0;
     bool has_winter = find_moment(local_s, 0, &winter);

@@ -107,7 +107,7 @@ void log_folder_reset(struct log_folder *folder, const struct log_file_identity 
  * appliance gives names with control bytes. */
 static bool is_partial(const char *name)
 {
-    static const char *const ends[] = {".part", ".filepart", ".tmp"};
+    static const char *const ends[] = {".part", ".filepart", ".partial", ".tmp"};
     size_t size = strlen(name);
     for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
         size_t end = strlen(ends[i]);

@@ -58,6 +58,8 @@ add_fuzzer(protocol pasted_fuzz)
 add_fuzzer(protocol withheld_fuzz)
 add_fuzzer(protocol search_text_fuzz)
 add_fuzzer(client syslog_fuzz)
+add_fuzzer(client siem_fuzz NEEDS PkgConfig::JANSSON)
+add_fuzzer(client log_stage_fuzz)
 add_fuzzer(client relay_fuzz
     SOURCES ${PROJECT_SOURCE_DIR}/client/web/web_relay.c
     NEEDS PkgConfig::JANSSON Threads::Threads)

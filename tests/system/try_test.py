@@ -10,6 +10,7 @@ import shutil
 import signal
 import subprocess
 import urllib.parse
+import zipfile
 
 from muster_cluster import World
 from muster_wait import PATIENCE, check, check_equal, wait_for
@@ -125,14 +126,30 @@ def test_utf16(world: World, _logs: pathlib.Path) -> None:
         trial.check_end(0)
 
 
+def test_wrapped(world: World, _logs: pathlib.Path) -> None:
+    """Each folder of an archive, and each host of an export, is an appliance."""
+    archive = pathlib.Path(world.directory) / "bundle.zip"
+    export = "_raw,host\n" + "".join(f"{line},{host}\n" for host in ("MXa", "MXb")
+                                     for line in MAIL.format(mid=5).splitlines()[2:])
+    with zipfile.ZipFile(archive, "w") as packed:
+        for name, text in (("mx1/mail", MAIL.format(mid=4)), ("web1/aclog", ACCESS), ("web2/aclog", ACCESS),
+                           ("export.csv", export)):
+            packed.writestr(name, text)
+    with Trial(world, archive) as trial:
+        check_equal("what is found", found(sign_in(*trial.link())),
+                    [("564D0A1B2C3D-MX1", 4), ("MXa", 5), ("MXb", 5), ("UNKNOWN-web1", 0), ("UNKNOWN-web2", 0)])
+        trial.process.terminate()
+        trial.check_end(0)
+
+
 def test_no_log(world: World, logs: pathlib.Path) -> None:
     (logs / "empty").mkdir()
-    (logs / "packed").write_text(MAIL.format(mid=4))
+    (logs / "packed").write_text("These are no logs.\n")
     archives = [pathlib.Path(shutil.make_archive(f"{world.directory}/all", form, logs, "packed"))
                 for form in ("zip", "gztar")]
     (logs / "packed").unlink()
     for path, code, cause in ((logs / "NOTES.txt", 7, "NOTES.txt"), (logs / "empty", 2, "has no log"),
-                              (logs / "missing", 3, "No such file"), *((one, 7, "unpack it") for one in archives)):
+                              (logs / "missing", 3, "No such file"), *((one, 7, "/packed: it") for one in archives)):
         with Trial(world, path) as trial:
             trial.check_end(code)
             check(cause in trial.said.read_text(), f"{path.name}: {trial.said.read_text()}")
@@ -171,7 +188,8 @@ def main() -> None:
     with World("try") as world:
         logs = pathlib.Path(world.directory) / "logs"
         write_logs(logs)
-        for test in test_folder, test_only_web, test_keep, test_utf16, test_no_log, test_killed, test_small_disk:
+        for test in (test_folder, test_only_web, test_keep, test_utf16, test_wrapped, test_no_log, test_killed,
+                     test_small_disk):
             test(world, logs)
 
 

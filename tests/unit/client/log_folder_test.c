@@ -216,16 +216,16 @@ static void test_bomb(void **state)
     struct slice chunk;
     uint64_t total = 0;
     place_make(&place);
-    CHECK(buffer_reserve(&zeros, 4 * LOG_UNPACK_FREE_SIZE));
-    memset(zeros.data, ' ', 4 * LOG_UNPACK_FREE_SIZE);
-    write_packed(&place, FIRST, (struct slice){zeros.data, 4 * LOG_UNPACK_FREE_SIZE});
+    CHECK(buffer_reserve(&zeros, 4 * LOG_LAYERS_FREE_SIZE));
+    memset(zeros.data, ' ', 4 * LOG_LAYERS_FREE_SIZE);
+    write_packed(&place, FIRST, (struct slice){zeros.data, 4 * LOG_LAYERS_FREE_SIZE});
     write_file(&place, SECOND, slice_of("two\n"), 100);
     struct log_follow *follow = open_folder(&place, false);
     do {
         CHECK_OK(log_follow_read(follow, &chunk));
         total += chunk.size;
     } while (chunk.size > 0);
-    CHECK(total > LOG_UNPACK_FREE_SIZE && total < 2 * LOG_UNPACK_FREE_SIZE);
+    CHECK(total > LOG_LAYERS_FREE_SIZE && total < 2 * LOG_LAYERS_FREE_SIZE);
     CHECK_U64(log_follow_counts(follow)->cuts, 1);
     CHECK_U64(log_follow_counts(follow)->rotations, 1);
     log_follow_close(follow);
@@ -241,12 +241,12 @@ static void test_restart_in_large_packed_file(void **state)
     struct buffer text = {0};
     struct slice chunk;
     place_make(&place);
-    for (unsigned i = 0; text.size < LOG_UNPACK_FREE_SIZE + 4 * LOG_FOLLOW_CHUNK_SIZE; i++) {
+    for (unsigned i = 0; text.size < LOG_LAYERS_FREE_SIZE + 4 * LOG_FOLLOW_CHUNK_SIZE; i++) {
         CHECK(buffer_print(&text, "%0100u\n", i));
     }
     write_packed(&place, FIRST, buffer_slice(&text));
     struct log_follow *follow = open_folder(&place, false);
-    while (log_follow_position(follow) <= LOG_UNPACK_FREE_SIZE) {
+    while (log_follow_position(follow) <= LOG_LAYERS_FREE_SIZE) {
         CHECK_OK(log_follow_read(follow, &chunk));
         CHECK(chunk.size > 0);
     }

@@ -13,6 +13,7 @@
 #include "mail_logs_harness.h"
 #include "merge_harness.h"
 #include "time_zone.h"
+#include "utf16.h"
 
 #define HEADER                                                                                     \
     "Mon Mar  2 10:00:00 2020 Info: Version: 12.5.0-633 SN: 0A1B\n"                                \
@@ -525,7 +526,7 @@ static void test_kinds_of_files(void **state)
         {"1278096903.150 97 192.0.2.1 TCP_MISS/200 8187 GET http://x.test/ - DIRECT/x.test a/b",
          LOG_KIND_ACCESS},
         {"#Fields: timestamp c-ip\n", LOG_KIND_ACCESS},
-        {"\x1f\x8b\x08 gz", LOG_KIND_COMPRESSED},
+        {"\x1f\x8b\x08 gz", LOG_KIND_GZIP},
         {"\xff\xfeM", LOG_KIND_UTF16_LE},
         {"name,value\na,1\n", LOG_KIND_UNKNOWN},
         {"", LOG_KIND_UNKNOWN},
@@ -551,7 +552,8 @@ static void test_utf16(void **state)
             bytes[i] = big[is_big == 1 ? i : i ^ 1U];
         }
         for (size_t i = 0; i < sizeof(bytes); i++) {
-            CHECK(utf16_read(&reader, (struct slice){.data = bytes + i, .size = 1}, &out));
+            char text[UTF16_UNIT_TEXT_SIZE_MAX];
+            CHECK(buffer_append(&out, text, utf16_take_byte(&reader, bytes[i], text)));
         }
         CHECK_SLICE(buffer_slice(&out), slice_of(expected));
         buffer_release(&out);

@@ -1,0 +1,86 @@
+#!/usr/bin/env python3
+"""The manual's recipes for rsyslog and syslog-ng, with a gateway in Berlin and a relay in UTC.
+
+The two packages exclude each other, and each replaces the machine's logger, so deploy/packages installs neither. The
+test runs those that it finds, and is skipped if there is none.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import datetime
+import os
+import pathlib
+import re
+import shutil
+import socket
+import sys
+import zoneinfo
+
+from muster_cluster import Cluster, World
+from muster_wait import check_equal, wait_for
+
+MANUAL = pathlib.Path(__file__).parents[2] / "docs" / "logs.md"
+SKIPPED = 77
+NOW = datetime.datetime.now(zoneinfo.ZoneInfo("Europe/Berlin"))
+NOON = NOW.replace(hour=12, minute=0, second=0, microsecond=0) - datetime.timedelta(days=1)
+LOGS = {"mail_logs": [f"mail_logs: Info: {text}" for text in (
+            "Start MID 5 ICID 0", "MID 5 ICID 0 From: <ann@example.org>", "Message finished MID 5 done")],
+        "cef": ["CEF:0|Cisco|C1|15|ESA_CONSOLIDATED_LOG_EVENT|Event|5|ESAMID=5 act=DELIVERED "
+                f"msg='{'long ' * 3000}' suser=ann@example.org"]}
+# The program, what must stand in front of the recipe, and how the recipe is changed to RFC 5424.
+RELAYS = {"rsyslog": ("rsyslogd -n -f {0}/conf -i {0}/pid", 'global(workDirectory="{0}")\n',
+                      ("RSYSLOG_TraditionalForwardFormat", "RSYSLOG_SyslogProtocol23Format")),
+          "syslog-ng": ("syslog-ng -F --no-caps -f {0}/conf -p {0}/pid -R {0}/persist -c {0}/control",
+                        "@version: 3.38\n", ("ts-format(rfc3164)", "flags(syslog-protocol)"))}
+
+
+def connect(port: int) -> socket.socket:
+    return wait_for("the port is open", lambda: socket.create_connection(("127.0.0.1", port)),
+                    ignore=(ConnectionError,))
+
+
+def relay(world: World, cluster: Cluster, name: str, form: str, option: str) -> None:
+    command, preamble, newer = RELAYS[name]
+    serial = f"{name}-{form}{option}"
+    folder = pathlib.Path(world.directory, serial)
+    folder.mkdir()
+    inner, outer = world.free_port(), world.free_port()
+    recipe = re.search(f"```{name}\n(.*?)```", MANUAL.read_text(), re.DOTALL)[1].replace("192.0.2.1", "127.0.0.1")
+    recipe = re.sub(r'port="1514"|port\(1514\)|\b514\b', lambda found: {
+        'port="1514"': f'address="127.0.0.1" port="{outer}"', "port(1514)": f'ip("127.0.0.1") port({outer})',
+        "514": str(inner)}[found[0]], recipe)
+    (folder / "conf").write_text(preamble.format(folder) + (recipe.replace(*newer) if "force" in option else recipe))
+    programs = [world.spawn([world.program("muster-feed"), "--socket", cluster.nodes[0].socket, f"--format={form}",
+                             f"--listen=tcp:127.0.0.1:{inner}", f"--serial=esa1={serial}", option, "Europe/Berlin",
+                             str(folder / "spool")], str(folder / "feed.log"))]
+    connect(inner).close()
+    programs.append(world.spawn(command.format(folder).split(), str(folder / "relay.log"),
+                                {**world.environment(), "TZ": "UTC"}))
+    with connect(outer) as link:
+        link.sendall("".join(f"<22>{NOON:%b %e %T} esa1 {line}\n" for line in LOGS[form]).encode())
+    record = wait_for(f"the record of {serial}", lambda: next((
+        row["record"] for row in cluster.call("records.search", {"limit": 100}).get("records", [])
+        if row["record"]["serial"] == serial), None))
+    check_equal(serial, (record["sender"], record["start_ms"]), ("ann@example.org", int(NOON.timestamp()) * 1000))
+    for program in reversed(programs):
+        program.terminate()
+        program.wait()
+    print(serial)
+
+
+def main() -> None:
+    os.environ["PATH"] += ":/usr/sbin"
+    names = [name for name, (command, _, _) in RELAYS.items() if shutil.which(command.split()[0])]
+    if not names:
+        print("neither rsyslog nor syslog-ng is installed")
+        sys.exit(SKIPPED)
+    with World("syslog_relay") as world:
+        cluster = Cluster(world, 1)
+        cluster.form()
+        for name in names:
+            for form in LOGS:
+                for option in "--timezone", "--force-timezone":
+                    relay(world, cluster, name, form, option)
+
+
+if __name__ == "__main__":
+    main()

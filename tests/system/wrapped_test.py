@@ -1,0 +1,353 @@
+#!/usr/bin/env python3
+"""Logs as people have them: exported from a SIEM, compressed, or in archives. What cannot be read is named.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import bz2
+import csv
+import gzip
+import io
+import json
+import lzma
+import os
+import pathlib
+import random
+import subprocess
+import tarfile
+import zipfile
+from collections.abc import Callable, Iterable
+
+from muster_cluster import Cluster, World
+from muster_wait import check, check_equal, wait_for
+
+SECOND = 1748944800  # 2025-06-03 10:00:00 UTC
+SUBJECT = 'Prüfung, "4471" \\ <b>; 請求'
+TEXTS = [(0, "New SMTP ICID 7 interface Data (192.0.2.1) address 203.0.113.4 reverse dns host o.example verified yes"),
+         (0, "Start MID 51 ICID 7"),
+         (0, "MID 51 ICID 7 From: <ann@example.org>"),
+         (0, "MID 51 ICID 7 RID 0 To: <bob@example.com>"),
+         (0, "MID 51 ICID 7 RID 1 To: <eve@example.com>"),
+         (0, "MID 51 Subject 'Prüfung, \"4471\" \\\\ <b>; 請求'"),
+         (1, "MID 51 rewritten to MID 52 by antivirus"),
+         (1, "Message finished MID 51 done"),
+         (1, "Message done DCID 9 MID 52 to RID [0, 1]"),
+         (1, "MID 52 RID [0, 1] Response '2.0.0 Ok'"),
+         (1, "Message finished MID 52 done"),
+         (1, "ICID 7 close")]
+EXPECTED = [("esa1", mid, disposition, start, "203.0.113.4", "ann@example.org", ["bob@example.com", "eve@example.com"],
+             SUBJECT, True)
+            for mid, disposition, start in ((51, "split", "2025-06-03T10:00:00.000Z"),
+                                            (52, "delivered", "2025-06-03T10:00:01.000Z"))]
+CEF = ("CEF:0|Cisco|C1|15|ESA_CONSOLIDATED_LOG_EVENT|Event|5|deviceExternalId=MX9 ESAMID=61 act=DELIVERED "
+       "duser=bob@example.com")
+ACCESS = ('1748944800.250 9 192.0.2.7 TCP_MISS/200 5 GET http://a.example/ "CORP\\ann@AD" DIRECT/a.example text/html '
+          'DEFAULT_CASE_11-Staff-Office-NONE-NONE-NONE-Routing <"IW_comp",6.9,-,"-"> -')
+
+
+def full(at: int, text: str) -> str:
+    return f"Tue Jun  3 10:00:0{at} 2025 Info: {text}"
+
+
+def iso(at: int) -> str:
+    return f"2025-06-03T10:00:0{at}.000Z"
+
+
+def plain(mid: int, serial: str = "") -> bytes:
+    header = [f"Version: 15.0.0-104 SN: {serial}"] if serial else []
+    return "".join(f"Tue Jun  3 10:{mid:02}:00 2025 Info: {text}\n"
+                   for text in (*header, f"Start MID {mid} ICID 7", f"Message finished MID {mid} done")).encode()
+
+
+def table(header: list[str], rows: Iterable[list], **dialect: object) -> str:
+    text = io.StringIO()
+    csv.writer(text, **dialect).writerows([header, *rows])
+    return text.getvalue()
+
+
+def lines(rows: Iterable[dict]) -> str:
+    return "".join(json.dumps(row) + "\n" for row in rows)
+
+
+EXPORTS: dict[str, Callable[[list], str]] = {
+    "Splunk, CSV": lambda rows: table(["_raw", "_time", "host", "source"],
+                                      ([full(at, text), iso(at), "esa1", "udp:514"] for at, text in rows)),
+    "Splunk, JSON": lambda rows: lines({"preview": False, "result": {"_raw": full(at, text), "host": "esa1"}}
+                                       for at, text in rows) + '{"lastrow":true}\n',
+    "Splunk, results": lambda rows: json.dumps({"fields": [{"name": "_raw"}], "results": [
+        {"_raw": f"Jun  3 10:00:0{at} esa1 mail: Info: {text}", "_time": SECOND + at, "host": "collector"}
+        for at, text in rows]}),
+    "Splunk, joined lines": lambda rows: table(["host", "_raw"], [["esa1", "\n".join(full(*row) for row in rows)]]),
+    "Graylog, CSV": lambda rows: table(["timestamp", "source", "message"],
+                                       ([iso(at), "esa1", f"esa1 mail_logs: Info: {text}"] for at, text in rows),
+                                       quoting=csv.QUOTE_ALL),
+    "Graylog, search": lambda rows: json.dumps({"query": "*", "messages": [
+        {"message": {"message": f"Info: {text}", "source": "mail_logs:", "gl2_remote_ip": "esa1", "timestamp": iso(at)}}
+        for at, text in rows]}, indent=2),
+    "Kibana, CSV": lambda rows: table(["@timestamp", "event.original", "host.name", "message"],
+                                      ([f"Jun 3, 2025 @ 10:00:0{at}.000", "-", "esa1", f"Info: {text}"]
+                                       for at, text in rows)),
+    "Elasticsearch": lambda rows: json.dumps({"took": 1, "hits": {"total": {"value": 12}, "hits": [
+        {"_source": {"message": "parsed", "email": {"attachments": [{"message": "x"}]}, "host": {"name": "esa1"},
+                     "event": {"original": f"<166>Jun  3 10:00:0{at} mail_logs: Info: {text}"}, "@timestamp": iso(at)}}
+        for at, text in rows]}}, ensure_ascii=False),
+    "Elasticsearch, fields": lambda rows: json.dumps([
+        {"fields": {"message": [full(at, text)], "host.name": ["esa1"]}} for at, text in rows], indent=1),
+    "Wazuh": lambda rows: lines({"timestamp": f"2025-06-03T12:00:0{at}.000+0200", "agent": {"name": "manager"},
+                                 "full_log": f"Info: {text}", "predecoder": {"hostname": "esa1"},
+                                 "location": "/var/log/mail"} for at, text in rows),
+    "Fluentd": lambda rows: "".join(f"{iso(at)}\tsyslog.mail\t" + lines([{"host": "esa1", "message": f"Info: {text}"}])
+                                    for at, text in rows),
+    "Fluent Bit": lambda rows: "".join(f"mail: [{SECOND + at}.000000000, "
+                                       f"{json.dumps({'host': 'esa1', 'log': 'Info: ' + text})}]\n"
+                                       for at, text in rows),
+    "journald": lambda rows: lines({"__REALTIME_TIMESTAMP": f"{SECOND + at}000000", "_HOSTNAME": "esa1",
+                                    "SYSLOG_IDENTIFIER": "Info",
+                                    "MESSAGE": text if text.isascii() else list(text.encode())} for at, text in rows),
+    "a spreadsheet": lambda rows: "\ufeffsep=;\r\nMail of June;;\r\n;;\r\n" + table(
+        ["Host", "Message", "Time"], [*(["esa1", full(at, text), "03.06.2025 10:00"] for at, text in rows), [""] * 3],
+        delimiter=";"),
+    "tabs": lambda rows: table(["_time", "_raw", "host"], ([iso(at), full(at, text), "esa1"] for at, text in rows),
+                               delimiter="\t"),
+}
+ORDERS = {"oldest first": TEXTS, "newest first": TEXTS[::-1],
+          "seconds in reverse": sorted(TEXTS, key=lambda row: -row[0]),
+          "shuffled": random.Random(1).sample(TEXTS, len(TEXTS))}
+
+
+def zstd(data: bytes) -> bytes:
+    """One frame with one raw block (RFC 8878)."""
+    return b"\x28\xb5\x2f\xfd\xa0" + len(data).to_bytes(4, "little") + (len(data) << 3 | 1).to_bytes(3, "little") + data
+
+
+def zipped(files: dict[str, bytes], method: int = zipfile.ZIP_DEFLATED) -> bytes:
+    data = io.BytesIO()
+    with zipfile.ZipFile(data, "w") as archive:
+        for name, content in files.items():
+            archive.writestr(zipfile.ZipInfo(name), content, method)
+    return data.getvalue()
+
+
+def tarred(files: dict[str, bytes | None]) -> bytes:
+    """None stands for a link."""
+    data = io.BytesIO()
+    with tarfile.open(fileobj=data, mode="w") as archive:
+        for name, content in files.items():
+            member = tarfile.TarInfo(name)
+            if content is None:
+                member.type, member.linkname = tarfile.SYMTYPE, "other"
+            member.size = len(content or b"")
+            archive.addfile(member, io.BytesIO(content or b""))
+    return data.getvalue()
+
+
+def write(path: pathlib.Path, data: bytes | str, age: int = 1) -> pathlib.Path:
+    """Old enough to be read at once."""
+    path.parent.mkdir(parents=True, exist_ok=True)
+    part = path.with_name(".part")
+    part.write_bytes(data.encode() if isinstance(data, str) else data)
+    os.utime(part, (age, age))
+    return part.rename(path)
+
+
+class Printed:
+    def __init__(self, world: World, source: bytes | str | pathlib.Path, *options: str, piped: bool = False) -> None:
+        path = source if isinstance(source, pathlib.Path) else write(pathlib.Path(world.directory, "given"), source)
+        done = subprocess.run([world.program("muster-feed"), "--print", "-q", "--timezone=UTC", *options,
+                               "-" if piped else path], input=path.read_bytes() if piped else b"",
+                              env=world.environment(), capture_output=True, check=False)
+        self.code, self.said = done.returncode, done.stderr.decode()
+        self.records = [json.loads(line) for line in done.stdout.splitlines()]
+
+    def fields(self, *names: str) -> list[tuple]:
+        return sorted(tuple(record[name] for name in names) for record in self.records)
+
+    def check_message(self, what: str) -> None:
+        check_equal(f"{what} ({self.said})", (self.code, self.fields(
+            "serial", "mid", "disposition", "start", "sender_ip", "sender", "recipients", "subject", "complete")),
+            (0, EXPECTED))
+
+    def check(self, what: str, code: int, messages: list[tuple], *causes: str) -> None:
+        check_equal(f"{what} ({self.said})", (self.code, self.fields("serial", "mid")), (code, messages))
+        check(all(cause in self.said for cause in causes), f"{what}: {self.said}")
+
+
+def test_exports(world: World) -> None:
+    for name, export in EXPORTS.items():
+        for order, rows in ORDERS.items():
+            Printed(world, export(rows)).check_message(f"{name}, {order}")
+    data = EXPORTS["Splunk, CSV"](TEXTS[::-1]).encode()
+    pages = {f"page{page}.json": EXPORTS["Wazuh"](TEXTS[::-1][page * 5:page * 5 + 5]).encode() for page in range(3)}
+    for name, packed in {"plain": data, "gzip": gzip.compress(data), "UTF-16": data.decode().encode("utf-16"),
+                         "pages in a zip file": zipped(pages)}.items():
+        for piped in False, True:
+            Printed(world, packed, piped=piped).check_message(f"{name}, piped: {piped}")
+
+
+def test_mixed_export(world: World) -> None:
+    """The header that names the appliance comes after its first message."""
+    rows = [("wsa1", ACCESS), ("esa9", CEF), *(("esa1", full(*row)) for row in TEXTS),
+            ("esa1", full(5, "Version: 15.0.0-104 SN: MX1"))]
+    export = lines({"_raw": line, "host": host, "_time": iso(2)} for host, line in rows)
+    Printed(world, export).check("mail", 0, [("MX1", 51), ("MX1", 52)], "(CEF): 1", "web proxy: 1")
+    check_equal("CEF", Printed(world, export, "--format=cef").fields("serial", "mid", "start", "recipients"),
+                [("MX9", 61, "2025-06-03T10:00:02.000Z", ["bob@example.com"])])
+    check_equal("a request", Printed(world, export, "--format=access").fields("serial", "start", "user", "category"),
+                [("wsa1", "2025-06-03T10:00:00.250Z", "CORP\\ann@AD", "IW_comp")])
+    w3c = table(["host", "_raw"], [["wsa1", "2025-06-03 10:00:00 192.0.2.7 http://a.example/"],
+                                   ["wsa1", "#Fields: date time c-ip cs-url"]])
+    check_equal("W3C", Printed(world, w3c).fields("serial", "start", "client"),
+                [("wsa1", "2025-06-03T10:00:00.000Z", "192.0.2.7")])
+
+
+def test_refused(world: World) -> None:
+    whole = [full(*row) for row in TEXTS]
+    wrapped = "wrapped in quotes, XML or unknown columns"
+    for name, text, cause in [
+            ("XML", "<results>\n" + "".join(f"<v k='_raw'>{line}</v>\n" for line in whole), wrapped),
+            ("a list of texts", json.dumps(whole, indent=1), wrapped),
+            ("logfmt", "".join(f"level=info msg={json.dumps(line)} host=esa1\n" for line in whole), wrapped),
+            ("unknown columns", table(["line", "box"], ([line, "esa1"] for line in whole)), wrapped),
+            ("no header", table([whole[0], "esa1"], ([line, "esa1"] for line in whole[1:]), delimiter="\t"), wrapped),
+            ("CEF in unknown columns", table(["line", "box"], [[CEF, "esa1"]] * 3), wrapped),
+            ("JSON by syslog", "".join(f"Jun  3 10:00:00 a b: {lines([{'x': line}])}" for line in (CEF, ACCESS)),
+             wrapped),
+            ("an unknown field", lines({"payload": line} for line in whole), "no log line in a field such as _raw"),
+            ("twice", lines({"_raw": json.dumps({"log": line})} for line in whole), "wrapped once more"),
+            ("no time", table(["time", "message"], (["6/3/2025 10:00", f"Info: {text}"] for _, text in TEXTS)),
+             "lines without a time"),
+            ("no hosts", lines({"_raw": line} for line in (plain(1, "A") + plain(1, "B")).decode().splitlines()),
+             "several appliances")]:
+        Printed(world, text).check(name, 7, [], cause)
+    good = [("esa1", 51), ("esa1", 52)]
+    Printed(world, '{"_raw": "cut\n' + EXPORTS["Splunk, JSON"](TEXTS)).check("a cut row", 7, good, "not valid JSON: 1")
+    Printed(world, EXPORTS["Splunk, CSV"](TEXTS) + f"{full(2, 'Start MID 53 ICID 7')},a,b,c,d\n").check(
+        "a column too many", 7, good, "do not fit its header: 1")
+
+
+def test_archives(world: World) -> None:
+    log = plain(1, "A")
+    for name, data in {"bzip2": bz2.compress(log), "xz": lzma.compress(log), "zstd": zstd(log),
+                       "two streams": gzip.compress(log[:70]) + gzip.compress(log[70:]),
+                       "zip": zipped({"bücher/mail": log, "empty": b""}), "tar": tarred({"./mail": log}),
+                       "nested": lzma.compress(tarred({"a.zip": zipped({"mail.zst": zstd(log)})}))}.items():
+        Printed(world, data).check(name, 0, [("A", 1)])
+    start, end = plain(2, "A").rsplit(b"Tue", 1)
+    rolled = Printed(world, zipped({"mail.@20250603T100001.s": b"Tue" + end, "mail.@20250603T100000.s": start[:-1]}))
+    check_equal("a message in two files", rolled.fields("mid", "complete"), [(2, True)])
+
+    mixed = gzip.compress(tarred({"a/mail": log, "a/link": None, "a/._mail": b"\0", "b/mail": plain(2),
+                                  "c/cef": CEF.encode(), "README": b"Call the vendor.\n"}))
+    Printed(world, mixed).check("mixed", 7, [("A", 1)], "a/link: it is a link", "hidden files, which are not read: 1",
+                                "b/mail: it has no serial number", "c/cef: it is a consolidated", "README: it is text")
+    Printed(world, mixed, "--subfolder=b/", "--serial=B").check("one folder", 0, [("B", 2)])
+    Printed(world, mixed, "--subfolder=d").check("no such folder", 7, [], "no log in that subfolder")
+
+
+def test_bad_archives(world: World) -> None:
+    first = {"a": plain(1, "A")}
+    stored = zipped({**first, "b": plain(2, "A")}, zipfile.ZIP_STORED)
+    Printed(world, stored.replace(b"Start MID 2", b"Start MID 3")).check("checksum", 7, [("A", 1)], "/b: it is a zip")
+    locked = bytearray(zipped(first))
+    locked[6] |= 1
+    locked[locked.index(b"PK\1\2") + 8] |= 1
+    Printed(world, bytes(locked)).check("a password", 7, [], "/a: it is encrypted")
+    noise = random.Random(1).randbytes(200000)
+    whole = gzip.compress(tarred({**first, "noise": noise, "c": plain(2, "A")}))
+    Printed(world, whole[:150000]).check("truncated", 7, [("A", 1)], "truncated")
+    Printed(world, whole[:-8] + bytes(8)).check("the checksum behind a tar file", 7, [("A", 1)], "gzip, and damaged")
+    Printed(world, lzma.compress(plain(1, "A"))[:-30]).check("a truncated xz file", 7, [], "truncated")
+    deep = plain(2, "A")
+    for _ in range(6):
+        deep = zipped({"z": deep})
+    Printed(world, zipped({**first, "z": deep})).check("nesting", 7, [("A", 1)], "packed more than 6 times")
+    bomb = zipped({"mail": plain(2, "A") + b"\n" * (12 << 20)})
+    Printed(world, zipped({**first, "b.zip": bomb, "c.zip": bomb.replace(b"mail", b"more")})).check(
+        "expansion", 7, [("A", 1), ("A", 2)], "c.zip/more: it unpacks to more than 250 times")
+
+
+def test_folder(world: World) -> None:
+    folder = pathlib.Path(world.directory, "folder")
+    for age, (name, data) in enumerate({"1.xz": lzma.compress(plain(1, "A")), "2.bz2": bz2.compress(plain(2)),
+                                        "3.zip": zipped({"mail": plain(3, "B")}), "4": plain(4),
+                                        "5.csv": EXPORTS["Splunk, CSV"](TEXTS), "6": plain(6, "A"),
+                                        "old/7": plain(7, "A"), ".8": plain(8, "A")}.items(), 1):
+        write(folder / name, data, age)
+    Printed(world, folder).check("a folder", 7, [("A", 1), ("A", 2), ("A", 6), ("B", 3), ("esa1", 51), ("esa1", 52)],
+                                 "/4: it has no serial number", "/old: it is a subfolder", "/.8: it is hidden")
+
+
+def run(world: World, program: str, *arguments: object) -> subprocess.CompletedProcess:
+    return subprocess.run([world.program(program), *map(str, arguments)], env=world.environment(),
+                          capture_output=True, text=True, check=False)
+
+
+def stored(cluster: Cluster, serial: str) -> list[int]:
+    rows = cluster.call("records.search", {"limit": 100}).get("records", [])
+    return sorted(row["record"]["mid"] for row in rows if row["record"]["serial"] == serial)
+
+
+def test_import(world: World, cluster: Cluster) -> None:
+    folder = pathlib.Path(world.directory, "import")
+    two_hosts = lines({"_raw": line, "host": host} for host in "cd" for line in plain(5).decode().splitlines())
+    for age, (name, data) in enumerate({"esa1/mail": plain(1, "A"), "esa3/mail.1.bz2": bz2.compress(plain(2, "B")),
+                                        "esa3/logs.zip": zipped({"mail": plain(3, "B"), "old/mail": plain(4, "B")}),
+                                        "siem/all.json": two_hosts, "notes/todo": b"Call the vendor.\n",
+                                        ".old/mail": plain(9, "A")}.items(), 1):
+        write(folder / name, data, age)
+    done = run(world, "muster", "--socket", cluster.nodes[0].socket, "records", "import", "--serial=c=C,d=D", folder)
+    check(done.returncode == 7 and "notes/todo: it is not a log" in done.stderr and ".old is not read" in done.stderr,
+          f"{done}")
+    check_equal("what is stored", [stored(cluster, serial) for serial in "ABCD"], [[1], [2, 3, 4], [5], [5]])
+
+
+def test_service(world: World, cluster: Cluster) -> None:
+    def rows(mid: int) -> str:
+        return lines({"message": line} for line in plain(mid, "F").decode().splitlines())
+    feed = ["--socket", cluster.nodes[0].socket, "-q", "--state"]
+    growing = write(pathlib.Path(world.directory, "growing.json"), rows(1))
+    folder = pathlib.Path(world.directory, "pushed")
+    write(folder / "export", rows(11))
+    followers = [world.spawn([world.program("muster-feed"), *feed, f"{path}.state", "--follow", str(path)],
+                             f"{path}.log") for path in (growing, folder)]
+    wait_for("the first rows", lambda: stored(cluster, "F") == [1, 11])
+    for path, mid in (growing, 2), (folder / "export", 12):
+        with path.open("a") as file:
+            file.write(rows(mid))
+    os.utime(folder / "export", (2, 2))
+    wait_for("rows that were added", lambda: stored(cluster, "F") == [1, 2, 11, 12])
+    for follower in followers:
+        follower.terminate()
+        check_equal("the exit code", follower.wait(), 0)
+
+    write(folder / "mixed.zip", zipped({"mail": plain(13, "F"), "cef": CEF.encode()}), 3)
+    write(folder / "whole.zip", zipped({"mail": plain(14, "F")}), 4)
+    write(folder / "last", plain(15, "F"), 5)
+    done = run(world, "muster-feed", *feed, f"{folder}.state", "--remove", folder)
+    check_equal(f"what is left ({done.stderr})", sorted(os.listdir(folder)), ["last", "mixed.zip"])
+    check_equal("what is stored", stored(cluster, "F"), [1, 2, 11, 12, 13, 14, 15])
+
+
+def test_senders(world: World, cluster: Cluster) -> None:
+    """The cluster does not merge the records of a connection's senders, even if they share a second."""
+    log = "".join(full(*row) + "\n" for row in (TEXTS[0], *(
+        (at, f"ICID 7 Address: <{name}@x.invalid> sender rejected, no such domain")
+        for at, name in ((0, "a"), (0, "b"), (1, "c")))))
+    run(world, "muster-feed", "--socket", cluster.nodes[0].socket, "--serial=R",
+        write(pathlib.Path(world.directory, "refused"), log))
+    rows = [row["record"] for row in cluster.call("records.search", {"limit": 100}).get("records", [])]
+    check_equal("the senders", sorted(row["sender"] for row in rows if row["serial"] == "R"),
+                ["a@x.invalid", "b@x.invalid", "c@x.invalid"])
+
+
+def main() -> None:
+    with World("wrapped") as world:
+        for test in test_exports, test_mixed_export, test_refused, test_archives, test_bad_archives, test_folder:
+            test(world)
+        cluster = Cluster(world, 1)
+        cluster.form()
+        for test in test_import, test_service, test_senders:
+            test(world, cluster)
+
+
+if __name__ == "__main__":
+    main()

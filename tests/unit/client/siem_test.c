@@ -1,0 +1,200 @@
+/*
+ * Exports: decoding them in chunks of any size, completing their lines, and sorting those in runs of any size.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdlib.h>
+
+#include "scratch.h"
+#include "siem_csv.h"
+#include "siem_json.h"
+#include "siem_sort.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+static struct status print_row(void *context, const struct siem_row *row)
+{
+    CHECK(
+        buffer_append(context, row->line.data, row->line.size) && buffer_append(context, "|", 1) &&
+        buffer_append(context, row->time.data, row->time.size) && buffer_append(context, "|", 1) &&
+        buffer_append(context, row->host.data, row->host.size) && buffer_append(context, ";", 1));
+    return OK;
+}
+
+/* Returns the number of damaged rows. */
+static uint64_t decode(struct slice text, size_t chunk_size, struct buffer *out)
+{
+    struct siem_rows rows = {.on_row = print_row, .context = out};
+    struct siem_json json = {.rows = &rows};
+    struct siem_csv csv = {.rows = &rows};
+    for (size_t at = 0; at < text.size; at += chunk_size) {
+        const struct slice chunk = {(const char *)text.data + at,
+                                    text.size - at < chunk_size ? text.size - at : chunk_size};
+        if (siem_json_begins(text)) {
+            siem_json_read(&json, chunk);
+        } else {
+            siem_csv_read(&csv, chunk);
+        }
+    }
+    siem_json_finish(&json);
+    siem_csv_finish(&csv);
+    siem_rows_release(&rows);
+    CHECK_OK(rows.status);
+    return rows.damaged;
+}
+
+static void test_decoding(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *text;
+        const char *rows;
+        uint64_t damaged;
+    } cases[] = {
+        {"{\"log\":\"\\u003ca\\u003e \\\"\\\\\\/ \\ud83d\\ude00 \\ud83d. \xE9\"}",
+         "<a> \"\\/ \xF0\x9F\x98\x80 \xEF\xBF\xBD. \xE9||;", 0},
+        {"{\"message\":\"b\",\"_raw\":\"a\",\"log\":\"c\",\"_time\":1.5e9,\"host\":null}",
+         "a|1.5e9|;", 0},
+        {"{\"_raw\":\"a\",\"source\":\"udp:514\"}{\"message\":\"b\",\"source\":\"esa1\"}",
+         "a||;b||esa1;", 0},
+        {"{\"data\":{\"message\":\"no\"},\"x\":[{\"_raw\":\"no\"},[],{}],\"msg\":\"a\"}", "a||;",
+         0},
+        {"{\"host\":\"envelope\",\"results\":[{\"_raw\":\"a\"},{\"_raw\":\"b\"}],\"message\":"
+         "\"ok\"}",
+         "a||;b||;", 0},
+        {"\xEF\xBB\xBF[ {\"MESSAGE\":[97, 98]} ]\r\n", "ab||;", 0},
+        {"{\"log\":\"a\"]\n{\"log\":\"\\q\"}\nnoise "
+         "{\"log\":\"no\"}\n{\"log\":\"b\"}\n{\"log\":\"c\"",
+         "b||;", 4},
+        {"[{\"log\":\"a\"},{\"log\":\"b", "a||;", 1},
+        {"host,_raw\r\nh,\"a,\"\"b\"\"\r\nc\"\r\n\r\nhost,_raw\r\nh,d \"e\"",
+         "a,\"b\"\r\nc||h;d \"e\"||h;", 0},
+        {"message\na, b\n", "a, b||;", 0},
+        {"_raw|host\na|h||\nb\nc|h|x\n\"d\\\"e\"|h\n\"f", "a||h;", 4},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        check_row(cases[i].text);
+        for (size_t chunk_size = 1; chunk_size <= strlen(cases[i].text); chunk_size++) {
+            struct buffer rows = {0};
+            CHECK_U64(decode(slice_of(cases[i].text), chunk_size, &rows), cases[i].damaged);
+            CHECK_SLICE(buffer_slice(&rows), slice_of(cases[i].rows));
+            buffer_release(&rows);
+        }
+    }
+}
+
+static void test_limits(void **state)
+{
+    (void)state;
+    struct buffer text = {0};
+    struct buffer rows = {0};
+    CHECK(buffer_print(&text, "{\"log\":\"%*s\"}\n{\"a\":", (int)SIEM_VALUE_SIZE_MAX + 1, "x"));
+    for (size_t i = 0; i < SIEM_JSON_DEPTH_MAX; i++) {
+        CHECK(buffer_append(&text, "[", 1));
+    }
+    CHECK(buffer_print(&text, "\n{\"%*s\":\"%*s\",\"log\":\"a\"}", SIEM_JSON_PATH_SIZE_MAX + 1,
+                       "log", (int)SIEM_VALUE_SIZE_MAX + 1, "x"));
+    CHECK_U64(decode(buffer_slice(&text), 4096, &rows), 2);
+    CHECK_SLICE(buffer_slice(&rows), slice_of("a||;"));
+    buffer_release(&text);
+    buffer_release(&rows);
+}
+
+static struct status print_line(void *context, const struct siem_line *line)
+{
+    CHECK(buffer_append(context, line->text.data, line->text.size));
+    return OK;
+}
+
+static void test_completing(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *line;
+        const char *time;
+        const char *completed;
+    } cases[] = {
+        {"Info: ICID 7 close", "1748944800",
+         "2025-06-03T10:00:00.000+00:00 h -: Info: ICID 7 close"},
+        {"Info: ICID 7 close", "1748944800250",
+         "2025-06-03T10:00:00.250+00:00 h -: Info: ICID 7 close"},
+        {"ICID 7 close", "1748944800250000000",
+         "2025-06-03T10:00:00.250+00:00 h -: Info: ICID 7 close"},
+        {"Info: ICID 7 close", "2025-06-03 06:30:00 -0330",
+         "2025-06-03T06:30:00.000-03:30 h -: Info: ICID 7 close"},
+        {"Info: ICID 7 close", "Jun 3, 2025 @ 10:00:00.250",
+         "2025-06-03T10:00:00.250 h -: Info: ICID 7 close"},
+        {"Info: ICID 7 close", "2025-06-03 10:00:00 PM", "h -: Info: ICID 7 close"},
+        {"Mon Jun  2 09:00:00 2025 Info: ICID 7 close", "1748944800",
+         "2025-06-02T09:00:00.000 h -: Info: ICID 7 close"},
+        {"<22>Dec 31 23:59:59 esa1 log: Info: ICID 7 close", "2021-01-01T04:59:59Z",
+         "2020-12-31T23:59:59.000 esa1 -: Info: ICID 7 close"},
+        {"Dec 31 23:59:59 log: Info: ICID 7 close", "", "Dec 31 23:59:59 h -: Info: ICID 7 close"},
+        {"0|Cisco|C1", "1748944800", "2025-06-03T10:00:00.000+00:00 h -: 0|Cisco|C1"},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        const struct siem_row row = {slice_of(cases[i].line), slice_of(cases[i].time),
+                                     slice_of("h")};
+        struct buffer room = {0};
+        struct buffer line = {0};
+        check_row(cases[i].completed);
+        CHECK_OK(siem_line_split(&row, &room, &line, print_line));
+        CHECK_SLICE(buffer_slice(&line), slice_of(cases[i].completed));
+        buffer_release(&room);
+        buffer_release(&line);
+    }
+}
+
+/* Line `number` of a log with three lines a second. The column is the time of an import, in another order. */
+static void add_numbered(struct siem_sort *sort, unsigned number)
+{
+    static const enum mail_event_kind kinds[] = {MAIL_START, MAIL_SUBJECT, MAIL_FINISHED};
+    char text[24];
+    (void)decimal_write(number, text);
+    const struct siem_line line = {
+        .text = slice_of(text),
+        .what.event = {.kind = kinds[number % 3], .mid = 1 + number / 3, .has_mid = true},
+        .own_us = (UINT64_C(1748944800) + number / 3) * 1000000,
+        .column_us = (UINT64_C(1750000000) + number / 3 * 7919 % 1000) * 1000000,
+    };
+    CHECK_OK(siem_sort_add(sort, &line));
+}
+
+static void test_sorting(void **state)
+{
+    (void)state;
+    enum { LINES = 3000 };
+    static const size_t run_sizes[] = {5000, 20000, SIEM_SORT_RUN_SIZE};
+    /* Forward, backward, and shuffled: each is prime to LINES. */
+    static const unsigned steps[] = {1, LINES - 1, 1001};
+    struct buffer expected = {0};
+    for (unsigned number = 0; number < LINES; number++) {
+        CHECK(buffer_print(&expected, "%u\n", number));
+    }
+    for (size_t i = 0; i < COUNT(run_sizes) * COUNT(steps); i++) {
+        struct siem_sort *sort = siem_sort_create(run_sizes[i % COUNT(run_sizes)]);
+        struct log_scratch out = {0};
+        const unsigned step = steps[i / COUNT(run_sizes)];
+        char *text = malloc(expected.size);
+        for (unsigned row = 0; row < LINES; row++) {
+            add_numbered(sort, (row * step + (step == 1 ? 0 : step)) % LINES);
+        }
+        CHECK_OK(siem_sort_write(sort, &out));
+        CHECK_OK(log_scratch_flush(&out));
+        CHECK_U64(out.size, expected.size);
+        CHECK_OK(log_scratch_read(&out, 0, text, expected.size));
+        CHECK_SLICE(((struct slice){text, expected.size}), buffer_slice(&expected));
+        free(text);
+        log_scratch_release(&out);
+        siem_sort_destroy(sort);
+    }
+    buffer_release(&expected);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_decoding), cmocka_unit_test(test_limits),
+        cmocka_unit_test(test_completing), cmocka_unit_test(test_sorting)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
