@@ -190,17 +190,25 @@ uint64_t mail_connections_position(const struct mail_connections *all, uint64_t 
     return lowest;
 }
 
+static bool is_from(const struct mail_connection *connection, struct slice address)
+{
+    struct slice facts = buffer_slice(&connection->facts.bytes);
+    struct mail_fact fact;
+    while (mail_facts_next(&facts, &fact)) {
+        if (fact.kind == MAIL_ICID_NEW) {
+            return slice_equal(fact.text, address);
+        }
+    }
+    return false;
+}
+
 uint64_t mail_connections_last_from(const struct mail_connections *all, struct slice address)
 {
     const size_t recent_max = 1000; /* The connection has just sent the command that ends it. */
     const struct mail_connection *connection = all->last;
     for (size_t i = 0; i < recent_max && connection != NULL; i++, connection = connection->before) {
-        struct slice facts = buffer_slice(&connection->facts.bytes);
-        struct mail_fact fact;
-        while (mail_facts_next(&facts, &fact)) {
-            if (fact.kind == MAIL_ICID_NEW && slice_equal(fact.text, address)) {
-                return connection->id;
-            }
+        if (is_from(connection, address)) {
+            return connection->id;
         }
     }
     return 0;

@@ -263,6 +263,10 @@ static struct status learn(struct mail_logs *logs, struct message *message,
                            const struct mail_event *event)
 {
     struct status status = mail_memory_learn(&logs->memory, message, event);
+    if (event->sender.size > 0 && message->started_ms == 0 && !failed(status)) {
+        const struct mail_event from = {.kind = MAIL_FROM, .text = event->sender};
+        status = mail_memory_learn(&logs->memory, message, &from);
+    }
     if (failed(status) || !logs->has_implausible_date || message->is_marked) {
         return status;
     }
@@ -294,10 +298,6 @@ static struct status on_message_event(struct mail_logs *logs, struct mail_event 
     if (is_related && !failed(status)) { /* First, because it sets the event's flag. */
         status = relate(logs, event, message);
     }
-    if (event->sender.size > 0 && message->started_ms == 0 && !failed(status)) {
-        const struct mail_event from = {.kind = MAIL_FROM, .text = event->sender};
-        status = mail_memory_learn(&logs->memory, message, &from);
-    }
     status = failed(status) ? status : learn(logs, message, event);
     if (failed(status)) {
         return status;
@@ -321,7 +321,8 @@ static bool is_refusal(const struct mail_event *event)
 static struct status change_sender(struct mail_memory *memory, uint64_t id, uint64_t sender_hash)
 {
     struct message *message = mail_memory_find(memory, id);
-    if (message == NULL || message->sender_hash == 0 || message->sender_hash == sender_hash) {
+    if (sender_hash == 0 || message == NULL || message->sender_hash == 0 ||
+        message->sender_hash == sender_hash) {
         return OK;
     }
     const bool is_same_second = message->last_ms / 1000 >= memory->now_ms / 1000;
@@ -346,7 +347,7 @@ static struct status on_refusal(struct mail_logs *logs, const struct mail_event 
 {
     const uint64_t id = event->icid | MAIL_CONNECTION_KEY;
     const uint64_t sender_hash = event->kind == MAIL_ICID_SENDER ? scan_hash(event->text) : 0;
-    struct status status = sender_hash != 0 ? change_sender(&logs->memory, id, sender_hash) : OK;
+    struct status status = change_sender(&logs->memory, id, sender_hash);
     struct message *message = mail_memory_find(&logs->memory, id);
     uint64_t revision_min = 0;
     if (message != NULL && event->kind == MAIL_ICID_GROUP) { /* ICID 0 stands for many. */

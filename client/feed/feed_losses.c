@@ -87,18 +87,8 @@ struct status feed_losses_note(struct feed_losses *losses, const struct mail_log
     return status;
 }
 
-struct status feed_losses_check(const struct feed_losses *losses,
-                                const struct mail_logs_counts *counts,
-                                const struct log_follow_counts *files, bool is_doubtful)
+static struct status check_lines(const struct mail_logs_counts *counts)
 {
-    const char *name = feed_options_input_name(losses->options);
-    uint64_t unknown = counts->lines_bad + counts->lines_unknown;
-    if (files != NULL && files->cuts > 0) {
-        return fail(STATUS_INVALID,
-                    "%.100s: compressed data is truncated, damaged, or more than %u times as large "
-                    "when unpacked; the rest was not read",
-                    name, LOG_LAYERS_RATIO_MAX);
-    }
     if (counts->lines_no_serial > 0) {
         return fail(STATUS_INVALID,
                     "lines skipped for lack of a serial number: %llu; read the log with --serial",
@@ -116,6 +106,13 @@ struct status feed_losses_check(const struct feed_losses *losses,
                     "of its fields with --fields",
                     (unsigned long long)counts->lines_no_fields);
     }
+    return OK;
+}
+
+static struct status check_files(const struct feed_losses *losses,
+                                 const struct mail_logs_counts *counts)
+{
+    const char *name = feed_options_input_name(losses->options);
     if (losses->ambiguous > 0) {
         return fail(STATUS_INVALID, "%.100s: files skipped for lack of a serial number: %llu", name,
                     (unsigned long long)losses->ambiguous);
@@ -131,6 +128,28 @@ struct status feed_losses_check(const struct feed_losses *losses,
     if (losses->unreadable_parts > 0) {
         return fail(STATUS_INVALID, "%.100s: %s could be read", name,
                     counts->lines == 0 ? "nothing" : "not all of it");
+    }
+    return OK;
+}
+
+struct status feed_losses_check(const struct feed_losses *losses,
+                                const struct mail_logs_counts *counts,
+                                const struct log_follow_counts *files, bool is_doubtful)
+{
+    const char *name = feed_options_input_name(losses->options);
+    uint64_t unknown = counts->lines_bad + counts->lines_unknown;
+    if (files != NULL && files->cuts > 0) {
+        return fail(STATUS_INVALID,
+                    "%.100s: compressed data is truncated, damaged, or more than %u times as large "
+                    "when unpacked; the rest was not read",
+                    name, LOG_LAYERS_RATIO_MAX);
+    }
+    struct status status = check_lines(counts);
+    if (!failed(status)) {
+        status = check_files(losses, counts);
+    }
+    if (failed(status)) {
+        return status;
     }
     if (files != NULL && files->others > 0 && counts->lines == 0) {
         return fail(STATUS_INVALID, "%.100s: all files are of other formats; see --format", name);

@@ -11,6 +11,8 @@
  *
  * While the cluster stores one batch of a file's records, the next is read. Only one is in flight, so their order is kept.
  *
+ * Archives and exports reach the input as plain lines, too (tail/log_stage.h).
+ *
  * With --listen, the log is a folder that a thread writes received syslog into (syslog_server.h).
  *
  * A message of which this receiver has missed the beginning is delayed a little, so that a second
@@ -445,12 +447,14 @@ static void wait_for_more(struct feed *feed)
     }
 }
 
-/* A service runs too long to leave these to its end. A folder reports its files by itself. */
+/* A service runs too long to leave these to its end. A folder reports its files by itself, but not
+ * that it needs --fields. */
 static void warn_of_file(struct feed *feed)
 {
     const struct mail_logs_counts *counts = input_counts(feed->input);
     /* Lines without a serial number are reported as they come (feed_unnamed.h). */
-    if (feed->has_warned || log_follow_is_folder(feed->follow) || counts->lines_no_serial > 0) {
+    if (feed->has_warned || counts->lines_no_serial > 0 ||
+        (log_follow_is_folder(feed->follow) && counts->lines_no_fields == 0)) {
         return;
     }
     struct status status = feed_losses_check(&feed->losses, counts, log_follow_counts(feed->follow),

@@ -95,6 +95,7 @@ static void end_cell(struct siem_csv *csv, bool is_last)
     if (is_last) {
         value = without_return(value);
     }
+    value = scan_trim(value);
     csv->has_text = csv->has_text || value.size > 0;
     if (csv->index >= csv->column_count) {
         csv->is_damaged = csv->is_damaged || value.size > 0;
@@ -164,6 +165,9 @@ static size_t step(struct siem_csv *csv, struct slice text)
         }
         break;
     case SIEM_CSV_CELL:
+        if (bytes[0] == ' ') {
+            break;
+        }
         csv->state = bytes[0] == '"' ? SIEM_CSV_QUOTED : SIEM_CSV_PLAIN;
         return bytes[0] == '"';
     case SIEM_CSV_PLAIN:

@@ -400,17 +400,16 @@ static void drain(struct layer *layer)
 /* Whether a layer has a problem that the caller has not heard of, and that no member accounts for. */
 static bool find_damage(struct log_layers *layers, struct log_member *out)
 {
-    for (size_t i = 0; i <= layers->depth; i++) {
-        const struct layer *layer = &layers->stack[i];
-        if (failed(layer->problem)) {
-            if (!layer->is_reported) {
-                layers->path[layer->path_size] = '\0';
-                out->type = LOG_MEMBER_DAMAGE;
-            }
-            return !layer->is_reported;
-        }
+    const struct layer *layer = layers->stack;
+    while (layer != top(layers) && !failed(layer->problem)) {
+        layer++;
     }
-    return false;
+    if (!failed(layer->problem) || layer->is_reported) {
+        return false;
+    }
+    layers->path[layer->path_size] = '\0';
+    out->type = LOG_MEMBER_DAMAGE;
+    return true;
 }
 
 /* Whether an entry of the archive on top is a member, and not a folder or another archive. */

@@ -31,8 +31,8 @@ struct key {
     uint8_t phase;
     uint8_t
         event; /* enum mail_event_kind, which lists a message's lines much as they are logged. */
-    uint16_t rid;
-    uint32_t size; /* Of the text, with its line end. */
+    uint16_t detail; /* Among lines of one event. */
+    uint32_t size;   /* Of the text, with its line end. */
 };
 
 struct header {
@@ -104,7 +104,7 @@ static int compare_contents(const struct key *left, const struct key *right)
         return compare_numbers(left->mid, right->mid);
     }
     return left->event != right->event ? compare_numbers(left->event, right->event)
-                                       : compare_numbers(left->rid, right->rid);
+                                       : compare_numbers(left->detail, right->detail);
 }
 
 static int compare(const struct siem_sort *sort, const struct key *left, const struct key *right)
@@ -171,24 +171,29 @@ static bool is_first_or_last(const struct key *key)
     return key->event == MAIL_START || key->event == MAIL_FINISHED;
 }
 
+/* Count the pairs of a line and an earlier one of its message and time, by their order. */
+static void vote(const struct siem_sort *sort, size_t index, uint64_t *forward, uint64_t *backward)
+{
+    const struct key later = key_at(sort, index);
+    for (size_t back = 1; later.mid != 0 && back <= index && back <= VOTE_WINDOW; back++) {
+        const struct key earlier = key_at(sort, index - back);
+        if (compare_times(sort, &earlier, &later) != 0) {
+            return;
+        }
+        if (earlier.mid == later.mid && (is_first_or_last(&earlier) || is_first_or_last(&later))) {
+            *forward += earlier.event < later.event;
+            *backward += earlier.event > later.event;
+        }
+    }
+}
+
 /* The lines are sorted by time, and then by row. */
 static enum tie_order find_tie_order(const struct siem_sort *sort)
 {
     uint64_t forward = 0;
     uint64_t backward = 0;
     for (size_t i = 1; i < line_count(sort); i++) {
-        const struct key later = key_at(sort, i);
-        for (size_t back = 1; later.mid != 0 && back <= i && back <= VOTE_WINDOW; back++) {
-            const struct key earlier = key_at(sort, i - back);
-            if (compare_times(sort, &earlier, &later) != 0) {
-                break;
-            }
-            if (earlier.mid == later.mid &&
-                (is_first_or_last(&earlier) || is_first_or_last(&later))) {
-                forward += earlier.event < later.event;
-                backward += earlier.event > later.event;
-            }
-        }
+        vote(sort, i, &forward, &backward);
     }
     return forward + backward > 0 ? majority(forward, backward)
                                   : majority(sort->forward_count, sort->backward_count);
@@ -281,6 +286,15 @@ static enum phase phase_of(const struct siem_line *line)
     return event->kind >= MAIL_START ? PHASE_FAILURE : PHASE_CONNECTION;
 }
 
+/* Recipients come by their numbers. A message leaves each quarantine, and then all. */
+static uint16_t detail_of(const struct mail_event *event)
+{
+    if (event->kind == MAIL_RELEASED || event->kind == MAIL_DELETED) {
+        return !event->flag;
+    }
+    return event->kind == MAIL_TO ? (uint16_t)event->number : 0;
+}
+
 /* One time stands in for the other. A line without any stays beside the row before it. */
 static struct key key_of(const struct siem_sort *sort, const struct siem_line *line)
 {
@@ -293,7 +307,7 @@ static struct key key_of(const struct siem_sort *sort, const struct siem_line *l
         .mid = event->has_mid ? event->mid : 0,
         .phase = (uint8_t)phase_of(line),
         .event = (uint8_t)(is_note ? MAIL_VERDICT : event->kind),
-        .rid = (uint16_t)(event->kind == MAIL_TO ? event->number : 0),
+        .detail = detail_of(event),
     };
     if (key.own_us == 0) {
         key.own_us = sort->last.own_us;

@@ -69,6 +69,7 @@ static void test_decoding(void **state)
         {"[{\"log\":\"a\"},{\"log\":\"b", "a||;", 1},
         {"host,_raw\r\nh,\"a,\"\"b\"\"\r\nc\"\r\n\r\nhost,_raw\r\nh,d \"e\"",
          "a,\"b\"\r\nc||h;d \"e\"||h;", 0},
+        {"host, message\n  \n h , \"a, b\" \n", "a, b||h;", 0},
         {"message\na, b\n", "a, b||;", 0},
         {"_raw|host\na|h||\nb\nc|h|x\n\"d\\\"e\"|h\n\"f", "a||h;", 4},
     };
