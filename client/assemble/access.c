@@ -168,7 +168,8 @@ static struct status on_request(struct line_log *log, struct access *access,
 {
     enum message_disposition disposition = disposition_of(line);
     uint64_t at_ms = 0;
-    if (!line_log_time(log, &(struct mail_time){MAIL_TIME_UTC, line->at_ms}, &at_ms)) {
+    if (!line_log_time(log, &(struct mail_time){.kind = MAIL_TIME_UTC, .ms = line->at_ms},
+                       &at_ms)) {
         return line_log_other(log, log->line);
     }
     if ((log->options.skip_refused && disposition == MESSAGE_REJECTED) ||
@@ -308,6 +309,10 @@ static struct status read_line(struct line_log *log, void *state, struct slice w
     const struct mail_appliance *known = mail_appliances_known(&log->appliances, host);
     if (!(known != NULL && fits(known->context.columns, text, &line)) &&
         !fits(log->options.columns, text, &line) && !access_line_parse(text, &line)) {
+        return line_log_other(log, whole);
+    }
+    if (line.has_unnamed_fields) {
+        log->counts.lines_no_fields++;
         return line_log_other(log, whole);
     }
     /* A header of another form may name the host, too. */

@@ -67,6 +67,7 @@ struct mail_logs_options {
     uint64_t year;          /* Of times that show none, until the log says more. */
     uint64_t now_ms;        /* If not 0, such times are put as near to it as can be. */
     bool has_zone;          /* time_zone_set() counts, not the log's own offset. */
+    bool forces_zone;       /* It counts even for a time that shows a zone. */
     bool once;              /* Keep a message until nothing more is to be expected. */
     bool names_unknown;     /* Appliances without a serial go by their host's name. */
     bool skip_refused;      /* No records of connections that were refused. */
@@ -113,6 +114,7 @@ struct mail_logs_counts {
     uint64_t refused;           /* Given out, of connections that were refused. */
     uint64_t times_guessed;     /* Lines with a local time, and only our own zone to read it by. */
     uint64_t lines_no_time;     /* Understood, but nothing says when; counted as bad, too. */
+    uint64_t lines_no_fields;   /* Of a W3C log whose columns are not named; counted as bad, too. */
     uint64_t lines_implausible; /* By their date, see mail_time_accept(). */
     uint64_t steps_forward;     /* Lines that are later than the one before them. */
     uint64_t steps_back;        /* Lines that are earlier. */

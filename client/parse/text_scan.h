@@ -47,7 +47,7 @@ static inline bool scan_number(struct slice *rest, uint64_t max, uint64_t *out)
     size_t i = 0;
     for (; i < rest->size && bytes[i] >= '0' && bytes[i] <= '9'; i++) {
         uint64_t digit = (uint64_t)(bytes[i] - '0');
-        if (number > (max - digit) / 10) {
+        if (number > max / 10 || digit > max - number * 10) {
             return false;
         }
         number = number * 10 + digit;
@@ -83,6 +83,15 @@ static inline bool scan_until(struct slice *rest, const char *literal, struct sl
     }
     return false;
 }
+
+/* The next line, without its LF or CR LF. The last one needs neither. */
+bool scan_line(struct slice *rest, struct slice *out);
+
+/*
+ * Whether the text in front of a log line shows that another program has wrapped the line: an open quote, an
+ * element of XML, or columns. Such a line has escapes, and more columns behind it.
+ */
+bool scan_is_wrapping(struct slice front);
 
 /* "<...>": what is within. The last '>' counts, for addresses may hold anything. */
 bool scan_brackets(struct slice *rest, struct slice *out);
