@@ -204,6 +204,9 @@ struct shortlist {
     int (*compare)(const void *, const void *);
     /* Of store_due_oldest(); NULL or the record that the list begins after. */
     const struct due_record *after;
+    /* Of store_due_latest(), and the last sequence that was added. */
+    uint64_t stride;
+    uint64_t added;
 };
 
 static int compare_by_time(const void *one, const void *other)
@@ -231,6 +234,10 @@ static void cut(struct shortlist *list)
 static void add_latest(struct walk *walk, struct dated_record record)
 {
     struct shortlist *list = walk->context;
+    if (list->added != 0 && record.sequence / list->stride == list->added / list->stride) {
+        return;
+    }
+    list->added = record.sequence;
     list->records[list->count++] = record;
     if (list->count == 2 * list->count_max) {
         cut(list);
@@ -289,11 +296,11 @@ struct status store_due_oldest(struct store *store, struct arena *arena,
 }
 
 struct status store_due_latest(struct store *store, struct arena *arena,
-                               const struct due_query *query, size_t count_max,
+                               const struct due_query *query, uint64_t stride, size_t count_max,
                                struct codec_list *out)
 {
-    const struct shortlist list = {.count_max = page_count(count_max),
-                                   .compare = compare_latest_first};
+    const struct shortlist list = {
+        .count_max = page_count(count_max), .compare = compare_latest_first, .stride = stride};
     return list_due(store, arena, query, list, add_latest, out);
 }
 

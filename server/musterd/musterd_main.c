@@ -28,9 +28,9 @@
 #define EXIT_CONFIG 78
 #define DEFAULT_FILE "/etc/muster/musterd.conf"
 
-/* Of libuv: 7 at most do what callers ask for, 4 wait for the archive, 2 for the directory, 1 has
+/* Of libuv: 7 at most do what callers ask for, 7 wait for the archive, 2 for the directory, 1 has
  * the access log, 1 prepares reports, 1 chooses what is deleted, 5 are left for what the cluster itself needs. */
-#define WORKER_THREADS "21"
+#define WORKER_THREADS "24"
 
 /* Of the C library. Each keeps the space of the largest report that a thread has made in it. */
 #define HEAPS_MAX 4

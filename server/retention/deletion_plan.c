@@ -7,8 +7,10 @@
 
 #include <string.h>
 
-/* Of the records that are too old, those stored last are looked at for their appliances. */
+/* Of the records that are too old, those stored last are looked at for their appliances: so many one by one, and as
+ * many again at a distance from each other. */
 #define EXPIRED_SAMPLE_COUNT 256U
+#define EXPIRED_SAMPLE_STRIDE 64U
 
 const struct deletion_plan *deletion_plans_find(const struct deletion_plans *plans,
                                                 enum deletion_reason reason,
@@ -54,12 +56,12 @@ static void note_expired(struct deletion_plans *plans, enum retention_class rete
 
 /* A revision is the time of its last line, so news of an old message does not count as expired. */
 static struct status find_expired(struct store *store, const struct due_query *query, uint64_t days,
-                                  struct deletion_plans *plans)
+                                  uint64_t stride, struct deletion_plans *plans)
 {
     struct arena arena = {0};
     struct codec_list latest = {0};
     const struct status status =
-        store_due_latest(store, &arena, query, EXPIRED_SAMPLE_COUNT, &latest);
+        store_due_latest(store, &arena, query, stride, EXPIRED_SAMPLE_COUNT, &latest);
     const struct due_record *records = latest.items;
     for (size_t i = 0; i < latest.count; i++) {
         const struct record_view *record = &records[i].record;
@@ -97,7 +99,10 @@ static struct status plan_age(struct store *store, const struct deletion_rules *
     struct status status = store_due_count(store, &unconfirmed, &tally);
     const bool waits = is_beyond_brake(rules, &tally);
     if (!failed(status) && tally.count > 0) {
-        status = find_expired(store, &unconfirmed, rules->days, plans);
+        status = find_expired(store, &unconfirmed, rules->days, 1, plans);
+    }
+    if (!failed(status) && tally.count > EXPIRED_SAMPLE_COUNT) {
+        status = find_expired(store, &unconfirmed, rules->days, EXPIRED_SAMPLE_STRIDE, plans);
     }
     if (!failed(status) && !waits && rules->confirmed_before_ms > 0) {
         status = store_due_count(store, &due, &tally);

@@ -136,8 +136,9 @@ struct status deletion_rules_read(struct store *store, const struct config *conf
         *out = (struct deletion_rules){
             .now_ms = now_ms,
             .can_delete = view->is_counted && store_takes(store, COMMAND_RECORDS_DELETE),
-            .records = {export.retained, retention_records_max(config, view)},
-            .space = {size.used, size.max / 100 * RETENTION_FULL_PERCENT},
+            .records = {.amount = export.retained,
+                        .configured = retention_records_max(config, view)},
+            .space = {.amount = size.used, .configured = size.max / 100 * RETENTION_FULL_PERCENT},
             .records_fill_store = records_fill(&size),
             .last_sequence = export.last_sequence,
             .export_mark = export.mark,

@@ -38,13 +38,17 @@ static inline enum retention_class record_retention_class(const struct record_ro
     return is_harmless && is_unblocked ? RETENTION_WEB : RETENTION_BLOCKED;
 }
 
-/* The time from which its age counts: its own. One that is dated in the future would never grow old, so it counts
- * from its storing; with a `now_ms` of 0, none is. */
+/* The time from which its age counts: its own, but for two kinds of date that count from the storing. One in the future
+ * would never grow old; with a `now_ms` of 0, none is. One before 2020 and ten years before the storing is that of an
+ * appliance whose clock was never set. */
 static inline uint64_t record_age_time(const struct record_row *row, uint64_t now_ms)
 {
-    const bool is_ahead = now_ms != 0 && row->observed_at_ms > now_ms + RECORD_AHEAD_MS_MAX &&
-                          row->observed_at_ms > row->stored_at_ms + RECORD_AHEAD_MS_MAX;
-    return is_ahead ? row->stored_at_ms : row->observed_at_ms;
+    const uint64_t own_ms = row->observed_at_ms;
+    const bool is_ahead = now_ms != 0 && own_ms > now_ms + RECORD_AHEAD_MS_MAX &&
+                          own_ms > row->stored_at_ms + RECORD_AHEAD_MS_MAX;
+    const bool is_unset =
+        own_ms < RECORD_STORED_MS_MIN && own_ms + RECORD_BEHIND_MS_MAX < row->stored_at_ms;
+    return is_ahead || is_unset ? row->stored_at_ms : own_ms;
 }
 
 /* The time under which the inventory takes it in, without a clock: its own, unless that is more than a day after it

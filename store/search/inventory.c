@@ -345,7 +345,8 @@ static uint64_t find_time(struct search_time *time, uint64_t sequence, uint64_t 
     struct record_row row;
     if (search_time_block(time, sequence)) {
         const uint64_t own_ms = numbers_get(&time->times, (size_t)(sequence - time->block));
-        if (now_ms == 0 || own_ms <= now_ms + RECORD_AHEAD_MS_MAX) {
+        if (own_ms >= RECORD_STORED_MS_MIN &&
+            (now_ms == 0 || own_ms <= now_ms + RECORD_AHEAD_MS_MAX)) {
             return own_ms;
         }
     }

@@ -72,10 +72,10 @@ def after_failures(cluster: Cluster) -> None:
 
 
 def after_retention(cluster: Cluster) -> None:
-    """Two logs, one after the other. The record that is deleted is newer than the oldest that stays."""
+    """The limit deletes a part of an hour."""
     cluster.add_credentials()
     node = cluster.nodes[0]
-    records = [record(1, 3), *(record(mid, 200) for mid in range(2, RECORDS_MAX + 50)), record(RECORDS_MAX + 50, 3)]
+    records = [record(mid, 3) for mid in range(1, RECORDS_MAX + 51)]
     for at in range(0, len(records), 100):
         cluster.call("records.submit", {"records": records[at:at + 100]})
     cluster.call("export.enable")

@@ -21,8 +21,9 @@ REQUESTS = [("TCP_MISS/200", "DEFAULT_CASE_12", "web"), ("TCP_DENIED/407", "OTHE
 def submit_mail(cluster: Cluster, first: int, count: int, days_ago: float) -> None:
     at_ms = int((time.time() - days_ago * DAY_S) * 1000)
     cluster.call("records.submit", {"records": [
-        {"serial": "S", "mid": mid, "revision": 1, "start_ms": at_ms, "last_ms": at_ms, "direction": "incoming",
-         "disposition": "delivered", "sender": "ann@a.example"} for mid in range(first, first + count)]})
+        {"serial": "S", "mid": mid, "revision": at_ms, "complete": True, "start_ms": at_ms, "last_ms": at_ms,
+         "direction": "incoming", "disposition": "delivered", "sender": "ann@a.example"}
+        for mid in range(first, first + count)]})
 
 
 def feed_requests(cluster: Cluster, count: int, days_ago: float) -> None:
@@ -73,7 +74,8 @@ def by_age(cluster: Cluster) -> None:
     node = cluster.followers()[0]
     for bad in [("mail", "0"), ("mail", "3x"), ("mail", "99999999999999999999999"), ("post", "3")]:
         node.muster("retention", "set", *bad, expect=2)
-    check("mail older than 90 days" in node.muster("retention", "set", "mail", "90", expect=2), "it asks first")
+    question = node.muster("retention", "set", "mail", "90", expect=2)
+    check(re.search("300 mail records from .* older than 90 days; and 400 blocked", question), f"it asks: {question}")
     check("forever" in node.muster("retention", "set", "web", "forever"), "what deletes nothing is not asked about")
     node.muster("retention", "set", "mail", "90", "--yes")
     node.muster("retention", "set", "web", "3", "--yes")
@@ -91,6 +93,10 @@ def by_age(cluster: Cluster) -> None:
     check("mail 40 d" in node.muster("status"), "status says how far mail reaches")
     check("set the retention: web 3d" in node.muster("audit", "list"), "the audit names the change")
     check_notes(node)
+    lines = json.loads(node.muster("retention", "log", "-o", "json"))["lines"]
+    check_equal("the deletion log",
+                {kind: sum(line["records"] for line in lines if line["kind"] == kind and line["confirmed_by"])
+                 for kind in ("mail", "blocked", "web")}, {"mail": 300, "blocked": 400, "web": 1600})
 
     cluster.add_credentials()
     cluster.call("export.enable")
@@ -110,6 +116,27 @@ def by_number(cluster: Cluster) -> None:
     check("the limit of 1000 records is reached" in node.muster("status"), "it undercuts the retention")
 
 
+def old_logs(cluster: Cluster) -> None:
+    """Logs that are too old already wait; once confirmed they go, but not the message that has their MID now."""
+    node = cluster.nodes[0]
+    node.muster("retention", "set", "mail", "14")
+    submit_mail(cluster, 1, 100, 1)
+    submit_mail(cluster, 1, 900, 30)
+    feed_requests(cluster, 50, 30)
+
+    def topics() -> set[str]:
+        return {problem["topic"] for problem in node.call("cluster.status").get("problems", [])}
+    wait_for("the plan waits, and the appliance is named",
+             lambda: {"deletion:age:mail", "expired:S"} <= topics())
+    node.muster("retention", "set", "mail", "14", "--yes")
+    check("900 mail records" in node.muster("retention", "confirm", expect=2), "it asks with the figures")
+    check_equal("repeating a setting confirms nothing", kept(node)["mail"], 1000)
+    node.muster("retention", "confirm", "mail", "--yes")
+    wait_kept(cluster, mail=100, blocked=50, web=100)
+    wait_for("the problems end", lambda: not {"deletion:age:mail", "expired:S"} & topics())
+    check("confirmed the deletion of 900 records" in node.muster("audit", "list"), "the audit has the figure")
+
+
 def main() -> None:
     with World("retention") as world:
         cluster = Cluster(world, 3, export_reports_s=0)
@@ -119,6 +146,10 @@ def main() -> None:
         cluster = Cluster(world, 1, records_max=1000)
         cluster.form()
         by_number(cluster)
+    with World("retention-old") as world:
+        cluster = Cluster(world, 1)
+        cluster.form()
+        old_logs(cluster)
 
 
 if __name__ == "__main__":

@@ -129,8 +129,8 @@ struct rpc_missing {
 };
 extern const struct codec rpc_missing_codec;
 
-/* Records from before these times have been deleted, and no archive is enabled. A time is 0 unless the answer is
- * about that kind of record, and its period begins earlier. */
+/* Records from before these times have been deleted: no archive is enabled, or they have expired there. A time is 0
+ * unless the answer is about that kind of record, and its period begins earlier. */
 struct rpc_deleted {
     uint64_t mail_before_ms;
     uint64_t web_before_ms;

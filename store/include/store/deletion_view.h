@@ -76,8 +76,7 @@ struct due_query {
     uint64_t before_ms;
     uint64_t sequence_max;
     uint64_t now_ms;
-    /* A record that is dated more than a day after now, and after its storing, has the time of its storing.
-     * Otherwise each has its own. */
+    /* A record that is dated more than a day after now, and after its storing, has the time of its storing. */
     bool is_for_age;
     /* Records before this time are left out if they are at or below this sequence. */
     uint64_t except_before_ms;
@@ -105,10 +104,10 @@ MUST_USE struct status store_due_oldest(struct store *store, struct arena *arena
                                         const struct due_record *after, size_t count_max,
                                         struct codec_list *out);
 
-/* Those that were stored last, in the same form. */
+/* Those that were stored last, in the same form; only one of each `stride` sequences. */
 MUST_USE struct status store_due_latest(struct store *store, struct arena *arena,
-                                        const struct due_query *query, size_t count_max,
-                                        struct codec_list *out);
+                                        const struct due_query *query, uint64_t stride,
+                                        size_t count_max, struct codec_list *out);
 
 /* Sort the command's `records`, and make its `blocks`. STATUS_FULL if those do not all fit; the command is valid
  * then, too. */

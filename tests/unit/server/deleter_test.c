@@ -309,6 +309,7 @@ static void test_wrong_dates(void **state)
     } rows[] = {
         {"the leader is a year behind", START_MS - 365 * DAY_MS, START_MS},
         {"the leader is eleven years ahead", START_MS + 4015 * DAY_MS, START_MS},
+        {"the appliance has no clock", START_MS, 0},
         {"the appliance is eleven years ahead", START_MS, START_MS + 4015 * DAY_MS},
     };
     (void)state;
@@ -616,7 +617,7 @@ static void test_archive_comes_first(void **state)
     APPLY(ARCHIVE_ENABLE, .archive_enable = {{.urls = slice_of("https://archive.example"),
                                               .prefix = slice_of("muster"),
                                               .instance = slice_of("instance")},
-                                             1});
+                                             .key_epoch = 1});
     add_mail(1500, START_MS);
     CHECK_U64(count_chosen_for_records_max(), 0);
     APPLY(ARCHIVE_ADVANCE, .archive_advance = {.generation = 1, .to = 200});

@@ -218,8 +218,7 @@ static void add_new(enum retention_class retention_class)
     const uint64_t late_ms = draw(50) == 0 ? draw(9 * DAY_MS) : draw(HOUR_MS);
     struct entry *entry = add(retention_class, now_ms - late_ms);
     if (draw(300) == 0) {
-        entry->time_ms =
-            draw(2) == 0 && !world.lists_records ? 1 + draw(DAY_MS) : now_ms + 400 * DAY_MS;
+        entry->time_ms = draw(2) == 0 ? 1 + draw(DAY_MS) : now_ms + 400 * DAY_MS;
         entry->age_ms = now_ms;
     }
 }
@@ -720,7 +719,7 @@ static void enable_archive(void)
     APPLY(ARCHIVE_ENABLE, .archive_enable = {{.urls = slice_of("https://archive.example"),
                                               .prefix = slice_of("muster"),
                                               .instance = slice_of("instance")},
-                                             1});
+                                             .key_epoch = 1});
 }
 
 static void test_archive_comes_first(void **state)
