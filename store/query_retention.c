@@ -45,14 +45,15 @@ static void find_rate(const struct inventory_total *total, uint64_t now_ms, doub
     struct inventory_day sum = {.first_ms = now_ms};
     for (unsigned i = 0; i < INVENTORY_DAYS; i++) {
         const struct inventory_day *day = &total->days[i];
-        if (day->count > 0 && day->first_ms <= now_ms &&
-            day->first_ms / RETENTION_DAY_MS + RATE_DAYS >= now_ms / RETENTION_DAY_MS) {
-            sum.first_ms = day->first_ms < sum.first_ms ? day->first_ms : sum.first_ms;
-            sum.count += day->count;
-            sum.size += day->size;
-            if (day->count > out->busiest_day_count) {
-                out->busiest_day_count = day->count;
-            }
+        if (day->count == 0 || day->first_ms > now_ms ||
+            day->first_ms / RETENTION_DAY_MS + RATE_DAYS < now_ms / RETENTION_DAY_MS) {
+            continue;
+        }
+        sum.first_ms = day->first_ms < sum.first_ms ? day->first_ms : sum.first_ms;
+        sum.count += day->count;
+        sum.size += day->size;
+        if (day->count > out->busiest_day_count) {
+            out->busiest_day_count = day->count;
         }
     }
     const double days = (double)(now_ms - sum.first_ms) / (double)RETENTION_DAY_MS;

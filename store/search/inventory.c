@@ -283,20 +283,27 @@ void inventory_refresh(struct inventory *inventory, uint64_t sequence)
     }
 }
 
-void inventory_redate(struct inventory *inventory, uint64_t number, uint64_t now_ms)
+static void redate_class(struct lot *lot, struct search_time *time,
+                         const struct lot_records *wanted)
 {
     struct dated_record records[LOT_SIZE];
+    uint64_t *due_ms = &lot->due_ms[wanted->retention_class];
+    const size_t count = inventory_list(time, wanted, records);
+    for (size_t i = 0; i < count; i++) {
+        if (i == 0 || records[i].time_ms < *due_ms) {
+            *due_ms = records[i].time_ms;
+        }
+    }
+}
+
+void inventory_redate(struct inventory *inventory, uint64_t number, uint64_t now_ms)
+{
     struct search_time time = {.txn = inventory->txn};
     inventory_load(inventory, number);
     for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
         const struct lot_records wanted = {&inventory->lot, number, (enum retention_class)i,
                                            now_ms};
-        const size_t count = inventory_list(&time, &wanted, records);
-        for (size_t at = 0; at < count; at++) {
-            if (at == 0 || records[at].time_ms < inventory->lot.due_ms[i]) {
-                inventory->lot.due_ms[i] = records[at].time_ms;
-            }
-        }
+        redate_class(&inventory->lot, &time, &wanted);
     }
 }
 

@@ -329,6 +329,16 @@ static void delete_class(enum retention_class retention_class, const bool *stays
     CHECK(status.code == STATUS_FULL || (!failed(status) && plain_count() <= plain_before));
 }
 
+static void expire_as_level_3(const bool *stays)
+{
+    for (uint64_t sequence = 1; sequence <= world.last; sequence++) {
+        if (world.entries[sequence].is_stored && !stays[world.entries[sequence].message]) {
+            note_deleted(&world.entries[sequence]);
+        }
+    }
+    run_expire((struct records_expire){0});
+}
+
 /* A message goes if all its records are too old, and none waits for anything. */
 static void expire(void)
 {
@@ -346,12 +356,7 @@ static void expire(void)
             delete_class((enum retention_class)i, stays);
         }
     } else {
-        for (uint64_t sequence = 1; sequence <= world.last; sequence++) {
-            if (world.entries[sequence].is_stored && !stays[world.entries[sequence].message]) {
-                note_deleted(&world.entries[sequence]);
-            }
-        }
-        run_expire((struct records_expire){0});
+        expire_as_level_3(stays);
     }
     free(stays);
 }
