@@ -84,8 +84,9 @@ static void on_disabled(struct call *call, struct apply_outcome outcome)
                    export.pending > call->daemon->config.outbox_max;
     call_done(
         call, "disabled; %s. An observable is sent only when somebody looks it up%s",
-        deletes ? "more records are pending than records_max allows, so the oldest are now being "
-                  "deleted. To keep them, enable the export again and use `muster export pause`"
+        deletes ? "more records are pending than records_max allows, so the oldest are deleted, a "
+                  "large surplus after `muster retention confirm`. To keep them, enable the export "
+                  "again and use `muster export pause`"
                 : "records and cases stay in the cluster",
         relay ? ". The relay still answers the cloud, until `muster registration deregister`" : "");
 }

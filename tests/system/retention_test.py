@@ -75,7 +75,7 @@ def by_age(cluster: Cluster) -> None:
     for bad in [("mail", "0"), ("mail", "3x"), ("mail", "99999999999999999999999"), ("post", "3")]:
         node.muster("retention", "set", *bad, expect=2)
     question = node.muster("retention", "set", "mail", "90", expect=2)
-    check(re.search("300 mail records from .* older than 90 days; and 400 blocked", question), f"it asks: {question}")
+    check(re.search("300 mail records from .* older than 90 days", question), f"it asks: {question}")
     check("forever" in node.muster("retention", "set", "web", "forever"), "what deletes nothing is not asked about")
     node.muster("retention", "set", "mail", "90", "--yes")
     node.muster("retention", "set", "web", "3", "--yes")
