@@ -268,7 +268,7 @@ static bool confirm_setting(struct cli *cli, const struct rpc_retention *present
         const bool has_older =
             is(wanted->outlook, "converting") ||
             (new[i].records > 0 && new[i].oldest_ms + (new[i].days *DAY_MS) < now_ms);
-        if (plan != NULL && !plan->waits && new[i].days != old[i].days) {
+        if (plan != NULL && new[i].days != old[i].days && (is_shorter || !plan->waits)) {
             (void)buffer_print(&losses, "%s", joint);
             (void)add_plan_text(cli, wanted, plan, &losses);
         } else if (plan == NULL && is_shorter && has_older) {
@@ -305,6 +305,10 @@ static int run_set(struct cli *cli)
     if (exit_code != 0 || !confirm_setting(cli, &present, &wanted, &exit_code)) {
         return exit_code;
     }
+    const struct rpc_deletion_plan *plans = wanted.plans.items;
+    if (wanted.plans.count > 0 && is(plans[0].reason, "age")) {
+        set.shown = plans[0].id;
+    }
     set.trial = false;
     wanted = (struct rpc_retention){0};
     exit_code = cli_call(cli, RPC_RETENTION_SET, &set, &wanted);
@@ -335,6 +339,18 @@ static int confirm_plans(struct cli *cli, const struct rpc_retention *retention,
     return exit_code;
 }
 
+static void describe_selected(struct cli *cli, const struct rpc_retention *retention,
+                              struct slice kind, struct buffer *out)
+{
+    const struct rpc_deletion_plan *plans = retention->plans.items;
+    for (size_t i = 0; i < retention->plans.count; i++) {
+        if (is_selected(&plans[i], kind)) {
+            (void)buffer_print(out, "%s", out->size > 0 ? "; and " : "");
+            (void)add_plan_text(cli, retention, &plans[i], out);
+        }
+    }
+}
+
 static int run_confirm(struct cli *cli)
 {
     const struct slice kind = cli_argument(cli, 0);
@@ -344,12 +360,13 @@ static int run_confirm(struct cli *cli)
         return cli_usage(cli, "the kind must be mail, web or blocked");
     }
     int exit_code = cli_call(cli, RPC_RETENTION_STATUS, &(struct rpc_empty){0}, &retention);
-    const struct rpc_deletion_plan *plans = retention.plans.items;
-    for (size_t i = 0; exit_code == 0 && i < retention.plans.count; i++) {
-        if (is_selected(&plans[i], kind)) {
-            (void)buffer_print(&losses, "%s", losses.size > 0 ? "; and " : "");
-            (void)add_plan_text(cli, &retention, &plans[i], &losses);
-        }
+    if (exit_code != 0) {
+        return exit_code;
+    }
+    describe_selected(cli, &retention, kind, &losses);
+    if (losses.size == 0 && retention.plans.count > 0) {
+        return cli_usage(
+            cli, "no records of this kind are too old; without a kind, it shows the other plans");
     }
     if (losses.size > 0 && ask_to_delete(cli, &retention, &losses, &exit_code)) {
         exit_code = confirm_plans(cli, &retention, kind);

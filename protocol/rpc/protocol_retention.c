@@ -10,6 +10,7 @@ static const struct codec_field set_fields[] = {
     CODEC_OPTIONAL(struct rpc_retention_set, 2, days, CODEC_U64, RPC_RETENTION_DAYS_MAX),
     CODEC_OPTIONAL(struct rpc_retention_set, 3, forever, CODEC_BOOL, 1),
     CODEC_OPTIONAL(struct rpc_retention_set, 4, trial, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct rpc_retention_set, 5, shown, CODEC_TEXT, RPC_ID_SIZE_MAX),
 };
 const struct codec rpc_retention_set_codec =
     CODEC(struct rpc_retention_set, "retention_set", set_fields);

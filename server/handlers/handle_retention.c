@@ -255,6 +255,21 @@ static struct status read_setting(const struct rpc_retention_set *params, struct
     return fail(STATUS_INVALID, "the kind must be mail, web or blocked");
 }
 
+/* Plan only with the records that the trial has seen. False if the call is answered. */
+static bool keep_to_trial(struct retention_job *job, struct slice id)
+{
+    struct deletion_confirm shown = {0};
+    if (!read_id(id, &shown) || shown.reason != DELETION_AGE ||
+        shown.sequence > job->rules.last_sequence ||
+        job->rules.classes[shown.retention_class].cutoff_ms > shown.before_ms + RETENTION_DAY_MS) {
+        call_fail_unchanged(job->read.call,
+                            fail(STATUS_NOT_FOUND, "the figures that were shown are out of date"));
+        return false;
+    }
+    job->rules.last_sequence = shown.sequence;
+    return true;
+}
+
 void handle_retention_set(struct call *call)
 {
     struct rpc_retention_set params;
@@ -267,7 +282,10 @@ void handle_retention_set(struct call *call)
         call_fail_unchanged(call, status);
         return;
     }
-    begin_job(make_job(call, &set, params.trial ? on_tried : on_planned_to_set));
+    struct retention_job *job = make_job(call, &set, params.trial ? on_tried : on_planned_to_set);
+    if (job != NULL && (params.shown.size == 0 || keep_to_trial(job, params.shown))) {
+        begin_job(job);
+    }
 }
 
 /* ---- Confirming ---- */

@@ -206,7 +206,8 @@ static struct status consider(struct choice *choice, struct arena *arena, struct
         return OK;
     }
     if (facts.first->sequence > released->sequence_max ||
-        (facts.first->sequence > choice->export_mark && released->pending_max == 0)) {
+        (facts.first->sequence > choice->export_mark &&
+         facts.pending_count > released->pending_max)) {
         stop_near(choice, due->time_ms);
         return OK;
     }
@@ -396,7 +397,8 @@ struct status deletion_choose_for_limit(struct store *store, const struct deleti
                                 .query = {.retention_class = (enum retention_class)i,
                                           .before_ms = UINT64_MAX,
                                           .sequence_max = rules->last_sequence,
-                                          .now_ms = rules->now_ms}};
+                                          .now_ms = rules->now_ms,
+                                          .doubts_future = !rules->classes[i].is_clock_set_back}};
         size_up(rules, reason, &choice);
         status = choose(&choice, rules, arena, out);
         is_decided = out->records.count > 0;

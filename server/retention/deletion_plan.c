@@ -31,7 +31,7 @@ struct due_query deletion_plan_query(const struct deletion_confirm *confirm, uin
                               .before_ms = confirm->before_ms,
                               .sequence_max = confirm->sequence,
                               .now_ms = now_ms,
-                              .is_for_age = true};
+                              .doubts_future = true};
 }
 
 /* ---- By age ---- */
@@ -122,12 +122,15 @@ static struct status plan_age(struct store *store, const struct deletion_rules *
 /* ---- For a limit that has fallen ---- */
 
 /* Find the period of the plan's oldest records, to a minute. */
-static struct status find_period(struct store *store, uint64_t now_ms, struct deletion_plan *plan)
+static struct status find_period(struct store *store, const struct deletion_rules *rules,
+                                 struct deletion_plan *plan)
 {
     struct due_query query = {.retention_class = plan->retention_class,
                               .before_ms = UINT64_MAX,
                               .sequence_max = UINT64_MAX,
-                              .now_ms = now_ms};
+                              .now_ms = rules->now_ms,
+                              .doubts_future =
+                                  !rules->classes[plan->retention_class].is_clock_set_back};
     struct due_tally tally;
     struct status status = store_due_count(store, &query, &tally);
     uint64_t too_early_ms = tally.count > plan->count ? tally.oldest_ms : tally.newest_ms;
@@ -172,7 +175,7 @@ static struct status plan_limit(struct store *store, const struct deletion_rules
             .waits = true,
             .confirm = {.reason = reason, .limit = limit->configured},
         };
-        status = find_period(store, rules->now_ms, plan);
+        status = find_period(store, rules, plan);
         left -= taken;
     }
     return status;

@@ -50,6 +50,7 @@ static struct class_rules read_class(const struct retention_class_view *view,
     struct class_rules rules = {.days = view->days,
                                 .cutoff_ms = retention_cutoff(view->days, now_ms),
                                 .allowance = BRAKE_DAYS * view->busiest_day_count,
+                                .is_clock_set_back = view->has_misdated,
                                 .count = view->count,
                                 .size = view->size};
     rules.may_have_expired = rules.cutoff_ms > 0 && view->count > 0 &&
@@ -144,7 +145,8 @@ struct status deletion_rules_read(struct store *store, const struct config *conf
             .export_mark = export.mark,
             .archive_generation = has_archive ? archive.generation : 0,
             .limits.holds = (export.enabled ? DELETION_HOLD_EXPORT : 0U) |
-                            (has_archive ? DELETION_HOLD_ARCHIVE : 0U),
+                            (has_archive ? DELETION_HOLD_ARCHIVE : 0U) |
+                            (config->outbox_max != 0 ? DELETION_HOLD_OUTBOX : 0U),
         };
         for (unsigned i = 0; i < RETENTION_CLASS_COUNT; i++) {
             out->classes[i] = read_class(&view->classes[i], &state.by_age[i].figures, now_ms);

@@ -43,6 +43,8 @@ struct class_rules {
     uint64_t cutoff_ms;
     /* False spares counting. */
     bool may_have_expired;
+    /* Records were stored at what is now the future. Dates in the future may then be right, and a limit goes by them. */
+    bool is_clock_set_back;
     /* Records that may go without a confirmation. */
     uint64_t allowance;
     /* What an administrator has let go: before this time, and up to this sequence. 0 if nothing. */

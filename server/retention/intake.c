@@ -105,7 +105,8 @@ struct status intake_admit(struct intake *intake, const struct records_put *put)
                    : fail(STATUS_BUSY, "the store is full; room is being made");
     }
     const bool is_full = size.used + size.max / 100 * BELOW_LIMIT_PERCENT > size_max;
-    const bool has_too_many = knows_limits && size.record_count >= deleter->records_max;
+    const bool has_too_many =
+        knows_limits && size.record_count + put->records.count > deleter->records_max;
     intake->is_at_limit =
         (is_full || has_too_many) && store_takes(intake->store, COMMAND_RECORDS_DELETE);
     if (!intake->is_at_limit) {

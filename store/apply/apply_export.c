@@ -8,6 +8,7 @@
 #include <assert.h>
 
 #include "apply.h"
+#include "rows/deletion_row.h"
 #include "rows/record_store.h"
 #include "rows/rows.h"
 #include "search/inventory.h"
@@ -250,6 +251,18 @@ static bool take_record(struct txn *txn, uint64_t sequence, struct record_row *o
     return true;
 }
 
+/* The leader then sets the limits anew, so that a large backlog beyond them waits for a confirmation. Below level 4
+ * there are none. */
+static void unset_limits(struct txn *txn)
+{
+    struct deletion_view row;
+    deletion_row_get(txn, &row);
+    if (row.limits.records_max != 0) {
+        row.limits = (struct limits_set){0};
+        deletion_row_put(txn, &row);
+    }
+}
+
 static const struct codec_field pending_discard_fields[] = {
     CODEC_FIELD(struct pending_discard, 1, up_to, CODEC_U64, UINT64_MAX),
 };
@@ -264,6 +277,7 @@ enum refusal apply_pending_discard(struct apply *apply, const struct pending_dis
     struct record_row row;
     size_t size = 0;
     struct inventory_reader inventory = {.txn = txn};
+    unset_limits(txn);
     while (export->mark < last && apply->value < STORE_DISCARD_MAX &&
            size < STORE_DISCARD_SIZE_MAX) {
         const uint64_t sequence = inventory_skip_expired(&inventory, export->mark + 1);

@@ -23,7 +23,7 @@ from muster_rpc import INVALID, REFUSED, UNAUTHORIZED, RpcClient, RpcError, pack
 from muster_wait import Failure, check, check_equal, wait_for
 
 CONTEXT = b"muster admit statement 1\0"
-LEVEL = 3  # Of commands, as the present program knows them.
+LEVEL = 4  # Of commands, as the present program knows them.
 HELLO, TURNED_AWAY = 1, 2  # Kinds of frames between members.
 NO_TOKEN = "no such join token"
 USED = "was already used"

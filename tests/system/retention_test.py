@@ -119,7 +119,7 @@ def by_number(cluster: Cluster) -> None:
 def old_logs(cluster: Cluster) -> None:
     """Logs that are too old already wait; once confirmed they go, but not the message that has their MID now."""
     node = cluster.nodes[0]
-    node.muster("retention", "set", "mail", "14")
+    node.muster("retention", "set", "mail", "14", "--yes")
     submit_mail(cluster, 1, 100, 1)
     submit_mail(cluster, 1, 900, 30)
     feed_requests(cluster, 50, 30)
@@ -135,6 +135,14 @@ def old_logs(cluster: Cluster) -> None:
     wait_kept(cluster, mail=100, blocked=50, web=100)
     wait_for("the problems end", lambda: not {"deletion:age:mail", "expired:S"} & topics())
     check("confirmed the deletion of 900 records" in node.muster("audit", "list"), "the audit has the figure")
+
+    submit_mail(cluster, 1001, 40, 10)
+    shown = node.call("retention.set", {"kind": "mail", "days": 5, "trial": True})["plans"][0]
+    submit_mail(cluster, 2001, 700, 12)
+    node.call("retention.set", {"kind": "mail", "days": 5, "shown": shown["id"]})
+    wait_kept(cluster, mail=800, blocked=50, web=100)
+    wait_for("what came after the question waits", lambda: "deletion:age:mail" in topics())
+    check_equal("only what was shown went", kept(node)["mail"], 800)
 
 
 def main() -> None:

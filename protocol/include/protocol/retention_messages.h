@@ -21,6 +21,8 @@ struct rpc_retention_set {
     bool forever;
     /* Change nothing, and answer as if it had been set. */
     bool trial;
+    /* Optional: the id of a plan by age in the trial's answer. Records that were stored since are not confirmed. */
+    struct slice shown;
 };
 extern const struct codec rpc_retention_set_codec;
 

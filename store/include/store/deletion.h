@@ -77,6 +77,8 @@ struct deletion_confirm {
 enum deletion_hold {
     DELETION_HOLD_EXPORT = 1,
     DELETION_HOLD_ARCHIVE = 2,
+    /* outbox_max is set. It keeps pending records even without an export. */
+    DELETION_HOLD_OUTBOX = 4,
 };
 
 /* The limits that are in force. The leader copies them from its configuration, unless that would delete much at

@@ -77,7 +77,7 @@ struct due_query {
     uint64_t sequence_max;
     uint64_t now_ms;
     /* A record that is dated more than a day after now, and after its storing, has the time of its storing. */
-    bool is_for_age;
+    bool doubts_future;
     /* Records before this time are left out if they are at or below this sequence. */
     uint64_t except_before_ms;
     uint64_t except_sequence;

@@ -24,7 +24,7 @@ struct retention_class_view {
     /* The rest is 0 unless the view `is_counted`. Dead letters may be left out. */
     uint64_t count;
     uint64_t oldest_ms;
-    /* Some were stored under a clock that was years ahead, and may be older than `oldest_ms`. */
+    /* Some were stored under a clock that was ahead of the present one, and may be older than `oldest_ms`. */
     bool has_misdated;
     /* Its share of the store, index included: an estimate, in bytes. */
     uint64_t size;

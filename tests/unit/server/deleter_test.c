@@ -402,6 +402,45 @@ static void test_oldest_by_own_time_go_first(void **state)
     end();
 }
 
+/* The first 100 messages have a second revision, which is dated later than all other mail. */
+static void test_messages_go_whole(void **state)
+{
+    (void)state;
+    begin((struct config){.records_max = 1000});
+    add_mail(1000, START_MS - DAY_MS);
+    last_number = 0;
+    add_mail(100, START_MS);
+    keep_up();
+    CHECK_U64(last_line().message_count, 50);
+    CHECK_U64(last_line().record_count, 100);
+    end();
+}
+
+/* One clock is 300 days wrong. The mail that came first goes, and the later 300 messages stay. */
+static void test_wrong_clock_at_limit(void **state)
+{
+    static const struct {
+        const char *name;
+        uint64_t first_dated_ms;
+        uint64_t later_stored_at_ms;
+    } rows[] = {
+        {"an appliance was ahead", START_MS + 300 * DAY_MS, START_MS + HOUR_MS},
+        {"the leader has fallen behind", START_MS, START_MS - 300 * DAY_MS},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        check_row(rows[i].name);
+        begin((struct config){.records_max = 1024});
+        add_mail(1024, rows[i].first_dated_ms);
+        fixture.at_ms = rows[i].later_stored_at_ms;
+        add_mail(300, START_MS + HOUR_MS);
+        keep_up();
+        CHECK_U64(export_now().trimmed, 300);
+        CHECK_U64(kept(RETENTION_MAIL).complete_from_ms / HOUR_MS, START_MS / HOUR_MS);
+        end();
+    }
+}
+
 static void test_unexported_import_displaces_nothing(void **state)
 {
     (void)state;
@@ -429,6 +468,13 @@ static void disable_export(void)
     APPLY(EXPORT_CONSENT, .export_consent = {CONSENT_REFUSED});
 }
 
+static void discard_pending(void)
+{
+    while (export_now().pending > 0) {
+        APPLY(PENDING_DISCARD, .pending_discard = {UINT64_MAX});
+    }
+}
+
 static void test_fallen_limit_waits(void **state)
 {
     static const struct {
@@ -439,6 +485,7 @@ static void test_fallen_limit_waits(void **state)
     } rows[] = {
         {"records_max is lowered", 100000, CONSENT_REFUSED, lower_records_max},
         {"the export that held the records is disabled", 1000, CONSENT_GIVEN, disable_export},
+        {"its backlog is discarded", 1000, CONSENT_GIVEN, discard_pending},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -489,6 +536,7 @@ static void test_old_records_at_limit(void **state)
         add_mail(1023 - rows[i].request_count, START_MS - 30 * DAY_MS);
         keep_up();
         CHECK_OK(admit(old));
+        CHECK_U64(admit((struct arrival){old.kind, 2, old.time_ms, 0}).code, rows[i].code);
         add_mail(1, START_MS);
         CHECK_U64(admit(old).code, rows[i].code);
 
@@ -635,6 +683,8 @@ int main(void)
         cmocka_unit_test(test_wrong_dates),
         cmocka_unit_test(test_export_and_records_max),
         cmocka_unit_test(test_oldest_by_own_time_go_first),
+        cmocka_unit_test(test_messages_go_whole),
+        cmocka_unit_test(test_wrong_clock_at_limit),
         cmocka_unit_test(test_unexported_import_displaces_nothing),
         cmocka_unit_test(test_fallen_limit_waits),
         cmocka_unit_test(test_old_records_at_limit),

@@ -268,7 +268,7 @@ static void compare_due(enum retention_class retention_class)
                                     .before_ms = cutoff_ms(retention_class),
                                     .sequence_max = UINT64_MAX,
                                     .now_ms = world.fixture.at_ms,
-                                    .is_for_age = true};
+                                    .doubts_future = true};
     struct due_tally expected = {.oldest_ms = UINT64_MAX};
     struct due_tally tally;
     struct codec_list oldest;
