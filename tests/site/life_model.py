@@ -167,6 +167,10 @@ class Model:
     def grace_s(self, item: Item) -> float:
         return min(WEEK, self.days(item.kind) * DAY)
 
+    def may_be_past_grace(self, item: Item, one: Stored, clock: int) -> bool:
+        """A time of storing in the future is that of a wrong clock, and protects nothing."""
+        return clock - min(one.stored_at) >= self.grace_s(item) or max(one.stored_at) > clock + AHEAD_S_MAX
+
     def is_ripe(self, item: Item, one: Stored, clock: int) -> bool:
         """Surely nothing but the brake keeps it."""
         return (self.is_due(item, one, clock) and not one.may_be_pinned and not one.was_fed
@@ -245,7 +249,7 @@ class Model:
             runs = not self.must_wait(kind, clock)
             for item, one in self.of_kind(kind):
                 if self.may_be_due(item, one, clock) and not self.is_pinned(one):
-                    one.may_expire |= one.is_confirmed or (runs and clock - min(one.stored_at) >= self.grace_s(item))
+                    one.may_expire |= one.is_confirmed or (runs and self.may_be_past_grace(item, one, clock))
 
     def note_storing(self, item: Item, one: Stored) -> None:
         for clock in self.clocks():
