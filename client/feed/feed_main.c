@@ -138,17 +138,23 @@ static uint64_t count_too_old(const struct feed *feed)
     return feed->link.old.refused.count + feed->link.old.crowded_count;
 }
 
-/* The cluster has the batch when this succeeds. */
+/* The cluster has the batch when this succeeds. An import that meets a limit pushes out its own first records, so
+ * its files are removed only when all of them are read. */
 static struct status settle(struct feed *feed, struct feed_batch *batch)
 {
     const uint64_t rejected = feed->link.rejected;
     const uint64_t too_old = count_too_old(feed);
+    const bool has_records = batch->count > 0;
     struct status status = feed->options.dry_run ? OK : feed_link_submit(&feed->link, batch);
     if (!failed(status) && feed->link.rejected > rejected && feed->follow != NULL) {
         status = log_follow_keep(feed->follow, batch->position, batch->last, LOG_KEEP_REJECTED);
     }
     if (!failed(status) && count_too_old(feed) > too_old && feed->follow != NULL) {
+        log_follow_keep_deferred(feed->follow, LOG_KEEP_TOO_OLD);
         status = log_follow_keep(feed->follow, batch->position, batch->last, LOG_KEEP_TOO_OLD);
+    }
+    if (!failed(status) && has_records) {
+        log_follow_defer_removal(feed->follow, feed->link.old.is_import);
     }
     if (!failed(status)) {
         feed_batch_clear(batch);
@@ -501,6 +507,9 @@ static struct status unblock_spool(struct feed *feed)
 static struct status catch_up(struct feed *feed)
 {
     struct status status = submit(feed);
+    if (!failed(status) && !log_follow_waits(feed->follow)) {
+        log_follow_defer_removal(feed->follow, false);
+    }
     status = failed(status) ? status : unblock_spool(feed);
     status = failed(status) ? status : save(feed);
     if (!failed(status)) {
@@ -544,6 +553,7 @@ static struct status read_file(struct feed *feed)
 /* A run is a success only if all of its input was a log, and is stored. */
 static struct status check_complete(struct feed *feed)
 {
+    log_follow_defer_removal(feed->follow, false);
     struct status status = feed->follow == NULL ? OK : log_follow_sweep(feed->follow);
     if (failed(status)) {
         return status;
@@ -652,6 +662,8 @@ static struct status choose_files(struct feed *feed)
     };
     bool is_folder = log_follow_is_folder(feed->follow);
     struct status status = log_follow_choose(feed->follow, &options);
+    /* The last run may have ended within an import. */
+    log_follow_defer_removal(feed->follow, true);
     feed->losses.is_staged = !is_folder && log_follow_is_staged(feed->follow);
     feed->options.mail_logs.in_turns = (is_folder && !is_spool) || feed->losses.is_staged;
     feed->options.mail_logs.is_open = is_spool;

@@ -36,7 +36,8 @@ bool feed_old_note_refusal(struct feed_old *old, const struct message_record *re
 void feed_old_note_answer(struct feed_old *old, const struct rpc_submitted *answer,
                           const struct message_record *last)
 {
-    if (answer->at_limit && last->last_ms + IMPORT_AGE_MS < clock_now_ms()) {
+    old->is_import = last->last_ms + IMPORT_AGE_MS < clock_now_ms();
+    if (answer->at_limit && old->is_import) {
         old->crowded_count += answer->accepted;
     }
     if (answer->expired > 0 &&

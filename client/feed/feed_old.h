@@ -26,6 +26,8 @@ struct feed_old {
     /* The cluster's words for the last one. */
     char reason[STATUS_MESSAGE_SIZE];
 
+    /* The last submission ended with a record that is more than a week old. */
+    bool is_import;
     /* Old records that the cluster took at a limit. They, or others of this input, are the next to go. */
     uint64_t crowded_count;
 

@@ -180,7 +180,7 @@ static void remove_read(const struct look *look, int folder, const char *name,
 {
     const struct log_folder_options *options = &look->folder->options;
     if (!options->removes || is_needed(look, info) ||
-        (known->stays && look->folder->count <= LOG_FOLDER_KEPT_MAX) ||
+        ((known->stays || look->folder->defers) && look->folder->count <= LOG_FOLDER_KEPT_MAX) ||
         (!options->is_live && may_grow(folder, name, info))) {
         return;
     }

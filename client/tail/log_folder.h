@@ -81,6 +81,7 @@ struct log_folder_file {
 struct log_folder {
     struct log_folder_options options;
     bool waits;      /* A file is still being written. */
+    bool defers;     /* Files that were read are not removed yet, up to LOG_FOLDER_KEPT_MAX. */
     uint64_t others; /* Files of other kinds, left out. */
     /* Hash of the first serial number in a header that this run saw; 0: none. */
     uint64_t serial_hash;

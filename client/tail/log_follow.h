@@ -84,6 +84,12 @@ MUST_USE struct status log_follow_choose(struct log_follow *follow,
 MUST_USE struct status log_follow_keep(struct log_follow *follow, uint64_t first, uint64_t last,
                                        enum log_keep reason);
 
+/* While `defers`, the files of a folder that were read are not removed. A spool does not defer. */
+void log_follow_defer_removal(struct log_follow *follow, bool defers);
+
+/* The files whose removal was deferred must stay. */
+void log_follow_keep_deferred(struct log_follow *follow, enum log_keep reason);
+
 /* Report and remove files of a folder as a read does, without reading. */
 MUST_USE struct status log_follow_sweep(struct log_follow *follow);
 

@@ -61,10 +61,18 @@ def test_outgrowing(world: World, cluster: Cluster) -> None:
     """An import begins below the limit, and pushes out its own oldest records."""
     folder = pathlib.Path(world.directory, "large")
     wait_for("the limit is in force", lambda: cluster.call("retention.status").get("records_max") == 1000)
-    write(folder / "1", messages(1, 2500, 20), 1)
-    write(folder / "2", messages(5000, 3, -1), 2)
-    code, _, said = feed(cluster, "--remove", "--state", f"{folder}.state", folder)
-    check(code == 3 and (folder / "1").exists(), f"exit code {code}, and {os.listdir(folder)} are left:\n{said}")
+    state = f"{folder}.state"
+    for day in range(3):
+        write(folder / f"fits-{day}", messages(1 + 10 * day, 10, 60 - day), 1 + day)
+    check_equal("an import that fits", (feed(cluster, "--remove", "--state", state, folder)[0], os.listdir(folder)),
+                (0, ["fits-2"]))
+    names = {f"large-{day}" for day in range(10)}
+    for day, name in enumerate(sorted(names)):
+        write(folder / name, messages(1000 * (day + 1), 400, 40 - day), 10 + day)
+    for run_name, code in ("the import", 3), ("the next run", 0):
+        ended, _, said = feed(cluster, "--remove", "--state", state, folder)
+        check_equal(f"exit code and removed files of {run_name} ({said})", (ended, names - set(os.listdir(folder))),
+                    (code, set()))
 
 
 def test_retention(world: World, cluster: Cluster) -> None:
