@@ -29,6 +29,12 @@
 #define GZIP_ONLY 16 /* Added to the size of zlib's window. */
 #define GZIP_FIRST_BYTE 0x1f
 
+/* The record that ends a zip file without a comment, two of its fields, and what precedes it in a large file. */
+#define ZIP_END_SIZE 22U
+#define ZIP_DIRECTORY_SIZE_AT 12U
+#define ZIP_DIRECTORY_AT 16U
+#define ZIP64_LOCATOR_SIZE 20U
+
 struct layer {
     struct log_layers *all;
     struct layer *source; /* NULL: it is the file. */
@@ -256,6 +262,28 @@ static bool can_seek(const struct layer *layer)
     return layer->kind == LOG_KIND_ZIP && layer->source->source == NULL;
 }
 
+static uint32_t little_endian(const unsigned char *bytes)
+{
+    return bytes[0] | (uint32_t)bytes[1] << 8U | (uint32_t)bytes[2] << 16U |
+           (uint32_t)bytes[3] << 24U;
+}
+
+/* Of zip files that were joined, libarchive reads the last alone. Its directory then ends later than it says. */
+static bool is_joined_zip(const struct log_layers *layers)
+{
+    unsigned char end[ZIP64_LOCATOR_SIZE + ZIP_END_SIZE];
+    const unsigned char *record = end + ZIP64_LOCATOR_SIZE;
+    if (layers->file_size < sizeof end ||
+        pread(layers->file, end, sizeof end, (off_t)(layers->file_size - sizeof end)) !=
+            (ssize_t)sizeof end ||
+        memcmp(record, "PK\5\6", 4) != 0 || memcmp(end, "PK\6\7", 4) == 0) {
+        return false;
+    }
+    return (uint64_t)little_endian(record + ZIP_DIRECTORY_AT) +
+               little_endian(record + ZIP_DIRECTORY_SIZE_AT) + ZIP_END_SIZE <
+           layers->file_size;
+}
+
 /* Anything but ARCHIVE_OK means that libarchive would start another program. */
 static int choose_decoder(struct archive *archive, enum log_kind kind)
 {
@@ -297,6 +325,9 @@ static void open_archive(struct layer *layer)
     layer->archive = archive_read_new();
     if (layer->archive == NULL) {
         layer->problem = fail(STATUS_NO_MEMORY, "unpack a log");
+    } else if (can_seek(layer) && is_joined_zip(layer->all)) {
+        layer->problem =
+            fail(STATUS_CORRUPT, "it is several zip files that were joined; give each by itself");
     } else if (choose_decoder(layer->archive, layer->kind) != ARCHIVE_OK ||
                (can_seek(layer) &&
                 archive_read_set_seek_callback(layer->archive, on_seek) != ARCHIVE_OK) ||

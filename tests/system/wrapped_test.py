@@ -281,6 +281,7 @@ def test_bad_archives(world: World) -> None:
     first = {"a": plain(1, "A")}
     stored = zipped({**first, "b": plain(2, "A")}, zipfile.ZIP_STORED)
     Printed(world, stored.replace(b"Start MID 2", b"Start MID 3")).check("checksum", 7, [("A", 1)], "/b: it is a zip")
+    Printed(world, zipped(first) + stored).check("joined zip files", 7, [], "several zip files that were joined")
     locked = bytearray(zipped(first))
     locked[6] |= 1
     locked[locked.index(b"PK\1\2") + 8] |= 1
