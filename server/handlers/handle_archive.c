@@ -235,12 +235,17 @@ static struct slice question_of(struct call *call, const struct trial *trial)
     if (!is_adoption(trial)) {
         return move;
     }
+    const struct slice expiry =
+        trial->view.retention_days == 0
+            ? slice_of("")
+            : view_text(&call->arena, " The archive's retention of %llu days then deletes them.",
+                        (unsigned long long)trial->view.retention_days);
     return view_text(&call->arena,
                      "%.*s%s-* has %llu messages of %.10s to %.10s from another cluster. "
-                     "This one adopts them; the other must not use them any more.",
+                     "This one adopts them; the other must not use them any more.%.*s",
                      SLICE_ARG(move), prefix, (unsigned long long)trial->origin.count,
                      clock_format(trial->origin.oldest_ms, oldest),
-                     clock_format(trial->origin.newest_ms, newest));
+                     clock_format(trial->origin.newest_ms, newest), SLICE_ARG(expiry));
 }
 
 static void store_place(struct call *call, const struct trial *trial)
