@@ -9,6 +9,7 @@ import subprocess
 import time
 
 from muster_cluster import Cluster, Node, World
+from muster_rpc import RpcError
 from muster_wait import check, check_equal, wait_for
 
 DAY_S = 86400
@@ -117,6 +118,28 @@ def by_number(cluster: Cluster) -> None:
     check("the limit of 1000 records is reached" in node.muster("status"), "it undercuts the retention")
 
 
+def lowered_limit(cluster: Cluster) -> None:
+    """A confirmation is of the count that was shown."""
+    node = cluster.nodes[0]
+    submit_mail(cluster, 1, 1000, 30)
+    submit_mail(cluster, 1001, 1000, 20)
+    wait_kept(cluster, mail=2000, blocked=0, web=0)
+    node.stop()
+    node.settings["records_max"] = 1000
+    node.start()
+    plan = wait_for("a plan waits", lambda: cluster.call("retention.status").get("plans"))[0]
+    check_equal("its count", plan["records"], 1000)
+    try:
+        answer = node.call("retention.confirm", {"id": plan["id"].removesuffix("1000") + "600"})
+    except RpcError as problem:
+        answer = problem.message
+    check("out of date" in answer, f"600 were shown, and the answer is {answer}")
+    check_equal("nothing went", kept(node)["mail"], 2000)
+    node.muster("retention", "confirm", "--yes")
+    wait_kept(cluster, mail=1000, blocked=0, web=0)
+    check(re.search(r" root\b", node.muster("retention", "log")), "the log names who confirmed")
+
+
 def old_logs(cluster: Cluster) -> None:
     """Logs that are too old already wait; once confirmed they go, but not the message that has their MID now."""
     node = cluster.nodes[0]
@@ -155,6 +178,10 @@ def main() -> None:
         cluster = Cluster(world, 1, records_max=1000)
         cluster.form()
         by_number(cluster)
+    with World("retention-lowered") as world:
+        cluster = Cluster(world, 1)
+        cluster.form()
+        lowered_limit(cluster)
     with World("retention-old") as world:
         cluster = Cluster(world, 1)
         cluster.form()

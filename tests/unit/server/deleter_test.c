@@ -475,6 +475,18 @@ static void discard_pending(void)
     }
 }
 
+static void remove_outbox_max(void)
+{
+    node.config.outbox_max = 0;
+}
+
+static void select_threats(void)
+{
+    APPLY(EXPORT_SELECT, .export_select = {.only_threats = true});
+    keep_up();
+    apply(advance_command(0, 5000));
+}
+
 static void test_fallen_limit_waits(void **state)
 {
     static const struct {
@@ -482,15 +494,20 @@ static void test_fallen_limit_waits(void **state)
         uint64_t records_max;
         uint64_t consent;
         void (*fall)(void);
+        uint64_t outbox_max;
     } rows[] = {
-        {"records_max is lowered", 100000, CONSENT_REFUSED, lower_records_max},
-        {"the export that held the records is disabled", 1000, CONSENT_GIVEN, disable_export},
-        {"its backlog is discarded", 1000, CONSENT_GIVEN, discard_pending},
+        {"records_max is lowered", 100000, CONSENT_REFUSED, lower_records_max, 0},
+        {"the export that held the records is disabled", 1000, CONSENT_GIVEN, disable_export, 0},
+        {"its backlog is discarded", 1000, CONSENT_GIVEN, discard_pending, 0},
+        {"it passes over all but threats", 1000, CONSENT_GIVEN, select_threats, 0},
+        {"the outbox_max that kept them is removed", 1000, CONSENT_REFUSED, remove_outbox_max,
+         9000},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         check_row(rows[i].name);
-        begin((struct config){.records_max = rows[i].records_max});
+        begin(
+            (struct config){.records_max = rows[i].records_max, .outbox_max = rows[i].outbox_max});
         APPLY(EXPORT_CONSENT, .export_consent = {rows[i].consent});
         add((struct arrival){RECORD_MESSAGE, 5000, START_MS - 500 * DAY_MS, HOUR_MS});
         keep_up();
@@ -509,6 +526,24 @@ static void test_fallen_limit_waits(void **state)
         CHECK_U64(last_line().record_count, 4000);
         end();
     }
+}
+
+static void test_dead_letter_admits_no_import(void **state)
+{
+    struct export_reject reject = {.sequence = 1, .reason = slice_of("bad")};
+    struct command advance = advance_command(0, 1301);
+    (void)state;
+    begin((struct config){.records_max = 1024});
+    APPLY(EXPORT_CONSENT, .export_consent = {CONSENT_GIVEN});
+    add_mail(1, START_MS - 300 * DAY_MS);
+    add_mail(1300, START_MS - DAY_MS);
+    advance.body.export_advance.rejects = (struct codec_list){&reject, 1};
+    apply(advance);
+    keep_up();
+    CHECK_U64(export_now().retained, 1024);
+    CHECK_U64(admit((struct arrival){RECORD_MESSAGE, 1, START_MS - 100 * DAY_MS, 0}).code,
+              STATUS_INVALID);
+    end();
 }
 
 static void test_old_records_at_limit(void **state)
@@ -687,6 +722,7 @@ int main(void)
         cmocka_unit_test(test_wrong_clock_at_limit),
         cmocka_unit_test(test_unexported_import_displaces_nothing),
         cmocka_unit_test(test_fallen_limit_waits),
+        cmocka_unit_test(test_dead_letter_admits_no_import),
         cmocka_unit_test(test_old_records_at_limit),
         cmocka_unit_test(test_store_never_fills),
         cmocka_unit_test(test_feeds_wait_for_export),
