@@ -44,6 +44,7 @@ add_room(store
         search/search_time.c
         search/search_walk.c
         search/summary_cache.c
+        search/summary_file.c
         search/value_summary.c
         search/value_table.c
         apply/apply.c
@@ -107,6 +108,7 @@ add_room(store
         scrub.c
         selection.c
         selection_current.c
+        selection_save.c
         selection_time.c
         selection_top.c
         store.c

@@ -75,7 +75,10 @@ static void list_segments(const struct selection *selection, struct txn *txn, st
             segment.lowest_ms = pair.lowest_ms;
             segment.highest_ms = pair.highest_ms;
         }
-        if (search_time_touches(&time, segment.lowest_ms, segment.highest_ms) &&
+        const struct sequence_range within = selection->segments_within;
+        const bool is_within =
+            within.last == 0 || (segment.first >= within.first && segment.first <= within.last);
+        if (is_within && search_time_touches(&time, segment.lowest_ms, segment.highest_ms) &&
             !buffer_append(out, &segment, sizeof segment)) {
             txn_fail(txn, fail(STATUS_NO_MEMORY, "count messages"));
         }

@@ -269,6 +269,7 @@ static void examine_segment(struct pruning *pruning, uint64_t successors[SEGMENT
     if (bits_are_empty(successors, SEGMENT_WORDS) || !selection_read_begin(selection, &read)) {
         return;
     }
+    selection_load(selection, &read.txn, summary);
     if (!summary_cache_get(cache, summary) || is_ahead(selection, summary)) {
         memset(summary->cover, 0, sizeof summary->cover);
         buffer_clear(&summary->content);

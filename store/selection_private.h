@@ -7,7 +7,7 @@
 #define STORE_SELECTION_PRIVATE_H
 
 #include "db/txn.h"
-#include "search/segment.h"
+#include "search/summary_cache.h"
 #include "store/selection.h"
 
 /* One of the selection's transactions. */
@@ -23,6 +23,9 @@ void selection_read_end(struct selection *selection, struct selection_read *read
 
 /* Zeroed memory of the selection's arena; NULL after a failure. */
 void *selection_alloc(struct selection *selection, size_t count, size_t size);
+
+/* Bring the saved summaries of this one's segment and kind into the cache, unless it has some. */
+void selection_load(struct selection *selection, struct txn *txn, const struct summary *summary);
 
 bool selection_has_time(const struct selection *selection);
 

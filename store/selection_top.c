@@ -21,9 +21,6 @@
 #include "selection_private.h"
 #include "store_state.h"
 
-/* Of one segment and kind: for several directions, appliances and edges of windows. */
-#define SUMMARY_VARIANTS_MAX 32U
-
 /* So many records are read rather than summarised anew. */
 #define UNCOVERED_MAX 1024U
 
@@ -120,6 +117,7 @@ static void add_segment(struct ranking *ranking, struct txn *txn, const uint64_t
                         struct summary *summary)
 {
     const struct value_tally bounds = {summary, &ranking->bounds};
+    selection_load(ranking->selection, txn, summary);
     if (find_summary(ranking, wanted, summary)) {
         ranking->floor_sum += value_summary_add(summary, &ranking->bounds);
         value_summary_tally(txn, &bounds, 1);
@@ -297,8 +295,11 @@ static void prepare_segment(struct selection *selection, size_t index, struct pr
         struct summary *summary = &lists[i].summary;
         summary->first = selection->segments[index].first;
         buffer_clear(&summary->content);
-        if (!bits_are_empty(wanted, SEGMENT_WORDS) &&
-            !find_cached(selection->store, wanted, BASIS_CLOSE_SUMMARIES, summary)) {
+        if (bits_are_empty(wanted, SEGMENT_WORDS)) {
+            continue;
+        }
+        selection_load(selection, &read.txn, summary);
+        if (!find_cached(selection->store, wanted, BASIS_CLOSE_SUMMARIES, summary)) {
             memcpy(summary->cover, wanted, sizeof summary->cover);
             missing[missing_count++] = (struct value_tally){summary, &lists[i].table};
         }

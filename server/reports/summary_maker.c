@@ -18,7 +18,15 @@
 #define TURNS_MAX 300U
 
 /* So many new records are left to the first report that wants them. */
-#define NEW_RECORDS_MAX 65536U
+#define NEW_RECORDS_MAX 32768U
+
+/* Segments of one turn. */
+#define SAVED_AT_ONCE 12U
+
+/* The files that a deletion has removed are made again after so long. */
+#define REMAKE_MS (10 * UINT64_C(60000))
+
+_Static_assert(RECORD_KEY_KIND_END <= SAVED_KIND_END, "each kind has a bit");
 
 static const uint64_t *find_counted(struct selection *selection, const char *counted)
 {
@@ -26,14 +34,53 @@ static const uint64_t *find_counted(struct selection *selection, const char *cou
     return selection_messages(selection, &key, 1);
 }
 
+/* The senders of outgoing mail are too few to be proven by the summaries of all mail. */
+enum { SET_MAIL, SET_THREATS, SET_OUTGOING, SET_REQUESTS, SET_BLOCKED, SET_COUNT };
+
+static struct saved_lists find_sets(struct selection *selection)
+{
+    struct saved_lists lists = {.set_count = SET_COUNT};
+    lists.sets[SET_MAIL] = find_counted(selection, RECORD_CLASS_MAIL);
+    lists.sets[SET_THREATS] = report_class(selection, lists.sets[SET_MAIL], "threat");
+    lists.sets[SET_OUTGOING] = find_counted(selection, "outgoing");
+    lists.sets[SET_REQUESTS] = find_counted(selection, RECORD_DIRECTION_WEB);
+    lists.sets[SET_BLOCKED] =
+        report_disposition(selection, lists.sets[SET_REQUESTS], MESSAGE_DROPPED);
+    for (size_t i = 0; i < KEY_ROW_COUNT; i++) {
+        lists.kinds |= key_rows[i].is_unranked ? 0 : UINT64_C(1) << key_rows[i].kind;
+    }
+    return lists;
+}
+
+/* ---- On disk: every key, for all times ---- */
+
+/* STATUS_BUSY if there may be more to save. */
+static struct status save(struct store *store, bool only_sweeps)
+{
+    struct report report = {.store = store, .end_at_ms = clock_monotonic_ms() + TURN_MS};
+    struct arena arena = {0};
+    struct selection selection = report_selection_begin(&report, &arena, (struct period){0});
+    const struct sequence_range due = selection_sweep(&selection, SAVED_AT_ONCE);
+    if (due.last != 0 && !only_sweeps) {
+        selection.segments_within = due;
+        selection_begin(&selection);
+        selection_save(&selection, find_sets(&selection));
+        report.status = failed(selection.status) ? OK : fail(STATUS_BUSY, "there is more to save");
+    }
+    report_selection_end(&report, &selection);
+    return report.status;
+}
+
+/* ---- In memory: the usual lists, for the last month ---- */
+
 static void summarise(struct report *report, struct selection *selection)
 {
-    const uint64_t *mail = find_counted(selection, RECORD_CLASS_MAIL);
-    const uint64_t *threats = report_class(selection, mail, "threat");
-    /* Its senders are too few to be proven by the summaries of all mail. */
-    const uint64_t *outgoing = find_counted(selection, "outgoing");
-    const uint64_t *requests = find_counted(selection, RECORD_DIRECTION_WEB);
-    const uint64_t *blocked = report_disposition(selection, requests, MESSAGE_DROPPED);
+    const struct saved_lists found = find_sets(selection);
+    const uint64_t *mail = found.sets[SET_MAIL];
+    const uint64_t *threats = found.sets[SET_THREATS];
+    const uint64_t *outgoing = found.sets[SET_OUTGOING];
+    const uint64_t *requests = found.sets[SET_REQUESTS];
+    const uint64_t *blocked = found.sets[SET_BLOCKED];
     const struct top_list lists[] = {
         {threats, RECORD_KEY_SENDER_DOMAIN},
         {threats, RECORD_KEY_SENDER},
@@ -74,10 +121,9 @@ static uint64_t find_month(struct report *report, struct arena *arena)
     return until_ms > PERIOD_MS ? until_ms - PERIOD_MS : 0;
 }
 
-static void run(uv_work_t *work)
+static struct status prepare_month(struct store *store)
 {
-    struct summary_maker *maker = work->data;
-    struct report report = {.store = maker->store, .end_at_ms = clock_monotonic_ms() + TURN_MS};
+    struct report report = {.store = store, .end_at_ms = clock_monotonic_ms() + TURN_MS};
     struct arena arena = {0};
     const struct period month = {find_month(&report, &arena), RECORD_TIME_MAX_MS + 1};
     const struct search_plan mail = search_plan_all(month, RECORD_CLASS_MAIL);
@@ -88,7 +134,20 @@ static void run(uv_work_t *work)
     /* Counting leaves the excerpts of classes and times that the flow needs. */
     report.end_at_ms = clock_monotonic_ms() + TURN_MS;
     report_step(&report, &mail, &unused);
-    maker->status = report.status;
+    return report.status;
+}
+
+/* ---- Turns ---- */
+
+/* Reports need no files, so a disk that takes none is no reason to stop. */
+static void run(uv_work_t *work)
+{
+    struct summary_maker *maker = work->data;
+    maker->status = save(maker->store, !maker->summarises || !maker->may_save);
+    if (maker->summarises && maker->status.code != STATUS_BUSY &&
+        maker->status.code != STATUS_CORRUPT) {
+        maker->status = prepare_month(maker->store);
+    }
 }
 
 static void on_done(uv_work_t *work, int code)
@@ -104,20 +163,35 @@ static void on_done(uv_work_t *work, int code)
     }
 }
 
-static bool has_work(struct summary_maker *maker, struct store *store)
+static bool has_work(struct summary_maker *maker, struct daemon *daemon, uint64_t now_ms)
 {
+    struct store *store = daemon->store;
     struct arena arena = {0};
     struct export_view export = {0};
     const bool is_read = !failed(store_export(store, &arena, &export));
     arena_release(&arena);
-    /* The sequence goes back when a backup is restored; the difference is then large. */
-    if (!is_read || store_keys_outdated(store) ||
-        (maker->status.code != STATUS_BUSY &&
-         export.last_sequence - maker->sequence <= NEW_RECORDS_MAX)) {
+    if (!is_read) {
         return false;
     }
-    maker->sequence = export.last_sequence;
-    return true;
+    const uint64_t deleted = export.last_sequence - export.retained;
+    const bool has_deleted = deleted != maker->deleted;
+    maker->deleted = deleted;
+    if (has_deleted && maker->remake_at_ms == 0) {
+        maker->remake_at_ms = now_ms + REMAKE_MS;
+    }
+    /* The sequence goes back when a backup is restored; the difference is then large. */
+    maker->summarises = !store_keys_outdated(store) &&
+                        (maker->status.code == STATUS_BUSY ||
+                         (maker->remake_at_ms != 0 && now_ms >= maker->remake_at_ms) ||
+                         export.last_sequence - maker->sequence > NEW_RECORDS_MAX);
+    if (maker->summarises) {
+        maker->sequence = export.last_sequence;
+        maker->remake_at_ms = 0;
+    }
+    /* An earlier release, to which the cluster can still return, would never remove the files. */
+    maker->may_save =
+        store_takes(store, COMMAND_RECORDS_DELETE) && disk_watch_state(&daemon->disk) == DISK_OK;
+    return maker->summarises || has_deleted;
 }
 
 void summary_maker_step(struct summary_maker *maker, struct daemon *daemon, uint64_t now_ms)
@@ -126,7 +200,7 @@ void summary_maker_step(struct summary_maker *maker, struct daemon *daemon, uint
         return;
     }
     maker->next_at_ms = now_ms + REST_MS;
-    if (has_work(maker, daemon->store)) {
+    if (has_work(maker, daemon, now_ms)) {
         maker->work.data = maker;
         maker->daemon = daemon;
         maker->store = daemon->store;

@@ -1,6 +1,7 @@
 /*
- * Makes the summaries that the usual reports of the last month need, before anybody asks: after a start, and as
- * records come in. Without them the first report reads every record (docs/adr/0011-search-index.md).
+ * Makes summaries before anybody asks: on disk those of every key, and in memory those that the usual reports of the
+ * last month need. Without them a report reads every record (docs/adr/0011-search-index.md). After a deletion it
+ * removes the files that have values of those records.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -19,10 +20,14 @@ struct summary_maker {
     struct daemon *daemon;
     struct store *store;
     bool is_working;
-    uint64_t next_at_ms;  /* Monotonic. */
-    unsigned turns;       /* In a row that did not finish. */
-    uint64_t sequence;    /* The last one when the last turn began. */
-    struct status status; /* Of the last turn; STATUS_BUSY: it did not finish. */
+    uint64_t next_at_ms; /* Monotonic. */
+    unsigned turns;      /* In a row that did not finish. */
+    bool summarises;     /* Otherwise the turn only removes files. */
+    bool may_save;
+    uint64_t deleted;      /* Records in all, when the last turn began. */
+    uint64_t remake_at_ms; /* Monotonic; 0: nothing was deleted since the last summaries. */
+    uint64_t sequence;     /* The last one when the last turn began. */
+    struct status status;  /* Of the last turn; STATUS_BUSY: it did not finish. */
 };
 
 /* At every tick. `now_ms` is monotonic. */

@@ -127,14 +127,27 @@ bool summary_cache_find(struct summary_cache *cache, const uint64_t wanted[SEGME
     return found;
 }
 
+static struct cached_summary *find_any(struct summary_cache *cache, uint64_t first, uint64_t kind)
+{
+    struct cached_summary *at = *bucket_of(cache, first, kind);
+    while (at != NULL && (at->first != first || at->kind != kind)) {
+        at = at->next;
+    }
+    return at;
+}
+
+bool summary_cache_has(struct summary_cache *cache, uint64_t first, uint64_t kind)
+{
+    (void)pthread_mutex_lock(&cache->lock);
+    const bool found = find_any(cache, first, kind) != NULL;
+    (void)pthread_mutex_unlock(&cache->lock);
+    return found;
+}
+
 bool summary_cache_get(struct summary_cache *cache, struct summary *out)
 {
     (void)pthread_mutex_lock(&cache->lock);
-    struct cached_summary *at = *bucket_of(cache, out->first, out->kind);
-    while (at != NULL && !is_variant(at, out)) {
-        at = at->next;
-    }
-    const bool found = copy_entry(cache, at, out);
+    const bool found = copy_entry(cache, find_any(cache, out->first, out->kind), out);
     (void)pthread_mutex_unlock(&cache->lock);
     return found;
 }

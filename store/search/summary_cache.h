@@ -23,6 +23,9 @@
 #define SUMMARY_EXCERPTS_SIZE_MAX ((size_t)64 << 20U)
 #define SUMMARY_BUCKETS 32768U
 
+/* Of one segment and kind: for several directions, appliances and edges of windows. */
+#define SUMMARY_VARIANTS_MAX 32U
+
 /* Summaries of values have the kind of their keys. No key has kind 0. */
 #define SUMMARY_KIND_REVISIONS 0U
 /* Set in the kind of each excerpt. */
@@ -72,6 +75,8 @@ bool summary_cache_find(struct summary_cache *cache, const uint64_t wanted[SEGME
 /* Copy the summary of `out`'s segment and kind, of which there is at most one. False if there is
  * none or memory runs out; the cover is then untouched. */
 bool summary_cache_get(struct summary_cache *cache, struct summary *out);
+
+bool summary_cache_has(struct summary_cache *cache, uint64_t first, uint64_t kind);
 
 /* Keep a copy, if there is memory. At most `variants_max` of one segment and kind are kept. */
 void summary_cache_put(struct summary_cache *cache, const struct summary *summary,

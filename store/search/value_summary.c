@@ -13,6 +13,8 @@
 #define SUMMARY_VALUES_MAX 1024U
 #define SUMMARY_SIZE_MAX ((size_t)64 << 10U)
 
+#define RARE_COUNT_END 32U
+
 struct value_header {
     uint16_t excess;
     uint16_t size;
@@ -68,8 +70,30 @@ void value_summary_tally(struct txn *txn, const struct value_tally *tallies, siz
 
 /* ---- The content ---- */
 
+/* Most values occur once or twice. Drop those that cannot be in the summary, which spares sorting them. Returns the
+ * highest count that was dropped. */
+static uint32_t drop_rare(struct value_table *table)
+{
+    size_t with_count[RARE_COUNT_END] = {0};
+    for (size_t i = 0; i < table->count; i++) {
+        with_count[table->entries[i].count < RARE_COUNT_END ? table->entries[i].count : 0]++;
+    }
+    uint32_t floor = 0;
+    for (size_t left = table->count; left > SUMMARY_VALUES_MAX && floor + 1 < RARE_COUNT_END;) {
+        left -= with_count[++floor];
+    }
+    size_t kept = 0;
+    for (size_t i = 0; i < table->count; i++) {
+        if (table->entries[i].count > floor) {
+            table->entries[kept++] = table->entries[i];
+        }
+    }
+    table->count = kept;
+    return floor;
+}
+
 /* The lowest floor above which the sorted values fit into a summary. */
-static uint32_t find_floor(const struct value_table *table)
+static uint32_t find_floor(const struct value_table *table, uint32_t dropped)
 {
     size_t size = 0;
     for (size_t i = 0; i < table->count; i++) {
@@ -78,15 +102,16 @@ static uint32_t find_floor(const struct value_table *table)
             return (uint32_t)table->entries[i].count;
         }
     }
-    return 0;
+    return dropped;
 }
 
 bool value_summary_write(struct value_tally tally)
 {
     struct value_table *table = tally.table;
     struct buffer *out = &tally.summary->content;
+    const uint32_t dropped = drop_rare(table);
     value_table_sort(table);
-    const uint32_t floor = find_floor(table);
+    const uint32_t floor = find_floor(table, dropped);
     buffer_clear(out);
     bool done = !table->is_full && buffer_append(out, &floor, sizeof floor);
     for (size_t i = 0; done && i < table->count && table->entries[i].count > floor; i++) {

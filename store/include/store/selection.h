@@ -15,6 +15,12 @@
 
 #include "store/store.h"
 
+/* Both included. Zero is none. */
+struct sequence_range {
+    uint64_t first;
+    uint64_t last;
+};
+
 struct selection {
     /* The caller sets these, zeroes the rest, and calls selection_begin(). */
     struct store *store;
@@ -23,6 +29,8 @@ struct selection {
     /* On observed_at_ms, both included; 0 is no bound. */
     uint64_t since_ms;
     uint64_t until_ms;
+    /* If set, only the segments that begin within it. */
+    struct sequence_range segments_within;
     /* Whether two bodies with the same serial and id, in the order of their revisions, are of one
      * message. Asked only if their times differ. NULL: they always are. */
     bool (*is_same_message)(struct slice earlier, struct slice later);
@@ -131,6 +139,25 @@ struct top_list {
 /* Read now what selection_top() would read for up to 32 lists, the newest records first, as far as
  * the cache has room. STATUS_BUSY if the time ran out; another try gets further. */
 void selection_prepare_top(struct selection *selection, const struct top_list *lists, size_t count);
+
+#define SAVED_SETS_MAX 5U
+#define SAVED_KIND_END 64U
+
+/* The top lists of each of these kinds, for each of these sets. */
+struct saved_lists {
+    const uint64_t *sets[SAVED_SETS_MAX];
+    size_t set_count;
+    /* A bit for each. */
+    uint64_t kinds;
+};
+
+/* Write what selection_top() would read for these lists to disk, for each segment that has no such file. It outlasts
+ * a restart. Only one thread at a time may save or sweep. */
+void selection_save(struct selection *selection, struct saved_lists lists);
+
+/* With a selection of all times: remove the files that no longer hold, as after a deletion. Returns the newest
+ * stretch of up to `segments_max` segments that lacks files. */
+struct sequence_range selection_sweep(struct selection *selection, size_t segments_max);
 
 /* The serial numbers that have records of any time, at most `count_max`: a list of struct slice. */
 struct codec_list selection_serials(struct selection *selection, size_t count_max);

@@ -1,0 +1,239 @@
+/*
+ * Writing, checking and reading the files of summaries.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "summary_file.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include <zstd.h>
+
+#include "base/alloc.h"
+#include "base/crc32c.h"
+#include "db/mix.h"
+#include "inventory.h"
+#include "search_index.h"
+#include "search_time.h"
+
+/* Part of the stamp: raise it when the file or a summary's content changes its form. */
+#define FORMAT 1U
+
+#define COMPRESSION_LEVEL 1
+#define CONTENT_SIZE_MAX ((size_t)1 << 20U)
+#define FOLDER_MODE 0700
+#define FILE_MODE 0600
+
+/* A file is written under this number, which no segment has, and then renamed. */
+#define DRAFT_NUMBER 0U
+
+static const char *path_of(const char *directory, uint64_t first, char out[PATH_MAX])
+{
+    (void)snprintf(out, PATH_MAX, "%s/" SUMMARY_FILE_FOLDER "/%llu", directory,
+                   (unsigned long long)first);
+    return out;
+}
+
+/* 0 if the segment is not settled. The times of its last records tell it from a segment of another history. */
+static uint64_t stamp_of(struct txn *txn, uint64_t first)
+{
+    const uint64_t last = first + SEGMENT_SIZE - 1;
+    struct search_time time = {.txn = txn};
+    struct search_state state;
+    uint64_t stored[SEGMENT_WORDS];
+    if (!search_state_get(txn, &state) || state.phase < REKEY_CLEARING ||
+        first <= txn->head->export.trimmed || last >= state.unindexed) {
+        return 0;
+    }
+    memset(stored, UINT8_MAX, sizeof stored);
+    inventory_mask(txn, (struct bit_range){stored, first, last}, false);
+    struct mix mix = {.lanes = {state.seed, first}};
+    mix_u64(&mix, FORMAT);
+    mix_bytes(&mix, (struct slice){stored, sizeof stored});
+    if (search_time_block(&time, last)) {
+        mix_u64(&mix, time.times.lowest);
+        mix_bytes(&mix,
+                  (struct slice){time.times.differences, time.times.count * time.times.width});
+    }
+    return failed(txn->status) ? 0 : (mix.lanes[0] ^ mix.lanes[1]) | 1U;
+}
+
+static size_t size_of(const struct summary_file_head *head)
+{
+    return offsetof(struct summary_file_head, covers) + head->cover_count * sizeof head->covers[0];
+}
+
+static uint32_t checksum_of(const struct summary_file_head *head)
+{
+    return crc32c(0, (struct slice){(const char *)head + sizeof head->checksum,
+                                    size_of(head) - sizeof head->checksum});
+}
+
+/* ---- Writing ---- */
+
+bool summary_draft_add(struct summary_draft *draft, const struct summary *summary)
+{
+    struct summary_file_head *head = &draft->head;
+    struct buffer *contents = &draft->contents;
+    const size_t room = ZSTD_compressBound(summary->content.size);
+    uint32_t cover = 0;
+    while (cover < head->cover_count &&
+           memcmp(head->covers[cover], summary->cover, sizeof summary->cover) != 0) {
+        cover++;
+    }
+    if (cover == SUMMARY_FILE_COVERS_MAX || head->entry_count == SUMMARY_FILE_ENTRIES_MAX ||
+        !buffer_reserve(contents, room)) {
+        return false;
+    }
+    char *frame = contents->data + contents->size;
+    const size_t size =
+        ZSTD_compress(frame, room, summary->content.data, summary->content.size, COMPRESSION_LEVEL);
+    if (ZSTD_isError(size)) {
+        return false;
+    }
+    memcpy(head->covers[cover], summary->cover, sizeof summary->cover);
+    head->cover_count += cover == head->cover_count;
+    head->entries[head->entry_count++] =
+        (struct summary_file_entry){.kind = (uint16_t)summary->kind,
+                                    .cover = (uint16_t)cover,
+                                    .offset = (uint32_t)contents->size,
+                                    .size = (uint32_t)size,
+                                    .checksum = crc32c(0, (struct slice){frame, size})};
+    contents->size += size;
+    return true;
+}
+
+static bool write_whole(int file, const void *bytes, size_t size)
+{
+    errno = ENOSPC; /* The reason of a short write. */
+    return write(file, bytes, size) == (ssize_t)size;
+}
+
+struct status summary_file_write(const char *directory, struct txn *txn, uint64_t first,
+                                 struct summary_draft *draft)
+{
+    char draft_path[PATH_MAX];
+    char path[PATH_MAX];
+    draft->head.stamp = stamp_of(txn, first);
+    draft->head.checksum = checksum_of(&draft->head);
+    if (draft->head.stamp == 0) {
+        return OK;
+    }
+    (void)snprintf(path, sizeof path, "%s/" SUMMARY_FILE_FOLDER, directory);
+    (void)mkdir(path, FOLDER_MODE);
+    const int file = open(path_of(directory, DRAFT_NUMBER, draft_path),
+                          O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, FILE_MODE);
+    if (file < 0) {
+        return fail_errno(errno, "create %s", draft_path);
+    }
+    struct status status = OK;
+    if (!write_whole(file, &draft->head, size_of(&draft->head)) ||
+        !write_whole(file, draft->contents.data, draft->contents.size) ||
+        rename(draft_path, path_of(directory, first, path)) != 0) {
+        status = fail_errno(errno, "write %s", draft_path);
+        (void)unlink(draft_path);
+    }
+    (void)close(file);
+    return status;
+}
+
+/* ---- Reading ---- */
+
+static bool read_head(int file, uint64_t stamp, struct summary_file_head *head)
+{
+    const ssize_t size = pread(file, head, sizeof *head, 0);
+    return size >= (ssize_t)offsetof(struct summary_file_head, covers) && stamp != 0 &&
+           head->stamp == stamp && head->cover_count <= SUMMARY_FILE_COVERS_MAX &&
+           head->entry_count <= SUMMARY_FILE_ENTRIES_MAX && (size_t)size >= size_of(head) &&
+           head->checksum == checksum_of(head);
+}
+
+static bool read_summary(int file, const struct summary_file_head *head,
+                         const struct summary_file_entry *entry, struct summary *out)
+{
+    char *frame = entry->size <= CONTENT_SIZE_MAX ? alloc_bytes(entry->size) : NULL;
+    bool is_read = frame != NULL && entry->cover < head->cover_count &&
+                   pread(file, frame, entry->size, (off_t)(size_of(head) + entry->offset)) ==
+                       (ssize_t)entry->size &&
+                   crc32c(0, (struct slice){frame, entry->size}) == entry->checksum;
+    const unsigned long long size = is_read ? ZSTD_getFrameContentSize(frame, entry->size) : 0;
+    buffer_clear(&out->content);
+    is_read = is_read && size <= CONTENT_SIZE_MAX && buffer_reserve(&out->content, size + 1) &&
+              ZSTD_decompress(out->content.data, size, frame, entry->size) == size;
+    if (is_read) {
+        out->content.size = size;
+        memcpy(out->cover, head->covers[entry->cover], sizeof out->cover);
+    }
+    free(frame);
+    return is_read;
+}
+
+void summary_file_load(const char *directory, struct summary_cache *cache, struct txn *txn,
+                       uint64_t first, uint64_t kind)
+{
+    char path[PATH_MAX];
+    struct summary_file_head head;
+    struct summary summary = {.first = first, .kind = kind, .expired = txn->head->export.expired};
+    const int file = summary_cache_has(cache, first, kind)
+                         ? -1
+                         : open(path_of(directory, first, path), O_RDONLY | O_CLOEXEC);
+    if (file < 0) {
+        return;
+    }
+    const uint32_t count = read_head(file, stamp_of(txn, first), &head) ? head.entry_count : 0;
+    for (uint32_t i = 0; i < count; i++) {
+        if (head.entries[i].kind != kind) {
+            continue;
+        }
+        if (!read_summary(file, &head, &head.entries[i], &summary)) {
+            (void)unlink(path);
+            break;
+        }
+        summary_cache_put(cache, &summary,
+                          kind == SUMMARY_KIND_REVISIONS ? 1 : SUMMARY_VARIANTS_MAX);
+    }
+    buffer_release(&summary.content);
+    (void)close(file);
+}
+
+/* ---- Sweeping ---- */
+
+bool summary_file_is_due(const char *directory, struct txn *txn, uint64_t first)
+{
+    char path[PATH_MAX];
+    struct summary_file_head head;
+    const uint64_t stamp = stamp_of(txn, first);
+    const int file = open(path_of(directory, first, path), O_RDONLY | O_CLOEXEC);
+    const bool is_good = file >= 0 && read_head(file, stamp, &head);
+    if (file >= 0) {
+        (void)close(file);
+    }
+    if (!is_good) {
+        (void)unlink(path);
+    }
+    return !is_good && stamp != 0;
+}
+
+void summary_files_keep(const char *directory, uint64_t first, uint64_t last)
+{
+    char path[PATH_MAX];
+    (void)snprintf(path, sizeof path, "%s/" SUMMARY_FILE_FOLDER, directory);
+    DIR *folder = opendir(path);
+    if (folder == NULL) {
+        return;
+    }
+    for (const struct dirent *entry = readdir(folder); entry != NULL; entry = readdir(folder)) {
+        const uint64_t number = strtoull(entry->d_name, NULL, 10);
+        if (entry->d_name[0] != '.' && (number < first || number > last)) {
+            (void)unlinkat(dirfd(folder), entry->d_name, 0);
+        }
+    }
+    (void)closedir(folder);
+}
