@@ -98,9 +98,9 @@ static struct status try_once(struct feed_link *link, const struct feed_batch *b
         report_recovery(link);
         link->accepted += submitted.accepted;
         link->duplicates += submitted.duplicates;
-        feed_old_note_answer(&link->old, &submitted, &batch->records[to - 1]);
+        feed_old_note_answer(&link->old, &submitted, &batch->records[from], to - from);
     }
-    if (submitted.at_limit && !link->has_told_limit) {
+    if (submitted.at_limit && submitted.accepted > 0 && !link->has_told_limit) {
         link->has_told_limit = true;
         (void)fprintf(stderr,
                       "muster-feed: note: the cluster is at a limit, and deletes its oldest "

@@ -508,6 +508,7 @@ static struct status catch_up(struct feed *feed)
 {
     struct status status = submit(feed);
     if (!failed(status) && !log_follow_waits(feed->follow)) {
+        feed->link.old.is_import = false;
         log_follow_defer_removal(feed->follow, false);
     }
     status = failed(status) ? status : unblock_spool(feed);

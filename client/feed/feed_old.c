@@ -34,11 +34,14 @@ bool feed_old_note_refusal(struct feed_old *old, const struct message_record *re
 }
 
 void feed_old_note_answer(struct feed_old *old, const struct rpc_submitted *answer,
-                          const struct message_record *last)
+                          const struct message_record *records, size_t count)
 {
-    old->is_import = last->last_ms + IMPORT_AGE_MS < clock_now_ms();
+    const uint64_t now_ms = clock_now_ms();
+    for (size_t i = 0; i < count && !old->is_import; i++) {
+        old->is_import = records[i].last_ms + IMPORT_AGE_MS < now_ms;
+    }
     if (answer->at_limit && old->is_import) {
-        old->crowded_count += answer->accepted;
+        old->crowded_count += count;
     }
     if (answer->expired > 0 &&
         (old->expired.count == 0 || answer->retention_days < old->retention_days)) {

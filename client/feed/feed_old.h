@@ -26,9 +26,9 @@ struct feed_old {
     /* The cluster's words for the last one. */
     char reason[STATUS_MESSAGE_SIZE];
 
-    /* The last submission ended with a record that is more than a week old. */
+    /* A record was more than a week old. The feed clears it when it has caught up. */
     bool is_import;
-    /* Old records that the cluster took at a limit. They, or others of this input, are the next to go. */
+    /* Records of an import that the cluster took at a limit. They, or others of this input, are the next to go. */
     uint64_t crowded_count;
 
     struct feed_old_tally expired;
@@ -43,9 +43,9 @@ struct feed_old {
 bool feed_old_note_refusal(struct feed_old *old, const struct message_record *record,
                            struct status refusal);
 
-/* `last` is the last record of the submission. */
+/* `records` are those of the submission. */
 void feed_old_note_answer(struct feed_old *old, const struct rpc_submitted *answer,
-                          const struct message_record *last);
+                          const struct message_record *records, size_t count);
 
 /* Print the figures that have grown, if the run ends or it is time. */
 void feed_old_tell(struct feed_old *old, bool is_final);

@@ -58,7 +58,7 @@ def test_limit(world: World, cluster: Cluster) -> None:
 
 
 def test_outgrowing(world: World, cluster: Cluster) -> None:
-    """An import begins below the limit, and pushes out its own oldest records."""
+    """An import begins below the limit, meets it with the logs of this week, and pushes out its own oldest records."""
     folder = pathlib.Path(world.directory, "large")
     wait_for("the limit is in force", lambda: cluster.call("retention.status").get("records_max") == 1000)
     state = f"{folder}.state"
@@ -68,7 +68,7 @@ def test_outgrowing(world: World, cluster: Cluster) -> None:
                 (0, ["fits-2"]))
     names = {f"large-{day}" for day in range(10)}
     for day, name in enumerate(sorted(names)):
-        write(folder / name, messages(1000 * (day + 1), 400, 40 - day), 10 + day)
+        write(folder / name, messages(1000 * (day + 1), 200, 12 - day), 10 + day)
     for run_name, code in ("the import", 3), ("the next run", 0):
         ended, _, said = feed(cluster, "--remove", "--state", state, folder)
         check_equal(f"exit code and removed files of {run_name} ({said})", (ended, names - set(os.listdir(folder))),
