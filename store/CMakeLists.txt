@@ -45,6 +45,7 @@ add_room(store
         search/search_walk.c
         search/summary_cache.c
         search/summary_file.c
+        search/value_column.c
         search/value_summary.c
         search/value_table.c
         apply/apply.c

@@ -8,6 +8,7 @@
 
 #include "db/txn.h"
 #include "search/summary_cache.h"
+#include "search/value_table.h"
 #include "store/selection.h"
 
 /* One of the selection's transactions. */
@@ -26,6 +27,10 @@ void *selection_alloc(struct selection *selection, size_t count, size_t size);
 
 /* Bring the saved summaries of this one's segment and kind into the cache, unless it has some. */
 void selection_load(struct selection *selection, struct txn *txn, const struct summary *summary);
+
+/* As value_summary_tally(), from the segment's saved column as far as there is one. */
+void selection_tally(struct selection *selection, struct txn *txn, struct summary *summary,
+                     struct value_table *table);
 
 bool selection_has_time(const struct selection *selection);
 

@@ -1,5 +1,5 @@
 /*
- * Making the files of summaries (search/summary_file.h), and finding the segments that lack one.
+ * Making the files of summaries (search/summary_file.h), finding the segments that lack one, and using them.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -7,18 +7,23 @@
 
 #include "rows/record_store.h"
 #include "search/summary_file.h"
+#include "search/value_column.h"
 #include "search/value_summary.h"
 #include "selection_private.h"
 #include "store_state.h"
 
-_Static_assert(SAVED_SETS_MAX < SUMMARY_FILE_COVERS_MAX &&
-                   SAVED_SETS_MAX * SAVED_KIND_END < SUMMARY_FILE_ENTRIES_MAX,
-               "the summary of revisions fits, too");
+_Static_assert(SAVED_SETS_MAX + 2 <= SUMMARY_FILE_COVERS_MAX &&
+                   (SAVED_SETS_MAX + 1) * SAVED_KIND_END < SUMMARY_FILE_ENTRIES_MAX,
+               "the columns and the summary of revisions fit, too");
+
+/* Fewer records of a segment are read as fast as its column. */
+#define COLUMN_RECORDS_MIN 8U
 
 struct saving {
     struct saved_lists lists;
-    uint64_t covers[SAVED_SETS_MAX][SEGMENT_WORDS];
-    struct value_table tables[SAVED_SETS_MAX][SAVED_KIND_END];
+    /* By kind. */
+    struct column_draft columns[SAVED_KIND_END];
+    struct summary column;
     struct summary summary;
     struct summary_draft draft;
 };
@@ -28,57 +33,67 @@ static bool is_saved(const struct saving *saving, uint64_t kind)
     return kind < SAVED_KIND_END && (saving->lists.kinds >> kind & 1U) != 0;
 }
 
-/* A record that is gone leaves the covers. */
-static void tally_record(struct saving *saving, struct txn *txn, size_t word, unsigned bit)
+/* False if it is gone. */
+static bool add_record(struct saving *saving, struct txn *txn, uint64_t sequence)
 {
-    const uint64_t mask = UINT64_C(1) << bit;
-    struct value_table *covering[SAVED_SETS_MAX];
-    size_t count = 0;
     struct record_row row;
     struct index_key key;
-    const bool exists = record_row_get(txn, saving->summary.first + word * 64 + bit, &row);
-    for (size_t set = 0; set < saving->lists.set_count; set++) {
-        saving->covers[set][word] &= exists ? UINT64_MAX : ~mask;
-        if ((saving->covers[set][word] & mask) != 0) {
-            covering[count++] = saving->tables[set];
+    if (!record_row_get(txn, sequence, &row)) {
+        return false;
+    }
+    while (packed_keys_next(&row.keys, &key)) {
+        if (is_saved(saving, key.kind) && !slice_equal(key.value, slice_of(STORE_KEY_OVERFLOW))) {
+            column_draft_add(&saving->columns[key.kind], key.value);
         }
     }
-    while (count > 0 && packed_keys_next(&row.keys, &key)) {
-        const bool counts =
-            is_saved(saving, key.kind) && !slice_equal(key.value, slice_of(STORE_KEY_OVERFLOW));
-        for (size_t i = 0; counts && i < count; i++) {
-            value_table_add(&covering[i][key.kind], key.value, 1);
-        }
+    for (uint64_t left = saving->lists.kinds; left != 0;) {
+        column_draft_end_record(&saving->columns[bit_take(&left)]);
     }
+    return true;
 }
 
-static void tally_segment(struct saving *saving, struct txn *txn, size_t index)
+/* The columns cover the records of all sets. */
+static void read_segment(struct saving *saving, struct txn *txn, size_t index)
 {
     for (size_t word = 0; word < SEGMENT_WORDS; word++) {
         uint64_t left = 0;
         for (size_t set = 0; set < saving->lists.set_count; set++) {
-            saving->covers[set][word] = saving->lists.sets[set][index * SEGMENT_WORDS + word];
-            left |= saving->covers[set][word];
+            left |= saving->lists.sets[set][index * SEGMENT_WORDS + word];
         }
+        saving->column.cover[word] = 0;
         while (left != 0) {
-            tally_record(saving, txn, word, bit_take(&left));
+            const unsigned bit = bit_take(&left);
+            if (add_record(saving, txn, saving->summary.first + word * 64 + bit)) {
+                bit_set(saving->column.cover, word * 64 + bit);
+            }
         }
     }
 }
 
-/* Empties the set's tables. False if memory did not suffice. */
-static bool draft_set(struct saving *saving, size_t set)
+static bool draft_summary(struct saving *saving, const uint64_t *set, struct value_table *table)
 {
     struct summary *summary = &saving->summary;
-    const bool is_empty = bits_are_empty(saving->covers[set], SEGMENT_WORDS);
-    bool is_done = true;
-    memcpy(summary->cover, saving->covers[set], sizeof summary->cover);
-    for (summary->kind = 0; !is_empty && summary->kind < SAVED_KIND_END; summary->kind++) {
-        const struct value_tally tally = {summary, &saving->tables[set][summary->kind]};
-        if (is_saved(saving, summary->kind)) {
-            is_done =
-                value_summary_write(tally) && summary_draft_add(&saving->draft, summary) && is_done;
-        }
+    uint64_t wanted[SEGMENT_WORDS];
+    for (size_t word = 0; word < SEGMENT_WORDS; word++) {
+        wanted[word] = summary->cover[word] = set[word] & saving->column.cover[word];
+    }
+    return bits_are_empty(wanted, SEGMENT_WORDS) ||
+           (value_column_tally(&saving->column, wanted, table) &&
+            value_summary_write((struct value_tally){summary, table}) &&
+            summary_draft_add(&saving->draft, summary));
+}
+
+/* Empties the draft of the column. False if memory did not suffice. */
+static bool draft_kind(struct saving *saving, uint64_t kind, size_t index)
+{
+    struct column_draft *column = &saving->columns[kind];
+    saving->summary.kind = kind;
+    saving->column.kind = kind | SUMMARY_KIND_COLUMN;
+    bool is_done = column_draft_finish(column, &saving->column.content) &&
+                   summary_draft_add(&saving->draft, &saving->column);
+    for (size_t set = 0; is_done && set < saving->lists.set_count; set++) {
+        is_done =
+            draft_summary(saving, saving->lists.sets[set] + index * SEGMENT_WORDS, &column->values);
     }
     return is_done;
 }
@@ -92,10 +107,12 @@ static void save_segment(struct selection *selection, struct txn *txn, size_t in
     saving->draft = (struct summary_draft){0};
     bool is_done = !summary_cache_get(&selection->store->summaries, summary) ||
                    summary_draft_add(&saving->draft, summary);
-    tally_segment(saving, txn, index);
-    for (size_t set = 0; set < saving->lists.set_count; set++) {
-        is_done = draft_set(saving, set) && is_done;
+    read_segment(saving, txn, index);
+    for (uint64_t left = saving->lists.kinds; left != 0;) {
+        is_done = draft_kind(saving, bit_take(&left), index) && is_done;
     }
+    summary_draft_shrink(&saving->draft, saving->lists.record_size_max *
+                                             bits_count(saving->column.cover, SEGMENT_WORDS));
     selection->status = is_done ? summary_file_write(selection->store->directory, txn,
                                                      summary->first, &saving->draft)
                                 : fail(STATUS_NO_MEMORY, "summarise records");
@@ -110,10 +127,8 @@ void selection_save(struct selection *selection, struct saved_lists lists)
         return;
     }
     saving->lists = lists;
-    for (size_t set = 0; set < SAVED_SETS_MAX; set++) {
-        for (size_t kind = 0; kind < SAVED_KIND_END; kind++) {
-            saving->tables[set][kind].seed = selection->seed;
-        }
+    for (size_t kind = 0; kind < SAVED_KIND_END; kind++) {
+        saving->columns[kind].values.seed = selection->seed;
     }
     for (size_t i = selection->segment_count; i-- > 0 && selection_read_begin(selection, &read);) {
         if (summary_file_is_due(selection->store->directory, &read.txn,
@@ -123,6 +138,7 @@ void selection_save(struct selection *selection, struct saved_lists lists)
         selection_read_end(selection, &read);
     }
     buffer_release(&saving->summary.content);
+    buffer_release(&saving->column.content);
 }
 
 struct sequence_range selection_sweep(struct selection *selection, size_t segments_max)
@@ -148,4 +164,23 @@ void selection_load(struct selection *selection, struct txn *txn, const struct s
 {
     struct store *store = selection->store;
     summary_file_load(store->directory, &store->summaries, txn, summary->first, summary->kind);
+}
+
+void selection_tally(struct selection *selection, struct txn *txn, struct summary *summary,
+                     struct value_table *table)
+{
+    struct summary column = {.first = summary->first, .kind = summary->kind | SUMMARY_KIND_COLUMN};
+    struct summary rest = *summary;
+    if (bits_count(rest.cover, SEGMENT_WORDS) >= COLUMN_RECORDS_MIN &&
+        summary_file_read(selection->store->directory, txn, &column)) {
+        (void)value_column_tally(&column, rest.cover, table);
+    }
+    buffer_release(&column.content);
+    for (size_t word = 0; word < SEGMENT_WORDS; word++) {
+        summary->cover[word] &= ~rest.cover[word];
+    }
+    value_summary_tally(txn, &(struct value_tally){&rest, table}, 1);
+    for (size_t word = 0; word < SEGMENT_WORDS; word++) {
+        summary->cover[word] |= rest.cover[word];
+    }
 }

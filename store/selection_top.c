@@ -109,18 +109,17 @@ static bool summarise(struct selection *selection, struct txn *txn, struct summa
 {
     struct value_table table = {.seed = selection->seed};
     const struct value_tally tally = {summary, &table};
-    value_summary_tally(txn, &tally, 1);
+    selection_tally(selection, txn, summary, &table);
     return keep_tally(selection->store, txn, tally);
 }
 
 static void add_segment(struct ranking *ranking, struct txn *txn, const uint64_t *wanted,
                         struct summary *summary)
 {
-    const struct value_tally bounds = {summary, &ranking->bounds};
     selection_load(ranking->selection, txn, summary);
     if (find_summary(ranking, wanted, summary)) {
         ranking->floor_sum += value_summary_add(summary, &ranking->bounds);
-        value_summary_tally(txn, &bounds, 1);
+        selection_tally(ranking->selection, txn, summary, &ranking->bounds);
         return;
     }
     memcpy(summary->cover, wanted, sizeof summary->cover);
@@ -129,7 +128,7 @@ static void add_segment(struct ranking *ranking, struct txn *txn, const uint64_t
     } else if (ranking->basis != BASIS_RECORDS && summarise(ranking->selection, txn, summary)) {
         ranking->floor_sum += value_summary_add(summary, &ranking->bounds);
     } else {
-        value_summary_tally(txn, &bounds, 1);
+        selection_tally(ranking->selection, txn, summary, &ranking->bounds);
     }
 }
 

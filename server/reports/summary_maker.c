@@ -21,7 +21,10 @@
 #define NEW_RECORDS_MAX 32768U
 
 /* Segments of one turn. */
-#define SAVED_AT_ONCE 12U
+#define SAVED_AT_ONCE 8U
+
+/* What the files may take, of the bytes of their records. */
+#define SAVED_PERCENT 10U
 
 /* The files that a deletion has removed are made again after so long. */
 #define REMAKE_MS (10 * UINT64_C(60000))
@@ -55,16 +58,18 @@ static struct saved_lists find_sets(struct selection *selection)
 /* ---- On disk: every key, for all times ---- */
 
 /* STATUS_BUSY if there may be more to save. */
-static struct status save(struct store *store, bool only_sweeps)
+static struct status save(const struct summary_maker *maker)
 {
-    struct report report = {.store = store, .end_at_ms = clock_monotonic_ms() + TURN_MS};
+    struct report report = {.store = maker->store, .end_at_ms = clock_monotonic_ms() + TURN_MS};
     struct arena arena = {0};
     struct selection selection = report_selection_begin(&report, &arena, (struct period){0});
     const struct sequence_range due = selection_sweep(&selection, SAVED_AT_ONCE);
-    if (due.last != 0 && !only_sweeps) {
+    if (due.last != 0 && maker->summarises && maker->may_save) {
         selection.segments_within = due;
         selection_begin(&selection);
-        selection_save(&selection, find_sets(&selection));
+        struct saved_lists lists = find_sets(&selection);
+        lists.record_size_max = maker->record_size * SAVED_PERCENT / 100;
+        selection_save(&selection, lists);
         report.status = failed(selection.status) ? OK : fail(STATUS_BUSY, "there is more to save");
     }
     report_selection_end(&report, &selection);
@@ -143,7 +148,7 @@ static struct status prepare_month(struct store *store)
 static void run(uv_work_t *work)
 {
     struct summary_maker *maker = work->data;
-    maker->status = save(maker->store, !maker->summarises || !maker->may_save);
+    maker->status = save(maker);
     if (maker->summarises && maker->status.code != STATUS_BUSY &&
         maker->status.code != STATUS_CORRUPT) {
         maker->status = prepare_month(maker->store);
@@ -185,6 +190,9 @@ static bool has_work(struct summary_maker *maker, struct daemon *daemon, uint64_
                          (maker->remake_at_ms != 0 && now_ms >= maker->remake_at_ms) ||
                          export.last_sequence - maker->sequence > NEW_RECORDS_MAX);
     if (maker->summarises) {
+        struct store_size size;
+        store_size(store, &size);
+        maker->record_size = size.used_by_records / (size.record_count + 1);
         maker->sequence = export.last_sequence;
         maker->remake_at_ms = 0;
     }

@@ -24,6 +24,7 @@ struct summary_maker {
     unsigned turns;      /* In a row that did not finish. */
     bool summarises;     /* Otherwise the turn only removes files. */
     bool may_save;
+    uint64_t record_size;  /* Bytes, on average. */
     uint64_t deleted;      /* Records in all, when the last turn began. */
     uint64_t remake_at_ms; /* Monotonic; 0: nothing was deleted since the last summaries. */
     uint64_t sequence;     /* The last one when the last turn began. */

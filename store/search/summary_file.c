@@ -22,12 +22,13 @@
 #include "inventory.h"
 #include "search_index.h"
 #include "search_time.h"
+#include "value_column.h"
 
 /* Part of the stamp: raise it when the file or a summary's content changes its form. */
-#define FORMAT 1U
+#define FORMAT 2U
 
 #define COMPRESSION_LEVEL 1
-#define CONTENT_SIZE_MAX ((size_t)1 << 20U)
+#define CONTENT_SIZE_MAX ((size_t)64 << 20U)
 #define FOLDER_MODE 0700
 #define FILE_MODE 0600
 
@@ -110,6 +111,39 @@ bool summary_draft_add(struct summary_draft *draft, const struct summary *summar
     return true;
 }
 
+static void remove_entry(struct summary_draft *draft, uint32_t index)
+{
+    struct summary_file_head *head = &draft->head;
+    const struct summary_file_entry gone = head->entries[index];
+    draft->contents.size -= gone.size;
+    memmove(draft->contents.data + gone.offset, draft->contents.data + gone.offset + gone.size,
+            draft->contents.size - gone.offset);
+    head->entry_count--;
+    for (uint32_t i = index; i < head->entry_count; i++) {
+        head->entries[i] = head->entries[i + 1];
+        head->entries[i].offset -= gone.size;
+    }
+}
+
+void summary_draft_shrink(struct summary_draft *draft, size_t size_max)
+{
+    const struct summary_file_head *head = &draft->head;
+    while (size_of(head) + draft->contents.size > size_max) {
+        const struct summary_file_entry *largest = NULL;
+        for (uint32_t i = 0; i < head->entry_count; i++) {
+            const struct summary_file_entry *entry = &head->entries[i];
+            if ((entry->kind & SUMMARY_KIND_COLUMN) != 0 &&
+                (largest == NULL || entry->size > largest->size)) {
+                largest = entry;
+            }
+        }
+        if (largest == NULL) {
+            return;
+        }
+        remove_entry(draft, (uint32_t)(largest - head->entries));
+    }
+}
+
 static bool write_whole(int file, const void *bytes, size_t size)
 {
     errno = ENOSPC; /* The reason of a short write. */
@@ -175,32 +209,50 @@ static bool read_summary(int file, const struct summary_file_head *head,
     return is_read;
 }
 
-void summary_file_load(const char *directory, struct summary_cache *cache, struct txn *txn,
-                       uint64_t first, uint64_t kind)
+/* Reads the entries with the segment and kind of `out` into it, one after the other. With a cache, each is put there.
+ * False if there is none. */
+static bool read_entries(const char *directory, struct txn *txn, struct summary_cache *cache,
+                         struct summary *out)
 {
     char path[PATH_MAX];
     struct summary_file_head head;
-    struct summary summary = {.first = first, .kind = kind, .expired = txn->head->export.expired};
-    const int file = summary_cache_has(cache, first, kind)
-                         ? -1
-                         : open(path_of(directory, first, path), O_RDONLY | O_CLOEXEC);
+    const size_t variants_max = out->kind == SUMMARY_KIND_REVISIONS ? 1 : SUMMARY_VARIANTS_MAX;
+    bool is_read = false;
+    const int file = open(path_of(directory, out->first, path), O_RDONLY | O_CLOEXEC);
     if (file < 0) {
-        return;
+        return false;
     }
-    const uint32_t count = read_head(file, stamp_of(txn, first), &head) ? head.entry_count : 0;
+    const uint32_t count = read_head(file, stamp_of(txn, out->first), &head) ? head.entry_count : 0;
     for (uint32_t i = 0; i < count; i++) {
-        if (head.entries[i].kind != kind) {
+        if (head.entries[i].kind != out->kind) {
             continue;
         }
-        if (!read_summary(file, &head, &head.entries[i], &summary)) {
+        is_read = read_summary(file, &head, &head.entries[i], out);
+        if (!is_read) {
             (void)unlink(path);
             break;
         }
-        summary_cache_put(cache, &summary,
-                          kind == SUMMARY_KIND_REVISIONS ? 1 : SUMMARY_VARIANTS_MAX);
+        if (cache != NULL) {
+            summary_cache_put(cache, out, variants_max);
+        }
+    }
+    (void)close(file);
+    return is_read;
+}
+
+void summary_file_load(const char *directory, struct summary_cache *cache, struct txn *txn,
+                       uint64_t first, uint64_t kind)
+{
+    struct summary summary = {.first = first, .kind = kind, .expired = txn->head->export.expired};
+    if (!summary_cache_has(cache, first, kind)) {
+        (void)read_entries(directory, txn, cache, &summary);
     }
     buffer_release(&summary.content);
-    (void)close(file);
+}
+
+bool summary_file_read(const char *directory, struct txn *txn, struct summary *out)
+{
+    return read_entries(directory, txn, NULL, out);
 }
 
 /* ---- Sweeping ---- */

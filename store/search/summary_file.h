@@ -1,6 +1,7 @@
 /*
  * Summaries on disk, so that the first answer after a start need not read records. Each settled segment has one
- * file in the folder `summaries`, with the summaries of every kind of key for a few sets.
+ * file in the folder `summaries`, with the summaries of every kind of key for a few sets, and with the columns
+ * (value_column.h) that fit into its share of the disk. From those, any other set is summarised.
  *
  * The files are a cache of this node: nothing syncs them, and no answer depends on them. Each has a stamp of the
  * state that it was made from. One with another stamp or a wrong checksum is not used, and the next sweep removes it.
@@ -49,6 +50,9 @@ struct summary_draft {
 /* False if there is no room or no memory for it. */
 bool summary_draft_add(struct summary_draft *draft, const struct summary *summary);
 
+/* Take out the largest columns, until the file has at most so many bytes or none is left. */
+void summary_draft_shrink(struct summary_draft *draft, size_t size_max);
+
 /* `directory` is the store's. Nothing is written for a segment that is not settled. Fails as fail_errno() says. */
 MUST_USE struct status summary_file_write(const char *directory, struct txn *txn, uint64_t first,
                                           struct summary_draft *draft);
@@ -56,6 +60,9 @@ MUST_USE struct status summary_file_write(const char *directory, struct txn *txn
 /* Unless the cache has a summary of this segment and kind, put those of the file into it. */
 void summary_file_load(const char *directory, struct summary_cache *cache, struct txn *txn,
                        uint64_t first, uint64_t kind);
+
+/* Read the entry with the segment and kind of `out`. False if there is none. */
+bool summary_file_read(const char *directory, struct txn *txn, struct summary *out);
 
 /* True if the segment is settled and has no good file. Any other file of it is removed. */
 bool summary_file_is_due(const char *directory, struct txn *txn, uint64_t first);

@@ -76,7 +76,7 @@ static bool add_entry(struct value_table *table, struct value_entry entry)
     return true;
 }
 
-void value_table_add(struct value_table *table, struct slice value, uint64_t count)
+size_t value_table_add(struct value_table *table, struct slice value, uint64_t count)
 {
     const struct value_entry entry = {
         .value = value, .hash = mix_hash(table->seed, value), .count = count};
@@ -86,6 +86,7 @@ void value_table_add(struct value_table *table, struct slice value, uint64_t cou
     } else if (!table->is_full) {
         table->is_full = !add_entry(table, entry);
     }
+    return (slot != 0 ? slot : table->count) - 1;
 }
 
 static int compare_entries(const void *left, const void *right)

@@ -37,8 +37,8 @@ struct value_table {
     size_t values_size;
 };
 
-/* Add `count` to the value's entry. The value is copied. */
-void value_table_add(struct value_table *table, struct slice value, uint64_t count);
+/* Add `count` to the value's entry. The value is copied. Returns the entry's index, unless `is_full`. */
+size_t value_table_add(struct value_table *table, struct slice value, uint64_t count);
 
 /* Sort the entries: the highest count first, equal ones by value. Nothing may be added after it. */
 void value_table_sort(struct value_table *table);

@@ -149,6 +149,8 @@ struct saved_lists {
     size_t set_count;
     /* A bit for each. */
     uint64_t kinds;
+    /* Bytes for each record, within which lists of other sets are provided for, too. */
+    uint64_t record_size_max;
 };
 
 /* Write what selection_top() would read for these lists to disk, for each segment that has no such file. It outlasts
