@@ -215,6 +215,7 @@ add_room(server
         handlers/handle_admit.c
         handlers/handle_appliance.c
         handlers/handle_archive.c
+        handlers/handle_archive_fetch.c
         handlers/handle_case_cloud.c
         handlers/handle_casebook.c
         handlers/handle_certificates.c

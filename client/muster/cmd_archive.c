@@ -142,6 +142,51 @@ static int run_verify(struct cli *cli)
     return CLI_EXIT_UNREACHABLE;
 }
 
+/* Stores one page, and moves `asked` on. Its memory goes with it, since there may be millions. */
+static int fetch_page(struct cli *cli, struct rpc_archive_fetch *asked, struct rpc_submitted *sum)
+{
+    const struct arena kept = cli->arena;
+    struct rpc_archive_fetched page = {0};
+    struct rpc_submitted stored = {0};
+    cli->arena = (struct arena){0};
+    int exit_code = cli_call(cli, RPC_ARCHIVE_FETCH, asked, &page);
+    if (exit_code == 0 && page.records.count > 0) {
+        exit_code = cli_call(cli, RPC_RECORDS_SUBMIT, &(struct rpc_submit){.records = page.records},
+                             &stored);
+    }
+    arena_release(&cli->arena);
+    cli->arena = kept;
+    sum->accepted += stored.accepted;
+    sum->duplicates += stored.duplicates;
+    asked->before_time_ms = page.next_time_ms;
+    asked->before_sequence = page.next_sequence;
+    return exit_code;
+}
+
+static int run_fetch(struct cli *cli)
+{
+    struct rpc_archive_fetch asked = {0};
+    struct rpc_submitted sum = {0};
+    char accepted[OUTPUT_TEXT_SIZE];
+    char duplicates[OUTPUT_TEXT_SIZE];
+    int exit_code;
+    if (!cli_time_ms(cli, CLI_SINCE, &asked.since_ms)) {
+        return CLI_EXIT_USAGE;
+    }
+    if (asked.since_ms == 0) {
+        return cli_usage(cli, "give --since, a little before the snapshot was made");
+    }
+    do {
+        exit_code = fetch_page(cli, &asked, &sum);
+    } while (exit_code == 0 && asked.before_sequence != 0);
+    if (exit_code == 0 && !output_json(cli, &rpc_submitted_codec, &sum, &exit_code)) {
+        (void)printf("Records stored: %s. Already stored: %s.\n",
+                     output_count(sum.accepted, accepted),
+                     output_count(sum.duplicates, duplicates));
+    }
+    return exit_code;
+}
+
 static bool read_days(const char *text, uint64_t *out)
 {
     if (strcmp(text, "forever") == 0) {
@@ -217,6 +262,8 @@ const struct cli_command archive_commands[] = {
      "Show the archive, whether it answers, and how many records it lacks", run_status},
     {"archive verify", NULL, 0, 0, 0, NULL,
      "Compare the cluster's records with the archive, and send again what differs", run_verify},
+    {"archive fetch", NULL, 0, 0, CLI_TAKES(CLI_SINCE), NULL,
+     "After a restore: store again what the archive has since a time", run_fetch},
     {"archive retention", "DAYS|forever", 1, 1, CLI_TAKES(CLI_YES), NULL,
      "Set how long the archive keeps a month, and delete the older ones", run_retention},
     {"archive forget", NULL, 0, 0, CLI_TAKES(CLI_YES), NULL,

@@ -53,6 +53,23 @@ static const struct codec_field verified_fields[] = {
 const struct codec rpc_archive_verified_codec =
     CODEC(struct rpc_archive_verified, "archive_verified", verified_fields);
 
+static const struct codec_field fetch_fields[] = {
+    CODEC_FIELD(struct rpc_archive_fetch, 1, since_ms, CODEC_U64, RECORD_TIME_MAX_MS),
+    CODEC_OPTIONAL(struct rpc_archive_fetch, 2, before_time_ms, CODEC_U64, RECORD_TIME_MAX_MS),
+    CODEC_OPTIONAL(struct rpc_archive_fetch, 3, before_sequence, CODEC_U64, INT64_MAX),
+};
+const struct codec rpc_archive_fetch_codec =
+    CODEC(struct rpc_archive_fetch, "archive_fetch", fetch_fields);
+
+static const struct codec_field fetched_fields[] = {
+    CODEC_NESTED_OPTIONAL(struct rpc_archive_fetched, 1, records, CODEC_LIST, RPC_RECORDS_MAX,
+                          &message_record_codec),
+    CODEC_OPTIONAL(struct rpc_archive_fetched, 2, next_time_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_archive_fetched, 3, next_sequence, CODEC_U64, UINT64_MAX),
+};
+const struct codec rpc_archive_fetched_codec =
+    CODEC(struct rpc_archive_fetched, "archive_fetched", fetched_fields);
+
 static const struct codec_field retention_fields[] = {
     CODEC_FIELD(struct rpc_archive_retention, 1, days, CODEC_U64, RPC_RETENTION_DAYS_MAX),
     CODEC_OPTIONAL(struct rpc_archive_retention, 2, trial, CODEC_BOOL, 1),

@@ -11,6 +11,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/affected.h"
+#include "protocol/archiving.h"
 #include "protocol/cases.h"
 #include "protocol/csv.h"
 #include "protocol/mail_report.h"
@@ -109,6 +110,12 @@ static void describe_top(struct note *note, const void *params)
     note->entry.until_ms = query->until_ms < RECORD_TIME_MAX_MS ? query->until_ms : 0;
 }
 
+static void describe_fetch(struct note *note, const void *params)
+{
+    add(note, slice_of("archive"), slice_of("fetch"));
+    note->entry.since_ms = ((const struct rpc_archive_fetch *)params)->since_ms;
+}
+
 /* Without a search it tells of nobody's mail, and leaves no entry. */
 static void describe_flow(struct note *note, const void *params)
 {
@@ -188,6 +195,7 @@ static const struct access_row rows[RPC_METHOD_COUNT] = {
     [RPC_RECORDS_EXPLAIN] = {"search", describe_search},
     [RPC_REPORT_COUNT] = {"search", describe_search},
     [RPC_QUARANTINE_SEARCH] = {"search", describe_quarantine},
+    [RPC_ARCHIVE_FETCH] = {"download", describe_fetch},
     [RPC_RECORDS_SHOW] = {"open", describe_message},
     [RPC_REPORT_AFFECTED] = {"report", describe_affected},
     [RPC_REPORT_HELD] = {"report", describe_held},

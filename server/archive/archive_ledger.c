@@ -143,7 +143,15 @@ static bool update_line(struct archive_month *line, uint64_t old_count,
                         const struct archive_month *now)
 {
     if (!line->is_expired && old_count < line->count) {
-        line->absent_count = line->count - old_count;
+        /* Only the same count before and after `now` was taken tells how many of those are new. */
+        if (line->absent_count == line->count - old_count && has_grown(line, now) &&
+            now->count >= old_count) {
+            line->count += now->count - old_count;
+            line->sequence = now->sequence > line->sequence ? now->sequence : line->sequence;
+            line->stored_ms = now->stored_ms > line->stored_ms ? now->stored_ms : line->stored_ms;
+        } else {
+            line->absent_count = line->count - old_count;
+        }
         return true;
     }
     if (now != NULL) {

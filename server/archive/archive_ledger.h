@@ -3,8 +3,8 @@
  *
  * For each index the state notes that it had N documents with a sequence up to S, first stored up to
  * the time T. muster removes no document from an index, and raises neither value of a document, so
- * that stays true. A *census* counts them again. If fewer are found, the line stays as it is, and the
- * rest is *absent*; otherwise the line moves on to the present count and the highest values.
+ * that stays true. A *census* counts them again. If fewer are found, the rest is *absent*. The line
+ * then moves on to the highest values, and to the present count with those that are absent.
  *
  * New messages do not hide a loss: they have higher sequences or, where an adoption or a restore
  * gives sequences out again, later times. Documents that are sent again or restored from a snapshot

@@ -10,7 +10,6 @@
 
 #include "base/clock.h"
 #include "protocol/record.h"
-#include "store/deletion_view.h"
 #include "store/retention_view.h"
 
 #define MONTH_FIRST (UINT64_C(2000) * 12)
@@ -73,19 +72,26 @@ static uint64_t lower(uint64_t one, uint64_t other)
     return one < other ? one : other;
 }
 
+static uint64_t oldest_of(const struct retention_view *kept, enum retention_class retention_class)
+{
+    const struct retention_class_view *view = &kept->classes[retention_class];
+    return view->count > 0 ? view->oldest_ms : UINT64_MAX;
+}
+
 struct archive_expiry archive_expiry_plan(struct store *store, const struct archive_view *view,
                                           uint64_t days, uint64_t now_ms)
 {
-    struct oldest_lot oldest[RETENTION_CLASS_COUNT];
-    if (days == 0 || days * RETENTION_DAY_MS >= now_ms) {
+    struct retention_view kept;
+    if (days == 0 || days * RETENTION_DAY_MS >= now_ms ||
+        failed(store_retention(store, now_ms, &kept)) || !kept.is_counted) {
         return (struct archive_expiry){0};
     }
     const uint64_t cutoff_ms = now_ms - days * RETENTION_DAY_MS;
-    store_oldest(store, oldest);
-    const uint64_t web_ms = lower(oldest[RETENTION_WEB].time_ms, oldest[RETENTION_BLOCKED].time_ms);
+    const uint64_t web_ms =
+        lower(oldest_of(&kept, RETENTION_WEB), oldest_of(&kept, RETENTION_BLOCKED));
     struct archive_expiry expiry = {
         .command = {.mail_before_month =
-                        archive_month_of(lower(cutoff_ms, oldest[RETENTION_MAIL].time_ms)),
+                        archive_month_of(lower(cutoff_ms, oldest_of(&kept, RETENTION_MAIL))),
                     .web_before_month = archive_month_of(lower(cutoff_ms, web_ms))}};
     expiry.sum = archive_sum_due(&view->months, &expiry.command);
     expiry.command.count = expiry.sum.count;

@@ -17,7 +17,7 @@ import invented
 import reading
 import writing
 
-PARTS = ("writing", "reading", "site", "daily", "losing", "adopting", "filling", "keeping", "replacing")
+PARTS = ("writing", "reading", "site", "daily", "losing", "adopting", "filling", "keeping", "replacing", "mishaps")
 
 
 def run_together(tests: dict[str, Callable[[], None]]) -> None:
@@ -55,6 +55,7 @@ def main() -> None:
                  "daily": lambda: daily.test(ports), "losing": lambda: checking.test_losing(ports),
                  "adopting": lambda: checking.test_adopting(ports), "filling": lambda: checking.test_filling(ports),
                  "keeping": lambda: checking.test_keeping(ports), "replacing": lambda: checking.test_replacing(ports),
+                 "mishaps": lambda: checking.test_mishaps(ports),
                  "site": lambda: invented.test(ports, options.seed, options.mails, options.every)}
         run_together({name: tests[name] for name in ([options.only] if options.only else PARTS)})
 

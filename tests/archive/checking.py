@@ -19,7 +19,7 @@ from front import PASSWORD, USER
 from opensearch import ask
 from reading import DAY, ask_whole, mids, search
 from writing import DIGEST, head, message, submit, tail
-from muster_cluster import STEADY, Cluster, World
+from muster_cluster import STEADY, Cluster, Node, World
 from muster_rpc import RpcError
 from muster_wait import Failure, check, wait_for
 
@@ -320,6 +320,62 @@ def test_replacing(ports: list[int]) -> None:
         cluster.leader().muster("archive", "verify")
         for step in (check_loss_stays, check_verdict_waits):
             step(cluster, archive, f"{archive.prefix}-mail-2025.03")
+
+
+def check_second_loss(cluster: Cluster, archive: Archive) -> None:
+    """A month that has a loss gets more mail, and loses that too."""
+    node, index = cluster.leader(), f"/{archive.prefix}-mail-2025.01"
+    keep(cluster, 7)
+    for first, count, lost in (1, 10, 10), (100, 50, 60):
+        submit(cluster, [message(first + i, JANUARY + first * 3600000 + i) for i in range(count)])
+        delete_before_march(cluster)
+        ask(archive.port, "DELETE", index)
+        check(f"lost {lost} documents" in node.muster("archive", "verify", expect=4), f"{lost} are lost")
+    node.muster("archive", "forget", "--yes")
+
+
+def check_held_month_stays(cluster: Cluster, archive: Archive) -> None:
+    """However few records of it the cluster has."""
+    keep(cluster, 365)
+    submit(cluster, [message(200 + i, FEBRUARY + i) for i in range(10)])
+    archive.wait_complete()
+    cluster.leader().muster("archive", "verify")
+    due = cluster.call("archive.retention", {"days": 10, "trial": True})
+    check(due["documents"] == 0, f"{due}")
+
+
+def check_fetch(cluster: Cluster, archive: Archive) -> None:
+    """What came after the snapshot is only in the archive: 450 messages, and the end of an earlier one."""
+    node, folder = cluster.leader(), pathlib.Path(cluster.world.directory)
+    submit(cluster, [head(8, NOW - 3 * DAY)])
+    node.muster("cluster", "recovery-key", str(folder / "key"))
+    node.muster("snapshot", "save", str(folder / "snapshot"))
+    submit(cluster, [message(1000 + i, NOW - DAY + i // 3) for i in range(450)] + [tail(8, NOW - DAY)])
+    archive.wait_complete()
+    node.kill()
+    heir = Node(cluster.world, "heir", cluster.cloud)
+    heir.start()
+    cluster.wait_standalone(heir)
+    heir.muster("snapshot", "restore", str(folder / "snapshot"), "--recovery-key-file", str(folder / "key"), "--yes")
+    cluster.nodes = [heir]
+    fetch = ("archive", "fetch", "--since", "2025-03-24T12:00:00Z", "-o", "json")
+    check(json.loads(cluster.leader().muster(*fetch))["accepted"] == 451, "all come back")
+    check(json.loads(heir.muster(*fetch))["accepted"] == 0, "once")
+    check(sorted(mids(search(cluster, since_ms=NOW - 4 * DAY))) == [8, *range(1000, 1450)], "a search finds them")
+    check(results(cluster, 8) == ["delivered"], "with the end")
+    heir.muster("cluster", "resume", "--yes")
+    archive.wait_complete()
+    heir.muster("archive", "verify")
+
+
+def test_mishaps(ports: list[int]) -> None:
+    with World("archive") as world:
+        Clock(world, NOW // 1000)
+        cluster, archive = start(world, ports)
+        archive.enable(cluster.leader())
+        check_second_loss(cluster, archive)
+        check_held_month_stays(cluster, archive)
+        check_fetch(cluster, archive)
 
 
 def test_filling(ports: list[int]) -> None:

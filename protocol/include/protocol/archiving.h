@@ -69,6 +69,24 @@ struct rpc_archive_verified {
 };
 extern const struct codec rpc_archive_verified_codec;
 
+struct rpc_archive_fetch {
+    /* The messages whose last line is not older. */
+    uint64_t since_ms;
+    /* `next_time_ms` and `next_sequence` of the last answer. */
+    uint64_t before_time_ms;
+    uint64_t before_sequence;
+};
+extern const struct codec rpc_archive_fetch_codec;
+
+struct rpc_archive_fetched {
+    /* Of struct message_record. */
+    struct codec_list records;
+    uint64_t next_time_ms;
+    /* 0 at the end. */
+    uint64_t next_sequence;
+};
+extern const struct codec rpc_archive_fetched_codec;
+
 struct rpc_archive_retention {
     /* 0: for ever. */
     uint64_t days;

@@ -507,6 +507,9 @@
         rpc_archive_verify_codec, rpc_archive_verified_codec,                                      \
         ADMIN, LEADER, NO, NONE, NEVER,                                                            \
         "Compare the cluster's records with the archive, and send again what differs.")            \
+    ROW(RPC_ARCHIVE_FETCH, archive_fetch, "archive.fetch",                                         \
+        rpc_archive_fetch_codec, rpc_archive_fetched_codec, ADMIN, HERE, NO, NONE, NEVER,          \
+        "A page of the archive's records, the newest first, as `records.submit` takes them.")      \
     ROW(RPC_ARCHIVE_RETENTION, archive_retention, "archive.retention",                             \
         rpc_archive_retention_codec, rpc_archive_expiry_codec,                                     \
         ADMIN, LEADER, NO, NONE, NEVER,                                                            \
