@@ -30,13 +30,16 @@
 /* Counts by the index beyond those that fill the list. More cost as much as reading the records. */
 #define EXTRA_COUNTS_MAX 2000U
 
+/* The same with wider summaries, after which closer ones are cheap to make. */
+#define WIDER_EXTRA_COUNTS_MAX 200U
+
 /* What the bounds rest on, from the cheapest to the closest. */
 enum basis {
     /* Any summary that has the set's records: that of all mail serves one appliance or direction. */
     BASIS_WIDER_SUMMARIES,
     /* Summaries of nearly the set's records alone. */
     BASIS_CLOSE_SUMMARIES,
-    /* Every record is read, and the floors are 0. */
+    /* Every record is counted, and the floors are 0. */
     BASIS_RECORDS,
 };
 
@@ -148,7 +151,11 @@ static void find_bounds(struct ranking *ranking)
     }
     buffer_release(&summary.content);
     ranking->is_partial = ranking->is_partial || ranking->bounds.is_full;
-    value_table_sort(&ranking->bounds);
+    if (ranking->asked.admits == NULL) {
+        value_table_keep_first(&ranking->bounds, ranking->asked.limit + EXTRA_COUNTS_MAX + 1);
+    } else {
+        value_table_sort(&ranking->bounds);
+    }
 }
 
 /* ---- Counts ---- */
@@ -209,6 +216,9 @@ static bool count_candidates(struct ranking *ranking, struct top_values *list)
 {
     struct selection *selection = ranking->selection;
     const struct top_question *asked = &ranking->asked;
+    const bool is_wider = ranking->basis == BASIS_WIDER_SUMMARIES && ranking->has_wider_summary;
+    const size_t counted_max =
+        asked->limit + (is_wider ? WIDER_EXTRA_COUNTS_MAX : EXTRA_COUNTS_MAX);
     size_t counted = 0;
     for (size_t i = 0; i < ranking->bounds.count && !failed(selection->status); i++) {
         const struct value_entry *entry = &ranking->bounds.entries[i];
@@ -219,8 +229,7 @@ static bool count_candidates(struct ranking *ranking, struct top_values *list)
         if (asked->admits != NULL && !asked->admits(asked->context, row.value)) {
             continue;
         }
-        if (counted >= asked->limit &&
-            (counted >= asked->limit + EXTRA_COUNTS_MAX || !selection_has_time(selection))) {
+        if (counted >= asked->limit && (counted >= counted_max || !selection_has_time(selection))) {
             return false;
         }
         counted++;

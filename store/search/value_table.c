@@ -106,6 +106,24 @@ void value_table_sort(struct value_table *table)
     }
 }
 
+/* The best stand in front. Those that beat the last of them gather behind, until they are as many. */
+void value_table_keep_first(struct value_table *table, size_t count)
+{
+    struct value_entry *entries = table->entries;
+    const size_t total = table->count;
+    table->count = total < count ? total : count;
+    value_table_sort(table);
+    for (size_t i = table->count; i < total; i++) {
+        if (compare_entries(&entries[i], &entries[count - 1]) < 0) {
+            entries[table->count++] = entries[i];
+        }
+        if (table->count == 2 * count || i + 1 == total) {
+            value_table_sort(table);
+            table->count = count;
+        }
+    }
+}
+
 void value_table_release(struct value_table *table)
 {
     free(table->entries);

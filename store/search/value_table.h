@@ -43,6 +43,9 @@ size_t value_table_add(struct value_table *table, struct slice value, uint64_t c
 /* Sort the entries: the highest count first, equal ones by value. Nothing may be added after it. */
 void value_table_sort(struct value_table *table);
 
+/* The same, but only the first `count` are kept, which is not 0. */
+void value_table_keep_first(struct value_table *table, size_t count);
+
 /* The table is empty afterwards, and keeps its seed. */
 void value_table_release(struct value_table *table);
 

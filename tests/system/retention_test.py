@@ -140,6 +140,27 @@ def lowered_limit(cluster: Cluster) -> None:
     check(re.search(r" root\b", node.muster("retention", "log")), "the log names who confirmed")
 
 
+def saved_summaries(cluster: Cluster) -> None:
+    """What a node has derived from records goes with them, also from between others that stay."""
+    node = cluster.nodes[0]
+    submit_mail(cluster, 1, 10, 1)
+    feed_requests(cluster, 12000, 20)
+
+    def files() -> set[str]:
+        return {path.name for path in pathlib.Path(node.data).glob("*/store/summaries/*")}
+    wait_for("two segments are saved", lambda: files() == {"1", "16385"}, 90)
+    node.stop()
+    node.start()
+    now_ms = int(time.time() * 1000)
+    top = cluster.call("report.top", {"kind": "domain", "direction": "web", "from_ms": now_ms - 30 * DAY_S * 1000,
+                                      "until_ms": now_ms})
+    check_equal("the list after a start", ([(row["value"], row["blocked"]) for row in top["values"]], top["exact"]),
+                ([("site.example", 12000)], True))
+    node.muster("retention", "set", "web", "3", "--yes")
+    wait_kept(cluster, mail=10, blocked=12000, web=0)
+    wait_for("their files are gone", lambda: not files(), 60)
+
+
 def old_logs(cluster: Cluster) -> None:
     """Logs that are too old already wait; once confirmed they go, but not the message that has their MID now."""
     node = cluster.nodes[0]
@@ -178,14 +199,11 @@ def main() -> None:
         cluster = Cluster(world, 1, records_max=1000)
         cluster.form()
         by_number(cluster)
-    with World("retention-lowered") as world:
-        cluster = Cluster(world, 1)
-        cluster.form()
-        lowered_limit(cluster)
-    with World("retention-old") as world:
-        cluster = Cluster(world, 1)
-        cluster.form()
-        old_logs(cluster)
+    for test in lowered_limit, saved_summaries, old_logs:
+        with World("retention-alone") as world:
+            cluster = Cluster(world, 1)
+            cluster.form()
+            test(cluster)
 
 
 if __name__ == "__main__":

@@ -7,7 +7,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
+#include "search/summary_file.h"
 #include "store_fixture.h"
 #include "store_state.h"
 
@@ -616,6 +619,147 @@ static void test_new_keys_and_images(void **state)
     fixture_close(&fixture);
 }
 
+/* ---- Summaries on disk ---- */
+
+static struct sequence_range sweep(struct store *store)
+{
+    struct arena arena = {0};
+    struct selection selection = {.store = store, .arena = &arena};
+    selection_begin(&selection);
+    const struct sequence_range due = selection_sweep(&selection, 3);
+    CHECK_OK(selection.status);
+    arena_release(&arena);
+    return due;
+}
+
+static void save_all(struct store *store, uint64_t record_size_max)
+{
+    for (struct sequence_range due = sweep(store); due.last != 0; due = sweep(store)) {
+        struct arena arena = {0};
+        struct selection selection = {.store = store,
+                                      .arena = &arena,
+                                      .segments_within = due,
+                                      .is_same_message = has_same_body};
+        selection_begin(&selection);
+        selection_save(&selection,
+                       (struct saved_lists){.sets = {selection_messages(&selection, NULL, 0)},
+                                            .set_count = 1,
+                                            .kinds = (1U << KIND_END) - 2,
+                                            .record_size_max = record_size_max});
+        CHECK_OK(selection.status);
+        arena_release(&arena);
+    }
+}
+
+static const char *file_of(uint64_t first)
+{
+    static char path[2 * SCRATCH_PATH_SIZE];
+    (void)snprintf(path, sizeof path, "%s/" SUMMARY_FILE_FOLDER "/%llu",
+                   world.fixture.store->directory, (unsigned long long)first);
+    return path;
+}
+
+/* 0 if there is none. */
+static uint64_t file_size_of(uint64_t first)
+{
+    struct stat info;
+    return stat(file_of(first), &info) == 0 ? (uint64_t)info.st_size : 0;
+}
+
+static uint64_t first_whole_segment(void)
+{
+    return (world.trimmed + SEGMENT_SIZE - 1) / SEGMENT_SIZE * SEGMENT_SIZE + 1;
+}
+
+/* Without time no record is read, so this holds only with what was saved. */
+static void check_saved_list(void)
+{
+    const struct question all = {.kind = KIND_CLASS, .limit = 2};
+    struct arena arena = {0};
+    struct selection selection = {.store = world.fixture.store,
+                                  .arena = &arena,
+                                  .segments_within = {first_whole_segment(), 7 * SEGMENT_SIZE},
+                                  .is_same_message = has_same_body};
+    selection_begin(&selection);
+    const uint64_t *set = selection_messages(&selection, NULL, 0);
+    selection.has_time = has_no_time;
+    const struct top_values top = selection_top(
+        &selection, (struct top_question){.set = set, .kind = all.kind, .limit = all.limit});
+    CHECK_OK(selection.status);
+    CHECK(top.is_exact && top.count == 2);
+    arena_release(&arena);
+}
+
+static void test_saved_summaries(void **state)
+{
+    const struct question flat = {.kind = KIND_FLAT, .threats_only = true, .limit = 20};
+    const uint64_t first = first_whole_segment();
+    (void)state;
+    save_all(world.fixture.store, 100);
+    fixture_reopen(&world.fixture);
+    check_saved_list();
+    check_top(flat);
+    check_some(3);
+
+    check_row("with room for no column");
+    const uint64_t size = file_size_of(first);
+    CHECK(unlink(file_of(first)) == 0);
+    save_all(world.fixture.store, 0);
+    CHECK(file_size_of(first) > 0 && file_size_of(first) < size / 2);
+    fixture_reopen(&world.fixture);
+    check_saved_list();
+    check_top(flat);
+
+    check_row("later revisions");
+    add_revisions(2000);
+    store_added();
+    fixture_reopen(&world.fixture);
+    check_some(2);
+
+    check_row("a deleted record takes its file along");
+    trim(first);
+    (void)sweep(world.fixture.store);
+    CHECK_U64(file_size_of(first), 0);
+    CHECK(file_size_of(first + SEGMENT_SIZE) > 0);
+}
+
+static void test_damaged_summaries(void **state)
+{
+    const uint64_t first = first_whole_segment();
+    (void)state;
+    for (unsigned eighth = 0; eighth < 8; eighth++) {
+        save_all(world.fixture.store, 100);
+        const off_t at = (off_t)(file_size_of(first) * eighth / 8 + 3);
+        FILE *file = fopen(file_of(first), "r+e");
+        CHECK(file != NULL && pwrite(fileno(file), "damage", 6, at) == 6 && fclose(file) == 0);
+        CHECK(eighth % 4 != 3 || truncate(file_of(first), at) == 0);
+        fixture_reopen(&world.fixture);
+        check_top((struct question){
+            .kind = eighth < 4 ? KIND_SKEWED : KIND_FLAT, .threats_only = eighth % 2, .limit = 5});
+    }
+}
+
+static void test_summaries_of_another_history(void **state)
+{
+    const struct index_key ours = {.kind = KIND_CLASS, .value = slice_of("ours")};
+    struct fixture fixture;
+    struct fixture other;
+    char path[SCRATCH_PATH_SIZE + 16];
+    (void)state;
+    open_segment(&fixture, &ours, 1000);
+    CHECK_U64(sweep(fixture.store).last, 0);
+    rekey_segment(&fixture);
+    save_all(fixture.store, 100);
+    open_segment(&other, &ours, 5000);
+    rekey_segment(&other);
+    (void)snprintf(path, sizeof path, "%s/image", fixture.directory);
+    fixture_write_image(&other, path);
+    CHECK_OK(store_image_install(fixture.store, path, 0));
+    CHECK_U64(sweep(fixture.store).last, SEGMENT_SIZE);
+    fixture_close(&other);
+    fixture_close(&fixture);
+}
+
 /* What is cached from before stays in use. The second round fills a segment. */
 static void test_revisions_and_trims(void **state)
 {
@@ -646,6 +790,9 @@ int main(void)
         cmocka_unit_test(test_revisions_and_trims),
         cmocka_unit_test(test_trimmed_segment_is_not_kept),
         cmocka_unit_test(test_new_keys_and_images),
+        cmocka_unit_test(test_saved_summaries),
+        cmocka_unit_test(test_damaged_summaries),
+        cmocka_unit_test(test_summaries_of_another_history),
     };
     return cmocka_run_group_tests(tests, open_world, close_world);
 }
