@@ -20,6 +20,9 @@
 /* So many new records are left to the first report that wants them. */
 #define NEW_RECORDS_MAX 32768U
 
+/* Records a second. While more arrive, as in an import, the processor is left to storing them. */
+#define IMPORT_RATE_MIN 2000U
+
 /* Segments of one turn. */
 #define SAVED_AT_ONCE 8U
 
@@ -184,10 +187,17 @@ static bool has_work(struct summary_maker *maker, struct daemon *daemon, uint64_
     if (has_deleted && maker->remake_at_ms == 0) {
         maker->remake_at_ms = now_ms + REMAKE_MS;
     }
+    const bool is_importing =
+        maker->looked_at_ms != 0 && export.last_sequence - maker->looked_sequence >
+                                        (now_ms - maker->looked_at_ms) * IMPORT_RATE_MIN / 1000;
+    maker->looked_at_ms = now_ms;
+    maker->looked_sequence = export.last_sequence;
+    if (maker->status.code == STATUS_BUSY) {
+        maker->remake_at_ms = now_ms;
+    }
     /* The sequence goes back when a backup is restored; the difference is then large. */
-    maker->summarises = !store_keys_outdated(store) &&
-                        (maker->status.code == STATUS_BUSY ||
-                         (maker->remake_at_ms != 0 && now_ms >= maker->remake_at_ms) ||
+    maker->summarises = !is_importing && !store_keys_outdated(store) &&
+                        ((maker->remake_at_ms != 0 && now_ms >= maker->remake_at_ms) ||
                          export.last_sequence - maker->sequence > NEW_RECORDS_MAX);
     if (maker->summarises) {
         struct store_size size;

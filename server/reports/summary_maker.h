@@ -24,11 +24,13 @@ struct summary_maker {
     unsigned turns;      /* In a row that did not finish. */
     bool summarises;     /* Otherwise the turn only removes files. */
     bool may_save;
-    uint64_t record_size;  /* Bytes, on average. */
-    uint64_t deleted;      /* Records in all, when the last turn began. */
-    uint64_t remake_at_ms; /* Monotonic; 0: nothing was deleted since the last summaries. */
-    uint64_t sequence;     /* The last one when the last turn began. */
-    struct status status;  /* Of the last turn; STATUS_BUSY: it did not finish. */
+    uint64_t looked_at_ms;    /* Monotonic. */
+    uint64_t looked_sequence; /* The last one then. */
+    uint64_t record_size;     /* Bytes, on average. */
+    uint64_t deleted;         /* Records in all, when the last turn began. */
+    uint64_t remake_at_ms;    /* Monotonic; 0: no turn is left over. */
+    uint64_t sequence;        /* The last one when the last turn began. */
+    struct status status;     /* Of the last turn; STATUS_BUSY: it did not finish. */
 };
 
 /* At every tick. `now_ms` is monotonic. */
