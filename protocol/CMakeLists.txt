@@ -2,6 +2,7 @@ add_room(protocol
     SOURCES
         record/csv.c
         record/key_table.c
+        record/link.c
         record/network.c
         record/observables.c
         record/record.c
@@ -12,6 +13,7 @@ add_room(protocol
         record/record_key.c
         record/record_names.c
         record/record_outcome.c
+        record/record_reason.c
         record/record_result.c
         record/record_verdict.c
         record/unicode_fold.c
@@ -78,6 +80,7 @@ add_room(protocol
         entries.h
         json_write.h
         key_table.h
+        link.h
         mail_report.h
         markdown.h
         method_table.h

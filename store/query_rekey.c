@@ -8,24 +8,47 @@
 #include "store/store.h"
 #include "store_state.h"
 
-static bool is_outdated(struct store *store, uint64_t records_min)
+/* Of what was flushed last; 0 if that cannot be read. Without a record, it is `if_empty`, unless that
+ * is 0. */
+static uint64_t read_key_level(struct store *store, uint64_t if_empty)
 {
     struct txn txn;
     struct head head;
     flushed_begin(&txn, store, NULL, &head);
-    bool outdated =
-        search_rekey_phase(&txn) < REKEY_CLEARING && head.export.last_sequence >= records_min;
-    return failed(flushed_end(&txn, store)) || outdated;
+    const uint64_t level =
+        if_empty != 0 && head.export.last_sequence == 0 ? if_empty : search_key_level(&txn);
+    return failed(flushed_end(&txn, store)) ? 0 : level;
+}
+
+/* The level of keys that the cluster gives its records. */
+static uint64_t wanted_level(struct store *store)
+{
+    uint64_t level;
+    if (failed(store_level(store, &level)) || level < STORE_LEVEL_REKEY) {
+        return STORE_LEVEL_REKEY;
+    }
+    return level < STORE_KEY_LEVEL_MAX ? level : STORE_KEY_LEVEL_MAX;
+}
+
+uint64_t store_key_level(struct store *store)
+{
+    return read_key_level(store, 0);
 }
 
 bool store_keys_outdated(struct store *store)
 {
-    return is_outdated(store, 0);
+    return store_key_level(store) == 0;
 }
 
 bool store_records_outdated(struct store *store)
 {
-    return is_outdated(store, 1);
+    return read_key_level(store, STORE_KEY_LEVEL_MAX) == 0;
+}
+
+bool store_is_reindexing(struct store *store)
+{
+    const uint64_t level = read_key_level(store, STORE_KEY_LEVEL_MAX);
+    return level < STORE_KEY_LEVEL_MAX && level < wanted_level(store);
 }
 
 /* The values borrow from a copy of the row in the transaction's arena. */
@@ -56,6 +79,7 @@ static size_t read_record(struct txn *txn, uint64_t sequence, struct outdated_re
     size_t count = record_revisions(txn, &row, UINT64_MAX, revisions);
     *out = (struct outdated_record){
         .keys = copy_keys(txn, &row),
+        .level = record_key_level(row.flags),
         .is_bare = record_row_is_bare(&row),
         .has_others = count > 1,
         .is_replaced = count > 1 && record_current(txn, &row, UINT64_MAX) != sequence,
@@ -84,9 +108,14 @@ struct status store_rekey_work(struct store *store, struct arena *arena, size_t 
     struct txn txn;
     struct search_state state;
     *out = (struct rekey_work){0};
+    uint64_t level = wanted_level(store);
     reader_begin(&txn, store, arena);
-    bool due = search_rekey_due(&txn, &state);
+    if (search_state_get(&txn, &state) && search_state_is_in_pass(&state)) {
+        level = state.level;
+    }
+    bool due = search_rekey_due(&txn, level, &state);
     if (due && page_begin(&txn, count_max, sizeof(struct outdated_record), &out->records)) {
+        out->level = level == STORE_LEVEL_REKEY ? 0 : level;
         out->after = state.keyed;
         out->through = state.outdated_last;
         read_work(&txn, count_max, size_max, out);

@@ -47,7 +47,7 @@ bool query_fits(const struct record_query *query, const struct record_row *row)
     for (size_t i = 0; i < query->key_count; i++) {
         if (!record_row_has(row, &query->keys[i]) &&
             !(query->loose[i] && may_have(row, query->keys[i].kind)) &&
-            !record_row_has_older(row, query->keys[i].kind, query->older[i])) {
+            !record_row_has_older(row, query, i)) {
             return false;
         }
     }

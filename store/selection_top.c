@@ -103,6 +103,7 @@ static bool keep_tally(struct store *store, struct txn *txn, struct value_tally 
     }
     if (search_rekey_phase(txn) >= REKEY_CLEARING) {
         tally.summary->expired = txn->head->export.expired;
+        tally.summary->generation = search_generation(txn);
         summary_cache_put(&store->summaries, tally.summary, SUMMARY_VARIANTS_MAX);
     }
     return true;

@@ -74,6 +74,14 @@ static uint64_t number_of(const struct cef *cef, const char *key)
     return scan_number(&value, RECORD_NUMBER_MAX, &number) ? number : 0;
 }
 
+/* Empty if the line names none, which it also does when it is not set to. */
+static struct slice tls_protocol(const struct cef *cef, const char *key, const char *status_key)
+{
+    return scan_mentions(cef_value(&cef->line, status_key, NULL), "fail")
+               ? (struct slice){0}
+               : known(cef_value(&cef->line, key, NULL));
+}
+
 static void add_origin(struct cef *cef)
 {
     const struct cef_line *line = &cef->line;
@@ -88,8 +96,8 @@ static void add_origin(struct cef *cef)
                                                    RECORD_WORD_SIZE_MAX),
                                  .more = cef_value(line, "ESASenderGroup", NULL),
                                  .third = score});
-    struct slice protocol = known(cef_value(line, "ESATLSInProtocol", NULL));
-    if (protocol.size > 0 && !scan_mentions(cef_value(line, "ESATLSInConnStatus", NULL), "fail")) {
+    struct slice protocol = tls_protocol(cef, "ESATLSInProtocol", "ESATLSInConnStatus");
+    if (protocol.size > 0) {
         add(cef, (struct mail_event){.kind = MAIL_ICID_TLS,
                                      .text = protocol,
                                      .more = cef_value(line, "ESATLSInCipher", NULL)});
@@ -144,7 +152,14 @@ static void add_texts(struct cef *cef)
                             .flag = !scan_begins(subject, "'") && !scan_begins(subject, "\"")});
     struct slice from = plain(cef, cef_value(line, "ESAFriendlyFrom", NULL));
     add(cef, (struct mail_event){.kind = MAIL_HEADER_FROM, .text = from});
-    add_domain(cef, scan_mail_domain(plain(cef, cef_value(line, "ESAReplyTo", NULL))));
+    struct slice reply_to = plain(cef, cef_value(line, "ESAReplyTo", NULL));
+    if (scan_mail_domain(reply_to).size > 0) {
+        /* A name so long that the address would be cut off leaves the domain alone. */
+        const bool fits = reply_to.size <= MESSAGE_TEXT_SIZE_MAX;
+        add(cef, (struct mail_event){.kind = MAIL_DOMAINS,
+                                     .more = scan_mail_domain(reply_to),
+                                     .third = fits ? reply_to : (struct slice){0}});
+    }
     /* CEF does not say whether this name was verified. */
     add_domain(cef, known(cef_value(line, "sourceHostName", "shost")));
 }
@@ -357,10 +372,12 @@ static void add_outcome(struct cef *cef, size_t recipients)
         size += (size_t)snprintf(rids + size, sizeof(rids) - size, "%s%zu", i > 0 ? ", " : "", i);
     }
     if (scan_is_caseless(act, "DELIVERED")) {
-        add(cef, (struct mail_event){.kind = MAIL_DELIVERED,
-                                     .dcid = number_of(cef, "ESADCID"),
-                                     .number = recipients,
-                                     .more = {.data = rids, .size = size}});
+        add(cef, (struct mail_event){
+                     .kind = MAIL_DELIVERED,
+                     .dcid = number_of(cef, "ESADCID"),
+                     .number = recipients,
+                     .more = {.data = rids, .size = size},
+                     .fourth = tls_protocol(cef, "ESATLSOutProtocol", "ESATLSOutConnStatus")});
     }
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         if (scan_is_caseless(act, rows[i].act)) {

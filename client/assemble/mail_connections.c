@@ -147,7 +147,7 @@ bool mail_connections_concern(enum mail_event_kind kind)
 {
     return kind == MAIL_ICID_NEW || kind == MAIL_ICID_GROUP || kind == MAIL_ICID_TLS ||
            kind == MAIL_ICID_USER || kind == MAIL_ICID_CLOSE || kind == MAIL_DCID_NEW ||
-           kind == MAIL_DCID_CLOSE;
+           kind == MAIL_DCID_TLS || kind == MAIL_DCID_CLOSE;
 }
 
 bool mail_connections_take(struct mail_connections *all, const struct mail_event *event,
@@ -155,6 +155,14 @@ bool mail_connections_take(struct mail_connections *all, const struct mail_event
 {
     if (event->kind == MAIL_ICID_NEW || event->kind == MAIL_DCID_NEW) {
         return begin(all, event, id, when);
+    }
+    if (event->kind == MAIL_DCID_TLS) {
+        struct mail_connection *known = number_map_find(&all->by_id[MAIL_OUTGOING], id);
+        if (known != NULL) {
+            (void)slice_to_text(slice_cut(event->text, sizeof known->tls - 1), known->tls,
+                                sizeof known->tls);
+        }
+        return true;
     }
     enum mail_direction direction = event->kind == MAIL_DCID_CLOSE ? MAIL_OUTGOING : MAIL_INCOMING;
     if (event->kind == MAIL_ICID_CLOSE || event->kind == MAIL_DCID_CLOSE) {

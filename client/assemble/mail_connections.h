@@ -34,6 +34,8 @@ struct mail_connection {
     bool has_begun;
     bool has_failed;  /* It has a record of a failure that a message would disprove. */
     char address[64]; /* Outgoing only. */
+    /* Outgoing only: its protocol; empty without TLS. */
+    char tls[RECORD_WORD_SIZE_MAX + 1];
 };
 
 /* Zero-initialised is empty. */

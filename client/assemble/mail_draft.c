@@ -72,6 +72,18 @@ static bool take_response(struct mail_draft *draft, const struct mail_fact *fact
     return true;
 }
 
+static void add_protocol(struct mail_draft *draft, struct slice protocol)
+{
+    struct codec_list *list = &draft->record.tls_out;
+    bool is_new = protocol.size > 0 && protocol.size <= RECORD_WORD_SIZE_MAX;
+    for (size_t i = 0; is_new && i < list->count; i++) {
+        is_new = !slice_equal(draft->tls_out[i], protocol);
+    }
+    if (is_new && list->count < MESSAGE_PROTOCOLS_MAX) {
+        draft->tls_out[list->count++] = protocol;
+    }
+}
+
 static bool take_delivery(struct mail_draft *draft, const struct mail_fact *fact)
 {
     struct mail_fact delivery = *fact;
@@ -81,8 +93,12 @@ static bool take_delivery(struct mail_draft *draft, const struct mail_fact *fact
     add_delivery(draft, fact, delivery.text);
     bool is_transfer = fact->flag || draft->is_in_transfer ||
                        (draft->transfer_dcid != 0 && draft->transfer_dcid == fact->id);
-    if (is_transfer) {
-        delivery.text = draft->is_in_transfer ? draft->record.overall.response : fact->fourth;
+    if (draft->is_in_transfer) {
+        delivery.text = draft->record.overall.response;
+    } else if (fact->flag) {
+        delivery.text = fact->fourth;
+    } else if (!is_transfer) {
+        add_protocol(draft, fact->fourth);
     }
     mail_outcome_settle(draft, &delivery, is_transfer ? MESSAGE_QUARANTINED : MESSAGE_DELIVERED);
     return true;
@@ -350,6 +366,18 @@ static bool take_header_from(struct mail_draft *draft, const struct mail_fact *f
     return true;
 }
 
+/* "Not Present" is no domain. */
+static bool take_domains(struct mail_draft *draft, const struct mail_fact *fact)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice domain;
+    if (record_key_as_logged(RECORD_KEY_DOMAIN, fact->more, buffer, &domain)) {
+        mail_fact_fill(&draft->record.reply_to, fact,
+                       fact->third.size > 0 ? fact->third : fact->more);
+    }
+    return true;
+}
+
 static bool take_ready(struct mail_draft *draft, const struct mail_fact *fact)
 {
     struct message_record *record = &draft->record;
@@ -445,6 +473,7 @@ static const take_fn takers[MAIL_EVENT_KIND_COUNT] = {
     [MAIL_ATTACHMENT] = take_attachment,
     [MAIL_FILE] = take_file,
     [MAIL_URL] = take_verdict,
+    [MAIL_DOMAINS] = take_domains,
     [MAIL_SUSPECTED] = take_verdict,
     [MAIL_RELAYED] = mail_origin_relay,
     [MAIL_SPLIT] = take_relation,
@@ -630,6 +659,7 @@ bool mail_draft_build(struct mail_draft *draft, const struct mail_facts *facts)
         .outcomes = {.items = draft->outcomes},
         .quarantine_events = {.items = draft->quarantine_events},
         .passed_on = {.items = draft->passed_on},
+        .tls_out = {.items = draft->tls_out},
         .cut = facts->cut,
         .supplement = facts->has_scan && !facts->has_other,
     };

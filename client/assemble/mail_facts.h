@@ -90,6 +90,7 @@ struct mail_draft {
     struct message_outcome outcomes[MESSAGE_OUTCOMES_MAX + 1]; /* One to spare, until it is cut. */
     struct quarantine_event quarantine_events[MESSAGE_QUARANTINE_EVENTS_MAX];
     struct slice passed_on[MESSAGE_VERDICTS_MAX];
+    struct slice tls_out[MESSAGE_PROTOCOLS_MAX];
     char sender_ip[64];
     char relay_ip[64];
     char sender_host[256];

@@ -142,6 +142,10 @@ static void name_host(struct mail_logs *logs, struct message *message, struct ma
         mail_memory_hold(&logs->memory, message, connection->position);
         event->third = slice_of(connection->address);
     }
+    if (connection != NULL && event->kind == MAIL_DELIVERED && !event->flag) {
+        event->fourth =
+            slice_of(connection->tls[0] != '\0' ? connection->tls : MESSAGE_WITHOUT_TLS);
+    }
 }
 
 /* ---------------------------------------------------------------------------------------- events */
@@ -411,7 +415,8 @@ static struct status end_refusal(struct mail_logs *logs, uint64_t icid)
 static struct status on_connection_event(struct mail_logs *logs, const struct mail_event *event)
 {
     struct mail_memory *memory = &logs->memory;
-    bool is_outgoing = event->kind == MAIL_DCID_NEW || event->kind == MAIL_DCID_CLOSE;
+    bool is_outgoing = event->kind == MAIL_DCID_NEW || event->kind == MAIL_DCID_TLS ||
+                       event->kind == MAIL_DCID_CLOSE;
     const struct mail_moment when = moment_of(memory);
     struct status status = event->kind == MAIL_ICID_CLOSE ? end_refusal(logs, event->icid) : OK;
     if (!failed(status) && mail_connections_concern(event->kind)) {

@@ -217,6 +217,10 @@ bool mail_dcid_parse(struct slice rest, struct mail_event *out)
     if (!mail_scan_id(&rest, "", &out->dcid)) {
         return false;
     }
+    if (scan_literal(&rest, "TLS success protocol ") && scan_word(&rest, &out->text)) {
+        out->kind = MAIL_DCID_TLS;
+        return true;
+    }
     out->kind = scan_begins(rest, "close") ? MAIL_DCID_CLOSE : MAIL_CONNECTION_NOTE;
     return true;
 }

@@ -28,6 +28,7 @@ static const char *const kind_names[MAIL_EVENT_KIND_COUNT] = {
     [MAIL_FILE_VERDICT] = "file_verdict",
     [MAIL_ICID_CLOSE] = "icid_close",
     [MAIL_DCID_NEW] = "dcid_new",
+    [MAIL_DCID_TLS] = "dcid_tls",
     [MAIL_DCID_CLOSE] = "dcid_close",
     [MAIL_CONNECTION_NOTE] = "connection_note",
     [MAIL_START] = "start",

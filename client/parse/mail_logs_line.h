@@ -80,6 +80,7 @@ enum mail_event_kind {
     MAIL_ICID_FAILED,
     MAIL_ICID_CLOSE,
     MAIL_DCID_NEW, /* dcid; text: address. */
+    MAIL_DCID_TLS, /* dcid; text: "TLSv1.2". */
     MAIL_DCID_CLOSE,
     MAIL_CONNECTION_NOTE, /* Known, nothing to keep. */
 
@@ -103,20 +104,21 @@ enum mail_event_kind {
     MAIL_VERDICT,     /* text; more: a label to put before it. */
     MAIL_ATTACHMENT,  /* text: file name, unquoted. */
     MAIL_FILE, /* text: file name; more: SHA-256; third: verdict; fourth: the threat's name. Any may be empty. */
-    MAIL_URL,        /* text: link, domain or digest; more: the whole verdict; third: its target. */
-    MAIL_DOMAINS,    /* text: domain of the header's sender; more: of Reply-To. */
-    MAIL_SUSPECTED,  /* text: verdict; more: suspected domains, with commas. */
-    MAIL_RELAYED,    /* text: address behind the relay; third: its SBRS. */
-    MAIL_SPLIT,      /* other_mid: the new one; text: reason; more, third: its policy and that
+    MAIL_URL,     /* text: link, domain or digest; more: the whole verdict; third: its target. */
+    MAIL_DOMAINS, /* text: domain of the header's sender; more: of Reply-To; third: all of that. */
+    MAIL_SUSPECTED,      /* text: verdict; more: suspected domains, with commas. */
+    MAIL_RELAYED,        /* text: address behind the relay; third: its SBRS. */
+    MAIL_SPLIT,          /* other_mid: the new one; text: reason; more, third: its policy and that
                         policy's table; flag: it has inherited. */
-    MAIL_SPLIT_FROM, /* Of the new one; made by mail_logs.c, no line says it by itself. */
-    MAIL_GENERATED,  /* other_mid: the one it comes from; text: reason; flag: a new letter. */
-    MAIL_REWRITTEN,  /* As MAIL_SPLIT. */
+    MAIL_SPLIT_FROM,     /* Of the new one; made by mail_logs.c, no line says it by itself. */
+    MAIL_GENERATED,      /* other_mid: the one it comes from; text: reason; flag: a new letter. */
+    MAIL_REWRITTEN,      /* As MAIL_SPLIT. */
     MAIL_REWRITTEN_FROM, /* As MAIL_SPLIT_FROM. */
     MAIL_DELIVERY_START, /* dcid; flag: to a quarantine. */
     MAIL_DELIVERED,      /* dcid; number: how many; more: recipients; flag: to a quarantine on
                             another appliance, which `fourth` may name; text: the header's sender,
-                            unquoted, if it is logged. */
+                            unquoted, if it is logged. Without `flag`, `fourth` is the protocol of
+                            its connection as in message_record.tls_out, if that is known. */
     MAIL_RESPONSE,       /* text, unquoted; more: recipients. */
     MAIL_BOUNCED,        /* dcid; number; text: why; more: recipients; fourth: address of one. */
     MAIL_DELAYED,        /* As MAIL_BOUNCED. */

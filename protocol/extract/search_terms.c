@@ -75,13 +75,26 @@ struct period search_terms_period(const struct search_terms *terms, uint64_t now
     return (struct period){since.from_ms, until.until_ms};
 }
 
-static bool is_new_text(struct slice key, struct slice value)
+uint64_t search_terms_key_level(const struct search_terms *terms)
+{
+    uint64_t highest = 0;
+    for (size_t i = 0; i < terms->count; i++) {
+        for (size_t k = 0; k < terms->items[i].count; k++) {
+            const uint64_t level = key_row_get(terms->items[i].choices[k].kind)->level;
+            highest = level > highest ? level : highest;
+        }
+    }
+    return highest;
+}
+
+static bool is_new_pair(struct slice key, struct slice value)
 {
     struct arena arena = {0};
     struct search_terms terms = {0};
-    const bool is_new = slice_equal(key, slice_of(SEARCH_KEY_QUERY)) &&
-                        !failed(search_terms_parse(value, &arena, &terms)) &&
-                        !slice_equal(terms.plain, value);
+    const bool is_text = slice_equal(key, slice_of(SEARCH_KEY_QUERY));
+    const bool is_new = !failed(add_key(&terms, key, value, &arena)) &&
+                        ((is_text && !slice_equal(terms.plain, value)) ||
+                         search_terms_key_level(&terms) > RECORD_KEYS_LEVEL);
     arena_release(&arena);
     return is_new;
 }
@@ -89,9 +102,9 @@ static bool is_new_text(struct slice key, struct slice value)
 bool search_needs_level_4(const struct rpc_search *search)
 {
     const struct rpc_search_key *also = search->also.items;
-    bool found = is_new_text(search->key, search->value);
+    bool found = is_new_pair(search->key, search->value);
     for (size_t i = 0; i < search->also.count && !found; i++) {
-        found = is_new_text(also[i].key, also[i].value);
+        found = is_new_pair(also[i].key, also[i].value);
     }
     return found;
 }

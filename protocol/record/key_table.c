@@ -50,6 +50,18 @@ bool record_key_kind_parse(struct slice name, enum record_key_kind *out)
     return false;
 }
 
+bool key_row_takes(const struct key_row *row, struct slice value)
+{
+    for (const char *rest = row->example; row->lists_terms && *rest != '\0';) {
+        const struct slice word = {.data = rest, .size = strcspn(rest, ", ")};
+        if (slice_equal(word, value) && !slice_equal(word, slice_of("or"))) {
+            return true;
+        }
+        rest += word.size + strspn(rest + word.size, ", ");
+    }
+    return !row->lists_terms;
+}
+
 static bool is_named(struct slice text, const char *name)
 {
     return name != NULL && text.size == strlen(name) &&

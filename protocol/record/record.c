@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "protocol/link.h"
 #include "record_derived.h"
 
 static const struct codec_field observable_fields[] = {
@@ -122,7 +123,9 @@ static const struct codec request_codec =
         RECORD_OPTIONAL(39, supplement, CODEC_BOOL, 1),                                            \
         RECORD_LIST(41, quarantine_events, MESSAGE_QUARANTINE_EVENTS_MAX,                          \
                     &quarantine_event_codec),                                                      \
-        RECORD_OPTIONAL(42, passed_on, CODEC_TEXTS, MESSAGE_VERDICTS_MAX)
+        RECORD_OPTIONAL(42, passed_on, CODEC_TEXTS, MESSAGE_VERDICTS_MAX),                         \
+        RECORD_OPTIONAL(43, reply_to, CODEC_TEXT, MESSAGE_TEXT_SIZE_MAX),                          \
+        RECORD_OPTIONAL(44, tls_out, CODEC_TEXTS, MESSAGE_PROTOCOLS_MAX)
 
 static const struct codec_field message_fields[] = {
     MESSAGE_FIELDS,
@@ -176,6 +179,10 @@ const char *message_record_id(const struct message_record *record, char out[RECO
 
 void message_record_reduce(struct message_record *record, uint64_t level)
 {
+    if (level < MESSAGE_ROUTE_LEVEL) {
+        record->reply_to = (struct slice){0};
+        record->tls_out = (struct codec_list){0};
+    }
     if (level >= MESSAGE_RECORD_LEVEL) {
         return;
     }
@@ -269,6 +276,9 @@ static struct status check_lists(const struct message_record *record)
     }
     if (!failed(status)) {
         status = check_texts(&record->passed_on, "passed_on", RECORD_WORD_SIZE_MAX);
+    }
+    if (!failed(status)) {
+        status = check_texts(&record->tls_out, "tls_out", RECORD_WORD_SIZE_MAX);
     }
     if (failed(status)) {
         return status;
@@ -379,22 +389,65 @@ static bool add_keys(const struct key_adder *adder, const struct message_record 
            add_key(adder, RECORD_KEY_MESSAGE_ID, record->message_id);
 }
 
+/* The hosts of all targets come first: beside the most recipients, not all links have space. */
+static bool add_target_keys(const struct key_adder *adder, const struct codec_list *targets)
+{
+    const struct slice *urls = targets->items;
+    bool added = true;
+    for (size_t i = 0; added && i < targets->count && adder->list->count < RECORD_KEYS_MAX; i++) {
+        const struct slice host = record_url_host(urls[i]);
+        added = add_key(adder, RECORD_KEY_DOMAIN, host) && add_key(adder, RECORD_KEY_IP, host);
+    }
+    for (size_t i = 0; added && i < targets->count && adder->list->count < RECORD_KEYS_MAX; i++) {
+        added = add_key(adder, RECORD_KEY_URL, urls[i]);
+    }
+    return added;
+}
+
+bool record_link_targets(const struct message_record *record, struct arena *arena,
+                         struct codec_list *out)
+{
+    const struct record_observable *observables = record->observables.items;
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    *out = (struct codec_list){0};
+    for (size_t i = 0; i < record->observables.count; i++) {
+        struct slice target;
+        if (!link_unwrap(observables[i].value, buffer, &target)) {
+            continue;
+        }
+        if (out->items == NULL) {
+            out->items = arena_alloc(arena, record->observables.count, sizeof target);
+        }
+        target = arena_copy(arena, target);
+        if (out->items == NULL || target.data == NULL) {
+            return false;
+        }
+        ((struct slice *)out->items)[out->count++] = target;
+    }
+    return true;
+}
+
 struct status record_keys_at_level(const struct message_record *record, uint64_t level,
                                    struct arena *arena, struct record_key_list *out)
 {
     const size_t single = 3; /* Sender, MID and Message-ID. */
     const struct key_adder adder = {.list = out, .arena = arena, .level = level};
-    size_t count_max = record->observables.count + record->recipients.count +
+    struct codec_list targets = {0};
+    const bool has_targets =
+        level < RECORD_LINKS_LEVEL || record_link_targets(record, arena, &targets);
+    size_t count_max = record->observables.count + 2 * targets.count + record->recipients.count +
                        record->outcomes.count + single + RECORD_DERIVED_KEYS_MAX;
     *out = (struct record_key_list){.items = arena_alloc(arena, count_max, sizeof(*out->items))};
-    if (out->items == NULL || !add_keys(&adder, record)) {
+    if (!has_targets || out->items == NULL || !add_keys(&adder, record) ||
+        !record_derived_keys(record, &targets, level, arena, out) ||
+        !add_target_keys(&adder, &targets)) {
         return fail(STATUS_NO_MEMORY, "list the keys of a record");
     }
-    return record_derived_keys(record, level, arena, out);
+    return OK;
 }
 
 struct status record_keys(const struct message_record *record, struct arena *arena,
                           struct record_key_list *out)
 {
-    return record_keys_at_level(record, RECORD_KEYS_LEVEL, arena, out);
+    return record_keys_at_level(record, RECORD_KEYS_LEVEL_MAX, arena, out);
 }

@@ -14,7 +14,9 @@
 #include <string.h>
 
 #include "network.h"
+#include "protocol/link.h"
 #include "protocol/record_names.h"
+#include "record_reason.h"
 #include "unicode_fold.h"
 
 #define WORD_SIZE_MAX 32     /* Bytes; a longer word is known by its beginning. */
@@ -40,6 +42,8 @@ struct collector {
     size_t count_max; /* Of keys added. */
     size_t size_max;
     size_t key_cost;
+    /* Of the cluster that the keys are for. */
+    uint64_t level;
     /* The keys are for a cluster below RECORD_KEYS_LEVEL. */
     bool is_released;
     size_t count;
@@ -167,6 +171,21 @@ struct slice record_mailbox_of(struct slice address)
     return at == NULL ? address : part(address, 0, (size_t)(at - (const char *)address.data));
 }
 
+/* Empty if it has none. */
+static struct slice domain_of(struct slice address)
+{
+    const size_t size = record_mailbox_of(address).size;
+    return size < address.size ? part(address, size + 1, address.size) : (struct slice){0};
+}
+
+static void collect_domain_of(struct collector *to, enum record_key_kind kind, struct slice address)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice domain;
+    (void)record_key_normalise(RECORD_KEY_DOMAIN, domain_of(address), buffer, &domain);
+    collect(to, kind, domain);
+}
+
 /* The beginning of `count` letters, or nothing if there are fewer. */
 static struct slice first_letters(struct slice text, size_t count)
 {
@@ -287,6 +306,17 @@ static void collect_from(struct collector *to, struct slice from)
     (void)collect_from_address(to, without_quotes(name));
     collect_words(to, RECORD_KEY_FROM, name);
     collect_words(to, RECORD_KEY_FROM, mailbox);
+}
+
+/* The address, if it was logged, and its domain as collect_from() has it. */
+static void collect_reply_to(struct collector *to, struct slice reply_to)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice address = address_in(reply_to);
+    struct slice domain = domain_of(address);
+    collect_parents(to, RECORD_KEY_REPLY_TO, domain.size > 0 ? domain : address);
+    (void)record_key_normalise(RECORD_KEY_SENDER, address, buffer, &address);
+    collect(to, RECORD_KEY_REPLY_TO, address);
 }
 
 /* ----------------------------------------------------------------------------------------- names */
@@ -427,15 +457,7 @@ static void collect_class(struct collector *to, const struct message_record *rec
 /* The kinds of RECORD_KEYS_LEVEL that few bytes hold. */
 static void collect_details(struct collector *to, const struct message_record *record)
 {
-    char room[RECORD_KEY_SIZE_MAX + 1];
-    struct slice mailbox = record_mailbox_of(record->sender);
-    struct slice domain;
-    if (mailbox.size < record->sender.size &&
-        record_key_normalise(RECORD_KEY_DOMAIN,
-                             part(record->sender, mailbox.size + 1, record->sender.size), room,
-                             &domain)) {
-        collect(to, RECORD_KEY_SENDER_DOMAIN, domain);
-    }
+    collect_domain_of(to, RECORD_KEY_SENDER_DOMAIN, record->sender);
     collect_user_names(to, record->request.user);
     collect_names(to, record);
     if (record->from.size > 0) {
@@ -443,15 +465,83 @@ static void collect_details(struct collector *to, const struct message_record *r
     }
 }
 
+/* `protocol` may be followed by a blank and the cipher. */
+static void collect_tls(struct collector *to, enum record_key_kind kind, struct slice protocol)
+{
+    static const char *const rows[][2] = {
+        {"TLSv1.3", "1.3"}, {"TLSv1.2", "1.2"}, {MESSAGE_WITHOUT_TLS, "none"},
+        {"TLSv1.1", "1.1"}, {"TLSv1.0", "1.0"}, {"TLSv1", "1.0"},
+        {"SSLv3", "ssl"},   {"SSLv2", "ssl"},
+    };
+    const char *blank = protocol.size == 0 ? NULL : memchr(protocol.data, ' ', protocol.size);
+    size_t row = 0;
+    if (blank != NULL) {
+        protocol.size = (size_t)(blank - (const char *)protocol.data);
+    }
+    while (row < COUNT(rows) && !slice_equal(protocol, slice_of(rows[row][0]))) {
+        row++;
+    }
+    collect(to, kind, slice_of(row < COUNT(rows) ? rows[row][1] : "other"));
+}
+
+static void collect_reason(struct collector *to, struct slice disposition, struct slice response)
+{
+    collect(to, RECORD_KEY_REASON, slice_of(record_reason(disposition, response)));
+}
+
+/* The kinds of MESSAGE_ROUTE_LEVEL that few bytes hold. A message came without TLS only if its
+ * connection was seen to begin; a connection that was rejected got no chance. */
+static void collect_route(struct collector *to, const struct message_record *record)
+{
+    const struct slice *protocols = record->tls_out.items;
+    const struct message_outcome *outcomes = record->outcomes.items;
+    if (record->tls.size > 0) {
+        collect_tls(to, RECORD_KEY_TLS_IN, record->tls);
+    } else if (record->mid != 0 && record->sender_ip.size > 0) {
+        collect_tls(to, RECORD_KEY_TLS_IN, slice_of(MESSAGE_WITHOUT_TLS));
+    }
+    for (size_t i = 0; i < record->tls_out.count; i++) {
+        collect_tls(to, RECORD_KEY_TLS_OUT, protocols[i]);
+    }
+    collect_reason(to, record->disposition, record->response);
+    for (size_t i = 0; i < record->outcomes.count; i++) {
+        collect_reason(to, outcomes[i].disposition, outcomes[i].response);
+    }
+    if (record->reply_to.size > 0) {
+        collect_reply_to(to, record->reply_to);
+    }
+}
+
+/* Who was rejected is no recipient, but is asked for. Most outcomes repeat the list of recipients. */
+static void collect_each_recipient(struct collector *to, const struct message_record *record,
+                                   void (*collect_one)(struct collector *to, struct slice address))
+{
+    const struct slice *recipients = record->recipients.items;
+    const struct message_outcome *outcomes = record->outcomes.items;
+    for (size_t i = 0; i < record->recipients.count; i++) {
+        collect_one(to, recipients[i]);
+    }
+    for (size_t i = 0; i < record->outcomes.count; i++) {
+        if (i >= record->recipients.count || !slice_equal(outcomes[i].recipient, recipients[i])) {
+            collect_one(to, outcomes[i].recipient);
+        }
+    }
+}
+
+static void collect_recipient_domain(struct collector *to, struct slice address)
+{
+    collect_domain_of(to, RECORD_KEY_RECIPIENT_DOMAIN, address);
+}
+
 /* A record is found by what a list shows of it. What comes last is the first to overflow. */
-static void derive(struct collector *to, const struct message_record *stored)
+static void derive(struct collector *to, const struct message_record *stored,
+                   const struct codec_list *targets)
 {
     struct message_record shown = *stored;
     const struct message_record *record = &shown;
     to->no_memory = to->no_memory || !record_add_caption(&shown, to->arena);
     const struct record_observable *observables = record->observables.items;
-    const struct slice *recipients = record->recipients.items;
-    const struct message_outcome *outcomes = record->outcomes.items;
+    const struct slice *urls = targets->items;
     const struct message_attachment *attachments = record->attachments.items;
     collect_results(to, record);
     if (record_is_counted(record)) {
@@ -463,6 +553,10 @@ static void derive(struct collector *to, const struct message_record *stored)
     if (!to->is_released) {
         collect_details(to, stored);
     }
+    if (to->level >= MESSAGE_ROUTE_LEVEL && record_form_of(stored)->kind == RECORD_MESSAGE) {
+        collect_route(to, stored);
+        collect_each_recipient(to, stored, collect_recipient_domain);
+    }
     collect_origins(to, record);
     for (size_t i = 0; i < record->observables.count; i++) {
         if (slice_equal(observables[i].type, slice_of("domain"))) {
@@ -470,16 +564,14 @@ static void derive(struct collector *to, const struct message_record *stored)
         }
         collect_networks(to, observables[i].value);
     }
+    for (size_t i = 0; i < targets->count; i++) {
+        collect_parents(to, RECORD_KEY_PARENT_DOMAIN, record_url_host(urls[i]));
+    }
     collect_sender(to, record);
     collect_words(to, RECORD_KEY_WORD, record_display_name(record->from));
     collect_words(to, RECORD_KEY_WORD, record->request.user);
     collect_words(to, RECORD_KEY_WORD, record->subject);
-    for (size_t i = 0; i < record->recipients.count; i++) {
-        collect_recipient(to, recipients[i]);
-    }
-    for (size_t i = 0; i < record->outcomes.count; i++) {
-        collect_recipient(to, outcomes[i].recipient); /* Who was rejected is no recipient. */
-    }
+    collect_each_recipient(to, record, collect_recipient);
     for (size_t i = 0; !to->is_released && i < record->attachments.count; i++) {
         collect_name(to, RECORD_KEY_FILE, attachments[i].name);
     }
@@ -505,29 +597,33 @@ static void mark_overflow(struct collector *to)
     }
 }
 
-struct status record_derived_keys(const struct message_record *record, uint64_t level,
-                                  struct arena *arena, struct record_key_list *out)
+bool record_derived_keys(const struct message_record *record, const struct codec_list *targets,
+                         uint64_t level, struct arena *arena, struct record_key_list *out)
 {
     const bool is_released = level < RECORD_KEYS_LEVEL;
     struct collector to = {.list = out,
                            .arena = arena,
                            .first = out->count,
+                           .level = level,
                            .is_released = is_released,
                            .key_cost = is_released ? KEY_COST_RELEASED : KEY_COST_PACKED,
                            .count_max = is_released ? RELEASED_KEYS_MAX : RECORD_DERIVED_KEYS_MAX,
                            .size_max = RECORD_DERIVED_KEYS_SIZE_MAX};
-    derive(&to, record);
+    derive(&to, record, targets);
     mark_overflow(&to);
-    return to.no_memory ? fail(STATUS_NO_MEMORY, "list the keys of a record") : OK;
+    return !to.no_memory;
 }
 
 bool record_has_keys(const struct message_record *record, struct arena *arena,
                      struct record_key_list *asked)
 {
-    struct collector to = {.list = asked, .arena = arena, .only_looks = true};
+    struct collector to = {
+        .list = asked, .arena = arena, .level = RECORD_KEYS_LEVEL_MAX, .only_looks = true};
     struct record_key_list stored;
+    struct codec_list targets;
     if (record_key_may_be_missing(asked->items[0].kind)) {
-        derive(&to, record);
+        (void)record_link_targets(record, arena, &targets);
+        derive(&to, record, &targets);
     } else if (!failed(record_keys(record, arena, &stored))) {
         for (size_t i = 0; i < stored.count; i++) {
             collect(&to, stored.items[i].kind, stored.items[i].value);
@@ -575,6 +671,18 @@ static bool collect_from_whole(struct collector *to, struct slice text)
     struct slice domain = record_domain_asked(text, room);
     collect(to, RECORD_KEY_FROM, domain);
     return domain.size > 0 || collect_from_address(to, address_in(text));
+}
+
+/* An address, or a domain with or without its "@". */
+static void collect_reply_to_asked(struct collector *to, struct slice text)
+{
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice value = record_domain_asked(text, buffer);
+    if (value.size == 0 &&
+        !record_key_normalise(RECORD_KEY_SENDER, address_in(text), buffer, &value)) {
+        (void)record_key_normalise(RECORD_KEY_DOMAIN, text, buffer, &value);
+    }
+    collect(to, RECORD_KEY_REPLY_TO, value);
 }
 
 /* An outcome as it is stored, or as tables show it. */
@@ -649,6 +757,8 @@ static void collect_question(struct collector *to, enum record_key_kind kind, st
         if (!collect_from_whole(to, text)) {
             collect_words(to, kind, text);
         }
+    } else if (kind == RECORD_KEY_REPLY_TO) {
+        collect_reply_to_asked(to, text);
     } else if (kind == RECORD_KEY_USER && text.size > 0 &&
                memchr(text.data, '@', text.size) == NULL) {
         collect_name(to, RECORD_KEY_USER_NAME, text);
@@ -695,7 +805,7 @@ static bool is_whole_question(enum record_key_kind kind, struct slice text, stru
         return network_parse(text, &network) &&
                slice_equal(network_name(&network, network.bits, room), key);
     }
-    return (kind == RECORD_KEY_FROM && !is_word(key)) ||
+    return kind == RECORD_KEY_REPLY_TO || (kind == RECORD_KEY_FROM && !is_word(key)) ||
            slice_equal(unicode_fold(text, room, sizeof(room)), key);
 }
 
@@ -718,7 +828,8 @@ size_t record_derived_normalise(enum record_key_kind kind, struct slice text,
     if (form == FORM_NAME) {
         return slice_is_text(text) ? unicode_fold(text, room, MESSAGE_TEXT_SIZE_MAX).size : 0;
     }
-    if (kind == RECORD_KEY_DISPOSITION && !message_disposition_parse(text, &disposition)) {
+    if (!key_row_takes(key_row_get(kind), text) ||
+        (kind == RECORD_KEY_DISPOSITION && !message_disposition_parse(text, &disposition))) {
         return 0;
     }
     if (form != FORM_PARTS) {

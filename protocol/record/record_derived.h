@@ -8,10 +8,10 @@
 
 #include "protocol/record.h"
 
-/* Append them, at most RECORD_DERIVED_KEYS_MAX; the list has room for them. Fails with
- * STATUS_NO_MEMORY only. */
-MUST_USE struct status record_derived_keys(const struct message_record *record, uint64_t level,
-                                           struct arena *arena, struct record_key_list *out);
+/* Append them, at most RECORD_DERIVED_KEYS_MAX; the list has room for them. `targets` is of
+ * record_link_targets(). False when memory runs out. */
+bool record_derived_keys(const struct message_record *record, const struct codec_list *targets,
+                         uint64_t level, struct arena *arena, struct record_key_list *out);
 
 /* The one key that stands for a text of a derived kind, into `room`; 0 if none does. */
 size_t record_derived_normalise(enum record_key_kind kind, struct slice text,

@@ -14,7 +14,7 @@
 #include "protocol/ecs.h"
 
 /* Raise it with every change of the mappings. */
-#define TEMPLATE_VERSION 2
+#define TEMPLATE_VERSION 3
 
 #define TEXT_SIZE 320
 
@@ -167,6 +167,8 @@ void archive_document_write(struct json_writer *json, const struct message_story
     json_put_u64(json,
                  archive_document_stored_ms(revisions, story->revision_count, story->place_ms));
     json_member(json, "class", slice_of(record_class(&story->whole)));
+    json_key(json, "key_level");
+    json_put_u64(json, RECORD_KEYS_LEVEL_MAX);
     write_keys(json, &story->whole);
     write_stored(json, revisions, story->revision_count);
     json_close(json, '}');
@@ -284,6 +286,8 @@ static void write_properties(struct json_writer *json)
     json_key(json, "muster.sequence");
     json_put_raw(json, "{\"type\":\"long\"}");
     json_key(json, ARCHIVE_FIELD_STORED);
+    json_put_raw(json, "{\"type\":\"long\"}");
+    json_key(json, ARCHIVE_FIELD_KEY_LEVEL);
     json_put_raw(json, "{\"type\":\"long\"}");
     json_key(json, "muster.class");
     json_put_raw(json, "{\"type\":\"keyword\"}");

@@ -25,6 +25,8 @@
 #define ARCHIVE_SEQUENCE_BITS 44U
 
 #define ARCHIVE_FIELD_SERIAL "observer.serial_number"
+/* Of the document's search keys. Before level 4 documents lack it, and indices do not map it. */
+#define ARCHIVE_FIELD_KEY_LEVEL "muster.key_level"
 #define ARCHIVE_FIELD_STORED "muster.stored_ms"
 #define ARCHIVE_FIELD_SIZE 64
 

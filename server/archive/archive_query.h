@@ -11,6 +11,7 @@
 #define SERVER_ARCHIVE_QUERY_H
 
 #include "archive_document.h"
+#include "protocol/period.h"
 
 json_t *archive_query_term(const char *field, struct slice value);
 
@@ -55,6 +56,11 @@ MUST_USE struct status archive_query_read_hits(const json_t *answer, struct aren
 MUST_USE struct status archive_query_find(struct archive_link *link, json_t *query,
                                           struct record_position after, size_t count_max,
                                           struct arena *arena, struct codec_list *out);
+
+/* The time of the period's newest mail that cannot be found by keys of this level, because it or its
+ * index is older; 0 if there is none. */
+MUST_USE struct status archive_query_unkeyed(struct archive_link *link, struct period period,
+                                             uint64_t level, uint64_t *out_ms);
 
 /* The revisions with one serial and id. */
 struct archive_named {

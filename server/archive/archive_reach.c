@@ -84,6 +84,7 @@ static void note_absent(struct archive_reach *reach)
     const struct archive_sum sum =
         archive_reach_absent(reach, reach->scope, reach->since_ms, until_ms);
     if (reach->since_ms >= cut_ms || sum.count == 0) {
+        reach->missing = reach->unkeyed;
         return;
     }
     const uint64_t end_ms = archive_month_start_ms(sum.last_month + 1);

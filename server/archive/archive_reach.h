@@ -56,6 +56,8 @@ struct archive_reach {
     enum archive_scope scope;
     uint64_t since_ms;
     uint64_t until_ms;
+    /* Documents of this period lack a key that was asked for. It is `missing` if nothing else is. */
+    struct rpc_missing unkeyed;
     struct rpc_missing missing;
     struct rpc_deleted deleted;
 };

@@ -11,6 +11,7 @@
 #include "handlers.h"
 #include "node/call.h"
 #include "node/daemon.h"
+#include "protocol/answer_gaps.h"
 #include "reports/affected_people.h"
 #include "reports/case_trend.h"
 #include "reports/held_mail.h"
@@ -102,7 +103,7 @@ static void on_done(struct read_job *read)
     if (!call->answered && failed(read->status)) {
         call_fail(call, read->status);
     } else if (!call->answered) {
-        *job->freshness = reads_freshness(read);
+        rpc_freshness_merge(job->freshness, reads_freshness(read));
         call_reply(call, &job->view);
     }
     end_job(job);

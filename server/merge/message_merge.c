@@ -142,6 +142,7 @@ static void merge_scalars(const struct message_record *one, const struct message
     out->policy = longer(one->policy, other->policy);
     out->tls = longer(one->tls, other->tls);
     out->from = longer(one->from, other->from);
+    out->reply_to = longer(one->reply_to, other->reply_to);
     merge_subject(one, other, out);
     merge_origin(one, other, out);
 }
@@ -310,6 +311,8 @@ static const struct item_rules recipient_rules = {sizeof(struct slice), MESSAGE_
                                                   compare_texts, text_includes, NULL};
 static const struct item_rules name_rules = {sizeof(struct slice), MESSAGE_ATTACHMENTS_MAX,
                                              compare_texts, text_includes, NULL};
+static const struct item_rules protocol_rules = {sizeof(struct slice), MESSAGE_PROTOCOLS_MAX,
+                                                 compare_texts, text_includes, NULL};
 static const struct item_rules verdict_rules = {sizeof(struct slice), MESSAGE_VERDICTS_MAX,
                                                 compare_verdicts, text_includes, verdict_matters};
 static const struct item_rules attachment_rules = {sizeof(struct message_attachment),
@@ -522,6 +525,7 @@ struct status message_merge(const struct message_record *one, const struct messa
         {&verdict_rules, &one->verdicts, &other->verdicts, &out->verdicts},
         {&name_rules, &one->names_raw, &other->names_raw, &out->names_raw},
         {&name_rules, &one->passed_on, &other->passed_on, &out->passed_on},
+        {&protocol_rules, &one->tls_out, &other->tls_out, &out->tls_out},
         {&event_rules, &events[0], &events[1], &out->quarantine_events},
         {&attachment_rules, &one->attachments, &other->attachments, &out->attachments},
         {&delivery_rules, &one->deliveries, &other->deliveries, &out->deliveries},

@@ -145,7 +145,7 @@ static void on_tick(uv_timer_t *timer)
         }
         membership_step(daemon->membership);
         upkeep_step(&life->upkeep, daemon);
-        rekeyer_step(&life->rekeyer, daemon);
+        rekeyer_step(&life->rekeyer, daemon, &life->compressor);
         compressor_step(&life->compressor, daemon);
         deleter_step(&life->deleter, daemon, life->compressor.is_proposing);
         step_outside(life);

@@ -42,6 +42,9 @@ static uint64_t begin(struct report *report, const struct search_plan *plan)
     const uint64_t began_ms = clock_monotonic_ms();
     const struct archive_link *link = archive_reach_link(report->reach, &window);
     report->status = archive_reach_check(report->reach);
+    if (link != NULL) {
+        search_archive_note_unkeyed(report->reach, plan, NULL);
+    }
     report->end_at_ms += clock_monotonic_ms() - began_ms;
     return link != NULL ? cut_ms : 0;
 }
@@ -500,6 +503,7 @@ void report_archive_rank(struct archive_ranking *ranking, struct rpc_top *out)
     if (cut_ms == 0) {
         return;
     }
+    search_archive_note_unkeyed(report->reach, ranking->plan, ranking->asked.key);
     ranking->query = select_exactly(report, ranking->plan);
     ranking->bound = rank(ranking, out);
     /* A loss before the cut is named in the answer. One after it may have spoilt the choice. */

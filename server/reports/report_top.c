@@ -309,13 +309,15 @@ void report_top(struct report *report, const struct search_plan *plan, struct re
         return;
     }
     out->values = (struct codec_list){.items = rows};
+    const uint64_t key_level = store_key_level(report->store);
+    /* Below the key's level, this is so although no pass has begun. */
+    out->freshness.reindexing = key_level != 0 && key_level < asked.key->level;
     if (rank_with_archive(report, plan, asked, out)) {
         return;
     }
     struct search_set set;
-    const bool is_outdated = store_keys_outdated(report->store);
     struct columns columns = select_columns(report, plan, asked, &set);
     rank_in_cluster(&columns, asked.limit, out);
-    out->exact = out->exact && !is_outdated;
+    out->exact = out->exact && key_level >= asked.key->level;
     report_selection_end(report, &set.selection);
 }

@@ -12,7 +12,8 @@ struct selecting {
     const struct search_plan *plan;
     struct selection *selection;
     uint64_t end_at_ms;
-    bool is_outdated;
+    /* Of store_key_level(). */
+    uint64_t key_level;
     /* Records of release 0.1.0 have no key for their appliance. */
     bool lacks_serials;
     uint64_t *sure;
@@ -59,7 +60,8 @@ static bool finds_bare(const struct selecting *selecting, struct record_query qu
 static struct stand_in find_stand_in(const struct selecting *selecting,
                                      const struct record_query *query, size_t index)
 {
-    if (selecting->is_outdated && query->older[index].size > 0) {
+    if (query->older[index].size > 0 &&
+        (selecting->key_level == 0 || selecting->key_level < query->levels[index])) {
         return (struct stand_in){.kind = STAND_IN_ANYTHING};
     }
     if (!query->loose[index] || !finds_overflow(selecting, *query, index)) {
@@ -279,7 +281,7 @@ void search_select_until(struct report *report, const struct search_plan *plan, 
                                   .plan = plan,
                                   .selection = &out->selection,
                                   .end_at_ms = end_at_ms,
-                                  .is_outdated = store_keys_outdated(report->store)};
+                                  .key_level = store_key_level(report->store)};
     selecting.lacks_serials = lacks_serials(&selecting);
     for (size_t i = 0; i < plan->branch_count; i++) {
         add_branch(&selecting, &plan->branches[i]);

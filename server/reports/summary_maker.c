@@ -111,7 +111,7 @@ static bool has_work(struct summary_maker *maker, struct store *store)
     const bool is_read = !failed(store_export(store, &arena, &export));
     arena_release(&arena);
     /* The sequence goes back when a backup is restored; the difference is then large. */
-    if (!is_read || store_keys_outdated(store) ||
+    if (!is_read || store_keys_outdated(store) || store_is_reindexing(store) ||
         (maker->status.code != STATUS_BUSY &&
          export.last_sequence - maker->sequence <= NEW_RECORDS_MAX)) {
         return false;

@@ -291,7 +291,10 @@ static struct status step_in_archive(struct message_finder *finder, size_t count
     count_max = count_max > ARCHIVE_STEP_COUNT_MIN ? count_max : ARCHIVE_STEP_COUNT_MIN;
     struct archive_link *link = link_for(finder->reach, &before);
     struct status status = archive_reach_check(finder->reach);
-    if (link != NULL &&
+    if (link != NULL) {
+        search_archive_note_unkeyed(finder->reach, &before, NULL);
+    }
+    if (link != NULL && !failed(finder->reach->status) &&
         archive_reach_note(finder->reach,
                            archive_query_find(link, search_archive_query(&before), finder->position,
                                               count_max, &arena, &hits))) {

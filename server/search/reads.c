@@ -155,7 +155,7 @@ void reads_begin(struct read_job *job)
         finish(job);
         return;
     }
-    job->is_reindexing = store_records_outdated(daemon->store);
+    job->is_reindexing = store_is_reindexing(daemon->store);
     if (job->may_reach) {
         archive_reach_begin(&job->reach, daemon, reads_end_at_ms(job->call));
     }

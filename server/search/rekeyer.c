@@ -21,7 +21,8 @@
 #define STEPS 16
 #define RECORDS_OF_STEP 256
 
-_Static_assert(RECORD_KEYS_LEVEL == STORE_LEVEL_REKEY,
+_Static_assert(RECORD_KEYS_LEVEL == STORE_LEVEL_REKEY &&
+                   RECORD_KEYS_LEVEL_MAX == STORE_KEY_LEVEL_MAX,
                "the store marks the records that have them");
 
 /* ---- The keys of one record ---- */
@@ -44,14 +45,15 @@ static bool has_key(const struct key_set *set, uint64_t kind, struct slice value
 /*
  * Whether the record keeps exactly its old keys of a kind. A count subtracts the keys of a replaced
  * record where its successor stands. The old runs still answer for the successor when the new ones
- * have reached the record, so a key that reports count by must be the same in both.
+ * have reached the record, so a key that reports count by must be the same in both. Once a
+ * record has been through a pass, retention goes by these keys, too.
  */
 static bool stays(const struct outdated_record *record, uint64_t kind)
 {
     bool is_result = kind == RECORD_KEY_DISPOSITION || kind == RECORD_KEY_VERDICT;
-    return kind >= RECORD_KEY_KIND_END ||
-           (record->is_replaced && (kind == RECORD_KEY_CLASS || kind == RECORD_KEY_SERIAL ||
-                                    (is_result && !record->is_bare)));
+    return kind >= RECORD_KEY_KIND_END || ((record->is_replaced || record->level > 0) &&
+                                           (kind == RECORD_KEY_CLASS || kind == RECORD_KEY_SERIAL ||
+                                            (is_result && !record->is_bare)));
 }
 
 /* An earlier leader found that copies count instead of the message, perhaps by fields that a
@@ -120,6 +122,8 @@ static bool choose_keys(struct key_set *set, const struct outdated_record *recor
 struct reader {
     struct store *store;
     struct arena *arena;
+    /* Of the keys that they get. */
+    uint64_t level;
     size_t read_size;
 };
 
@@ -177,11 +181,22 @@ static struct status read_keys(struct reader *reader, const struct outdated_reco
         status = read_message(reader, &record->view, &whole);
     }
     if (!failed(status)) {
-        status = record_keys(&whole, reader->arena, out);
+        status = record_keys_at_level(&whole, reader->level, reader->arena, out);
     }
     return status.code == STATUS_INVALID ? OK : status;
 }
 
+static bool is_unchanged(const struct key_set *set, const struct outdated_record *record)
+{
+    const struct index_key *old = record->keys.items;
+    bool is_same = set->count == record->keys.count;
+    for (size_t i = 0; is_same && i < record->keys.count; i++) {
+        is_same = has_key(set, old[i].kind, old[i].value);
+    }
+    return is_same;
+}
+
+/* Nothing if the record keeps its keys, as most web requests do: it then stays compressed. */
 static struct status pack_keys(struct reader *reader, const struct outdated_record *record,
                                struct buffer *out)
 {
@@ -195,6 +210,9 @@ static struct status pack_keys(struct reader *reader, const struct outdated_reco
     }
     set.count = 0;
     bool done = choose_keys(&set, record, &keys, reader->arena);
+    if (reader->level > STORE_LEVEL_REKEY && is_unchanged(&set, record)) {
+        set.count = 0;
+    }
     for (size_t i = 0; done && i < set.count; i++) {
         done = record_put_pack_key(&put, &set.items[i], out);
     }
@@ -218,7 +236,9 @@ static struct status make_command(struct store *store, struct arena *arena,
            !failed(status);
          count++) {
         struct arena scratch = {0};
-        struct reader reader = {.store = store, .arena = &scratch};
+        struct reader reader = {.store = store,
+                                .arena = &scratch,
+                                .level = work->level != 0 ? work->level : STORE_LEVEL_REKEY};
         buffer_clear(&packed);
         status = pack_keys(&reader, &records[count], &packed);
         rekeys[count] =
@@ -236,6 +256,7 @@ static struct status make_command(struct store *store, struct arena *arena,
         .after = work->after,
         .through = count < work->records.count ? records[count].view.sequence - 1 : work->through,
         .records = {.items = rekeys, .count = count},
+        .level = work->level,
     };
     return status;
 }
@@ -256,7 +277,12 @@ static void on_done(void *argument, struct status status, struct apply_outcome o
     if (failed(status) || outcome.refusal != REFUSAL_NONE) {
         rest(rekeyer,
              failed(status) ? status.message : refusal_reason((enum refusal)outcome.refusal));
-    } else if (outcome.value == 1 && rekeyer->has_begun) {
+        return;
+    }
+    /* Records that got other keys have left their blocks. */
+    rekeyer->compressor->position = (struct compress_position){0};
+    if (outcome.value == 1 && rekeyer->has_begun) {
+        rekeyer->has_begun = false;
         log_event(LOG_LEVEL_INFO, "older records are indexed", log_u64("level", STORE_LEVEL));
     }
 }
@@ -306,9 +332,10 @@ static struct status propose(struct rekeyer *rekeyer, struct daemon *daemon, str
     return status;
 }
 
-void rekeyer_step(struct rekeyer *rekeyer, struct daemon *daemon)
+void rekeyer_step(struct rekeyer *rekeyer, struct daemon *daemon, struct compressor *compressor)
 {
     struct arena arena = {0};
+    rekeyer->compressor = compressor;
     if (!daemon_leads(daemon) || rekeyer->is_proposing ||
         clock_monotonic_ms() < rekeyer->next_at_ms ||
         !store_takes(daemon->store, COMMAND_INDEX_REKEY)) {

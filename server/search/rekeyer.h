@@ -8,12 +8,14 @@
 #ifndef SERVER_REKEYER_H
 #define SERVER_REKEYER_H
 
+#include "compressor.h"
 #include "store/store.h"
 
 struct daemon;
 
 /* Zero-initialised is ready. */
 struct rekeyer {
+    struct compressor *compressor;
     bool is_proposing;
     /* Each of these is logged once. */
     bool has_begun;
@@ -24,7 +26,7 @@ struct rekeyer {
     uint64_t last_sequence;
 };
 
-/* With every tick. */
-void rekeyer_step(struct rekeyer *rekeyer, struct daemon *daemon);
+/* With every tick. The compressor is sent back to the records that have got other keys. */
+void rekeyer_step(struct rekeyer *rekeyer, struct daemon *daemon, struct compressor *compressor);
 
 #endif

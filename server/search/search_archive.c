@@ -164,3 +164,21 @@ json_t *search_archive_doubts(const struct search_plan *plan)
     }
     return archive_query_any(any);
 }
+
+void search_archive_note_unkeyed(struct archive_reach *reach, const struct search_plan *plan,
+                                 const struct key_row *ranked)
+{
+    const uint64_t asked = search_plan_key_level(plan);
+    const uint64_t level = ranked != NULL && ranked->level > asked ? ranked->level : asked;
+    const uint64_t cut_ms = archive_reach_cut_ms(reach, search_archive_scope(plan));
+    if (level <= RECORD_KEYS_LEVEL || cut_ms == 0 || reach->unkeyed.until_ms != 0) {
+        return;
+    }
+    const struct period period = period_before(plan->period, cut_ms);
+    uint64_t newest_ms = 0;
+    (void)archive_reach_note(reach, archive_query_unkeyed(reach->link, period, level, &newest_ms));
+    if (newest_ms != 0) {
+        reach->unkeyed = (struct rpc_missing){
+            period.from_ms, newest_ms, slice_of("they were archived before this key existed")};
+    }
+}

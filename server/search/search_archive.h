@@ -22,4 +22,9 @@ json_t *search_archive_doubts(const struct search_plan *plan);
 /* A query for the messages of any time that have all keys of a choice. */
 json_t *search_archive_keys(const struct search_choice *choice);
 
+/* If the plan, or `ranked`, has a key that came after the first archives: note in the reach the period
+ * of the plan's documents that were written without it. `ranked` may be NULL. It needs the link. */
+void search_archive_note_unkeyed(struct archive_reach *reach, const struct search_plan *plan,
+                                 const struct key_row *ranked);
+
 #endif

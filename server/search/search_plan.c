@@ -12,6 +12,7 @@ void search_query_add_key(struct record_query *query, const struct record_key *k
     if (query->key_count < STORE_QUERY_KEYS_MAX) {
         query->loose[query->key_count] = record_key_may_be_missing(key->kind);
         query->older[query->key_count] = key->older;
+        query->levels[query->key_count] = (uint8_t)key_row_get(key->kind)->level;
         query->keys[query->key_count++] =
             (struct index_key){.kind = key->kind, .value = key->value};
     }
@@ -148,11 +149,14 @@ bool search_plan_answers(const struct search_plan *plan, const struct search_bra
             answers = search_term_matches(&plan->terms.items[i], &story->whole);
             continue;
         }
-        bool may_have_changed =
-            (choice->kind == RECORD_KEY_DISPOSITION || choice->kind == RECORD_KEY_CLASS) &&
-            story->revision_count > 1;
+        bool may_have_changed = key_row_get(choice->kind)->may_change && story->revision_count > 1;
         answers = (branch->is_sure[i] && has_keys && !may_have_changed) ||
                   record_answers(&story->whole, choice->kind, choice->text);
     }
     return answers;
+}
+
+uint64_t search_plan_key_level(const struct search_plan *plan)
+{
+    return search_terms_key_level(&plan->terms);
 }

@@ -76,6 +76,9 @@ static inline bool search_plan_is_web(const struct search_plan *plan)
 bool search_plan_answers(const struct search_plan *plan, const struct search_branch *branch,
                          const struct message_story *story, bool has_keys);
 
+/* As search_terms_key_level(). */
+uint64_t search_plan_key_level(const struct search_plan *plan);
+
 /* Whether one key says all that the choice asks for. */
 bool search_choice_is_key(const struct search_choice *choice);
 

@@ -343,7 +343,7 @@ static unsigned moved_flags(struct apply *apply, uint64_t sequence, unsigned fla
     if (!search_index_has(apply->txn, sequence)) {
         return flags;
     }
-    return (flags & RECORD_FLAG_KEYED) |
+    return (flags & RECORD_FLAGS_KEY_LEVEL) |
            (sequence > apply->txn->head->export.trimmed ? RECORD_FLAG_MOVED : 0);
 }
 

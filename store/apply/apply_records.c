@@ -74,8 +74,10 @@ enum refusal apply_records_put(struct apply *apply, const struct records_put *pu
     if (!fits_outbox(apply, &put->records)) {
         return REFUSAL_OUTBOX_FULL;
     }
-    /* A put that was made at an earlier level stands in the log before the first index_rekey. */
-    unsigned flags = search_rekey_phase(apply->txn) == REKEY_NOT_BEGUN ? 0 : RECORD_FLAG_KEYED;
+    /* A put that was made at an earlier level stands in the log before this level's index_rekey. */
+    struct search_state state = {0};
+    (void)search_state_get(apply->txn, &state);
+    const unsigned flags = record_key_level_flags(state.level);
     for (size_t i = 0; i < put->records.count; i++) {
         if (take_in(apply, &record[i], flags)) {
             apply->value++;
@@ -205,20 +207,24 @@ static bool rekeys_are_sound(struct txn *txn, const struct index_rekey *rekey)
     return true;
 }
 
-static void replace_keys(struct txn *txn, const struct record_rekey *rekey)
+static void replace_keys(struct txn *txn, const struct record_rekey *rekey, uint64_t level)
 {
     struct record_row row;
     if (!record_row_get(txn, rekey->sequence, &row)) {
         return; /* It was trimmed after the leader read it. */
     }
     /* The new runs do not have a retried record under its earlier sequence. */
-    const unsigned flags = (row.flags & ~(unsigned)RECORD_FLAG_MOVED) | RECORD_FLAG_KEYED;
+    const unsigned flags = (row.flags & RECORD_FLAG_DISCARDED) | record_key_level_flags(level);
     bool is_letter =
         rekey->sequence <= txn->head->export.trimmed && search_index_has(txn, rekey->sequence);
     if (is_letter) {
         search_letter_forget(txn, rekey->sequence);
     }
-    record_set_keys(txn, rekey->sequence, rekey->packed_keys, flags);
+    if (level > STORE_LEVEL_REKEY && rekey->packed_keys.size == 0) {
+        record_set_flags(txn, rekey->sequence, flags);
+    } else {
+        record_set_keys(txn, rekey->sequence, rekey->packed_keys, flags);
+    }
     if (is_letter) {
         search_letter_keep(txn, rekey->sequence);
     }
@@ -228,7 +234,12 @@ enum refusal apply_index_rekey(struct apply *apply, const struct index_rekey *re
 {
     const struct record_rekey *records = rekey->records.items;
     struct search_state state;
-    if (!search_rekey_due(apply->txn, &state) || rekey->after != state.keyed) {
+    if (rekey->level > RECORD_KEY_LEVEL_MAX ||
+        (rekey->level != 0 && rekey->level <= STORE_LEVEL_REKEY)) {
+        return REFUSAL_FIELD;
+    }
+    const uint64_t level = rekey->level == 0 ? STORE_LEVEL_REKEY : rekey->level;
+    if (!search_rekey_due(apply->txn, level, &state) || rekey->after != state.keyed) {
         return REFUSAL_NONE;
     }
     if (rekey->steps == 0 || rekey->through < rekey->after ||
@@ -236,8 +247,9 @@ enum refusal apply_index_rekey(struct apply *apply, const struct index_rekey *re
         return REFUSAL_FIELD;
     }
     for (size_t i = 0; i < rekey->records.count; i++) {
-        replace_keys(apply->txn, &records[i]);
+        replace_keys(apply->txn, &records[i], level);
     }
+    record_store_settle(apply->txn); /* The index looks records up by their identities. */
     apply->value = search_index_rebuild(apply->txn, &state, rekey->through, rekey->steps);
     return REFUSAL_NONE;
 }

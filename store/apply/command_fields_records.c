@@ -61,5 +61,6 @@ static const struct codec_field index_rekey_fields[] = {
     CODEC_NESTED_OPTIONAL(struct index_rekey, 3, records, CODEC_LIST, STORE_REKEY_MAX,
                           &record_rekey_codec),
     CODEC_FIELD(struct index_rekey, 4, steps, CODEC_U64, STORE_CONVERT_MAX),
+    CODEC_OPTIONAL(struct index_rekey, 5, level, CODEC_U64, STORE_LEVEL_MAX),
 };
 COMMAND_CODEC(index_rekey);

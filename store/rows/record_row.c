@@ -146,11 +146,12 @@ bool record_row_has(const struct record_row *row, const struct index_key *key)
     return false;
 }
 
-bool record_row_has_older(const struct record_row *row, uint64_t kind, struct slice older)
+bool record_row_has_older(const struct record_row *row, const struct record_query *query,
+                          size_t key)
 {
-    const struct index_key key = {.kind = kind, .value = older};
-    return older.size > 0 && (row->flags & RECORD_FLAG_KEYED) == 0 &&
-           (slice_equal(older, slice_of(STORE_KEY_OVERFLOW)) || record_row_has(row, &key));
+    const struct index_key older = {.kind = query->keys[key].kind, .value = query->older[key]};
+    return older.value.size > 0 && record_key_level(row->flags) < query_key_level(query, key) &&
+           (slice_equal(older.value, slice_of(STORE_KEY_OVERFLOW)) || record_row_has(row, &older));
 }
 
 void record_row_flag(struct buffer *packed, unsigned flags)

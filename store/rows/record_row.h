@@ -22,8 +22,28 @@
 enum record_flag {
     RECORD_FLAG_DISCARDED = 1, /* An operator gave up its export. */
     RECORD_FLAG_MOVED = 2,     /* The search index has it under its earlier sequence, too. */
-    RECORD_FLAG_KEYED = 4,     /* It has the keys of STORE_LEVEL_REKEY. */
+    RECORD_FLAG_KEYED = 4,     /* It has the keys of STORE_LEVEL_REKEY, or of a later level. */
 };
+
+/* The flags above those say by how much later that level is. */
+#define RECORD_KEY_LEVEL_SHIFT 3U
+#define RECORD_FLAGS_KEY_LEVEL (0xFFU & ~(unsigned)(RECORD_FLAG_DISCARDED | RECORD_FLAG_MOVED))
+#define RECORD_KEY_LEVEL_MAX (STORE_LEVEL_REKEY + (0xFFU >> RECORD_KEY_LEVEL_SHIFT))
+
+/* Of the keys that a record with these flags has; 0 below STORE_LEVEL_REKEY. */
+static inline uint64_t record_key_level(unsigned flags)
+{
+    return (flags & RECORD_FLAG_KEYED) == 0 ? 0
+                                            : STORE_LEVEL_REKEY + (flags >> RECORD_KEY_LEVEL_SHIFT);
+}
+
+/* The reverse. */
+static inline unsigned record_key_level_flags(uint64_t level)
+{
+    return level == 0 ? 0
+                      : RECORD_FLAG_KEYED | (unsigned)(level - STORE_LEVEL_REKEY)
+                                                << RECORD_KEY_LEVEL_SHIFT;
+}
 
 /* A stored record, borrowing from the bytes it was read from. */
 struct record_row {
@@ -57,8 +77,15 @@ struct record_put record_row_as_put(const struct record_row *row, struct slice p
 /* Does the record have this key? */
 bool record_row_has(const struct record_row *row, const struct index_key *key);
 
-/* Does the record fit by a value of record_query.older? */
-bool record_row_has_older(const struct record_row *row, uint64_t kind, struct slice older);
+/* Does the record fit this key of the query by record_query.older? */
+bool record_row_has_older(const struct record_row *row, const struct record_query *query,
+                          size_t key);
+
+/* The level of keys from which on a record has this key of the query in the form that is asked for. */
+static inline uint64_t query_key_level(const struct record_query *query, size_t key)
+{
+    return query->levels[key] > STORE_LEVEL_REKEY ? query->levels[key] : STORE_LEVEL_REKEY;
+}
 
 /* Can a record fit this key of the query without having it? */
 static inline bool query_key_is_loose(const struct record_query *query, size_t key)

@@ -269,14 +269,21 @@ void record_move(struct txn *txn, uint64_t sequence, uint64_t new_sequence, unsi
 
 void record_set_keys(struct txn *txn, uint64_t sequence, struct slice packed_keys, unsigned flags)
 {
+    uint8_t storage[RECORD_IDENTITY_SIZE_MAX];
     struct record_row row;
+    uint64_t block;
     uint64_t key;
-    if (!record_row_get_plain(txn, sequence, &row)) {
+    if (!get_existing(txn, sequence, &block, &row)) {
         return;
     }
     const struct record_put put = record_row_as_put(&row, packed_keys);
+    const struct slice identity = identity_of_row(&row, storage);
     if (write_scratch(txn, &put, row.stored_at_ms, flags)) {
         txn_put(txn, TABLE_RECORD, u64_key(sequence, &key), buffer_slice(&txn->scratch));
+    }
+    if (block != 0) {
+        txn_put(txn, TABLE_IDENTITY, identity, u64_key(sequence, &key));
+        take_out_of_block(txn, sequence, block);
     }
 }
 

@@ -49,7 +49,8 @@ void record_set_flags(struct txn *txn, uint64_t sequence, unsigned flags);
 /* Give a record that exists a sequence above all others, and these flags. */
 void record_move(struct txn *txn, uint64_t sequence, uint64_t new_sequence, unsigned flags);
 
-/* Give a plain record other keys, and these flags. */
+/* Give a record that exists other keys, and these flags. If it was in a block, it is known twice by
+ * its identity until record_store_settle(). */
 void record_set_keys(struct txn *txn, uint64_t sequence, struct slice packed_keys, unsigned flags);
 
 /* Delete the record and its identity, and count it off `retained`. False if there is none. */

@@ -27,11 +27,11 @@ static bool is_settled(const struct txn *txn, const struct search_state *state, 
            first + SEGMENT_SIZE <= state->unindexed;
 }
 
-static void keep_excerpt(struct summary_cache *cache, const struct txn *txn,
-                         struct summary *excerpt)
+static void keep_excerpt(struct summary_cache *cache, struct txn *txn, struct summary *excerpt)
 {
     if (!failed(txn->status)) {
         excerpt->expired = txn->head->export.expired;
+        excerpt->generation = search_generation(txn);
         summary_cache_put(cache, excerpt, 1);
     }
 }

@@ -115,7 +115,7 @@ void inventory_total_add(struct inventory_total *total, const struct record_row 
 
 bool inventory_is_possible(struct txn *txn)
 {
-    return search_rekey_phase(txn) >= REKEY_CLEARING;
+    return search_key_level(txn) >= STORE_LEVEL_REKEY;
 }
 
 void inventory_open(struct inventory *inventory, struct txn *txn)

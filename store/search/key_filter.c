@@ -40,7 +40,7 @@ void key_filter_add(struct key_filter filter, const struct record_row *row)
     if (record_row_is_bare(row)) {
         add(filter, &SEARCH_KEY_BARE);
     }
-    if ((row->flags & RECORD_FLAG_KEYED) == 0) {
+    if (record_key_level(row->flags) < STORE_KEY_LEVEL_MAX) {
         add(filter, &KEY_OUTDATED);
     }
 }

@@ -9,6 +9,7 @@
 
 #include "rows/identity_pages.h"
 #include "search_block.h"
+#include "search_purge.h"
 #include "search_time.h"
 #include "summary_cache.h"
 
@@ -49,14 +50,16 @@ struct run_extent search_extent(unsigned level, uint64_t indexed)
 
 /* ---- How far it is ---- */
 
-/* Words of the stored state: until index_rekey begins, and from then on. */
+/* Words of the stored state: until index_rekey begins, with keys of STORE_LEVEL_REKEY, and later. */
 #define STATE_WORDS_RELEASED 2
-#define STATE_WORDS 6
+#define STATE_WORDS_REKEYED 6
+#define STATE_WORDS 9
 
 static bool state_parse(struct slice stored, struct search_state *out)
 {
     uint64_t words[STATE_WORDS] = {0};
-    if (stored.size != STATE_WORDS_RELEASED * sizeof words[0] && stored.size != sizeof words) {
+    if (stored.size != STATE_WORDS_RELEASED * sizeof words[0] &&
+        stored.size != STATE_WORDS_REKEYED * sizeof words[0] && stored.size != sizeof words) {
         return false;
     }
     memcpy(words, stored.data, stored.size);
@@ -71,8 +74,17 @@ static bool state_parse(struct slice stored, struct search_state *out)
                                  .phase = (enum rekey_phase)words[2],
                                  .rebuilt = words[3],
                                  .keyed = words[4],
-                                 .outdated_last = words[5]};
-    return true;
+                                 .outdated_last = words[5],
+                                 .generation = words[6],
+                                 .level = words[7],
+                                 .level_before = words[8]};
+    if (out->phase != REKEY_NOT_BEGUN && stored.size != sizeof words) {
+        out->generation = 1;
+        out->level = STORE_LEVEL_REKEY;
+    }
+    return out->level <= RECORD_KEY_LEVEL_MAX && out->generation <= out->level &&
+           (out->phase == REKEY_NOT_BEGUN ? out->level == 0
+                                          : out->generation > 0 && out->level >= STORE_LEVEL_REKEY);
 }
 
 bool search_state_get(struct txn *txn, struct search_state *out)
@@ -93,10 +105,14 @@ static void state_put(struct txn *txn, const struct search_state *state)
 {
     uint64_t key;
     const uint64_t words[STATE_WORDS] = {
-        htobe64(state->unindexed), htobe64(state->seed),  htobe64(state->phase),
-        htobe64(state->rebuilt),   htobe64(state->keyed), htobe64(state->outdated_last),
+        htobe64(state->unindexed),  htobe64(state->seed),  htobe64(state->phase),
+        htobe64(state->rebuilt),    htobe64(state->keyed), htobe64(state->outdated_last),
+        htobe64(state->generation), htobe64(state->level), htobe64(state->level_before),
     };
-    size_t count = state->phase == REKEY_NOT_BEGUN ? STATE_WORDS_RELEASED : STATE_WORDS;
+    size_t count = STATE_WORDS;
+    if (state->level <= STORE_LEVEL_REKEY) {
+        count = state->phase == REKEY_NOT_BEGUN ? STATE_WORDS_RELEASED : STATE_WORDS_REKEYED;
+    }
     txn_put(txn, TABLE_SEARCH, u64_key(search_row_word(SEARCH_ROW_STATE, 0), &key),
             (struct slice){.data = words, .size = count * sizeof words[0]});
 }
@@ -416,8 +432,11 @@ void search_index_trim(struct txn *txn, uint64_t sequence)
     search_block_release(txn, sequence);
     delete_below(txn, times, trimmed, &left);
     delete_below(txn, spans, trimmed, &left);
-    delete_runs(txn, 0, trimmed, &left);
-    delete_runs(txn, RUN_REKEYED, trimmed, &left);
+    const uint64_t generation = search_generation(txn);
+    if (generation > 0) {
+        delete_runs(txn, (generation - 1) * RUN_REKEYED, trimmed, &left);
+    }
+    delete_runs(txn, generation * RUN_REKEYED, trimmed, &left);
 }
 
 /* ---- Rebuilding ---- */
@@ -428,30 +447,53 @@ enum rekey_phase search_rekey_phase(struct txn *txn)
     return search_state_get(txn, &state) ? state.phase : REKEY_NOT_BEGUN;
 }
 
+uint64_t search_generation(struct txn *txn)
+{
+    struct search_state state;
+    return search_state_get(txn, &state) ? state.generation : 0;
+}
+
+uint64_t search_key_level(struct txn *txn)
+{
+    struct search_state state;
+    return search_state_get(txn, &state) ? search_state_key_level(&state) : 0;
+}
+
 uint64_t search_final_last(struct txn *txn)
 {
     struct search_state state;
-    return search_state_get(txn, &state) && state.phase >= REKEY_CLEARING ? state.unindexed - 1 : 0;
+    const bool is_keyed = search_state_get(txn, &state) && search_state_key_level(&state) > 0;
+    return is_keyed ? state.unindexed - 1 : 0;
 }
 
-bool search_rekey_due(struct txn *txn, struct search_state *out)
+bool search_rekey_due(struct txn *txn, uint64_t level, struct search_state *out)
 {
     uint64_t last = txn->head->export.last_sequence;
-    if (!search_state_get(txn, out) || out->phase == REKEY_DONE ||
-        last + 1 >= out->unindexed + INDEX_STEP) {
+    if (!search_state_get(txn, out) || last + 1 >= out->unindexed + INDEX_STEP) {
         return false;
     }
-    if (out->phase == REKEY_NOT_BEGUN) {
-        out->phase = REKEY_UNDER_WAY;
-        out->outdated_last = last;
+    if (search_state_is_in_pass(out)) {
+        return level == out->level;
     }
+    if (level <= out->level || search_purge_has_begun(txn)) {
+        return false;
+    }
+    *out = (struct search_state){.unindexed = out->unindexed,
+                                 .seed = out->seed,
+                                 .phase = REKEY_UNDER_WAY,
+                                 .outdated_last = last,
+                                 .generation = out->generation + 1,
+                                 .level = level,
+                                 .level_before = out->level};
     return true;
 }
 
 static void extend_new_runs(struct txn *txn, struct search_state *state, uint64_t steps)
 {
-    struct search_state next = {
-        .unindexed = state->rebuilt + 1, .seed = state->seed, .phase = REKEY_DONE};
+    struct search_state next = {.unindexed = state->rebuilt + 1,
+                                .seed = state->seed,
+                                .phase = REKEY_DONE,
+                                .generation = state->generation};
     const bool all_keyed = state->keyed == state->outdated_last;
     const uint64_t last = all_keyed ? state->unindexed - 1 : state->keyed;
     for (; steps > 0 && !failed(txn->status); steps--) {
@@ -471,11 +513,15 @@ bool search_index_rebuild(struct txn *txn, struct search_state *state, uint64_t 
                           uint64_t steps)
 {
     int left = TRIM_ROWS_MAX;
+    if (state->generation != search_generation(txn)) {
+        summary_cache_renew(txn->summaries, state->generation);
+    }
     if (state->phase == REKEY_UNDER_WAY) {
         state->keyed = keyed;
         extend_new_runs(txn, state, steps);
     }
-    delete_runs(txn, 0, state->phase == REKEY_CLEARING ? UINT64_MAX : state->rebuilt, &left);
+    delete_runs(txn, (state->generation - 1) * RUN_REKEYED,
+                state->phase == REKEY_CLEARING ? UINT64_MAX : state->rebuilt, &left);
     if (state->phase == REKEY_CLEARING && left > 0) {
         state->phase = REKEY_DONE;
     }

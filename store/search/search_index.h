@@ -15,16 +15,19 @@
  * begins the runs at the oldest record: they then follow through the blocks, which are deleted as they
  * are passed, until they have caught up. A search uses runs below `unindexed` and blocks above it.
  *
- * Records from before level 3 lack some keys and have others in an older form. A run cannot be
- * changed, so index_rekey replaces the keys in the records, oldest first, and builds a second
- * generation of runs (RUN_REKEYED) behind them, by the same rule and with the same seed:
+ * Records of an earlier level lack some keys, and before level 3 have others in an older form. A run
+ * cannot be changed, so a pass of index_rekey replaces the keys in the records, oldest first, and
+ * builds the next generation of runs behind them, by the same rule and with the same seed:
  *
  *     1 ........ rebuilt ........ keyed ........ outdated_last ........ unindexed
  *     |  new runs  |                     old runs                          |
  *     |   records have new keys     |   old keys   |   stored with new keys
  *
  * The old runs go on growing, and are deleted as the new ones pass them. When the new runs reach
- * `unindexed`, they take over.
+ * `unindexed`, they take over. The next pass can begin once the old ones are gone.
+ *
+ * Retention and compression wait for the first pass only. A later one must therefore leave the keys
+ * alone that give a record its retention class. Purging (search_purge.h) and a pass take turns.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -56,12 +59,28 @@ struct search_state {
     uint64_t rebuilt;
     uint64_t keyed;
     uint64_t outdated_last;
+    /* The passes that have begun, the level of keys that the last one gives, and the level that all
+     * records had before it. 0 stands for none. */
+    uint64_t generation;
+    uint64_t level;
+    uint64_t level_before;
 };
+
+/* The level of keys that all records and all runs in use have; 0 until the first pass has ended. */
+static inline uint64_t search_state_key_level(const struct search_state *state)
+{
+    return state->phase >= REKEY_CLEARING ? state->level : state->level_before;
+}
+
+static inline bool search_state_is_in_pass(const struct search_state *state)
+{
+    return state->phase == REKEY_UNDER_WAY || state->phase == REKEY_CLEARING;
+}
 
 /* What is added to the word of each run that holds the newest sequences. */
 static inline uint64_t search_run_mark(const struct search_state *state)
 {
-    return state->phase >= REKEY_CLEARING ? RUN_REKEYED : 0;
+    return (state->generation - (state->phase == REKEY_UNDER_WAY ? 1 : 0)) * RUN_REKEYED;
 }
 
 /* False when there are no runs. */
@@ -89,14 +108,17 @@ bool search_index_has(struct txn *txn, uint64_t sequence);
  * sequences are left. */
 uint64_t search_index_convert(struct txn *txn, uint64_t seed, uint64_t steps);
 
+/* Of the stored state. */
 enum rekey_phase search_rekey_phase(struct txn *txn);
+uint64_t search_generation(struct txn *txn);
+uint64_t search_key_level(struct txn *txn);
 
-/* Up to this sequence the records have their final keys, and are in the runs with them. */
+/* Up to this sequence the records are in the runs, and have the keys of their retention class. */
 uint64_t search_final_last(struct txn *txn);
 
-/* False if index_rekey is done, or must wait for index_convert. Otherwise `*out` is the state, as it
- * is once index_rekey has begun. */
-bool search_rekey_due(struct txn *txn, struct search_state *out);
+/* False if the pass of this level is done, or must wait for another, for a purge or for index_convert.
+ * Otherwise `*out` is the state, as it is once the pass has begun. */
+bool search_rekey_due(struct txn *txn, uint64_t level, struct search_state *out);
 
 /* After the records up to `keyed` got their new keys: go some steps of 256 sequences with the new
  * runs. `state` is of search_rekey_due(). True if the work is done now. */

@@ -75,6 +75,9 @@ static bool find_group(struct txn *txn, uint64_t now_ms, uint64_t *out)
     uint64_t noted[2];
     bool found = false;
     struct scan scan;
+    if (search_rekey_phase(txn) == REKEY_UNDER_WAY) {
+        return false; /* Two generations of runs are in use. */
+    }
     scan_open(&scan, txn, TABLE_SEARCH);
     bool more = scan_seek(&scan, u64_key(search_row_word(SEARCH_ROW_PURGE, 0), &key));
     for (unsigned i = 0; more && !found && i < GROUPS_MAX && scan.key.size == sizeof key; i++) {
@@ -90,18 +93,23 @@ static bool find_group(struct txn *txn, uint64_t now_ms, uint64_t *out)
     return found;
 }
 
-bool search_purge_due(struct txn *txn, uint64_t now_ms)
+bool search_purge_has_begun(struct txn *txn)
 {
     uint64_t words[2];
-    return pair_get(txn, search_row_word(SEARCH_ROW_STATE, SEARCH_STATE_PURGE), words) ||
-           find_group(txn, now_ms, words);
+    return pair_get(txn, search_row_word(SEARCH_ROW_STATE, SEARCH_STATE_PURGE), words);
+}
+
+bool search_purge_due(struct txn *txn, uint64_t now_ms)
+{
+    uint64_t group;
+    return search_purge_has_begun(txn) || find_group(txn, now_ms, &group);
 }
 
 /* ---- Which run ---- */
 
-static uint64_t first_run_of(unsigned level, uint64_t group)
+static uint64_t first_run_of(uint64_t mark, unsigned level, uint64_t group)
 {
-    return run_word(level, group << (GROUP_BITS - run_bits(level))) | RUN_REKEYED;
+    return run_word(level, group << (GROUP_BITS - run_bits(level))) | mark;
 }
 
 static uint64_t group_of(uint64_t run)
@@ -124,14 +132,15 @@ static uint64_t run_at(struct txn *txn, struct place place)
 /* Move the place to the next page of the group. False if there is none. */
 static bool find_run(struct txn *txn, uint64_t group, struct place *place)
 {
+    const uint64_t mark = place->run & RUN_GENERATION;
     for (unsigned level = run_level(place->run); level < RUN_LEVELS; level++) {
         const uint64_t run = run_at(txn, *place);
-        if (run != 0 && run < first_run_of(level, group + 1)) {
+        if (run != 0 && run < first_run_of(mark, level, group + 1)) {
             *place = run == place->run ? *place : (struct place){.run = run};
             return true;
         }
         if (level + 1 < RUN_LEVELS) {
-            *place = (struct place){.run = first_run_of(level + 1, group)};
+            *place = (struct place){.run = first_run_of(mark, level + 1, group)};
         }
     }
     return false;
@@ -283,7 +292,7 @@ void search_purge_step(struct txn *txn, uint64_t now_ms, uint64_t entries_max)
             return;
         }
         pair_delete(txn, search_row_word(SEARCH_ROW_PURGE, group));
-        words[0] = first_run_of(0, group);
+        words[0] = first_run_of(search_generation(txn) * RUN_REKEYED, 0, group);
     }
     struct place place = {.run = words[0], .entry = words[1]};
     group = group_of(place.run);

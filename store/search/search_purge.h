@@ -24,4 +24,7 @@ bool search_purge_due(struct txn *txn, uint64_t now_ms);
 /* Read about `entries_max` entries, at least one page. */
 void search_purge_step(struct txn *txn, uint64_t now_ms, uint64_t entries_max);
 
+/* Whether a pass has begun and not ended. */
+bool search_purge_has_begun(struct txn *txn);
+
 #endif

@@ -421,7 +421,7 @@ static void drop(struct txn *txn, uint64_t run, uint64_t through)
 void run_merge(struct txn *txn, uint64_t run, uint64_t steps_left)
 {
     const uint64_t first_run =
-        run_word(run_level(run) - 1, (run & RUN_NUMBER) * RUN_FAN) | (run & RUN_REKEYED);
+        run_word(run_level(run) - 1, (run & RUN_NUMBER) * RUN_FAN) | (run & RUN_GENERATION);
     struct merge merge;
     struct run_page done = {0};
     struct scan scan;

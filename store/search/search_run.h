@@ -30,11 +30,12 @@ static inline unsigned run_bits(unsigned level)
     return 8 + 4 * level;
 }
 
-/* In the word of a run that index_rekey has built, or that came after those. */
+/* The word of a run has this once for each pass of index_rekey that came before it, or built it. */
 #define RUN_REKEYED (UINT64_C(1) << 48U)
 #define RUN_NUMBER (RUN_REKEYED - 1)
+#define RUN_GENERATION (SEARCH_ROW_NUMBER & ~RUN_NUMBER)
 
-/* The first word of its rows' keys; the caller adds RUN_REKEYED. */
+/* The first word of its rows' keys; the caller adds the generation. */
 static inline uint64_t run_word(unsigned level, uint64_t number)
 {
     return search_row_word(SEARCH_ROW_RUN + level, number);

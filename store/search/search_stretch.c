@@ -7,7 +7,7 @@
 
 /* The runs of one generation, and the sequences that are looked up in them. */
 struct generation {
-    /* 0 or RUN_REKEYED. */
+    /* A multiple of RUN_REKEYED. */
     uint64_t mark;
     /* The sequences above `floor`, up to `indexed`. */
     uint64_t floor;
@@ -105,7 +105,8 @@ struct stretches stretches_find(struct txn *txn, const struct search_state *stat
     const struct generation upper = {.mark = search_run_mark(state),
                                      .floor = rebuilt > trimmed ? rebuilt : trimmed,
                                      .indexed = state->unindexed - 1};
-    const struct generation lower = {.mark = RUN_REKEYED, .floor = trimmed, .indexed = rebuilt};
+    const struct generation lower = {
+        .mark = state->generation * RUN_REKEYED, .floor = trimmed, .indexed = rebuilt};
     struct stretches found = {0};
     if (upper.indexed > txn->head->export.last_sequence || rebuilt > upper.indexed) {
         txn_fail(txn, fail(STATUS_CORRUPT, "the search index is further than the records"));

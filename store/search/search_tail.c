@@ -42,9 +42,10 @@ size_t search_tail_sift(struct search_tail *tail, struct txn *txn, const struct 
     key_probe_make(query, &probe);
     (void)search_state_get(txn, &state);
     (void)pthread_mutex_lock(&tail->lock);
-    if (tail->keyed != state.keyed) {
+    if (tail->keyed != state.keyed || tail->generation != state.generation) {
         search_tail_forget(tail);
         tail->keyed = state.keyed;
+        tail->generation = state.generation;
     }
     for (uint64_t sequence = last; sequence >= first; sequence--) {
         if (may_fit(tail, txn, &probe, sequence)) {

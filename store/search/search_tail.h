@@ -18,6 +18,7 @@ struct search_tail {
     pthread_mutex_t lock;
     /* Of struct search_state, when the filters were made. */
     uint64_t keyed;
+    uint64_t generation;
     uint64_t sequences[INDEX_STEP]; /* Whose filter stands at this place; 0: nobody's. */
     uint64_t filters[INDEX_STEP][TAIL_FILTER_WORDS];
 };

@@ -24,8 +24,12 @@ static void open_stand_ins(struct search_walk *walk, const struct search_state *
         open_trail(walk, &out->trails[out->count++], search_hash(state, &overflow, false));
         open_trail(walk, &out->trails[out->count++], search_hash(state, &SEARCH_KEY_BARE, false));
     }
-    if (older.value.size == 0 || state->phase >= REKEY_CLEARING) {
+    if (older.value.size == 0 || search_state_key_level(state) >= query_key_level(query, key)) {
         return;
+    }
+    if (state->level < query_key_level(query, key)) { /* The pass that gives it has not begun. */
+        walk->outdated_above = 0;
+        walk->outdated_last = UINT64_MAX;
     }
     out->all_outdated = slice_equal(older.value, overflow.value);
     if (!out->all_outdated) {
@@ -42,7 +46,7 @@ void search_walk_open(struct search_walk *walk, struct txn *txn, struct run_filt
         .stretches = stretches_find(txn, state),
         .trail_count = query->key_count,
         .outdated_above = state->rebuilt,
-        .outdated_last = state->phase == REKEY_NOT_BEGUN ? UINT64_MAX : state->outdated_last,
+        .outdated_last = state->outdated_last,
     };
     for (size_t i = 0; i < query->key_count; i++) {
         open_trail(walk, &walk->trails[i], search_hash(state, &query->keys[i], false));

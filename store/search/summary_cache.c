@@ -172,7 +172,8 @@ void summary_cache_put(struct summary_cache *cache, const struct summary *summar
         memcpy(entry->content, summary->content.data, summary->content.size);
     }
     (void)pthread_mutex_lock(&cache->lock);
-    if (summary->expired < cache->expired || summary->first + SEGMENT_SIZE - 1 <= cache->trimmed) {
+    if (summary->expired < cache->expired || summary->first + SEGMENT_SIZE - 1 <= cache->trimmed ||
+        (summary->kind != SUMMARY_KIND_REVISIONS && summary->generation < cache->generation)) {
         free(entry);
     } else {
         drop_variants(cache, summary, variants_max);
@@ -216,9 +217,19 @@ void summary_cache_trim(struct summary_cache *cache, uint64_t sequence)
     (void)pthread_mutex_unlock(&cache->lock);
 }
 
+void summary_cache_renew(struct summary_cache *cache, uint64_t generation)
+{
+    (void)pthread_mutex_lock(&cache->lock);
+    cache->generation = generation;
+    shrink(cache, &cache->of_records, 0);
+    shrink(cache, &cache->excerpts, 0);
+    (void)pthread_mutex_unlock(&cache->lock);
+}
+
 void summary_cache_forget(struct summary_cache *cache)
 {
     (void)pthread_mutex_lock(&cache->lock);
+    cache->generation = 0;
     cache->expired = 0;
     cache->trimmed = 0;
     shrink(cache, &cache->of_records, 0);

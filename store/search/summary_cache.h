@@ -35,6 +35,8 @@ struct summary {
     uint64_t cover[SEGMENT_WORDS];
     /* For summary_cache_put(): the count of expired records in the state that it was made from. */
     uint64_t expired;
+    /* Likewise search_state.generation, unless it is of SUMMARY_KIND_REVISIONS, which has no keys. */
+    uint64_t generation;
     /* The owner of the summary releases it. */
     struct buffer content;
 };
@@ -55,6 +57,7 @@ struct summary_cache {
     /* A summary of an earlier state may have values of deleted records, and is not kept. */
     uint64_t expired;
     uint64_t trimmed;
+    uint64_t generation;
     struct cached_summary *buckets[SUMMARY_BUCKETS];
 };
 
@@ -82,6 +85,9 @@ void summary_cache_expire(struct summary_cache *cache, uint64_t sequence, uint64
 
 /* The same, because all up to this sequence was trimmed. */
 void summary_cache_trim(struct summary_cache *cache, uint64_t sequence);
+
+/* Drop all, because index_rekey begins this generation. */
+void summary_cache_renew(struct summary_cache *cache, uint64_t generation);
 
 /* When the store gets another state. */
 void summary_cache_forget(struct summary_cache *cache);

@@ -34,6 +34,8 @@ enum key_form {
     FORM_PARTS,
 };
 
+#define KEY_TLS_TERMS "none, ssl, 1.0, 1.1, 1.2, 1.3 or other"
+
 /*
  * ROW(constant, number, name in pairs, name in a text, form, level, example, other members of key_row)
  *
@@ -48,6 +50,8 @@ enum key_form {
         "ann@example.com, how it begins (at least two letters), or @example.com", .is_mail = true) \
     ROW(FROM, 20, "from", "header_from", FORM_PARTS, 3,                                            \
         "ann@example.com, @example.com, or Ann Lee", .is_mail = true, .ranked = ".*[@].*")         \
+    ROW(REPLY_TO, 28, "reply_to", "reply_to", FORM_PARTS, 4,                                       \
+        "ann@example.com, or example.com", .text_alias = "reply-to", .is_mail = true)              \
     ROW(MAILBOX, 10, "mailbox", "mailbox", FORM_PARTS, 2,                                          \
         "ann (at least two letters)", .is_mail = true, .is_unranked = true)                        \
     ROW(WORD, 12, "word", "subject", FORM_PARTS, 2,                                                \
@@ -59,19 +63,29 @@ enum key_form {
     ROW(DOMAIN, 2, "domain", "exact_domain", FORM_DOMAIN, 1, "example.com", )                      \
     ROW(SENDER_DOMAIN, 26, "sender_domain", "sender_domain", FORM_DOMAIN, 3,                       \
         "example.com", .is_mail = true)                                                            \
+    ROW(RECIPIENT_DOMAIN, 29, "recipient_domain", "recipient_domain", FORM_DOMAIN, 4,              \
+        "example.com", .is_mail = true)                                                            \
     ROW(URL, 3, "url", "url", FORM_URL, 1, "https://example.com/a", .text_alias = "link")          \
     ROW(IP, 1, "ip", "ip", FORM_IP, 1, "192.0.2.7", .pair_alias = "ipv6")                          \
     ROW(NETWORK, 11, "network", "network", FORM_PARTS, 2,                                          \
         "192.0.2.0/24 (at least /16, or /48 of version 6)", .ranked = ".*/(24|64)")                \
     ROW(DISPOSITION, 13, "disposition", "result", FORM_TERM, 2,                                    \
         "delivered, partial, pending, quarantined, dropped, bounced, rejected, aborted, allowed, " \
-        "blocked or denied", .pair_alias = "result", .text_alias = "outcome", .is_broad = true)    \
+        "blocked or denied", .pair_alias = "result", .text_alias = "outcome", .is_broad = true,    \
+        .may_change = true)                                                                        \
+    ROW(REASON, 30, "reason", "reason", FORM_TERM, 4,                                              \
+        "recipient, domain, full, size, expired, policy, sender, sender_group, filter, limit, "    \
+        "tls, login or other", .is_mail = true, .lists_terms = true, .may_change = true)           \
+    ROW(TLS_IN, 31, "tls_in", "tls_in", FORM_TERM, 4, KEY_TLS_TERMS,                               \
+        .is_mail = true, .is_broad = true, .lists_terms = true, .may_change = true)                \
+    ROW(TLS_OUT, 32, "tls_out", "tls_out", FORM_TERM, 4, KEY_TLS_TERMS,                            \
+        .is_mail = true, .is_broad = true, .lists_terms = true)                                    \
     ROW(VERDICT, 14, "verdict", "verdict", FORM_TERM, 2,                                           \
         "spam, suspect, marketing, virus, malware, phishing, outbreak, forged, unscanned, link, "  \
         "spf, dkim, dmarc, dlp or sender", .is_broad = true)                                       \
     ROW(CLASS, 16, "class", "class", FORM_TERM, 2,                                                 \
         "clean, graymail, spam, threat, rejected, mail, web, incoming, outgoing, or "              \
-        "\"incoming spam\"", .is_broad = true,                                                     \
+        "\"incoming spam\"", .is_broad = true, .may_change = true,                                 \
         .ranked = "(web )?(clean|graymail|spam|threat|refused)")                                   \
     ROW(THREAT, 25, "threat", "threat", FORM_NAME, 3, "Troj/Agent-A", .has_labels = true)          \
     ROW(POLICY, 22, "policy", "policy", FORM_NAME, 3, "DEFAULT", .has_labels = true)               \
@@ -118,6 +132,10 @@ struct key_row {
     bool is_mail;
     /* Many messages share each value, so a search looks up other keys first. */
     bool is_broad;
+    /* Its `example` lists all values, as "a, b or c". Any other is refused. */
+    bool lists_terms;
+    /* A later part of a message can take a value away, so an earlier record's key proves nothing. */
+    bool may_change;
     /* Its values are only an aid to searching, and no top list has them. */
     bool is_unranked;
     /* The values that a top list has, as an expression that POSIX and Lucene read alike; NULL: all. */
@@ -131,6 +149,9 @@ extern const struct key_row key_rows[KEY_ROW_COUNT];
 
 /* For a number that is no kind, a row with the name "unknown". */
 const struct key_row *key_row_get(enum record_key_kind kind);
+
+/* False only if the row lists its terms, and this is none of them. */
+bool key_row_takes(const struct key_row *row, struct slice value);
 
 /* By any name that it has in a text, in any letter case; NULL if there is none. */
 const struct key_row *key_row_find_in_text(struct slice name);

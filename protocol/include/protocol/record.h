@@ -43,8 +43,14 @@ enum record_kind {
 
 #define RECORD_KEY_SIZE_MAX 2048 /* Bytes: a URL of CODEC_TEXTS_SIZE_MAX. */
 
-/* Of the cluster, from which on records get all kinds of keys, and in their one form. */
+/* Of the cluster, from which on the keys of records have their one form. */
 #define RECORD_KEYS_LEVEL 3
+
+/* Of the cluster, from which on the target of a wrapped link (link.h) has keys, too. */
+#define RECORD_LINKS_LEVEL 4
+
+/* The highest level at which records got other keys. Raising it has the stored ones indexed again. */
+#define RECORD_KEYS_LEVEL_MAX 4
 
 /* The class key of all mail. Web requests have neither this nor a class without their direction. */
 #define RECORD_CLASS_MAIL "mail"
@@ -138,6 +144,8 @@ MUST_USE struct status record_question(enum record_key_kind kind, struct slice t
 #define MESSAGE_ATTACHMENTS_MAX 32
 #define MESSAGE_DELIVERIES_MAX 32
 #define MESSAGE_RELATIONS_MAX 32
+#define MESSAGE_PROTOCOLS_MAX 8
+#define MESSAGE_WITHOUT_TLS "none"
 #define MESSAGE_ADDRESS_SIZE_MAX 320  /* RFC 5321: 64 + "@" + 255. */
 #define MESSAGE_ID_SIZE_MAX 998       /* RFC 5322: a line. */
 #define MESSAGE_SUBJECT_SIZE_MAX 1024 /* Bytes; the title limit of the cloud. */
@@ -248,6 +256,12 @@ struct message_record {
     /* Texts: record_verdict_class() of the verdicts that a split or rewritten copy has inherited. */
     struct codec_list passed_on;
 
+    /* Since level 4. The Reply-To header as logged; mail logs name only its domain. */
+    struct slice reply_to;
+    /* Since level 4. Texts: the protocols of its deliveries, each once: "TLSv1.2", or
+     * MESSAGE_WITHOUT_TLS. A delivery whose connection was not seen to begin adds none. */
+    struct codec_list tls_out;
+
     /* RECORD_WEB only. Of the fields above it uses serial, revision, times, disposition, direction, icid (its
      * number), sender_ip (the client), size, policy, verdicts, attachments and observables.
      * Mail uses `request.user` for the account that logged in by SMTP AUTH. */
@@ -319,7 +333,9 @@ const struct record_form *record_form_of(const struct message_record *record);
  * verdict. False when memory runs out. */
 bool record_add_caption(struct message_record *record, struct arena *arena);
 
-#define MESSAGE_RECORD_LEVEL 2 /* Of the cluster, from which on all fields can be stored. */
+/* Of the cluster, from which on the fields "since level 2" and "since level 4" can be stored. */
+#define MESSAGE_RECORD_LEVEL 2
+#define MESSAGE_ROUTE_LEVEL 4
 
 /* Take off what members of a cluster of this level cannot read. */
 void message_record_reduce(struct message_record *record, uint64_t level);
@@ -340,8 +356,7 @@ MUST_USE struct status message_record_check(const struct message_record *record)
 MUST_USE struct status record_keys(const struct message_record *record, struct arena *arena,
                                    struct record_key_list *out);
 
-/* The keys to store in a cluster of this level: below RECORD_KEYS_LEVEL, those that members of the
- * earlier releases ask for. */
+/* The keys to store in a cluster of this level: those that all its members ask for. */
 MUST_USE struct status record_keys_at_level(const struct message_record *record, uint64_t level,
                                             struct arena *arena, struct record_key_list *out);
 

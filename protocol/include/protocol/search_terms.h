@@ -70,6 +70,9 @@ MUST_USE struct status search_terms_of(const struct rpc_search *search, struct a
 /* The period of since: and until:, with days in UTC. As with --until, its day or moment is included. */
 struct period search_terms_period(const struct search_terms *terms, uint64_t now_ms);
 
+/* The highest level of their keys (key_table.h); 0 without a term. */
+uint64_t search_terms_key_level(const struct search_terms *terms);
+
 /* Whether a node before level 4 would refuse or misread a text of the request. */
 bool search_needs_level_4(const struct rpc_search *search);
 

@@ -581,16 +581,20 @@ struct index_convert {
 
 #define STORE_LEVEL_REKEY 3
 
+/* The highest level at which records got other keys. */
+#define STORE_KEY_LEVEL_MAX 4
+
 struct record_rekey {
     uint64_t sequence;
-    /* All keys that the record has from now on: record_put_pack_key(). */
+    /* All keys that the record has from now on: record_put_pack_key(). In a command with a `level`,
+     * none says that it keeps its keys. */
     struct slice packed_keys;
 };
 
 /*
  * Give new keys to the records above `after` and up to `through`, which were stored before the
- * cluster had STORE_LEVEL_REKEY, and rebuild the index behind them (search_index.h). A command
- * whose `after` is not where the previous one ended changes nothing. The outcome's value is 1 from
+ * cluster had `level`, and rebuild the index behind them (search_index.h). A command of a level that
+ * is not due, or whose `after` is not where the previous one ended changes nothing. The outcome's value is 1 from
  * the command that finishes the work.
  */
 struct index_rekey {
@@ -600,6 +604,8 @@ struct index_rekey {
     struct codec_list records;
     /* Of 256 sequences that are indexed again; 1 to STORE_CONVERT_MAX. */
     uint64_t steps;
+    /* Of the keys; 0: STORE_LEVEL_REKEY. From level 4 on. */
+    uint64_t level;
 };
 
 struct export_reject {

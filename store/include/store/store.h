@@ -449,11 +449,19 @@ bool store_keys_outdated(struct store *store);
 /* The same, unless there never was a record. */
 bool store_records_outdated(struct store *store);
 
+/* The level whose keys all records and the index have; 0 while store_keys_outdated(). From any thread. */
+uint64_t store_key_level(struct store *store);
+
+/* Whether there are records, and index_rekey has yet to give them the keys of the cluster's level. */
+bool store_is_reindexing(struct store *store);
+
 /* A record that index_rekey has not reached. */
 struct outdated_record {
     struct record_view view;
     /* Of struct index_key, as they are stored. */
     struct codec_list keys;
+    /* Of these keys; 0 below STORE_LEVEL_REKEY. */
+    uint64_t level;
     /* See STORE_KEY_KIND_BARE_MAX. */
     bool is_bare;
     /* Other records have the same kind, serial and id; and one of those is the current one. */
@@ -465,6 +473,7 @@ struct rekey_work {
     /* As in struct index_rekey, for a command that has all of `records`. */
     uint64_t after;
     uint64_t through;
+    uint64_t level;
     /* Of struct outdated_record, ascending; empty when only the index is left to do. */
     struct codec_list records;
 };
@@ -510,6 +519,8 @@ struct record_query {
     /* For each key, if not empty: records that index_rekey has not reached fit, too, if they have
      * this value instead; with STORE_KEY_OVERFLOW all of them do. */
     struct slice older[STORE_QUERY_KEYS_MAX];
+    /* For each key: the level of keys from which on `older` does not apply; 0: STORE_LEVEL_REKEY. */
+    uint8_t levels[STORE_QUERY_KEYS_MAX];
 };
 
 /*

@@ -186,7 +186,7 @@ static const struct event_row event_rows[] = {
      {.kind = MAIL_DCID_NEW, .dcid = 8},
      {"203.0.113.9"}},
     {"DCID 8 TLS success protocol TLSv1 cipher RC4-SHA for example.com",
-     {.kind = MAIL_CONNECTION_NOTE, .dcid = 8},
+     {.kind = MAIL_DCID_TLS, .text = "TLSv1", .dcid = 8},
      {NULL}},
     {"DCID 8 close", {.kind = MAIL_DCID_CLOSE, .dcid = 8}, {NULL}},
     {"Start MID 9 ICID 7", {.kind = MAIL_START, .mid = 9, .has_mid = true, .icid = 7}, {NULL}},

@@ -1,6 +1,7 @@
 /*
  * Records with the keys of earlier releases, over a real store: they answer the new questions before,
- * while and after they get their new keys, under a new leader for each step. Then they are compressed.
+ * while and after they get their new keys, under a new leader for each step. Then they are compressed,
+ * and get the keys of the next level in the same way.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -18,6 +19,7 @@
 #define MESSAGES 2400U
 /* These are of release 0.1.0. */
 #define BARE_MESSAGES 600U
+#define WRAPPED_MID 1001U
 #define START_MS UINT64_C(1700000000000)
 
 static struct fixture fixture;
@@ -83,12 +85,19 @@ static void fill_store(void)
         {slice_of("url"), slice_of("https://a.example:443/x"), false},
         {slice_of("url"), slice_of("https://a.example/x"), false},
         {slice_of("domain"), slice_of("b\u00FCcher.example"), false}};
+    struct record_observable wrapped[] = {
+        links[WRAPPED_MID % 3],
+        {slice_of("url"), slice_of("https://google.com/url?q=http://b.example/"), false}};
     struct message_attachment file = {.name = slice_of("A.pdf")};
     for (uint64_t mid = 1; mid <= MESSAGES; mid++) {
         struct message_record record = message_of(mid);
         record.started = true;
+        record.tls = slice_of(mid % 4 == 0 ? "TLSv1.2 AES128-SHA" : "");
         record.from = slice_of(mid % 2 == 0 ? "Ann <ann@shop.example>" : "");
         record.observables = (struct codec_list){&links[mid % 3], 1};
+        if (mid == WRAPPED_MID) {
+            record.observables = (struct codec_list){wrapped, 2};
+        }
         put(&record);
     }
     for (uint64_t mid = 10; mid <= MESSAGES; mid += 10) {
@@ -111,6 +120,7 @@ static const struct {
     {RECORD_KEY_FILE, "a.pdf", MESSAGES / 10},
     {RECORD_KEY_CLASS, "clean", MESSAGES},
     {RECORD_KEY_MID, "10", 1},
+    {RECORD_KEY_TLS_IN, "1.2", MESSAGES / 4},
 };
 
 static struct status count_message(void *context, const struct message_story *story)
@@ -157,7 +167,7 @@ static void check_questions(bool is_done)
         CHECK_OK(message_finder_run(&finder, &is_complete));
         CHECK_U64(count, questions[i].count);
         CHECK_U64(search_count(&report, &plan, UINT32_MAX).count, questions[i].count);
-        if (is_done) {
+        if (is_done && key_row_get(choice.kind)->level <= store_key_level(fixture.store)) {
             CHECK_U64(count_by_key(&plan.branches[0].keys.keys[0]), questions[i].count);
         }
         arena_release(&arena);
@@ -170,7 +180,7 @@ static bool step(void)
     struct daemon daemon = {.store = fixture.store,
                             .event = {.role = CONSENSUS_LEADER, .ready = true}};
     proposed = 0;
-    rekeyer_step(&(struct rekeyer){0}, &daemon);
+    rekeyer_step(&(struct rekeyer){0}, &daemon, &(struct compressor){0});
     return proposed > 0;
 }
 
@@ -185,15 +195,38 @@ static uint64_t compress(void)
     return proposed > 0 ? fixture.outcome.value : 0;
 }
 
-static void raise_level(void)
+static void raise_level(uint64_t level)
 {
     const struct command commands[] = {
-        {.type = COMMAND_MEMBER_SET,
-         .body.member_set = {.node_id = NODE_A, .level = STORE_LEVEL_REKEY}},
-        {.type = COMMAND_LEVEL_RAISE, .body.level_raise.level = STORE_LEVEL_REKEY},
+        {.type = COMMAND_MEMBER_SET, .body.member_set = {.node_id = NODE_A, .level = level}},
+        {.type = COMMAND_LEVEL_RAISE, .body.level_raise.level = level},
     };
     CHECK_U64(fixture_apply(&fixture, commands[0]), REFUSAL_NONE);
     CHECK_U64(fixture_apply(&fixture, commands[1]), REFUSAL_NONE);
+}
+
+/* Only the records that get other keys leave their blocks, with their neighbours. */
+static void upgrade_again(void)
+{
+    const struct index_key target = {RECORD_KEY_URL, slice_of("http://b.example/")};
+    CHECK(!store_is_reindexing(fixture.store));
+    CHECK_U64(count_by_key(&target), 0);
+    raise_level(STORE_KEY_LEVEL_MAX);
+    for (unsigned left = (MESSAGES + MESSAGES / 10) / STORE_REKEY_MAX + 1; left > 0; left--) {
+        check_questions(true);
+        CHECK(store_is_reindexing(fixture.store) && !store_records_outdated(fixture.store));
+        CHECK_U64(store_key_level(fixture.store), STORE_LEVEL_REKEY);
+        CHECK(step());
+        check_questions(true);
+        CHECK(compress() > 0);
+        check_questions(true);
+        fixture_reopen(&fixture);
+    }
+    CHECK(!step() && !store_is_reindexing(fixture.store));
+    CHECK_U64(store_key_level(fixture.store), STORE_KEY_LEVEL_MAX);
+    CHECK_U64(compress(), 0);
+    check_questions(true);
+    CHECK_U64(count_by_key(&target), 1);
 }
 
 static void test_upgrade(void **state)
@@ -216,7 +249,7 @@ static void test_upgrade(void **state)
     CHECK_U64(fixture_apply(&fixture, convert), REFUSAL_NONE);
     CHECK(!step());
 
-    raise_level();
+    raise_level(STORE_LEVEL_REKEY);
     for (unsigned left = (MESSAGES + MESSAGES / 10) / STORE_REKEY_MAX + 1; left > 0; left--) {
         check_questions(false);
         fixture_reopen(&fixture);
@@ -234,6 +267,7 @@ static void test_upgrade(void **state)
     check_questions(true);
     CHECK_U64(
         count_by_key(&(struct index_key){RECORD_KEY_URL, slice_of("https://a.example:443/x")}), 0);
+    upgrade_again();
     CHECK_OK(store_export(fixture.store, &fixture.arena, &after));
     CHECK_U64(after.produced, before.produced);
     CHECK_U64(after.pending, before.pending);

@@ -14,6 +14,7 @@
 #include <string.h>
 
 #include "block_table.h"
+#include "packed_keys.h"
 #include "store/deletion_view.h"
 #include "store/retention_view.h"
 #include "store_fixture.h"
@@ -525,6 +526,52 @@ static void pass_hours(uint64_t hours)
     world.fixture.at_ms = (world.fixture.at_ms / HOUR_MS + hours) * HOUR_MS + 1;
 }
 
+/* The same keys, of which every third record gets a new copy. False if the pass is not due. */
+static bool rekey_some(void)
+{
+    static struct record_rekey rekeys[STORE_REKEY_MAX];
+    struct arena arena = {0};
+    struct rekey_work work;
+    const bool is_due =
+        !failed(store_rekey_work(world.fixture.store, &arena, STORE_REKEY_MAX, SIZE_MAX, &work));
+    const struct outdated_record *records = work.records.items;
+    for (size_t i = 0; is_due && i < work.records.count; i++) {
+        const struct index_key *keys = records[i].keys.items;
+        struct buffer packed = {0};
+        for (size_t k = 0; i % 3 == 0 && k < records[i].keys.count; k++) {
+            CHECK(packed_keys_spell(&packed, &keys[k]));
+        }
+        rekeys[i] = (struct record_rekey){records[i].view.sequence,
+                                          arena_copy(&arena, buffer_slice(&packed))};
+        buffer_release(&packed);
+    }
+    if (is_due) {
+        APPLY(INDEX_REKEY,
+              .index_rekey = {
+                  work.after, work.through, {rekeys, work.records.count}, 16, work.level});
+    }
+    arena_release(&arena);
+    return is_due;
+}
+
+/* Deleting goes on during a later pass of index_rekey. */
+static void play_rekeying(void)
+{
+    purge_all();
+    for (unsigned round = 0; rekey_some(); round++) {
+        if (round % 4 == 0) {
+            pass_hours(6);
+            add_mixed(BATCH / 4);
+            (void)fixture_compress(&world.fixture);
+            expire();
+            purge_all();
+            compare();
+        }
+    }
+    CHECK_OK(store_flush(world.fixture.store));
+    CHECK_U64(store_key_level(world.fixture.store), STORE_KEY_LEVEL_MAX);
+}
+
 static void play_round(unsigned long round, uint64_t purged_max)
 {
     pass_hours(6);
@@ -548,13 +595,16 @@ static void play_model(bool lists_records)
 {
     const char *asked = getenv("EXPIRY_ROUNDS");
     const unsigned long rounds = asked != NULL ? strtoul(asked, NULL, 10) : 76;
-    begin((rounds + 1) * (BATCH + 50), true);
+    begin((2 * rounds + 1) * (BATCH + 50), true);
     world.lists_records = lists_records;
     set_days(RETENTION_MAIL, rounds < 100 ? 14 : 300);
     set_days(RETENTION_BLOCKED, 6);
     set_days(RETENTION_WEB, 2);
     for (unsigned long round = 0; round < rounds; round++) {
         play_round(round, rounds < 100 ? 12000 : 40000);
+        if (round == rounds / 2) {
+            play_rekeying();
+        }
         if (round % (rounds / 15) == 0 || round + 3 >= rounds) {
             compare();
         }

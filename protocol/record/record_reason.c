@@ -1,0 +1,119 @@
+/*
+ * The sentences and status codes that name a reason.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "record_reason.h"
+
+#include <string.h>
+#include <strings.h>
+
+#include "protocol/record_outcome.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+struct reason_row {
+    const char *text;
+    const char *reason;
+};
+
+/* The first that the gateway's words contain counts. A sender group may have any name. */
+static const struct reason_row sentences[] = {
+    {"REJECT SG ", "sender_group"},
+    {"TCPREFUSE SG ", "sender_group"},
+    {"filter", "filter"},
+    {"by RAT", "recipient"},
+    {"LDAP", "recipient"},
+    {"Call-Ahead", "recipient"},
+    {"invalid recipient", "recipient"},
+    {"directory harvest", "recipient"},
+    {"too many", "limit"},
+    {"rate limit", "limit"},
+    {"size exceeds", "size"},
+    {"DMARC", "policy"},
+    {"SPF", "policy"},
+    {"TLS", "tls"},
+    {"authentication", "login"},
+    {"sender", "sender"},
+};
+
+/* Subject and detail of a status code, or a subject alone. The first that fits counts. */
+static const struct reason_row codes[] = {
+    {"1.1", "recipient"}, {"1.3", "recipient"}, {"1.6", "recipient"}, {"2.1", "recipient"},
+    {"1.2", "domain"},    {"4.4", "domain"},    {"1.7", "sender"},    {"1.8", "sender"},
+    {"2.2", "full"},      {"2.3", "size"},      {"3.4", "size"},      {"4.7", "expired"},
+    {"5.3", "limit"},     {"7.", "policy"},
+};
+
+static bool contains(struct slice text, const char *words)
+{
+    const size_t size = strlen(words);
+    for (size_t i = 0; i + size <= text.size; i++) {
+        if (strncasecmp((const char *)text.data + i, words, size) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* What stands in quotes or brackets is a name, an address, or the other side's answer. */
+static const char *reason_of_sentence(struct slice response)
+{
+    const char *bytes = response.data;
+    struct slice own = {.data = bytes};
+    while (own.size < response.size && strchr("'\"(<[", bytes[own.size]) == NULL) {
+        own.size++;
+    }
+    for (size_t i = 0; i < COUNT(sentences); i++) {
+        if (contains(own, sentences[i].text)) {
+            return sentences[i].reason;
+        }
+    }
+    return NULL;
+}
+
+/* Digits and dots, such as "5.1.1". An IP address has one dot more. */
+static const char *reason_of_code(const char *code, size_t size)
+{
+    if (size < strlen("5.1.1") || (code[0] != '4' && code[0] != '5') || code[1] != '.' ||
+        code[3] != '.' || memchr(code + 4, '.', size - 4) != NULL) {
+        return NULL;
+    }
+    for (size_t i = 0; i < COUNT(codes); i++) {
+        const size_t length = strlen(codes[i].text);
+        const bool is_subject = codes[i].text[length - 1] == '.';
+        if ((is_subject || length == size - 2) && memcmp(code + 2, codes[i].text, length) == 0) {
+            return codes[i].reason;
+        }
+    }
+    return NULL;
+}
+
+static const char *reason_of_first_code(struct slice response)
+{
+    const char *bytes = response.data;
+    const char *reason = NULL;
+    for (size_t from = 0; reason == NULL && from < response.size; from++) {
+        size_t size = 0;
+        while (from + size < response.size && strchr("0123456789.", bytes[from + size]) != NULL) {
+            size++;
+        }
+        reason = reason_of_code(bytes + from, size);
+        from += size;
+    }
+    return reason;
+}
+
+const char *record_reason(struct slice disposition, struct slice response)
+{
+    const bool is_bounce = message_disposition_is(disposition, MESSAGE_BOUNCED);
+    if (!is_bounce && !message_disposition_is(disposition, MESSAGE_REJECTED)) {
+        return NULL;
+    }
+    const char *by_code = reason_of_first_code(response);
+    const char *by_sentence = is_bounce && by_code != NULL ? NULL : reason_of_sentence(response);
+    if (by_sentence != NULL) {
+        return by_sentence;
+    }
+    return by_code != NULL ? by_code : "other";
+}

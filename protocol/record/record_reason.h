@@ -1,0 +1,18 @@
+/*
+ * Why mail was bounced or rejected, in one of a few words that it can be grouped by.
+ *
+ * A rejection is the gateway's own, and is known by its sentence. A bounce is known by its enhanced
+ * status code (RFC 3463): the gateway's, or the other side's where the gateway only says 5.1.0.
+ * The other side's words are not interpreted.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef RECORD_REASON_H
+#define RECORD_REASON_H
+
+#include "protocol/record.h"
+
+/* One of the terms of the key `reason`; NULL if the outcome is neither a bounce nor a rejection. */
+const char *record_reason(struct slice disposition, struct slice response);
+
+#endif

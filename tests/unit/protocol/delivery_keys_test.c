@@ -1,0 +1,143 @@
+/*
+ * The keys of a message's way: Reply-To, the recipient's domain, TLS, and the reason of a failure.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include <stdio.h>
+
+#include "protocol/search_terms.h"
+#include "scratch.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+#define REMOTE "5.1.0 - Unknown address error "
+
+/* Each value is followed by a bar. All that a record has must be a question that it answers. */
+static void check_keys(const struct message_record *record, enum record_key_kind kind,
+                       const char *expected)
+{
+    struct arena arena = {0};
+    struct record_key_list keys;
+    char found[512] = "";
+    int size = 0;
+    CHECK_OK(record_keys(record, &arena, &keys));
+    for (size_t i = 0; i < keys.count; i++) {
+        if (keys.items[i].kind == kind) {
+            size += snprintf(found + size, sizeof found - (size_t)size, "%.*s|",
+                             SLICE_ARG(keys.items[i].value));
+            CHECK(record_answers(record, kind, keys.items[i].value));
+        }
+    }
+    assert_string_equal(found, expected);
+    CHECK_OK(record_keys_at_level(record, MESSAGE_ROUTE_LEVEL - 1, &arena, &keys));
+    for (size_t i = 0; i < keys.count; i++) {
+        CHECK(keys.items[i].kind != kind);
+    }
+    arena_release(&arena);
+}
+
+static void test_reasons(void **state)
+{
+    static const char *const rows[][3] = {
+        {"bounced", REMOTE "('550', ['5.1.1 no such user'])", "recipient|"},
+        {"bounced", REMOTE "('552', ['5.2.2 over quota'])", "full|"},
+        {"bounced", REMOTE "('552', ['5.3.4 too big'])", "size|"},
+        {"bounced", REMOTE "('550', ['5.7.26 unauthenticated'])", "policy|"},
+        {"bounced", REMOTE "('556', ['5.1.10 null MX'])", "other|"},
+        {"bounced", REMOTE "('550', ['host 5.1.1.7 has a filter for TLS'])", "other|"},
+        {"bounced", "5.4.7 - Delivery expired (message too old) ('452', ['4.2.2 full'])",
+         "expired|"},
+        {"bounced", "5.1.2 - Bad destination host ('000', ['DNS Hard Error'])", "domain|"},
+        {"bounced", "Bounced by content filter 'TLS' in the inbound table", "filter|"},
+        {"bounced", "", "other|"},
+        {"rejected", "Rejected by RAT", "recipient|"},
+        {"rejected", "Rejected by LDAPACCEPT", "recipient|"},
+        {"rejected", "REJECT SG NO_TLS match sbrs[-10.0:-3.0] SBRS -5.1", "sender_group|"},
+        {"rejected", "sender rejected, envelope sender domain does not exist", "sender|"},
+        {"rejected", "Message rejected by Sender Domain Reputation engine", "sender|"},
+        {"rejected", "Message size exceeds limit", "size|"},
+        {"rejected", "Too many recipients received this hour", "limit|"},
+        {"rejected", "TLS failed: (336109761, 'no shared cipher')", "tls|"},
+        {"rejected", "SMTP authentication failed", "login|"},
+        {"pending", "4.2.2 full", ""},
+        {"dropped", "Dropped by content filter 'exe'", ""},
+    };
+    (void)state;
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct message_outcome outcome = {.disposition = slice_of(rows[i][0]),
+                                          .response = slice_of(rows[i][1])};
+        struct message_record record = {
+            .mid = 1, .disposition = slice_of("partial"), .outcomes = {&outcome, 1}};
+        check_row(rows[i][1]);
+        check_keys(&record, RECORD_KEY_REASON, rows[i][2]);
+        record = (struct message_record){.disposition = outcome.disposition,
+                                         .response = outcome.response};
+        check_keys(&record, RECORD_KEY_REASON, rows[i][2]);
+        record.direction = slice_of(RECORD_DIRECTION_WEB);
+        check_keys(&record, RECORD_KEY_REASON, "");
+    }
+}
+
+static void test_tls(void **state)
+{
+    struct slice protocols[] = {slice_of("TLSv1"), slice_of("none"), slice_of("TLSv9")};
+    struct message_record record = {.mid = 1};
+    (void)state;
+    check_keys(&record, RECORD_KEY_TLS_IN, "");
+    check_keys(&record, RECORD_KEY_TLS_OUT, "");
+    record.sender_ip = slice_of("192.0.2.7");
+    check_keys(&record, RECORD_KEY_TLS_IN, "none|");
+    record.mid = 0;
+    check_keys(&record, RECORD_KEY_TLS_IN, "");
+    record.tls = slice_of("TLSv1.2 AES128-SHA");
+    check_keys(&record, RECORD_KEY_TLS_IN, "1.2|");
+    record.tls_out = (struct codec_list){protocols, COUNT(protocols)};
+    check_keys(&record, RECORD_KEY_TLS_OUT, "1.0|none|other|");
+}
+
+static void test_addresses(void **state)
+{
+    struct slice recipients[] = {slice_of("ann@Mail.Corp.example"), slice_of("postmaster"),
+                                 slice_of("bob@mail.corp.example")};
+    struct message_outcome rejected = {.recipient = slice_of("eve@bücher.example")};
+    struct message_record record = {.mid = 1,
+                                    .recipients = {recipients, COUNT(recipients)},
+                                    .outcomes = {&rejected, 1},
+                                    .reply_to = slice_of("Ann <Ann@mx.free.test>")};
+    (void)state;
+    check_keys(&record, RECORD_KEY_RECIPIENT_DOMAIN, "mail.corp.example|xn--bcher-kva.example|");
+    check_keys(&record, RECORD_KEY_REPLY_TO, "free.test|mx.free.test|ann@mx.free.test|");
+    CHECK(record_answers(&record, RECORD_KEY_REPLY_TO, slice_of("@free.test")));
+    CHECK(!record_answers(&record, RECORD_KEY_REPLY_TO, slice_of("bob@mx.free.test")));
+    record.reply_to = slice_of("free.test");
+    check_keys(&record, RECORD_KEY_REPLY_TO, "free.test|");
+}
+
+/* A mistyped term would find nothing, which reads as "there was none". */
+static void test_texts(void **state)
+{
+    static const struct {
+        const char *text;
+        bool is_valid;
+    } rows[] = {{"tls_in:NONE", true}, {"tls_out:1.3", true},      {"reason:other", true},
+                {"tls_in:no", false},  {"reason:or", false},       {"reason:send", false},
+                {"reply_to:a", false}, {"Reply-To:a@b.test", true}};
+    (void)state;
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        const struct rpc_search search = {.key = slice_of(SEARCH_KEY_QUERY),
+                                          .value = slice_of(rows[i].text)};
+        struct arena arena = {0};
+        struct search_terms terms = {0};
+        check_row(rows[i].text);
+        CHECK(failed(search_terms_of(&search, &arena, &terms)) != rows[i].is_valid);
+        CHECK(search_needs_level_4(&search) == rows[i].is_valid);
+        arena_release(&arena);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_reasons), cmocka_unit_test(test_tls),
+                                       cmocka_unit_test(test_addresses),
+                                       cmocka_unit_test(test_texts)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

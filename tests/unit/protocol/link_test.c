@@ -1,0 +1,144 @@
+/*
+ * Wrapped links give their targets, and records are found by those.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "protocol/link.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "scratch.h"
+
+#define CISCO "https://secure-web.cisco.com/1aB-c_D/"
+#define SAFE_LINKS "https://eur01.safelinks.protection.outlook.com/"
+#define V3 "https://urldefense.com/v3/__"
+
+static const struct row {
+    const char *name;
+    const char *link;
+    /* NULL: it is not wrapped. */
+    const char *target;
+} rows[] = {
+    {"Cisco", CISCO "https%3A%2F%2Fpay.example%2Fa%3Fb%3D1%26c", "https://pay.example/a?b=1&c"},
+    {"decoded once", CISCO "http%3A%2F%2Fpay.example%2Fa%2520b", "http://pay.example/a%20b"},
+    {"a blank", CISCO "http%3A%2F%2Fpay.example%2Fa%20b", "http://pay.example/a%20b"},
+    {"one form", CISCO "HTTPS%3a%2f%2fPay.Example%3a443", "https://pay.example/"},
+    {"as a proxy logs it", "https://Secure-Web.cisco.com:443/1a/http%3A%2F%2F192.0.2.7%2F",
+     "http://192.0.2.7/"},
+    {"cut in an escape", CISCO "http%3A%2F%2Fpay.example%2Fa%2", "http://pay.example/a%2"},
+    {"Cisco without a target", CISCO, NULL},
+    {"a line end", CISCO "http%3A%2F%2Fpay.example%2F%0Aa", NULL},
+    {"a NUL", CISCO "http%3A%2F%2Fpay.example%00.test%2F", NULL},
+    {"a script", CISCO "javascript%3Aalert(1)", NULL},
+    {"Safe Links", SAFE_LINKS "?url=https%3A%2F%2Fpay.example%2Fa+b&data=05%7C01&reserved=0",
+     "https://pay.example/a+b"},
+    {"as HTML has it", SAFE_LINKS "ap/w-1/?data=1&amp;url=http%3A%2F%2Fpay.example%2F&amp;s=1",
+     "http://pay.example/"},
+    {"another parameter", SAFE_LINKS "?myurl=http%3A%2F%2Fpay.example%2F", NULL},
+    {"in the fragment", SAFE_LINKS "#?url=http%3A%2F%2Fpay.example%2F", NULL},
+    {"Google", "https://www.google.com/url?q=https://pay.example/a%3Fb&sa=D",
+     "https://pay.example/a?b"},
+    {"Google's result", "https://www.google.co.jp/url?q=pay&url=http%3A%2F%2Fpay.example%2F",
+     "http://pay.example/"},
+    {"Google's search", "https://www.google.com/search?q=https://pay.example/", NULL},
+    {"Google's other path", "https://www.google.com/urls?q=https://pay.example/", NULL},
+    {"Proofpoint 2",
+     "https://urldefense.proofpoint.com/v2/url?u=https-3A__pay-2Droll.example_a-5Fb-3Fc-3D1&d=Dw",
+     "https://pay-roll.example/a_b?c=1"},
+    {"Proofpoint 3", V3 "https://pay.example/a__;!!Ab-c!dE$", "https://pay.example/a"},
+    /* "KyM" is "+#". */
+    {"single characters", V3 "https://pay.example/a*b*c__;KyM!!A$", "https://pay.example/a+b#c"},
+    /* "W10rIw" is "[]+#". */
+    {"a run", V3 "https://pay.example/**Bb*c__;W10rIw!!A$", "https://pay.example/[]+b#c"},
+    /* "5pel5pys" is two characters of three bytes. */
+    {"a run of bytes", V3 "https://pay.example/**E__;5pel5pys!!A$", "https://pay.example/日本"},
+    {"a run of letters", V3 "https://pay.example/**A__;5pel5pys!!A$", "https://pay.example/日本"},
+    {"one slash", V3 "https:/pay.example/a__;!!A$", "https://pay.example/a"},
+    {"characters are missing", V3 "https://pay.example/a*b*c__;Kw!!A$", NULL},
+    {"no end", V3 "https://pay.example/a", NULL},
+    {"nested",
+     SAFE_LINKS "?url=https%3A%2F%2Fsecure-web.cisco.com%2F1a%2Fhttps%253A%252F%252Fpay.example"
+                "%252Fa&data=1",
+     "https://pay.example/a"},
+    {"nested in itself", V3 V3 "https://pay.example/a__;!!A$__;!!B$", "https://pay.example/a"},
+    {"a broken one inside", V3 CISCO "x__;!!A$", CISCO "x"},
+    {"a host that ends alike", "https://mygoogle.com/url?q=https://pay.example/", NULL},
+    {"a host that begins alike", "https://google.com.bad.test/url?q=https://pay.example/", NULL},
+    {"a user", "https://secure-web.cisco.com@bad.test/1/http%3A%2F%2Fpay.example", NULL},
+    {"plain", "https://pay.example/?url=https://other.example/", NULL},
+    {"empty", "", NULL},
+};
+
+static void test_rows(void **state)
+{
+    (void)state;
+    for (const struct row *row = rows; row < rows + sizeof rows / sizeof rows[0]; row++) {
+        char buffer[RECORD_KEY_SIZE_MAX + 1];
+        struct slice target;
+        check_row(row->name);
+        CHECK(link_unwrap(slice_of(row->link), buffer, &target) == (row->target != NULL));
+        CHECK(slice_equal(target, slice_of(row->target)));
+    }
+}
+
+static void test_limits(void **state)
+{
+    static const char google[] = "https://google.com/url?q=";
+    static char link[2 * LINK_SIZE_MAX];
+    char buffer[RECORD_KEY_SIZE_MAX + 1];
+    struct slice target;
+    char *end = link;
+    (void)state;
+    for (size_t i = 0; i < LINK_WRAPPERS_MAX + 1; i++) {
+        end = stpcpy(end, google);
+    }
+    (void)stpcpy(end, "http://pay.example/");
+    CHECK(link_unwrap(slice_of(link), buffer, &target));
+    CHECK(slice_equal(target, slice_of(end - strlen(google))));
+
+    end = stpcpy(stpcpy(link, google), "http://pay.example/");
+    memset(end, 'a', (size_t)(link + sizeof link - end));
+    CHECK(link_unwrap((struct slice){link, strlen(google) + RECORD_KEY_SIZE_MAX}, buffer, &target));
+    CHECK(!link_unwrap((struct slice){link, strlen(google) + RECORD_KEY_SIZE_MAX + 1}, buffer,
+                       &target));
+    CHECK(!link_unwrap((struct slice){link, sizeof link}, buffer, &target));
+}
+
+static size_t count_keys(const struct message_record *record, uint64_t level)
+{
+    struct arena arena = {0};
+    struct record_key_list keys;
+    size_t count = 0;
+    CHECK_OK(record_keys_at_level(record, level, &arena, &keys));
+    for (size_t i = 0; i < keys.count; i++) {
+        count += memmem(keys.items[i].value.data, keys.items[i].value.size, "pay.example", 11) &&
+                 !memchr(keys.items[i].value.data, '%', keys.items[i].value.size);
+    }
+    arena_release(&arena);
+    return count;
+}
+
+static void test_keys(void **state)
+{
+    static const char wrapped[] = CISCO "https%3A%2F%2Flogin.pay.example%2Fa";
+    struct record_observable link = {.type = slice_of("url"), .value = slice_of(wrapped)};
+    const struct message_record record = {.mid = 1, .observables = {&link, 1}};
+    (void)state;
+    CHECK(record_answers(&record, RECORD_KEY_URL, slice_of(wrapped)));
+    CHECK(record_answers(&record, RECORD_KEY_URL, slice_of("https://login.pay.example/a")));
+    CHECK(record_answers(&record, RECORD_KEY_DOMAIN, slice_of("login.pay.example")));
+    CHECK(record_answers(&record, RECORD_KEY_PARENT_DOMAIN, slice_of("pay.example")));
+    CHECK(!record_answers(&record, RECORD_KEY_DOMAIN, slice_of("pay.example")));
+    CHECK(!record_answers(&record, RECORD_KEY_URL, slice_of("https://login.pay.example/b")));
+    /* The link, its host, and the host again with its parent. */
+    CHECK_U64(count_keys(&record, RECORD_LINKS_LEVEL), 4);
+    CHECK_U64(count_keys(&record, RECORD_LINKS_LEVEL - 1), 0);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_rows), cmocka_unit_test(test_limits),
+                                       cmocka_unit_test(test_keys)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
