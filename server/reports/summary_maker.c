@@ -197,6 +197,7 @@ static bool has_work(struct summary_maker *maker, struct daemon *daemon, uint64_
     }
     /* The sequence goes back when a backup is restored; the difference is then large. */
     maker->summarises = !is_importing && !store_keys_outdated(store) &&
+                        !store_is_reindexing(store) &&
                         ((maker->remake_at_ms != 0 && now_ms >= maker->remake_at_ms) ||
                          export.last_sequence - maker->sequence > NEW_RECORDS_MAX);
     if (maker->summarises) {
