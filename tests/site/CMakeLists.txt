@@ -38,6 +38,8 @@ add_life(nodes ${life} --seed 5 --also records-max,kill,join,snapshot,export,clo
 add_life(full ${life} --seed 37 --steps 6 --also read-again,backlog --without records-max)
 add_life(shrunk ${life} --seed 12 --steps 3 --also store-max,confirm
     --without records-max,retention,kill,join,read-again)
-add_life(registration ${CMAKE_CURRENT_SOURCE_DIR}/registration_life.py --seeds 1-3)
+add_life(registration ${life} --seed 2 --also register,deregister,forget,by-hand,portal,client)
+add_life(lost_machines ${life} --seed 4 --also register,hand-over,outage,remove,recover,rejoin)
+add_life(withheld ${life} --seed 6 --steps 8 --also omit,snapshot,register)
 add_life(registration_days ${CMAKE_CURRENT_SOURCE_DIR}/registration_days_test.py)
 add_life(can_fail ${CMAKE_CURRENT_SOURCE_DIR}/life_test.py)

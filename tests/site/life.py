@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""The life of a site: months of logs, settings, wrong clocks and failures on real nodes, chosen by a seed.
+"""The life of a site: months of logs, settings, registrations and failures on real nodes, chosen by a seed.
 
-A model follows every message, and is compared with the cluster after each step. A failure prints its steps, and the
-command that plays them again. The programs are those in $MUSTER_BUILD.
+After each step, the cluster is compared with a model that follows every message, and with the simulators. A failure
+prints its steps, and the command that plays them again. The programs are those in $MUSTER_BUILD.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -11,6 +11,7 @@ import collections
 import concurrent.futures
 import contextlib
 import dataclasses
+import gc
 import os
 import pathlib
 import random
@@ -27,10 +28,12 @@ from life_operations import OPERATIONS, STORE_MIB_LEAST, Operation, first_logs
 from life_site import START, Site
 from make_site import names_among
 from opensearch import OpenSearch
+from registration_site import Equipment
 
 STEPS = 16
 UPGRADE_STEP_MAX = 4
 LARGE_STORE_MIB = 16384
+KEY_CHANGES = ("snapshot", "join", "remove", "recover")  # A life with one of these saves a snapshot after each step.
 
 
 @dataclasses.dataclass(frozen=True)
@@ -40,6 +43,7 @@ class Life:
     nodes: int
     store_mib: int
     operations: list[Operation]
+    equipment: Equipment = Equipment.NONE
 
     def has(self, name: str) -> bool:
         return any(operation.name == name for operation in self.operations)
@@ -51,12 +55,18 @@ class Life:
 
 def life_of(seed: int, options: argparse.Namespace) -> Life:
     """Each operation has a generator of its own, so a new row changes only the lives that have it."""
-    offered = {"": True, "previous": options.previous, "opensearch": options.port}
+    needed = {one.needs for one in OPERATIONS if one.name in options.also}
+    nodes = 3 if "cluster" in needed else random.Random(f"life {seed}").choice((1, 1, 3))
+    drawn = random.Random(f"{seed} equipment").choices(list(Equipment), (4, 3, 3))[0]
+    least = {"connectors": Equipment.CONNECTOR, "appliances": Equipment.WATCHED}
+    equipment = max([drawn, *(least[name] for name in needed & least.keys())])
+    offered = {"": True, "previous": options.previous, "opensearch": options.port, "cluster": nodes == 3,
+               "connectors": equipment >= Equipment.CONNECTOR, "appliances": equipment is Equipment.WATCHED}
     operations = [one for one in OPERATIONS if offered[one.needs] and one.name not in options.without
                   and (one.name in options.also or random.Random(f"{seed} has {one.name}").random() < one.share)]
     names = {one.name for one in operations}
     store_mib = STORE_MIB_LEAST if "backlog" in names and "store-max" not in names else LARGE_STORE_MIB
-    return Life(seed, random.Random(f"life {seed}").choice((1, 1, 3)), store_mib, operations)
+    return Life(seed, nodes, store_mib, operations, equipment)
 
 
 def choose(life: Life, site: Site, number: int, wanted: collections.Counter[str]) -> Operation:
@@ -69,14 +79,15 @@ def choose(life: Life, site: Site, number: int, wanted: collections.Counter[str]
 
 
 def begin(world: World, life: Life, previous: str | None = None, port: int | None = None) -> tuple[Site, Checker]:
-    site = Site(world, life.seed, life.store_mib, previous if life.has("upgrade") else None,
+    site = Site(world, life.seed, life.store_mib, life.equipment, previous if life.has("upgrade") else None,
                 port if life.has("archive") else None)
     checker = Checker(site)
+    checker.backs_up = any(map(life.has, KEY_CHANGES))
     site.check = checker.check
     site.appliances.has_amp_log = life.has("amp-log")
     site.form(life.nodes)
     first_logs(site)
-    checker.check()
+    checker.check_step()
     return site, checker
 
 
@@ -95,7 +106,7 @@ def play(life: Life, options: argparse.Namespace) -> None:
             print(f"{number:3}  day {(site.model.now - START) // DAY:3}  {operation.name}: ", end="", flush=True)
             try:
                 print(operation.play(site, chance), end="", flush=True)
-                checker.check()
+                checker.check_step()
             except Exception:
                 print(f"\nFAILED at step {number}. Again: {shlex.join(command(life.seed, options))}", flush=True)
                 raise
@@ -153,6 +164,7 @@ def parse() -> argparse.Namespace:
 
 def main() -> None:
     options = parse()
+    gc.set_threshold(100_000)  # Each check makes many rows and no cycles.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     with contextlib.ExitStack() as stack:
         if options.opensearch and not options.port:

@@ -4,12 +4,15 @@
 2. Read all rows of a search. The model judges what is missing, and each row must equal its item.
 3. Put the other questions, and compare their answers with the truth of the items that are left.
 4. If the cluster has changed meanwhile, begin again.
+5. Compare the registration with the simulators, read what the cloud has received, and open a new snapshot.
 
 SPDX-License-Identifier: Apache-2.0
 """
+import csv
 import dataclasses
 import datetime
 import functools
+import io
 import json
 import pathlib
 import random
@@ -125,6 +128,8 @@ class Checker:
         self.site, self.model = site, site.model
         self.truth = ItemTruth()
         self.deadline_s = SETTLE_S
+        self.backs_up = False
+        self.csv_rows: dict[tuple[str, ...], Row] = {}  # By their cells. Few change in a step.
         self.logged: dict[str, int] | None = None  # These two as the last check's view had them.
         self.discarded: int | None = None
 
@@ -164,6 +169,13 @@ class Checker:
                 {"each_revision": True, "limit": PAGE_ROWS, "before_sequence": page.get("next")}))
             yield from map(record_row, page.get("records", []))
 
+    def read_csv(self, text: str) -> Iterator[Row]:
+        titles, *lines = list(map(tuple, csv.reader(io.StringIO(text.removeprefix("\ufeff"), newline="")))) or [()]
+        new = [line for line in lines if titles + line not in self.csv_rows]
+        csv.writer(rest := io.StringIO(newline="")).writerows([titles, *new])
+        self.csv_rows.update(zip((titles + line for line in new), map(csv_row, csv_cells(rest.getvalue()))))
+        return (self.csv_rows[titles + line] for line in lines)
+
     def look(self, node: Node) -> View:
         """Bulky mail is read as CSV only, which leaves out its links."""
         view, model = View(node), self.model
@@ -172,8 +184,7 @@ class Checker:
         rows = [row for appliance in (*GATEWAYS, PROXY1) for row in self.listed_rows(node, appliance.serial)]
         text = self.run(node, "records", "search", "--limit", "all", "-o", "csv")
         # While the archive fails, a last row says that the file is incomplete.
-        for cells in csv_cells(re.sub(r'^"ERROR.*\n\Z', "", text, flags=re.M) if model.is_archive_down else text):
-            row = csv_row(cells)
+        for row in self.read_csv(re.sub(r'^"ERROR.*\n\Z', "", text, flags=re.M) if model.is_archive_down else text):
             if row["serial"] != BULK.serial:
                 view.csv_rows.append(row)
             else:
@@ -373,7 +384,9 @@ class Checker:
         parts = ("delivered", "pending", "dead_lettered", "discarded", "not_selected")
         if told["produced"] != sum(told.get(part, 0) for part in parts):
             yield f"the export's balance does not hold: {told}"
-        if told["delivered"] > (count := self.site.cloud.summary()["distinct_external_ids"]):
+        # A record that was deleted and is read again is exported again, and the cloud keeps one.
+        cloud = self.site.cloud.summary()
+        if told["delivered"] > (count := cloud["distinct_external_ids"] + cloud["exists"] * self.site.has_read_again):
             yield f"{told['delivered']} records are called exported, and the cloud has {count}"
         is_guarded = model.export is not Outlet.OFF and "space" not in model.limits_met and not model.was_disturbed
         if is_guarded and self.discarded not in (None, told["discarded"]):
@@ -444,3 +457,11 @@ class Checker:
             (model.archived if item in view.archived else model.state.stored)[item] = one
         self.logged, self.discarded = view.logged, view.discarded
         model.accept(view.left, view.own_remnants | view.remnants.keys())
+
+    def check_step(self) -> None:
+        site = self.site
+        self.check()
+        site.estate.check()
+        site.transcript.check(self.model.fed)
+        if self.backs_up and site.has_gate():
+            site.back_up("nightly")

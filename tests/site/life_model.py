@@ -51,6 +51,7 @@ class Stored:
     is_new: bool = True  # No check has seen it yet.
     was_fed: bool = True  # Something of it was fed since the last check.
     may_be_refused: bool = False
+    may_be_planned: bool = False  # Since the last check, in a plan within the brake. That outlasts a jump of the clock.
     may_expire: bool = False
     is_confirmed: bool = False  # An administrator may have agreed to its deletion.
     is_surely_confirmed: bool = False
@@ -121,7 +122,7 @@ class Model:
         self.was_disturbed = False  # By a restore.
         for one in self.state.stored.values():
             one.is_new = one.was_fed = one.may_be_refused = one.may_expire = False
-            one.may_be_pinned = one.was_free = one.may_lack_archive = False
+            one.may_be_pinned = one.was_free = one.may_lack_archive = one.may_be_planned = False
         self.allow()
 
     # ---- The settings ----
@@ -140,17 +141,25 @@ class Model:
 
     def days(self, kind: str) -> float:
         days_set = self.state.days_set
-        mail, web = days_set.get("mail", math.inf), days_set.get("web", math.inf)
-        return {"mail": mail, "web": web, "blocked": max(days_set.get("blocked", mail), web)}[kind]
+        if kind == "blocked":
+            return max(days_set.get("blocked", self.days("mail")), self.days("web"))
+        return days_set.get(kind, math.inf)
 
     def clocks(self) -> list[int]:
         return [self.now + error_s for error_s in self.clock_errors_s]
 
     def cutoff(self, kind: str, clock: int) -> float:
-        return -math.inf if self.days(kind) == math.inf else (clock - self.days(kind) * DAY) // HOUR * HOUR
+        days = self.days(kind)
+        return -math.inf if days == math.inf else (clock - days * DAY) // HOUR * HOUR
 
     def of_kind(self, kind: str) -> Iterator[tuple[Item, Stored]]:
         return ((item, one) for item, one in self.state.stored.items() if item.kind == kind)
+
+    def old_ones(self, kind: str, clock: int) -> list[tuple[Item, Stored]]:
+        """No other item of the kind may be due."""
+        cutoff = self.cutoff(kind, clock)
+        return [] if cutoff == -math.inf else [
+            (item, one) for item, one in self.state.stored.items() if item.kind == kind and min(one.ages_from) < cutoff]
 
     # ---- One item ----
 
@@ -192,15 +201,14 @@ class Model:
         return max((bisect.bisect(times, at + DAY) - place for place, at in enumerate(times)), default=0)
 
     def must_wait(self, kind: str, clock: int) -> bool:
-        plan = [self.youngest(one) for item, one in self.of_kind(kind)
+        plan = [self.youngest(one) for item, one in self.old_ones(kind, clock)
                 if self.is_ripe(item, one, clock) and not (one.may_expire or one.is_confirmed)]
         overdue_s = self.cutoff(kind, clock) - min(plan, default=clock)
         is_small = len(plan) <= SMALL_PLAN_RECORDS and overdue_s <= WEEK + HOUR
         return not is_small and not self.limits_met and len(plan) > 2 * self.busiest_day(kind, clock)
 
     def may_wait(self, kind: str) -> bool:
-        plan = [(item.records_max, min(one.ages_from)) for item, one in self.of_kind(kind)
-                if min(one.ages_from) < self.cutoff(kind, self.now)]
+        plan = [(item.records_max, min(one.ages_from)) for item, one in self.old_ones(kind, self.now)]
         plan += [(2, key[2] / 1000) for key in self.state.remnants if kind == "mail"]
         return (sum(records for records, _ in plan) > SMALL_PLAN_RECORDS
                 or any(at < self.cutoff(kind, self.now) - WEEK + HOUR for _, at in plan))
@@ -263,9 +271,11 @@ class Model:
             one.was_free |= not self.is_pinned(one, for_space="space" in self.limits_met)
         for kind, clock in [(kind, clock) for kind in KINDS for clock in self.clocks()]:
             runs = not self.must_wait(kind, clock)
-            for item, one in self.of_kind(kind):
+            for item, one in self.old_ones(kind, clock):
                 if self.may_be_due(item, one, clock) and not self.is_pinned(one):
-                    one.may_expire |= one.is_confirmed or (runs and self.may_be_past_grace(item, one, clock))
+                    one.may_be_planned |= runs
+                    one.may_expire |= one.is_confirmed or (
+                        one.may_be_planned and self.may_be_past_grace(item, one, clock))
 
     def note_storing(self, item: Item, one: Stored) -> None:
         for clock in self.clocks():
@@ -379,8 +389,8 @@ class Model:
             return
         for kind in KINDS:
             waits = self.may_wait(kind) and f"deletion:age:{kind}" in waiting
-            late = [item for item, one in self.of_kind(kind) if item in left and self.is_ripe(item, one, self.now)
-                    and (one.is_surely_confirmed or not waits)]
+            late = [item for item, one in self.old_ones(kind, self.now)
+                    if item in left and self.is_ripe(item, one, self.now) and (one.is_surely_confirmed or not waits)]
             if late:
                 yield f"{kind} is kept for {self.days(kind)} days, but older items stay: {some(late)}"
         free = sum(not self.state.stored[item].may_be_pinned for item in left)

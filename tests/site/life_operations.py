@@ -12,6 +12,7 @@ import random
 from collections.abc import Callable
 
 import fates
+import registration_operations as registration
 from answers import iso
 from company import PROXY1
 from events import File, Message
@@ -19,8 +20,10 @@ from fates import DAY
 from installation import PASSING, Failure, check, wait_for
 from life_checks import ARCHIVE_MISSING
 from life_model import KINDS, Outlet
+from life_pause import check_pause
 from life_site import Site
 from life_traffic import BULK, GATEWAYS, SUPPLIER
+from life_withheld import OMISSIONS
 
 HISTORY_DAYS = 50
 RECORDS_MAX_LEAST = 1000  # As docs/configuration.md says, like the next.
@@ -97,6 +100,7 @@ def import_logs(site: Site, chance: random.Random) -> str:
 
 
 def read_from(site: Site, first: int) -> str:
+    site.has_read_again = True
     for log in site.logs[first:]:
         site.feed(log)
     return f"{len(site.logs) - first} logs are read again"
@@ -202,17 +206,19 @@ def kill(site: Site, chance: random.Random) -> str:
 
 
 def join(site: Site, chance: random.Random) -> str:
-    """In a full cluster, the new node takes the place of another."""
+    """In a full cluster, the new node takes the place of another. The registered machine may not leave."""
     if len(site.nodes) == NODES_MAX:
-        node = chance.choice(site.cluster.followers())
+        holder = registration.registered_machine(site.estate)
+        node = chance.choice([one for one in site.cluster.followers() if one is not holder])
         node.muster("cluster", "leave", "--yes")
         site.nodes.remove(node)
         node.stop()
-    site.join()
-    return site.nodes[-1].name
+    machine = site.spare(chance)
+    site.estate.watch()
+    return registration.rejoin(site, chance, machine)
 
 
-def snapshot(site: Site, _chance: random.Random) -> str:
+def snapshot(site: Site, chance: random.Random) -> str:
     """One is saved, and restored the next time. The logs since then are read again, as docs/recovery.md says."""
     saved, site.snapshot = site.snapshot, None
     if saved is None:
@@ -220,12 +226,16 @@ def snapshot(site: Site, _chance: random.Random) -> str:
         site.save_snapshot()
         return "saved"
     prefix = site.model.state.archive_prefix
-    site.restore(saved)
+    site.lose_all()
+    site.pass_hours(3 * 24)  # So the requests of check_pause() are the newest, and no limit refuses them.
+    site.restore(saved, site.spare(chance))
+    check_pause(site)
+    site.resume()
     if saved.state.archive_prefix not in ("", prefix):
         site.disable_archive()
     if not site.model.state.archive_prefix:
         site.model.archived.clear()
-    return f"restored; {read_from(site, saved.log_count)}"
+    return f"restored on {site.nodes[0].name}; {read_from(site, saved.log_count)}"
 
 
 def lead(site: Site, name: str) -> None:
@@ -273,6 +283,21 @@ def switch_export(site: Site, _chance: random.Random) -> str:
     return word
 
 
+def omit(site: Site, chance: random.Random) -> str:
+    """Mostly the export is enabled afterwards, with all its backlog."""
+    omissions, transcript = set(chance.sample(OMISSIONS, chance.choice((0, 1, 2, 2, 3, 4)))), site.transcript
+    transcript.begin()
+    transcript.check(site.model.fed)
+    transcript.withheld &= omissions
+    site.omit(omissions)
+    transcript.check(site.model.fed)
+    transcript.withheld = omissions
+    words = [",".join(sorted(omissions)) or "nothing"]
+    if not site.model.state.is_export_enabled and chance.random() < 0.7:
+        words.append(switch_export(site, chance))
+    return "; ".join([*words, live(site, chance)])
+
+
 def switch_cloud(site: Site, chance: random.Random) -> str:
     site.model.is_cloud_down = not site.model.is_cloud_down
     site.model.allow()
@@ -307,7 +332,7 @@ def switch_opensearch(site: Site, chance: random.Random) -> str:
     site.model.is_archive_down = not site.model.is_archive_down
     site.model.allow()
     if not site.model.is_archive_down:
-        site.front.fault = site.front.forward
+        site.front.fault = site.forward
         site.restart(site.nodes)
         return "up"
     site.front.fault = lambda _request: (503, b"{}")
@@ -383,6 +408,19 @@ def has_archive(site: Site) -> bool:
     return is_sound(site) and site.model.archive is Outlet.ON
 
 
+def is_registered(site: Site) -> bool:
+    return has_right_clocks(site) and site.estate.claimed() is not None
+
+
+def has_doubts(site: Site) -> bool:
+    estate = site.estate
+    return has_right_clocks(site) and (estate.may_be_outdated or bool(set(estate.held()) - {estate.claimed()}))
+
+
+def is_whole(site: Site) -> bool:
+    return has_right_clocks(site) and len(site.nodes) == NODES_MAX
+
+
 def has_bulk(site: Site) -> bool:
     return any(item.key[0] == BULK.serial for item in site.model.fed)
 
@@ -394,7 +432,7 @@ class Operation:
     share: float  # Of the lives that have it.
     weight: float = 1  # How often it is chosen in such a life.
     is_possible: Callable[[Site], bool] = always
-    needs: str = ""  # An option of life.py.
+    needs: str = ""  # An option of life.py, or something that life_of() gives some sites.
     is_harmless: bool = False  # It deletes nothing, so it may come before the upgrade.
 
 
@@ -419,11 +457,26 @@ OPERATIONS = (
     Operation("appliance-clock", set_appliance_clock, 0.4),
     Operation("kill", kill, 0.4, 0.7, is_harmless=True),
     Operation("join", join, 0.3, 0.7, has_right_clocks, is_harmless=True),
-    Operation("snapshot", snapshot, 0.3, 1.5, is_sound),
+    Operation("snapshot", snapshot, 0.4, 2, is_sound),
     Operation("upgrade", upgrade, 0.5, 2, lambda site: not site.is_upgraded, "previous"),
     Operation("export", switch_export, 0.5, is_harmless=True),
+    Operation("omit", omit, 0.4, 1.5),
     Operation("cloud", switch_cloud, 0.7, 1,
               lambda site: site.model.is_cloud_down or site.model.export is Outlet.ON),
+    Operation("register", registration.register, 1, 8,
+              lambda site: has_right_clocks(site) and not is_registered(site), "connectors", is_harmless=True),
+    Operation("deregister", registration.deregister, 0.8, 1.5, is_registered, "connectors"),
+    Operation("forget", registration.forget, 0.6, 1, is_registered, "connectors"),
+    Operation("hand-over", registration.hand_over, 0.7, 1, lambda site: len(site.nodes) > 1 and is_registered(site),
+              "connectors"),
+    Operation("portal", registration.compare_with_portal, 0.8, 1.5, has_doubts, "connectors"),
+    Operation("by-hand", registration.register_by_hand, 0.7, 0.7, has_right_clocks, "appliances"),
+    Operation("client", registration.change_client, 0.5, 1, has_right_clocks),
+    Operation("outage", registration.outage, 0.5, 1, is_whole, "cluster"),
+    Operation("remove", registration.remove, 0.7, 2, is_whole, "cluster"),
+    Operation("recover", registration.recover, 0.7, 2, is_whole, "cluster"),
+    Operation("rejoin", registration.rejoin, 0.9, 4,
+              lambda site: has_right_clocks(site) and len(site.nodes) < NODES_MAX, "cluster"),
     Operation("archive", switch_archive, 0.8, 1.5, is_sound, "opensearch"),
     Operation("opensearch", switch_opensearch, 0.7, 1, lambda site: site.model.is_archive_down or (
         site.model.archive is Outlet.ON and not has_bulk(site)), "opensearch"),

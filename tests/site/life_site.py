@@ -1,4 +1,4 @@
-"""muster as a life runs it: the nodes with their clocks, the feeds, the simulated cloud and the archive.
+"""muster as a life runs it: the nodes with their clocks, the feeds, the simulators and the archive.
 
 Whatever changes the cluster tells the model, too. Operations that only combine these are in life_operations.py.
 
@@ -17,17 +17,20 @@ from fates import DAY, HOUR
 from installation import PASSING, STEADY, Clock, Cloud, Cluster, World, check, wait_for
 from life_model import Model, Replicated
 from life_traffic import SUPPLIER, SUPPLIER_LINK, Appliances, Log
+from life_withheld import Transcript
 from muster_cluster import Node
 from muster_wait import PATIENCE
+from registration_site import Equipment, Estate, Machine
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "archive"))
-from front import USER, Front, make_certificate  # noqa: E402
+from front import USER, Answer, Front, Request, make_certificate  # noqa: E402
 from opensearch import ask  # noqa: E402
 
 START = 1738368300  # 2025-02-01T00:05:00Z. Every step begins five minutes after a full hour.
 CERTIFICATES_FROM = START - 400 * DAY  # So that nodes with a slow clock trust the cloud and the archive.
 FEED_S = 60 * PATIENCE
 FEED_REFUSED = 3  # An exit code.
+MACHINES_MAX = 4  # From so many on, former members are used again.
 GATE_LEVEL = 4  # From this level on there are plans, and a log of deletions.
 
 
@@ -44,9 +47,9 @@ class NodeClock(Clock):
 @dataclasses.dataclass
 class Snapshot:
     path: str
-    key_path: str
     state: Replicated
     log_count: int  # So many logs had been fed.
+    organisation: str  # Of the selected API client.
 
 
 def make_lasting_certificate(folder: pathlib.Path) -> pathlib.Path:
@@ -58,24 +61,31 @@ def make_lasting_certificate(folder: pathlib.Path) -> pathlib.Path:
 
 
 class Site:
-    def __init__(self, world: World, seed: int, store_mib: int, previous: str | None, archive_port: int | None) -> None:
+    def __init__(self, world: World, seed: int, store_mib: int, equipment: Equipment, previous: str | None = None,
+                 archive_port: int | None = None) -> None:
         """With `previous`, it begins with the programs of that build."""
         self.world = world
         self.chance = random.Random(seed)
         self.model = Model(START, store_mib << 20)
+        self.first_store_size_max = store_mib << 20
         self.appliances = Appliances(seed, pathlib.Path(world.directory, "logs"))
         self.logs: list[Log] = []
+        self.has_read_again = False
         self.logged_until = self.imported_from = START
         self.snapshot: Snapshot | None = None
         self.key_path = ""  # One key opens all snapshots of a cluster.
         self.clock = Clock(world, CERTIFICATES_FROM)
         self.cloud = Cloud(world)
+        self.transcript = Transcript(self.cloud)
+        self.archive_writes: list[str] = []
         self.front = None if archive_port is None else self.open_front(archive_port)
         self.clock.set(START)
         self.current_build = world.build
         world.build = previous or world.build
         self.cluster = Cluster(world, 0, self.cloud)
+        self.estate = Estate(world, self.cluster, equipment)
         self.clocks: dict[Node, NodeClock] = {}
+        self.log_sizes: dict[Node, int] = {}  # As check_service() has read them.
         self.case = ""
         self.check: Callable[[], None] = lambda: None  # For an operation that must look in its middle.
 
@@ -84,12 +94,19 @@ class Site:
         self.certificate = make_lasting_certificate(pathlib.Path(self.world.directory))
         self.prefix = "life" + os.urandom(4).hex()
         self.world.cleanups.append(lambda: ask(port, "DELETE", f"/{self.prefix}*?expand_wildcards=all"))
-        return Front(port, self.certificate)
+        front = Front(port, self.certificate)
+        front.fault = self.forward
+        return front
+
+    def forward(self, request: Request) -> Answer:
+        if request.method in ("PUT", "DELETE") or "/_bulk" in request.path:
+            self.archive_writes.append(f"{request.method} {request.path}")
+        return self.front.forward(request)
 
     # ---- Nodes ----
 
     @property
-    def nodes(self) -> list[Node]:
+    def nodes(self) -> list[Machine]:
         return self.cluster.nodes
 
     @property
@@ -103,23 +120,45 @@ class Site:
         records_max = {} if self.model.records_max == math.inf else {"records_max": int(self.model.records_max)}
         return {"store_size_max_mib": self.model.store_size_max >> 20, **records_max}
 
-    def new_node(self) -> Node:
-        node = Node(self.world, chr(ord("a") + len(self.clocks)), self.cloud, log_level="info", export_interval_ms=100,
-                    **self.limits(), **STEADY)
+    def new_node(self) -> Machine:
+        node = Machine(self.world, chr(ord("a") + len(self.clocks)), self.cloud, self.estate.equipment,
+                       log_level="info", export_interval_ms=100, **self.limits(), **STEADY)
         self.clocks[node] = NodeClock(node, self.model.now)
+        self.estate.machines.append(node)
         return node
 
-    def start_alone(self) -> Node:
-        node = self.new_node()
+    def spare(self, chance: random.Random) -> Machine:
+        """A former member, or a new machine."""
+        outsiders = self.estate.outsiders()
+        if outsiders and (len(self.estate.machines) >= MACHINES_MAX or chance.random() < 0.5):
+            return chance.choice(outsiders)
+        return self.new_node()
+
+    def start(self, node: Node) -> None:
+        """With the model's limits and the programs of the present build."""
+        node.settings.pop("records_max", None)
+        node.settings.update(self.limits())
+        node.binary = self.world.program("musterd")
         node.start()
+
+    def start_alone(self, node: Machine) -> None:
+        node.wipe()
+        self.start(node)
         self.cluster.wait_standalone(node)
-        return node
+
+    def lose_all(self) -> None:
+        self.cluster.kill_together(self.nodes)
+        self.cluster.nodes = []
+        for machine in self.estate.machines:
+            machine.is_stranded = True
 
     def form(self, count: int) -> None:
         self.cluster.nodes = [self.new_node() for _ in range(count)]
         self.cluster.form()
         self.wait_level()
-        self.cluster.add_credentials()
+        self.estate.set_up()
+        if self.transcript.withheld:
+            self.omit(self.transcript.withheld)
         self.case = self.cluster.call("case.new", {"observables": [
             {"type": "email", "value": SUPPLIER}, {"type": "url", "value": SUPPLIER_LINK}]})["case"]["id"]
 
@@ -131,24 +170,18 @@ class Site:
                     and self.cluster.call("retention.status")["outlook"] != "converting")
         wait_for("the cluster has the level of its members", is_raised)
 
-    def join(self) -> None:
-        node = self.start_alone()
-        self.cluster.join(node)
-        self.nodes.append(node)
-        self.cluster.wait_voters(len(self.nodes) - 1 + len(self.nodes) % 2)
-
     def restart(self, nodes: Iterable[Node]) -> None:
-        """One after the other, with the model's limits and the programs of the present build."""
+        """One after the other."""
         for node in nodes:
             node.stop()
-            node.settings.pop("records_max", None)
-            node.settings.update(self.limits())
-            node.binary = self.world.program("musterd")
-            node.start()
+            self.start(node)
             wait_for(f"{node.name} is in touch again", lambda node=node: node.call("export.status"), ignore=PASSING)
 
     def muster(self, *words: str, secret: str | None = None) -> str:
         return self.cluster.leader().muster(*words, secret=secret)
+
+    def omit(self, omissions: set[str]) -> None:
+        self.cluster.call("export.omit", {"omitted": ",".join(sorted(omissions)) or "nothing"})
 
     # ---- Time ----
 
@@ -157,7 +190,7 @@ class Site:
         self.clock.set(now)
         for clock in self.clocks.values():
             clock.set(now + clock.error_s)
-        self.model.set_time(now, {self.clocks[node].error_s for node in self.nodes})
+        self.model.set_time(now, {self.clocks[node].error_s for node in self.nodes} or {0})
 
     def pass_hours(self, hours: int) -> None:
         self.set_time(self.model.now + hours * HOUR)
@@ -203,9 +236,12 @@ class Site:
         """A node's log also tells of a suspension that is over."""
         self.cluster.check_alive()
         for node in self.nodes:
-            with open(node.log, errors="replace") as file:
-                lines = [line for line in file if "suspended" in line]
-            check(not lines, f"{node.name} was suspended: {''.join(lines[:1])}")
+            size = os.path.getsize(node.log)
+            if size != self.log_sizes.get(node):
+                with open(node.log, errors="replace") as file:
+                    lines = [line for line in file if "suspended" in line]
+                check(not lines, f"{node.name} was suspended: {''.join(lines[:1])}")
+                self.log_sizes[node] = size
 
     # ---- The archive, and snapshots ----
 
@@ -228,44 +264,48 @@ class Site:
         self.model.allow()
         self.muster("archive", "disable", "--yes")
 
-    def save_snapshot(self) -> None:
-        path = f"{self.world.directory}/{len(self.logs)}-{self.model.now}"
+    def back_up(self, name: str) -> str:
+        """Saves a snapshot, and opens it with the cluster's first key."""
+        path = f"{self.world.directory}/{name}.snapshot"
         if not self.key_path:
-            self.key_path = f"{path}.key"
+            self.key_path = f"{self.world.directory}/{self.model.now}.key"
             self.muster("cluster", "recovery-key", self.key_path)
-        self.snapshot = Snapshot(f"{path}.snapshot", self.key_path, self.model.state.clone(), len(self.logs))
-        self.muster("snapshot", "save", self.snapshot.path)
-        self.muster("snapshot", "verify", self.snapshot.path, "--recovery-key-file", self.key_path)
+        node = self.nodes[self.model.now // HOUR % len(self.nodes)]
+        node.muster("snapshot", "save", path, "--replace")
+        node.muster("snapshot", "verify", path, "--recovery-key-file", self.key_path)
+        return path
 
-    def restore(self, snapshot: Snapshot) -> None:
-        """All nodes are lost, and a new one goes on alone."""
-        self.cluster.kill_together(self.nodes)
-        self.cluster.nodes = []
-        node = self.start_alone()
+    def save_snapshot(self) -> None:
+        self.snapshot = Snapshot(self.back_up("kept"), self.model.state.clone(), len(self.logs),
+                                 self.estate.organisation)
+
+    def restore(self, snapshot: Snapshot, node: Machine) -> None:
+        """After lose_all(). The node goes on alone, and is paused. Its store has the size that the first one had."""
+        self.transcript.begin()
+        self.transcript.check(self.model.fed)
+        self.archive_writes.clear()
+        self.model.store_size_max = self.first_store_size_max
+        self.start_alone(node)
         self.model.restore(snapshot.state)
-        node.muster("snapshot", "restore", snapshot.path, "--recovery-key-file", snapshot.key_path, "--yes")
+        told = node.muster("snapshot", "restore", snapshot.path, "--recovery-key-file", self.key_path, "--yes")
+        check("registration" in told, f"the restore does not mention the registration: {told}")
         self.cluster.nodes = [node]
+        self.estate.organisation, self.estate.may_be_outdated = snapshot.organisation, True
         wait_for("the restored node leads", lambda: node.status(stale=False)["standing"] == "member", ignore=PASSING)
         self.wait_level()
-        self.check_pause(node)
-        node.muster("cluster", "resume", "--yes")
 
-    def check_pause(self, node: Node) -> None:
-        """However old the snapshot is, and whatever is asked meanwhile."""
-        def counts() -> tuple[int, ...]:
-            archived = node.call("archive.status").get("mark", 0)
-            export = node.call("export.status")
-            deleted = sum(line["records"] for line in node.call("retention.log", {"limit": 1000}).get("lines", []))
-            return archived, export["delivered"], deleted
-        before = counts()
-        node.call("records.search", {"limit": 1, "until_ms": (START - DAY) * 1000})
-        check("paused since a restore" in node.muster("status"), "the pause is no problem")
-        check(counts() == before, f"archived, exported and deleted during the pause: {before} to {counts()}")
+    def resume(self) -> None:
+        """The administrator corrects what is withheld only if muster shows that it differs."""
+        shown = {one["name"]: one["value"] for one in self.cluster.call("cluster.resume", {"trial": True})["settings"]}
+        if set(shown["export_omitted"].split(",")) - {"nothing"} != self.transcript.withheld:
+            self.omit(self.transcript.withheld)
+        self.muster("cluster", "resume", "--yes")
+        self.estate.watch()
 
     def replace_cluster(self) -> None:
         """All nodes are lost without a snapshot. A new one adopts the archive."""
         prefix = self.model.state.archive_prefix
-        self.cluster.kill_together(self.nodes)
+        self.lose_all()
         self.snapshot, self.key_path = None, ""
         self.model.adopt()
         self.form(1)

@@ -1,4 +1,4 @@
-"""The checks of a life can fail: each row lets the model and a real node differ in one way.
+"""The checks of a life can fail: each row lets a real node differ from the model or the simulators in one way.
 
 SPDX-License-Identifier: Apache-2.0
 """
@@ -12,9 +12,13 @@ from installation import Failure, World, check
 from life import LARGE_STORE_MIB, Life, begin
 from life_checks import Checker
 from life_model import Model
-from life_operations import end_quarantine
+from life_operations import end_quarantine, switch_export
+from life_pause import check_pause
 from life_site import Site
 from life_traffic import Item, message_of
+from life_withheld import OMISSIONS
+from registration_operations import forget, register
+from registration_site import Equipment
 
 MAIL_DAYS = 40
 
@@ -56,12 +60,7 @@ def delete_without_a_line(_site: Site, checker: Checker) -> None:
     checker.logged = {**checker.logged, "mail": checker.logged["mail"] + 1}
 
 
-def write_a_suspension(site: Site, _checker: Checker) -> None:
-    with open(site.nodes[0].log, "a") as log:
-        log.write("suspended\n")
-
-
-# The last two cannot be undone.
+# The last one cannot be undone.
 LIES: tuple[tuple[Callable[[Site, Checker], None], str], ...] = (
     (lose_a_log, "had to stay"),
     (keep_deleted_mail, "is back"),
@@ -70,16 +69,16 @@ LIES: tuple[tuple[Callable[[Site, Checker], None], str], ...] = (
     (delete_before_the_mark, "is called complete"),
     (delete_without_a_line, "the deletion log has"),
     (lose_a_release, "with wrong result"),
-    (write_a_suspension, "was suspended"),
 )
 
 
-def said(checker: Checker) -> str:
+def expect_failure(what: str, checking: Callable[[], object], *words: str) -> None:
     try:
-        checker.attempt()
+        checking()
+        said = "nothing"
     except Failure as problem:
-        return str(problem)
-    return "nothing"
+        said = str(problem)
+    check(all(word in said for word in words), f"{what}: the checks say {said}")
 
 
 def check_lies(site: Site, checker: Checker) -> None:
@@ -87,7 +86,7 @@ def check_lies(site: Site, checker: Checker) -> None:
     for lie, words in LIES:
         kept = model.state.clone(), model.records_max, checker.logged
         lie(site, checker)
-        check(words in (text := said(checker)), f"{lie.__name__}: the checks say {text}")
+        expect_failure(lie.__name__, checker.attempt, words)
         model.state, model.records_max, checker.logged = kept
         model.lowered.clear()
         model.begin_step()
@@ -127,9 +126,37 @@ def check_rules(model: Model) -> None:
         model.begin_step()
 
 
+def check_registration(site: Site) -> None:
+    estate, machine = site.estate, site.nodes[0]
+    machine.appliance.state(registration="registered")
+    expect_failure("a registration that muster cannot see", estate.compare, "without reporting it")
+    register(site, random.Random(1), "appliance")
+    estate.check()
+    machine.appliance.state(registration="not_registered")
+    expect_failure("a registration that is gone", estate.compare, "the simulators hold []")
+    forget(site, random.Random(1))
+
+
+def check_withheld(site: Site, checker: Checker) -> None:
+    """muster is not told what the administrator withholds."""
+    site.transcript.begin()
+    site.transcript.withheld = set(OMISSIONS)
+    switch_export(site, random.Random(1))
+    expect_failure("nothing is withheld", checker.check_step, "withheld values have left", *OMISSIONS)
+    site.transcript.withheld = set()
+    switch_export(site, random.Random(1))
+
+
+def check_backup(site: Site, checker: Checker) -> None:
+    checker.backs_up = True
+    checker.check_step()
+    site.muster("cluster", "recovery-key", f"{site.world.directory}/other.key", "--replace", "--yes")
+    expect_failure("the key is revoked", checker.check_step, "key does not match")
+
+
 def main() -> None:
     with World("life") as world:
-        site, checker = begin(world, Life(1, 1, LARGE_STORE_MIB, []))
+        site, checker = begin(world, Life(1, 1, LARGE_STORE_MIB, [], Equipment.CONNECTOR))
         end_quarantine(site, random.Random(1))
         checker.check()
         site.model.set_days("mail", MAIL_DAYS)
@@ -137,7 +164,14 @@ def main() -> None:
         checker.check()
         check_rules(site.model)
         check_questions(checker)
+        check_registration(site)
+        check_withheld(site, checker)
+        check_backup(site, checker)
         check_lies(site, checker)
+        expect_failure("the cluster is not paused", lambda: check_pause(site), "sent to the cloud", "deleted")
+        with open(site.nodes[0].log, "a") as log:
+            log.write("suspended\n")
+        expect_failure("a suspension", checker.attempt, "was suspended")
     print("life_test: passed")
 
 

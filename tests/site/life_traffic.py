@@ -39,6 +39,7 @@ MID_REST_S = 2 * DAY  # Between two messages with the same MID.
 
 # A supplier who writes all the time, with the same link. Its attachment changes every few days.
 SUPPLIER, SUPPLIER_LINK = "billing@steady-supplier.example", "https://www.steady-supplier.example/portal"
+INTERNAL_LINK = "http://10.0.0.80/orders"  # The supplier quotes it, so that `export omit internal` has work.
 SUPPLIER_SHARE, SUPPLIER_FILE_DAYS = 0.2, 20
 
 Key = tuple[str, int, int]  # The serial number, the MID or 0, and the start in ms.
@@ -135,7 +136,8 @@ class Appliances:
             return self.traffic.mail(at, self.traffic.pick(SHARES))
         mail = self.traffic.mail(at, self.chance.choice(("delivered", "delivered", "dmarc-failed")))
         file = outside.file_named(f"statement-{at // DAY // SUPPLIER_FILE_DAYS}.xlsm", self.file_version)
-        return dataclasses.replace(mail, sender=SUPPLIER, from_address=SUPPLIER, links=[SUPPLIER_LINK], files=[file])
+        return dataclasses.replace(mail, sender=SUPPLIER, from_address=SUPPLIER, files=[file],
+                                   links=[INTERNAL_LINK, SUPPLIER_LINK])
 
     def receive(self, mail: Mail, gateway: Appliance, numbers: fates.Numbers) -> Item:
         (message,) = fates.handle(self.chance, mail, gateway, numbers, mail.at + HANDLING_S)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The bad days of a registration, one after the other, with the operations and checks of registration_life.py.
+"""The bad days of a registration, one after the other, with the operations and checks of life.py.
 
     registration_days_test.py [DAY ...]
 
@@ -9,88 +9,100 @@ import random
 import sys
 
 import registration_operations as do
+from installation import World, check, wait_for
+from life import LARGE_STORE_MIB
+from life_site import Site
+from muster_ledger import record
+from muster_wait import check_equal
 from registration_operations import REFUSED, has_words
-from registration_site import Estate, World, check, check_equal, record, wait_for
+from registration_site import Equipment
 
 
-def play(estate: Estate, operation, *choices: object) -> None:
-    print(f"  {operation.__name__}: {operation(estate, random.Random(1), *choices)}", flush=True)
-    estate.check()
+def play(site: Site, operation, *choices: object) -> None:
+    print(f"  {operation.__name__}: {operation(site, random.Random(1), *choices)}", flush=True)
+    site.estate.check()
 
 
-def rejoin_all(estate: Estate) -> None:
+def rejoin_all(site: Site) -> None:
+    estate = site.estate
     for machine in estate.outsiders():
-        play(estate, do.rejoin, machine)
+        play(site, do.rejoin, machine)
 
 
-def recovered_connector(estate: Estate) -> None:
+def recovered_connector(site: Site) -> None:
+    estate = site.estate
     a, b, _ = estate.machines
-    play(estate, do.register, "connector", b)
+    play(site, do.register, "connector", b)
     a.call("records.submit", {"feed": "test", "records": [record("ESA-1", 1)]})
-    play(estate, do.recover, a)
-    play(estate, do.deregister)
+    play(site, do.recover, a)
+    play(site, do.deregister)
     check_equal("what the survivor's connector was asked", a.connector.ask()["calls"], [])
     wait_for("the data from before is counted", lambda: all(
         life["state"] != "looking" for life in a.call("node.saved.list").get("lives", [])), 30)
     check("saved:a" not in estate.problems(), "the recovered records are said to be missing")
-    rejoin_all(estate)
+    rejoin_all(site)
     has_words(a.muster("cluster", "remove", "b", "--yes", expect=REFUSED), "registered_machine")
     check("own interface" not in b.muster("cluster", "leave", "--yes", expect=REFUSED), "a connector has none")
-    play(estate, do.deregister)
-    play(estate, do.compare_with_portal)
+    play(site, do.deregister)
+    play(site, do.compare_with_portal)
 
 
-def recovered_appliance(estate: Estate) -> None:
+def recovered_appliance(site: Site) -> None:
+    estate = site.estate
     a, b, _ = estate.machines
-    play(estate, do.register, "appliance", b)
-    play(estate, do.recover, a)
-    rejoin_all(estate)
-    play(estate, do.compare_with_portal)
-    play(estate, do.deregister)
+    play(site, do.register, "appliance", b)
+    play(site, do.recover, a)
+    rejoin_all(site)
+    play(site, do.compare_with_portal)
+    play(site, do.deregister)
 
 
-def second_registration(estate: Estate) -> None:
+def second_registration(site: Site) -> None:
+    estate = site.estate
     a, b, _ = estate.machines
-    play(estate, do.register_by_hand, b)
+    play(site, do.register_by_hand, b)
     for method in do.METHODS:
-        play(estate, do.register, method, a)
+        play(site, do.register, method, a)
     check_equal("what is registered", estate.held(), [("appliance", b.serial)])
-    play(estate, do.compare_with_portal)
+    play(site, do.compare_with_portal)
 
 
-def forgotten_connector(estate: Estate) -> None:
+def forgotten_connector(site: Site) -> None:
+    estate = site.estate
     a, _, c = estate.machines
-    play(estate, do.register, "connector", c)
-    play(estate, do.remove, c)
-    play(estate, do.forget)
-    play(estate, do.register, "connector", a)
-    play(estate, do.rejoin, c)
-    has_words(next(err for words, _, err in reversed(estate.world.cli_outputs) if "join" in words), "has forgotten")
-    play(estate, do.compare_with_portal)
-    play(estate, do.outage, a)
+    play(site, do.register, "connector", c)
+    play(site, do.remove, c)
+    play(site, do.forget)
+    play(site, do.register, "connector", a)
+    play(site, do.rejoin, c)
+    has_words(next(err for words, _, err in reversed(site.world.cli_outputs) if "join" in words), "has forgotten")
+    play(site, do.compare_with_portal)
+    play(site, do.outage, a)
 
 
-def other_organisation(estate: Estate) -> None:
+def other_organisation(site: Site) -> None:
+    estate = site.estate
     a = estate.machines[0]
 
     def wait_case(cloud: str) -> dict:
         def reached() -> dict | None:
-            case = estate.cluster.call("case.show", {"casebook": 1})
+            case = estate.cluster.call("case.show", {"casebook": 2})
             return case if case["cloud"] == cloud else None
         return wait_for(f"the case is {cloud}", reached, 30)
-    play(estate, do.register, "relay", a)
+    play(site, do.register, "relay", a)
     a.muster("case", "new", "Invoice")
     wait_case("saved")
-    play(estate, do.change_client, "foreign", False)
-    play(estate, do.deregister)
+    play(site, do.change_client, "foreign", False)
+    play(site, do.deregister)
     a.muster("case", "note", "Blocked on the proxy")
     has_words(wait_case("foreign")["error"], "another organisation")
-    play(estate, do.change_client, "second", True)
+    play(site, do.change_client, "second", True)
     wait_case("saved")
-    play(estate, do.deregister)
+    play(site, do.deregister)
 
 
-def other_region(estate: Estate) -> None:
+def other_region(site: Site) -> None:
+    estate = site.estate
     a = estate.machines[0]
     a.muster("registration", "enable", "EUROPE", "--through", "connector")
     has_words(estate.problems()["region"]["what"], "EUROPE", "AMERICAS")
@@ -101,15 +113,18 @@ def other_region(estate: Estate) -> None:
     check("region" not in estate.problems(), "a disabled service has no region")
 
 
-def restored(estate: Estate) -> None:
+def restored(site: Site) -> None:
     """On the registered machine itself, and from before the present registration."""
+    estate = site.estate
     a, b, _ = estate.machines
-    play(estate, do.register, "connector", b)
-    play(estate, do.save)
-    play(estate, do.deregister)
-    play(estate, do.register, "relay", a)
-    play(estate, do.restore, b)
-    play(estate, do.compare_with_portal)
+    play(site, do.register, "connector", b)
+    site.save_snapshot()
+    play(site, do.deregister)
+    play(site, do.register, "relay", a)
+    site.lose_all()
+    site.restore(site.snapshot, b)
+    estate.check()
+    play(site, do.compare_with_portal)
 
 
 DAYS = [recovered_connector, recovered_appliance, second_registration, forgotten_connector, other_organisation,
@@ -118,12 +133,12 @@ DAYS = [recovered_connector, recovered_appliance, second_registration, forgotten
 
 def main() -> None:
     with World("registration-days") as world:
-        estate = Estate(world, is_watched=True)
-        estate.form()
+        site = Site(world, 1, LARGE_STORE_MIB, Equipment.WATCHED)
+        site.form(3)
         for day in DAYS:
             if day.__name__ in sys.argv[1:] or len(sys.argv) == 1:
                 print(day.__name__, flush=True)
-                day(estate)
+                day(site)
 
 
 if __name__ == "__main__":

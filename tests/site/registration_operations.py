@@ -1,14 +1,16 @@
-"""What happens to a registration. Each operation takes an estate and a generator, and says what it did. What the
-generator would choose can be given instead.
+"""What happens to a registration and to the machines of a life. Their rows are in life_operations.py.
+
+What an operation's generator would choose can be given instead.
 
 SPDX-License-Identifier: Apache-2.0
 """
-import dataclasses
 import os
 import random
-from collections.abc import Callable
 
-from registration_site import CLIENTS, EXCHANGES, PASSING, Estate, Machine, Snapshot, check, check_equal, wait_for
+from installation import PASSING, check, wait_for
+from life_site import Site
+from muster_wait import check_equal
+from registration_site import CLIENTS, EXCHANGES, Estate, Machine
 
 REFUSED = 3
 METHODS = ("appliance", "connector", "relay")
@@ -33,15 +35,10 @@ def victim(estate: Estate, chance: random.Random) -> Machine:
     return machine if machine in estate.cluster.nodes and chance.random() < 0.7 else any_member(estate, chance)
 
 
-def go_on_alone(estate: Estate, machine: Machine) -> None:
-    estate.cluster.nodes = [machine]
-    estate.may_be_outdated = True
-    estate.cluster.wait_voters(1)
-
-
 # ---- The registration ----
 
-def register(estate: Estate, chance: random.Random, method: str = "", machine: Machine | None = None) -> str:
+def register(site: Site, chance: random.Random, method: str = "", machine: Machine | None = None) -> str:
+    estate = site.estate
     method, machine = method or chance.choice(METHODS), machine or any_member(estate, chance)
     region = "AMERICAS" if method == "relay" else chance.choice(sorted(EXCHANGES))
     said = estate.cluster.registration()
@@ -59,7 +56,8 @@ def register(estate: Estate, chance: random.Random, method: str = "", machine: M
         f", refused: {text.split('[')[1].split(']')[0]}" if is_second else "")
 
 
-def deregister(estate: Estate, chance: random.Random) -> str:
+def deregister(site: Site, chance: random.Random) -> str:
+    estate = site.estate
     place, machine, node = estate.claimed(), registered_machine(estate), any_member(estate, chance)
     method, where = place
     if method == "appliance":
@@ -74,31 +72,35 @@ def deregister(estate: Estate, chance: random.Random) -> str:
     return str(place)
 
 
-def forget(estate: Estate, chance: random.Random) -> str:
+def forget(site: Site, chance: random.Random) -> str:
+    estate = site.estate
     place = estate.claimed()
     any_member(estate, chance).muster("registration", "deregister", "--forget", "--yes")
     return str(place)
 
 
-def hand_over(estate: Estate, chance: random.Random) -> str:
+def hand_over(site: Site, chance: random.Random) -> str:
+    estate = site.estate
     heirs = [one for one in estate.cluster.running() if one is not registered_machine(estate)]
     heir, is_movable = chance.choice(heirs), estate.claimed()[0] == "relay"
     heir.muster("registration", "hand-over", heir.name, "--yes", expect=0 if is_movable else REFUSED)
     return f"to {heir.name}" + ("" if is_movable else ", refused")
 
 
-def register_by_hand(estate: Estate, chance: random.Random, machine: Machine | None = None) -> str:
+def register_by_hand(site: Site, chance: random.Random, machine: Machine | None = None) -> str:
     """Somebody registers an appliance, and tells nobody."""
+    estate = site.estate
     machine = machine or chance.choice(estate.machines)
     machine.appliance.state(registration="registered")
     estate.look(machine)
     return machine.name
 
 
-def compare_with_portal(estate: Estate, chance: random.Random) -> str:
+def compare_with_portal(site: Site, chance: random.Random) -> str:
     """The administrator does what muster advises."""
+    estate = site.estate
     if estate.claimed() not in [None, *estate.held()]:
-        forget(estate, chance)
+        forget(site, chance)
     others = [place for place in estate.held() if place != estate.claimed()]
     for place in others:
         estate.delete_in_portal(place)
@@ -108,7 +110,7 @@ def compare_with_portal(estate: Estate, chance: random.Random) -> str:
         context = estate.machine_of(said["serial"]).connector.ask()["context"]
         if context["settings"]["exchange"]["fqdn"] != EXCHANGES[said["region"]]:
             estate.delete_in_portal(estate.claimed())
-            forget(estate, chance)
+            forget(site, chance)
     if any(estate.cluster.registration().get(doubt) for doubt in ("outdated", "leftovers", "unconfirmed")):
         any_member(estate, chance).muster("registration", "confirm", "--yes")
     estate.may_be_outdated = False
@@ -120,8 +122,9 @@ def compare_with_portal(estate: Estate, chance: random.Random) -> str:
 
 # ---- API clients ----
 
-def change_client(estate: Estate, chance: random.Random, client: str = "", replaces: bool | None = None) -> str:
+def change_client(site: Site, chance: random.Random, client: str = "", replaces: bool | None = None) -> str:
     """By selecting the one with this name, or by giving its id to the selected one."""
+    estate = site.estate
     stored = estate.cluster.call("credentials.list")["credentials"]
     client, node = client or chance.choice(sorted(CLIENTS)), any_member(estate, chance)
     names = [one["name"] for one in stored if one["client_id"] == client]
@@ -141,8 +144,9 @@ def change_client(estate: Estate, chance: random.Random, client: str = "", repla
 
 # ---- Machines ----
 
-def outage(estate: Estate, chance: random.Random, machine: Machine | None = None) -> str:
+def outage(site: Site, chance: random.Random, machine: Machine | None = None) -> str:
     """A connector that is deregistered meanwhile waits for its machine."""
+    estate = site.estate
     machine = machine or victim(estate, chance)
     is_waiting = estate.claimed() == ("connector", machine.serial)
     machine.kill()
@@ -157,7 +161,8 @@ def outage(estate: Estate, chance: random.Random, machine: Machine | None = None
     return machine.name + (", while it is deregistered" if is_waiting else "")
 
 
-def remove(estate: Estate, chance: random.Random, machine: Machine | None = None) -> str:
+def remove(site: Site, chance: random.Random, machine: Machine | None = None) -> str:
+    estate = site.estate
     machine = machine or victim(estate, chance)
     machine.kill()
     estate.cluster.leader().muster("cluster", "remove", machine.name, "--force", "--yes")
@@ -166,14 +171,15 @@ def remove(estate: Estate, chance: random.Random, machine: Machine | None = None
     return machine.name
 
 
-def rejoin(estate: Estate, chance: random.Random, machine: Machine | None = None) -> str:
+def rejoin(site: Site, chance: random.Random, machine: Machine | None = None) -> str:
+    estate = site.estate
     machine = machine or chance.choice(estate.outsiders())
-    is_reinstalled = machine.name in estate.is_stranded or chance.random() < 0.5
+    is_reinstalled = (machine.is_stranded or machine.settings["store_size_max_mib"] != site.model.store_size_max >> 20
+                      or chance.random() < 0.5)
     if is_reinstalled:
-        machine.wipe()
-    machine.start()
-    if is_reinstalled:
-        estate.cluster.wait_standalone(machine)
+        site.start_alone(machine)
+    else:
+        site.start(machine)
     place = ("appliance", machine.serial)
     if estate.is_watched and place in estate.held() and place != estate.claimed():
         token = estate.cluster.call("cluster.token.create")["token"]
@@ -182,12 +188,12 @@ def rejoin(estate: Estate, chance: random.Random, machine: Machine | None = None
         estate.delete_in_portal(place)
     estate.cluster.join(machine)
     estate.cluster.nodes.append(machine)
-    estate.is_stranded.discard(machine.name)
     estate.cluster.wait_voters(3 if len(estate.cluster.nodes) == 3 else 1)
     return machine.name + (", reinstalled" if is_reinstalled else "")
 
 
-def recover(estate: Estate, chance: random.Random, survivor: Machine | None = None) -> str:
+def recover(site: Site, chance: random.Random, survivor: Machine | None = None) -> str:
+    estate = site.estate
     lost = victim(estate, chance)
     survivor = survivor or chance.choice([one for one in estate.cluster.nodes if one is not lost])
     holder = registered_machine(estate)
@@ -196,61 +202,9 @@ def recover(estate: Estate, chance: random.Random, survivor: Machine | None = No
     estate.cluster.kill_together([one for one in estate.cluster.nodes if one is not survivor])
     wait_for(f"{survivor.name} knows no leader", lambda: not survivor.status()["leader"], 30, PASSING)
     plan = survivor.muster("cluster", "recover", "--yes")
-    go_on_alone(estate, survivor)
+    estate.cluster.nodes = [survivor]
+    estate.may_be_outdated = True
+    estate.cluster.wait_voters(1)
     estate.check()
     has_words(plan, "registration", *([holder.name] if holder else []))
     return f"on {survivor.name}"
-
-
-def save(estate: Estate, chance: random.Random) -> str:
-    path = os.path.join(estate.world.directory, f"snapshot-{len(estate.snapshots)}")
-    node = estate.cluster.leader()
-    node.muster("cluster", "recovery-key", path + ".key")
-    node.muster("snapshot", "save", path)
-    estate.snapshots.append(Snapshot(path, path + ".key", estate.organisation))
-    return os.path.basename(path)
-
-
-def restore(estate: Estate, chance: random.Random, machine: Machine | None = None) -> str:
-    snapshot, machine = chance.choice(estate.snapshots), machine or chance.choice(estate.machines)
-    estate.cluster.kill_together(estate.cluster.running())
-    estate.is_stranded = {one.name for one in estate.machines if one is not machine}
-    estate.cluster.nodes = [machine]
-    machine.wipe()
-    machine.start()
-    estate.cluster.wait_standalone(machine)
-    has_words(machine.muster("snapshot", "restore", snapshot.path, "--recovery-key-file", snapshot.key, "--yes"),
-              "registration")
-    go_on_alone(estate, machine)
-    estate.organisation = snapshot.organisation
-    return f"{os.path.basename(snapshot.path)} on {machine.name}"
-
-
-@dataclasses.dataclass(frozen=True)
-class Operation:
-    name: str
-    play: Callable[[Estate, random.Random], str]
-    weight: float
-    is_possible: Callable[[Estate], object] = lambda _: True
-
-
-def is_whole(estate: Estate) -> bool:
-    return not estate.outsiders()
-
-
-OPERATIONS = [
-    Operation("register", register, 10, lambda estate: not estate.claimed()),
-    Operation("deregister", deregister, 2, Estate.claimed),
-    Operation("forget", forget, 2, Estate.claimed),
-    Operation("hand-over", hand_over, 1, lambda estate: estate.claimed() and len(estate.cluster.nodes) > 1),
-    Operation("by-hand", register_by_hand, 0.7, lambda estate: estate.is_watched),
-    Operation("portal", compare_with_portal, 2,
-              lambda estate: estate.may_be_outdated or set(estate.held()) - {estate.claimed()}),
-    Operation("client", change_client, 2),
-    Operation("outage", outage, 1, is_whole),
-    Operation("remove", remove, 3, is_whole),
-    Operation("rejoin", rejoin, 5, Estate.outsiders),
-    Operation("recover", recover, 3, is_whole),
-    Operation("save", save, 1.5),
-    Operation("restore", restore, 2, lambda estate: estate.snapshots),
-]

@@ -1,84 +1,103 @@
-"""Three machines, each with a node, an appliance and a connector program, and a cloud with two organisations.
+"""The machines of a site, each with a node, an appliance and a connector program, and a cloud with two organisations.
 
 `Estate.check()` compares what muster says is registered with what the simulators hold. A registration is known by its
 place: the method, and the serial number or, of a relay, the organisation.
 
 SPDX-License-Identifier: Apache-2.0
 """
-import dataclasses
+import enum
 import os
-import pathlib
 import shutil
 import socket
-import sys
 import urllib.request
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parent.parent / "system"))
-from appliance_test import Appliance  # noqa: E402
-from connector_test import Neighbour  # noqa: E402
-from muster_cloud import SCOPES  # noqa: E402
-from muster_cluster import PASSING, Cluster, World  # noqa: E402
-from muster_ledger import record  # noqa: E402
-from muster_wait import Failure, check, check_equal, wait_for  # noqa: E402
+from installation import SCOPES, Cloud, Cluster, Failure, World, check, wait_for
+from appliance_test import Appliance
+from connector_test import Connector
+from muster_cluster import Node
+from muster_wait import check_equal
 
-__all__ = ["Estate", "Failure", "Machine", "PASSING", "World", "check", "check_equal", "record", "wait_for"]
 Place = tuple[str, str]
 CLIENTS = {"main": "org-1", "second": "org-1", "foreign": "org-2"}
 EXCHANGES = {"AMERICAS": "api-sse.cisco.com", "EUROPE": "api.eu.sse.itd.cisco.com"}
 AGREEMENT_S = 10
 
 
-class Machine(Neighbour):
+class Equipment(enum.IntEnum):
+    """The simulators that each machine has. They take a second to start, so a life has only those that it needs."""
+    NONE = 0
+    CONNECTOR = 1
+    WATCHED = 2  # Also an appliance that muster logs in to.
+
+
+class UnwatchedAppliance:
+    """muster never speaks to it, so it has only its state."""
+
+    def __init__(self, name: str) -> None:
+        self.name = name
+        self.fields = {"registration": "not_registered"}
+
+    def state(self, **changes: str) -> dict[str, str]:
+        self.fields.update(changes)
+        return self.fields
+
+
+class Machine(Node):
     """Its appliance and its connector program outlive its node."""
 
-    def __init__(self, world: World, name: str, cloud: object, **settings: object) -> None:
-        super().__init__(world, name, cloud, **settings)
-        self.appliance = Appliance(world, self)
+    def __init__(self, world: World, name: str, cloud: Cloud, equipment: Equipment, **settings: object) -> None:
+        super().__init__(world, name, cloud, sse_url="", **settings)
+        self.appliance = Appliance(world, self) if equipment is Equipment.WATCHED else UnwatchedAppliance(name)
+        self.connector = Connector(world, name) if equipment else None
+        if self.connector:
+            self.settings.update(connector_url=self.connector.url, device_heartbeat_s=1)
+        self.is_stranded = False  # Its data is that of a cluster that was restored or replaced.
 
     def wipe(self) -> None:
         shutil.rmtree(self.data)
         os.mkdir(self.data)
-
-
-@dataclasses.dataclass(frozen=True)
-class Snapshot:
-    path: str
-    key: str
-    organisation: str
+        self.is_stranded = False
 
 
 class Estate:
     """`cluster.nodes` are the members, running or not."""
 
-    def __init__(self, world: World, is_watched: bool) -> None:
-        self.world = world
-        self.cluster = Cluster(world, 3, kind=Machine, sse_url="", device_heartbeat_s=1)
-        self.machines: list[Machine] = list(self.cluster.nodes)
-        self.is_watched = is_watched  # muster logs in to the appliances.
+    def __init__(self, world: World, cluster: Cluster, equipment: Equipment) -> None:
+        self.cluster = cluster
+        self.equipment = equipment
+        self.machines: list[Machine] = []
+        self.is_watched = equipment is Equipment.WATCHED
         self.organisation = CLIENTS["main"]  # Of the selected API client.
-        self.snapshots: list[Snapshot] = []
         self.may_be_outdated = False  # A recovery or restore, until the administrator has compared with the portal.
-        self.is_stranded: set[str] = set()  # Former members whose old data could lead a cluster of its own.
         # The relay's address: a port of ours that takes no connection.
         closed = socket.socket()
         closed.bind(("127.0.0.1", world.free_port()))
         world.cleanups.append(closed.close)
         self.relay_url = f"https://127.0.0.1:{closed.getsockname()[1]}"
 
-    def form(self) -> None:
-        self.cluster.form()
+    def set_up(self) -> None:
+        """Of a new cluster, which knows of no earlier registration: the administrator deletes those."""
         node = self.cluster.leader()
-        wait_for("the level is raised", lambda: all(
-            member["level"] == node.status()["level"] for member in node.status()["members"]), 30, PASSING)
+        for place in self.held():
+            self.delete_in_portal(place)
+        self.organisation, self.may_be_outdated = CLIENTS["main"], False
         for name, organisation in CLIENTS.items():
             self.cluster.cloud.post("/clients", {"id": name, "password": name, "region": "nam", "org": organisation,
                                                  "scopes": SCOPES + " integration"})
             node.muster("credentials", "add", name, "--client-id", name, "--region", "AMERICAS", "--password-file", "-",
                         secret=name)
-        for machine in self.machines if self.is_watched else ():
-            machine.appliance.add(node, "--yes")
+        self.cluster.call("credentials.verify", {"name": "main"})
+        self.watch()
+
+    def watch(self) -> None:
+        """Gives each machine its entry. A restore brings back only those of its snapshot."""
+        if not self.is_watched:
+            return
+        entries = {entry["name"] for entry in self.cluster.call("appliance.access").get("entries", [])}
+        for machine in [one for one in self.machines if one.appliance.name not in entries]:
+            machine.appliance.add(self.cluster.leader(), "--yes")
             machine.appliance.state(user_key=self.cluster.call("appliance.access")["public_key"])
-        self.look(*self.machines)
+            self.look(machine)
 
     def look(self, *machines: Machine) -> None:
         """Instead of waiting for the regular look."""
@@ -100,7 +119,8 @@ class Estate:
         return sorted([
             *(("appliance", one.serial) for one in self.machines
               if one.appliance.state()["registration"] == "registered"),
-            *(("connector", one.serial) for one in self.machines if one.connector.ask()["registered"]),
+            *(("connector", one.serial) for one in self.machines
+              if one.connector and one.connector.ask()["registered"]),
             *(("relay", module["org_id"]) for module in self.modules().values())])
 
     def delete_in_portal(self, place: Place) -> None:

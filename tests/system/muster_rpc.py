@@ -135,6 +135,7 @@ class RpcClient:
 
     def __init__(self, path=None, timeout_s=15, stream=None):
         self.last_id = 0
+        self.received = bytearray()  # And not yet taken.
         try:
             if stream is None:
                 stream = socket.socket(socket.AF_UNIX)
@@ -152,13 +153,14 @@ class RpcClient:
         self.stream.close()
 
     def take(self, size):
-        data = bytearray()
-        while len(data) < size:
-            part = self.stream.recv(size - len(data))
+        while len(self.received) < size:
+            part = self.stream.recv(1 << 16)
             if not part:
                 raise EOFError("the node closed the connection")
-            data += part
-        return bytes(data)
+            self.received += part
+        data = bytes(self.received[:size])
+        del self.received[:size]
+        return data
 
     def call(self, method, params=None, timeout_s=15):
         self.last_id += 1
