@@ -22,8 +22,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import difference
-from answers import (PAGE_ROWS, csv_cells, csv_row, flow_rows, history_rows, iso, record_row, search_params, top_rows,
-                     without_empty)
+from answers import csv_cells, csv_row, flow_rows, history_rows, record_row, search_params, top_rows, without_empty
 from company import PROXY1
 from daily_test import CLOCK_SLACK_MS, LISTS, People, people_in_csv
 from events import Message
@@ -31,6 +30,7 @@ from expected import CLASSES, Expected, Row, condition
 from fates import DAY, HOUR
 from installation import PASSING, Failure, check, wait_for
 from life_model import KINDS, STEP_S, Outlet, Stored, has_expired_in_quarantine, some
+from life_pages import Known, pages
 from life_site import Site
 from life_traffic import BULK, GATEWAYS, SUPPLIER, SUPPLIER_LINK, Item, Key
 from muster_cluster import ELECTING, Node
@@ -41,6 +41,7 @@ SETTLE_S = 20  # Until muster must have done what is due.
 ARCHIVE_MISSING = 4  # An exit code.
 FLOW_DAYS = 300
 HISTORIES = 6
+JSON_ROWS = 40
 LOG_LINES_MAX = 1000
 FROM_SUPPLIER = Criterion("sender", SUPPLIER, SUPPLIER)
 TO_SUPPLIER = Criterion("url", SUPPLIER_LINK, SUPPLIER_LINK)
@@ -129,6 +130,7 @@ class Checker:
         self.truth = ItemTruth()
         self.deadline_s = SETTLE_S
         self.backs_up = False
+        self.known: Known = {}
         self.csv_rows: dict[tuple[str, ...], Row] = {}  # By their cells. Few change in a step.
         self.logged: dict[str, int] | None = None  # These two as the last check's view had them.
         self.discarded: int | None = None
@@ -148,26 +150,11 @@ class Checker:
 
     # ---- What is there ----
 
-    def listed_rows(self, node: Node, serial: str) -> Iterator[tuple[Key, Row]]:
-        """A page begins with the last time of the page before."""
-        until: list[str] = []
-        while True:
-            page = json.loads(self.run(node, "records", "search", "--serial", serial, "--limit", str(PAGE_ROWS),
-                                       *until, "-o", "json"))
-            rows = [record_row(found) for found in page.get("records", [])]
-            end_ms = rows[-1]["at_ms"] if len(rows) == PAGE_ROWS else -1
-            yield from ((key_of(row), row) for row in rows if row["at_ms"] > end_ms)
-            if end_ms < 0:
-                return
-            until = ["--until", iso(end_ms)]
-
-    def own_records(self, node: Node) -> Iterator[Row]:
-        """A search for each revision never asks the archive."""
-        page: Json = {"more": True}
-        while page["more"]:
-            page = node.call("records.search", without_empty(
-                {"each_revision": True, "limit": PAGE_ROWS, "before_sequence": page.get("next")}))
-            yield from map(record_row, page.get("records", []))
+    def listed_rows(self, node: Node, **params: object) -> Iterator[tuple[Key, Row]]:
+        for page in pages(node, params, self.known):
+            if (missing := page["freshness"].get("missing")) and self.is_archive_read and any(missing.values()):
+                raise NotYet(f"a search is incomplete: {missing}")
+            yield from ((key_of(row), row) for row in page.get("records", []))
 
     def read_csv(self, text: str) -> Iterator[Row]:
         titles, *lines = list(map(tuple, csv.reader(io.StringIO(text.removeprefix("\ufeff"), newline="")))) or [()]
@@ -181,7 +168,7 @@ class Checker:
         view, model = View(node), self.model
         items = {item.key: item for item in model.fed}
         bulk = {item.key[2] // 1000: item.key for item in model.fed if item.key[0] == BULK.serial}
-        rows = [row for appliance in (*GATEWAYS, PROXY1) for row in self.listed_rows(node, appliance.serial)]
+        rows = [row for appliance in (*GATEWAYS, PROXY1) for row in self.listed_rows(node, serial=appliance.serial)]
         text = self.run(node, "records", "search", "--limit", "all", "-o", "csv")
         # While the archive fails, a last row says that the file is incomplete.
         for row in self.read_csv(re.sub(r'^"ERROR.*\n\Z', "", text, flags=re.M) if model.is_archive_down else text):
@@ -189,7 +176,8 @@ class Checker:
                 view.csv_rows.append(row)
             else:
                 rows.append((bulk.get(row["second"], (BULK.serial, 0, 0)), row))
-        own = rows if model.archive is Outlet.OFF else [(key_of(row), row) for row in self.own_records(node)]
+        # A search for each revision never asks the archive.
+        own = rows if model.archive is Outlet.OFF else list(self.listed_rows(node, each_revision=True))
         view.own_remnants = {key for key, _ in own if key in model.state.remnants}
         whole = {key for key, row in own if row["sender"] or key not in model.state.remnants}
         for key, row in rows:
@@ -253,6 +241,16 @@ class Checker:
         true = sorted(({**row, "_rank": -row["second"]} for row in self.truth.rows.values()
                        if row["serial"] != BULK.serial), key=lambda row: row["_rank"])
         yield from differences("the CSV file", true, [row for row in view.csv_rows if name(row) not in remnants])
+
+    def ask_json(self, view: View, chance: random.Random) -> Iterator[str]:
+        """The tool lists the same rows as the RPC."""
+        serial = chance.choice((*GATEWAYS, PROXY1)).serial
+        told = json.loads(self.run(view.node, "records", "search", "--serial", serial, "--limit", str(JSON_ROWS),
+                                   "-o", "json"))
+        listed = sorted((row for row in (*view.rows.values(), *view.remnants.values()) if row["serial"] == serial),
+                        key=lambda row: -row["at_ms"])
+        true = [{**row, "_rank": -row["at_ms"]} for row in listed[:2 * JSON_ROWS]]
+        yield from difference.describe(true, list(map(record_row, told.get("records", []))), JSON_ROWS)
 
     def ask_counts(self, view: View, chance: random.Random) -> Iterator[str]:
         since_ms = (self.model.now - chance.randrange(100 * DAY)) * 1000
@@ -430,8 +428,8 @@ class Checker:
     def questions(self) -> list[Callable[[View, random.Random], Iterator[str]]]:
         """While the archive fails, reports say that they are incomplete."""
         reports = [self.ask_counts, self.ask_flow, self.ask_top, self.ask_histories, self.ask_case, self.ask_affected]
-        return [self.ask_csv, *(reports if self.model.archive is not Outlet.FAILING else ()), self.check_completeness,
-                self.check_deletion_log, self.check_export, self.check_problems]
+        return [self.ask_csv, self.ask_json, *(reports if self.model.archive is not Outlet.FAILING else ()),
+                self.check_completeness, self.check_deletion_log, self.check_export, self.check_problems]
 
     def attempt(self) -> View:
         self.site.check_service()
