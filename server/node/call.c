@@ -123,12 +123,17 @@ void call_fail_unchanged(struct call *call, struct status status)
     call_error(call, rpc_error_of_status(status.code), slice_of(message));
 }
 
-void call_refuse(struct call *call, enum refusal refusal)
+static void refuse_with(struct call *call, enum refusal refusal, const char *remedy)
 {
     char message[2 * STATUS_MESSAGE_SIZE];
     (void)snprintf(message, sizeof message, "[%s] %s\n%s", refusal_name(refusal),
-                   refusal_reason(refusal), refusal_remedy(refusal));
+                   refusal_reason(refusal), remedy);
     call_error(call, RPC_REFUSED + (uint64_t)refusal, slice_of(message));
+}
+
+void call_refuse(struct call *call, enum refusal refusal)
+{
+    refuse_with(call, refusal, refusal_remedy(refusal));
 }
 
 static void release_frame(const struct call *call, struct buffer *frame)
@@ -227,6 +232,16 @@ static void fail_proposal(struct call *call, struct status status)
     }
 }
 
+/* A secret of the call was encrypted just before the cluster key changed. Asked again, the handler uses the new key. */
+static void refuse_proposal(struct call *call, enum refusal refusal)
+{
+    if (refusal == REFUSAL_KEY_CHANGED && call->row->secret_params && !call->part_done) {
+        refuse_with(call, refusal, "Ask again.");
+    } else {
+        call_refuse(call, refusal);
+    }
+}
+
 static void on_proposed(struct proposal *proposal, struct status status, struct outcome outcome)
 {
     struct call *call = proposal->context;
@@ -240,7 +255,7 @@ static void on_proposed(struct proposal *proposal, struct status status, struct 
     } else if (failed(status)) {
         fail_proposal(call, status);
     } else if (applied.refusal != REFUSAL_NONE) {
-        call_refuse(call, (enum refusal)applied.refusal);
+        refuse_proposal(call, (enum refusal)applied.refusal);
     } else {
         call->part_done = true;
         call->applied(call, applied);

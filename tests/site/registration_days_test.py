@@ -7,6 +7,7 @@ SPDX-License-Identifier: Apache-2.0
 """
 import random
 import sys
+from concurrent.futures import ThreadPoolExecutor
 
 import registration_operations as do
 from installation import World, check, wait_for
@@ -113,6 +114,21 @@ def other_region(site: Site) -> None:
     check("region" not in estate.problems(), "a disabled service has no region")
 
 
+def rotated_meanwhile(site: Site) -> None:
+    """The cluster key changes after the token was encrypted, while muster looks at an appliance."""
+    estate = site.estate
+    a, b, _ = estate.machines
+    held = b.appliance.state(hold_at="version")["held"]
+    with ThreadPoolExecutor() as pool:
+        registering = pool.submit(play, site, do.register, "connector", a)
+        wait_for("muster looks at the appliance", lambda: b.appliance.state()["held"] > held)
+        a.muster("cluster", "rotate-key", "--yes")
+        b.appliance.state(hold_at="")
+        registering.result()
+    check_equal("what is registered", estate.held(), [("connector", a.serial)])
+    play(site, do.deregister)
+
+
 def restored(site: Site) -> None:
     """On the registered machine itself, and from before the present registration."""
     estate = site.estate
@@ -128,7 +144,7 @@ def restored(site: Site) -> None:
 
 
 DAYS = [recovered_connector, recovered_appliance, second_registration, forgotten_connector, other_organisation,
-        other_region, restored]
+        other_region, rotated_meanwhile, restored]
 
 
 def main() -> None:

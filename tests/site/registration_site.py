@@ -197,9 +197,3 @@ class Estate:
 
     def check(self) -> None:
         wait_for("muster and the simulators agree", self.compare, AGREEMENT_S, (Failure,))
-        wait_for("no rotation of the cluster key is due", self.is_key_steady, 60)
-
-    def is_key_steady(self) -> bool:
-        """A removal rotates it, and a command with a secret that meets the rotation is refused with `key_changed`."""
-        key = self.cluster.call("cluster.key")
-        return not key.get("next_epoch") and not key.get("reason")
