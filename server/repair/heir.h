@@ -22,7 +22,9 @@ struct heir {
     struct identity staged;
     struct store *store; /* The copy. */
     struct consensus_log_end end;
+    /* Of the snapshot; 0 and empty without one. */
     uint64_t taken_at_ms;
+    char taken_on[STORE_NAME_SIZE_MAX + 1];
     char source[STATUS_MESSAGE_SIZE];
 };
 

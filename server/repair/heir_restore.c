@@ -41,6 +41,7 @@ static void note_header(struct heir *heir, const struct snapshot_header *header)
         .current_term = header->term,
     };
     heir->taken_at_ms = header->taken_at_ms;
+    (void)snprintf(heir->taken_on, sizeof heir->taken_on, "%.*s", SLICE_ARG(header->node));
     heir->staged.keys.epoch = header->key_epoch;
     (void)snprintf(heir->source, sizeof heir->source,
                    "the snapshot of %.*s at %s, up to entry %llu", SLICE_ARG(header->node),

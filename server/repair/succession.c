@@ -117,7 +117,9 @@ static struct status read_log(struct heir *heir)
     return status;
 }
 
-/* ---- The first command ---- */
+/* ---- The first entry ---- */
+
+#define FIRST_COMMANDS_MAX 3
 
 static struct status fill_member(const struct heir *heir, struct arena *arena, struct member *out)
 {
@@ -134,6 +136,43 @@ static struct status fill_member(const struct heir *heir, struct arena *arena, s
     out->peer_address = slice_of(config->peer_address);
     out->rpc_address = slice_of(config->rpc_address);
     out->certificate = buffer_slice(&heir->staged.certificate);
+    return status;
+}
+
+/* A snapshot's state knows only of the snapshots before it. */
+static struct command note_snapshot(const struct heir *heir, struct stamp stamp)
+{
+    stamp.at_ms = heir->taken_at_ms;
+    return (struct command){
+        .type = COMMAND_SNAPSHOT_SAVED,
+        .stamp = stamp,
+        .body.snapshot_saved = {.node = slice_of(heir->taken_on),
+                                .key_epoch = heir->staged.keys.epoch,
+                                .lasting = heir->order->recovery_key.id[0] != '\0'},
+    };
+}
+
+/* As one entry. Only the first must be applied: a full list of keys is no reason to give up a restore. */
+static struct status apply_first(struct heir *heir, const struct command *commands, size_t count)
+{
+    struct buffer bytes[FIRST_COMMANDS_MAX] = {0};
+    struct slice encoded[FIRST_COMMANDS_MAX] = {0};
+    struct apply_outcome outcomes[FIRST_COMMANDS_MAX] = {0};
+    struct status status = OK;
+    for (size_t i = 0; i < count && !failed(status); i++) {
+        status = command_encode(&commands[i], &bytes[i]);
+        encoded[i] = buffer_slice(&bytes[i]);
+    }
+    if (!failed(status)) {
+        status = store_apply(heir->store, heir->end.index + 1, encoded, count, outcomes);
+    }
+    if (!failed(status) && outcomes[0].refusal != REFUSAL_NONE) {
+        status = fail(STATUS_REFUSED, "the state refused it: %s",
+                      refusal_reason((enum refusal)outcomes[0].refusal));
+    }
+    for (size_t i = 0; i < count; i++) {
+        buffer_release(&bytes[i]);
+    }
     return status;
 }
 
@@ -159,31 +198,19 @@ static struct status apply_recovery(struct heir *heir, const struct member *memb
                 .from_taken_ms = heir->taken_at_ms,
             },
     };
-    const struct command keep_key = {
-        .type = COMMAND_RECOVERY_KEY_ADD,
-        .stamp = command.stamp,
-        .body.recovery_key_add = lasting_key_command(&order->recovery_key),
-    };
-    const bool keeps_key =
-        order->recovery_key.id[0] != '\0' && store_takes(heir->store, keep_key.type);
-    struct buffer bytes[2] = {0};
-    struct apply_outcome outcomes[2] = {0};
-    struct status status = command_encode(&command, &bytes[0]);
-    if (!failed(status) && keeps_key) {
-        status = command_encode(&keep_key, &bytes[1]);
+    struct command commands[FIRST_COMMANDS_MAX] = {command};
+    size_t count = 1;
+    if (order->recovery_key.id[0] != '\0' && store_takes(heir->store, COMMAND_RECOVERY_KEY_ADD)) {
+        commands[count++] = (struct command){
+            .type = COMMAND_RECOVERY_KEY_ADD,
+            .stamp = command.stamp,
+            .body.recovery_key_add = lasting_key_command(&order->recovery_key),
+        };
     }
-    const struct slice encoded[] = {buffer_slice(&bytes[0]), buffer_slice(&bytes[1])};
-    if (!failed(status)) {
-        status = store_apply(heir->store, heir->end.index + 1, encoded, 1U + keeps_key, outcomes);
+    if (heir->taken_at_ms != 0 && store_takes(heir->store, COMMAND_SNAPSHOT_SAVED)) {
+        commands[count++] = note_snapshot(heir, command.stamp);
     }
-    /* A full list of keys is no reason to give up the restore. */
-    if (!failed(status) && outcomes[0].refusal != REFUSAL_NONE) {
-        status = fail(STATUS_REFUSED, "the state refused it: %s",
-                      refusal_reason((enum refusal)outcomes[0].refusal));
-    }
-    buffer_release(&bytes[0]);
-    buffer_release(&bytes[1]);
-    return status;
+    return apply_first(heir, commands, count);
 }
 
 static struct status take_over(struct heir *heir)

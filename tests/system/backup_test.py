@@ -14,6 +14,7 @@ import os
 import resource
 import signal
 import subprocess
+import time
 
 from muster_cluster import PASSING, Cluster, Node, World
 from muster_ledger import Ledger
@@ -32,6 +33,10 @@ def crc32c(data):
         for _ in range(8):
             crc = crc >> 1 ^ 0x82F63B78 * (crc & 1)
     return crc ^ 0xFFFFFFFF
+
+
+def iso(at_ms):
+    return time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(at_ms // 1000)) + f".{at_ms % 1000:03}Z"
 
 
 def read(path):
@@ -57,6 +62,9 @@ class Safe:
 
     def save(self, node, name):
         return json.loads(node.muster("-o", "json", "snapshot", "save", self.path(name)))
+
+    def header(self, name):
+        return json.loads(self.world.nodes[0].muster("-o", "json", "snapshot", "status", self.path(name)))
 
     def fetch(self, node, name, *options):
         node.muster("cluster", "recovery-key", self.path(name), *options)
@@ -214,6 +222,9 @@ def restore(world, cluster, safe):
     fresh.muster("snapshot", "restore", safe.path("recovered"), "--recovery-key-file", safe.path("key"), "--yes")
     cluster.nodes = [fresh]
     wait_rotated(cluster)
+    backup, header = cluster.leader().status(stale=False)["backup"], safe.header("recovered")
+    check_equal("the last snapshot", (iso(backup["saved_at_ms"]), backup["node"]), (header["taken_at"], header["node"]))
+    check_equal("its problems", wait_backup(cluster, state="recent", key="lasting"), {})
     check_equal("records restored", cluster.export()["produced"], RECORDS)
     fresh.muster("credentials", "verify", "main")
     safe.save(fresh, "restored again")
