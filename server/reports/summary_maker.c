@@ -192,12 +192,12 @@ static bool has_work(struct summary_maker *maker, struct daemon *daemon, uint64_
                                         (now_ms - maker->looked_at_ms) * IMPORT_RATE_MIN / 1000;
     maker->looked_at_ms = now_ms;
     maker->looked_sequence = export.last_sequence;
-    if (maker->status.code == STATUS_BUSY) {
+    const bool has_keys = !store_keys_outdated(store) && !store_is_reindexing(store);
+    if (maker->status.code == STATUS_BUSY || !has_keys) {
         maker->remake_at_ms = now_ms;
     }
     /* The sequence goes back when a backup is restored; the difference is then large. */
-    maker->summarises = !is_importing && !store_keys_outdated(store) &&
-                        !store_is_reindexing(store) &&
+    maker->summarises = !is_importing && has_keys &&
                         ((maker->remake_at_ms != 0 && now_ms >= maker->remake_at_ms) ||
                          export.last_sequence - maker->sequence > NEW_RECORDS_MAX);
     if (maker->summarises) {

@@ -57,6 +57,7 @@ static uint64_t stamp_of(struct txn *txn, uint64_t first)
     inventory_mask(txn, (struct bit_range){stored, first, last}, false);
     struct mix mix = {.lanes = {state.seed, first}};
     mix_u64(&mix, FORMAT);
+    mix_u64(&mix, state.generation);
     mix_bytes(&mix, (struct slice){stored, sizeof stored});
     if (search_time_block(&time, last)) {
         mix_u64(&mix, time.times.lowest);
@@ -245,6 +246,7 @@ void summary_file_load(const char *directory, struct summary_cache *cache, struc
 {
     struct summary summary = {.first = first, .kind = kind, .expired = txn->head->export.expired};
     if (!summary_cache_has(cache, first, kind)) {
+        summary.generation = search_generation(txn);
         (void)read_entries(directory, txn, cache, &summary);
     }
     buffer_release(&summary.content);
