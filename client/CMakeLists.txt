@@ -92,6 +92,7 @@ add_program(muster
         muster/cmd_cluster.c
         muster/cmd_credentials.c
         muster/cmd_directory.c
+        muster/cmd_alert.c
         muster/cmd_api_token.c
         muster/cmd_proxy.c
         muster/cmd_doctor.c
@@ -122,6 +123,7 @@ add_program(muster
         muster/doctor_outside.c
         muster/muster_main.c
         muster/notice_channel.c
+        muster/notice_webhook.c
         muster/notices.c
         muster/outside_server.c
         muster/result_text.c
@@ -132,7 +134,7 @@ add_program(muster
         muster/try_sources.c
         muster/way.c
     USES client
-    NEEDS PkgConfig::SMARTCOLS)
+    NEEDS PkgConfig::SMARTCOLS ${CMAKE_DL_LIBS})
 
 add_program(muster-feed
     SOURCES

@@ -23,6 +23,7 @@ add_room(protocol
         rpc/protocol.c
         rpc/protocol_access.c
         rpc/protocol_affected.c
+        rpc/protocol_alerts.c
         rpc/protocol_appliances.c
         rpc/protocol_archive.c
         rpc/protocol_casebook.c
@@ -65,6 +66,7 @@ add_room(protocol
     DOOR
         access_messages.h
         affected.h
+        alert_messages.h
         answer_gaps.h
         appliances.h
         archiving.h

@@ -178,6 +178,11 @@ add_room(server
         reports/search_count.c
         reports/search_offers.c
         reports/search_select.c
+        alerts/account_habit.c
+        alerts/alert_look.c
+        alerts/alert_text.c
+        alerts/alerter.c
+        alerts/watch_set.c
         health/appliance_list.c
         health/arrivals.c
         health/checks.c
@@ -213,6 +218,7 @@ add_room(server
         handlers/directory_sessions.c
         handlers/handle_access.c
         handlers/handle_admit.c
+        handlers/handle_alert.c
         handlers/handle_appliance.c
         handlers/handle_archive.c
         handlers/handle_case_cloud.c

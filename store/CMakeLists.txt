@@ -7,6 +7,7 @@ add_room(store
         db/txn.c
         db/txn_scan.c
         rows/action_row.c
+        rows/alert_row.c
         rows/appliance_row.c
         rows/archive_row.c
         rows/backup_row.c
@@ -48,6 +49,7 @@ add_room(store
         search/value_table.c
         apply/apply.c
         apply/apply_action.c
+        apply/apply_alert.c
         apply/apply_appliance.c
         apply/apply_archive.c
         apply/apply_directory.c
@@ -84,6 +86,7 @@ add_room(store
         digest.c
         image.c
         query_action.c
+        query_alert.c
         query_appliance.c
         query_archive.c
         query_backup.c
@@ -113,7 +116,8 @@ add_room(store
         unflushed.c
         verify.c
         verify_child.c
-    DOOR    appliance.h archive.h backup.h command.h command_table.h compress.h deletion.h
+    DOOR    alert_commands.h alerts.h
+            appliance.h archive.h backup.h command.h command_table.h compress.h deletion.h
             deletion_view.h directory.h domain_list.h entry.h habit.h retention_view.h
             retention_class.h seal.h selection.h store.h web_access.h
     USES    base

@@ -55,6 +55,11 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
     [CLI_ALONE] = {"alone", NULL,
                    "Report even if this node is not the leader (if no other node sends notices)"},
     [CLI_STATE_FILE] = {"state-file", "FILE", "Keep track of reported problems in FILE"},
+    [CLI_WEBHOOK_FILE] = {"webhook-file", "FILE", "Post notices as JSON to the URL in FILE"},
+    [CLI_ALERTS_DONE] = {"done", NULL, "List the alerts that are done, not the open ones"},
+    [CLI_WATCH_CASE] = {"case", "CASE", "Watch the observables of this case while it is open"},
+    [CLI_WATCH_INDICATORS] = {"indicators", "FILE",
+                              "Watch the indicators in FILE, one on each line (- is stdin)"},
     [CLI_KEEP] = {"keep", "COUNT", "When saving to a folder, keep only the newest COUNT snapshots"},
     [CLI_KEEP_IN] = {"keep", "FOLDER", "Keep the data in FOLDER, and add to what is there"},
     [CLI_LOG_SERIAL] = {"serial", "SERIAL",
@@ -145,20 +150,17 @@ const struct cli_option_row cli_options[CLI_OPTION_COUNT] = {
 
 /* In the order of the help. */
 static const struct cli_command *const tables[] = {
-    try_commands,         status_commands,    join_commands,
-    cluster_commands,     settings_commands,  certificate_commands,
-    recover_commands,     resume_commands,    recovery_key_commands,
-    key_commands,         token_commands,     registration_commands,
-    credentials_commands, cloud_commands,     appliance_commands,
-    entry_commands,       records_commands,   story_commands,
-    pivot_commands,       remedy_commands,    domain_commands,
-    casebook_commands,    affected_commands,  report_commands,
-    follow_commands,      import_commands,    export_commands,
-    retention_commands,   archive_commands,   snapshot_commands,
-    operator_commands,    directory_commands, access_commands,
-    node_commands,        saved_commands,     doctor_commands,
-    notify_commands,      inspect_commands,   cloudserviceconfig_commands,
-    api_token_commands,   proxy_commands,
+    try_commands,          status_commands,      join_commands,      cluster_commands,
+    settings_commands,     certificate_commands, recover_commands,   resume_commands,
+    recovery_key_commands, key_commands,         token_commands,     registration_commands,
+    credentials_commands,  cloud_commands,       appliance_commands, entry_commands,
+    records_commands,      story_commands,       pivot_commands,     remedy_commands,
+    domain_commands,       casebook_commands,    affected_commands,  report_commands,
+    alert_commands,        follow_commands,      import_commands,    export_commands,
+    retention_commands,    archive_commands,     snapshot_commands,  operator_commands,
+    directory_commands,    access_commands,      node_commands,      saved_commands,
+    doctor_commands,       notify_commands,      inspect_commands,   cloudserviceconfig_commands,
+    api_token_commands,    proxy_commands,
 };
 
 const struct cli_command *cli_command_at(size_t index)

@@ -12,6 +12,7 @@
 
 /* Each is at the end of the file that has its functions, and ends with an empty row. */
 extern const struct cli_command access_commands[];
+extern const struct cli_command alert_commands[];
 extern const struct cli_command api_token_commands[];
 extern const struct cli_command proxy_commands[];
 extern const struct cli_command affected_commands[];
@@ -103,6 +104,10 @@ bool cmd_told_by_leader(const struct rpc_cluster_status *status);
 bool cmd_is_suspended(const struct rpc_cluster_status *status);
 bool cmd_has_state(const struct rpc_cluster_status *status);
 void cmd_print_backup_line(struct cli *cli, const struct rpc_backup *backup);
+
+/* The line on open alerts, if there are any; and the problems that are not shown as alerts instead. */
+void cmd_print_alerts_line(struct cli *cli, const struct rpc_cluster_status *status);
+struct codec_list cmd_problems_shown(struct cli *cli, const struct rpc_cluster_status *status);
 
 void cmd_print_problems(struct cli *cli, const struct codec_list *problems);
 

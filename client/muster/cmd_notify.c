@@ -1,5 +1,5 @@
 /*
- * `muster notify`: tells people of the problems that `muster status` lists. It runs beside the daemon, so that
+ * `muster notify`: tells people of the problems that `muster status` lists, and of alerts. It runs beside the daemon, so that
  * the daemon starts no programs and its own death is reported, too.
  *
  * Each channel has its own books (notices.h): one that fails is tried again without repeating the others.
@@ -22,6 +22,7 @@
 #include "cmd_records.h"
 #include "notice_channel.h"
 #include "notices.h"
+#include "protocol/alert_messages.h"
 #include "result_text.h"
 
 #define LOOK_MS 10000U
@@ -32,6 +33,9 @@
 #define MATCHES_MAX 20
 #define MATCH_STORED_MS UINT64_C(3600000)
 #define MATCH_LOGGED_MS UINT64_C(86400000)
+
+/* An open alert is reported for so long after it last changed. */
+#define ALERT_NEWS_MS UINT64_C(86400000)
 
 #define STATE_SIZE_MAX (16U << 20U)
 
@@ -50,6 +54,11 @@ struct notifier {
     const char *path;             /* NULL: no state file. */
     struct buffer text;           /* The state. */
     struct rpc_problem trouble;   /* Why the cluster could not be asked. */
+
+    /* The open alerts, asked for again only after a change: each question is a line of the access log. */
+    struct arena alerts_arena;
+    struct rpc_alerts alerts;
+    uint64_t alert_changes;
 };
 
 /* ---- The state ---- */
@@ -57,16 +66,23 @@ struct notifier {
 static struct status decode_state(struct notifier *notifier, struct state *out)
 {
     struct arena *arena = &notifier->cli->arena;
-    if (notifier->text.size == 0) {
-        out->channels.count = NOTICE_CHANNEL_COUNT;
-        out->channels.items = arena_alloc(arena, NOTICE_CHANNEL_COUNT, sizeof(struct notices));
-        return out->channels.items != NULL ? OK : fail(STATUS_NO_MEMORY, "list the problems");
+    struct notices *channels = arena_alloc(arena, NOTICE_CHANNEL_COUNT, sizeof *channels);
+    struct state kept = {0};
+    if (channels == NULL) {
+        return fail(STATUS_NO_MEMORY, "list the problems");
     }
-    struct status status = json_params(&state_codec, buffer_slice(&notifier->text), arena, out);
+    out->channels = (struct codec_list){channels, NOTICE_CHANNEL_COUNT};
+    if (notifier->text.size == 0) {
+        return OK;
+    }
+    struct status status = json_params(&state_codec, buffer_slice(&notifier->text), arena, &kept);
     if (status.code == STATUS_INVALID ||
-        (!failed(status) && out->channels.count != NOTICE_CHANNEL_COUNT)) {
+        (!failed(status) && kept.channels.count < NOTICE_WEBHOOK)) {
         return fail(STATUS_INVALID,
                     "the state file holds something else; remove it, or name another one");
+    }
+    if (!failed(status)) {
+        memcpy(channels, kept.channels.items, kept.channels.count * sizeof *channels);
     }
     return status;
 }
@@ -141,13 +157,22 @@ static struct rpc_problem event_of(struct cli *cli, struct slice topic, struct s
         .topic = topic};
 }
 
-static struct rpc_problem event_of_match(struct cli *cli, const struct rpc_record *row)
+/* It names the host alone: a notice must not carry a phishing link. */
+static struct slice describe_request(struct cli *cli, const struct message_record *record)
+{
+    const struct slice user = alert_user_name(record->request.user);
+    const struct slice who = slice_cut(user.size > 0 ? user : record->sender_ip, 80);
+    const struct slice host = slice_cut(record_url_host(record->request.url), 120);
+    const bool has_reached = record_answers(record, RECORD_KEY_DISPOSITION, slice_of("allowed"));
+    return record_text(cli, "%.*s %s %.*s, which matches the watched search", SLICE_ARG(who),
+                       has_reached ? "opened" : "requested, but did not reach,",
+                       SLICE_ARG(host.size > 0 ? host : slice_of("a site")));
+}
+
+static struct slice describe_mail(struct cli *cli, const struct rpc_record *row)
 {
     const struct message_record *record = &row->record;
     const struct record_result *results = row->results.items;
-    const struct slice name = record_name(cli, record);
-    const struct slice identity =
-        record_text(cli, "%.*s %.*s", SLICE_ARG(record->serial), SLICE_ARG(name));
     size_t shown = 0;
     for (size_t i = 0; i < row->results.count; i++) {
         shown = slice_equal(results[i].disposition, slice_of("delivered")) ? i : shown;
@@ -155,14 +180,95 @@ static struct rpc_problem event_of_match(struct cli *cli, const struct rpc_recor
     const struct slice result =
         results != NULL ? result_text(cli, record, &results[shown]) : record->disposition;
     const struct slice from = record->sender.size > 0 ? record->sender : record->from;
+    const bool is_clean = slice_equal(row->class, slice_of("clean"));
+    return record_text(cli, "%.*s from %.*s, \"%.*s\": %.*s",
+                       SLICE_ARG(is_clean ? slice_of("mail") : row->class),
+                       SLICE_ARG(slice_cut(from, 80)), SLICE_ARG(slice_cut(record->subject, 80)),
+                       SLICE_ARG(result));
+}
+
+static struct rpc_problem event_of_match(struct cli *cli, const struct rpc_record *row)
+{
+    const struct message_record *record = &row->record;
+    const bool is_web = slice_equal(record->direction, slice_of(RECORD_DIRECTION_WEB));
+    const struct slice name = record_name(cli, record);
+    const struct slice identity =
+        record_text(cli, "%.*s %.*s", SLICE_ARG(record->serial), SLICE_ARG(name));
+    return event_of(cli, record_text(cli, "match:%08x", (unsigned)crc32c(0, identity)),
+                    is_web ? describe_request(cli, record) : describe_mail(cli, row),
+                    record_text(cli, "%sSee `muster records show %.*s --serial %.*s`.",
+                                is_web ? "" : "It matches the watched search. ", SLICE_ARG(name),
+                                SLICE_ARG(record->serial)));
+}
+
+static struct rpc_problem event_of_alert(struct cli *cli, const struct rpc_alert *alert)
+{
+    const unsigned long long number = alert->number;
+    const char *advice = "";
+    if (slice_equal(alert->kind, slice_of("malware"))) {
+        advice = "Remove it from their mailboxes. ";
+    } else if (slice_equal(alert->kind, slice_of("account"))) {
+        advice = "If its owner did not send them, change its password. ";
+    }
     return event_of(
-        cli, record_text(cli, "match:%08x", (unsigned)crc32c(0, identity)),
-        record_text(cli, "%.*s from %.*s, \"%.*s\": %.*s", SLICE_ARG(row->class),
-                    SLICE_ARG(slice_cut(from, 80)), SLICE_ARG(slice_cut(record->subject, 80)),
-                    SLICE_ARG(result)),
-        record_text(cli,
-                    "It matches the watched search. See `muster records show %.*s --serial %.*s`.",
-                    SLICE_ARG(name), SLICE_ARG(record->serial)));
+        cli, record_text(cli, "alert:%llu", number), alert->what,
+        record_text(cli, "%sSee `muster alert show %llu`, or Alerts on the page.", advice, number));
+}
+
+/* After a failure those of the last answer stay, and the next look asks again. */
+static void ask_for_alerts(struct notifier *notifier, const struct rpc_cluster_status *status)
+{
+    struct rpc_alerts alerts = {0};
+    struct arena arena = {0};
+    struct connection_error error;
+    size_t size = 0;
+    if (status->alert_changes == notifier->alert_changes) {
+        return;
+    }
+    if (status->open_alerts > 0 &&
+        failed(cli_try_patiently(notifier->cli, RPC_ALERT_LIST, &(struct rpc_alert_query){0},
+                                 &alerts, &error))) {
+        (void)cli_explain(notifier->cli, &error);
+        return;
+    }
+    if (failed(codec_keep(&rpc_alerts_codec, &alerts, &arena, &size))) {
+        arena_release(&arena);
+        return;
+    }
+    arena_release(&notifier->alerts_arena);
+    notifier->alerts_arena = arena; /* Moved. */
+    notifier->alerts = alerts;
+    notifier->alert_changes = status->alert_changes;
+}
+
+/* The problems that people are shown, and an event for each alert that is news. */
+static struct codec_list problems_and_alerts(struct notifier *notifier,
+                                             const struct rpc_cluster_status *status)
+{
+    struct cli *cli = notifier->cli;
+    const struct codec_list shown = cmd_problems_shown(cli, status);
+    struct rpc_problem *all =
+        arena_alloc(&cli->arena, shown.count + RPC_ALERTS_MAX + 1, sizeof *all);
+    size_t count = shown.count;
+    if (all == NULL) {
+        return status->problems;
+    }
+    if (count > 0) {
+        memcpy(all, shown.items, count * sizeof *all);
+    }
+    ask_for_alerts(notifier, status);
+    for (size_t i = notifier->alerts.alerts.count; i-- > 0;) {
+        const struct rpc_alert *alert = (const struct rpc_alert *)notifier->alerts.alerts.items + i;
+        if (alert->changed_ms + ALERT_NEWS_MS > clock_now_ms()) {
+            all[count++] = event_of_alert(cli, alert);
+        }
+    }
+    if (notifier->alerts.next != 0) {
+        all[count++] = event_of(cli, slice_of("alert:more"),
+                                record_text(cli, "more than %d alerts are open", RPC_ALERTS_MAX),
+                                slice_of("`muster alert list` lists them all."));
+    }
+    return (struct codec_list){all, count};
 }
 
 static bool has_topic(const struct codec_list *problems, struct slice topic)
@@ -229,7 +335,7 @@ static struct notices_look look_at_cluster(struct notifier *notifier)
         (void)slice_to_text(own.node_name, notifier->node, sizeof notifier->node);
     }
     if (answers && !failed(cli_try_patiently(cli, RPC_CLUSTER_STATUS, &empty, &whole, &error))) {
-        look.problems = whole.problems;
+        look.problems = problems_and_alerts(notifier, &whole);
         if (cli->argument_count > 0) {
             add_matches(cli, &look.problems);
         }
@@ -277,6 +383,10 @@ static int look_and_report(struct notifier *notifier)
         status = report(notifier, channel, &channels[channel], &look);
         exit_code = failed(status) ? cli_explain_status(notifier->cli, status) : exit_code;
     }
+    /* Earlier releases refuse a state with the webhook's books. */
+    if (!notice_channel_is_chosen(notifier->cli, NOTICE_WEBHOOK)) {
+        state.channels.count = NOTICE_WEBHOOK;
+    }
     status = keep_state(notifier, &state);
     return failed(status) ? cli_explain_status(notifier->cli, status) : exit_code;
 }
@@ -319,6 +429,7 @@ static int run_notify_watch(struct cli *cli)
         cmd_pause(LOOK_MS);
     }
     buffer_release(&notifier.text);
+    arena_release(&notifier.alerts_arena);
     return CLI_EXIT_ERROR;
 }
 
@@ -335,6 +446,7 @@ static int run_notify_once(struct cli *cli)
     struct status status = load_state(&notifier);
     int exit_code = failed(status) ? cli_explain_status(cli, status) : look_and_report(&notifier);
     buffer_release(&notifier.text);
+    arena_release(&notifier.alerts_arena);
     return exit_code;
 }
 
@@ -356,12 +468,13 @@ static int run_notify_send(struct cli *cli)
     return exit_code;
 }
 
-#define CHANNELS (CLI_TAKES(CLI_MAIL) | CLI_TAKES(CLI_RUN) | CLI_TAKES(CLI_SYSLOG))
+#define CHANNELS                                                                                   \
+    (CLI_TAKES(CLI_MAIL) | CLI_TAKES(CLI_RUN) | CLI_TAKES(CLI_SYSLOG) | CLI_TAKES(CLI_WEBHOOK_FILE))
 #define NOTIFY (CHANNELS | CLI_TAKES(CLI_DELAY) | CLI_TAKES(CLI_ALONE) | CLI_TAKES(CLI_STATE_FILE))
 
 const struct cli_command notify_commands[] = {
     {"notify watch", "[SEARCH]...", 0, CLI_ARGUMENTS_MAX, NOTIFY, NULL,
-     "Keep checking the cluster, and report when a problem begins or ends, or new mail matches "
+     "Keep checking the cluster, and report problems, their end, alerts, and new mail that matches "
      "SEARCH",
      run_notify_watch},
     {"notify once", "[SEARCH]...", 0, CLI_ARGUMENTS_MAX, NOTIFY, NULL,

@@ -1,5 +1,5 @@
 /*
- * Writing notices, and handing them to syslog, sendmail or a command.
+ * Writing notices, and handing them to syslog, sendmail, a command or a webhook.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -18,11 +18,17 @@
 #include "base/clock.h"
 #include "cli_output.h"
 #include "cmd.h"
+#include "notice_webhook.h"
 #include "notices.h"
+#include "protocol/json_write.h"
 
 #define PROGRAM_PATIENCE_MS 60000U
 #define PROGRAM_LOOK_MS 10U
-#define SUBJECT_SIZE 256
+#define SUBJECT_SIZE 400
+#define SUBJECT_LETTERS_MAX 120U
+#define SUBJECT_WHAT_SIZE_MAX 240U
+/* Bytes of an encoded word, so that its line has at most 76 (RFC 2047). */
+#define ENCODED_WORD_SIZE_MAX 18U
 #define ADDRESSES_SIZE_MAX 900 /* A line of a mail has at most 998 bytes (RFC 5322). */
 
 /* Every mail server has this program (LSB), in a folder that is not in the PATH of ordinary users. */
@@ -50,22 +56,53 @@ static const struct notice *worst_of(const struct codec_list *notices)
     return worst;
 }
 
-/* In ASCII, which a header may hold as it is. The body has the exact words. */
+static struct slice cut_for_subject(struct slice text)
+{
+    const unsigned char *bytes = text.data;
+    size_t size = 0;
+    for (size_t letters = 0; size < text.size; size++) {
+        letters += (bytes[size] & 0xC0U) != 0x80U;
+        if (letters > SUBJECT_LETTERS_MAX) {
+            break;
+        }
+    }
+    return slice_cut(text, size < SUBJECT_WHAT_SIZE_MAX ? size : SUBJECT_WHAT_SIZE_MAX);
+}
+
+/* In UTF-8. */
 static void make_subject(struct cli *cli, struct slice node, const struct codec_list *notices,
                          char out[SUBJECT_SIZE])
 {
     char more[40] = "";
     const struct notice *worst = worst_of(notices);
+    const struct slice name = slice_cut(slice_of(output_safe(&cli->arena, node)), 64);
+    const struct slice what =
+        cut_for_subject(slice_of(output_safe(&cli->arena, worst->problem.what)));
     if (notices->count > 1) {
         (void)snprintf(more, sizeof more, " (and %zu more)", notices->count - 1);
     }
-    (void)snprintf(out, SUBJECT_SIZE, "[muster %.64s] %s: %.120s%s", output_safe(&cli->arena, node),
-                   level_of(worst), output_safe(&cli->arena, worst->problem.what), more);
-    for (char *at = out; *at != '\0'; at++) {
-        if ((unsigned char)*at > '~') {
-            *at = '?';
-        }
+    (void)snprintf(out, SUBJECT_SIZE, "[muster %.*s] %s: %.*s%s", SLICE_ARG(name), level_of(worst),
+                   SLICE_ARG(what), more);
+}
+
+/* As it is if a header can hold it so, and no reader would decode it; else in encoded words (RFC 2047). */
+static void write_subject(const char *subject, FILE *out)
+{
+    bool is_plain = strstr(subject, "=?") == NULL;
+    for (const char *at = subject; *at != '\0'; at++) {
+        is_plain = is_plain && (unsigned char)*at <= '~';
     }
+    (void)fprintf(out, "Subject:%s%s", is_plain ? " " : "", is_plain ? subject : "");
+    for (const char *at = subject; !is_plain && *at != '\0';) {
+        const size_t size = slice_cut(slice_of(at), ENCODED_WORD_SIZE_MAX).size;
+        const char *end = at + (size > 0 ? size : 1);
+        (void)fprintf(out, "%s =?UTF-8?Q?", at == subject ? "" : "\n");
+        for (; at < end; at++) {
+            (void)fprintf(out, "=%02X", (unsigned char)*at);
+        }
+        (void)fprintf(out, "?=");
+    }
+    (void)fprintf(out, "\n");
 }
 
 static struct status write_body(struct cli *cli, const struct codec_list *notices, FILE *out)
@@ -99,6 +136,11 @@ static void write_syslog(struct cli *cli, const struct codec_list *notices)
                helps ? output_safe(&cli->arena, problem->remedy) : "");
     }
     closelog();
+}
+
+static uint64_t patience_ms_of(const struct cli *cli)
+{
+    return cli->timeout_ms != 0 ? cli->timeout_ms : PROGRAM_PATIENCE_MS;
 }
 
 /* ---- Programs ---- */
@@ -161,22 +203,91 @@ static struct status send_by_program(struct cli *cli, bool mail, struct slice no
         return status;
     }
     if (mail) {
+        (void)fprintf(input, "To: %s\n", cli->values[CLI_MAIL]);
+        write_subject(subject, input);
         (void)fprintf(
-            input,
-            "To: %s\nSubject: %s\nAuto-Submitted: auto-generated\nMIME-Version: 1.0\n"
-            "Content-Type: text/plain; charset=UTF-8\nContent-Transfer-Encoding: 8bit\n\n",
-            cli->values[CLI_MAIL], subject);
+            input, "Auto-Submitted: auto-generated\nMIME-Version: 1.0\n"
+                   "Content-Type: text/plain; charset=UTF-8\nContent-Transfer-Encoding: 8bit\n\n");
     }
     struct status status = write_body(cli, notices, input);
     if (!failed(status)) {
         (void)lseek(fd, 0, SEEK_SET);
-        status = run(mail ? SENDMAIL : cli->values[CLI_RUN], fd,
-                     cli->timeout_ms != 0 ? cli->timeout_ms : PROGRAM_PATIENCE_MS);
+        status = run(mail ? SENDMAIL : cli->values[CLI_RUN], fd, patience_ms_of(cli));
     }
     (void)fclose(input);
     return failed(status)
                ? wrap(status, "send a notice through %s", mail ? "sendmail" : "the command")
                : OK;
+}
+
+/* ---- Webhooks ---- */
+
+/* Chat services read markup in it, so a sender's subject could otherwise mention everybody or hide a link. */
+static void put_chat_text(struct cli *cli, const struct codec_list *notices,
+                          struct json_writer *json)
+{
+    char *body = NULL;
+    size_t size = 0;
+    struct buffer text = {0};
+    FILE *stream = open_memstream(&body, &size);
+    bool done = stream != NULL && !failed(write_body(cli, notices, stream));
+    for (size_t at = 0; done && at + 2 < size; at++) {
+        const char *entity = strchr("&<>", body[at]);
+        static const char *const entities[] = {['&'] = "&amp;", ['<'] = "&lt;", ['>'] = "&gt;"};
+        done = entity != NULL && *entity != '\0'
+                   ? buffer_print(&text, "%s", entities[(unsigned char)*entity])
+                   : buffer_append(&text, &body[at], 1);
+    }
+    json_member(json, "text", buffer_slice(&text));
+    json->failed |= !done;
+    if (stream != NULL) {
+        (void)fclose(stream);
+    }
+    free(body);
+    buffer_release(&text);
+}
+
+static void put_notice(struct cli *cli, const struct notice *notice, struct json_writer *json)
+{
+    char time[CLOCK_TEXT_SIZE];
+    const struct rpc_problem *problem = &notice->problem;
+    json_open(json, '{');
+    json_member(json, "level", slice_of(level_of(notice)));
+    json_member(json, "topic", slice_of(output_safe(&cli->arena, problem->topic)));
+    json_member(json, "what", slice_of(output_safe(&cli->arena, problem->what)));
+    json_member(json, "remedy", slice_of(output_safe(&cli->arena, problem->remedy)));
+    json_member(json, "since", slice_of(clock_format(notice->since_ms, time)));
+    if (notice->gone_ms != 0) {
+        json_member(json, "until", slice_of(clock_format(notice->gone_ms, time)));
+    }
+    json_close(json, '}');
+}
+
+static struct status send_by_webhook(struct cli *cli, struct slice node,
+                                     const struct codec_list *notices)
+{
+    char subject[SUBJECT_SIZE];
+    struct buffer body = {0};
+    struct json_writer json = {.out = &body};
+    make_subject(cli, node, notices, subject);
+    json_open(&json, '{');
+    put_chat_text(cli, notices, &json);
+    json_member(&json, "subject", slice_of(subject));
+    json_member(&json, "level", slice_of(level_of(worst_of(notices))));
+    json_member(&json, "node", slice_of(output_safe(&cli->arena, node)));
+    json_key(&json, "notices");
+    json_open(&json, '[');
+    for (size_t i = 0; i < notices->count; i++) {
+        put_notice(cli, (const struct notice *)notices->items + i, &json);
+    }
+    json_close(&json, ']');
+    json_close(&json, '}');
+    const struct status status =
+        json.failed ? fail(STATUS_NO_MEMORY, "write it")
+                    : notice_webhook_post(cli->values[CLI_WEBHOOK_FILE], buffer_slice(&body),
+                                          patience_ms_of(cli));
+    buffer_release(&body);
+    return failed(status) ? wrap(status, "send a notice to the webhook") : OK;
 }
 
 /* ---- Channels ---- */
@@ -193,6 +304,11 @@ bool notice_channel_check(const struct cli *cli)
         (void)cli_usage(cli, "--mail takes one line of addresses, up to %d bytes",
                         ADDRESSES_SIZE_MAX);
     }
+    if (good && cli_has(cli, CLI_WEBHOOK_FILE) &&
+        strstr(cli->values[CLI_WEBHOOK_FILE], "://") != NULL) {
+        (void)cli_usage(cli, "--webhook-file takes a file that holds the URL, which is a secret");
+        return false;
+    }
     return good;
 }
 
@@ -201,13 +317,15 @@ bool notice_channel_is_chosen(const struct cli *cli, enum notice_channel channel
 {
     bool mail = cli_value(cli, CLI_MAIL).size > 0;
     bool command = cli_value(cli, CLI_RUN).size > 0;
+    bool webhook = cli_value(cli, CLI_WEBHOOK_FILE).size > 0;
     switch (channel) {
     case NOTICE_SYSLOG: return cli_has(cli, CLI_SYSLOG);
     case NOTICE_MAIL: return mail;
     case NOTICE_COMMAND: return command;
+    case NOTICE_WEBHOOK: return webhook;
     case NOTICE_STDOUT: break;
     }
-    return !mail && !command && !cli_has(cli, CLI_SYSLOG);
+    return !mail && !command && !webhook && !cli_has(cli, CLI_SYSLOG);
 }
 
 struct status notice_channel_send(struct cli *cli, enum notice_channel channel, struct slice node,
@@ -217,6 +335,7 @@ struct status notice_channel_send(struct cli *cli, enum notice_channel channel, 
     case NOTICE_SYSLOG: write_syslog(cli, notices); return OK;
     case NOTICE_MAIL:
     case NOTICE_COMMAND: return send_by_program(cli, channel == NOTICE_MAIL, node, notices);
+    case NOTICE_WEBHOOK: return send_by_webhook(cli, node, notices);
     case NOTICE_STDOUT: break;
     }
     return write_body(cli, notices, stdout);

@@ -8,6 +8,7 @@
 
 #include "protocol/access_messages.h"
 #include "protocol/affected.h"
+#include "protocol/alert_messages.h"
 #include "protocol/appliances.h"
 #include "protocol/archiving.h"
 #include "protocol/cases.h"

@@ -68,6 +68,8 @@ static const struct codec_field cluster_status_fields[] = {
     CODEC_OPTIONAL(struct rpc_cluster_status, 28, not_storing, CODEC_TEXT, RPC_WORD_SIZE_MAX),
     CODEC_NESTED_OPTIONAL(struct rpc_cluster_status, 29, backup, CODEC_MESSAGE, 0,
                           &rpc_backup_codec),
+    CODEC_OPTIONAL(struct rpc_cluster_status, 40, open_alerts, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct rpc_cluster_status, 41, alert_changes, CODEC_U64, UINT64_MAX),
 };
 const struct codec rpc_cluster_status_codec =
     CODEC(struct rpc_cluster_status, "cluster_status", cluster_status_fields);

@@ -11,6 +11,7 @@
 #include "node/call.h"
 #include "node/daemon.h"
 #include "protocol/affected.h"
+#include "protocol/alert_messages.h"
 #include "protocol/cases.h"
 #include "protocol/csv.h"
 #include "protocol/mail_report.h"
@@ -163,6 +164,17 @@ static void describe_case(struct note *note, const void *params)
     add(note, slice_of("case"), id->casebook.size > 0 ? id->casebook : slice_of("current"));
 }
 
+static void describe_alerts(struct note *note, const void *params)
+{
+    const struct rpc_alert_query *query = params;
+    add(note, slice_of("alerts"), slice_of(query->done ? "done" : "open"));
+}
+
+static void describe_alert(struct note *note, const void *params)
+{
+    add_number(note, "alert", ((const struct rpc_alert_number *)params)->number);
+}
+
 static void describe_relay(struct note *note, const void *params)
 {
     const struct rpc_relay_question *question = params;
@@ -194,6 +206,8 @@ static const struct access_row rows[RPC_METHOD_COUNT] = {
     [RPC_REPORT_FLOW] = {"report", describe_flow},
     [RPC_REPORT_TOP] = {"report", describe_top},
     [RPC_CASE_SHOW] = {NULL, describe_case},
+    [RPC_ALERT_LIST] = {"report", describe_alerts},
+    [RPC_ALERT_SHOW] = {"report", describe_alert},
     [RPC_RELAY_ASK] = {"relay", describe_relay},
     [RPC_ACCESS_LIST] = {"review", describe_review},
 };

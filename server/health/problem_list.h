@@ -94,7 +94,9 @@ void problems_credentials(struct daemon *daemon, struct problem_list *list,
                           const struct rpc_cluster_status *view);
 void problems_entries(struct daemon *daemon, struct problem_list *list);
 void problems_key(struct daemon *daemon, struct problem_list *list);
-void problems_mail(struct daemon *daemon, struct problem_list *list);
+/* Also fills in the counts of alerts. */
+void problems_mail(struct daemon *daemon, struct problem_list *list,
+                   struct rpc_cluster_status *view);
 void problems_registration(struct daemon *daemon, struct problem_list *list,
                            const struct rpc_registration *view);
 void problems_upgrade(struct daemon *daemon, struct problem_list *list,

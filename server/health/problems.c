@@ -422,7 +422,7 @@ struct status problems_list(struct daemon *daemon, struct arena *arena,
     problems_feeds(daemon, &list);
     problems_entries(daemon, &list);
     list.about = "mail";
-    problems_mail(daemon, &list);
+    problems_mail(daemon, &list, out);
     out->problems = (struct codec_list){.items = list.items, .count = list.count};
     out->not_storing = slice_of(problems_not_storing(out, appliances, clock_now_ms()));
     return OK;

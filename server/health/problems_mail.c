@@ -1,5 +1,6 @@
 /*
- * Problems of the mail itself: malware that was delivered before its verdict came.
+ * Problems of the mail itself: malware that was delivered before its verdict came. From level 4 on it is an
+ * alert, too, and people are shown only that (rpc_problem_is_alert()).
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -7,11 +8,18 @@
 #include "base/clock.h"
 #include "merge/file_verdicts.h"
 #include "problem_list.h"
+#include "store/alerts.h"
 
 #define LISTED_MAX 20U
 
-void problems_mail(struct daemon *daemon, struct problem_list *list)
+void problems_mail(struct daemon *daemon, struct problem_list *list,
+                   struct rpc_cluster_status *view)
 {
+    struct alert_counters counters;
+    if (daemon->store != NULL && !failed(store_alert_counters(daemon->store, &counters))) {
+        view->open_alerts = counters.open;
+        view->alert_changes = counters.changes;
+    }
     struct file_alert alerts[LISTED_MAX];
     size_t count =
         daemon->file_verdicts == NULL

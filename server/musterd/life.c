@@ -149,6 +149,7 @@ static void on_tick(uv_timer_t *timer)
         compressor_step(&life->compressor, daemon);
         deleter_step(&life->deleter, daemon, life->compressor.is_proposing);
         step_outside(life);
+        alerter_step(&life->alerter, daemon, now_ms);
         arrivals_step(&life->arrivals, daemon, now_ms);
         file_verdicts_step(daemon->file_verdicts, daemon->store,
                            daemon_leads(daemon) ? daemon->event.term : 0, now_ms);
@@ -508,6 +509,7 @@ int life_run(const struct config *config, struct life_next *next)
     daemon->deleter = &life->deleter;
     daemon->visits = &life->visits;
     daemon->remedies = &life->remedies;
+    daemon->alerter = &life->alerter;
     daemon->ingests = &life->ingests;
     daemon->arrivals = &life->arrivals;
     daemon->inspector = &life->inspector;

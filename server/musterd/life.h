@@ -8,6 +8,7 @@
 #define SERVER_LIFE_H
 
 #include "access/access_log.h"
+#include "alerts/alerter.h"
 #include "appliance/remedies.h"
 #include "appliance/survey.h"
 #include "archive/archiver.h"
@@ -41,6 +42,7 @@ struct life {
     struct daemon daemon; /* First: see life_of(). */
 
     struct upkeep upkeep;
+    struct alerter alerter;
     struct rekeyer rekeyer;
     struct compressor compressor;
     struct audit_journal audit_journal;

@@ -24,6 +24,7 @@
 #include "suspension.h"
 
 struct access_log;
+struct alerter;
 struct announcer;
 struct archiver;
 struct deleter;
@@ -137,6 +138,7 @@ struct daemon {
     struct ingest_list *ingests;   /* Of submitted records. Never NULL. */
     struct arrivals *arrivals;     /* Of logs, by appliance. Never NULL. */
     struct archiver *archiver;     /* Never NULL. */
+    struct alerter *alerter;       /* Never NULL. */
     struct deleter *deleter;       /* Never NULL. */
     struct visits *visits;         /* To appliances. Never NULL. */
     struct remedies *remedies;     /* Never NULL. */

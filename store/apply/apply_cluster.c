@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0
  */
 #include "apply.h"
+#include "rows/alert_row.h"
 #include "rows/rows.h"
 
 #define CLUSTER_ID_SIZE 32 /* Hex digits. */
@@ -127,6 +128,10 @@ enum refusal apply_level_raise(struct apply *apply, const struct level_raise *ra
     }
     if (!any) {
         return REFUSAL_LEVEL;
+    }
+    const uint64_t alerts_level = command_level(COMMAND_ALERTS_RAISE);
+    if (cluster.level < alerts_level && raise->level >= alerts_level) {
+        alert_counters_begin(apply->txn);
     }
     cluster.level = raise->level;
     cluster_row_put(apply->txn, &cluster);

@@ -17,10 +17,11 @@ add_library(shifted_clock MODULE shifted_clock.c)
 target_compile_definitions(shifted_clock PRIVATE _GNU_SOURCE)
 add_test(NAME site.outages COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/outages.py)
 add_test(NAME site.tiles COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/tiles_test.py)
+add_test(NAME site.alerts COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/alerts_test.py)
 add_test(NAME site.filling COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/filling_test.py)
 add_test(NAME site.slow_snapshot
     COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/slow_snapshot_test.py)
-set_tests_properties(site.outages site.tiles site.filling site.slow_snapshot PROPERTIES
+set_tests_properties(site.alerts site.outages site.tiles site.filling site.slow_snapshot PROPERTIES
     TIMEOUT 1200 LABELS "long;released" COST 30
     ENVIRONMENT "MUSTER_BUILD=${PROJECT_BINARY_DIR};MUSTER_TIMEOUT_S=1160")
 

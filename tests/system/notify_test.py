@@ -6,11 +6,16 @@ Time passes by moving the times in the state files back. The delay is an hour, s
 SPDX-License-Identifier: Apache-2.0
 """
 import datetime
+import email
+import email.policy
+import http.server
+import json
 import os
 import pathlib
 import re
 import sys
 import tempfile
+import threading
 from typing import Any
 
 from muster_test import STATUS, Checker, Node, member
@@ -113,7 +118,7 @@ def check_channels(c: Checker, folder: pathlib.Path) -> None:
     sendmail.chmod(0o700)
     path = {"PATH": f"{folder}:{os.environ['PATH']}"}
     odd = {**GONE, "what": "é $(echo x)\nBcc: eve"}
-    subject = "[muster a] FAILURE: ?? $(echo x)?Bcc: eve (and 1 more)"
+    subject = "[muster a] FAILURE: é $(echo x)?Bcc: eve (and 1 more)"
     a = Notifier(c, "a", "--mail=anna@example.com", '--run=echo "$MUSTER_LEVEL $MUSTER_SUBJECT"; head -n 1')
     a.look("seen", 0, [LOW, odd], [], environment=path)
     a.look("the mail fails", 1, [LOW, odd], [f"FAILURE {subject}", f"WARNING: {LOW['what']}"], environment=path,
@@ -122,7 +127,9 @@ def check_channels(c: Checker, folder: pathlib.Path) -> None:
     sendmail.write_text(f"#!/bin/sh\ncat >>'{mail}'\n")
     a.look("only the mail is tried again, whoever leads", 1, [LOW, odd], [], leader="b", environment=path)
     head, body = mail.read_text(encoding="utf-8").split("\n\n", 1)
-    c.equal("its head", head.splitlines()[:2], ["To: anna@example.com", f"Subject: {subject}"])
+    parsed = email.message_from_string(head, policy=email.policy.default)
+    c.equal("its head", (parsed["To"], parsed["Subject"], parsed["Bcc"]), ("anna@example.com", subject, None))
+    c.equal("fits a header", (head.isascii(), max(map(len, head.splitlines())) <= 76), (True, True))
     c.equal("its body", body.count("FAILURE: é $(echo x)?Bcc: eve\n"), 1)
     c.run("a command that hangs", ["notify", "send", "x", "--run=tail -f /dev/null | cat", "--timeout=1"], code=1,
           err=["did not finish within 1 s"])
@@ -134,6 +141,65 @@ def check_channels(c: Checker, folder: pathlib.Path) -> None:
         c.equal("is left alone", a.state.read_text(), text)
 
 
+def check_alerts(c: Checker) -> None:
+    """The problem of delivered malware is reported until the cluster has alerts, and from then on the alert."""
+    old = {"what": "malware, as a problem", "remedy": "", "about": "mail", "topic": "malware:00", "code": "malware"}
+    now_ms = int(datetime.datetime.now().timestamp() * 1000)
+    alerts = [{"number": number, "kind": "web", "what": what, "raised_ms": at_ms, "changed_ms": at_ms, "count": 1,
+               "search": "class:web", "since_ms": at_ms, "until_ms": at_ms}
+              for number, what, at_ms in ((8, "ann opened evil.example", now_ms), (7, "an old one", now_ms - 10**9))]
+    listed = {"alerts": alerts, "open": 2, "freshness": STATUS["freshness"]}
+    for level, count, expected in ((3, 0, old["what"]), (4, 2, "ann opened evil.example")):
+        status = {**STATUS, "level": level, "problems": [old], "open_alerts": count, "alert_changes": count}
+        ran = c.run(f"level {level}", ["notify", "once", "--delay=0", "--alone",
+                                       f"--state-file={Notifier(c, 'a').state}"],
+                    answers={"cluster.status": status, "alert.list": listed})
+        c.equal(f"at level {level}", re.findall(r"^\S.*", ran.stdout, re.M), [f"WARNING: {expected}"])
+
+
+class Webhook(http.server.BaseHTTPRequestHandler):
+    """It answers with the status at the end of the path."""
+    posts: list[tuple[str, Any]] = []
+
+    def do_POST(self) -> None:
+        self.posts.append((self.headers["Content-Type"],
+                           json.loads(self.rfile.read(int(self.headers["Content-Length"])))))
+        self.send_response(int(self.path[-3:]))
+        self.send_header("Location", "/hunter2/200")
+        self.end_headers()
+
+    def log_message(self, *_arguments: Any) -> None:
+        pass
+
+
+def check_webhook(c: Checker, folder: pathlib.Path) -> None:
+    server = http.server.HTTPServer(("127.0.0.1", 0), Webhook)
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    file, url = folder / "webhook", f"http://127.0.0.1:{server.server_port}/hunter2"
+    odd = {**GONE, "what": '給与 <!channel> & "x"'}
+    a = Notifier(c, "a")
+    a.look("a state without a webhook", 0, [odd], [])
+    a.options = (f"--webhook-file={file}",)
+    a.look("is taken over", 0, [odd], [])
+    file.write_text(f"{url}/500\n")
+    a.look("the webhook fails", 1, [odd], [], code=1, err=["HTTP status 500"])
+    file.write_text(f"{url}/204\n")
+    a.look("and is tried again", 1, [odd], [])
+    a.look("once", 1, [odd], [])
+    c.equal("the posts", [kind for kind, _ in Webhook.posts], ["application/json"] * 2)
+    body = Webhook.posts[-1][1]
+    c.equal("the text", body["text"].splitlines()[0], 'FAILURE: 給与 &lt;!channel&gt; &amp; "x"')
+    c.equal("the rest", (body["subject"], body["level"], [(one["topic"], one["what"]) for one in body["notices"]]),
+            (f"[muster a] FAILURE: {odd['what']}", "FAILURE", [("member:d", odd["what"])]))
+    for text, code in ((f"{url}/307", 1), (url.replace("http", "ftp"), 2), (f"{url}/200\n{url}/200", 2)):
+        file.write_text(text)
+        ran = c.run("no success", ["notify", "send", "x", f"--webhook-file={file}"], code=code)
+        c.equal("the URL is in no error", "hunter2" in ran.stderr + ran.stdout + a.state.read_text(), False)
+    c.run("the URL as an argument", ["notify", "send", "x", f"--webhook-file={url}/200"], code=2, err=["a secret"])
+    c.equal("no redirection is followed", len(Webhook.posts), 3)
+    server.shutdown()
+
+
 def main() -> bool:
     with tempfile.TemporaryDirectory(prefix="muster-notify-") as folder:
         checker = Checker(sys.argv[1], Node(folder))
@@ -142,6 +208,8 @@ def main() -> bool:
         check_who_reports(checker)
         check_flood(checker)
         check_channels(checker, pathlib.Path(folder))
+        check_alerts(checker)
+        check_webhook(checker, pathlib.Path(folder))
         print(f"{checker.checks} checks, {checker.failures} failed")
         return checker.failures > 0
 

@@ -265,6 +265,24 @@
     ROW(RPC_OPERATOR_PASSWORD, operator_password, "operator.password",                             \
         rpc_operator_password_codec, rpc_done_codec, ADMIN, LEADER, WEB, PARAMS, NEVER,            \
         "Set a user's password for the web page; users may set their own.")               \
+    ROW(RPC_ALERT_LIST, alert_list, "alert.list",                                                  \
+        rpc_alert_query_codec, rpc_alerts_codec, VIEWER, READ, WEB, NONE, STALE,                   \
+        "The open alerts, or those that are done, the newest first.")                              \
+    ROW(RPC_ALERT_SHOW, alert_show, "alert.show",                                                  \
+        rpc_alert_number_codec, rpc_alerts_codec, VIEWER, READ, WEB, NONE, STALE,                  \
+        "One alert.")                                                                              \
+    ROW(RPC_ALERT_DONE, alert_done, "alert.done",                                                  \
+        rpc_alert_number_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE, NEVER,                \
+        "Mark an alert as done, in the caller's name.")                                            \
+    ROW(RPC_WATCH_ADD, watch_add, "watch.add",                                                     \
+        rpc_watch_add_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE, NEVER,                   \
+        "Raise alerts for what matches a search, a list of indicators or an open case.")           \
+    ROW(RPC_WATCH_LIST, watch_list, "watch.list",                                                  \
+        rpc_empty_codec, rpc_watches_codec, VIEWER, READ, WEB, NONE, STALE,                        \
+        "The watches.")                                                                            \
+    ROW(RPC_WATCH_REMOVE, watch_remove, "watch.remove",                                            \
+        rpc_name_codec, rpc_done_codec, OPERATOR, LEADER, WEB, NONE, NEVER,                        \
+        "Remove a watch. Its alerts stay.")                                                        \
     ROW(RPC_API_TOKEN_CREATE, api_token_create, "api.token.create",                                \
         rpc_api_token_create_codec, rpc_api_token_codec, ADMIN, LEADER, WEB, RESULT, NEVER,        \
         "Create a token for the HTTP API. Only this answer has the token itself.")                 \

@@ -332,6 +332,9 @@ struct rpc_cluster_status {
      * if nothing is known to stop it. */
     struct slice not_storing;
     struct rpc_backup backup;
+    uint64_t open_alerts;
+    /* Changes whenever an alert does. */
+    uint64_t alert_changes;
 };
 extern const struct codec rpc_cluster_status_codec;
 

@@ -25,6 +25,7 @@
 
 #include "base/address.h"
 #include "base/codec.h"
+#include "store/alert_commands.h"
 #include "store/backup.h"
 #include "store/command_table.h"
 #include "store/compress.h"

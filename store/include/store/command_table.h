@@ -121,6 +121,11 @@
     ROW(COMMAND_WEB_NOTE,                 182, web_note,                4, NONE,   -)              \
     ROW(COMMAND_PROXY_ENABLE,             183, proxy_enable,            4, OWN,    -)              \
     ROW(COMMAND_PROXY_DISABLE,            184, proxy_disable,           4, ALONE,  -)              \
+    /* 190 to 199: alerts and watches. */                                                          \
+    ROW(COMMAND_ALERTS_RAISE,             190, alerts_raise,            4, NONE,   -)              \
+    ROW(COMMAND_ALERT_CLOSE,              191, alert_close,             4, NUMBER, alert)          \
+    ROW(COMMAND_WATCH_ADD,                192, watch_add,               4, TEXT,   name)           \
+    ROW(COMMAND_WATCH_REMOVE,             193, watch_remove,            4, TEXT,   name)           \
     /* 100 to 109: appliances. */                                                                  \
     ROW(COMMAND_APPLIANCES_NOTE,          100, appliances_note,         3, NONE,   -)              \
     ROW(COMMAND_APPLIANCE_FORGET,         101, appliance_forget,        3, TEXT,   serial)         \

@@ -330,6 +330,18 @@
                              true, TEXT("a"), TEXT("o"), TEXT("v"), 60, {0}}, 2}},
     "015b84010102a26d6503a56c6f63616c04a377687982018c01a17502a16303a16e04c4017305a16206a17407a16608c309a161"
     "0aa16f0ba1760c3c0202"},
+{{.type = COMMAND_ALERTS_RAISE,
+  .body.alerts_raise = {1, 2, {(struct alert_finding[]){{3, TEXT("w"), TEXT("s"), 4, 5, 6, {(struct slice[]){TEXT("p")}, 1},
+                                                         true, true, TEXT("v"), TEXT("d"), 7, true}}, 1}}},
+    "01be84010102a26d6503a56c6f63616c04a3776879830101020203918d010302a17703a1730404050506060791a17008c309c3"
+    "0aa1760ba1640c070dc3"},
+{{.type = COMMAND_ALERT_CLOSE, .body.alert_close = {7}},
+    "01bf84010102a26d6503a56c6f63616c04a3776879810107"},
+{{.type = COMMAND_WATCH_ADD,
+  .body.watch_add = {TEXT("n"), TEXT("s"), {(struct observable[]){{TEXT("t"), TEXT("v")}}, 1}, 2}},
+    "01c084010102a26d6503a56c6f63616c04a37768798401a16e02a17303918201a17402a1760402"},
+{{.type = COMMAND_WATCH_REMOVE, .body.watch_remove = {TEXT("n")}},
+    "01c184010102a26d6503a56c6f63616c04a37768798101a16e"},
 {{.type = COMMAND_API_TOKEN_CREATE, .body.api_token_create = {TEXT("n"), 1, TEXT("h"), 9}},
     "01b484010102a26d6503a56c6f63616c04a37768798401a16e020103c401680409"},
 {{.type = COMMAND_API_TOKEN_REVOKE, .body.api_token_revoke = {TEXT("n")}},

@@ -603,6 +603,11 @@ static void live_outside(struct life *life)
          .api_token_create = {slice_of("soar"), ROLE_VIEWER,
                               slice_of("0123456789abcdef0123456789abcdef"), 9});
     STEP(life, API_TOKEN_REVOKE, .api_token_revoke = {slice_of("soar")});
+    STEP(life, WATCH_ADD, .watch_add = {.name = slice_of("w"), .search = slice_of("class:threat")});
+    STEP(life, WATCH_REMOVE, .watch_remove = {slice_of("w")});
+    struct alert_finding finding = {.kind = ALERT_MALWARE, .search = slice_of("verdict:malware")};
+    STEP(life, ALERTS_RAISE, .alerts_raise = {0, 1, {&finding, 1}});
+    STEP(life, ALERT_CLOSE, .alert_close = {1});
     STEP(life, PROXY_ENABLE,
          .proxy_enable = {.hash = slice_of("0123456789abcdef0123456789abcdef")});
     STEP(life, PROXY_DISABLE, .proxy_disable = {0});

@@ -20,6 +20,7 @@ import {
   type StoredRecord,
   type Verdict,
 } from '../../../client/web/page/src/wire/types';
+import { alertMethods } from './alerts';
 import { affected, explained, heldPlaces } from './daily';
 import { deliveries } from './helpdesk';
 import { clock } from './mail';
@@ -808,6 +809,7 @@ export function makeMethods(world: World): Handlers {
     ...caseMethods(world),
     ...pivotMethods(world),
     ...remedyMethods(world),
+    ...alertMethods(world),
     'delivery.search': ({ text }) => deliveries(text),
   };
 }

@@ -30,6 +30,12 @@ import { AddMachine, MembersTable } from './members';
 import { Resume } from './resume';
 import { RetentionPanel, retentionAddress } from './retention';
 
+const ALERTS_LEVEL = 4;
+
+/* Delivered malware stays among the problems for programs. Once the cluster has alerts, people are shown those. */
+export const problemsShown = ({ problems, level = 0 }: ClusterStatus) =>
+  (problems ?? []).filter(({ code }) => level < ALERTS_LEVEL || (code !== 'malware' && code !== 'more_malware'));
+
 function ProblemNote({ problem }: { problem: Problem }) {
   const words = problemWords(problem);
   const { text, helps, detail } = words ?? { text: problem.what, helps: problem.remedy };
@@ -337,9 +343,15 @@ export function OverviewPage() {
       </div>
       <Failed reply={reply} />
       {!status.quorum && <NoQuorum status={status} />}
-      {(status.problems ?? []).map(problem => (
+      {problemsShown(status).map(problem => (
         <ProblemNote key={problem.what} problem={problem} />
       ))}
+      {status.open_alerts ? (
+        <div class="note">
+          <Icon name="warn" />
+          <a href="#/alerts">{t('alerts_are_open', { n: status.open_alerts })}</a>
+        </div>
+      ) : null}
       <Facts status={status} />
       <LeftToDo status={status} />
       <div class="gap">

@@ -207,6 +207,38 @@ export interface ClusterStatus {
   /* Why new mail is not being stored: quorum, outbox, disk or silence; else empty. */
   not_storing?: string;
   backup?: { state?: string; saved_at?: string; node?: string; key?: string };
+  level?: number;
+  open_alerts?: number;
+}
+
+export interface Alert {
+  number: number;
+  kind: string;
+  what: string;
+  raised: Time;
+  count: number;
+  people?: string[];
+  more_people?: boolean;
+  reached?: boolean;
+  watch?: string;
+  case_id?: number;
+  value?: string;
+  detail?: string;
+  search: string;
+  since: Time;
+  until: Time;
+  done?: Time;
+  done_by?: string;
+}
+
+export interface Watch {
+  name: string;
+  search?: string;
+  indicators?: number;
+  case_id?: number;
+  idle?: boolean;
+  created: Time;
+  created_by: string;
 }
 
 export interface Appliance {
@@ -861,6 +893,14 @@ export interface Methods {
     },
     Top,
   ];
+  'alert.list': [
+    { done?: boolean; before?: number },
+    { alerts?: Alert[]; next?: number; open: number; dropped?: number },
+  ];
+  'alert.done': [{ number: number }, Done];
+  'watch.list': [None, { watches?: Watch[] }];
+  'watch.add': [{ name: string; search?: string; indicators?: string; case_id?: number }, Done];
+  'watch.remove': [Named, Done];
   'case.list': [{ text?: string; after?: string; limit?: number }, { cases: CaseBrief[]; more: boolean }];
   'case.show': [InCase, Case];
   'case.new': [{ title?: string; observables?: Observable[]; current?: boolean }, CaseChange];
@@ -899,6 +939,9 @@ export type Result<M extends Method> = Methods[M][1];
 
 /* The least role that a changing method takes; what is not named takes viewer. */
 export const roleNeeded: Partial<Record<Method, Role>> = {
+  'alert.done': 'operator',
+  'watch.add': 'operator',
+  'watch.remove': 'operator',
   'cluster.token.create': 'admin',
   'cluster.token.revoke': 'admin',
   'cluster.remove': 'admin',

@@ -1,0 +1,18 @@
+/*
+ * Posting notices to a webhook. Its URL is a secret: it is read from a file for each message, and stands in no
+ * error.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef NOTICE_WEBHOOK_H
+#define NOTICE_WEBHOOK_H
+
+#include "base/slice.h"
+#include "base/status.h"
+
+/* Post `json` to the URL in the file, which must be https, or http to this machine. Only an answer of 2xx is
+ * a success, and no redirection is followed. */
+MUST_USE struct status notice_webhook_post(const char *path, struct slice json,
+                                           uint64_t patience_ms);
+
+#endif

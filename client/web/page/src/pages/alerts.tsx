@@ -1,0 +1,285 @@
+/*
+ * Alerts: one row for each thing that happened. Below them, the watches that raise some of them.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import { Fragment } from 'preact';
+import { useId, useState } from 'preact/hooks';
+import { useReply } from '../live/reply';
+import { Button, Dialog, Field, Select } from '../show/controls';
+import { Foreign } from '../show/foreign';
+import { tell } from '../show/notice';
+import { address, refine, route } from '../show/route';
+import { Moment } from '../show/time';
+import { call } from '../wire/call';
+import type { Alert, Watch } from '../wire/types';
+import { actorName } from '../words/audit_text';
+import { number, parts, sentenceFor, t } from '../words/words';
+import { Failed, Freshness } from './freshness';
+
+const PEOPLE_SHOWN = 3;
+const MINUTE_MS = 60_000;
+
+/* The end of a period is not part of it. */
+function messagesOf({ search, since, until }: Alert, view?: string): string {
+  const minute = (at: string | null, after: number) =>
+    new Date((Math.floor(Date.parse(at ?? '1970') / MINUTE_MS) + after) * MINUTE_MS).toISOString();
+  return address('messages', '', { q: search, from: minute(since, 0), until: minute(until, 1), view });
+}
+
+function What({ alert }: { alert: Alert }) {
+  const { kind, count: n, watch, case_id } = alert;
+  const title = sentenceFor('alert', watch && !alert.reached ? `${kind}_stopped` : kind);
+  const value = kind === 'account' || alert.value === alert.detail ? '' : alert.value;
+  const name = <Foreign text={watch} />;
+  const facts = [
+    value && <Foreign text={value} short />,
+    alert.detail && <Foreign text={alert.detail} />,
+    watch && parts('watch_named', { name: case_id ? <a href={address('cases', `${case_id}`)}>{name}</a> : name }),
+  ];
+  return (
+    <td>
+      {title ? t(title as 'alert_malware') : <Foreign text={alert.what} max={512} />}
+      <div class="dim">
+        <a href={messagesOf(alert)}>{kind === 'web' ? t('n_web_requests', { n }) : t('n_messages', { n })}</a>
+        {facts.filter(Boolean).map(fact => [' · ', fact])}
+      </div>
+    </td>
+  );
+}
+
+function AlertRow({ alert }: { alert: Alert }) {
+  const people = alert.people ?? [];
+  const markDone = async () => {
+    await call('alert.done', { number: alert.number });
+    tell({ text: t('alert_marked', { n: `${alert.number}` }) });
+  };
+  return (
+    <tr>
+      <td class="dim nowrap">
+        <Moment at={alert.raised} />
+      </td>
+      <What alert={alert} />
+      <td>
+        {people.slice(0, PEOPLE_SHOWN).map((person, at) => (
+          <Fragment key={person}>
+            {at > 0 && ', '}
+            <Foreign text={person} />
+          </Fragment>
+        ))}{' '}
+        {(people.length > PEOPLE_SHOWN || alert.more_people) && <span class="dim">{t('alert_others')}</span>}
+      </td>
+      <td class="nowrap">
+        <a href={messagesOf(alert, 'affected')}>{t('who_affected')}</a>
+      </td>
+      <td class="num nowrap">
+        {alert.done ? (
+          <span class="dim">
+            <Foreign text={actorName(alert.done_by ?? '')} />, <Moment at={alert.done} />
+          </span>
+        ) : (
+          <Button does="alert.done" onPress={markDone}>
+            {t('alert_mark')}
+          </Button>
+        )}
+      </td>
+    </tr>
+  );
+}
+
+function AddWatch({ onClose }: { onClose: () => void }) {
+  const id = useId();
+  const [name, setName] = useState('');
+  const [kind, setKind] = useState('search');
+  const [search, setSearch] = useState('');
+  const [indicators, setIndicators] = useState('');
+  const [chosen, choose] = useState('');
+  const cases = useReply('case.list', { limit: 1000 }).value?.cases.filter(one => !one.closed) ?? [];
+  const caseId = chosen || (cases[0]?.id ?? '');
+  const kinds: [string, string][] = [
+    ['search', t('watch_search')],
+    ['list', t('watch_list')],
+  ];
+  const add = async () => {
+    const what = kind === 'search' ? { search } : kind === 'list' ? { indicators } : { case_id: Number(caseId) };
+    const { message } = await call('watch.add', { name: name.trim(), ...what });
+    tell({ text: t('watch_added'), ...(kind === 'list' ? { detail: message } : {}) });
+  };
+  return (
+    <Dialog
+      title={t('watch_add')}
+      about={t('watch_add_about')}
+      ok={t('add')}
+      does="watch.add"
+      onOk={add}
+      onClose={onClose}
+    >
+      <Field name={t('name')} value={name} onValue={setName} maxLength={64} required autofocus />
+      <Select
+        name={t('watch_kind')}
+        value={kind}
+        onValue={setKind}
+        choices={cases.length > 0 ? [...kinds, ['case', t('case')]] : kinds}
+      />
+      {kind === 'search' && (
+        <Field
+          name={t('watch_search')}
+          more="class:threat result:delivered"
+          value={search}
+          onValue={setSearch}
+          spellcheck={false}
+          required
+        />
+      )}
+      {kind === 'list' && (
+        <div>
+          <label for={id}>{t('watch_list')}</label>
+          <textarea
+            id={id}
+            rows={6}
+            required
+            spellcheck={false}
+            value={indicators}
+            onInput={event => setIndicators(event.currentTarget.value)}
+          />
+        </div>
+      )}
+      {kind === 'case' && (
+        <Select name={t('case')} value={caseId} onValue={choose} choices={cases.map(one => [one.id, one.title])} />
+      )}
+    </Dialog>
+  );
+}
+
+function Watched({ watch: { search, indicators = 0, case_id, idle } }: { watch: Watch }) {
+  if (search) {
+    return (
+      <a href={address('messages', '', { q: search })}>
+        <Foreign text={search} />
+      </a>
+    );
+  }
+  return case_id ? (
+    <>
+      <a href={address('cases', `${case_id}`)}>{`${t('case')} ${case_id}`}</a>{' '}
+      {idle && <span class="tag">{t('watch_idle')}</span>}
+    </>
+  ) : (
+    <>{t('watch_indicators', { n: indicators })}</>
+  );
+}
+
+function Watches() {
+  const reply = useReply('watch.list', {}, ['cases']);
+  const [adding, setAdding] = useState(false);
+  const [removing, setRemoving] = useState('');
+  const watches = reply.value?.watches ?? [];
+  return (
+    <div class="panel gap">
+      <header>
+        <h2>{t('watches')}</h2>
+        <span class="dim">{t('watches_about')}</span>
+        <span class="sp" />
+        <Button icon="plus" does="watch.add" onPress={() => setAdding(true)}>
+          {t('watch_add')}
+        </Button>
+      </header>
+      <Failed reply={reply} />
+      {watches.length > 0 && (
+        <table class="slim">
+          <tbody>
+            {watches.map(watch => (
+              <tr key={watch.name}>
+                <td>
+                  <Foreign text={watch.name} />
+                </td>
+                <td>
+                  <Watched watch={watch} />
+                </td>
+                <td class="dim">
+                  <Foreign text={actorName(watch.created_by)} />, <Moment at={watch.created} />
+                </td>
+                <td class="num">
+                  <Button kind="quiet" does="watch.remove" onPress={() => setRemoving(watch.name)}>
+                    {t('remove_menu')}
+                  </Button>
+                </td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      )}
+      {adding && <AddWatch onClose={() => setAdding(false)} />}
+      {removing && (
+        <Dialog
+          title={parts('remove_title', { name: <Foreign text={removing} /> })}
+          about={t('watch_remove_about')}
+          ok={t('remove')}
+          danger
+          does="watch.remove"
+          onOk={() => call('watch.remove', { name: removing })}
+          onClose={() => setRemoving('')}
+        />
+      )}
+    </div>
+  );
+}
+
+export function Alerts() {
+  const { query } = route.value;
+  const done = query.state === 'done';
+  const reply = useReply('alert.list', { done, before: Number(query.before) || 0 }, ['cases']);
+  const { alerts = [], next, open = 0, dropped } = reply.value ?? {};
+  return (
+    <>
+      <div class="head">
+        <h1>{t('page_alerts')}</h1>
+        <Freshness reply={reply} />
+      </div>
+      <Failed reply={reply} />
+      {reply.value && (
+        <>
+          <div class="bar">
+            {[false, true].map(isDone => (
+              <Button
+                aria-pressed={done === isDone}
+                onPress={() => refine({ state: isDone ? 'done' : undefined, before: undefined })}
+              >
+                {isDone ? t('alerts_done') : `${t('alerts_open')} ${number(open)}`}
+              </Button>
+            ))}
+            {dropped ? <span class="dim">{t('alerts_dropped', { n: dropped })}</span> : null}
+            <span class="sp" />
+            {next ? <Button onPress={() => refine({ before: `${next}` })}>{t('alerts_older')}</Button> : null}
+          </div>
+          <div class="panel">
+            {alerts.length > 0 ? (
+              <table class="slim">
+                <thead>
+                  <tr>
+                    <th>{t('time')}</th>
+                    <th>{t('alert_what')}</th>
+                    <th colSpan={2}>{t('alert_people')}</th>
+                    <th class="num">
+                      <span class={done ? '' : 'unseen'}>{t('alerts_done')}</span>
+                    </th>
+                  </tr>
+                </thead>
+                <tbody>
+                  {alerts.map(alert => (
+                    <AlertRow key={alert.number} alert={alert} />
+                  ))}
+                </tbody>
+              </table>
+            ) : (
+              <p class="none">
+                {done ? t('alerts_none_done') : open > 0 ? t('alerts_are_open', { n: open }) : t('alerts_none_open')}
+              </p>
+            )}
+          </div>
+          <Watches />
+        </>
+      )}
+    </>
+  );
+}

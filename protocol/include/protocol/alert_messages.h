@@ -1,0 +1,115 @@
+/*
+ * Messages of the admin RPC about alerts and watches (docs/alerts.md). The methods stand in
+ * method_table.h.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef PROTOCOL_ALERT_MESSAGES_H
+#define PROTOCOL_ALERT_MESSAGES_H
+
+#include "protocol/protocol.h"
+
+/* Of the cluster, from which on it has alerts. */
+#define RPC_ALERTS_LEVEL 4
+
+/* So many of the largest alerts fit into one answer. */
+#define RPC_ALERTS_MAX 50
+#define RPC_ALERT_PEOPLE_MAX 20
+#define RPC_ALERT_SEARCH_SIZE_MAX 4352
+#define RPC_WATCHES_MAX 50
+#define RPC_WATCH_SEARCH_SIZE_MAX 2048
+#define RPC_INDICATORS_SIZE_MAX (900U << 10U)
+
+struct rpc_alert_query {
+    /* Those that are done, instead of the open ones. */
+    bool done;
+    /* `next` of the answer before. */
+    uint64_t before;
+};
+extern const struct codec rpc_alert_query_codec;
+
+struct rpc_alert_number {
+    uint64_t number;
+};
+extern const struct codec rpc_alert_number_codec;
+
+struct rpc_alert {
+    uint64_t number;
+    /* "malware", "mail" or "web" (of a watch), or "account". */
+    struct slice kind;
+    /* One sentence, made of the fields below. */
+    struct slice what;
+    uint64_t raised_ms;
+    uint64_t changed_ms;
+    /* Messages or web requests. */
+    uint64_t count;
+    /* Texts: those who were reached if `reached`, else those who would have been. */
+    struct codec_list people;
+    bool more_people;
+    bool reached;
+    struct slice watch;
+    uint64_t case_id;
+    /* The file's name, the indicator or the account. */
+    struct slice value;
+    /* Of the first message: the threat, the subject or the host. */
+    struct slice detail;
+    /* The text of a search that finds its messages in this period. */
+    struct slice search;
+    uint64_t since_ms;
+    uint64_t until_ms;
+    uint64_t done_ms;
+    struct slice done_by;
+};
+extern const struct codec rpc_alert_codec;
+
+struct rpc_alerts {
+    /* Of struct rpc_alert, the newest first. */
+    struct codec_list alerts;
+    /* 0: there are no more. */
+    uint64_t next;
+    uint64_t open;
+    /* Open alerts that were ever deleted because there were too many. */
+    uint64_t dropped;
+    /* Records that the node does not know to have been looked at. */
+    uint64_t waiting;
+    struct rpc_freshness freshness;
+};
+extern const struct codec rpc_alerts_codec;
+
+/* Exactly one of `search`, `indicators` and `case_id`. */
+struct rpc_watch_add {
+    struct slice name;
+    struct slice search;
+    /* A text with one on each line. */
+    struct slice indicators;
+    uint64_t case_id;
+};
+extern const struct codec rpc_watch_add_codec;
+
+struct rpc_watch {
+    struct slice name;
+    struct slice search;
+    uint64_t indicators;
+    uint64_t case_id;
+    /* Its case is closed or gone. */
+    bool idle;
+    uint64_t created_ms;
+    struct slice created_by;
+};
+extern const struct codec rpc_watch_codec;
+
+struct rpc_watches {
+    struct codec_list watches; /* struct rpc_watch */
+    struct rpc_freshness freshness;
+};
+extern const struct codec rpc_watches_codec;
+
+/* Whether the problem is delivered malware that the cluster also has alerts for. Such a problem stays in
+ * cluster.status for programs; people are shown the alert. */
+bool rpc_problem_is_alert(const struct rpc_cluster_status *status,
+                          const struct rpc_problem *problem);
+
+/* "ann" of "EXAMPLE\ann@realm"; any other name as it is. Borrows. */
+struct slice alert_user_name(struct slice user);
+
+#endif

@@ -1,0 +1,217 @@
+/*
+ * Counting an account's messages in its busiest ten minutes.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "account_habit.h"
+
+#include <stdlib.h>
+
+#include "base/crc32c.h"
+#include "search/search_plan.h"
+
+#define WINDOW_MS UINT64_C(600000)
+#define HABIT_MS (35 * UINT64_C(86400000))
+#define HABIT_GAP_MS (12 * UINT64_C(3600000))
+
+/* Of one period; the newest are read. */
+#define SENT_MAX 20000U
+#define PAGE_COUNT 500U
+
+/* ---- Accounts ---- */
+
+bool account_of(const struct message_record *message, struct arena *arena,
+                struct search_choice *out)
+{
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    struct slice text = {0};
+    if (message->mid == 0) {
+        return false;
+    }
+    if (message->request.user.size > 0) {
+        out->kind = RECORD_KEY_USER;
+        (void)record_key_normalise(out->kind, message->request.user, room, &text);
+    } else if (slice_equal(message->direction, slice_of("outgoing"))) {
+        out->kind = RECORD_KEY_SENDER;
+        (void)record_key_normalise(out->kind, message->sender, room, &text);
+    }
+    out->text = text.size > 0 ? arena_copy(arena, text) : text;
+    return out->text.size > 0 && out->text.data != NULL;
+}
+
+static const char *class_of(struct search_choice account)
+{
+    return account.kind == RECORD_KEY_USER ? RECORD_CLASS_MAIL : "outgoing";
+}
+
+bool account_print(struct search_choice account, struct buffer *out)
+{
+    return search_value_print(out, slice_of(key_row_get(account.kind)->text_name), account.text) &&
+           buffer_print(out, " class:%s", class_of(account));
+}
+
+void account_activity_add(struct account_activity *activity, const struct message_record *message)
+{
+    if (activity->count++ == 0 || message->start_ms < activity->first_ms) {
+        activity->first_ms = message->start_ms;
+    }
+    if (message->start_ms > activity->last_ms) {
+        activity->last_ms = message->start_ms;
+    }
+    activity->logs_in_from_outside |= message->request.user.size > 0 &&
+                                      message->sender_ip.size > 0 &&
+                                      !record_ip_is_internal(message->sender_ip);
+}
+
+/* ---- Counting ---- */
+
+struct sent {
+    uint64_t at_ms;
+    /* The same for all revisions of a message. */
+    uint64_t identity;
+};
+
+struct tally {
+    struct store *store;
+    struct record_query query;
+    uint64_t through;
+    /* Of struct sent: each message once, the oldest first. */
+    struct buffer sent;
+    /* The most messages in one window. */
+    size_t peak;
+    /* The index of the first message of the first window that has ACCOUNT_BURST_MIN. */
+    size_t burst_at;
+};
+
+static size_t count_of(const struct tally *tally)
+{
+    return tally->sent.size / sizeof(struct sent);
+}
+
+static int compare_times(const void *left, const void *right)
+{
+    const struct sent *one = left;
+    const struct sent *other = right;
+    return (one->at_ms > other->at_ms) - (one->at_ms < other->at_ms);
+}
+
+static int compare_identities(const void *left, const void *right)
+{
+    const struct sent *one = left;
+    const struct sent *other = right;
+    return one->identity != other->identity ? (one->identity > other->identity ? 1 : -1)
+                                            : compare_times(left, right);
+}
+
+static void find_peak(struct tally *tally)
+{
+    struct sent *all = (struct sent *)(void *)tally->sent.data;
+    size_t count = 0;
+    if (all == NULL) {
+        return;
+    }
+    qsort(all, count_of(tally), sizeof *all, compare_identities);
+    for (size_t i = 0; i < count_of(tally); i++) {
+        if (count == 0 || all[count - 1].identity != all[i].identity) {
+            all[count++] = all[i];
+        }
+    }
+    tally->sent.size = count * sizeof *all;
+    qsort(all, count, sizeof *all, compare_times);
+    tally->peak = 0;
+    for (size_t begin = 0, end = 0; end < count; end++) {
+        while (all[end].at_ms - all[begin].at_ms >= WINDOW_MS) {
+            begin++;
+        }
+        if (end - begin == tally->peak && ++tally->peak == ACCOUNT_BURST_MIN) {
+            tally->burst_at = begin;
+        }
+    }
+}
+
+static struct status read_page(struct tally *tally, struct record_position *position)
+{
+    struct arena arena = {0};
+    struct codec_list page = {0};
+    struct status status =
+        store_find_newest(tally->store, &arena, &tally->query, PAGE_COUNT, &page, position);
+    const struct record_view *views = page.items;
+    for (size_t i = 0; !failed(status) && i < page.count; i++) {
+        const struct sent sent = {views[i].observed_at_ms, (uint64_t)crc32c(0, views[i].serial)
+                                                                   << 32U |
+                                                               crc32c(0, views[i].id)};
+        if (views[i].fits && views[i].sequence <= tally->through &&
+            !buffer_append(&tally->sent, &sent, sizeof sent)) {
+            status = fail(STATUS_NO_MEMORY, "count an account's messages");
+        }
+    }
+    arena_release(&arena);
+    return status;
+}
+
+/* Count the period, or until the peak is `enough`. */
+static struct status count_period(struct tally *tally, uint64_t since_ms, uint64_t until_ms,
+                                  size_t enough)
+{
+    struct record_position position = {0};
+    struct status status = OK;
+    tally->query.since_ms = since_ms;
+    tally->query.until_ms = until_ms;
+    tally->peak = 0;
+    buffer_clear(&tally->sent);
+    do {
+        status = read_page(tally, &position);
+        find_peak(tally);
+    } while (!failed(status) && position.sequence != 0 && tally->peak < enough &&
+             count_of(tally) < SENT_MAX);
+    return status;
+}
+
+static struct status add_key(struct record_query *query, struct search_choice choice,
+                             struct arena *arena)
+{
+    struct record_key_list keys = {0};
+    const struct status status = record_question(choice.kind, choice.text, arena, &keys);
+    if (!failed(status) && keys.count > 0) {
+        search_query_add_key(query, &keys.items[0]);
+    }
+    return status;
+}
+
+static struct status judge(struct tally *tally, struct account_activity *activity, bool *is_unusual)
+{
+    struct status status = count_period(tally, activity->first_ms - WINDOW_MS,
+                                        activity->last_ms + WINDOW_MS, SIZE_MAX);
+    if (failed(status) || tally->peak < ACCOUNT_BURST_MIN) {
+        return status;
+    }
+    const struct sent *sent = (const struct sent *)(const void *)tally->sent.data;
+    const size_t usual_min = (tally->peak + ACCOUNT_HABIT_FACTOR - 1) / ACCOUNT_HABIT_FACTOR;
+    activity->first_ms = sent[tally->burst_at].at_ms;
+    activity->last_ms = sent[count_of(tally) - 1].at_ms;
+    activity->count = count_of(tally) - tally->burst_at;
+    status = count_period(tally, activity->first_ms - HABIT_MS, activity->first_ms - HABIT_GAP_MS,
+                          usual_min);
+    *is_unusual = tally->peak < usual_min && (tally->peak > 0 || activity->logs_in_from_outside);
+    return status;
+}
+
+struct status account_judge(struct store *store, uint64_t through,
+                            struct account_activity *activity, bool *is_unusual)
+{
+    struct arena arena = {0};
+    struct tally tally = {.store = store, .through = through, .query.kind = RECORD_MESSAGE};
+    const struct search_choice class = {RECORD_KEY_CLASS, slice_of(class_of(activity->account))};
+    *is_unusual = false;
+    struct status status = add_key(&tally.query, activity->account, &arena);
+    if (!failed(status)) {
+        status = add_key(&tally.query, class, &arena);
+    }
+    if (!failed(status) && tally.query.key_count == 2 &&
+        activity->first_ms > HABIT_MS + WINDOW_MS) {
+        status = judge(&tally, activity, is_unusual);
+    }
+    buffer_release(&tally.sent);
+    arena_release(&arena);
+    return status;
+}

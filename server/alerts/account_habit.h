@@ -1,0 +1,50 @@
+/*
+ * Whether an own account sends far beyond its habit. From any thread, of what was flushed last.
+ *
+ * An account is the name that logged in by SMTP AUTH, or else the envelope sender of outgoing mail. Its habit
+ * is its busiest ten minutes in the five weeks before, so a monthly newsletter is within its own. The last
+ * twelve hours are left out, or a burst would become its own habit. Nothing is kept: the habit is read from
+ * the records, and only for an account that has sent ACCOUNT_BURST_MIN messages in ten minutes.
+ *
+ * An account without any earlier mail has no habit, and may be a newsletter's first issue. It is judged only if it
+ * logs in from outside.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_ACCOUNT_HABIT_H
+#define SERVER_ACCOUNT_HABIT_H
+
+#include "protocol/search_terms.h"
+#include "store/store.h"
+
+/* More than a person writes in ten minutes. */
+#define ACCOUNT_BURST_MIN 20U
+/* A burst is unusual if it is more than so many times the habit. */
+#define ACCOUNT_HABIT_FACTOR 3U
+
+/* Messages of one account. */
+struct account_activity {
+    struct search_choice account;
+    struct slice subject;
+    /* When the first and the last began. */
+    uint64_t first_ms;
+    uint64_t last_ms;
+    uint64_t count;
+    bool logs_in_from_outside;
+};
+
+/* False if the message is not of an own account, or memory runs out. The text lies in `arena`. */
+bool account_of(const struct message_record *message, struct arena *arena,
+                struct search_choice *out);
+
+/* Append the text of the search for its messages. False when memory runs out. */
+bool account_print(struct search_choice account, struct buffer *out);
+
+void account_activity_add(struct account_activity *activity, const struct message_record *message);
+
+/* Judge new messages by the records up to the sequence `through`. If they are part of an unusual burst,
+ * the times and the count of `activity` become those of all its messages. */
+MUST_USE struct status account_judge(struct store *store, uint64_t through,
+                                     struct account_activity *activity, bool *is_unusual);
+
+#endif

@@ -1,0 +1,553 @@
+/*
+ * From new records to findings.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "alert_look.h"
+
+#include <string.h>
+
+#include "account_habit.h"
+#include "base/clock.h"
+#include "merge/message_story.h"
+#include "protocol/alert_messages.h"
+#include "protocol/record_names.h"
+#include "protocol/record_outcome.h"
+#include "watch_set.h"
+
+#define LOOK_MS 250U
+#define PAGE_COUNT 256U
+
+/* Each watch, malware and the account. */
+#define RECORD_FINDINGS_COUNT (STORE_WATCHES_MAX + 2)
+_Static_assert(STORE_FINDINGS_MAX >= 2 * RECORD_FINDINGS_COUNT, "a look has space for a record");
+
+struct looker {
+    struct alert_look *look;
+    /* Read when the first record needs them. */
+    bool is_prepared;
+    struct watch_set watches;
+    struct codec_list alerts;
+    /* Each may become a finding at the end. */
+    struct account_activity accounts[STORE_FINDINGS_MAX];
+    size_t account_count;
+};
+
+/* What one record changes. */
+struct change {
+    const struct record_view *view;
+    /* NULL: nothing was known of the message that counts. */
+    const struct message_record *before;
+    const struct message_record *after;
+    /* Lives until the next record. */
+    struct arena *scratch;
+};
+
+static struct status no_memory(void)
+{
+    return fail(STATUS_NO_MEMORY, "look for alerts");
+}
+
+/* ---- People ---- */
+
+static bool is_web(const struct message_record *message)
+{
+    return slice_equal(message->direction, slice_of(RECORD_DIRECTION_WEB));
+}
+
+/* A message that ended with an unknown result may have arrived. */
+static bool may_have_arrived(struct slice disposition)
+{
+    return message_disposition_is(disposition, MESSAGE_DELIVERED) ||
+           message_disposition_is(disposition, MESSAGE_PARTIAL) ||
+           message_disposition_is(disposition, MESSAGE_FINISHED);
+}
+
+/* To how many recipients it went; 1 if it went to all, or if a web request got through. */
+static size_t count_reached(const struct message_record *message)
+{
+    if (is_web(message)) {
+        return record_answers(message, RECORD_KEY_DISPOSITION, slice_of("allowed"));
+    }
+    const struct message_outcome *outcomes = message->outcomes.items;
+    size_t count = 0;
+    for (size_t i = 0; i < message->outcomes.count; i++) {
+        count += may_have_arrived(outcomes[i].disposition);
+    }
+    /* A scanner's log does not know what became of the message. */
+    const bool reached_all = message->outcomes.count == 0 && !message->supplement &&
+                             may_have_arrived(message->disposition);
+    return reached_all ? 1 : count;
+}
+
+static void add_person(struct alert_finding *finding, struct slice person)
+{
+    if (person.size == 0 || finding->people.count == STORE_ALERT_PEOPLE_MAX) {
+        finding->has_more_people = true;
+    } else {
+        ((struct slice *)finding->people.items)[finding->people.count++] =
+            slice_cut(person, STORE_ALERT_TEXT_SIZE_MAX);
+    }
+}
+
+static void add_people(struct alert_finding *finding, const struct message_record *message)
+{
+    const struct message_outcome *outcomes = message->outcomes.items;
+    finding->has_reached = count_reached(message) > 0;
+    if (is_web(message)) {
+        const struct slice user = alert_user_name(message->request.user);
+        add_person(finding, user.size > 0 ? user : message->sender_ip);
+        return;
+    }
+    finding->has_more_people = message->recipient_count > message->recipients.count;
+    if (!finding->has_reached || message->outcomes.count == 0) {
+        for (size_t i = 0; i < message->recipients.count; i++) {
+            add_person(finding, ((const struct slice *)message->recipients.items)[i]);
+        }
+        return;
+    }
+    for (size_t i = 0; i < message->outcomes.count; i++) {
+        if (may_have_arrived(outcomes[i].disposition)) {
+            add_person(finding, outcomes[i].recipient);
+        }
+    }
+}
+
+/* ---- Findings ---- */
+
+static bool keep_text(struct arena *arena, struct slice *text, size_t size_max)
+{
+    *text = arena_copy(arena, slice_cut(*text, size_max));
+    return text->data != NULL;
+}
+
+/* Its texts are copied. */
+static struct status add_finding(struct alert_look *look, struct alert_finding *finding)
+{
+    struct arena *arena = &look->arena;
+    struct alert_finding *sum = look->findings;
+    while (sum < look->findings + look->finding_count && !alert_finding_is_same(sum, finding)) {
+        sum++;
+    }
+    bool done = true;
+    for (size_t i = 0; done && i < finding->people.count; i++) {
+        done = keep_text(arena, (struct slice *)finding->people.items + i, SIZE_MAX);
+    }
+    if (sum == look->findings + look->finding_count) {
+        look->finding_count++;
+        *sum = *finding;
+        sum->count = 0;
+        sum->people = (struct codec_list){0};
+        done = done && keep_text(arena, &sum->search, STORE_ALERT_SEARCH_SIZE_MAX) &&
+               keep_text(arena, &sum->value, STORE_ALERT_TEXT_SIZE_MAX) &&
+               keep_text(arena, &sum->detail, STORE_ALERT_TEXT_SIZE_MAX);
+    }
+    return done && alert_finding_add(sum, finding, arena) ? OK : no_memory();
+}
+
+/* `was_found`: the message had this finding before, and so is news only if it has reached more people. */
+static struct status add_message(struct alert_look *look, struct alert_finding finding,
+                                 const struct change *change, bool was_found)
+{
+    struct slice people[STORE_ALERT_PEOPLE_MAX];
+    if (was_found && count_reached(change->after) <= count_reached(change->before)) {
+        return OK;
+    }
+    finding.first_ms = finding.last_ms = change->after->start_ms;
+    finding.count = !was_found;
+    finding.people.items = people;
+    add_people(&finding, change->after);
+    return add_finding(look, &finding);
+}
+
+/* ---- Malware ---- */
+
+static bool says(struct slice verdict, const char *words)
+{
+    char text[MESSAGE_TEXT_SIZE_MAX + 1];
+    return slice_to_text(verdict, text, sizeof text) && strcasestr(text, words) != NULL;
+}
+
+/* "malware", "virus" or NULL. A virus that the scanner has removed is none, nor is a link or a domain
+ * that a threat feed lists. */
+static const char *infection_of(const struct message_record *message)
+{
+    const struct slice *verdicts = message->verdicts.items;
+    bool has_virus = false;
+    bool is_repaired = false;
+    for (size_t i = 0; i < message->verdicts.count; i++) {
+        if (record_verdicts_have(&verdicts[i], 1, "malware") &&
+            !says(verdicts[i], "detected malicious URL") &&
+            !says(verdicts[i], "detected malicious domain")) {
+            return "malware";
+        }
+        if (record_verdicts_have(&verdicts[i], 1, "virus")) {
+            has_virus = true;
+            is_repaired |= says(verdicts[i], " repaired");
+        }
+    }
+    return has_virus && !is_repaired ? "virus" : NULL;
+}
+
+static bool has_delivered_malware(const struct message_record *message)
+{
+    return message != NULL && !is_web(message) && infection_of(message) != NULL &&
+           count_reached(message) > 0;
+}
+
+/* When the newest verdict on this file was logged; 0 if there is none. */
+static struct status find_conviction(struct store *store, struct slice sha256, struct arena *arena,
+                                     uint64_t *at_ms)
+{
+    const struct record_query query = {
+        .keys = {{RECORD_KEY_SHA256, sha256},
+                 {RECORD_KEY_VERDICT, slice_of("malware")},
+                 {RECORD_KEY_DISPOSITION, slice_of(message_disposition_name(MESSAGE_FINISHED))}},
+        .key_count = 3,
+        .kind = RECORD_MESSAGE,
+    };
+    struct codec_list page = {0};
+    struct record_position position = {0};
+    struct status status = store_find_newest(store, arena, &query, 16, &page, &position);
+    *at_ms = 0;
+    for (size_t i = 0; !failed(status) && *at_ms == 0 && i < page.count; i++) {
+        struct message_record record;
+        status = codec_decode(&message_record_codec, CODEC_SHORT,
+                              ((const struct record_view *)page.items)[i].body, arena, &record);
+        *at_ms = !failed(status) && record_is_file_verdict(&record) ? record.last_ms : 0;
+    }
+    return status;
+}
+
+struct conviction {
+    /* The file with the newest verdict, or else the only one. NULL: it is not known which is meant. */
+    const struct message_attachment *file;
+    /* 0: the message had its verdict from the start. */
+    uint64_t at_ms;
+};
+
+static struct status find_file(struct store *store, const struct message_record *message,
+                               struct arena *arena, struct conviction *out)
+{
+    const struct message_attachment *files = message->attachments.items;
+    *out = (struct conviction){.file = message->attachments.count == 1 ? files : NULL};
+    for (size_t i = 0; i < message->attachments.count; i++) {
+        uint64_t at_ms = 0;
+        const struct status status =
+            files[i].sha256.size > 0 ? find_conviction(store, files[i].sha256, arena, &at_ms) : OK;
+        if (failed(status)) {
+            return status;
+        }
+        if (at_ms > out->at_ms) {
+            *out = (struct conviction){&files[i], at_ms};
+        }
+    }
+    return OK;
+}
+
+static struct status look_for_malware(struct alert_look *look, const struct change *change)
+{
+    struct conviction conviction;
+    struct slice threats[RECORD_NAMES_MAX] = {0};
+    if (!has_delivered_malware(change->after)) {
+        return OK;
+    }
+    struct status status = find_file(look->store, change->after, change->scratch, &conviction);
+    if (failed(status)) {
+        return status;
+    }
+    (void)record_names(change->after, RECORD_NAME_THREAT, threats);
+    const struct message_attachment file =
+        conviction.file != NULL ? *conviction.file : (struct message_attachment){0};
+    struct buffer search = {0};
+    bool done = false;
+    if (file.sha256.size > 0) {
+        done = search_value_print(&search, slice_of("sha256"), file.sha256);
+    } else if (threats[0].size > 0) {
+        done = search_value_print(&search, slice_of("threat"), threats[0]);
+    } else {
+        done = buffer_print(&search, "verdict:%s", infection_of(change->after));
+    }
+    if (done && buffer_print(&search, " class:mail")) {
+        const struct alert_finding finding = {.kind = ALERT_MALWARE,
+                                              .search = buffer_slice(&search),
+                                              .value = file.name,
+                                              .detail = threats[0]};
+        status = add_message(look, finding, change, has_delivered_malware(change->before));
+    } else {
+        status = no_memory();
+    }
+    buffer_release(&search);
+    return status;
+}
+
+/* ---- Watches ---- */
+
+static struct status add_hit(struct alert_look *look, const struct watch_view *watch,
+                             const struct watch_hit *hit, const struct change *change,
+                             bool was_found)
+{
+    const bool is_request = is_web(change->after);
+    struct buffer search = {0};
+    struct status status = no_memory();
+    if (watch_hit_print(watch, hit, is_request, &search)) {
+        const struct alert_finding finding = {
+            .kind = is_request ? ALERT_WEB : ALERT_MAIL,
+            .watch = watch->name,
+            .search = buffer_slice(&search),
+            .value = hit->indicator.text,
+            .detail =
+                is_request ? record_url_host(change->after->request.url) : change->after->subject,
+            .casebook = watch->casebook,
+        };
+        status = add_message(look, finding, change, was_found);
+    }
+    buffer_release(&search);
+    return status;
+}
+
+static struct status look_for_watched(struct looker *looker, const struct change *change)
+{
+    const struct watch_set *set = &looker->watches;
+    struct watch_hit before[STORE_WATCHES_MAX] = {0};
+    struct watch_hit after[STORE_WATCHES_MAX] = {0};
+    struct status status =
+        watch_set_match(set, change->view, change->after, change->scratch, after);
+    if (!failed(status) && change->before != NULL) {
+        status = watch_set_match(set, change->view, change->before, change->scratch, before);
+    }
+    for (size_t i = 0; !failed(status) && i < set->count; i++) {
+        if (after[i].matches) {
+            status =
+                add_hit(looker->look, &set->watches[i].watch, &after[i], change, before[i].matches);
+        }
+    }
+    return status;
+}
+
+/* ---- Accounts ---- */
+
+static struct status note_account(struct looker *looker, const struct change *change)
+{
+    struct search_choice account;
+    struct search_choice earlier;
+    if (!account_of(change->after, change->scratch, &account) ||
+        (change->before != NULL && account_of(change->before, change->scratch, &earlier))) {
+        return OK;
+    }
+    struct account_activity *activity = looker->accounts;
+    const struct account_activity *end = activity + looker->account_count;
+    while (activity < end && (activity->account.kind != account.kind ||
+                              !slice_equal(activity->account.text, account.text))) {
+        activity++;
+    }
+    if (activity == end) {
+        looker->account_count++;
+        *activity =
+            (struct account_activity){.account = account, .subject = change->after->subject};
+        struct arena *arena = &looker->look->arena;
+        if (!keep_text(arena, &activity->account.text, SIZE_MAX) ||
+            !keep_text(arena, &activity->subject, STORE_ALERT_TEXT_SIZE_MAX)) {
+            return no_memory();
+        }
+    }
+    account_activity_add(activity, change->after);
+    return OK;
+}
+
+static bool has_growing_alert(const struct looker *looker, const struct alert_finding *finding)
+{
+    const struct alert_view *alerts = looker->alerts.items;
+    for (size_t i = 0; i < looker->alerts.count; i++) {
+        if (alert_grows(&alerts[i], looker->look->now_ms) &&
+            alert_finding_is_same(&alerts[i].finding, finding)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* While the account's alert is open, it takes in all that the account sends. */
+static struct status judge_account(struct looker *looker, struct account_activity *activity)
+{
+    struct alert_look *look = looker->look;
+    struct buffer search = {0};
+    struct status status = account_print(activity->account, &search) ? OK : no_memory();
+    struct slice person = slice_cut(activity->account.text, STORE_ALERT_TEXT_SIZE_MAX);
+    struct alert_finding finding = {.kind = ALERT_ACCOUNT,
+                                    .search = buffer_slice(&search),
+                                    .people = {&person, 1},
+                                    .value = person,
+                                    .detail = activity->subject};
+    bool is_unusual = false;
+    finding.only_adds = has_growing_alert(looker, &finding);
+    if (!failed(status) && !finding.only_adds) {
+        status = account_judge(look->store, look->through, activity, &is_unusual);
+    }
+    if (!failed(status) && (finding.only_adds || is_unusual)) {
+        finding.first_ms = activity->first_ms;
+        finding.last_ms = activity->last_ms;
+        finding.count = activity->count;
+        status = add_finding(look, &finding);
+    }
+    buffer_release(&search);
+    return status;
+}
+
+/* ---- Records ---- */
+
+static struct status is_news(const struct alert_look *look, const struct record_view *view,
+                             struct arena *arena, bool *out)
+{
+    struct message_record record;
+    struct conviction conviction = {0};
+    *out = false;
+    if (view->kind != RECORD_MESSAGE && view->observed_at_ms + ALERT_NEWS_MS < look->now_ms) {
+        return OK;
+    }
+    struct status status =
+        codec_decode(&message_record_codec, CODEC_SHORT, view->body, arena, &record);
+    if (failed(status) || record_is_file_verdict(&record)) {
+        return status;
+    }
+    *out = record.last_ms + ALERT_NEWS_MS >= look->now_ms;
+    if (!*out && record_verdicts_have(record.verdicts.items, record.verdicts.count, "malware")) {
+        status = find_file(look->store, &record, arena, &conviction);
+        *out = conviction.at_ms + ALERT_NEWS_MS >= look->now_ms;
+    }
+    return status;
+}
+
+/* The messages of these revisions, as they were when the record `sequence` had been stored. */
+static struct status stories_at(const struct codec_list *revisions, uint64_t sequence,
+                                struct arena *arena, struct codec_list *out)
+{
+    const struct record_view *all = revisions->items;
+    struct record_view *kept = arena_alloc(arena, revisions->count, sizeof *kept);
+    size_t count = 0;
+    if (kept == NULL) {
+        return no_memory();
+    }
+    for (size_t i = 0; i < revisions->count; i++) {
+        if (all[i].sequence <= sequence) {
+            kept[count++] = all[i];
+        }
+    }
+    return message_stories_group(&(struct codec_list){kept, count}, arena, out);
+}
+
+static const struct message_record *counted(const struct message_record *message)
+{
+    return is_web(message) || record_is_counted(message) ? message : NULL;
+}
+
+/* An appliance may have used the MID for several messages. */
+static struct status read_change(struct store *store, struct change *change)
+{
+    const struct record_view *view = change->view;
+    const struct story_query query = {.kind = view->kind,
+                                      .serial = view->serial,
+                                      .id = view->id,
+                                      .below = UINT64_MAX,
+                                      .time_ms = view->observed_at_ms};
+    struct codec_list revisions;
+    struct codec_list list = {0};
+    struct status status =
+        store_story(store, change->scratch, &query, STORY_REVISIONS_MAX, &revisions);
+    if (!failed(status)) {
+        status = stories_at(&revisions, view->sequence, change->scratch, &list);
+    }
+    const struct message_story *story = list.items;
+    size_t at = 0;
+    while (!failed(status) && at < list.count && story[at].newest.revision < view->revision) {
+        at++;
+    }
+    if (failed(status) || at == list.count) {
+        return status;
+    }
+    change->after = counted(&story[at].whole);
+    if (story[at].revision_count == 1) {
+        return OK;
+    }
+    status = stories_at(&revisions, view->sequence - 1, change->scratch, &list);
+    if (!failed(status) && at < list.count) {
+        change->before = counted(&((const struct message_story *)list.items)[at].whole);
+    }
+    return status;
+}
+
+static struct status prepare(struct looker *looker)
+{
+    struct alert_look *look = looker->look;
+    struct codec_list watched;
+    looker->is_prepared = true;
+    const struct status status =
+        store_watched(look->store, &look->arena, &watched, &looker->alerts);
+    return failed(status) ? status : watch_set_init(&looker->watches, watched, &look->arena);
+}
+
+static struct status look_at_record(struct looker *looker, const struct record_view *view,
+                                    struct arena *scratch)
+{
+    struct change change = {.view = view, .scratch = scratch};
+    bool is_new = false;
+    struct status status = is_news(looker->look, view, scratch, &is_new);
+    if (!failed(status) && is_new && !looker->is_prepared) {
+        status = prepare(looker);
+    }
+    if (!failed(status) && is_new && (view->kind == RECORD_MESSAGE || looker->watches.count > 0)) {
+        status = read_change(looker->look->store, &change);
+    }
+    if (failed(status) || change.after == NULL) {
+        /* A body that does not decode must not hold up the records after it. */
+        return status.code == STATUS_INVALID ? OK : status;
+    }
+    status = look_for_malware(looker->look, &change);
+    if (!failed(status)) {
+        status = look_for_watched(looker, &change);
+    }
+    return failed(status) ? status : note_account(looker, &change);
+}
+
+static bool has_space(const struct looker *looker)
+{
+    return looker->look->finding_count + looker->account_count + RECORD_FINDINGS_COUNT <=
+           STORE_FINDINGS_MAX;
+}
+
+static struct status look_at_page(struct looker *looker, uint64_t end_ms)
+{
+    struct alert_look *look = looker->look;
+    struct arena arena = {0};
+    struct codec_list page = {0};
+    uint64_t passed = look->through;
+    struct status status = store_records_after(look->store, &arena, &passed, PAGE_COUNT, &page);
+    const struct record_view *views = page.items;
+    for (size_t i = 0; !failed(status) && i < page.count && !look->has_more; i++) {
+        struct arena scratch = {0};
+        status = look_at_record(looker, &views[i], &scratch);
+        arena_release(&scratch);
+        look->through = views[i].sequence;
+        look->has_more = !has_space(looker) || clock_monotonic_ms() >= end_ms;
+    }
+    if (!look->has_more) {
+        look->has_more = passed == look->through && page.count == 0;
+        look->through = passed;
+    }
+    arena_release(&arena);
+    return status;
+}
+
+void alert_look_run(struct alert_look *look)
+{
+    struct looker looker = {.look = look};
+    const uint64_t end_ms = clock_monotonic_ms() + LOOK_MS;
+    struct status status = OK;
+    while (!failed(status) && !look->has_more && look->through < look->last) {
+        status = look_at_page(&looker, end_ms);
+    }
+    for (size_t i = 0; !failed(status) && i < looker.account_count; i++) {
+        status = judge_account(&looker, &looker.accounts[i]);
+    }
+    look->status = status;
+}

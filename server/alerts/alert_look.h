@@ -1,0 +1,35 @@
+/*
+ * One look at new records: which findings they have. From any thread, of what was flushed last. The
+ * overview is in alerter.h.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_ALERT_LOOK_H
+#define SERVER_ALERT_LOOK_H
+
+#include "store/alerts.h"
+
+/* A line that was logged longer ago is of an old log. */
+#define ALERT_NEWS_MS UINT64_C(86400000)
+
+struct alert_look {
+    /* The caller sets these, and zeroes the rest. */
+    struct store *store;
+    /* Wall clock. */
+    uint64_t now_ms;
+    /* The look begins after this sequence, and moves it on, at most to `last`. */
+    uint64_t through;
+    uint64_t last;
+
+    struct status status;
+    /* It ended before `last`, at a limit. */
+    bool has_more;
+    struct alert_finding findings[STORE_FINDINGS_MAX];
+    size_t finding_count;
+    /* Holds what the findings point to. The caller releases it. */
+    struct arena arena;
+};
+
+void alert_look_run(struct alert_look *look);
+
+#endif

@@ -1,0 +1,124 @@
+/*
+ * The sentence of each kind of alert. Each part is cut, so that the whole fits RPC_TEXT_SIZE_MAX.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "alert_text.h"
+
+#define PART_SIZE_MAX 90U
+#define PEOPLE_SIZE_MAX 200U
+
+_Static_assert(RPC_ALERT_PEOPLE_MAX == STORE_ALERT_PEOPLE_MAX &&
+                   RPC_ALERT_SEARCH_SIZE_MAX == STORE_ALERT_SEARCH_SIZE_MAX,
+               "an answer takes what is stored");
+
+/* Nothing if the text is empty. */
+static bool print_part(struct buffer *out, const char *before, struct slice text, const char *after)
+{
+    const struct slice part = slice_cut(text, PART_SIZE_MAX);
+    return text.size == 0 || buffer_print(out, "%s%.*s%s%s", before, SLICE_ARG(part),
+                                          part.size < text.size ? "..." : "", after);
+}
+
+static bool print_people(struct buffer *out, const struct alert_finding *finding)
+{
+    const struct slice *people = finding->people.items;
+    const size_t size_max = out->size + PEOPLE_SIZE_MAX;
+    size_t count = 0;
+    if (finding->people.count == 0) {
+        return buffer_print(out, "unknown %s", finding->kind == ALERT_WEB ? "users" : "recipients");
+    }
+    for (; count < finding->people.count &&
+           (count == 0 || out->size + people[count].size + 2 <= size_max);
+         count++) {
+        if (!print_part(out, count > 0 ? ", " : "", people[count], "")) {
+            return false;
+        }
+    }
+    return (count == finding->people.count && !finding->has_more_people) ||
+           buffer_print(out, " and others");
+}
+
+static bool print_count(struct buffer *out, const struct alert_finding *finding)
+{
+    const uint64_t count = finding->count;
+    return buffer_print(out, " (%llu %s%s)", (unsigned long long)count,
+                        finding->kind == ALERT_WEB ? "request" : "message", count == 1 ? "" : "s");
+}
+
+static bool print_malware(struct buffer *out, const struct alert_finding *finding)
+{
+    return buffer_print(out, "malware") && print_part(out, " ", finding->detail, "") &&
+           print_part(out, " in ", finding->value, "") && buffer_print(out, " was delivered to ") &&
+           print_people(out, finding);
+}
+
+static bool print_mail(struct buffer *out, const struct alert_finding *finding)
+{
+    return buffer_print(out, "mail") && print_part(out, " \"", finding->detail, "\"") &&
+           print_part(out, ", which matches the watch \"", finding->watch, "\",") &&
+           buffer_print(out, finding->has_reached
+                                 ? " was delivered to "
+                                 : " arrived, but was not delivered so far, to ") &&
+           print_people(out, finding);
+}
+
+static bool print_web(struct buffer *out, const struct alert_finding *finding)
+{
+    return print_people(out, finding) &&
+           print_part(out, finding->has_reached ? " opened " : " requested, but did not reach, ",
+                      finding->detail.size > 0 ? finding->detail : slice_of("a site"), "") &&
+           print_part(out, ", which matches the watch \"", finding->watch, "\"");
+}
+
+static bool print_account(struct buffer *out, const struct alert_finding *finding)
+{
+    return print_part(out, "the account ", finding->value, " sends far more than usual") &&
+           print_part(out, ": \"", finding->detail, "\"");
+}
+
+static const struct {
+    const char *name;
+    bool (*print)(struct buffer *out, const struct alert_finding *finding);
+} kinds[] = {
+    [ALERT_MALWARE] = {"malware", print_malware},
+    [ALERT_MAIL] = {"mail", print_mail},
+    [ALERT_WEB] = {"web", print_web},
+    [ALERT_ACCOUNT] = {"account", print_account},
+};
+
+bool alert_describe(const struct alert_view *alert, struct arena *arena, struct rpc_alert *out)
+{
+    struct alert_finding finding = alert->finding;
+    struct buffer text = {0};
+    if (finding.kind < ALERT_MALWARE || finding.kind > ALERT_ACCOUNT) {
+        finding.kind = ALERT_MAIL;
+    }
+    /* It was raised by a known message that has reached more people. */
+    if (finding.count == 0) {
+        finding.count = 1;
+    }
+    const bool done = kinds[finding.kind].print(&text, &finding) && print_count(&text, &finding);
+    *out = (struct rpc_alert){
+        .number = alert->number,
+        .kind = slice_of(kinds[finding.kind].name),
+        .what = arena_copy(arena, slice_cut(buffer_slice(&text), RPC_TEXT_SIZE_MAX)),
+        .raised_ms = alert->raised_ms,
+        .changed_ms = alert->changed_ms,
+        .count = finding.count,
+        .people = finding.people,
+        .more_people = finding.has_more_people,
+        .reached = finding.has_reached,
+        .watch = finding.watch,
+        .case_id = finding.casebook,
+        .value = finding.value,
+        .detail = finding.detail,
+        .search = finding.search,
+        .since_ms = finding.first_ms,
+        .until_ms = finding.last_ms,
+        .done_ms = alert->done_ms,
+        .done_by = alert->done_by,
+    };
+    buffer_release(&text);
+    return done && out->what.data != NULL;
+}

@@ -1,0 +1,15 @@
+/*
+ * An alert as callers get it, with its sentence.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_ALERT_TEXT_H
+#define SERVER_ALERT_TEXT_H
+
+#include "protocol/alert_messages.h"
+#include "store/alerts.h"
+
+/* It borrows from `alert` and `arena`. False when memory runs out. */
+bool alert_describe(const struct alert_view *alert, struct arena *arena, struct rpc_alert *out);
+
+#endif

@@ -1,0 +1,66 @@
+/*
+ * Alerts: the leader looks at each new record, on a worker thread, and raises an alert for each thing
+ * that happened.
+ *
+ *     records after the mark ──► alert_look.h ──► findings ──► alerts_raise ──► alerts, and the new mark
+ *                                  ├── delivered malware
+ *                                  ├── watch_set.h       searches, indicators and cases
+ *                                  └── account_habit.h   an account that sends far beyond its habit
+ *
+ * A record counts for what it changes: the message is put together without it and with it. So further
+ * revisions of a message count nothing twice, and a log that is read again, which stores nothing, counts
+ * nothing at all. A record whose last line is older than a day is passed over, unless the verdict on one of
+ * its files is newer.
+ *
+ * The state adds a finding to the open alert of the same thing, if one was raised within a day. So a wave is
+ * one alert, and what arrives after "done" is a new one.
+ *
+ * A change of leader:
+ *   1. The leader proposes the findings of the records 101 to 200, with the mark that it started from, 100.
+ *   2. If that is applied, the next leader starts at 200. If it is lost, the next leader starts at 100.
+ *   3. Should both be applied, the second is refused, because the mark is no longer at 100.
+ *
+ * Without findings the mark follows only now and then, which spares the log an entry every second. A new
+ * leader looks at those records again, and finds nothing either.
+ *
+ * The mark begins at the last record that was stored when the cluster rose to level 4. Below that level
+ * nothing is done, and delivered malware is only a problem (health/problems_mail.c).
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_ALERTER_H
+#define SERVER_ALERTER_H
+
+#include <uv.h>
+
+#include "alert_look.h"
+
+struct daemon;
+
+enum alerter_state { ALERTER_IDLE, ALERTER_LOOKING, ALERTER_PROPOSING, ALERTER_STATE_COUNT };
+
+/* Zero-initialised is ready. It holds memory only during a look, for which the loop waits when it ends. */
+struct alerter {
+    enum alerter_state state;
+    struct daemon *daemon;
+    uv_work_t work;
+    struct alert_look look;
+
+    /* In this term, and with this mark, the records up to `position` have no findings. */
+    uint64_t term;
+    uint64_t mark;
+    uint64_t position;
+
+    /* Monotonic: of the next look, and from when on the mark follows without findings. */
+    uint64_t look_at_ms;
+    uint64_t mark_at_ms;
+};
+
+/* With every tick. `now_ms` is monotonic. */
+void alerter_step(struct alerter *alerter, struct daemon *daemon, uint64_t now_ms);
+
+/* How many records are not known to have been looked at. */
+uint64_t alerter_waiting(const struct alerter *alerter, struct daemon *daemon,
+                         const struct alert_counters *counters);
+
+#endif

@@ -1,0 +1,340 @@
+/*
+ * Reading what is to be watched, and comparing messages with it.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "watch_set.h"
+
+#include <stdlib.h>
+
+#include "protocol/pivot.h"
+#include "reports/case_trend.h"
+
+/* With comments, and those that name nothing. */
+#define LINES_MAX (2 * STORE_INDICATORS_MAX)
+
+struct watch_entry {
+    /* A message that matches has this key, or an overflow of its kind. */
+    struct record_key key;
+    struct search_choice choice;
+    size_t watch;
+    uint64_t added_ms;
+};
+
+static struct status no_memory(void)
+{
+    return fail(STATUS_NO_MEMORY, "read a watch");
+}
+
+/* ---- The table ---- */
+
+static int compare_keys(const struct record_key *left, const struct record_key *right)
+{
+    return left->kind != right->kind ? (int)left->kind - (int)right->kind
+                                     : slice_compare(left->value, right->value);
+}
+
+static int compare_entries(const void *left, const void *right)
+{
+    return compare_keys(&((const struct watch_entry *)left)->key,
+                        &((const struct watch_entry *)right)->key);
+}
+
+static struct status add_entry(struct watch_set *set, struct watch_entry entry, struct arena *arena)
+{
+    struct arena scratch = {0};
+    struct record_key_list keys = {0};
+    struct status status = record_question(entry.choice.kind, entry.choice.text, &scratch, &keys);
+    if (!failed(status) && keys.count > 0) {
+        entry.key.kind = keys.items[0].kind;
+        entry.key.value = arena_copy(arena, keys.items[0].value);
+        set->entries[set->entry_count++] = entry;
+        status = entry.key.value.data != NULL ? OK : no_memory();
+    }
+    arena_release(&scratch);
+    return status;
+}
+
+/* An address is that of the envelope or of the From header. */
+static struct status add_entries(struct watch_set *set, size_t watch, struct arena *arena)
+{
+    const struct codec_list *list = &set->watches[watch].observables;
+    struct status status = OK;
+    for (size_t i = 0; !failed(status) && i < list->count; i++) {
+        const struct case_observable *one = (const struct case_observable *)list->items + i;
+        struct watch_entry entry = {.watch = watch, .added_ms = one->at_ms};
+        if (!case_choice_of(one->observable.type, one->observable.value, &entry.choice)) {
+            continue;
+        }
+        status = add_entry(set, entry, arena);
+        if (!failed(status) && entry.choice.kind == RECORD_KEY_SENDER) {
+            entry.choice.kind = RECORD_KEY_FROM;
+            status = add_entry(set, entry, arena);
+        }
+    }
+    return status;
+}
+
+struct status watch_set_init(struct watch_set *set, struct codec_list watched, struct arena *arena)
+{
+    *set = (struct watch_set){.watches = watched.items, .count = watched.count};
+    size_t count = 0;
+    for (size_t i = 0; i < set->count; i++) {
+        count += set->watches[i].observables.count;
+    }
+    set->terms = arena_alloc(arena, set->count, sizeof *set->terms);
+    set->entries = arena_alloc(arena, 2 * count, sizeof *set->entries);
+    if (set->terms == NULL || set->entries == NULL) {
+        return no_memory();
+    }
+    for (size_t i = 0; i < set->count; i++) {
+        const struct slice search = set->watches[i].watch.search;
+        const struct status status = search.size > 0
+                                         ? search_terms_parse(search, arena, &set->terms[i])
+                                         : add_entries(set, i, arena);
+        if (status.code == STATUS_INVALID) {
+            set->terms[i].count = 0;
+        } else if (failed(status)) {
+            return status;
+        }
+    }
+    qsort(set->entries, set->entry_count, sizeof *set->entries, compare_entries);
+    return OK;
+}
+
+/* ---- Comparing ---- */
+
+/* The lower, the more messages of a wave share it. */
+static size_t rank_of(enum record_key_kind kind)
+{
+    static const enum record_key_kind kinds[] = {RECORD_KEY_PARENT_DOMAIN, RECORD_KEY_SHA256,
+                                                 RECORD_KEY_IP, RECORD_KEY_SENDER, RECORD_KEY_FROM};
+    size_t rank = 0;
+    while (rank < sizeof kinds / sizeof kinds[0] && kinds[rank] != kind) {
+        rank++;
+    }
+    return rank;
+}
+
+static bool is_better(struct search_choice choice, const struct watch_hit *hit)
+{
+    if (!hit->matches || rank_of(choice.kind) != rank_of(hit->indicator.kind)) {
+        return !hit->matches || rank_of(choice.kind) < rank_of(hit->indicator.kind);
+    }
+    return choice.text.size != hit->indicator.text.size
+               ? choice.text.size < hit->indicator.text.size
+               : slice_compare(choice.text, hit->indicator.text) < 0;
+}
+
+/* The index of the first entry that is not below the key. */
+static size_t seek(const struct watch_set *set, const struct record_key *key)
+{
+    size_t begin = 0;
+    size_t end = set->entry_count;
+    while (begin < end) {
+        const size_t middle = begin + (end - begin) / 2;
+        if (compare_keys(&set->entries[middle].key, key) < 0) {
+            begin = middle + 1;
+        } else {
+            end = middle;
+        }
+    }
+    return begin;
+}
+
+static void match_key(const struct watch_set *set, const struct record_view *record,
+                      const struct message_record *message, struct record_key key,
+                      struct watch_hit *hits)
+{
+    const bool is_overflow = slice_equal(key.value, slice_of(RECORD_KEY_OVERFLOW));
+    if (is_overflow) {
+        key.value.size = 0;
+    }
+    for (size_t at = seek(set, &key); at < set->entry_count; at++) {
+        const struct watch_entry *entry = &set->entries[at];
+        if (entry->key.kind != key.kind ||
+            (!is_overflow && !slice_equal(entry->key.value, key.value))) {
+            break;
+        }
+        if (record->sequence > set->watches[entry->watch].watch.after &&
+            record->stored_at_ms >= entry->added_ms &&
+            is_better(entry->choice, &hits[entry->watch]) &&
+            record_answers(message, entry->choice.kind, entry->choice.text)) {
+            hits[entry->watch] = (struct watch_hit){true, entry->choice};
+        }
+    }
+}
+
+struct status watch_set_match(const struct watch_set *set, const struct record_view *record,
+                              const struct message_record *message, struct arena *arena,
+                              struct watch_hit hits[STORE_WATCHES_MAX])
+{
+    for (size_t i = 0; i < set->count; i++) {
+        hits[i].matches = set->terms[i].count > 0 &&
+                          record->sequence > set->watches[i].watch.after &&
+                          search_terms_match(&set->terms[i], message);
+    }
+    struct record_key_list keys = {0};
+    const struct status status = set->entry_count > 0 ? record_keys(message, arena, &keys) : OK;
+    for (size_t i = 0; !failed(status) && i < keys.count; i++) {
+        match_key(set, record, message, keys.items[i], hits);
+    }
+    return status;
+}
+
+bool watch_hit_print(const struct watch_view *watch, const struct watch_hit *hit, bool is_web,
+                     struct buffer *out)
+{
+    const struct search_choice *indicator = &hit->indicator;
+    const bool is_address =
+        indicator->kind == RECORD_KEY_SENDER || indicator->kind == RECORD_KEY_FROM;
+    const char *key = is_address ? "from" : key_row_get(indicator->kind)->text_name;
+    const bool done = watch->search.size > 0
+                          ? buffer_append(out, watch->search.data, watch->search.size)
+                          : search_value_print(out, slice_of(key), indicator->text);
+    return done &&
+           buffer_print(out, " class:%s", is_web ? RECORD_DIRECTION_WEB : RECORD_CLASS_MAIL);
+}
+
+/* ---- What people give ---- */
+
+struct status watch_check_search(struct slice text, struct arena *arena)
+{
+    struct search_terms terms = {0};
+    struct search_terms narrowed = {0};
+    struct buffer search = {0};
+    struct status status = search_terms_parse(text, arena, &terms);
+    if (failed(status)) {
+        return status;
+    }
+    if (terms.since.size > 0 || terms.until.size > 0) {
+        return fail(STATUS_INVALID, "a watch is about new messages\nLeave out since: and until:.");
+    }
+    if (terms.count == 0 || terms.count == SEARCH_TERMS_MAX) {
+        return fail(STATUS_INVALID, "a watched search has 1 to %d criteria", SEARCH_TERMS_MAX - 1);
+    }
+    status = watch_hit_print(&(struct watch_view){.search = text}, &(struct watch_hit){0}, false,
+                             &search)
+                 ? search_terms_parse(buffer_slice(&search), arena, &narrowed)
+                 : no_memory();
+    buffer_release(&search);
+    if (!failed(status) && narrowed.count != terms.count + 1) {
+        return fail(STATUS_INVALID, "the search is not complete\nCheck its quotes and its end.");
+    }
+    return status;
+}
+
+static int compare_observables(const void *left, const void *right)
+{
+    const struct observable *one = left;
+    const struct observable *other = right;
+    const int order = slice_compare(one->type, other->type);
+    return order != 0 ? order : slice_compare(one->value, other->value);
+}
+
+static size_t sort_unique(struct observable *all, size_t count)
+{
+    size_t kept = 0;
+    qsort(all, count, sizeof *all, compare_observables);
+    for (size_t i = 0; i < count; i++) {
+        if (kept == 0 || compare_observables(&all[kept - 1], &all[i]) != 0) {
+            all[kept++] = all[i];
+        }
+    }
+    return kept;
+}
+
+/* Without the blanks at its beginning. */
+static struct slice take_line(struct slice *text)
+{
+    const char *begin = text->data;
+    const char *end = memchr(begin, '\n', text->size);
+    const size_t size = end != NULL ? (size_t)(end - begin) + 1 : text->size;
+    size_t blanks = 0;
+    while (blanks < size && strchr(" \t\r\n", begin[blanks]) != NULL) {
+        blanks++;
+    }
+    *text = (struct slice){begin + size, text->size - size};
+    return (struct slice){begin + blanks, size - blanks};
+}
+
+/* pivot_find() gives only the domain of a mail address, which may be that of a provider with millions. Empty
+ * unless the line's first address is of this domain. */
+static struct slice find_address(struct slice line, struct slice domain, struct arena *arena)
+{
+    static const char ends[] = " \t\r\n,;:|\"<>()";
+    char room[RECORD_KEY_SIZE_MAX + 1];
+    struct slice address;
+    line = pivot_refang(line, arena);
+    const char *text = line.data;
+    const char *at = memchr(text, '@', line.size);
+    const char *begin = at;
+    const char *end = at;
+    while (at != NULL && begin > text && strchr(ends, begin[-1]) == NULL) {
+        begin--;
+    }
+    while (at != NULL && end < text + line.size && strchr(ends, *end) == NULL) {
+        end++;
+    }
+    if (begin == at ||
+        !record_key_normalise(RECORD_KEY_SENDER, (struct slice){begin, (size_t)(end - begin)}, room,
+                              &address) ||
+        address.size <= domain.size ||
+        memcmp((const char *)address.data + address.size - domain.size, domain.data, domain.size) !=
+            0) {
+        return (struct slice){0};
+    }
+    return arena_copy(arena, address);
+}
+
+/* `out` stays empty if the line names nothing that messages are found by. */
+static struct status read_line(struct slice line, struct arena *arena, struct observable *out)
+{
+    struct arena scratch = {0};
+    struct rpc_pivot_found found = {0};
+    struct search_choice choice;
+    struct status status = pivot_find(slice_cut(line, PIVOT_TEXT_SIZE_MAX), &scratch, &found);
+    struct observable first = {0};
+    if (!failed(status) && found.found.count > 0) {
+        const struct rpc_found *all = found.found.items;
+        first = (struct observable){all[0].type, all[0].value};
+    }
+    if (slice_equal(first.type, slice_of("domain"))) {
+        const struct slice address = find_address(line, first.value, &scratch);
+        first = address.size > 0 ? (struct observable){slice_of("email"), address} : first;
+    }
+    if (first.value.size > 0 && case_choice_of(first.type, first.value, &choice)) {
+        *out = (struct observable){arena_copy(arena, first.type), arena_copy(arena, first.value)};
+        status = out->type.data != NULL && out->value.data != NULL ? OK : no_memory();
+    }
+    arena_release(&scratch);
+    return status;
+}
+
+struct status watch_read_indicators(struct slice text, struct arena *arena, struct codec_list *out,
+                                    size_t *skipped)
+{
+    struct observable *all = arena_alloc(arena, LINES_MAX, sizeof *all);
+    struct status status = all != NULL ? OK : no_memory();
+    size_t count = 0;
+    *skipped = 0;
+    for (size_t lines = 0; !failed(status) && text.size > 0 && lines < LINES_MAX; lines++) {
+        const struct slice line = take_line(&text);
+        if (line.size > 0 && *(const char *)line.data != '#') {
+            status = read_line(line, arena, &all[count]);
+            *skipped += all[count].value.size == 0;
+            count += all[count].value.size > 0;
+        }
+    }
+    if (failed(status)) {
+        return status;
+    }
+    *out = (struct codec_list){all, sort_unique(all, count)};
+    if (text.size > 0 || out->count > STORE_INDICATORS_MAX) {
+        return fail(STATUS_INVALID, "a list has at most %d indicators and %d lines",
+                    STORE_INDICATORS_MAX, LINES_MAX);
+    }
+    return count > 0 ? OK
+                     : fail(STATUS_INVALID, "the list has no indicator\nGive a domain, link, IP "
+                                            "address, mail address or SHA-256 on each line.");
+}

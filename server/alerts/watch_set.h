@@ -1,0 +1,57 @@
+/*
+ * The watches, in a form that messages are compared with.
+ *
+ * A search is compared term by term. Indicators are many, so the keys of the message are looked up in a
+ * sorted table of them, and only what is found there is compared.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef SERVER_WATCH_SET_H
+#define SERVER_WATCH_SET_H
+
+#include "protocol/search_terms.h"
+#include "store/alerts.h"
+
+struct watch_entry;
+
+struct watch_set {
+    const struct watched *watches;
+    size_t count;
+    /* One for each watch; without terms unless it is a search. */
+    struct search_terms *terms;
+    struct watch_entry *entries;
+    size_t entry_count;
+};
+
+struct watch_hit {
+    bool matches;
+    /* Of several that match, the one that most messages of a wave share: a domain before a link. Its text
+     * is empty if the watch is a search. */
+    struct search_choice indicator;
+};
+
+/* `watched` is a list of struct watched, and is borrowed. The rest lies in `arena`. STATUS_NO_MEMORY. */
+MUST_USE struct status watch_set_init(struct watch_set *set, struct codec_list watched,
+                                      struct arena *arena);
+
+/* Fill in a hit for each watch; `hits` begin as zero. What was added to a watch after `record` was stored
+ * does not match. STATUS_NO_MEMORY. */
+MUST_USE struct status watch_set_match(const struct watch_set *set,
+                                       const struct record_view *record,
+                                       const struct message_record *message, struct arena *arena,
+                                       struct watch_hit hits[STORE_WATCHES_MAX]);
+
+/* Append the text of the search for the mail or the web requests of a hit. False when memory runs out. */
+bool watch_hit_print(const struct watch_view *watch, const struct watch_hit *hit, bool is_web,
+                     struct buffer *out);
+
+/* Whether this text can be watched. STATUS_INVALID says why not. STATUS_NO_MEMORY. */
+MUST_USE struct status watch_check_search(struct slice text, struct arena *arena);
+
+/* The first indicator of each line, each once: a list of struct observable. A line that begins with # is a
+ * comment. `*skipped` counts the other lines that have text, but no indicator. STATUS_INVALID if there are
+ * none, or too many. STATUS_NO_MEMORY. */
+MUST_USE struct status watch_read_indicators(struct slice text, struct arena *arena,
+                                             struct codec_list *out, size_t *skipped);
+
+#endif

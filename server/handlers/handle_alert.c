@@ -1,0 +1,302 @@
+/*
+ * Handlers of alert.* and watch.*. How alerts are raised: alerts/alerter.h.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "alerts/alert_text.h"
+#include "alerts/alerter.h"
+#include "alerts/watch_set.h"
+#include "handlers.h"
+#include "node/call.h"
+#include "node/daemon.h"
+#include "node/view_text.h"
+
+_Static_assert(RPC_WATCHES_MAX == STORE_WATCHES_MAX &&
+                   RPC_WATCH_SEARCH_SIZE_MAX == STORE_WATCH_SEARCH_SIZE_MAX,
+               "the state takes what a caller may give");
+
+/* False if the call was answered: below their level, no alerts must not look like a quiet day. */
+static bool has_alerts(struct call *call)
+{
+    if (store_takes(call->daemon->store, COMMAND_ALERTS_RAISE)) {
+        return true;
+    }
+    call_refuse(call, REFUSAL_LEVEL);
+    return false;
+}
+
+/* ---- Alerts ---- */
+
+static void reply_alerts(struct call *call, const struct alert_view *const *alerts, size_t count,
+                         uint64_t next)
+{
+    struct daemon *daemon = call->daemon;
+    struct rpc_alert rows[RPC_ALERTS_MAX];
+    struct alert_counters counters;
+    struct status status = store_alert_counters(daemon->store, &counters);
+    for (size_t i = 0; !failed(status) && i < count; i++) {
+        if (!alert_describe(alerts[i], &call->arena, &rows[i])) {
+            status = fail(STATUS_NO_MEMORY, "list the alerts");
+        }
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+        return;
+    }
+    const struct rpc_alerts answer = {
+        .alerts = {rows, count},
+        .next = next,
+        .open = counters.open,
+        .dropped = counters.dropped,
+        .waiting = alerter_waiting(daemon->alerter, daemon, &counters),
+        .freshness = daemon_freshness(daemon, call->options.stale),
+    };
+    call_reply(call, &answer);
+}
+
+void handle_alert_list(struct call *call)
+{
+    struct rpc_alert_query query;
+    struct codec_list all;
+    if (!call_params(call, &query) || !has_alerts(call)) {
+        return;
+    }
+    const struct status status = store_alerts(call->daemon->store, &call->arena, &all);
+    if (failed(status)) {
+        call_fail(call, status);
+        return;
+    }
+    const struct alert_view *chosen[RPC_ALERTS_MAX];
+    size_t count = 0;
+    uint64_t next = 0;
+    for (size_t at = all.count; at-- > 0 && next == 0;) {
+        const struct alert_view *alert = (const struct alert_view *)all.items + at;
+        if ((alert->done_ms != 0) != query.done ||
+            (query.before != 0 && alert->number >= query.before)) {
+            continue;
+        }
+        if (count == RPC_ALERTS_MAX) {
+            next = chosen[count - 1]->number;
+        } else {
+            chosen[count++] = alert;
+        }
+    }
+    reply_alerts(call, chosen, count, next);
+}
+
+/* False if the call was answered. */
+static bool find_alert(struct call *call, struct alert_view *out)
+{
+    struct rpc_alert_number params;
+    if (!call_params(call, &params) || !has_alerts(call)) {
+        return false;
+    }
+    struct status status = store_alert(call->daemon->store, &call->arena, params.number, out);
+    if (status.code == STATUS_NOT_FOUND) {
+        status = fail(STATUS_NOT_FOUND, "there is no alert %llu\nList them: muster alert list.",
+                      (unsigned long long)params.number);
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+    }
+    return !failed(status);
+}
+
+void handle_alert_show(struct call *call)
+{
+    struct alert_view alert;
+    if (find_alert(call, &alert)) {
+        reply_alerts(call, &(const struct alert_view *){&alert}, 1, 0);
+    }
+}
+
+static void on_applied(struct call *call, struct apply_outcome outcome)
+{
+    (void)outcome;
+    call_reply(call, call->state);
+}
+
+static void propose(struct call *call, struct command *command, struct slice message)
+{
+    struct rpc_done *done = call->state = arena_alloc(&call->arena, 1, sizeof *done);
+    if (done == NULL) {
+        call_fail(call, fail(STATUS_NO_MEMORY, "change alerts"));
+        return;
+    }
+    done->message = message;
+    call_propose(call, command, on_applied);
+}
+
+void handle_alert_done(struct call *call)
+{
+    struct alert_view alert;
+    if (!find_alert(call, &alert)) {
+        return;
+    }
+    const unsigned long long number = alert.number;
+    if (alert.done_ms != 0) {
+        call_done(call, "alert %llu was done already, by %.*s", number, SLICE_ARG(alert.done_by));
+        return;
+    }
+    struct command command = {.type = COMMAND_ALERT_CLOSE, .body.alert_close = {alert.number}};
+    propose(call, &command, view_text(&call->arena, "alert %llu is done", number));
+}
+
+/* ---- Watches ---- */
+
+static bool has_watch(struct codec_list watches, struct slice name)
+{
+    for (size_t i = 0; i < watches.count; i++) {
+        if (slice_equal(((const struct watch_view *)watches.items)[i].name, name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* STATUS_NOT_FOUND unless it is open. */
+static struct status check_case(struct store *store, uint64_t id)
+{
+    struct arena arena = {0};
+    struct case_view casebook;
+    const struct status status = store_case(store, &arena, id, &casebook);
+    arena_release(&arena);
+    if (status.code == STATUS_NOT_FOUND || (!failed(status) && casebook.closed_ms != 0)) {
+        return fail(STATUS_NOT_FOUND, "there is no open case %llu\nList them: muster case list.",
+                    (unsigned long long)id);
+    }
+    return status;
+}
+
+static struct status check_name(struct slice name)
+{
+    bool is_good = name.size > 0;
+    for (size_t at = 0; at < name.size && is_good; at++) {
+        unsigned code;
+        is_good = slice_control_at(name, at, &code) == 0;
+    }
+    return is_good ? OK : fail(STATUS_INVALID, "a watch needs a name, without control characters");
+}
+
+static struct status check_space(struct call *call, const struct watch_add *add)
+{
+    struct codec_list watches;
+    const struct status status = store_watches(call->daemon->store, &call->arena, &watches);
+    if (failed(status)) {
+        return status;
+    }
+    uint64_t count = add->indicators.count;
+    for (size_t i = 0; i < watches.count; i++) {
+        count += ((const struct watch_view *)watches.items)[i].indicator_count;
+    }
+    if (has_watch(watches, add->name)) {
+        return fail(STATUS_REFUSED,
+                    "there is already a watch of that name\nChoose another, or remove it first.");
+    }
+    if (watches.count == STORE_WATCHES_MAX || count > STORE_INDICATORS_MAX) {
+        return fail(
+            STATUS_REFUSED,
+            "a cluster has at most %d watches, with %d indicators in all\nRemove one first.",
+            STORE_WATCHES_MAX, STORE_INDICATORS_MAX);
+    }
+    return OK;
+}
+
+static struct status read_watch(struct call *call, const struct rpc_watch_add *params,
+                                struct watch_add *out, size_t *skipped)
+{
+    *out = (struct watch_add){
+        .name = params->name, .search = params->search, .casebook = params->case_id};
+    if ((params->search.size > 0) + (params->indicators.size > 0) + (params->case_id != 0) != 1) {
+        return fail(STATUS_INVALID, "give one of a search, a list of indicators and a case");
+    }
+    const struct status status = check_name(params->name);
+    if (failed(status)) {
+        return status;
+    }
+    if (params->search.size > 0) {
+        return watch_check_search(params->search, &call->arena);
+    }
+    return params->case_id != 0
+               ? check_case(call->daemon->store, params->case_id)
+               : watch_read_indicators(params->indicators, &call->arena, &out->indicators, skipped);
+}
+
+void handle_watch_add(struct call *call)
+{
+    struct rpc_watch_add params;
+    struct command command = {.type = COMMAND_WATCH_ADD};
+    size_t skipped = 0;
+    if (!call_params(call, &params) || !has_alerts(call)) {
+        return;
+    }
+    struct status status = read_watch(call, &params, &command.body.watch_add, &skipped);
+    if (!failed(status)) {
+        status = check_space(call, &command.body.watch_add);
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+        return;
+    }
+    const size_t count = command.body.watch_add.indicators.count;
+    struct slice message = slice_of("added; new mail and web requests that match raise an alert");
+    if (count > 0) {
+        message =
+            view_text(&call->arena, "added with %zu indicator%s", count, count == 1 ? "" : "s");
+    }
+    if (skipped > 0) {
+        message = view_text(&call->arena, "%.*s; %zu %s none", SLICE_ARG(message), skipped,
+                            skipped == 1 ? "line has" : "lines have");
+    }
+    propose(call, &command, message);
+}
+
+void handle_watch_list(struct call *call)
+{
+    struct rpc_watch rows[RPC_WATCHES_MAX];
+    struct codec_list watches;
+    if (!has_alerts(call)) {
+        return;
+    }
+    const struct status status = store_watches(call->daemon->store, &call->arena, &watches);
+    if (failed(status)) {
+        call_fail(call, status);
+        return;
+    }
+    const struct watch_view *all = watches.items;
+    for (size_t i = 0; i < watches.count; i++) {
+        rows[i] = (struct rpc_watch){
+            .name = all[i].name,
+            .search = all[i].search,
+            .indicators = all[i].indicator_count,
+            .case_id = all[i].casebook,
+            .idle =
+                all[i].casebook != 0 && failed(check_case(call->daemon->store, all[i].casebook)),
+            .created_ms = all[i].created_ms,
+            .created_by = all[i].created_by,
+        };
+    }
+    const struct rpc_watches answer = {{rows, watches.count},
+                                       daemon_freshness(call->daemon, call->options.stale)};
+    call_reply(call, &answer);
+}
+
+void handle_watch_remove(struct call *call)
+{
+    struct rpc_name params;
+    struct codec_list watches;
+    if (!call_params(call, &params) || !has_alerts(call)) {
+        return;
+    }
+    struct status status = store_watches(call->daemon->store, &call->arena, &watches);
+    if (!failed(status) && !has_watch(watches, params.name)) {
+        status =
+            fail(STATUS_NOT_FOUND, "there is no watch of that name\nList them: muster watch list.");
+    }
+    if (failed(status)) {
+        call_fail(call, status);
+        return;
+    }
+    struct command command = {.type = COMMAND_WATCH_REMOVE, .body.watch_remove = {params.name}};
+    propose(call, &command, slice_of("removed; its alerts stay"));
+}

@@ -1,0 +1,203 @@
+/*
+ * Raising and closing alerts; adding and removing watches.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "apply.h"
+#include "rows/alert_row.h"
+
+/* ---- Alerts ---- */
+
+struct alerts {
+    struct apply *apply;
+    struct alert_counters counters;
+    struct alert_view *all;
+    size_t count;
+};
+
+static void delete_alert(struct alerts *alerts, size_t at)
+{
+    if (alerts->all[at].done_ms == 0) {
+        alerts->counters.open--;
+        alerts->counters.dropped++;
+    }
+    alert_row_delete(alerts->apply->txn, alerts->all[at].number);
+    alerts->count--;
+    memmove(&alerts->all[at], &alerts->all[at + 1], (alerts->count - at) * sizeof *alerts->all);
+}
+
+static void delete_expired(struct alerts *alerts)
+{
+    for (size_t at = alerts->count; at-- > 0;) {
+        const uint64_t done_ms = alerts->all[at].done_ms;
+        if (done_ms != 0 && done_ms + ALERT_KEPT_MS <= alerts->apply->stamp->at_ms) {
+            delete_alert(alerts, at);
+        }
+    }
+}
+
+static void raise_alert(struct alerts *alerts, const struct alert_finding *finding)
+{
+    const uint64_t now_ms = alerts->apply->stamp->at_ms;
+    if (alerts->count == STORE_ALERTS_MAX) {
+        size_t at = 0;
+        while (at < alerts->count && alerts->all[at].done_ms == 0) {
+            at++;
+        }
+        delete_alert(alerts, at < alerts->count ? at : 0);
+    }
+    alerts->counters.open++;
+    alerts->all[alerts->count] = (struct alert_view){.number = ++alerts->counters.last_number,
+                                                     .finding = *finding,
+                                                     .raised_ms = now_ms,
+                                                     .changed_ms = now_ms};
+    alert_row_put(alerts->apply->txn, &alerts->all[alerts->count++]);
+}
+
+static void enter_finding(struct alerts *alerts, const struct alert_finding *finding)
+{
+    struct txn *txn = alerts->apply->txn;
+    const uint64_t now_ms = alerts->apply->stamp->at_ms;
+    for (size_t at = alerts->count; at-- > 0;) {
+        struct alert_view *alert = &alerts->all[at];
+        if (!alert_grows(alert, now_ms) || !alert_finding_is_same(&alert->finding, finding)) {
+            continue;
+        }
+        if (!alert_finding_add(&alert->finding, finding, txn->arena)) {
+            txn_fail(txn, fail(STATUS_NO_MEMORY, "add to an alert"));
+        }
+        alert->changed_ms = now_ms;
+        alert_row_put(txn, alert);
+        return;
+    }
+    if (!finding->only_adds) {
+        raise_alert(alerts, finding);
+    }
+}
+
+static const struct codec_field alerts_raise_fields[] = {
+    CODEC_FIELD(struct alerts_raise, 1, after, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct alerts_raise, 2, through, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED_OPTIONAL(struct alerts_raise, 3, findings, CODEC_LIST, STORE_FINDINGS_MAX,
+                          &alert_finding_codec),
+};
+COMMAND_CODEC(alerts_raise);
+
+enum refusal apply_alerts_raise(struct apply *apply, const struct alerts_raise *raise)
+{
+    struct alerts alerts = {.apply = apply};
+    alert_counters_get(apply->txn, &alerts.counters);
+    if (raise->after != alerts.counters.mark || raise->through < raise->after ||
+        raise->through > apply->txn->head->export.last_sequence ||
+        (raise->through == raise->after && raise->findings.count > 0)) {
+        return REFUSAL_FIELD;
+    }
+    const struct codec_list rows = alert_rows_all(apply->txn);
+    if (rows.items == NULL) {
+        return REFUSAL_NONE;
+    }
+    alerts.all = rows.items;
+    alerts.count = rows.count;
+    delete_expired(&alerts);
+    for (size_t i = 0; i < raise->findings.count; i++) {
+        enter_finding(&alerts, (const struct alert_finding *)raise->findings.items + i);
+    }
+    alerts.counters.mark = raise->through;
+    alerts.counters.changes += raise->findings.count;
+    alert_counters_put(apply->txn, &alerts.counters);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field alert_close_fields[] = {
+    CODEC_FIELD(struct alert_close, 1, alert, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(alert_close);
+
+enum refusal apply_alert_close(struct apply *apply, const struct alert_close *close)
+{
+    struct alert_counters counters;
+    struct alert_view alert;
+    if (!alert_row_get(apply->txn, close->alert, &alert)) {
+        return REFUSAL_FIELD;
+    }
+    if (alert.done_ms != 0) {
+        apply->is_repetition = true;
+        return REFUSAL_NONE;
+    }
+    alert.done_ms = apply->stamp->at_ms > 0 ? apply->stamp->at_ms : 1;
+    alert.done_by = apply->stamp->actor;
+    alert_row_put(apply->txn, &alert);
+    alert_counters_get(apply->txn, &counters);
+    counters.open--;
+    counters.changes++;
+    alert_counters_put(apply->txn, &counters);
+    return REFUSAL_NONE;
+}
+
+/* ---- Watches ---- */
+
+/* The index of the watch of that name; the count if there is none. */
+static size_t find_watch(struct codec_list watches, struct slice name)
+{
+    const struct watch_view *all = watches.items;
+    size_t at = 0;
+    while (at < watches.count && !slice_equal(all[at].name, name)) {
+        at++;
+    }
+    return at;
+}
+
+static const struct codec_field watch_add_fields[] = {
+    CODEC_FIELD(struct watch_add, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct watch_add, 2, search, CODEC_TEXT, STORE_WATCH_SEARCH_SIZE_MAX),
+    CODEC_NESTED_OPTIONAL(struct watch_add, 3, indicators, CODEC_LIST, STORE_INDICATORS_MAX,
+                          &observable_codec),
+    CODEC_OPTIONAL(struct watch_add, 4, casebook, CODEC_U64, UINT64_MAX),
+};
+COMMAND_CODEC(watch_add);
+
+enum refusal apply_watch_add(struct apply *apply, const struct watch_add *add)
+{
+    const struct codec_list watches = watch_rows_get(apply->txn);
+    struct watch_view all[STORE_WATCHES_MAX];
+    uint64_t indicator_count = add->indicators.count;
+    for (size_t i = 0; i < watches.count; i++) {
+        all[i] = ((const struct watch_view *)watches.items)[i];
+        indicator_count += all[i].indicator_count;
+    }
+    if (add->name.size == 0 || find_watch(watches, add->name) < watches.count ||
+        (add->search.size > 0) + (add->indicators.count > 0) + (add->casebook != 0) != 1 ||
+        watches.count == STORE_WATCHES_MAX || indicator_count > STORE_INDICATORS_MAX) {
+        return REFUSAL_FIELD;
+    }
+    all[watches.count] = (struct watch_view){.name = add->name,
+                                             .search = add->search,
+                                             .indicator_count = add->indicators.count,
+                                             .casebook = add->casebook,
+                                             .after = apply->txn->head->export.last_sequence,
+                                             .created_ms = apply->stamp->at_ms,
+                                             .created_by = apply->stamp->actor};
+    watch_rows_put(apply->txn, (struct codec_list){all, watches.count + 1});
+    watch_indicators_put(apply->txn, add->name, add->indicators);
+    return REFUSAL_NONE;
+}
+
+static const struct codec_field watch_remove_fields[] = {
+    CODEC_FIELD(struct watch_remove, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+};
+COMMAND_CODEC(watch_remove);
+
+enum refusal apply_watch_remove(struct apply *apply, const struct watch_remove *remove)
+{
+    struct codec_list watches = watch_rows_get(apply->txn);
+    struct watch_view *all = watches.items;
+    const size_t at = find_watch(watches, remove->name);
+    if (at == watches.count) {
+        return REFUSAL_FIELD;
+    }
+    watches.count--;
+    memmove(&all[at], &all[at + 1], (watches.count - at) * sizeof *all);
+    watch_rows_put(apply->txn, watches);
+    watch_indicators_put(apply->txn, remove->name, (struct codec_list){0});
+    return REFUSAL_NONE;
+}

@@ -1,0 +1,89 @@
+/*
+ * The commands on alerts and watches, from level 4 on. The overview is in server/alerts/alerter.h.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_ALERT_COMMANDS_H
+#define STORE_ALERT_COMMANDS_H
+
+#include <stdbool.h>
+
+#include "base/codec.h"
+
+/* Beyond it the oldest alert that is done is deleted, or else the oldest of all. */
+#define STORE_ALERTS_MAX 1000
+/* Of one alerts_raise. */
+#define STORE_FINDINGS_MAX 200
+#define STORE_ALERT_PEOPLE_MAX 20
+/* A link of STORE_KEY_SIZE_MAX bytes with every letter escaped, and the terms that are added. */
+#define STORE_ALERT_SEARCH_SIZE_MAX 4352
+#define STORE_ALERT_TEXT_SIZE_MAX 256
+
+/* An open alert takes in the same thing for so long after it was raised. */
+#define ALERT_GROWS_MS UINT64_C(86400000)
+/* An alert is deleted so long after it was done. */
+#define ALERT_KEPT_MS (30 * UINT64_C(86400000))
+
+#define STORE_WATCHES_MAX 50
+#define STORE_WATCH_SEARCH_SIZE_MAX 2048
+/* Of all watches together. */
+#define STORE_INDICATORS_MAX 10000
+
+/* Stored: never renumbered. */
+enum alert_kind {
+    ALERT_MALWARE = 1,
+    /* Mail, or web requests, that match a watch. */
+    ALERT_MAIL = 2,
+    ALERT_WEB = 3,
+    ALERT_ACCOUNT = 4,
+};
+
+/* Messages that belong to one thing that happened. `kind`, `watch` and `search` say to which. */
+struct alert_finding {
+    uint64_t kind;
+    struct slice watch;
+    /* The text of a search that finds the messages, which began from `first_ms` to `last_ms`. */
+    struct slice search;
+    uint64_t first_ms;
+    uint64_t last_ms;
+    /* May be 0 if known messages have reached more people. */
+    uint64_t count;
+    /* Texts: those who were reached if `has_reached`, else those who would have been. */
+    struct codec_list people;
+    bool has_more_people;
+    bool has_reached;
+    /* The file's name, the indicator or the account. */
+    struct slice value;
+    /* Of the first message: the threat, the subject or the host. */
+    struct slice detail;
+    /* The case that the watch follows; 0: none. */
+    uint64_t casebook;
+    /* It is no reason for an alert of its own. */
+    bool only_adds;
+};
+
+/* The records after `after`, up to `through`, have these findings. Refused unless the mark is at `after`. */
+struct alerts_raise {
+    uint64_t after;
+    uint64_t through;
+    struct codec_list findings; /* struct alert_finding */
+};
+
+/* Changes nothing if the alert is done already. */
+struct alert_close {
+    uint64_t alert;
+};
+
+/* Exactly one of `search`, `indicators` and `casebook`. Refused if the name is taken, or at a limit. */
+struct watch_add {
+    struct slice name;
+    struct slice search;
+    struct codec_list indicators; /* struct observable */
+    uint64_t casebook;
+};
+
+struct watch_remove {
+    struct slice name;
+};
+
+#endif

@@ -1,0 +1,87 @@
+/*
+ * What the state knows of alerts and watches. The overview is in server/alerts/alerter.h.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_ALERTS_H
+#define STORE_ALERTS_H
+
+#include "store/store.h"
+
+struct alert_view {
+    uint64_t number;
+    /* The sum of its findings. */
+    struct alert_finding finding;
+    uint64_t raised_ms;
+    uint64_t changed_ms;
+    /* 0: it is open. */
+    uint64_t done_ms;
+    struct slice done_by;
+};
+
+struct alert_counters {
+    /* The records up to this sequence have raised their alerts. */
+    uint64_t mark;
+    uint64_t last_number;
+    uint64_t open;
+    /* Open alerts that were deleted at STORE_ALERTS_MAX. */
+    uint64_t dropped;
+    /* Rises when an alert is raised, grows or is done. */
+    uint64_t changes;
+    /* Of the records. Not stored: store_alert_counters() adds it. */
+    uint64_t last_sequence;
+};
+
+struct watch_view {
+    struct slice name;
+    struct slice search;
+    uint64_t indicator_count;
+    uint64_t casebook;
+    /* It is about the records after this sequence. */
+    uint64_t after;
+    uint64_t created_ms;
+    struct slice created_by;
+};
+
+bool alert_finding_is_same(const struct alert_finding *one, const struct alert_finding *other);
+
+/* Whether the alert would take in a finding of the same thing at this time. */
+bool alert_grows(const struct alert_view *alert, uint64_t now_ms);
+
+/* Add `more` to `sum`, whose people then lie in `arena`. Texts are borrowed. False when memory runs out. */
+bool alert_finding_add(struct alert_finding *sum, const struct alert_finding *more,
+                       struct arena *arena);
+
+MUST_USE struct status store_alert_counters(struct store *store, struct alert_counters *out);
+
+/* All of them, the oldest first: a list of struct alert_view. */
+MUST_USE struct status store_alerts(struct store *store, struct arena *arena,
+                                    struct codec_list *out);
+
+/* STATUS_NOT_FOUND. */
+MUST_USE struct status store_alert(struct store *store, struct arena *arena, uint64_t number,
+                                   struct alert_view *out);
+
+/* The oldest first: a list of struct watch_view. */
+MUST_USE struct status store_watches(struct store *store, struct arena *arena,
+                                     struct codec_list *out);
+
+/* ---- Of what was flushed last, from any thread ---- */
+
+struct watched {
+    struct watch_view watch;
+    /* Of struct case_observable: its indicators, or the observables of its case while that is open. */
+    struct codec_list observables;
+};
+
+/* `watches` gets a list of struct watched, and `alerts` what store_alerts() gives. */
+MUST_USE struct status store_watched(struct store *store, struct arena *arena,
+                                     struct codec_list *watches, struct codec_list *alerts);
+
+/* The next records after `*sequence`, in the order of storing and without those that are marked as moved there: a
+ * list of struct record_view. `*sequence` moves to the last one that was passed. */
+MUST_USE struct status store_records_after(struct store *store, struct arena *arena,
+                                           uint64_t *sequence, size_t count_max,
+                                           struct codec_list *out);
+
+#endif

@@ -1,0 +1,102 @@
+/*
+ * Queries on alerts and watches, and on the records that have not been looked at for them.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "query_records.h"
+#include "rows/alert_row.h"
+#include "rows/case_row.h"
+#include "store_state.h"
+
+struct status store_alert_counters(struct store *store, struct alert_counters *out)
+{
+    struct arena arena = {0};
+    struct txn txn;
+    reader_begin(&txn, store, &arena);
+    alert_counters_get(&txn, out);
+    out->last_sequence = store->head.export.last_sequence;
+    arena_release(&arena);
+    return reader_end(&txn, store, true, "alerts");
+}
+
+struct status store_alerts(struct store *store, struct arena *arena, struct codec_list *out)
+{
+    struct txn txn;
+    reader_begin(&txn, store, arena);
+    *out = alert_rows_all(&txn);
+    return reader_end(&txn, store, true, "alerts");
+}
+
+struct status store_alert(struct store *store, struct arena *arena, uint64_t number,
+                          struct alert_view *out)
+{
+    struct txn txn;
+    reader_begin(&txn, store, arena);
+    const bool found = alert_row_get(&txn, number, out);
+    return reader_end(&txn, store, found, "alert");
+}
+
+struct status store_watches(struct store *store, struct arena *arena, struct codec_list *out)
+{
+    struct txn txn;
+    reader_begin(&txn, store, arena);
+    *out = watch_rows_get(&txn);
+    return reader_end(&txn, store, true, "watches");
+}
+
+static struct codec_list observables_of(struct txn *txn, const struct watch_view *watch)
+{
+    struct codec_list out = {0};
+    struct case_view casebook;
+    if (watch->casebook != 0) {
+        const bool is_open = case_row_get(txn, watch->casebook, &casebook) &&
+                             casebook.closed_ms == 0 && !casebook.removing;
+        return is_open ? casebook.observables : out;
+    }
+    const struct codec_list indicators = watch_indicators_get(txn, watch->name);
+    struct case_observable *all = arena_alloc(txn->arena, indicators.count, sizeof *all);
+    if (all == NULL) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "read a watch"));
+        return out;
+    }
+    for (size_t i = 0; i < indicators.count; i++) {
+        all[i].observable = ((const struct observable *)indicators.items)[i];
+    }
+    return (struct codec_list){all, indicators.count};
+}
+
+struct status store_watched(struct store *store, struct arena *arena, struct codec_list *watches,
+                            struct codec_list *alerts)
+{
+    struct txn txn;
+    struct head head;
+    flushed_begin(&txn, store, arena, &head);
+    *alerts = alert_rows_all(&txn);
+    const struct codec_list rows = watch_rows_get(&txn);
+    const bool has_space = page_begin(&txn, rows.count, sizeof(struct watched), watches);
+    for (size_t i = 0; has_space && i < rows.count; i++) {
+        const struct watch_view *watch = (const struct watch_view *)rows.items + i;
+        ((struct watched *)watches->items)[watches->count++] =
+            (struct watched){*watch, observables_of(&txn, watch)};
+    }
+    return flushed_end(&txn, store);
+}
+
+struct status store_records_after(struct store *store, struct arena *arena, uint64_t *sequence,
+                                  size_t count_max, struct codec_list *out)
+{
+    struct txn txn;
+    struct head head;
+    flushed_begin(&txn, store, arena, &head);
+    const uint64_t last = head.export.last_sequence;
+    const bool has_space = page_begin(&txn, count_max, sizeof(struct record_view), out);
+    for (size_t i = 0; has_space && i < count_max && *sequence < last; i++) {
+        struct record_row row;
+        const uint64_t found = record_row_next(&txn, *sequence + 1, last, &row);
+        if (found != 0 && (row.flags & RECORD_FLAG_MOVED) == 0) {
+            record_view_fill(&txn, found, &row, (struct record_view *)out->items + out->count++);
+        }
+        *sequence = found != 0 ? found : last;
+    }
+    return flushed_end(&txn, store);
+}

@@ -1,0 +1,248 @@
+/*
+ * The stored form of alerts and watches, and how findings add up.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "alert_row.h"
+
+#include <endian.h>
+
+#include "command_fields.h"
+
+/* ---- Findings ---- */
+
+static const struct codec_field finding_fields[] = {
+    CODEC_FIELD(struct alert_finding, 1, kind, CODEC_U64, STORE_ENUM_MAX),
+    CODEC_OPTIONAL(struct alert_finding, 2, watch, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_FIELD(struct alert_finding, 3, search, CODEC_TEXT, STORE_ALERT_SEARCH_SIZE_MAX),
+    CODEC_OPTIONAL(struct alert_finding, 4, first_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct alert_finding, 5, last_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct alert_finding, 6, count, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct alert_finding, 7, people, CODEC_TEXTS, STORE_ALERT_PEOPLE_MAX),
+    CODEC_OPTIONAL(struct alert_finding, 8, has_more_people, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct alert_finding, 9, has_reached, CODEC_BOOL, 1),
+    CODEC_OPTIONAL(struct alert_finding, 10, value, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct alert_finding, 11, detail, CODEC_TEXT, STORE_ALERT_TEXT_SIZE_MAX),
+    CODEC_OPTIONAL(struct alert_finding, 12, casebook, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct alert_finding, 13, only_adds, CODEC_BOOL, 1),
+};
+const struct codec alert_finding_codec = CODEC(struct alert_finding, "finding", finding_fields);
+
+bool alert_finding_is_same(const struct alert_finding *one, const struct alert_finding *other)
+{
+    return one->kind == other->kind && slice_equal(one->watch, other->watch) &&
+           slice_equal(one->search, other->search);
+}
+
+bool alert_grows(const struct alert_view *alert, uint64_t now_ms)
+{
+    return alert->done_ms == 0 && now_ms < alert->raised_ms + ALERT_GROWS_MS;
+}
+
+static bool has_person(const struct codec_list *people, struct slice person)
+{
+    for (size_t i = 0; i < people->count; i++) {
+        if (slice_equal(((const struct slice *)people->items)[i], person)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool add_person(struct alert_finding *sum, struct slice person, struct arena *arena)
+{
+    if (has_person(&sum->people, person)) {
+        return true;
+    }
+    if (sum->people.count == STORE_ALERT_PEOPLE_MAX) {
+        sum->has_more_people = true;
+        return true;
+    }
+    struct slice *people = arena_alloc(arena, sum->people.count + 1, sizeof *people);
+    if (people == NULL) {
+        return false;
+    }
+    if (sum->people.count > 0) {
+        memcpy(people, sum->people.items, sum->people.count * sizeof *people);
+    }
+    people[sum->people.count++] = person;
+    sum->people.items = people;
+    return true;
+}
+
+bool alert_finding_add(struct alert_finding *sum, const struct alert_finding *more,
+                       struct arena *arena)
+{
+    sum->count += more->count;
+    sum->first_ms = more->first_ms < sum->first_ms ? more->first_ms : sum->first_ms;
+    sum->last_ms = more->last_ms > sum->last_ms ? more->last_ms : sum->last_ms;
+    if (sum->has_reached && !more->has_reached) {
+        return true;
+    }
+    if (more->has_reached && !sum->has_reached) {
+        sum->has_reached = true;
+        sum->has_more_people = false;
+        sum->people = (struct codec_list){0};
+    }
+    sum->has_more_people |= more->has_more_people;
+    bool done = true;
+    for (size_t i = 0; done && i < more->people.count; i++) {
+        done = add_person(sum, ((const struct slice *)more->people.items)[i], arena);
+    }
+    return done;
+}
+
+/* ---- Alerts ---- */
+
+static const struct codec_field counters_fields[] = {
+    CODEC_OPTIONAL(struct alert_counters, 1, mark, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct alert_counters, 2, last_number, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct alert_counters, 3, open, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct alert_counters, 4, dropped, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct alert_counters, 5, changes, CODEC_U64, UINT64_MAX),
+};
+static const struct codec counters_codec = CODEC(struct alert_counters, "alerts", counters_fields);
+
+void alert_counters_get(struct txn *txn, struct alert_counters *out)
+{
+    if (!row_get(txn, TABLE_META, slice_of(counters_codec.name), &counters_codec, out)) {
+        *out = (struct alert_counters){0};
+    }
+}
+
+void alert_counters_put(struct txn *txn, const struct alert_counters *counters)
+{
+    row_put(txn, TABLE_META, slice_of(counters_codec.name), &counters_codec, counters);
+}
+
+void alert_counters_begin(struct txn *txn)
+{
+    alert_counters_put(txn, &(struct alert_counters){.mark = txn->head->export.last_sequence});
+}
+
+static const struct codec_field alert_fields[] = {
+    CODEC_FIELD(struct alert_view, 1, number, CODEC_U64, UINT64_MAX),
+    CODEC_NESTED(struct alert_view, 2, finding, CODEC_MESSAGE, 0, &alert_finding_codec),
+    CODEC_FIELD(struct alert_view, 3, raised_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct alert_view, 4, changed_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct alert_view, 5, done_ms, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct alert_view, 6, done_by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
+};
+static const struct codec alert_codec = CODEC(struct alert_view, "alert", alert_fields);
+
+#define ALERT_PREFIX "alert/"
+#define WATCH_PREFIX "watch/"
+#define PREFIX_SIZE (sizeof ALERT_PREFIX - 1)
+#define KEY_SIZE (PREFIX_SIZE + STORE_NAME_SIZE_MAX)
+
+static struct slice key_of(const char *prefix, struct slice rest, char room[KEY_SIZE])
+{
+    memcpy(room, prefix, PREFIX_SIZE);
+    memcpy(room + PREFIX_SIZE, rest.data, rest.size);
+    return (struct slice){room, PREFIX_SIZE + rest.size};
+}
+
+static struct slice alert_key(uint64_t number, char room[KEY_SIZE])
+{
+    const uint64_t digits = htobe64(number);
+    return key_of(ALERT_PREFIX, (struct slice){&digits, sizeof digits}, room);
+}
+
+bool alert_row_get(struct txn *txn, uint64_t number, struct alert_view *out)
+{
+    char room[KEY_SIZE];
+    return row_get(txn, TABLE_META, alert_key(number, room), &alert_codec, out);
+}
+
+void alert_row_put(struct txn *txn, const struct alert_view *alert)
+{
+    char room[KEY_SIZE];
+    row_put(txn, TABLE_META, alert_key(alert->number, room), &alert_codec, alert);
+}
+
+void alert_row_delete(struct txn *txn, uint64_t number)
+{
+    char room[KEY_SIZE];
+    txn_delete(txn, TABLE_META, alert_key(number, room));
+}
+
+struct codec_list alert_rows_all(struct txn *txn)
+{
+    struct alert_view *all = arena_alloc(txn->arena, STORE_ALERTS_MAX, sizeof *all);
+    size_t count = 0;
+    struct scan scan;
+    if (all == NULL) {
+        txn_fail(txn, fail(STATUS_NO_MEMORY, "read the alerts"));
+    }
+    scan_open(&scan, txn, TABLE_META);
+    for (bool more = scan_seek(&scan, slice_of(ALERT_PREFIX));
+         more && count < STORE_ALERTS_MAX && scan.key.size > PREFIX_SIZE &&
+         memcmp(scan.key.data, ALERT_PREFIX, PREFIX_SIZE) == 0;
+         more = scan_next(&scan)) {
+        row_decode(txn, scan.value, &alert_codec, &all[count++]);
+    }
+    scan_close(&scan);
+    return (struct codec_list){all, failed(txn->status) ? 0 : count};
+}
+
+/* ---- Watches ---- */
+
+struct list_row {
+    struct codec_list items;
+};
+
+static struct codec_list list_get(struct txn *txn, struct slice key, const struct codec *codec)
+{
+    struct list_row row;
+    return row_get(txn, TABLE_META, key, codec, &row) ? row.items : (struct codec_list){0};
+}
+
+static const struct codec_field watch_fields[] = {
+    CODEC_FIELD(struct watch_view, 1, name, CODEC_TEXT, STORE_NAME_SIZE_MAX),
+    CODEC_OPTIONAL(struct watch_view, 2, search, CODEC_TEXT, STORE_WATCH_SEARCH_SIZE_MAX),
+    CODEC_OPTIONAL(struct watch_view, 3, indicator_count, CODEC_U64, STORE_INDICATORS_MAX),
+    CODEC_OPTIONAL(struct watch_view, 4, casebook, CODEC_U64, UINT64_MAX),
+    CODEC_OPTIONAL(struct watch_view, 5, after, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct watch_view, 6, created_ms, CODEC_U64, UINT64_MAX),
+    CODEC_FIELD(struct watch_view, 7, created_by, CODEC_TEXT, STORE_ACTOR_SIZE_MAX),
+};
+static const struct codec watch_codec = CODEC(struct watch_view, "watch", watch_fields);
+
+static const struct codec_field watches_fields[] = {
+    CODEC_NESTED_OPTIONAL(struct list_row, 1, items, CODEC_LIST, STORE_WATCHES_MAX, &watch_codec),
+};
+static const struct codec watches_codec = CODEC(struct list_row, "watches", watches_fields);
+
+struct codec_list watch_rows_get(struct txn *txn)
+{
+    return list_get(txn, slice_of(watches_codec.name), &watches_codec);
+}
+
+void watch_rows_put(struct txn *txn, struct codec_list watches)
+{
+    row_put(txn, TABLE_META, slice_of(watches_codec.name), &watches_codec,
+            &(struct list_row){watches});
+}
+
+static const struct codec_field indicators_fields[] = {
+    CODEC_NESTED(struct list_row, 1, items, CODEC_LIST, STORE_INDICATORS_MAX, &observable_codec),
+};
+static const struct codec indicators_codec =
+    CODEC(struct list_row, "indicators", indicators_fields);
+
+struct codec_list watch_indicators_get(struct txn *txn, struct slice name)
+{
+    char room[KEY_SIZE];
+    return list_get(txn, key_of(WATCH_PREFIX, name, room), &indicators_codec);
+}
+
+void watch_indicators_put(struct txn *txn, struct slice name, struct codec_list indicators)
+{
+    char room[KEY_SIZE];
+    const struct slice key = key_of(WATCH_PREFIX, name, room);
+    if (indicators.count == 0) {
+        txn_delete(txn, TABLE_META, key);
+    } else {
+        row_put(txn, TABLE_META, key, &indicators_codec, &(struct list_row){indicators});
+    }
+}

@@ -1,0 +1,40 @@
+/*
+ * Rows of alerts and watches, in TABLE_META:
+ *
+ *     alerts          struct alert_counters
+ *     alert/NUMBER    struct alert_view
+ *     watches         all struct watch_view
+ *     watch/NAME      the indicators of a watch that has any
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#ifndef STORE_ALERT_ROW_H
+#define STORE_ALERT_ROW_H
+
+#include "db/txn.h"
+#include "store/alerts.h"
+
+extern const struct codec alert_finding_codec;
+
+/* Zero before it was ever put. */
+void alert_counters_get(struct txn *txn, struct alert_counters *out);
+void alert_counters_put(struct txn *txn, const struct alert_counters *counters);
+
+/* When the cluster rises to the level of alerts: what is stored by then raises none. */
+void alert_counters_begin(struct txn *txn);
+
+bool alert_row_get(struct txn *txn, uint64_t number, struct alert_view *out);
+void alert_row_put(struct txn *txn, const struct alert_view *alert);
+void alert_row_delete(struct txn *txn, uint64_t number);
+
+/* The oldest first, with space for STORE_ALERTS_MAX. */
+struct codec_list alert_rows_all(struct txn *txn);
+
+struct codec_list watch_rows_get(struct txn *txn);
+void watch_rows_put(struct txn *txn, struct codec_list watches);
+
+/* Of struct observable. To put none deletes the row. */
+struct codec_list watch_indicators_get(struct txn *txn, struct slice name);
+void watch_indicators_put(struct txn *txn, struct slice name, struct codec_list indicators);
+
+#endif

@@ -1,0 +1,96 @@
+"""A month of the invented site, with newsletters, raises exactly the alerts that it should.
+
+The node's clock stands at the month's beginning, so that no line of it is of an old log. Takes the options of
+make_site.py, for other seeds and sizes.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import argparse
+import pathlib
+import random
+import sqlite3
+import subprocess
+from collections.abc import Iterator
+from typing import Any
+
+import outside
+from company import DOMAINS, MAIL_SERVER, PEOPLE
+from events import Mail
+from fates import DAY, HOUR
+from installation import STEADY, Clock, Cluster, World, check, wait_for
+from make_site import add_plan_options, plan_of, write_site
+from stories import STORIES, TERMS, Happening
+
+Alert = dict[str, Any]
+
+
+def newsletters(chance: random.Random, end: int) -> Iterator[Happening]:
+    """A weekly one that grows, and a monthly one whose program logs in. Each issue is faster than the abuse."""
+    issues = [(7 * week + 1, 100 - 10 * week, "news", "") for week in range(5)]
+    issues += [(days, 60, "invoices", "billing01") for days in (0.5, 30.5)]
+    for days, size, mailbox, account in issues:
+        sender = f"{mailbox}@{DOMAINS[0]}"
+        for i in range(size):
+            yield Mail(int(end - days * DAY) + 2 * i, "logged-in" if account else "outgoing", MAIL_SERVER, sender,
+                       "Larkfield", sender, [f"info@{outside.firm_domain(chance.randrange(40, 900))}"], "Our news",
+                       f"{days}.{i}.{sender}", 30_000, account=account)
+
+
+def feed(cluster: Cluster, site: pathlib.Path) -> None:
+    for name, *options in map(str.split, (site / "feeds").read_text().splitlines()):
+        done = subprocess.run([cluster.world.program("muster-feed"), "--socket", cluster.nodes[0].socket, *options,
+                               site / name], env=cluster.world.environment(), capture_output=True, text=True,
+                              check=False)
+        check(done.returncode == 0, f"muster-feed ended with {done.returncode}: {done.stderr}")
+
+
+def open_alerts(cluster: Cluster, convictions: list[tuple[str, str]]) -> list[Alert]:
+    def count(sha256: str, *also: dict[str, str]) -> int:
+        return cluster.call("report.count", {"key": "sha256", "value": sha256, "also": list(also)})["count"]
+    wait_for("late verdicts have reached their mail",
+             lambda: all(count(sha256, {"key": "threat", "value": threat}) == count(sha256)
+                         for sha256, threat in convictions), 600, poll_s=0.2)
+    wait_for("all records are looked at", lambda: not cluster.call("alert.list").get("waiting"), 600, poll_s=0.2)
+    pages = [cluster.call("alert.list")]
+    while pages[-1].get("next"):
+        pages.append(cluster.call("alert.list", {"before": pages[-1]["next"]}))
+    return [alert for page in pages for alert in page.get("alerts", [])]
+
+
+def check_alerts(cluster: Cluster, alerts: list[Alert], convicted: set[str], end: int) -> None:
+    def of_kind(kind: str) -> list[tuple[list[str], int]]:
+        return [(sorted(alert["people"]), alert["count"]) for alert in alerts if alert["kind"] == kind]
+    check(of_kind("account") == [(["printer07"], 40)], f"the accounts: {of_kind('account')}")
+    (abuse,) = (alert for alert in alerts if alert["kind"] == "account")
+    check(abs(abuse["since_ms"] / 1000 - (end - 20 * HOUR)) < 300, f"it begins with the first message: {abuse}")
+    files = sorted(alert["search"] for alert in alerts if alert["kind"] == "malware")
+    check(files == sorted(f"sha256:{sha256} class:mail" for sha256 in convicted), f"the files: {files}, {convicted}")
+    check((sorted(person.address for person in PEOPLE[200:205]), 5) in of_kind("malware"), f"{TERMS}: {alerts}")
+    check(of_kind("mail") == [(sorted(person.address for person in PEOPLE[100:106]), 9)], f"{of_kind('mail')}")
+    check(of_kind("web") == [(sorted(PEOPLE[i].account for i in (100, 103)), 3)], f"the clicks: {of_kind('web')}")
+    for alert in alerts:
+        search = {"key": "query", "value": alert["search"], "since_ms": alert["since_ms"],
+                  "until_ms": alert["until_ms"]}
+        check(cluster.call("report.count", search)["count"] == alert["count"], f"its search finds others: {alert}")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__.partition("SPDX")[0])
+    add_plan_options(parser)
+    parser.set_defaults(mails=1500, requests=200, days=32)
+    plan = plan_of(parser.parse_args())
+    STORIES["newsletters"] = newsletters
+    with World("alerts") as world:
+        site = pathlib.Path(world.directory, "site")
+        write_site(plan, site)
+        convictions = sqlite3.connect(site / "truth.sqlite").execute("SELECT sha256, threat FROM convictions").fetchall()
+        Clock(world, plan.start)
+        cluster = Cluster(world, 1, log_level="info", **STEADY)
+        cluster.form()
+        cluster.call("watch.add", {"name": "payroll", "indicators": "pay-roll[.]example"})
+        feed(cluster, site)
+        check_alerts(cluster, open_alerts(cluster, convictions), {sha256 for sha256, _ in convictions}, plan.end)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,207 @@
+"""Alerts and watches in a cluster: what raises one, what raises none, and what a change of leader does to them.
+
+SPDX-License-Identifier: Apache-2.0
+"""
+import itertools
+import json
+import os
+import pathlib
+import shlex
+import time
+from typing import Any
+
+from muster_cluster import PASSING, Cluster, Node, World
+from muster_ledger import check_replicas
+from muster_wait import check, check_equal, wait_for
+
+Record = dict[str, Any]
+MINUTE_MS, DAY_MS = 60_000, 86_400_000
+NOW_MS = int(time.time()) * 1000
+EXIT_ERROR, EXIT_USAGE, EXIT_REFUSED = 1, 2, 3
+DIGEST = "ab" * 32
+mids = itertools.count(1)
+
+
+def mail(to: str, ago_ms: int = MINUTE_MS, result: str = "delivered", domain: str = "", **more: Any) -> Record:
+    at_ms, mid = NOW_MS - ago_ms, next(mids)
+    return {"serial": "ESA-1", "mid": mid, "revision": at_ms, "start_ms": at_ms, "last_ms": at_ms, "complete": True,
+            "started": True, "finished": True, "disposition": result, "direction": "incoming", "icid": mid,
+            "sender": f"it@{domain or 'partner.example'}", "recipients": [to], "recipient_count": 1,
+            "outcomes": [{"rid": 0, "recipient": to, "disposition": result, "at_ms": at_ms}], "subject": "給与の確認",
+            "observables": [{"type": "domain", "value": domain or "partner.example"}], **more}
+
+
+def with_file(to: str, ago_ms: int, sha256: str = DIGEST, **more: Any) -> Record:
+    return mail(to, ago_ms, attachments=[{"name": "terms.doc", "sha256": sha256}],
+                observables=[{"type": "sha256", "value": sha256}], **more)
+
+
+def verdict(ago_ms: int, sha256: str = DIGEST) -> Record:
+    at_ms = NOW_MS - ago_ms
+    return {"serial": "ESA-1", "mid": 0, "icid": next(mids), "revision": at_ms, "start_ms": at_ms, "last_ms": at_ms,
+            "complete": True, "disposition": "finished", "direction": "file", "attachments": [{"sha256": sha256}],
+            "verdicts": ["MALICIOUS W32.Example"],
+            "observables": [{"type": "sha256", "value": sha256}]}
+
+
+def submit(cluster: Cluster, records: list[Record]) -> None:
+    cluster.call("records.submit", {"records": records})
+
+
+def alerts(cluster: Cluster) -> list[Record]:
+    """The open ones, once all that is stored has been looked at."""
+    def settled() -> list[Record] | None:
+        answer = cluster.call("alert.list")
+        return None if answer.get("waiting") else [answer]
+    return wait_for("all records are looked at", settled, 60, PASSING)[0].get("alerts", [])
+
+
+def sentences(cluster: Cluster) -> list[str]:
+    return [alert["what"] for alert in alerts(cluster)]
+
+
+def close_all(cluster: Cluster) -> None:
+    while found := alerts(cluster):
+        cluster.leader().muster("alert", "done", *(str(alert["number"]) for alert in found))
+
+
+def convict(cluster: Cluster, record: Record, count: int) -> None:
+    submit(cluster, [record])
+    search = {"key": "query", "value": f"sha256:{record['attachments'][0]['sha256']} verdict:malware result:delivered"}
+    wait_for("the verdict reaches the mail", lambda: cluster.call("report.count", search)["count"] == count)
+
+
+def test_malware(cluster: Cluster) -> None:
+    node, old = cluster.followers()[0], "cd" * 32
+    submit(cluster, [with_file("old@example.com", 9 * DAY_MS, old), with_file("ann@example.com", 3 * DAY_MS),
+                     with_file("bob@example.com", 3 * DAY_MS, result="quarantined"),
+                     with_file("cured@example.com", 0, "ef" * 32, verdicts=["antivirus repaired 'Troj/A'"])])
+    convict(cluster, verdict(8 * DAY_MS, old), 1)
+    check_equal("an old log, and a repaired file", sentences(cluster), [])
+    convict(cluster, verdict(MINUTE_MS), 1)
+    (alert,) = alerts(cluster)
+    check(alert["what"].endswith(" in terms.doc was delivered to ann@example.com (1 message)"), alert["what"])
+    status = cluster.call("cluster.status")
+    check(status["open_alerts"] == 1, f"the status counts it: {status}")
+    wait_for("programs still find the problem", lambda: f"malware:{DIGEST}" in str(cluster.call("cluster.status")))
+    told = node.muster("notify", "once", "--alone", "--delay=0", f"--state-file={node.directory}/notices")
+    check_equal(f"one notice of it: {told}", (told.count("malware"), told.count(alert["what"])), (1, 1))
+    (command,) = (line for line in node.muster("alert", "show", "1").splitlines() if line.startswith("affected"))
+    check("ann@example.com" in node.muster(*shlex.split(command)[2:]), f"{command} names the recipient")
+    node.muster("alert", "done", "1")
+    (done,) = json.loads(node.muster("alert", "list", "--done", "-o", "json"))["alerts"]
+    check_equal("who did it", (done["done_by"].split()[:2], alerts(cluster)), (["uid", str(os.getuid())], []))
+    check("done already" in node.muster("alert", "done", "1"), "a second time")
+    check("alert_close" in str(cluster.call("audit.list", {"limit": 1000})), "the audit log has it")
+
+
+def test_search(cluster: Cluster) -> None:
+    node = cluster.leader()
+    earlier = mail("early@example.com", domain="evil.example")
+    submit(cluster, [earlier])
+    node.muster("watch", "add", "evil", "domain:evil.example")
+    held = [mail(f"p{i}@example.com", result="quarantined", domain="evil.example") for i in range(40)]
+    submit(cluster, [*held, earlier, mail("old@example.com", 2 * DAY_MS, domain="evil.example"), mail("x@example.com")])
+    (alert,) = alerts(cluster)
+    check_equal("a wave", (alert["count"], alert.get("reached", False), alert["more_people"]), (40, False, True))
+    released = {**held[7], "revision": NOW_MS, "last_ms": NOW_MS, "disposition": "delivered",
+                "outcomes": [{**held[7]["outcomes"][0], "disposition": "delivered", "at_ms": NOW_MS}]}
+    submit(cluster, [released])
+    check_equal("a release", sentences(cluster),
+                ['mail "給与の確認", which matches the watch "evil", was delivered to p7@example.com (40 messages)'])
+    close_all(cluster)
+    submit(cluster, [*held, {**released, "revision": NOW_MS + 5000, "last_ms": NOW_MS + 5000, "size": 9}])
+    check_equal("the same log again, and a detail", sentences(cluster), [])
+    submit(cluster, [mail("late@example.com", domain="evil.example")])
+    check_equal("after it was done", [alert["people"] for alert in alerts(cluster)], [["late@example.com"]])
+    node.muster("watch", "add", "evil", "class:threat", expect=EXIT_REFUSED)
+    for wrong in (["x"], ["x", "since:1d", "class:threat"], ["x", "sendr:ann"], ["x", "--case", "one"],
+                  ["x", "class:threat", "--case", "1"], ["a\nb", "class:threat"]):
+        node.muster("watch", "add", *wrong, expect=EXIT_USAGE)
+    close_all(cluster)
+
+
+def test_indicators_and_case(cluster: Cluster) -> None:
+    node, path = cluster.leader(), pathlib.Path(cluster.world.directory, "indicators")
+    path.write_text("# A bulletin\nvalue,seen\nboss[@]lure[.]example,today\nhxxps://files[.]example/a\n"
+                    + "".join(f"d{i}[.]example\n" for i in range(9998)))
+    check("10000 indicators; 1 line has none" in node.muster("watch", "add", "list", "--indicators", str(path)), "read")
+    node.muster("watch", "add", "more", "--indicators", str(path), expect=EXIT_REFUSED)
+    case = cluster.call("case.new", {"title": "t", "observables": [{"type": "domain", "value": "case.example"}]})
+    number = case["case"]["id"]
+    node.muster("watch", "add", "case", "--case", number)
+    submit(cluster, [mail("a@example.com", domain="mx.d77.example"), mail("b@example.com", domain="files.example"),
+                     mail("c@example.com", **{"from": "The Boss <Boss@lure.example>"}),
+                     mail("d@example.com", domain="case.example"), mail("e@example.com", domain="xd77.example"),
+                     mail("f@example.com", domain="lure.example")])
+    check_equal("the hits", sorted((alert["search"], alert["people"]) for alert in alerts(cluster)),
+                [("domain:case.example class:mail", ["d@example.com"]),
+                 ("domain:d77.example class:mail", ["a@example.com"]),
+                 ("from:boss@lure.example class:mail", ["c@example.com"])])
+    close_all(cluster)
+    node.muster("case", "close", number)
+    check("closed, so not watched" in node.muster("watch", "list"), "the list says so")
+    submit(cluster, [mail("d@example.com", domain="case.example")])
+    check_equal("a closed case", sentences(cluster), [])
+    submit(cluster, [mail("a@example.com", domain=f"d{i}.example") for i in range(1000)])
+    submit(cluster, [mail("a@example.com", domain=f"d{i}.example") for i in range(1000, 1003)])
+    alerts(cluster)
+    listed = json.loads(node.muster("alert", "list", "-o", "json"))
+    check_equal("at the limit", (len(listed["alerts"]), listed["open"], listed["dropped"]), (1000, 1000, 3))
+    check_equal("those that were done went first", cluster.call("alert.list", {"done": True}).get("alerts", []), [])
+    node.muster("watch", "remove", "list")
+
+
+def test_account(cluster: Cluster) -> None:
+    def sent(who: str, count: int, ago_ms: int) -> list[Record]:
+        return [mail("x@far.example", ago_ms - 1000 * i, direction="outgoing", sender=who) for i in range(count)]
+    submit(cluster, sent("ann@example.com", 2, 9 * DAY_MS) + sent("news@example.com", 30, 31 * DAY_MS))
+    submit(cluster, sent("ann@example.com", 19, 9 * MINUTE_MS) + sent("news@example.com", 90, 9 * MINUTE_MS)
+           + sent("first-issue@example.com", 90, 9 * MINUTE_MS))
+    check_equal("within their habits", sentences(cluster), [])
+    for count in (20, 21):
+        submit(cluster, sent("ann@example.com", 1, MINUTE_MS))
+        check_equal("beyond it", sentences(cluster),
+                    [f'the account ann@example.com sends far more than usual: "給与の確認" ({count} messages)'])
+    close_all(cluster)
+
+
+def test_leader_change(cluster: Cluster) -> None:
+    """One leader dies as soon as it has stored a part of the wave, the next after it has raised the alert."""
+    for round_, has_raised in enumerate((False, True)):
+        submit(cluster, [mail(f"p{i}@example.com", domain="evil.example") for i in range(10)])
+        if has_raised:
+            alerts(cluster)
+        cluster.leader().kill()
+        check_equal("one alert", [alert["count"] for alert in alerts(cluster)], [10 * (round_ + 1)])
+        cluster.restart_dead()
+    check_replicas(cluster)
+
+
+def test_restore(cluster: Cluster) -> None:
+    path, key = (os.path.join(cluster.world.directory, name) for name in ("snapshot", "key"))
+    close_all(cluster)
+    submit(cluster, [mail("x@example.com")])
+    cluster.leader().muster("cluster", "recovery-key", key)
+    cluster.leader().muster("snapshot", "save", path)
+    Cluster.kill_together(cluster.nodes)
+    node = Node(cluster.world, "restored", cluster.cloud)
+    node.start()
+    cluster.wait_standalone(node)
+    node.muster("snapshot", "restore", path, "--recovery-key-file", key, "--yes")
+    cluster.nodes = [node]
+    wait_for("the watch is back", lambda: node.call("watch.list").get("watches"), 60, PASSING)
+    check_equal("after a restore", sentences(cluster), [])
+
+
+def main() -> None:
+    with World("alert") as world:
+        cluster = Cluster(world, 3)
+        cluster.form()
+        for test in (test_malware, test_search, test_account, test_leader_change, test_restore,
+                     test_indicators_and_case):
+            test(cluster)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,92 @@
+/*
+ * The mock's alerts and watches. A world has one alert of each kind, and a watch of each kind.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import type { Alert, Params, Watch } from '../../../client/web/page/src/wire/types';
+import { ago, type Person, type World } from './world';
+
+const HOUR_MS = 3_600_000;
+
+function alert(number: number, hours: number, more: Partial<Alert> & Pick<Alert, 'kind' | 'search'>): Alert {
+  const times = { raised: ago(hours * HOUR_MS), since: ago((hours + 1) * HOUR_MS), until: ago(hours * HOUR_MS) };
+  return { number, what: '', count: 1, reached: true, ...times, ...more };
+}
+
+function invented(): { alerts: Alert[]; watches: Watch[] } {
+  const people = ['ann', 'bob', 'carla', 'dan'].map(name => `${name}@example.com`);
+  const added = { created: ago(72 * HOUR_MS), created_by: 'operator analyst' };
+  return {
+    alerts: [
+      alert(4, 1, {
+        kind: 'web',
+        search: 'domain:pay-roll.example class:web',
+        watch: 'Payroll',
+        case_id: 1,
+        value: 'pay-roll.example',
+        detail: 'login.pay-roll.example',
+        people: ['bob'],
+      }),
+      alert(3, 2, {
+        kind: 'mail',
+        search: 'class:threat class:mail',
+        watch: 'Threats',
+        detail: '給与明細の確認 <b>now</b>',
+        count: 9,
+        people,
+        reached: false,
+      }),
+      alert(2, 5, {
+        kind: 'account',
+        search: 'user:printer07 class:mail',
+        value: 'printer07',
+        detail: 'Our bank details have changed',
+        count: 40,
+        people: ['printer07'],
+      }),
+      alert(1, 20, {
+        kind: 'malware',
+        search: 'verdict:malware class:mail',
+        value: 'terms.docm',
+        detail: 'W32.TermsDropper.A',
+        count: 2,
+        people: people.slice(0, 2),
+      }),
+    ],
+    watches: [
+      { name: 'Threats', search: 'class:threat', ...added },
+      { name: 'Payroll', case_id: 1, ...added },
+      { name: 'Bulletin 12', indicators: 200, ...added },
+    ],
+  };
+}
+
+const states = new WeakMap<World, ReturnType<typeof invented>>();
+
+export function alertMethods(world: World) {
+  const state = states.get(world) ?? invented();
+  states.set(world, state);
+  const done = { message: 'done' };
+  return {
+    'alert.list': (query: Params<'alert.list'>) => ({
+      alerts: state.alerts.filter(one => Boolean(one.done) === Boolean(query.done)),
+      open: state.alerts.filter(one => !one.done).length,
+    }),
+    'alert.done': ({ number }: Params<'alert.done'>, who: Person) => {
+      state.alerts = state.alerts.map(one =>
+        one.number === number ? { ...one, done: ago(0), done_by: `operator ${who.name}` } : one,
+      );
+      return done;
+    },
+    'watch.list': () => ({ watches: state.watches }),
+    'watch.add': ({ indicators, ...watch }: Params<'watch.add'>, who: Person) => {
+      const count = indicators ? { indicators: indicators.split('\n').length } : {};
+      state.watches.push({ ...watch, ...count, created: ago(0), created_by: `operator ${who.name}` });
+      return done;
+    },
+    'watch.remove': ({ name }: Params<'watch.remove'>) => {
+      state.watches = state.watches.filter(one => one.name !== name);
+      return done;
+    },
+  };
+}
