@@ -11,7 +11,7 @@
 #include "reports/case_trend.h"
 
 /* With comments, and those that name nothing. */
-#define LINES_MAX (2 * STORE_INDICATORS_MAX)
+#define LINES_MAX ((size_t)2 * STORE_INDICATORS_MAX)
 
 struct watch_entry {
     /* A message that matches has this key, or an overflow of its kind. */
@@ -331,7 +331,7 @@ struct status watch_read_indicators(struct slice text, struct arena *arena, stru
     }
     *out = (struct codec_list){all, sort_unique(all, count)};
     if (text.size > 0 || out->count > STORE_INDICATORS_MAX) {
-        return fail(STATUS_INVALID, "a list has at most %d indicators and %d lines",
+        return fail(STATUS_INVALID, "a list has at most %d indicators and %zu lines",
                     STORE_INDICATORS_MAX, LINES_MAX);
     }
     return count > 0 ? OK

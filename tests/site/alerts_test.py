@@ -83,13 +83,17 @@ def main() -> None:
     with World("alerts") as world:
         site = pathlib.Path(world.directory, "site")
         write_site(plan, site)
-        convictions = sqlite3.connect(site / "truth.sqlite").execute("SELECT sha256, threat FROM convictions").fetchall()
+        truth = sqlite3.connect(site / "truth.sqlite")
+        convictions = truth.execute("SELECT sha256, threat FROM convictions").fetchall()
         Clock(world, plan.start)
         cluster = Cluster(world, 1, log_level="info", **STEADY)
         cluster.form()
         cluster.call("watch.add", {"name": "payroll", "indicators": "pay-roll[.]example"})
         feed(cluster, site)
         check_alerts(cluster, open_alerts(cluster, convictions), {sha256 for sha256, _ in convictions}, plan.end)
+        told = cluster.nodes[0].muster("notify", "once", "pay-roll.example", "--delay=0", f"--state-file={site}/told")
+        click = f"WARNING: {PEOPLE[100].account} opened login.pay-roll.example, which matches the watched search"
+        check(click in told and "clean" not in told, f"the notices of a search: {told}")
 
 
 if __name__ == "__main__":

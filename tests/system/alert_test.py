@@ -13,6 +13,7 @@ from typing import Any
 from muster_cluster import PASSING, Cluster, Node, World
 from muster_ledger import check_replicas
 from muster_wait import check, check_equal, wait_for
+from web_test import begin, password_of
 
 Record = dict[str, Any]
 MINUTE_MS, DAY_MS = 60_000, 86_400_000
@@ -95,6 +96,18 @@ def test_malware(cluster: Cluster) -> None:
     check("alert_close" in str(cluster.call("audit.list", {"limit": 1000})), "the audit log has it")
 
 
+def test_roles(cluster: Cluster) -> None:
+    node = cluster.leader()
+    browser = begin(cluster.world, node)
+    for role, expected in (("helpdesk", [403, 403, 403, 403]), ("viewer", [200, 200, 200, 403])):
+        node.muster("operator", "add", role, role, "--directory", node.directory)
+        node.muster("operator", "password", role, "--password-file", "-", secret=password_of(role))
+        browser.sign_in(role)
+        calls = (("alert.list", {}), ("alert.show", {"number": 1}), ("watch.list", {}), ("alert.done", {"number": 1}))
+        check_equal(role, [browser.call(*call)[0] for call in calls], expected)
+    wait_for("the access log has the look", lambda: "alert:1" in node.muster("access", "list", "--actor", "viewer"))
+
+
 def test_search(cluster: Cluster) -> None:
     node = cluster.leader()
     earlier = mail("early@example.com", domain="evil.example")
@@ -168,12 +181,12 @@ def test_account(cluster: Cluster) -> None:
 
 def test_leader_change(cluster: Cluster) -> None:
     """One leader dies as soon as it has stored a part of the wave, the next after it has raised the alert."""
-    for round_, has_raised in enumerate((False, True)):
+    for count, has_raised in ((10, False), (20, True)):
         submit(cluster, [mail(f"p{i}@example.com", domain="evil.example") for i in range(10)])
         if has_raised:
             alerts(cluster)
         cluster.leader().kill()
-        check_equal("one alert", [alert["count"] for alert in alerts(cluster)], [10 * (round_ + 1)])
+        check_equal("one alert", [alert["count"] for alert in alerts(cluster)], [count])
         cluster.restart_dead()
     check_replicas(cluster)
 
@@ -196,9 +209,9 @@ def test_restore(cluster: Cluster) -> None:
 
 def main() -> None:
     with World("alert") as world:
-        cluster = Cluster(world, 3)
+        cluster = Cluster(world, 3, web_user="nobody")
         cluster.form()
-        for test in (test_malware, test_search, test_account, test_leader_change, test_restore,
+        for test in (test_malware, test_roles, test_search, test_account, test_leader_change, test_restore,
                      test_indicators_and_case):
             test(cluster)
 

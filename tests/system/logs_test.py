@@ -17,6 +17,7 @@ import subprocess
 import sys
 
 import make_mail_log
+import time
 from make_line_logs import START, access_line, amp_line, cef_line, digest
 from muster_cluster import PASSING, Cluster, Node, World
 from muster_wait import check, check_equal, wait_for
@@ -319,14 +320,15 @@ def late_verdict(cluster: Cluster, node: Node) -> None:
         return sum("W32.Late-1" in text and "ann@cut.test" in text for text in sightings) == 2
 
     read_mail("BEFORE", "bob")
-    submit(node, "SCANNER", "scanner", stamped(START + 600, [
-        f"Retrospective verdict received. SHA256: {sha256}, Timestamp: {START + 600}.0, Verdict: MALICIOUS, "
+    now = int(time.time())
+    submit(node, "SCANNER", "scanner", stamped(now, [
+        f"Retrospective verdict received. SHA256: {sha256}, Timestamp: {now}.0, Verdict: MALICIOUS, "
         "Reputation Score: 0, Spyname: W32.Late-1"]))
     wait_notice("bob@corp.test (1 message)")
     cluster.leader().stop()
     cluster.restart_dead()
     read_mail("AFTER", "joe")
-    wait_notice("joe@corp.test, bob@corp.test (2 messages)")
+    wait_notice("bob@corp.test, joe@corp.test (2 messages)")
     wait_for("the cloud has both messages with the threat", exported, DEADLINE_S)
     for serial in ("BEFORE", "AFTER"):
         check_equal("threats", [record["mid"] for record in search(node, serial, "class", "threat")], [5])

@@ -165,7 +165,7 @@ function Watched({ watch: { search, indicators = 0, case_id, idle } }: { watch: 
       {idle && <span class="tag">{t('watch_idle')}</span>}
     </>
   ) : (
-    <>{t('watch_indicators', { n: indicators })}</>
+    <span>{t('watch_indicators', { n: indicators })}</span>
   );
 }
 

@@ -1,0 +1,108 @@
+/*
+ * Alerts in the state: findings count once, an alert grows for a day, and is deleted a month after it is done.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "store/alerts.h"
+#include "store_fixture.h"
+
+#define START_MS UINT64_C(1000000)
+
+static void begin(struct fixture *fixture, uint64_t level)
+{
+    struct command init = cluster_init_command();
+    init.body.cluster_init.member.level = level;
+    fixture_open(fixture);
+    CHECK_U64(fixture_apply(fixture, init), REFUSAL_NONE);
+    for (uint64_t number = 1; number <= 9; number++) {
+        CHECK_U64(fixture_apply(fixture, record_command(number)), REFUSAL_NONE);
+    }
+}
+
+/* The record after `after` has one message of the same thing. */
+static enum refusal raise_after(struct fixture *fixture, uint64_t after, uint64_t at_ms,
+                                bool only_adds)
+{
+    struct alert_finding finding = {
+        .kind = ALERT_ACCOUNT, .search = slice_of("user:ann"), .count = 1, .only_adds = only_adds};
+    return fixture_apply(fixture, (struct command){
+                                      .type = COMMAND_ALERTS_RAISE,
+                                      .stamp.at_ms = at_ms,
+                                      .body.alerts_raise = {after, after + 1, {&finding, 1}},
+                                  });
+}
+
+/* `expected` has a digit for each alert: its count. */
+static void check_counts(struct fixture *fixture, const char *expected, uint64_t open)
+{
+    struct codec_list alerts;
+    struct alert_counters counters;
+    CHECK_OK(store_alerts(fixture->store, &fixture->arena, &alerts));
+    CHECK_U64(alerts.count, strlen(expected));
+    for (size_t i = 0; i < alerts.count; i++) {
+        CHECK_U64(((const struct alert_view *)alerts.items)[i].finding.count,
+                  (uint64_t)(expected[i] - '0'));
+    }
+    CHECK_OK(store_alert_counters(fixture->store, &counters));
+    CHECK_U64(counters.open, open);
+}
+
+static void test_two_leaders_raise_once(void **state)
+{
+    struct fixture fixture;
+    (void)state;
+    begin(&fixture, STORE_LEVEL);
+    CHECK_U64(raise_after(&fixture, 0, START_MS, false), REFUSAL_NONE);
+    CHECK_U64(raise_after(&fixture, 0, START_MS, false), REFUSAL_FIELD);
+    CHECK_U64(raise_after(&fixture, 2, START_MS, false), REFUSAL_FIELD);
+    check_counts(&fixture, "1", 1);
+    fixture_close(&fixture);
+}
+
+static void test_life(void **state)
+{
+    const uint64_t done_ms = START_MS + 2 * ALERT_GROWS_MS;
+    const struct command close = {
+        .type = COMMAND_ALERT_CLOSE, .stamp.at_ms = done_ms, .body.alert_close = {2}};
+    struct fixture fixture;
+    (void)state;
+    begin(&fixture, STORE_LEVEL);
+    CHECK_U64(raise_after(&fixture, 0, START_MS, false), REFUSAL_NONE);
+    CHECK_U64(raise_after(&fixture, 1, START_MS + ALERT_GROWS_MS - 1, true), REFUSAL_NONE);
+    CHECK_U64(raise_after(&fixture, 2, START_MS + ALERT_GROWS_MS, false), REFUSAL_NONE);
+    check_counts(&fixture, "21", 2);
+    CHECK_U64(fixture_apply(&fixture, close), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, close), REFUSAL_NONE);
+    CHECK_U64(raise_after(&fixture, 3, done_ms + ALERT_KEPT_MS - 1, true), REFUSAL_NONE);
+    check_counts(&fixture, "21", 1);
+    CHECK_U64(raise_after(&fixture, 4, done_ms + ALERT_KEPT_MS, true), REFUSAL_NONE);
+    check_counts(&fixture, "2", 1);
+    fixture_close(&fixture);
+}
+
+static void test_the_upgrade_passes_what_is_stored(void **state)
+{
+    const struct command upgrade = {.type = COMMAND_MEMBER_SET,
+                                    .body.member_set = {.node_id = NODE_A, .level = STORE_LEVEL}};
+    const struct command raise = {.type = COMMAND_LEVEL_RAISE, .body.level_raise = {STORE_LEVEL}};
+    struct fixture fixture;
+    struct alert_counters counters;
+    (void)state;
+    begin(&fixture, 3);
+    CHECK_U64(raise_after(&fixture, 0, START_MS, false), REFUSAL_LEVEL);
+    CHECK_U64(fixture_apply(&fixture, upgrade), REFUSAL_NONE);
+    CHECK_U64(fixture_apply(&fixture, raise), REFUSAL_NONE);
+    CHECK_OK(store_alert_counters(fixture.store, &counters));
+    CHECK_U64(counters.mark, 9);
+    fixture_close(&fixture);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_two_leaders_raise_once),
+        cmocka_unit_test(test_life),
+        cmocka_unit_test(test_the_upgrade_passes_what_is_stored),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
