@@ -10,6 +10,7 @@ import pathlib
 import random
 import sqlite3
 import subprocess
+import time
 from collections.abc import Iterator
 from typing import Any
 
@@ -57,6 +58,10 @@ def open_alerts(cluster: Cluster, convictions: list[tuple[str, str]]) -> list[Al
     return [alert for page in pages for alert in page.get("alerts", [])]
 
 
+def utc(at_ms: int) -> str:
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(at_ms // 1000))
+
+
 def check_alerts(cluster: Cluster, alerts: list[Alert], convicted: set[str], end: int) -> None:
     def of_kind(kind: str) -> list[tuple[list[str], int]]:
         return [(sorted(alert["people"]), alert["count"]) for alert in alerts if alert["kind"] == kind]
@@ -72,6 +77,10 @@ def check_alerts(cluster: Cluster, alerts: list[Alert], convicted: set[str], end
         search = {"key": "query", "value": alert["search"], "since_ms": alert["since_ms"],
                   "until_ms": alert["until_ms"]}
         check(cluster.call("report.count", search)["count"] == alert["count"], f"its search finds others: {alert}")
+        if alert["kind"] == "mail":
+            affected = cluster.nodes[0].muster("report", "affected", alert["search"], "--since", utc(alert["since_ms"]),
+                                               "--until", utc(alert["until_ms"]))
+            check(f"\\{PEOPLE[103].account}@" in affected, f"a click after the wave's end is missing: {affected}")
 
 
 def main() -> None:

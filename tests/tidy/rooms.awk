@@ -113,7 +113,7 @@ BEGIN {
     homes["systemd/"] = "base/"
     homes["uv\\.h"] = "base/ client/feed/ consensus/ server/"
     # The program starts libcurl and names its version.
-    homes["curl/"] = "server/https/ server/musterd/ server/health/checkup_node.c"
+    homes["curl/"] = "server/https/ server/musterd/ server/health/checkup_node.c client/muster/notice_webhook.c"
     homes["jansson\\.h"] = "client/ server/"
     homes["idn2\\.h"] = "protocol/record/"
     homes["utf8proc\\.h"] = "protocol/record/"

@@ -28,20 +28,19 @@ function messagesOf({ search, since, until }: Alert, view?: string): string {
 }
 
 function What({ alert }: { alert: Alert }) {
-  const { kind, count: n, watch, case_id } = alert;
+  const { kind, count: n, watch } = alert;
   const title = sentenceFor('alert', watch && !alert.reached ? `${kind}_stopped` : kind);
   const value = kind === 'account' || alert.value === alert.detail ? '' : alert.value;
-  const name = <Foreign text={watch} />;
   const facts = [
     value && <Foreign text={value} short />,
     alert.detail && <Foreign text={alert.detail} />,
-    watch && parts('watch_named', { name: case_id ? <a href={address('cases', `${case_id}`)}>{name}</a> : name }),
+    watch && parts('watch_named', { name: <Foreign text={watch} /> }),
   ];
   return (
     <td>
-      {title ? t(title as 'alert_malware') : <Foreign text={alert.what} max={512} />}
+      <a href={messagesOf(alert)}>{title ? t(title as 'alert_malware') : <Foreign text={alert.what} max={512} />}</a>
       <div class="dim">
-        <a href={messagesOf(alert)}>{kind === 'web' ? t('n_web_requests', { n }) : t('n_messages', { n })}</a>
+        {kind === 'web' ? t('n_web_requests', { n }) : t('n_messages', { n })}
         {facts.filter(Boolean).map(fact => [' · ', fact])}
       </div>
     </td>
@@ -71,6 +70,11 @@ function AlertRow({ alert }: { alert: Alert }) {
       </td>
       <td class="nowrap">
         <a href={messagesOf(alert, 'affected')}>{t('who_affected')}</a>
+        {alert.case_id ? (
+          <div>
+            <a href={address('cases', `${alert.case_id}`)}>{`${t('case')} ${alert.case_id}`}</a>
+          </div>
+        ) : null}
       </td>
       <td class="num nowrap">
         {alert.done ? (
