@@ -1,5 +1,5 @@
 /*
- * Finding the members that would know nobody.
+ * What follows when a member goes: members that would know nobody, and a level that would rise.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -38,6 +38,26 @@ static bool is_stranded(const struct codec_list *list, const struct rpc_member *
     return others_stay;
 }
 
+/* A member that holds the level announces the cluster's, as one of an older version does. */
+static bool is_last_at_level(const struct rpc_cluster_status *status, struct slice leaving)
+{
+    const struct rpc_member *members = status->members.items;
+    bool is_at_level = false;
+    bool others_stay = false;
+    for (size_t i = 0; i < status->members.count; i++) {
+        const bool keeps_level = members[i].level <= status->level;
+        if (stays(&members[i], leaving) && keeps_level) {
+            return false;
+        }
+        if (stays(&members[i], leaving)) {
+            others_stay = true;
+        } else if (slice_equal(members[i].standing, slice_of("member"))) {
+            is_at_level = keeps_level;
+        }
+    }
+    return is_at_level && others_stay;
+}
+
 void stranded_warn(struct cli *cli, struct slice leaving)
 {
     const struct rpc_empty empty = {0};
@@ -51,6 +71,13 @@ void stranded_warn(struct cli *cli, struct slice leaving)
     if ((leaving.size == 0 && failed(cli_try(cli, RPC_NODE_STATUS, &empty, &node, &error))) ||
         failed(cli_try(cli, RPC_CLUSTER_STATUS, &empty, &status, &error))) {
         return;
+    }
+    if (is_last_at_level(&status, node.name)) {
+        (void)fprintf(stderr,
+                      "muster: warning: %s is the last member that keeps the cluster at level "
+                      "%llu. Without it the level rises, and no node can go back to the older "
+                      "version. To prevent that, first set hold_level on another member.\n",
+                      output_safe(&cli->arena, node.name), (unsigned long long)status.level);
     }
     const struct rpc_member *members = status.members.items;
     for (size_t i = 0; i < status.members.count; i++) {

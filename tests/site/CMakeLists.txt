@@ -42,4 +42,5 @@ add_life(registration ${life} --seed 2 --also register,deregister,forget,by-hand
 add_life(lost_machines ${life} --seed 4 --also register,hand-over,outage,remove,recover,rejoin)
 add_life(withheld ${life} --seed 6 --steps 8 --also omit,snapshot,register)
 add_life(registration_days ${CMAKE_CURRENT_SOURCE_DIR}/registration_days_test.py)
+add_life(restored ${CMAKE_CURRENT_SOURCE_DIR}/life_restored_test.py)
 add_life(can_fail ${CMAKE_CURRENT_SOURCE_DIR}/life_test.py)

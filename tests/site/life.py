@@ -162,16 +162,22 @@ def parse() -> argparse.Namespace:
     return parser.parse_args()
 
 
+def start_opensearch(stack: contextlib.ExitStack) -> int:
+    """Gives its port."""
+    home = pathlib.Path(os.environ.get("MUSTER_OPENSEARCH", f"/var/tmp/muster-opensearch-{os.getuid()}"))
+    if not (home / "conda").exists():
+        sys.exit(f"{home} has no OpenSearch: run tests/archive/run once")
+    (port,) = stack.enter_context(OpenSearch(home / "conda", 1)).ports
+    return port
+
+
 def main() -> None:
     options = parse()
     gc.set_threshold(100_000)  # Each check makes many rows and no cycles.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     with contextlib.ExitStack() as stack:
         if options.opensearch and not options.port:
-            home = pathlib.Path(os.environ.get("MUSTER_OPENSEARCH", f"/var/tmp/muster-opensearch-{os.getuid()}"))
-            if not (home / "conda").exists():
-                sys.exit(f"{home} has no OpenSearch: run tests/archive/run once")
-            (options.port,) = stack.enter_context(OpenSearch(home / "conda", 1)).ports
+            options.port = start_opensearch(stack)
         if len(options.seeds) == 1:
             play(life_of(options.seeds[0], options), options)
         else:

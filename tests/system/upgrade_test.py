@@ -127,6 +127,10 @@ def hold_and_go_back(cluster, old, new):
     check(not any("still runs" in what for what in problems), f"a holder is taken for an older node: {problems}")
     problem = probe(cluster.leader(), "while the level is held")
     check(problem is not None and "[level]" in problem.message, f"the new command, with the level held: {problem}")
+    for node in cluster.nodes[:2]:
+        # It warns before it asks. A node cannot remove itself, so nothing changes.
+        said = node.muster("cluster", "remove", node.name, "--yes", expect=3)
+        check_equal(f"a warning about {node.name}: {said}", "no node can go back" in said, node is holder)
     lead(cluster, holder)
     for node in cluster.nodes[:0:-1]:
         upgrade(node, old)

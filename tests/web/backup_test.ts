@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { stage } from './harness';
+import { atRest, stage } from './harness';
 
 test('backup: the last snapshot and the key are shown, and so is their lack', async () => {
   await stage.visit({ at: 'overview' }, async page => {
@@ -28,5 +28,44 @@ test('backup: after a restore, the settings are shown before the cluster resumes
     await page.getByRole('button', { name: 'Resume', exact: true }).click();
     await page.getByRole('dialog').waitFor({ state: 'detached' });
     assert.deepEqual(stage.mock.world.status.problems, []);
+  });
+});
+
+test('backup: the dialog that resumes is Japanese throughout', async () => {
+  await stage.visit({ at: 'overview', language: 'ja' }, async page => {
+    stage.mock.world.status.problems = [{ code: 'restored', what: 'English', remedy: 'English', topic: 'restored' }];
+    await page.reload();
+    await page.getByRole('button', { name: '確認して再開…' }).click();
+    const dialog = page.getByRole('dialog', { name: '復元後の再開' });
+    await dialog.getByRole('row', { name: '送信しない項目 件名, Web リクエストの URL' }).waitFor();
+    /* The mock has a user called "enabled". */
+    await dialog.getByRole('row', { name: 'ユーザー enabled' }).waitFor();
+    const latin = (await dialog.innerText()).toLowerCase().match(/[a-z_]+/g) ?? [];
+    assert.deepEqual([...new Set(latin)].sort(), ['api', 'enabled', 'muster', 'url', 'web']);
+    await dialog.getByRole('button', { name: '再開', exact: true }).click();
+    await dialog.waitFor({ state: 'detached' });
+    assert.deepEqual(stage.mock.world.status.problems, []);
+  });
+});
+
+test('backup: removing the last member that keeps the level says that there is no way back', async () => {
+  await stage.visit({ at: 'members' }, async page => {
+    const { members } = stage.mock.world.status;
+    const holder = members.find(one => !one.self && !one.leader);
+    const warning = page.getByRole('dialog').getByText('no node can go back');
+    for (const level of [4, 3]) {
+      for (const member of members) {
+        member.level = member === holder ? 3 : level;
+      }
+      await page.reload();
+      await page
+        .getByRole('row', { name: holder?.name ?? '' })
+        .getByRole('button')
+        .click();
+      await page.getByRole('menuitem', { name: /^Remove/ }).click();
+      await page.getByRole('dialog').waitFor();
+      await atRest(page);
+      assert.equal(await warning.count(), level === 4 ? 1 : 0);
+    }
   });
 });

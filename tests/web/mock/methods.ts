@@ -481,7 +481,22 @@ function cloudMethods(world: World, confirmed: Set<string>) {
         protectedBy(world, who, confirmed);
         world.status.problems = [];
       }
-      const settings = { export_omitted: 'subjects,web-urls', mail_days: '90', users: 'enabled' };
+      const settings = {
+        export: 'enabled',
+        export_pending: '851',
+        export_only: 'threats',
+        export_omitted: 'subjects,web-urls',
+        archive: 'disabled',
+        archive_days: 'forever',
+        mail_days: '90',
+        blocked_days: '90',
+        web_days: 'forever',
+        appliances: '',
+        users: 'enabled',
+        api_tokens: '',
+        proxy: 'disabled',
+        recovery_keys: '',
+      };
       return { was_paused: true, settings: Object.entries(settings).map(([name, value]) => ({ name, value })) };
     },
     'retention.confirm': ({ id }, who) => {

@@ -203,6 +203,9 @@ export function AddMachine({ onClose }: { onClose: () => void }) {
 
 function Remove({ member, onClose }: { member: Member; onClose: () => void }) {
   const force = !member.connected;
+  const members = useReply('cluster.status', {}, ['cluster']).value?.members ?? [];
+  const others = members.filter(one => one.standing === 'member' && one.name !== member.name);
+  const raisesLevel = others.length > 0 && others.every(one => Number(one.level) > Number(member.level));
   return (
     <Dialog
       title={t('remove_title', { name: member.name })}
@@ -215,7 +218,9 @@ function Remove({ member, onClose }: { member: Member; onClose: () => void }) {
         tell({ text: t('removed', { name: member.name }) });
       }}
       onClose={onClose}
-    />
+    >
+      {raisesLevel && <p class="note warn">{t('remove_raises_level')}</p>}
+    </Dialog>
   );
 }
 

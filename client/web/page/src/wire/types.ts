@@ -66,6 +66,7 @@ export interface Member {
   self: boolean;
   connected: boolean;
   version: string;
+  level?: number;
   peer_address: string;
   rpc_address: string;
   lag: number | null;

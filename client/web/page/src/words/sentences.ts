@@ -322,6 +322,10 @@ export const sentences = {
   machine_awaited: ['Waiting for {name} …', '{name} を待っています…'],
   machine_joined: ['{name} has joined the cluster.', '{name} がメンバーになりました。'],
   remove_title: ['Remove {name}?', '{name} を削除しますか?'],
+  remove_raises_level: [
+    'This is the last member that keeps the cluster’s level. Without it the level rises, and no node can go back to the older version. To prevent that, first set hold_level on another member.',
+    'クラスタのレベルを維持している最後のメンバーです。削除するとレベルが上がり、どのノードも以前のバージョンに戻せなくなります。避けるには、先に別のメンバーに hold_level を設定してください。',
+  ],
   remove_about: [
     'The node leaves the cluster and becomes standalone. Its copy of the cluster’s secrets is erased.',
     'ノードはクラスタを離れて単独になり、クラスタの秘密情報は消去されます。',
