@@ -64,6 +64,22 @@ void handle_case_refresh(struct call *call)
     cloud_case_refresh(call->daemon->cloud, *id, on_refreshed, call);
 }
 
+/* ---- case.remove ---- */
+
+struct status check_case_removal_in_cloud(struct call *call, uint64_t id)
+{
+    struct case_view view;
+    if (failed(store_case(call->daemon->store, &call->arena, id, &view)) ||
+        view.organisation.size == 0) {
+        return OK;
+    }
+    return fail(STATUS_REFUSED,
+                "[casebook_elsewhere] its casebook is in the organisation %.*s\n"
+                "Select an API client of that organisation first, or remove the case without "
+                "--in-cloud.",
+                SLICE_ARG(view.organisation));
+}
+
 /* ---- case.find ---- */
 
 static struct status view_found(struct call *call, const json_t *found, struct rpc_cloud_cases *out)

@@ -25,6 +25,8 @@ RPC_METHODS(ROW)
 /* Before a request to register is passed on: what is not a token leaves no node. False if it was
  * answered. */
 bool check_registration_register(struct call *call);
+/* STATUS_REFUSED if the selected API client is of another organisation than the case's casebook. */
+MUST_USE struct status check_case_removal_in_cloud(struct call *call, uint64_t id);
 struct rpc_operator_add;
 /* The part of operator.add for one who has a password and no certificate. */
 void add_web_operator(struct call *call, const struct rpc_operator_add *params, uint64_t role,

@@ -20,6 +20,7 @@ describe('the page', () => {
   require('./entries_test');
   require('./organisation_test');
   require('./japanese_test');
+  require('./outcomes_test');
   require('./states_test');
   require('./hostile_test');
   require('./axe_test');

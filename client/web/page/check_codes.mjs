@@ -1,6 +1,7 @@
 /*
  * Fails unless the page can word every problem and refusal that the daemon can send: check_codes.mjs ROOT. It compares
- * src/words/problems.ts and refusals.ts with the C sources, and needs no package, so the build runs it even without a network.
+ * src/words/problems.ts, refusals.ts and outcomes.ts with the C sources. It needs no package, so the build runs it even
+ * without a network.
  *
  * SPDX-License-Identifier: Apache-2.0
  */
@@ -15,6 +16,7 @@ const load = name => {
 };
 const { holes, problems, phrases, terms } = await load('problems');
 const { refusals, failures, kinds, findings } = await load('refusals');
+const { outcomes } = await load('outcomes');
 const { sentences } = await load('sentences');
 
 /* Without comments that begin a line, and with adjacent strings joined. */
@@ -126,6 +128,32 @@ function checkTerms() {
   }
 }
 
+const withoutFormats = text => text.replaceAll(/%[.*\d]*(?:ll|z)?[sdu]/g, '%');
+const asInSource = beginning => beginning.replaceAll(/\{\w+\}/g, '%').replaceAll('"', '\\"');
+
+/* What fails in these files is stored with a case or an action. */
+const OUTCOME_SOURCES = [
+  ...['casebook_json', 'cloud_action'].map(name => `server/cloud/${name}.c`),
+  ...['gateway', 'gateway_reply', 'listing', 'remedies', 'rest', 'visit'].map(name => `server/appliance/${name}.c`),
+];
+
+function checkOutcomes() {
+  const beginnings = Object.keys(outcomes).map(asInSource);
+  const failing = /\b(?:fail\(\s*(?!STATUS_NO_MEMORY)|settle\(\w+, )\w+,\s*"((?:[^"\\]|\\.){5,})"/g;
+  const settling = /\bsettle\(casebook, \w+,\s*"(.+)"/g;
+  for (const [path, pattern] of [
+    ...OUTCOME_SOURCES.map(one => [one, failing]),
+    ['server/cloud/casebook.c', settling],
+  ]) {
+    for (const [words] of rowsOf(path, pattern)) {
+      need(
+        words.startsWith('%s\\n') || beginnings.some(beginning => withoutFormats(words).startsWith(beginning)),
+        `${path}: "${words}" has no row in outcomes.ts`,
+      );
+    }
+  }
+}
+
 function checkRefusals() {
   const server = readdirSync(join(root, 'server'))
     .filter(folder => !folder.includes('.'))
@@ -137,13 +165,10 @@ function checkRefusals() {
   for (const word of new Set([...stored.flat(), ...all(server, /"\[(\w+)\] /g).flat(), ...Object.keys(refusals)])) {
     checkRow(`refusal ${word}`, refusals[word], 2, ['reason']);
   }
-  const messages = server.replaceAll(/%[.*\d]*(?:ll|z)?[sdu]/g, '%');
-  for (const [beginning, row] of Object.entries(failures)) {
-    need(
-      messages.includes(`"${beginning.replaceAll(/\{\w+\}/g, '%')}`),
-      `failure "${beginning}": no source has these words`,
-    );
-    checkRow(`failure "${beginning}"`, row, 2, holesOf(beginning));
+  const messages = withoutFormats(server);
+  for (const [beginning, row] of [...Object.entries(failures), ...Object.entries(outcomes)]) {
+    need(messages.includes(`"${asInSource(beginning)}`), `failure "${beginning}": no source has these words`);
+    checkRow(`failure "${beginning}"`, [row].flat(), Array.isArray(row) ? 2 : 1, holesOf(beginning));
   }
   const [[errors]] = rowsOf('protocol/include/protocol/protocol.h', /enum rpc_error \{(.*?)\};/gs);
   for (const [name, number] of all(errors, /RPC_(?!OK)(\w+) = (\d+)/g)) {
@@ -154,6 +179,7 @@ function checkRefusals() {
 checkProblems();
 checkTerms();
 checkRefusals();
+checkOutcomes();
 for (const fault of new Set(faults)) {
   console.error(`check_codes: ${fault}`);
 }

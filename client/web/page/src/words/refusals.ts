@@ -142,6 +142,11 @@ export const refusals = {
     '他のメンバーと同じバージョンをインストールしてください。',
   ],
   rotation_under_way: ['クラスタ鍵はすでに更新中です。', '待っているメンバーは `muster cluster key` で確認できます。'],
+  casebook_elsewhere: [
+    'このケースのケースブックは別の組織にあります。',
+    '先にその組織の API クライアントを選択するか、クラウドのケースブックは残して削除してください。',
+    'Select an API client of that organisation first, or remove the case here only.',
+  ],
   key_changed: [
     'その間にクラスタ鍵か、暗号化された秘密情報が変更されました。',
     '何も変更されていません。やり直してください。',

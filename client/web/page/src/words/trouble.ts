@@ -9,6 +9,7 @@ import { language } from '../show/settings';
 import { moment, whole } from '../show/time';
 import type { CallError } from '../wire/call';
 import { code, type Finding, type Problem, type ProblemValue, type Registration } from '../wire/types';
+import { outcomes } from './outcomes';
 import { holes, phrases, problems, terms } from './problems';
 import { failures, findings, kinds, refusals } from './refusals';
 import { number, sentenceFor, t, word } from './words';
@@ -80,12 +81,20 @@ function japanese([what = '', remedy = '']: string[], values: Values): Words {
   return { text: fill(what, values, details).trim(), helps: fill(remedy, values), detail: details.join(' ').trim() };
 }
 
-const patterns = Object.entries(failures).map(([beginning, row]) => {
-  const escaped = beginning.replaceAll(/[.()]/g, '\\$&');
-  return [new RegExp(`^${escaped.replace(/\{(\w+)\}$/, '(?<$1>.+)').replaceAll(HOLE, '(?<$2>.+?)')}`), row] as const;
-});
+const patternsOf = (rows: [string, string[]][], end = '') =>
+  rows.map(([beginning, row]) => {
+    const escaped = beginning.replaceAll(/[.()]/g, '\\$&');
+    const source = escaped.replace(/\{(\w+)\}$/, '(?<$1>.+)').replaceAll(HOLE, '(?<$2>.+?)');
+    return [new RegExp(`^${source}${end}`), row] as const;
+  });
+const failurePatterns = patternsOf(Object.entries(failures));
+/* What follows a colon is the other side's own words. */
+const outcomePatterns = patternsOf(
+  Object.entries(outcomes).map(([beginning, text]) => [beginning, [`${text}{detail}`]]),
+  '(?:: (?<detail>.+))?',
+);
 
-function recognised(message: string): [string[], Values] | undefined {
+function recognised(message: string, patterns = failurePatterns): [string[], Values] | undefined {
   for (const [pattern, row] of patterns) {
     const match = pattern.exec(message);
     if (match) {
@@ -144,6 +153,20 @@ export function keptWords(message: string, otherwise: string): Words {
   }
   const known = recognised(message);
   return known ? japanese(...known) : { text: otherwise, detail: message };
+}
+
+/* The stored error of a case or an action, for a line of text. A module's or a gateway's own words stay as they are. */
+export function outcomeText(error = ''): string {
+  const [, done, total, gateway = '', worst] = /^done on (\d+) of (\d+) gateways; (.+?): (.*)$/s.exec(error) ?? [];
+  const known = isJapanese() && (recognised(error, outcomePatterns) ?? recognised(error));
+  if (isJapanese() && done) {
+    return `${total} 台中 ${done} 台のゲートウェイで完了しました。${plain(gateway)}: ${outcomeText(worst)}`;
+  }
+  if (!known) {
+    return plain(error, VALUE_MAX);
+  }
+  const { text, detail } = japanese(...known);
+  return detail ? `${text} (${plain(detail, VALUE_MAX)})` : text;
 }
 
 export function registrationWords({ error, error_code }: Registration): Words {

@@ -1,0 +1,47 @@
+/*
+ * The stored errors of cases and actions, as the daemon writes them, in both languages.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { stage } from './harness';
+
+const rows = [
+  ['the cloud refused it (400): title too long', 'クラウドが拒否しました (400)。 (title too long)'],
+  [
+    'turn off "Match whole words" in its dictionary muster_urls',
+    'ディクショナリ muster_urls の [Match whole words] をオフにしてください。',
+  ],
+  ['its answer was lost: connection reset', 'アプライアンスの応答が失われました。 (connection reset)'],
+  [
+    'done on 1 of 3 gateways; mx2: it has no such message in this quarantine',
+    '3 台中 1 台のゲートウェイで完了しました。mx2: この隔離にそのメッセージはありません。',
+  ],
+  ["the organisation's quota of API calls is used up", '組織の API 呼び出しの割り当てを使い切りました。'],
+  ['Blocklist is full', 'Blocklist is full'],
+];
+
+for (const language of ['en', 'ja'] as const) {
+  test(`outcomes: stored errors in ${language}; the words of others stay`, async () => {
+    await stage.visit({ at: 'cases', language }, async page => {
+      const { world } = stage.mock;
+      const action = { at: '2026-01-05T08:00:00Z', by: 'anna', type: 'domain', value: 'evil.example', reason: '' };
+      const outcomes = rows.map(([error], i) => ({ appliance: `mx${i}`, state: 'failed', error }));
+      Object.assign(world, {
+        actions: [{ ...action, id: '1', module: 'mx', action: 'list', state: 'failed', outcomes }],
+      });
+      await page.reload();
+      for (const [stored = '', japanese = ''] of rows) {
+        await page.getByText(language === 'ja' ? japanese : stored).waitFor();
+      }
+      const [failed] = world.cases;
+      assert.ok(failed);
+      Object.assign(failed, { cloud: 'failed', error: 'the cloud refused it (400)' });
+      await page.goto(`${page.url()}/${failed.id}`);
+      await page
+        .getByText(language === 'ja' ? 'クラウドが拒否しました (400)。' : ': the cloud refused it (400)')
+        .waitFor();
+    });
+  });
+}
