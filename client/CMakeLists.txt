@@ -137,6 +137,7 @@ add_program(muster
 add_program(muster-feed
     SOURCES
         feed/feed_losses.c
+        feed/feed_mixture.c
         feed/feed_main.c
         feed/feed_options.c
         feed/feed_report.c

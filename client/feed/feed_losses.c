@@ -24,6 +24,7 @@ static const char *explain(enum log_keep reason)
     case LOG_KEEP_CUT: return "it is compressed, and truncated, damaged or too large when unpacked";
     case LOG_KEEP_WRAPPED:
         return "its lines are wrapped in quotes, XML or unknown columns" FEED_WRAPPED_ADVICE;
+    case LOG_KEEP_MIXED: return "it seems to have lines of several gateways under one host";
     case LOG_KEEP_PART: return "a part of it was not read";
     case LOG_KEEP_AMBIGUOUS:
         return "it has no serial number, and may be of another appliance than the file before it; "
@@ -37,7 +38,8 @@ static const char *explain(enum log_keep reason)
 void feed_losses_report(void *context, const char *name, enum log_keep reason)
 {
     const unsigned only_for_removal = LOG_KEEP_EARLIER | LOG_KEEP_UNKNOWN_LINES |
-                                      LOG_KEEP_UNFINISHED | LOG_KEEP_PART | LOG_KEEP_TOO_OLD;
+                                      LOG_KEEP_UNFINISHED | LOG_KEEP_PART | LOG_KEEP_TOO_OLD |
+                                      LOG_KEEP_MIXED;
     struct feed_losses *losses = context;
     bool removes = losses->options->remove;
     losses->no_logs += reason == LOG_KEEP_NO_LOG || reason == LOG_KEEP_WRAPPED;

@@ -38,6 +38,7 @@
 #include "feed_batch.h"
 #include "feed_link.h"
 #include "feed_losses.h"
+#include "feed_mixture.h"
 #include "feed_options.h"
 #include "feed_report.h"
 #include "feed_stdin.h"
@@ -79,6 +80,7 @@ struct feed {
     struct feed_link link;
     struct feed_unnamed unnamed;
     struct feed_losses losses;
+    struct feed_mixture mixture;
     struct feed_report report;
     int watch; /* inotify, -1: none. */
     uint64_t start_ms;
@@ -422,6 +424,16 @@ static struct status note_losses(struct feed *feed, size_t size)
                                   log_follow_position(feed->follow) - size);
 }
 
+static struct status note_mixture(struct feed *feed, struct slice chunk)
+{
+    if (feed->options.format != INPUT_MAIL_LOGS || !feed_mixture_read(&feed->mixture, chunk) ||
+        feed->follow == NULL || feed->syslog != NULL) {
+        return OK;
+    }
+    const uint64_t position = log_follow_position(feed->follow) - chunk.size;
+    return log_follow_keep(feed->follow, position, position, LOG_KEEP_MIXED);
+}
+
 static struct status take_chunk(struct feed *feed, struct slice chunk)
 {
     struct status status = recognise(feed, chunk);
@@ -434,6 +446,7 @@ static struct status take_chunk(struct feed *feed, struct slice chunk)
     feed->is_other_log = feed->is_other_log || status.code == STATUS_INVALID;
     status = failed(status) ? status : check_is_log(feed);
     status = failed(status) ? status : note_losses(feed, chunk.size);
+    status = failed(status) ? status : note_mixture(feed, chunk);
     feed_losses_report_zones(&feed->losses, input_counts(feed->input));
     return failed(status) ? status : after_chunk(feed);
 }

@@ -346,6 +346,10 @@ static void check_whole(struct argp_state *state, struct feed_options *out)
     if (strcmp(out->path, "-") == 0 && (out->follow || out->checkpoint_path != NULL)) {
         argp_error(state, "standard input can neither be followed nor resumed");
     }
+    if (out->remove && out->subfolder != NULL) {
+        argp_error(state, "--remove would delete the other subfolders of an archive unread; leave "
+                          "out --subfolder");
+    }
     if (out->syslog.door_count > 0 && (strcmp(out->path, "-") == 0 || out->dry_run || out->print)) {
         argp_error(state, "--listen needs a folder, and a node to submit to");
     }

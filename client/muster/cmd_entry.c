@@ -246,24 +246,38 @@ static int print_needs(struct cli *cli, const struct codec_list *needs)
                        sizeof(columns) / sizeof(columns[0]), "");
 }
 
-static bool are_needs_met(const struct codec_list *needs)
+static bool has_need(const struct codec_list *needs, const char *state)
 {
     const struct rpc_entry_need *all = needs->items;
     for (size_t i = 0; i < needs->count; i++) {
-        if (slice_equal(all[i].state, slice_of("failed"))) {
-            return false;
+        if (slice_equal(all[i].state, slice_of(state))) {
+            return true;
         }
     }
-    return true;
+    return false;
 }
 
 static const char *rest_in_words(const struct rpc_entry_checked *checked)
 {
-    if (!are_needs_met(&checked->needs)) {
+    if (has_need(&checked->needs, "failed")) {
         return "the login works, but listing or releasing would fail";
+    }
+    if (has_need(&checked->needs, "unsure")) {
+        return checked->rest_serial_seen
+                   ? "unsure: the login works, but listing or releasing may fail"
+                   : "unsure: the login works, but listing or releasing may fail; no serial "
+                     "number was compared";
     }
     return checked->rest_serial_seen ? "ok, with the right serial number"
                                      : "ok; no serial number was compared";
+}
+
+static int rest_exit_code(const struct rpc_entry_checked *checked, int of_output)
+{
+    if (!slice_equal(checked->entry.rest, slice_of("ok")) || has_need(&checked->needs, "failed")) {
+        return CLI_EXIT_UNREACHABLE;
+    }
+    return has_need(&checked->needs, "unsure") ? CLI_EXIT_WARNING : of_output;
 }
 
 static int run_check(struct cli *cli)
@@ -302,7 +316,7 @@ static int run_check(struct cli *cli)
         explain_stop(&checked.entry);
     }
     if (cli_has(cli, CLI_REST)) {
-        return is_rest_ok && are_needs_met(&checked.needs) ? exit_code : CLI_EXIT_UNREACHABLE;
+        return rest_exit_code(&checked, exit_code);
     }
     if (is_unregistered(&checked.entry)) {
         return exit_code;

@@ -62,6 +62,10 @@ static void name_appliances(const struct cli *cli, const struct try_source *sour
         add_serial(out, given != NULL ? given : source->serial);
         (void)fprintf(stderr, "It does not name its appliance, which is shown as %s.\n",
                       out->arguments[out->count - 1]);
+    } else if (source->is_named_late && given != NULL && !is_by_host) {
+        add_serial(out, given);
+        (void)fprintf(stderr, "Its oldest log does not name its appliance. All are shown as %s.\n",
+                      given);
     }
 }
 

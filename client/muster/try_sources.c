@@ -25,6 +25,14 @@
 
 #define DEPTH_MAX 8
 
+/* Of the logs of one format in a folder. */
+struct beginning {
+    int64_t at_ms; /* Of the oldest. */
+    bool lacks_serial;
+    uint64_t serial_hash; /* 0: no header has one. */
+    bool has_several_serials;
+};
+
 /* What the files of one folder are. */
 struct group {
     const char *path;
@@ -33,6 +41,7 @@ struct group {
     bool has_format[INPUT_FORMAT_COUNT];
     bool has_serial[INPUT_FORMAT_COUNT];
     bool has_hosts[INPUT_FORMAT_COUNT];
+    struct beginning beginnings[INPUT_FORMAT_COUNT];
 };
 
 /* Of a file or of a folder, without its subfolders. */
@@ -103,6 +112,26 @@ static bool is_group_of(const struct survey *survey, size_t index, struct slice 
            (index == 0 || strcmp(group->path, survey->file) == 0);
 }
 
+static void add_part(struct group *group, enum input_format format, const struct log_part *part)
+{
+    struct beginning *beginning = &group->beginnings[format];
+    const struct log_head head = log_ends_read_head(part->sample);
+    const int64_t at_ms = log_ends_begin_ms(&head, clock_now_ms());
+    const bool lacks = lacks_serial(format, part->sample);
+    if (!group->has_format[format] || at_ms < beginning->at_ms) {
+        beginning->at_ms = at_ms;
+        beginning->lacks_serial = lacks;
+    }
+    if (head.serial_hash != 0) {
+        beginning->has_several_serials |=
+            beginning->serial_hash != 0 && beginning->serial_hash != head.serial_hash;
+        beginning->serial_hash = head.serial_hash;
+    }
+    group->has_format[format] = true;
+    group->has_serial[format] |= !lacks;
+    group->has_hosts[format] |= part->has_hosts;
+}
+
 static struct status on_part(void *context, const struct log_part *part)
 {
     struct survey *survey = context;
@@ -119,10 +148,7 @@ static struct status on_part(void *context, const struct log_part *part)
     struct group *group = &survey->groups[index];
     group->has_file = true;
     if (input_format_of(part->kind, &format)) {
-        group->has_format[format] = true;
-        group->has_serial[format] =
-            group->has_serial[format] || !lacks_serial(format, part->sample);
-        group->has_hosts[format] |= part->has_hosts;
+        add_part(group, format, part);
     }
     return OK;
 }
@@ -188,6 +214,9 @@ static struct status add_sources_of(struct try_sources *sources, const struct gr
         }
         source.format = input_format_name((enum input_format)format);
         source.has_hosts = group->has_hosts[format];
+        source.is_named_late = group->has_serial[format] &&
+                               group->beginnings[format].lacks_serial &&
+                               !group->beginnings[format].has_several_serials;
         if (!group->has_serial[format]) {
             make_up_serial(group, source.serial);
         }

@@ -19,7 +19,9 @@ struct try_source {
     const char *format;    /* NULL: muster-feed finds it, or says why it is no log. */
     char serial
         [TRY_SERIAL_SIZE]; /* Made up from the folder's name if the logs have none; else empty. */
-    bool has_hosts;        /* It is an export that names the hosts of its lines. */
+    /* The oldest log has no serial number, and the later ones name one appliance. */
+    bool is_named_late;
+    bool has_hosts; /* It is an export that names the hosts of its lines. */
 };
 
 struct try_sources {

@@ -9,6 +9,7 @@
 #include <iconv.h>
 #include <string.h>
 
+#include "siem_csv.h"
 #include "text_scan.h"
 
 #define REPLACEMENT "\xEF\xBF\xBD"     /* U+FFFD */
@@ -163,6 +164,52 @@ static struct status hand_out_repaired(struct line_reader *reader, struct slice 
                            start, end);
 }
 
+static size_t written_end_size(struct slice text)
+{
+    const char *end = (const char *)text.data + text.size;
+    if (text.size >= 4 && end[-4] == '#' && end[-3] == '0' && end[-2] == '1' &&
+        (end[-1] == '2' || end[-1] == '5')) {
+        return 4;
+    }
+    return text.size >= 3 && end[-2] == '\\' && end[-3] != '\\' &&
+                   (end[-1] == 'n' || end[-1] == 'r')
+               ? 2
+               : 0;
+}
+
+struct slice text_without_written_end(struct slice text, bool is_expected)
+{
+    struct slice bare = text;
+    for (size_t size = written_end_size(bare); size > 0; size = written_end_size(bare)) {
+        bare.size -= size;
+    }
+    const bool follows_blank =
+        bare.size < text.size && bare.size > 0 && ((const char *)bare.data)[bare.size - 1] == ' ';
+    return follows_blank && !is_expected ? text : bare;
+}
+
+/* A log line begins with a time, a priority or "CEF:". */
+static bool may_begin_table(struct slice text)
+{
+    const char *bytes = text.data;
+    return text.size > 3 && bytes[3] != ' ' && bytes[3] != ':' && bytes[0] != '{' &&
+           (bytes[0] > '<' || bytes[0] == '"') && !scan_contains(text, "Info: ");
+}
+
+/* A table lasts from its header to the first line with fewer columns. */
+static bool is_in_table(struct line_reader *reader, struct slice text)
+{
+    if (reader->delimiter != 0 && text.size > 0 &&
+        siem_csv_count(text, reader->delimiter) < reader->delimiter_count) {
+        reader->delimiter = 0;
+    }
+    if (reader->delimiter == 0 && may_begin_table(text)) {
+        reader->delimiter = siem_csv_delimiter(text);
+        reader->delimiter_count = siem_csv_count(text, reader->delimiter);
+    }
+    return reader->delimiter != 0 && text.size > 0;
+}
+
 static struct status hand_out(struct line_reader *reader, struct slice text, uint64_t end)
 {
     const char *bytes = text.data;
@@ -182,6 +229,12 @@ static struct status hand_out(struct line_reader *reader, struct slice text, uin
     if (reader->overlong) {
         reader->lines_cut++;
         reader->overlong = false;
+    }
+    const size_t whole_size = text.size;
+    text = text_without_written_end(text, reader->had_written_end);
+    reader->had_written_end = text.size < whole_size;
+    if (is_in_table(reader, text)) {
+        text = slice_of(LINE_OF_TABLE);
     }
     if (is_plain(text) && !scan_begins(text, "{")) {
         return reader->on_line(reader->context, text, start, end);

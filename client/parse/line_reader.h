@@ -5,6 +5,9 @@
  * without NUL or control bytes, each byte that was not becoming U+FFFD. A line longer than
  * LINE_SIZE_MAX is cut there and counted, the rest of it is dropped.
  *
+ * A line end that a relay has written out, as rsyslog's "#015", is taken off. The rows of a table in CSV that was
+ * appended to a log have columns behind their lines, so LINE_OF_TABLE is handed out in the place of each.
+ *
  * With a `charset`, lines that are not UTF-8 are read in that code page.
  *
  * SPDX-License-Identifier: Apache-2.0
@@ -19,6 +22,8 @@
 #include "base/status.h"
 
 #define LINE_SIZE_MAX ((size_t)64 << 10) /* Bytes, line end not counted. */
+
+#define LINE_OF_TABLE "a row of a table within a plain log; read the table as a file of its own"
 
 /* `start` is the position of the line's first byte in the stream, `end` that after its line end.
  * `text` is valid during the call only. A failure stops the reading and is passed on. */
@@ -38,7 +43,10 @@ struct line_reader {
     struct buffer unwrapped;
     uint64_t position; /* In the stream, of the next byte to come. */
     uint64_t line_start;
-    bool overlong; /* The current line is past its limit. */
+    bool overlong;        /* The current line is past its limit. */
+    bool had_written_end; /* The last line. */
+    char delimiter;       /* Of the table that the last line was in; 0: none. */
+    size_t delimiter_count;
     uint64_t lines;
     uint64_t lines_cut;      /* Longer than LINE_SIZE_MAX. */
     uint64_t lines_repaired; /* Had bytes that are not text. */
@@ -55,6 +63,10 @@ MUST_USE struct status line_reader_read(struct line_reader *reader, struct slice
 
 /* The stream is over: a last line without a line end counts as one. */
 MUST_USE struct status line_reader_finish(struct line_reader *reader);
+
+/* Without "#015", "#012", "\r" and "\n" at its end. Behind a blank they may end a subject, and stay unless they are
+ * `expected`. */
+struct slice text_without_written_end(struct slice text, bool is_expected);
 
 /* Whether text has bytes that must not be passed on: control bytes, DEL, or no UTF-8. */
 bool text_is_clean(struct slice text);

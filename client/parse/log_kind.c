@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "line_kind.h"
+#include "line_reader.h"
 #include "siem_csv.h"
 #include "siem_json.h"
 #include "siem_line.h"
@@ -89,18 +90,6 @@ static bool has_csv_header(struct slice head)
     return false;
 }
 
-static size_t count_outside_quotes(struct slice line, char delimiter)
-{
-    const char *bytes = line.data;
-    bool is_quoted = false;
-    size_t count = 0;
-    for (size_t i = 0; i < line.size; i++) {
-        is_quoted = is_quoted != (bytes[i] == '"');
-        count += !is_quoted && bytes[i] == delimiter;
-    }
-    return count;
-}
-
 /* Whether a header has several columns, and each whole line below it has as many. */
 static bool is_table(struct slice head)
 {
@@ -110,12 +99,12 @@ static bool is_table(struct slice head)
         return false;
     }
     for (const char *delimiter = ",;\t"; *delimiter != '\0'; delimiter++) {
-        const size_t count = count_outside_quotes(header, *delimiter);
+        const size_t count = siem_csv_count(header, *delimiter);
         struct slice rest = head;
         size_t rows = 0;
         bool fits = count > 0;
         for (; fits && scan_until(&rest, "\n", &line); rows++) {
-            fits = count_outside_quotes(line, *delimiter) == count;
+            fits = siem_csv_count(line, *delimiter) == count;
         }
         if (fits && rows >= TABLE_ROWS_MIN) {
             return true;
@@ -124,19 +113,44 @@ static bool is_table(struct slice head)
     return false;
 }
 
-/* "Start MID 5 ICID 7" has no text of a stranger, so anything else in it is another column. */
+/* "Start MID 5 ICID 7" has no text of a stranger, and at most a remark in parentheses. Anything else behind it is
+ * another column. */
 static bool has_columns_behind(struct slice head)
 {
     struct slice line;
-    struct mail_frame frame;
+    struct slice front;
+    uint64_t number = 0;
     for (size_t i = 0; i < LINES_MAX && scan_line(&head, &line); i++) {
-        if (scan_contains(line, "Start MID ") && mail_frame_parse(line, &frame) &&
-            scan_begins(frame.text, "Start MID ")) {
-            frame.text.size -= ((const char *)frame.text.data)[frame.text.size - 1] == '\t';
-            return scan_is_wrapping(frame.text) || scan_contains(frame.text, "\t");
+        line = text_without_written_end(line, true);
+        if (scan_until(&line, "Info: ", &front) && scan_literal(&line, "Start MID ") &&
+            scan_number(&line, UINT64_MAX, &number) && scan_literal(&line, " ICID ") &&
+            scan_number(&line, UINT64_MAX, &number)) {
+            if (scan_literal(&line, " (") && !scan_until(&line, ")", &front)) {
+                return false;
+            }
+            line = scan_trim(line);
+            return line.size > 0 && !scan_is(line, "\t") && !scan_is(line, "\r");
         }
     }
     return false;
+}
+
+/* CEF has no tabs of its own, but a subject may. So it is a column only if each line has one. */
+static bool has_tabs_behind_cef(struct slice head)
+{
+    struct slice line;
+    struct slice front;
+    size_t count = 0;
+    for (size_t i = 0; i < LINES_MAX && scan_until(&head, "\n", &line); i++) {
+        if (!scan_until(&line, "CEF:0|", &front)) {
+            continue;
+        }
+        if (!scan_until(&line, "\t", &front) || line.size == 0 || scan_is(line, "\r")) {
+            return false;
+        }
+        count++;
+    }
+    return count >= TABLE_ROWS_MIN;
 }
 
 /* A mail log may hold lines of the scanners, and any log a stray line, so those decide only if there are no
@@ -175,10 +189,11 @@ static enum log_kind kind_of_text(struct slice head)
         return LOG_KIND_CSV;
     }
     const enum log_kind kind = kind_of_lines(head);
-    if (kind == LOG_KIND_UNKNOWN) {
-        return head.size > 0 && memchr(head.data, '\0', head.size) != NULL ? LOG_KIND_BINARY : kind;
+    if (kind == LOG_KIND_UNKNOWN && head.size > 0 && memchr(head.data, '\0', head.size) != NULL) {
+        return LOG_KIND_BINARY;
     }
-    bool has_columns = is_table(head) || (kind == LOG_KIND_MAIL && has_columns_behind(head));
+    const bool has_columns = (kind != LOG_KIND_UNKNOWN && is_table(head)) ||
+                             has_columns_behind(head) || has_tabs_behind_cef(head);
     return has_columns ? LOG_KIND_WRAPPED : kind;
 }
 

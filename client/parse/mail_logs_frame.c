@@ -234,10 +234,11 @@ static bool scan_iso(struct slice *rest, struct mail_time *out)
         return false;
     }
     of_day_ms += scan_fraction(&at);
+    const bool has_no_offset = scan_begins(at, "-00:00");
     out->kind = scan_zone(&at, &offset_ms) ? MAIL_TIME_UTC : MAIL_TIME_LOCAL;
     int64_t days = clock_days_from_civil((int64_t)year, (unsigned)month, (unsigned)day);
     int64_t ms = days * (int64_t)DAY_MS + (int64_t)of_day_ms - offset_ms;
-    out->offset_s = (int32_t)(offset_ms / 1000);
+    out->offset_s = has_no_offset ? MAIL_TIME_NO_OFFSET : (int32_t)(offset_ms / 1000);
     out->ms = ms < 0 ? 0 : (uint64_t)ms;
     if (at.size > 0 && !scan_literal(&at, " ")) {
         return false;
@@ -328,6 +329,7 @@ bool mail_frame_parse(struct slice line, struct mail_frame *out)
         scan_blanks(&line);
         if (scan_level(&line, &out->level)) {
             out->text = scan_trim(line);
+            out->host = front.size == 0 ? out->host : syslog_collected_host(front, out->host);
             return front.size == 0 || !scan_is_wrapping(front);
         }
         struct mail_time time = {0};

@@ -76,6 +76,27 @@ bool siem_csv_is_header(struct slice line)
     return delimiter_of(bare(line)) != 0;
 }
 
+char siem_csv_delimiter(struct slice line)
+{
+    const char delimiter = delimiter_of(bare(line));
+    if (delimiter == '\n') {
+        return 0;
+    }
+    return delimiter;
+}
+
+size_t siem_csv_count(struct slice line, char delimiter)
+{
+    const char *bytes = line.data;
+    bool is_quoted = false;
+    size_t count = 0;
+    for (size_t i = 0; i < line.size; i++) {
+        is_quoted = is_quoted != (bytes[i] == '"');
+        count += !is_quoted && bytes[i] == delimiter;
+    }
+    return count;
+}
+
 static void end_title_line(struct siem_csv *csv)
 {
     struct slice rest = bare(buffer_slice(&csv->text));

@@ -43,6 +43,12 @@ struct siem_csv {
 /* Whether a line, without its end, is such a header. */
 bool siem_csv_is_header(struct slice line);
 
+/* Of such a header with several columns; else 0. */
+char siem_csv_delimiter(struct slice line);
+
+/* The delimiters of a line that stand outside of quotes. */
+size_t siem_csv_count(struct slice line, char delimiter);
+
 void siem_csv_read(struct siem_csv *csv, struct slice chunk);
 
 /* The export has ended. Releases the decoder. */

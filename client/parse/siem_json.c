@@ -190,7 +190,7 @@ static void end_word(struct siem_json *json)
 
 static void keep(struct siem_json *json, const void *bytes, size_t size)
 {
-    if (json->is_key || json->column.rank > 0) {
+    if (json->is_key || siem_rows_want(json->rows, json->column)) {
         siem_rows_append(json->rows, &json->text, bytes, size);
     }
 }

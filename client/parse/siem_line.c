@@ -12,6 +12,7 @@
 
 #include "base/clock.h"
 #include "cef_line.h"
+#include "line_reader.h"
 #include "siem_json.h"
 #include "syslog.h"
 #include "text_scan.h"
@@ -111,7 +112,8 @@ static struct mail_time read_column_time(struct slice column, uint64_t *out_us)
         return time;
     }
     if (read_epoch(text, out_us)) {
-        return (struct mail_time){.kind = MAIL_TIME_UTC, .ms = *out_us / 1000};
+        return (struct mail_time){
+            .kind = MAIL_TIME_UTC, .offset_s = MAIL_TIME_NO_OFFSET, .ms = *out_us / 1000};
     }
     return (struct mail_time){0};
 }
@@ -176,8 +178,9 @@ static struct mail_time complete_time(struct mail_time own, struct mail_time col
 static bool append_time(struct buffer *out, struct mail_time time)
 {
     char text[TIME_TEXT_SIZE];
-    const uint64_t shown_ms = mail_time_shown(time).ms;
-    const int minutes = abs(time.offset_s) / 60;
+    const uint64_t shown_ms =
+        time.offset_s == MAIL_TIME_NO_OFFSET ? time.ms : mail_time_shown(time).ms;
+    const int minutes = time.offset_s == MAIL_TIME_NO_OFFSET ? 0 : abs(time.offset_s) / 60;
     if (time.kind == MAIL_TIME_NONE) {
         return true;
     }
@@ -308,7 +311,7 @@ struct status siem_line_split(const struct siem_row *row, struct buffer *room, v
     struct slice text;
     while (scan_line(&rest, &text)) {
         struct siem_line line = {0};
-        text = scan_trim(text);
+        text = scan_trim(text_without_written_end(text, false));
         if (text.size == 0) {
             continue;
         }

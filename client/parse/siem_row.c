@@ -5,6 +5,7 @@
  */
 #include "siem_row.h"
 
+#include "line_kind.h"
 #include "syslog.h"
 #include "text_scan.h"
 
@@ -47,8 +48,8 @@ static const struct {
     {"syslog_hostname", SIEM_HOST},
     {"log.source.address", SIEM_HOST}, /* Filebeat, whose "host" is the machine that it runs on. */
     {"host", SIEM_HOST},
+    {"host.hostname", SIEM_HOST}, /* Elastic's agents put their own name into the next. */
     {"host.name", SIEM_HOST},
-    {"host.hostname", SIEM_HOST},
     {"host.ip", SIEM_HOST},
     {"source", SIEM_HOST},
     {"gl2_remote_ip", SIEM_HOST},
@@ -129,12 +130,29 @@ static struct slice without_port(struct slice host)
                                                                                           : host;
 }
 
+/* A line of a W3C log is known only by its header, but has a URL among its words. */
+static bool is_log_text(struct slice value)
+{
+    struct slice line;
+    if (!scan_contains(value, " ") || !scan_line(&value, &line)) {
+        return false;
+    }
+    const struct line_kind what = line_kind_of(line);
+    return what.kind != LOG_KIND_UNKNOWN || what.has_frame ||
+           mail_event_parse(line).kind != MAIL_UNKNOWN || scan_contains(line, "://");
+}
+
 void siem_rows_offer(struct siem_rows *rows, struct siem_column column, struct slice value)
 {
-    if (column.rank > 0 && column.field == SIEM_TIME && !may_have_year(value)) {
+    if (column.rank == 0) {
+        rows->has_other_text =
+            rows->has_other_text || (siem_rows_want(rows, column) && is_log_text(value));
+        return;
+    }
+    if (column.field == SIEM_TIME && !may_have_year(value)) {
         column.rank = SIEM_RANK_YEARLESS;
     }
-    if (column.rank > 0 && column.field == SIEM_HOST) {
+    if (column.field == SIEM_HOST) {
         value = without_port(value);
     }
     if (column.rank <= rows->ranks[column.field] || is_placeholder(value) ||
@@ -154,6 +172,7 @@ void siem_rows_clear(struct siem_rows *rows)
         rows->ranks[i] = 0;
     }
     rows->is_oversized = false;
+    rows->has_other_text = false;
 }
 
 /* Graylog's "source" is a host. Splunk's is a file or a port. */
@@ -174,6 +193,7 @@ void siem_rows_end(struct siem_rows *rows)
         rows->damaged++;
     } else if (row.line.size == 0) {
         rows->without_line++;
+        rows->misplaced += rows->has_other_text;
     } else if (!failed(rows->status)) {
         rows->count++;
         rows->status = rows->on_row(rows->context, &row);

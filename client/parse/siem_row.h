@@ -48,12 +48,20 @@ struct siem_rows {
     struct status status;
     uint64_t count; /* Rows that had a line. */
     uint64_t without_line;
+    uint64_t misplaced; /* Of these, the rows with log text in a column of an unknown name. */
     uint64_t damaged;
 
     struct buffer values[SIEM_FIELD_COUNT];
     unsigned ranks[SIEM_FIELD_COUNT];
     bool is_oversized;
+    bool has_other_text;
 };
+
+/* Whether siem_rows_offer() has a use for the values of this column. */
+static inline bool siem_rows_want(const struct siem_rows *rows, struct siem_column column)
+{
+    return column.rank > 0 || rows->ranks[SIEM_LINE] == 0;
+}
 
 /* Append to a value that is being decoded, up to one byte beyond SIEM_VALUE_SIZE_MAX. */
 void siem_rows_append(struct siem_rows *rows, struct buffer *value, const void *bytes, size_t size);

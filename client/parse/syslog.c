@@ -150,6 +150,42 @@ bool syslog_is_host(struct slice word)
     return !is_number || dots == 3;
 }
 
+/* "Mail.Info", "Local4.Warning" */
+static bool is_priority(struct slice word)
+{
+    static const char *const severities[] = {"Info",  "Notice",   "Warning", "Error",
+                                             "Debug", "Critical", "Alert",   "Emerg"};
+    struct slice facility;
+    if (word.size == 0 || *(const char *)word.data > 'Z' || !scan_until(&word, ".", &facility)) {
+        return false;
+    }
+    for (size_t i = 0; i < sizeof(severities) / sizeof(severities[0]); i++) {
+        if (scan_is(word, severities[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct slice syslog_collected_host(struct slice front, struct slice host)
+{
+    struct slice before;
+    struct slice sender;
+    /* The host of an RFC 5424 header stands before `front`. */
+    const bool is_kiwi = is_priority(host) && (const char *)host.data >= (const char *)front.data;
+    if (host.size > 0 && !is_kiwi) {
+        return host;
+    }
+    if (is_kiwi) {
+        front = scan_trim(
+            after(front, (size_t)((const char *)host.data - (const char *)front.data) + host.size));
+    }
+    return (is_kiwi || scan_until(&front, "->", &before)) && scan_word(&front, &sender) &&
+                   syslog_is_host(sender)
+               ? sender
+               : (struct slice){0};
+}
+
 /* "[id name="value" ...]", any number of them, or "-": nobody here needs them. */
 static void skip_structured(struct slice *rest)
 {

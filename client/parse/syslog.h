@@ -22,6 +22,9 @@
 #define SYSLOG_MESSAGE_SIZE_MAX                                                                    \
     65000U /* Bytes; a longer one is cut. With its header it is still a line. */
 
+/* The offset of a time that no clock on a wall showed, as a count since 1970. RFC 3339 (4.3) writes it "-00:00". */
+#define MAIL_TIME_NO_OFFSET INT32_MIN
+
 enum syslog_ending { SYSLOG_ENDING_UNKNOWN, SYSLOG_ENDING_LINE_FEED, SYSLOG_ENDING_NUL };
 
 /* Zero-initialised is the beginning of a connection. */
@@ -53,6 +56,13 @@ struct syslog_header {
 
 /* Whether a word is a host's name or address: neither a log's name, nor a number, nor the text itself. */
 bool syslog_is_host(struct slice word);
+
+/*
+ * The sender that a collector has put among the words in front of a line: Wazuh's "manager->192.0.2.1", or the word
+ * behind Kiwi's "Mail.Info". `host` is what those words name by the rules of syslog, and stands unless it is empty or
+ * such a priority.
+ */
+struct slice syslog_collected_host(struct slice front, struct slice host);
 
 /* Take a header of either form off a message, as far as it has one. */
 struct syslog_header syslog_scan_header(struct slice *message);

@@ -17,6 +17,7 @@ struct walk {
     const struct log_contents_visitor *visitor;
     struct log_layers *layers;
     struct log_member member;
+    uint64_t litter_count;
     uint64_t hidden_count;
 
     /* Of the export being read. */
@@ -111,7 +112,11 @@ static struct status visit_export(struct walk *walk, enum log_kind kind)
                                      "message, event.original or full_log"
                                    : "it is CSV, but its column of log lines is empty");
     } else {
-        skip_some(walk, LOG_SKIP_ASIDE, "rows without a log line", rows->without_line);
+        skip_some(walk, LOG_SKIP_ASIDE, "rows without a log line",
+                  rows->without_line - rows->misplaced);
+        skip_some(walk, LOG_SKIP_UNREADABLE,
+                  "rows with their log line in an unknown field (rename it to _raw)",
+                  rows->misplaced);
     }
     skip_some(walk, LOG_SKIP_UNREADABLE,
               kind == LOG_KIND_JSON ? "rows that are not valid JSON"
@@ -127,7 +132,26 @@ static struct status visit_export(struct walk *walk, enum log_kind kind)
 
 /* ---------------------------------------------------------------------------------------- members */
 
-/* macOS adds a hidden twin of each file. */
+static const char *name_of(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    return slash == NULL ? path : slash + 1;
+}
+
+/* What file managers leave in a folder. macOS adds a twin of each file, with "._" in front. */
+static bool is_litter(const char *path)
+{
+    static const char *const names[] = {".DS_Store", ".localized", ".directory", "Thumbs.db",
+                                        "desktop.ini"};
+    const struct slice name = slice_of(name_of(path));
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        if (scan_is(name, names[i])) {
+            return true;
+        }
+    }
+    return scan_begins(name, "._");
+}
+
 static bool is_hidden(const char *path)
 {
     for (const char *name = path; name != NULL; name = strchr(name, '/')) {
@@ -169,17 +193,31 @@ static struct status visit_file(struct walk *walk)
     return OK;
 }
 
-static struct status visit_member(struct walk *walk)
+/* A hidden folder is read only if it is named. The run for the top of an archive counts its files. */
+static bool is_left_out(struct walk *walk)
 {
     const struct log_member *member = &walk->member;
     const char *subfolder = walk->visitor->subfolder;
-    bool is_truncated = false;
-    if (member->type != LOG_MEMBER_DAMAGE && is_hidden(member->path)) {
-        walk->hidden_count++;
-        return OK;
+    const bool is_named =
+        subfolder != NULL && scan_is(log_contents_subfolder(member->path), subfolder);
+    const bool is_counted =
+        subfolder == NULL || is_named || strcmp(subfolder, LOG_SUBFOLDER_TOP) == 0;
+    if (is_litter(member->path)) {
+        walk->litter_count += is_counted;
+        return true;
     }
-    if (member->type != LOG_MEMBER_DAMAGE && subfolder != NULL &&
-        !scan_is(log_contents_subfolder(member->path), subfolder)) {
+    if (is_hidden(is_named ? name_of(member->path) : member->path)) {
+        walk->hidden_count += is_counted && member->head.size > 0;
+        return true;
+    }
+    return subfolder != NULL && !is_named;
+}
+
+static struct status visit_member(struct walk *walk)
+{
+    const struct log_member *member = &walk->member;
+    bool is_truncated = false;
+    if (member->type != LOG_MEMBER_DAMAGE && is_left_out(walk)) {
         return OK;
     }
     if (member->type == LOG_MEMBER_SPECIAL) {
@@ -213,7 +251,11 @@ struct status log_contents_walk(int file, const struct log_contents_visitor *vis
         status = fail(STATUS_IO, "interrupted while unpacking");
     }
     walk->member.path = "";
-    skip_some(walk, LOG_SKIP_ASIDE, "hidden files, which are not read", walk->hidden_count);
+    skip_some(walk, LOG_SKIP_ASIDE, "files of a file manager, which are not read",
+              walk->litter_count);
+    skip_some(walk, LOG_SKIP_UNREADABLE,
+              "hidden files, which are not read (see --subfolder for a hidden folder)",
+              walk->hidden_count);
     log_layers_close(walk->layers);
     buffer_release(&walk->room);
     free(walk);

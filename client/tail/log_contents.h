@@ -14,7 +14,7 @@
 #define LOG_SUBFOLDER_TOP "."
 
 enum log_skip {
-    LOG_SKIP_ASIDE, /* No log is lost: a hidden file, a link, a row without a line, a repeated line. */
+    LOG_SKIP_ASIDE, /* No log is lost: .DS_Store, a link, a row without log text, a repeated line. */
     LOG_SKIP_OTHER_FORMAT, /* Another run can read it. */
     LOG_SKIP_UNREADABLE,
 };

@@ -7,14 +7,16 @@
 
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/alloc.h"
 #include "log_unpack.h"
-#include "parse/mail_logs_line.h"
+#include "parse/access_line.h"
 #include "parse/text_scan.h"
 
 #define HEADER_LINES_MAX 20
+#define LEAD_MAX_S 172800 /* Of a line before its file, by zones and wrong clocks. */
 
 /* Append up to LOG_ENDS_SIZE bytes of the text. `unpack` is NULL for a file that is not compressed. */
 static struct status append_text(int file, struct log_unpack *unpack, uint64_t offset,
@@ -89,9 +91,53 @@ static uint64_t next_start(struct slice *text)
     return 0;
 }
 
+/* A header is written when its file is opened, and the lines behind it may be older. */
+static struct mail_time first_time(struct slice text)
+{
+    struct slice line;
+    struct mail_frame frame;
+    struct access_line access;
+    struct mail_time of_header = {0};
+    for (size_t i = 0; i < HEADER_LINES_MAX && scan_line(&text, &line); i++) {
+        (void)scan_literal(&line, "\xEF\xBB\xBF");
+        if (access_line_parse(line, &access)) {
+            return (struct mail_time){.kind = MAIL_TIME_UTC, .ms = access.at_ms};
+        }
+        /* A line of another log has no frame, but may begin with a time, too. */
+        const enum mail_event_kind kind =
+            mail_frame_parse(line, &frame) ? mail_event_parse(frame.text).kind : MAIL_UNKNOWN;
+        if (kind == MAIL_LOG_BEGIN || kind == MAIL_VERSION || kind == MAIL_OFFSET) {
+            of_header = frame.time;
+        } else if (frame.time.kind != MAIL_TIME_NONE) {
+            return frame.time;
+        }
+    }
+    return of_header;
+}
+
+int64_t log_ends_begin_ms(const struct log_head *head, uint64_t mtime_ms)
+{
+    if (head->time.kind != MAIL_TIME_NO_YEAR) {
+        return head->time.kind == MAIL_TIME_NONE ? INT64_MAX : (int64_t)head->time.ms;
+    }
+    const time_t shown_s = (time_t)(head->time.ms / 1000);
+    const time_t latest_s = (time_t)(mtime_ms / 1000) + LEAD_MAX_S;
+    struct tm shown = {0};
+    struct tm latest = {0};
+    if (gmtime_r(&shown_s, &shown) == NULL || gmtime_r(&latest_s, &latest) == NULL ||
+        latest.tm_year > 9999) {
+        return INT64_MAX;
+    }
+    struct tm tried = shown;
+    tried.tm_year = latest.tm_year;
+    shown.tm_year = latest.tm_year - (timegm(&tried) > latest_s);
+    return (int64_t)timegm(&shown) * 1000;
+}
+
 struct log_head log_ends_read_head(struct slice text)
 {
-    struct log_head head = {.kind = log_kind_of(text), .has_header = scan_begins(text, "#")};
+    struct log_head head = {
+        .kind = log_kind_of(text), .has_header = scan_begins(text, "#"), .time = first_time(text)};
     struct slice line;
     struct mail_frame frame;
     for (size_t i = 0; i < HEADER_LINES_MAX && scan_line(&text, &line); i++) {

@@ -9,6 +9,7 @@
 
 #include "base/status.h"
 #include "parse/log_kind.h"
+#include "parse/mail_logs_line.h"
 
 #define LOG_ENDS_SIZE ((size_t)64 << 10)
 /* An appliance counts its MIDs up, but not each of them has a "Start MID" line. */
@@ -31,11 +32,16 @@ bool log_ends_texts_differ(struct slice tail, struct slice head);
 /* What the first lines of a file say. */
 struct log_head {
     enum log_kind kind;
-    bool names_appliance; /* By a serial number, or by a host in front of its lines. */
-    bool has_header;      /* With a serial number, or that of a W3C log. */
-    uint64_t serial_hash; /* 0: it has no serial number. */
+    bool names_appliance;  /* By a serial number, or by a host in front of its lines. */
+    bool has_header;       /* With a serial number, or that of a W3C log. */
+    uint64_t serial_hash;  /* 0: it has no serial number. */
+    struct mail_time time; /* The first that a line behind the header has. */
 };
 
 struct log_head log_ends_read_head(struct slice text);
+
+/* That time, roughly, to order the files of one log. A missing year is the last before the file was changed.
+ * INT64_MAX if it has no time. */
+int64_t log_ends_begin_ms(const struct log_head *head, uint64_t mtime_ms);
 
 #endif

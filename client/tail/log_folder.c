@@ -37,6 +37,7 @@ struct look {
 
     char name[NAME_MAX + 1]; /* Empty: none yet. */
     uint64_t order_ms;
+    struct stat info;
 };
 
 static uint64_t mtime_ns(const struct stat *info)
@@ -216,6 +217,36 @@ static bool is_still_unreadable(const struct log_read_file *known, const struct 
            known->refused_ctime_ns == ctime_ns(info) && clock_monotonic_ms() < known->retry_at_ms;
 }
 
+static int64_t begin_ms(const struct look *look, int folder, const char *name,
+                        const struct stat *info)
+{
+    struct log_folder_begin *begin = &look->folder->begins[info->st_ino % LOG_FOLDER_FILES_MAX];
+    if (begin->inode == info->st_ino && begin->ctime_ns == ctime_ns(info)) {
+        return begin->at_ms;
+    }
+    struct buffer text = {0};
+    *begin = (struct log_folder_begin){info->st_ino, ctime_ns(info), INT64_MAX};
+    const int file = openat(folder, name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
+    if (file < 0) {
+        return begin->at_ms;
+    }
+    if (!failed(log_ends_head(file, &text))) {
+        const struct log_head head = log_ends_read_head(buffer_slice(&text));
+        begin->at_ms = log_ends_begin_ms(&head, look->order_ms);
+    }
+    buffer_release(&text);
+    close(file);
+    return begin->at_ms;
+}
+
+/* Whether a file comes before the best one, which has the same time. Copying gives rotated files one time. */
+static bool wins_tie(const struct look *look, int folder, const char *name, const struct stat *info)
+{
+    const int64_t own_ms = begin_ms(look, folder, name, info);
+    const int64_t best_ms = begin_ms(look, folder, look->name, &look->info);
+    return own_ms != best_ms ? own_ms < best_ms : strcmp(name, look->name) < 0;
+}
+
 static void consider(struct look *look, int folder, const char *name)
 {
     const unsigned unread = LOG_KEEP_UNREADABLE | LOG_KEEP_AMBIGUOUS | LOG_KEEP_NO_SERIAL;
@@ -247,9 +278,10 @@ static void consider(struct look *look, int folder, const char *name)
     }
     uint64_t order_ms = log_files_order_ms(name, mtime_ns(&info) / 1000000);
     if (look->name[0] == '\0' || order_ms < look->order_ms ||
-        (order_ms == look->order_ms && strcmp(name, look->name) < 0)) {
+        (order_ms == look->order_ms && wins_tie(look, folder, name, &info))) {
         (void)snprintf(look->name, sizeof(look->name), "%s", name);
         look->order_ms = order_ms;
+        look->info = info;
     }
 }
 

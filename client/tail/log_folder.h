@@ -50,6 +50,7 @@ enum log_keep {
     /* An archive or an export, of which `on_skip` has named a part. */
     LOG_KEEP_PART = 1 << 11,
     LOG_KEEP_TOO_OLD = 1 << 12, /* For a cluster at a limit. */
+    LOG_KEEP_MIXED = 1 << 13,   /* Lines of several gateways seem to go by one host. */
 };
 
 struct log_folder_options {
@@ -78,6 +79,13 @@ struct log_folder_file {
     uint64_t offset;
 };
 
+/* The time of a file's first line, so that it is not read at each look. */
+struct log_folder_begin {
+    uint64_t inode;
+    uint64_t ctime_ns;
+    int64_t at_ms;
+};
+
 struct log_folder {
     struct log_folder_options options;
     bool waits;      /* A file is still being written. */
@@ -95,6 +103,7 @@ struct log_folder {
 
     struct log_read_file files[LOG_FOLDER_FILES_MAX]; /* By device and inode. */
     size_t count;
+    struct log_folder_begin begins[LOG_FOLDER_FILES_MAX]; /* By the rest of the inode's number. */
 };
 
 /* The entry of a file, which is added if there is none. STATUS_FULL if there are more than

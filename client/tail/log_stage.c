@@ -190,6 +190,11 @@ static int compare_pieces(const void *one, const void *other)
     if (left->order_ms != right->order_ms) {
         return left->order_ms < right->order_ms ? -1 : 1;
     }
+    const int64_t left_ms = log_ends_begin_ms(&left->head, left->order_ms);
+    const int64_t right_ms = log_ends_begin_ms(&right->head, right->order_ms);
+    if (left_ms != right_ms) {
+        return left_ms < right_ms ? -1 : 1;
+    }
     return strcmp(left->path, right->path);
 }
 

@@ -114,6 +114,10 @@ EXPORTS: dict[str, Callable[[list], str]] = {
                                            ([iso(at), "(empty)", "esa1", f"Info: {text}"] for at, text in rows)),
     "Filebeat": lambda rows: lines({"@timestamp": iso(at), "host": {"name": "collector"}, "message": f"Info: {text}",
                                     "log": {"source": {"address": f"esa1:4031{at}"}}} for at, text in rows),
+    "Kibana, a collector": lambda rows: table(["@timestamp", "host.name", "host.hostname", "message"],
+                                              ([iso(at), "collector", "esa1", f"Info: {text}"] for at, text in rows)),
+    "line ends written out": lambda rows: lines({"host": "esa1", "message": full(at, text) + ("#012", "\\n")[at]}
+                                                for at, text in rows),
     "Logstash": lambda rows: lines({"@timestamp": iso(at), "host": "192.0.2.9", "logsource": "esa1",
                                     "message": f"Info: {text}"} for at, text in rows),
     "Fluent Bit, JSON": lambda rows: lines({"date": SECOND + at, "time": f"Jun  3 10:00:0{at}", "host": "esa1",
@@ -240,6 +244,9 @@ def test_refused(world: World) -> None:
             ("logfmt", "".join(f"level=info msg={json.dumps(line)} host=esa1\n" for line in whole), wrapped),
             ("unknown columns", table(["line", "box"], ([line, "esa1"] for line in whole)), wrapped),
             ("no header", table([whole[0], "esa1"], ([line, "esa1"] for line in whole[1:]), delimiter="\t"), wrapped),
+            ("tabs around", "".join(f"{iso(at)}\tesa1\tInfo: {text}\tmail\n" for at, text in TEXTS), wrapped),
+            ("tabs around CEF", f"{iso(0)}\tesa1\t{CEF}\tmail\n" * 3, wrapped),
+            ("fields behind", "".join(f"{line} 6 mail\n" for line in whole), wrapped),
             ("CEF in unknown columns", table(["line", "box"], [[CEF, "esa1"]] * 3), wrapped),
             ("JSON by syslog", "".join(f"Jun  3 10:00:00 a b: {lines([{'x': line}])}" for line in (CEF, ACCESS)),
              wrapped),
@@ -254,6 +261,75 @@ def test_refused(world: World) -> None:
     Printed(world, '{"_raw": "cut\n' + EXPORTS["Splunk, JSON"](TEXTS)).check("a cut row", 7, good, "not valid JSON: 1")
     Printed(world, EXPORTS["Splunk, CSV"](TEXTS) + f"{full(2, 'Start MID 53 ICID 7')},a,b,c,d\n").check(
         "a column too many", 7, good, "do not fit its header: 1")
+
+
+def test_unread_parts(world: World) -> None:
+    good = [("esa1", 51), ("esa1", 52)]
+    export = EXPORTS["Splunk, JSON"](TEXTS)
+    for text in full(2, "Start MID 53 ICID 7"), "MID 53 queued for delivery", CEF, ACCESS:
+        Printed(world, export + lines([{"line": text}])).check(text, 7, good, "in an unknown field (rename it to _raw): 1")
+    Printed(world, export + lines([{"text": "Your search has ended"}])).check("no log text", 0, good)
+    Printed(world, table(["_raw", "host", "line"], [*([full(*row), "esa1", ""] for row in TEXTS), ["", "", CEF]])).check(
+        "another column", 7, good, "unknown field")
+    hidden = zipped({"a": plain(1, "A"), ".old/b": plain(2, "A")})
+    Printed(world, hidden).check("a hidden folder", 7, [("A", 1)], "hidden files")
+    Printed(world, hidden, "--subfolder=.old").check("when it is named", 0, [("A", 2)])
+    Printed(world, zipped({"a": plain(1, "A"), "__MACOSX/._a": b"\0", ".DS_Store": b"\0", ".keep": b""})).check(
+        "no logs", 0, [("A", 1)])
+    Printed(world, hidden, "--subfolder=.", "--remove").check("removing other subfolders", 2, [], "unread")
+
+
+def test_plain_forms(world: World) -> None:
+    for name, front, end in [("Wazuh", "2025 Jun 03 10:00:0{0} mgr->esa1 Jun  3 10:00:0{0} mail_logs: ", ""),
+                             ("Kiwi", "2025-06-03 10:00:0{0}\tMail.Info\tesa1\tJun  3 10:00:0{0} mail_logs: ", ""),
+                             ("Kiwi, bare", "2025-06-03 10:00:0{0}\tLocal4.Notice\tesa1\t", ""),
+                             ("rsyslog, CR", "2025-06-03T10:00:0{0}Z esa1 mail_logs: ", "#015"),
+                             ("rsyslog, CR LF", "2025-06-03T10:00:0{0}Z esa1 mail_logs: ", "#015#012")]:
+        Printed(world, "".join(f"{front.format(at)}Info: {text}{end}\n" for at, text in TEXTS)).check_message(name)
+    own = "".join(full(0, text) + "\n" for text in ("Start MID 1 ICID 0 (ISQ Notification)", "MID 1 Subject Order #012"))
+    check_equal("what only looks alike", Printed(world, own).fields("subject"), [("Order #012",)])
+    first = "".join(f"{iso(at)} esa1 mail: Info: {text}\n" for at, text in TEXTS)
+    rows = table(["_raw", "host"], ([f"{iso(3)} esa1 mail: Info: {text}", "esa1"]
+                                    for text in ("Start MID 53 ICID 8", "MID 53 Subject 'x'")))
+    Printed(world, f"{first}{rows}{iso(4)} esa1 mail: Info: Start MID 54 ICID 9\n").check(
+        "a table behind a log", 0, [("esa1", 51), ("esa1", 52), ("esa1", 54)])
+
+
+def starts(mids: Iterable[int]) -> str:
+    return "".join(f"{iso(at)} Info: Start MID {mid} ICID 0\n{iso(at)} Info: Message finished MID {mid} done\n"
+                   for at, mid in enumerate(mids))
+
+
+def test_mixtures(world: World) -> None:
+    two = [101, 5101, 102, 5102, 103, 5103, 104]
+    turns = "".join(plain(at).decode().replace(f"MID {at}", f"MID {mid}").replace(
+        "Info: Start", f"Info: Version: 15.0.0-104 SN: S{at % 2}\n{full(0, 'Start')}") for at, mid in enumerate(two))
+    for name, log, is_mixed in [
+            ("a plain log", starts(two), True), ("equal MIDs", starts([1, 1, 2, 2, 3, 3]), True),
+            ("connections", "".join(full(at, TEXTS[0][1].replace("ICID 7", f"ICID {icid}")) + "\n"
+                                    for at, icid in enumerate(two)), True),
+            ("an export", lines({"_raw": line, "host": "hf1"} for line in starts(two).splitlines()[::-1]), True),
+            ("two hosts", "".join(f"{iso(at)} esa{at % 2} mail: Info: Start MID {mid} ICID 0\n"
+                                  for at, mid in enumerate(two)), False),
+            ("a reset", starts([7, 8, 9, 1, 2, 3]), False), ("files with headers", turns, False),
+            ("newest first", "".join(starts(range(1, 8)).splitlines(True)[::-1]), False)]:
+        check_equal(name, "seem to be those of several gateways" in Printed(world, log).said, is_mixed)
+
+
+def test_equal_times(world: World) -> None:
+    """Copying gives rotated files one time. A header may be later than the lines behind it. The second set has no
+    years, and runs into January."""
+    for fronts in (["Tue Jun  3 10:00:00 2025", "Tue Jun  3 10:00:01 2025", "Tue Jun  3 10:00:02 2025"],
+                   ["Dec 31 23:59:59", "Jan  1 00:00:00", "Jan  1 00:00:01"]):
+        files = {name: "".join(f"{front} Info: {text}\n" for _, text in part).encode() for name, front, part in zip(
+            ("mail.log.2", "mail.log.1", "mail.log"), fronts, (TEXTS[:1], TEXTS[1:7], TEXTS[7:]))}
+        files["mail.log.2"] = f"{fronts[2]} Info: Begin Logfile\n".encode() + files["mail.log.2"]
+        folder = pathlib.Path(world.directory, "copied")
+        for name, data in files.items():
+            write(folder / name, data, SECOND)
+        for source in folder, zipped(files):
+            check_equal(f"the order from {fronts[0]}", Printed(world, source, "--serial=A").fields(
+                "mid", "sender_ip", "complete"), [(51, "203.0.113.4", True), (52, "203.0.113.4", True)])
 
 
 def test_archives(world: World) -> None:
@@ -271,7 +347,7 @@ def test_archives(world: World) -> None:
 
     mixed = gzip.compress(tarred({"a/mail": log, "a/link": None, "a/._mail": b"\0", "b/mail": plain(2),
                                   "c/cef": CEF.encode(), "README": b"Call the vendor.\n"}))
-    Printed(world, mixed).check("mixed", 7, [("A", 1)], "a/link: it is a link", "hidden files, which are not read: 1",
+    Printed(world, mixed).check("mixed", 7, [("A", 1)], "a/link: it is a link", "which are not read: 1",
                                 "b/mail: it has no serial number", "c/cef: it is a consolidated", "README: it is text")
     Printed(world, mixed, "--subfolder=b/", "--serial=B").check("one folder", 0, [("B", 2)])
     Printed(world, mixed, "--subfolder=d").check("no such folder", 7, [], "no log in that subfolder")
@@ -337,6 +413,12 @@ def test_import(world: World, cluster: Cluster) -> None:
     check(done.returncode == 7 and "notes/todo: it is not a log" in done.stderr and ".old is not read" in done.stderr,
           f"{done}")
     check_equal("what is stored", [stored(cluster, serial) for serial in "ABCD"], [[1], [2, 3, 4], [5], [5]])
+    for name, data in {"late/mail.1": plain(1), "late/mail": plain(2, "L"),
+                       "early/mail.1": plain(1, "E"), "early/mail": plain(2)}.items():
+        write(folder / "rotated" / name, data)
+    done = run(world, "muster", "--socket", cluster.nodes[0].socket, "records", "import", "--serial=L",
+               folder / "rotated")
+    check_equal(f"a header in one file ({done})", [stored(cluster, serial) for serial in "LE"], [[1, 2], [1, 2]])
 
 
 def test_service(world: World, cluster: Cluster) -> None:
@@ -360,9 +442,13 @@ def test_service(world: World, cluster: Cluster) -> None:
 
     write(folder / "mixed.zip", zipped({"mail": plain(13, "F"), "cef": CEF.encode()}), 3)
     write(folder / "whole.zip", zipped({"mail": plain(14, "F")}), 4)
+    write(folder / "hidden.zip", zipped({"mail": plain(14, "F"), ".old/mail": plain(16, "F")}), 4)
+    write(folder / "part.json", rows(14) + lines([{"line": full(0, "Start MID 17 ICID 7")}]), 4)
+    write(folder / "two", full(0, "Version: 15.0.0-104 SN: G\n") + starts([101, 5101, 102, 5102, 103, 5103, 104]), 4)
     write(folder / "last", plain(15, "F"), 5)
     done = run(world, "muster-feed", *feed, f"{folder}.state", "--remove", folder)
-    check_equal(f"what is left ({done.stderr})", sorted(os.listdir(folder)), ["last", "mixed.zip"])
+    check_equal(f"what is left ({done.stderr})", sorted(os.listdir(folder)),
+                ["hidden.zip", "last", "mixed.zip", "part.json", "two"])
     check_equal("what is stored", stored(cluster, "F"), [1, 2, 11, 12, 13, 14, 15])
 
 
@@ -380,8 +466,8 @@ def test_senders(world: World, cluster: Cluster) -> None:
 
 def main() -> None:
     with World("wrapped") as world:
-        for test in (test_exports, test_disorder, test_mixed_export, test_refused, test_archives, test_bad_archives,
-                     test_folder):
+        for test in (test_exports, test_disorder, test_mixed_export, test_refused, test_unread_parts, test_plain_forms,
+                     test_mixtures, test_equal_times, test_archives, test_bad_archives, test_folder):
             test(world)
         cluster = Cluster(world, 1)
         cluster.form()

@@ -1,0 +1,109 @@
+/*
+ * Following the MIDs and ICIDs of each host.
+ *
+ * SPDX-License-Identifier: Apache-2.0
+ */
+#include "feed_mixture.h"
+
+#include <stdio.h>
+
+#include "parse/syslog.h"
+#include "parse/text_scan.h"
+
+#define FALLS_MIN 3
+#define FALLS_SPAN_MS UINT64_C(86400000)
+#define WHOLE_SIZE (UINT64_C(256) << 10) /* The beginning of the input is looked at whole. */
+#define SAMPLE_SHARE 100
+
+/* NULL if there are too many; their reader will say so. */
+static struct feed_mixture_host *find_host(struct feed_mixture *mixture, struct slice name)
+{
+    const uint64_t hash = scan_hash(name);
+    for (size_t i = 0; i < mixture->host_count; i++) {
+        if (mixture->hosts[i].name_hash == hash) {
+            return &mixture->hosts[i];
+        }
+    }
+    if (mixture->host_count == MAIL_APPLIANCES_MAX) {
+        return NULL;
+    }
+    mixture->hosts[mixture->host_count].name_hash = hash;
+    return &mixture->hosts[mixture->host_count++];
+}
+
+static void forget_numbers(struct feed_mixture_host *host)
+{
+    host->mids.number = 0;
+    host->icids.number = 0;
+}
+
+/* Whether the number falls. */
+static bool add_number(struct feed_series *series, uint64_t number, uint64_t at_ms)
+{
+    const bool falls = series->number != 0 && number <= series->number && at_ms > series->at_ms;
+    if (falls && at_ms - series->fall_ms > FALLS_SPAN_MS) {
+        series->fall_count = 0;
+        series->fall_ms = at_ms;
+    }
+    series->fall_count += falls;
+    series->number = number;
+    series->at_ms = at_ms;
+    return falls;
+}
+
+static void warn(struct slice host)
+{
+    const struct slice name = syslog_is_host(host) ? host : slice_of("one appliance");
+    (void)fprintf(stderr,
+                  "muster-feed: warning: the lines of %.*s seem to be those of several gateways: "
+                  "their MIDs or ICIDs are interleaved. They get one serial number, and messages "
+                  "with the same MID are merged. Read each gateway's lines by themselves, or with "
+                  "its own host in front.\n",
+                  SLICE_ARG(name));
+}
+
+static bool read_line(struct feed_mixture *mixture, struct slice line)
+{
+    struct mail_frame frame;
+    struct feed_mixture_host *host =
+        mail_frame_parse(line, &frame) ? find_host(mixture, frame.host) : NULL;
+    if (host == NULL) {
+        return false;
+    }
+    const struct mail_event event = mail_event_parse(frame.text);
+    const bool is_message = event.kind == MAIL_START;
+    struct feed_series *series = is_message ? &host->mids : &host->icids;
+    if (event.kind == MAIL_VERSION) {
+        forget_numbers(host);
+    }
+    if ((!is_message && event.kind != MAIL_ICID_NEW) ||
+        !add_number(series, is_message ? event.mid : event.icid, frame.time.ms)) {
+        return false;
+    }
+    mixture->is_suspect = true;
+    if (series->fall_count >= FALLS_MIN && !host->is_reported) {
+        host->is_reported = true;
+        warn(frame.host);
+    }
+    return series->fall_count >= FALLS_MIN;
+}
+
+bool feed_mixture_read(struct feed_mixture *mixture, struct slice chunk)
+{
+    struct slice line;
+    bool is_mixed = false;
+    mixture->size += chunk.size;
+    if (!mixture->is_suspect && mixture->sampled_size > WHOLE_SIZE + mixture->size / SAMPLE_SHARE) {
+        /* The chunk may have a header. */
+        for (size_t i = 0; i < mixture->host_count; i++) {
+            forget_numbers(&mixture->hosts[i]);
+        }
+        return false;
+    }
+    mixture->sampled_size += chunk.size;
+    mixture->is_suspect = false;
+    while (scan_until(&chunk, "\n", &line)) {
+        is_mixed |= read_line(mixture, line);
+    }
+    return is_mixed;
+}
